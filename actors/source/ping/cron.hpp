@@ -1,0 +1,42 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "actors/source/ping/zone_clock.hpp"
+#include "storage/model/error.hpp"
+
+/// Cron expressions as Knative reads them, with the rules of the Go package
+/// robfig/cron. Pure; any thread.
+namespace eventd::actors {
+
+/// The times that an expression names. Bit n of a set stands for the number n.
+struct cron_times {
+  uint64_t seconds = 1;
+  uint64_t minutes = 0;
+  uint64_t hours = 0;
+  uint64_t days = 0;
+  uint64_t months = 0;
+  uint64_t weekdays = 0; ///< Sunday is 0.
+  /// If both the day of the month and the weekday are restricted, one of them
+  /// is enough. Otherwise both have to match.
+  bool is_either_day = false;
+};
+
+/// Reads five fields, six with the second first, or a word such as "@daily".
+/// @errors `ec::invalid_resource`: the detail names the part that is wrong, and
+///   what it can be. An expression that names no time at all is wrong, too.
+result<cron_times> parse_cron(std::string_view text);
+
+/// The first tick after `after_s`: the next moment at which the clocks of the
+/// zone show one of the times. So a time that they skip in spring has no tick,
+/// and one that they show twice in autumn has two.
+/// @returns seconds since 1970; none if there is no tick within eight years
+std::optional<int64_t> next_tick(const cron_times& times,
+                                 const zone_clock& zone, int64_t after_s);
+
+} // namespace eventd::actors

@@ -1,0 +1,87 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <array>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/shapes.hpp"
+#include "actors/source/ping/ping.hpp"
+#include "actors/source/ping/tick_spec.hpp"
+#include "actors/source/sink.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace cron_job_parts {
+
+constexpr auto spec_fields = std::to_array<field>({
+  {"schedule", &schemas::text,
+   "When events are sent, in UTC, as a cron expression: minute, hour, day of "
+   "month, month, day of week.",
+   0, true},
+  {"data", &schemas::text,
+   "Data of each event. A JSON object is sent as it is; other text is sent as "
+   "{\"body\": \"text\"}."},
+  shapes::old_sink,
+  shapes::overrides,
+  {"serviceAccountName", &schemas::text, "Kept, but without an effect."},
+  {"resources", &schemas::open_object, "Kept, but without an effect."},
+});
+constexpr schema spec{value_type::object, spec_fields};
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "What is sent, when, and where to."},
+  shapes::status(shapes::source_status),
+});
+constexpr schema whole{value_type::object, fields};
+
+} // namespace cron_job_parts
+
+result<tick_spec> read_cron_job(const json::object& document) {
+  std::optional<failure> problem;
+  auto spec = strict_reader{document, "", problem}.object("spec");
+  auto made = read_ticks(document, spec, "cronjobsources");
+  made.event.type = "dev.knative.cronjob.event";
+  auto data = spec.string("data").value_or("");
+  check_data_size(spec, "data", data);
+  if (!parse_document(data))
+    data = json::serialize(json::object{{"body", data}});
+  made.event.attributes.emplace_back("datacontenttype", "application/json");
+  made.event.kind = data_kind::binary;
+  made.event.data = std::move(data);
+  if (problem)
+    return *problem;
+  return made;
+}
+
+result<std::shared_ptr<const source_plan>>
+plan_cron_job(const json::object& document, const source_context&) {
+  return plan_of(read_cron_job(document));
+}
+
+result<void> admit_cron_job(const json::object& given,
+                            const json::object* current) {
+  return admit_ticks(read_cron_job(given), given, current);
+}
+
+} // namespace
+
+const resource_kind cron_job_source_kind{
+  .group = "sources.eventing.knative.dev",
+  .version = "v1alpha1",
+  .name = "CronJobSource",
+  .plural = "cronjobsources",
+  .singular = "cronjobsource",
+  .about = "A PingSource in the form of 2019.",
+  .categories = shapes::source_categories,
+  .since = sources_protocol,
+  .fields = &cron_job_parts::whole,
+  .columns = shapes::source_columns,
+  .role = kind_role::source,
+  .admit = admit_cron_job,
+  .read_source = plan_cron_job,
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,133 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <array>
+#include <utility>
+
+#include "actors/kind/shapes.hpp"
+#include "actors/source/ping/ping.hpp"
+#include "actors/source/ping/tick_spec.hpp"
+#include "actors/source/sink.hpp"
+#include "storage/model/base64.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace ping_parts {
+
+constexpr std::string_view default_schedule = "* * * * *";
+
+constexpr auto spec_fields = std::to_array<field>({
+  {"schedule", &schemas::text,
+   "When events are sent, as a cron expression: minute, hour, day of month, "
+   "month, day of week; or six fields with the second first. Also @hourly, "
+   "@daily, @weekly, @monthly and @yearly. By default, each minute. Ticks that "
+   "could not be sent are sent later, one after the other, if none of them is "
+   "older than ten minutes; otherwise, only the newest is."},
+  {"timezone", &schemas::text,
+   "Time zone of the schedule, such as Europe/Berlin. By default, UTC. A time "
+   "that the clocks skip in spring has no event; one that they show twice in "
+   "autumn has two."},
+  {"contentType", &schemas::text,
+   "Media type of the data, such as application/json. By default, none."},
+  {"data", &schemas::text, "Data of each event, at most 512 KiB."},
+  {"dataBase64", &schemas::bytes,
+   "The same as base64, for data that is not text. Set only one of them."},
+  shapes::sink,
+  shapes::overrides,
+  shapes::node_name,
+});
+constexpr schema spec{value_type::object, spec_fields};
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "What is sent, when, and where to."},
+  shapes::status(shapes::source_status),
+});
+constexpr schema whole{value_type::object, fields};
+
+constexpr auto columns = std::to_array<column>({
+  name_column,
+  {"Sink", "status.sinkUri", "Where the events go."},
+  {"Schedule", "spec.schedule", "When events are sent."},
+  age_column,
+  ready_column,
+  reason_column,
+});
+constexpr auto aliases = std::to_array<std::string_view>({"v1beta2"});
+
+} // namespace ping_parts
+
+void read_data(strict_reader& spec, source_event& event) {
+  auto type = spec.string("contentType").value_or("");
+  auto text = spec.string("data").value_or("");
+  auto encoded = spec.string("dataBase64").value_or("");
+  const auto* key = encoded.empty() ? "data" : "dataBase64";
+  if (!text.empty() && !encoded.empty())
+    spec.refuse("dataBase64", "cannot stand beside data; set only one of them");
+  if (!encoded.empty()) {
+    text.resize(encoded.size());
+    auto bytes = decode_base64(encoded, text.data());
+    if (!bytes)
+      spec.refuse(key, "must be base64 with padding, without line ends");
+    text.resize(bytes ? bytes->size() : 0);
+  }
+  check_data_size(spec, key, text);
+  if (text.empty())
+    return;
+  if (type == "application/json" && !parse_json(text))
+    spec.refuse(key, "must be JSON, as contentType says");
+  if (!type.empty())
+    event.attributes.emplace_back("datacontenttype", type);
+  event.kind = data_kind::binary;
+  event.data = std::move(text);
+}
+
+result<tick_spec> read_ping(const json::object& document) {
+  std::optional<failure> problem;
+  auto spec = strict_reader{document, "", problem}.object("spec");
+  auto made = read_ticks(document, spec, "pingsources");
+  made.event.type = "dev.knative.sources.ping";
+  read_data(spec, made.event);
+  if (problem)
+    return *problem;
+  return made;
+}
+
+result<std::shared_ptr<const source_plan>>
+plan_ping(const json::object& document, const source_context&) {
+  return plan_of(read_ping(document));
+}
+
+result<void> admit_ping(const json::object& given,
+                        const json::object* current) {
+  return admit_ticks(read_ping(given), given, current);
+}
+
+void complete_ping(json::object& given) {
+  auto* spec = given.if_contains("spec");
+  if (spec && spec->is_object() && string_at(given, "spec.schedule").empty()
+      && !find_path(given, "spec.schedule"))
+    spec->get_object()["schedule"] = ping_parts::default_schedule;
+}
+
+} // namespace
+
+const resource_kind ping_source_kind{
+  .group = "sources.knative.dev",
+  .version = "v1",
+  .name = "PingSource",
+  .plural = "pingsources",
+  .singular = "pingsource",
+  .about = "Sends an event on a schedule.",
+  .categories = shapes::source_categories,
+  .aliases = ping_parts::aliases,
+  .since = sources_protocol,
+  .fields = &ping_parts::whole,
+  .columns = ping_parts::columns,
+  .role = kind_role::source,
+  .admit = admit_ping,
+  .complete = complete_ping,
+  .read_source = plan_ping,
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,122 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/ping/tick_plan.hpp"
+
+#include <optional>
+#include <utility>
+
+#include "storage/codec/crc32c.hpp"
+#include "storage/model/calendar.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+constexpr std::string_view tick_mark = "tick";
+constexpr std::string_view schedule_mark = "schedule";
+
+/// The last tick that is not after `now_s`.
+/// @param tick_s a tick that is not after it either
+int64_t newest_tick(const tick_spec& spec, int64_t tick_s, int64_t now_s) {
+  for (auto end = now_s; tick_s < end;) { // No tick is after `end`.
+    auto middle = tick_s + (end - tick_s) / 2;
+    auto next = next_tick(spec.times, spec.zone, middle);
+    if (next && *next <= now_s)
+      tick_s = *next;
+    else
+      end = middle;
+  }
+  return tick_s;
+}
+
+class tick_lane final : public source_lane {
+public:
+  /// @param done_s ticks up to here were sent; none: it is to start from now
+  tick_lane(std::shared_ptr<const tick_spec> spec,
+            std::optional<int64_t> done_s)
+    : spec_(std::move(spec)),
+      delay_ms_(storage::crc32c(spec_->uid) % tick_spread_ms), done_s_(done_s) {
+  }
+
+  source_step next(int64_t now_ms) override {
+    auto now_s = now_ms / 1'000;
+    if (!done_s_ || *done_s_ > now_s + clock_step_s)
+      return start(now_s);
+    if (!due_s_)
+      due_s_ = next_tick(spec_->times, spec_->zone, *done_s_);
+    auto at_ms = due_s_ ? *due_s_ * 1'000 + delay_ms_ : INT64_MAX;
+    if (now_ms < at_ms)
+      return sleep_until{at_ms};
+    auto tick_s = *due_s_ < now_s - late_ticks_s
+                    ? newest_tick(*spec_, *due_s_, now_s)
+                    : *due_s_;
+    return send(tick_s);
+  }
+
+  void take(outside_answer) override {}
+
+private:
+  /// Stores from when on ticks are to be sent, so that a restart before the
+  /// first one does not miss it.
+  emit_events start(int64_t now_s) {
+    done_s_ = now_s;
+    due_s_.reset();
+    return {{}, marks()};
+  }
+
+  emit_events send(int64_t tick_s) {
+    done_s_ = tick_s;
+    due_s_.reset();
+    auto event = spec_->event;
+    event.id = spec_->uid + '-' + std::to_string(tick_s);
+    event.attributes.emplace_back("time", format_time(tick_s * 1'000));
+    return {{std::move(event)}, marks()};
+  }
+
+  source_marks marks() const {
+    return {{std::string{tick_mark}, format_time(*done_s_ * 1'000)},
+            {std::string{schedule_mark}, spec_->schedule}};
+  }
+
+  std::shared_ptr<const tick_spec> spec_;
+  int64_t delay_ms_;
+  std::optional<int64_t> done_s_;
+  std::optional<int64_t>
+    due_s_; ///< The tick after `done_s_`, once it is known.
+};
+
+class tick_plan final : public source_plan {
+public:
+  explicit tick_plan(tick_spec spec)
+    : spec_(std::make_shared<const tick_spec>(std::move(spec))) {}
+
+  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
+                                                  int64_t) const override {
+    std::optional<int64_t> done_s;
+    auto schedule = marks.find(schedule_mark);
+    auto tick = marks.find(tick_mark);
+    if (schedule != marks.end() && schedule->second == spec_->schedule
+        && tick != marks.end())
+      if (auto done_ms = parse_rfc3339(tick->second))
+        done_s = *done_ms / 1'000;
+    std::vector<std::unique_ptr<source_lane>> lanes;
+    lanes.push_back(std::make_unique<tick_lane>(spec_, done_s));
+    return lanes;
+  }
+
+  std::vector<std::pair<std::string, std::string>> attributes() const override {
+    return {{spec_->event.type, spec_->event.source}};
+  }
+
+private:
+  std::shared_ptr<const tick_spec> spec_;
+};
+
+} // namespace
+
+std::shared_ptr<const source_plan> make_tick_plan(tick_spec spec) {
+  return std::make_shared<const tick_plan>(std::move(spec));
+}
+
+} // namespace eventd::actors
