@@ -1,0 +1,243 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "actors/filter/dialects.hpp"
+#include "actors/source/apiserver/apiserver.hpp"
+#include "actors/source/apiserver/label_selector.hpp"
+#include "actors/source/apiserver/watch_plan.hpp"
+#include "actors/source/sink.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace api_server_parts {
+
+constexpr field api_version{"apiVersion", &schemas::text,
+                            "Version of the objects, such as apps/v1.", 0,
+                            true};
+constexpr field kind{"kind", &schemas::text,
+                     "Kind of the objects, such as Deployment.", 0, true};
+constexpr field account{
+  "serviceAccountName", &schemas::text,
+  "Whose token is used: a ServiceAccount whose secrets name a Secret of the "
+  "type kubernetes.io/service-account-token. Without a name, it is what eventd "
+  "is configured with."};
+
+constexpr auto resource_fields = std::to_array<field>({
+  api_version,
+  kind,
+  {"selector", &shapes::label_selector, "Labels that the objects must have."},
+});
+constexpr schema resource{value_type::object, resource_fields};
+constexpr schema resources{value_type::list, {}, &resource};
+
+constexpr auto owner_fields = std::to_array<field>({
+  {"apiVersion", &schemas::text, "Version of the owner, such as apps/v1."},
+  {"kind", &schemas::text, "Kind of the owner, such as ReplicaSet."},
+});
+constexpr schema owner{
+  value_type::object, owner_fields, nullptr, {}, {}, {}, false, true};
+
+constexpr auto modes
+  = std::to_array<std::string_view>({"Reference", "Resource"});
+constexpr schema mode{value_type::text, {}, nullptr, {}, modes};
+
+constexpr auto spec_fields = std::to_array<field>({
+  {"resources", &resources, "What is watched.", 0, true},
+  {"mode", &mode,
+   "What an event has as its data: the whole object (Resource), or only where "
+   "it is (Reference, the default)."},
+  {"owner", &owner, "Only objects that are controlled by such an object."},
+  {"namespaceSelector", &shapes::label_selector,
+   "Labels of the namespaces that are watched. An empty one selects all. By "
+   "default, it is the namespace of the source."},
+  account,
+  {"filters", &schemas::filter_list,
+   "Only events that match all of these are sent."},
+  shapes::sink,
+  shapes::overrides,
+});
+constexpr schema spec{value_type::object, spec_fields};
+
+constexpr auto status_fields = std::to_array<field>({
+  shapes::source_status_fields[0],
+  shapes::source_status_fields[1],
+  shapes::source_status_fields[2],
+  shapes::source_status_fields[3],
+  shapes::source_status_fields[4],
+  {"namespaces", &schemas::texts,
+   "The namespaces that are watched. An empty name stands for all."},
+});
+constexpr schema status{value_type::object, status_fields};
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "What is watched, and where the events go."},
+  shapes::status(status),
+});
+constexpr schema whole{value_type::object, fields};
+constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
+
+// -- the form of 2019 ---------------------------------------------------------
+
+constexpr auto old_resource_fields = std::to_array<field>({
+  api_version,
+  kind,
+  {"labelSelector", &shapes::label_selector,
+   "Labels that the objects must have."},
+  {"controllerSelector", &owner,
+   "Only objects that are controlled by such an object."},
+  {"controller", &schemas::boolean,
+   "With the mode Ref: whether an event refers to what controls the object."},
+});
+constexpr schema old_resource{value_type::object, old_resource_fields};
+constexpr schema old_resources{value_type::list, {}, &old_resource};
+constexpr auto old_modes = std::to_array<std::string_view>({"Ref", "Resource"});
+constexpr schema old_mode{value_type::text, {}, nullptr, {}, old_modes};
+constexpr auto old_spec_fields = std::to_array<field>({
+  {"resources", &old_resources, "What is watched.", 0, true},
+  {"mode", &old_mode,
+   "What an event has as its data: the whole object (Resource), or only where "
+   "it is (Ref, the default)."},
+  account,
+  shapes::old_sink,
+  shapes::overrides,
+});
+constexpr schema old_spec{value_type::object, old_spec_fields};
+constexpr auto old_fields = std::to_array<field>({
+  {"spec", &old_spec, "What is watched, and where the events go."},
+  shapes::status(shapes::source_status),
+});
+constexpr schema old_whole{value_type::object, old_fields};
+
+} // namespace api_server_parts
+
+wanted_owner read_owner(strict_reader fields) {
+  return {fields.string("apiVersion").value_or(""),
+          fields.string("kind").value_or("")};
+}
+
+/// One of `spec.resources`, in both forms.
+void read_resource(strict_reader fields, watch_order& order) {
+  order.pattern.api_version = fields.string("apiVersion").value_or("");
+  if (!is_api_version(order.pattern.api_version))
+    fields.refuse("apiVersion", "'" + order.pattern.api_version
+                                  + "' is not a version, such as apps/v1");
+  order.pattern.kind = fields.string("kind").value_or("");
+  if (order.pattern.kind.empty()
+      || !std::ranges::all_of(order.pattern.kind, [](char c) {
+           return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
+                  || (c >= '0' && c <= '9');
+         }))
+    fields.refuse("kind", "'" + order.pattern.kind
+                            + "' is not a kind, such as Deployment");
+  for (const auto* key : {"selector", "labelSelector"})
+    if (fields.has(key))
+      order.labels = read_label_selector(fields.object(key));
+  if (fields.has("controllerSelector"))
+    order.owner = read_owner(fields.object("controllerSelector"));
+  const auto* controller = fields.any("controller");
+  order.pattern.to_controller = controller && *controller == true;
+}
+
+result<std::vector<watch_order>> read_orders(const json::object& document) {
+  std::optional<failure> problem;
+  strict_reader root{document, "", problem};
+  auto spec = root.object("spec");
+  watch_order common;
+  common.namespace_name = string_at(document, "metadata.namespace");
+  common.pattern.form = spec.string("mode").value_or("") == "Resource"
+                          ? event_form::resource
+                          : event_form::reference;
+  common.owner = read_owner(spec.object("owner"));
+  if (auto spaces = spec.object("namespaceSelector"); spaces.present()) {
+    common.namespace_name.clear();
+    common.namespace_labels = read_label_selector(spaces);
+  }
+  auto filter = filter_of_spec(object_at(document, "spec"));
+  if (!filter)
+    return filter.error();
+  common.pattern.filter = *filter;
+  std::vector<watch_order> made;
+  const auto* resources = spec.any("resources");
+  if (resources && resources->is_array())
+    for (const auto& x : resources->get_array()) {
+      auto path
+        = spec.path_of("resources") + '[' + std::to_string(made.size()) + ']';
+      read_resource(strict_reader::open(x, path, problem),
+                    made.emplace_back(common));
+    }
+  if (made.empty())
+    spec.refuse("resources", "are required: which objects should be watched?");
+  if (problem)
+    return *problem;
+  return made;
+}
+
+result<void> admit_api_server(const json::object& given,
+                              const json::object* current) {
+  if (auto ok = admit_source(given, current); !ok)
+    return ok;
+  auto read = read_orders(given);
+  return read ? result<void>{} : read.error();
+}
+
+result<std::shared_ptr<const source_plan>>
+read_api_server(const json::object& document, const source_context& in) {
+  auto orders = read_orders(document);
+  if (!orders)
+    return orders.error();
+  // Which namespaces have the right labels is not known yet.
+  json::object status;
+  if (orders->front().namespace_labels.empty())
+    status["namespaces"] = json::array{orders->front().namespace_name};
+  return make_watch_plan(std::move(*orders), document, in, std::move(status));
+}
+
+result<std::shared_ptr<const source_plan>>
+read_old_api_server(const json::object& document, const source_context& in) {
+  auto orders = read_orders(document);
+  if (!orders)
+    return orders.error();
+  return make_watch_plan(std::move(*orders), document, in);
+}
+
+} // namespace
+
+const resource_kind api_server_source_kind{
+  .group = "sources.knative.dev",
+  .version = "v1",
+  .name = "ApiServerSource",
+  .plural = "apiserversources",
+  .singular = "apiserversource",
+  .about = "Sends an event for each change of objects in a Kubernetes API.",
+  .categories = shapes::source_categories,
+  .aliases = api_server_parts::aliases,
+  .since = sources_protocol,
+  .fields = &api_server_parts::whole,
+  .columns = shapes::source_columns,
+  .role = kind_role::source,
+  .admit = admit_api_server,
+  .read_source = read_api_server,
+};
+
+const resource_kind old_api_server_source_kind{
+  .group = "sources.eventing.knative.dev",
+  .version = "v1alpha1",
+  .name = "ApiServerSource",
+  .plural = "apiserversources",
+  .singular = "apiserversource",
+  .about = "An ApiServerSource in the form of 2019.",
+  .categories = shapes::source_categories,
+  .since = sources_protocol,
+  .fields = &api_server_parts::old_whole,
+  .columns = shapes::source_columns,
+  .role = kind_role::source,
+  .admit = admit_api_server,
+  .read_source = read_old_api_server,
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,76 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <array>
+#include <utility>
+
+#include "actors/source/apiserver/apiserver.hpp"
+#include "actors/source/apiserver/watch_plan.hpp"
+#include "actors/source/sink.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace event_source_parts {
+
+constexpr auto spec_fields = std::to_array<field>({
+  {"namespace", &schemas::text, "The namespace whose Events are sent.", 0,
+   true},
+  {"serviceAccountName", &schemas::text,
+   "Whose token is used, as with an ApiServerSource."},
+  shapes::old_sink,
+  shapes::overrides,
+});
+constexpr schema spec{value_type::object, spec_fields};
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "What is watched, and where the events go."},
+  shapes::status(shapes::source_status),
+});
+constexpr schema whole{value_type::object, fields};
+
+} // namespace event_source_parts
+
+result<void> admit_event_source(const json::object& given,
+                                const json::object* current) {
+  auto space = string_at(given, "spec.namespace");
+  if (!is_label(space))
+    return failure{ec::invalid_resource,
+                   "spec.namespace: '" + std::string{space} + "' "
+                     + std::string{label_rule},
+                   "spec.namespace"};
+  return admit_source(given, current);
+}
+
+result<std::shared_ptr<const source_plan>>
+read_event_source(const json::object& document, const source_context& in) {
+  watch_order order;
+  order.pattern.form = event_form::story;
+  order.pattern.api_version = "v1";
+  order.pattern.kind = "Event";
+  order.namespace_name = string_at(document, "spec.namespace");
+  order.tells_existing = true;
+  return make_watch_plan({std::move(order)}, document, in);
+}
+
+} // namespace
+
+const resource_kind kubernetes_event_source_kind{
+  .group = "sources.eventing.knative.dev",
+  .version = "v1alpha1",
+  .name = "KubernetesEventSource",
+  .plural = "kuberneteseventsources",
+  .singular = "kuberneteseventsource",
+  .about = "Sends the Events of a namespace, which kubectl describe shows, in "
+           "the form of 2019.",
+  .categories = shapes::source_categories,
+  .since = sources_protocol,
+  .fields = &event_source_parts::whole,
+  .columns = shapes::source_columns,
+  .role = kind_role::source,
+  .admit = admit_event_source,
+  .read_source = read_event_source,
+};
+
+} // namespace eventd::actors

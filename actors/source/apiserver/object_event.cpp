@@ -1,0 +1,185 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/apiserver/object_event.hpp"
+
+#include <array>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/source/event_text.hpp"
+#include "storage/model/calendar.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+std::string lower_case(std::string_view x) {
+  std::string made{x};
+  for (auto& c : made)
+    c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  return made;
+}
+
+/// As Kubernetes' clients guess it.
+std::string plural_of(const std::string& word) {
+  if (word.ends_with("endpoints"))
+    return word;
+  if (word.ends_with('s'))
+    return word + "es";
+  return word.ends_with('y') ? word.substr(0, word.size() - 1) + "ies"
+                             : word + 's';
+}
+
+/// The one owner that is marked as the controller; null: there is none.
+const json::object* controller_of(const json::object& object) {
+  const auto* owners = find_path(object, "metadata.ownerReferences");
+  if (!owners || !owners->is_array())
+    return nullptr;
+  for (const auto& x : owners->get_array()) {
+    const auto* owner = x.if_object();
+    const auto* is_it = owner ? owner->if_contains("controller") : nullptr;
+    if (is_it && *is_it == true)
+      return owner;
+  }
+  return nullptr;
+}
+
+/// The members of an ObjectReference, in the order of Kubernetes.
+std::string reference_text(const event_pattern& pattern,
+                           const json::object& object) {
+  auto api_version = std::string_view{pattern.api_version};
+  auto kind = std::string_view{pattern.kind};
+  auto name = string_at(object, "metadata.name");
+  const auto* owner = pattern.to_controller ? controller_of(object) : nullptr;
+  if (owner) {
+    api_version = string_at(*owner, "apiVersion");
+    kind = string_at(*owner, "kind");
+    name = string_at(*owner, "name");
+  }
+  json::object made{{"kind", kind}};
+  if (auto space = string_at(object, "metadata.namespace"); !space.empty())
+    made["namespace"] = space;
+  made["name"] = name;
+  made["apiVersion"] = api_version;
+  return json::serialize(made);
+}
+
+/// Objects in a list do not say what they are.
+std::string resource_text(const event_pattern& pattern,
+                          const json::object& object) {
+  json::object made{{"apiVersion", pattern.api_version},
+                    {"kind", pattern.kind}};
+  for (const auto& x : object)
+    if (x.key() != "apiVersion" && x.key() != "kind")
+      made.insert(x);
+  return json::serialize(made);
+}
+
+/// The same change has the same id, however the watch has come to know it.
+std::string id_of(const event_pattern& pattern, change_type change,
+                  const json::object& object) {
+  std::string id{string_at(object, "metadata.uid")};
+  if (change == change_type::remove)
+    id += ".deleted";
+  if (change != change_type::remove || pattern.is_selective)
+    id.append(".").append(string_at(object, "metadata.resourceVersion"));
+  // So that a channel takes the events of both modes.
+  return pattern.form == event_form::reference ? id + ".ref" : id;
+}
+
+source_event story_of(const event_pattern& pattern,
+                      const json::object& object) {
+  source_event made;
+  made.id = string_at(object, "metadata.uid");
+  auto api_version
+    = std::string{string_at(object, "involvedObject.apiVersion")};
+  // Some components name only the group.
+  if (api_version.find('.') != api_version.npos
+      && api_version.find('/') == api_version.npos)
+    api_version += "/versionUnknown";
+  made.source = "/apis/" + api_version + "/namespaces/"
+                + std::string{string_at(object, "involvedObject.namespace")}
+                + '/' + lower_case(string_at(object, "involvedObject.kind"))
+                + "s/" + std::string{string_at(object, "involvedObject.name")};
+  made.type = type_of(event_form::story, change_type::add);
+  if (auto time = string_at(object, "metadata.creationTimestamp");
+      !time.empty())
+    made.attributes.emplace_back("time", time);
+  made.attributes.emplace_back("datacontenttype", "application/json");
+  made.kind = data_kind::json;
+  made.data = resource_text(pattern, object);
+  return made;
+}
+
+source_event change_of(const event_pattern& pattern, change_type change,
+                       const json::object& object, int64_t now_ms) {
+  auto name = string_at(object, "metadata.name");
+  auto space = string_at(object, "metadata.namespace");
+  source_event made;
+  made.id = id_of(pattern, change, object);
+  made.source = pattern.source;
+  made.type = type_of(pattern.form, change);
+  made.attributes = {
+    {"subject", path_of_object(pattern.api_version, pattern.kind, space, name)},
+    {"time", to_rfc3339(now_ms)},
+    {"datacontenttype", "application/json"},
+    {"kind", pattern.kind},
+    {"name", std::string{name}}};
+  if (!space.empty())
+    made.attributes.emplace_back("namespace", space);
+  made.kind = data_kind::json;
+  made.data = pattern.form == event_form::reference
+                ? reference_text(pattern, object)
+                : resource_text(pattern, object);
+  return made;
+}
+
+} // namespace
+
+std::string type_of(event_form form, change_type change) {
+  constexpr auto verbs
+    = std::to_array<std::string_view>({"add", "update", "delete"});
+  if (form == event_form::story)
+    return "dev.knative.k8s.event";
+  return std::string{"dev.knative.apiserver."}
+         + (form == event_form::reference ? "ref." : "resource.")
+         + std::string{verbs[static_cast<size_t>(change)]};
+}
+
+bool wanted_owner::owns(const json::object& object) const {
+  if (api_version.empty() && kind.empty())
+    return true;
+  const auto* owner = controller_of(object);
+  return owner
+         && (api_version.empty()
+             || string_at(*owner, "apiVersion") == api_version)
+         && (kind.empty() || string_at(*owner, "kind") == kind);
+}
+
+std::string path_of_object(std::string_view api_version, std::string_view kind,
+                           std::string_view namespace_name,
+                           std::string_view name) {
+  return "/apis/" + std::string{api_version} + "/namespaces/"
+         + std::string{namespace_name} + '/' + plural_of(lower_case(kind)) + '/'
+         + std::string{name};
+}
+
+std::optional<source_event> event_of(const event_pattern& pattern,
+                                     change_type change,
+                                     const json::object& object,
+                                     int64_t now_ms) {
+  if (pattern.form == event_form::story) {
+    if (change == change_type::remove)
+      return {};
+    return story_of(pattern, object);
+  }
+  auto made = change_of(pattern, change, object, now_ms);
+  if (!pattern.filter.takes_all()
+      && !pattern.filter.matches(to_batch({&made, 1}, {}, {})[0]))
+    return {};
+  return made;
+}
+
+} // namespace eventd::actors

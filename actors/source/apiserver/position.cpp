@@ -1,0 +1,199 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/apiserver/position.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "storage/model/words.hpp"
+
+// A lane has these marks:
+//   LANE        "VERSION TIME", and " ?" if it does not know all objects
+//   LANE/KEY    uid of a known object
+//   LANE list   "VERSION KEY": how far a list was read that was not finished
+
+namespace eventd::actors {
+
+namespace {
+
+/// Takes the text up to a space from the front, and the space too.
+std::string_view take_word(std::string_view& text) {
+  auto at = std::min(text.find(' '), text.size());
+  auto word = text.substr(0, at);
+  text.remove_prefix(std::min(at + 1, text.size()));
+  return word;
+}
+
+} // namespace
+
+bool is_later_version(std::string_view a, std::string_view b) {
+  return a.size() != b.size() ? a.size() > b.size() : a > b;
+}
+
+bool watch_position::owns(std::string_view lane, std::string_view mark) {
+  if (!mark.starts_with(lane))
+    return false;
+  mark.remove_prefix(lane.size());
+  return mark.empty() || mark.front() == '/' || mark == " list";
+}
+
+// -- names --------------------------------------------------------------------
+
+void watch_position::object_names::put(const seen_object& x) {
+  if (!is_complete)
+    return;
+  drop(x.key);
+  if (!has_room(x)) {
+    *this = {};
+    return;
+  }
+  bytes += x.key.size() + x.uid.size();
+  uids.emplace(x.key, x.uid);
+}
+
+void watch_position::object_names::drop(std::string_view key) {
+  auto found = uids.find(key);
+  if (found == uids.end())
+    return;
+  bytes -= found->first.size() + found->second.size();
+  uids.erase(found);
+}
+
+/// Goes over to other names.
+void watch_position::know(object_names now) {
+  for (const auto& [key, uid] : known_.uids)
+    if (!now.uids.contains(key))
+      marks_[lane_ + '/' + key] = "";
+  for (const auto& [key, uid] : now.uids)
+    if (auto was = known_.uids.find(key);
+        was == known_.uids.end() || was->second != uid)
+      marks_[lane_ + '/' + key] = uid;
+  known_ = std::move(now);
+}
+
+void watch_position::learn(const seen_object& x) {
+  auto known = known_.uids.find(x.key);
+  if (!known_.is_complete
+      || (known != known_.uids.end() && known->second == x.uid))
+    return;
+  if (!known_.has_room(x))
+    return know({});
+  known_.put(x);
+  marks_[lane_ + '/' + x.key] = x.uid;
+}
+
+// -- the position -------------------------------------------------------------
+
+watch_position::watch_position(std::string lane, bool needs_names,
+                               const source_marks& marks)
+  : lane_(std::move(lane)), needs_names_(needs_names) {
+  if (auto own = marks.find(lane_); own != marks.end()) {
+    std::string_view text{own->second};
+    version_ = take_word(text);
+    time_ms_ = static_cast<int64_t>(parse_number(take_word(text)).value_or(0));
+    known_.is_complete = needs_names && text.empty();
+  }
+  if (auto list = marks.find(lane_ + " list"); list != marks.end()) {
+    std::string_view text{list->second};
+    passed_version_ = take_word(text);
+    passed_key_ = text;
+  }
+  auto prefix = lane_ + '/';
+  for (auto x = marks.lower_bound(prefix);
+       x != marks.end() && x->first.starts_with(prefix); ++x)
+    known_.put({x->first.substr(prefix.size()), x->second, {}, 0});
+}
+
+void watch_position::forget() {
+  know({});
+  version_.clear();
+  time_ms_ = 0;
+  passed_key_.clear();
+  drop_mark(lane_);
+  drop_mark(lane_ + " list");
+}
+
+void watch_position::mark_version() {
+  marks_[lane_] = version_ + ' ' + std::to_string(time_ms_)
+                  + (needs_names_ && !known_.is_complete ? " ?" : "");
+}
+
+// -- a list -------------------------------------------------------------------
+
+void watch_position::begin_list() {
+  found_ = {};
+  found_.is_complete = needs_names_;
+}
+
+watch_position::news watch_position::compare(const seen_object& x) const {
+  const auto& told
+    = x.key <= passed_key_ && is_later_version(passed_version_, version_)
+        ? passed_version_
+        : version_;
+  if (!is_later_version(x.version, told))
+    return {};
+  if (!known_.is_complete) {
+    // Times of creation are whole seconds.
+    auto is_new = x.created_ms + 1'000 > time_ms_;
+    return {is_new ? change_type::add : change_type::update, {}};
+  }
+  auto known = known_.uids.find(x.key);
+  if (known == known_.uids.end())
+    return {change_type::add, {}};
+  if (known->second != x.uid)
+    return {change_type::add, known->second};
+  return {change_type::update, {}};
+}
+
+void watch_position::pass(const seen_object& x,
+                          const std::string& list_version) {
+  found_.put(x);
+  if (x.key <= passed_key_)
+    return;
+  passed_key_ = x.key;
+  passed_version_ = list_version;
+  marks_[lane_ + " list"] = passed_version_ + ' ' + passed_key_;
+}
+
+std::vector<seen_object> watch_position::gone() const {
+  std::vector<seen_object> gone;
+  if (found_.is_complete)
+    for (const auto& [key, uid] : known_.uids)
+      if (!found_.uids.contains(key))
+        gone.push_back({key, uid, version_, 0});
+  return gone;
+}
+
+void watch_position::drop(const seen_object& x) {
+  known_.drop(x.key);
+  drop_mark(lane_ + '/' + x.key);
+}
+
+void watch_position::end_list(const std::string& list_version, int64_t now_ms) {
+  know(std::exchange(found_, {}));
+  passed_key_.clear();
+  drop_mark(lane_ + " list");
+  skip_to(list_version, now_ms);
+}
+
+// -- a watch ------------------------------------------------------------------
+
+void watch_position::take(change_type change, const seen_object& x,
+                          int64_t now_ms) {
+  if (change == change_type::remove)
+    drop(x);
+  else
+    learn(x);
+  skip_to(x.version, now_ms);
+}
+
+void watch_position::skip_to(const std::string& version, int64_t now_ms) {
+  if (version.empty())
+    return; // Without one, the watch would begin anew.
+  version_ = version;
+  time_ms_ = now_ms;
+  mark_version();
+}
+
+} // namespace eventd::actors

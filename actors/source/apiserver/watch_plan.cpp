@@ -1,0 +1,181 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/apiserver/watch_plan.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "actors/source/apiserver/watch_lane.hpp"
+#include "storage/model/base64.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+constexpr std::string_view token_secret = "kubernetes.io/service-account-token";
+
+class watch_plan : public source_plan {
+public:
+  watch_plan(std::vector<std::shared_ptr<const watch_order>> orders,
+             json::object status)
+    : orders_(std::move(orders)), status_(std::move(status)) {}
+
+  std::vector<std::unique_ptr<source_lane>>
+  begin(const source_marks& marks, int64_t now_ms) const override {
+    std::vector<std::unique_ptr<source_lane>> lanes;
+    for (const auto& order : orders_) {
+      auto lane = std::make_unique<watch_lane>(order, marks, now_ms);
+      // Left over from resources that the object does not name any more.
+      if (lanes.empty())
+        for (const auto& [name, value] : marks)
+          if (!has_owner(name))
+            lane->drop_mark(name);
+      lanes.push_back(std::move(lane));
+    }
+    return lanes;
+  }
+
+  /// The source of a `KubernetesEventSource`'s event is what happened to.
+  std::vector<std::pair<std::string, std::string>> attributes() const override {
+    const auto& pattern = orders_.front()->pattern;
+    std::vector<std::pair<std::string, std::string>> made;
+    if (pattern.form != event_form::story)
+      for (auto change :
+           {change_type::add, change_type::update, change_type::remove})
+        made.emplace_back(type_of(pattern.form, change), pattern.source);
+    return made;
+  }
+
+  json::object status() const override { return status_; }
+
+private:
+  bool has_owner(std::string_view mark) const {
+    return std::ranges::any_of(orders_, [&](const auto& x) {
+      return watch_position::owns(x->lane, mark);
+    });
+  }
+
+  std::vector<std::shared_ptr<const watch_order>> orders_; ///< Not empty.
+  json::object status_;
+};
+
+/// A value of a Secret; empty: there is none.
+std::string secret_value(const json::object& secret, std::string_view name) {
+  const auto* data = secret.if_contains("data");
+  const auto* value = data && data->is_object()
+                        ? data->get_object().if_contains(name)
+                        : nullptr;
+  if (!value || !value->is_string())
+    return {};
+  std::string_view text{value->get_string()};
+  std::string room(text.size(), '\0');
+  auto decoded = decode_base64(text, room.data());
+  return decoded ? std::string{*decoded} : std::string{};
+}
+
+/// The Secret with the account's token; none: it has none.
+std::optional<json::object> token_of(const source_context& in,
+                                     const std::string& namespace_name,
+                                     const std::string& account) {
+  auto found = in.find({"v1", "ServiceAccount", namespace_name, account});
+  const auto* names = found ? found->if_contains("secrets") : nullptr;
+  if (!names || !names->is_array())
+    return {};
+  for (const auto& x : names->get_array()) {
+    if (!x.is_object())
+      continue;
+    std::string name{string_at(x.get_object(), "name")};
+    auto secret = in.find({"v1", "Secret", namespace_name, name});
+    if (secret && string_at(*secret, "type") == token_secret)
+      return secret;
+  }
+  return {};
+}
+
+/// The API as its events name it. Each node has another address for eventd's
+/// own API, but an event must be the same wherever the source runs.
+std::string source_of(const source_context& in) {
+  if (!in.cluster.url.empty())
+    return in.cluster.url;
+  return in.public_url.empty() ? "/apis" : in.public_url;
+}
+
+} // namespace
+
+bool is_api_version(std::string_view text) {
+  auto slash = text.find('/');
+  return slash == text.npos ? is_label(text)
+                            : is_subdomain(text.substr(0, slash))
+                                && is_label(text.substr(slash + 1));
+}
+
+result<api_access> access_of(const source_context& in,
+                             const std::string& namespace_name,
+                             const std::string& account) {
+  const auto name = account.empty() ? std::string{default_account} : account;
+  api_access made{in.cluster, "the ServiceAccount " + name};
+  if (made.api.url.empty()) {
+    made.api.url = in.own_url;
+    if (in.tokens)
+      made.api.token = in.tokens->of_account(namespace_name, name);
+    return made;
+  }
+  auto secret = token_of(in, namespace_name, name);
+  // If callers are checked, not each of them may act as eventd itself.
+  if (!secret && (!account.empty() || in.tokens))
+    return failure{ec::invalid_resource,
+                   made.account
+                     + " has no token here: put its token and ca.crt into a "
+                       "Secret of the type "
+                     + std::string{token_secret}
+                     + ", and name that in the secrets of the account",
+                   "TokenNotFound"};
+  if (!secret) {
+    made.account = "the account that eventd is configured with";
+    return made;
+  }
+  made.api.token = secret_value(*secret, "token");
+  if (made.api.token.empty())
+    return failure{ec::invalid_resource,
+                   "the Secret "
+                     + std::string{string_at(*secret, "metadata.name")}
+                     + " of the ServiceAccount " + account + " has no token",
+                   "SecretNotComplete"};
+  made.api.token_file.clear();
+  if (auto ca = secret_value(*secret, "ca.crt"); !ca.empty())
+    made.api.trust.ca = std::move(ca);
+  // A certificate would count more than the token.
+  made.api.trust.certificate.clear();
+  made.api.trust.key.clear();
+  return made;
+}
+
+result<std::shared_ptr<const source_plan>>
+make_watch_plan(std::vector<watch_order> orders, const json::object& document,
+                const source_context& in, json::object status) {
+  std::string account{string_at(document, "spec.serviceAccountName")};
+  auto access = access_of(
+    in, std::string{string_at(document, "metadata.namespace")}, account);
+  if (!access)
+    return access.error();
+  auto source = source_of(in);
+  std::map<std::string, int> lanes;
+  std::vector<std::shared_ptr<const watch_order>> made;
+  for (auto& x : orders) {
+    x.access = *access;
+    x.pattern.source = source;
+    x.pattern.is_selective = !x.labels.empty();
+    x.lane = x.pattern.api_version + '/' + x.pattern.kind + ' '
+             + (x.namespace_name.empty() ? "*" : x.namespace_name);
+    if (auto n = ++lanes[x.lane]; n > 1)
+      x.lane += '#' + std::to_string(n);
+    made.push_back(std::make_shared<const watch_order>(std::move(x)));
+  }
+  return std::shared_ptr<const source_plan>{
+    std::make_shared<watch_plan>(std::move(made), std::move(status))};
+}
+
+} // namespace eventd::actors
