@@ -1,0 +1,276 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "actors/kind/shapes.hpp"
+#include "actors/source/github/github.hpp"
+#include "actors/source/github/registration.hpp"
+#include "actors/source/github/webhook.hpp"
+#include "actors/source/secret_value.hpp"
+#include "actors/source/sink.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace github_parts {
+
+constexpr auto token_fields = std::to_array<field>({
+  {"secretKeyRef", &shapes::secret_key, "The Secret that has it.", 0, true},
+});
+constexpr schema token{value_type::object, token_fields};
+
+constexpr field origin{
+  "ownerAndRepository", &schemas::text,
+  "Where the events come from: owner/repository, or the name of an "
+  "organization for all of its repositories.",
+  0, true};
+constexpr field event_types{
+  "eventTypes", &schemas::texts,
+  "Names of webhook events at GitHub, such as pull_request. * stands for all. "
+  "GitHub also sends a ping for each new webhook.",
+  0, true};
+constexpr field secret_token{
+  "secretToken", &token,
+  "The secret of the webhook, with which GitHub signs what it sends. Nothing "
+  "is taken without a signature.",
+  0, true};
+constexpr field access_token{
+  "accessToken", &token,
+  "A token for GitHub's API. With it, and with --public-url, eventd creates "
+  "the webhook and removes it again. Without it, create the webhook by hand: "
+  "its URL is that of eventd with the path /NAMESPACE/githubsources/NAME."};
+constexpr field api_url{
+  "githubAPIURL", &schemas::uri,
+  "The API of a GitHub Enterprise server, such as "
+  "https://github.example.com/api/v3/. By default, https://api.github.com."};
+constexpr field secure{
+  "secure", &schemas::boolean,
+  "Whether GitHub calls eventd by https or http. By default, as --public-url "
+  "says."};
+constexpr field account{"serviceAccountName", &schemas::text,
+                        "Kept, but without an effect."};
+
+constexpr auto spec_fields = std::to_array<field>({
+  origin,
+  event_types,
+  secret_token,
+  access_token,
+  api_url,
+  secure,
+  shapes::sink,
+  shapes::overrides,
+  account,
+});
+constexpr schema spec{value_type::object, spec_fields};
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "Which events come in, and where they go."},
+  shapes::status(shapes::source_status),
+});
+constexpr schema whole{value_type::object, fields};
+
+constexpr auto old_spec_fields = std::to_array<field>({
+  origin,
+  event_types,
+  secret_token,
+  access_token,
+  api_url,
+  secure,
+  shapes::old_sink,
+  shapes::overrides,
+  account,
+});
+constexpr schema old_spec{value_type::object, old_spec_fields};
+constexpr auto old_fields = std::to_array<field>({
+  {"spec", &old_spec, "Which events come in, and where they go."},
+  shapes::status(shapes::source_status),
+});
+constexpr schema old_whole{value_type::object, old_fields};
+
+} // namespace github_parts
+
+/// The `spec`, before the Secrets are looked up.
+struct github_spec {
+  webhook_rules rules; ///< Without the secret.
+  secret_key secret_token;
+  secret_key access_token; ///< Without a name: there is none.
+  std::string api;
+  std::optional<bool> is_secure;
+};
+
+bool is_github_name(std::string_view x) {
+  return !x.empty() && x != "." && x != ".."
+         && std::ranges::all_of(x, [](char c) {
+              return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
+                     || (c >= '0' && c <= '9') || c == '-' || c == '_'
+                     || c == '.';
+            });
+}
+
+void read_github_rules(strict_reader& spec, webhook_rules& made) {
+  auto origin = spec.string("ownerAndRepository").value_or("");
+  auto slash = origin.find('/');
+  made.owner = origin.substr(0, slash);
+  if (slash != origin.npos)
+    made.repository = origin.substr(slash + 1);
+  if (!is_github_name(made.owner)
+      || (slash != origin.npos && !is_github_name(made.repository)))
+    spec.refuse("ownerAndRepository",
+                "'" + origin
+                  + "' must be owner/repository, or an organization");
+  const auto* types = spec.any("eventTypes");
+  if (types != nullptr && types->is_array())
+    for (const auto& x : types->get_array())
+      if (x.is_string())
+        made.event_types.emplace_back(std::string_view{x.get_string()});
+  if (made.event_types.empty())
+    spec.refuse("eventTypes", "is required: write ['*'] for all events");
+}
+
+result<github_spec> read_github(const json::object& document) {
+  std::optional<failure> problem;
+  github_spec made;
+  auto spec = strict_reader{document, "", problem}.object("spec");
+  read_github_rules(spec, made.rules);
+  made.secret_token
+    = read_secret_key(spec.object("secretToken").object("secretKeyRef"));
+  if (auto token = spec.object("accessToken"); token.present())
+    made.access_token = read_secret_key(token.object("secretKeyRef"));
+  made.api = spec.string("githubAPIURL").value_or("");
+  if (made.api.empty())
+    made.api = "https://api.github.com";
+  if (auto why = problem_of_url(made.api); !why.empty())
+    spec.refuse("githubAPIURL", why);
+  while (made.api.ends_with('/'))
+    made.api.pop_back();
+  const auto* secure = spec.any("secure");
+  if (secure != nullptr && secure->is_bool())
+    made.is_secure = secure->get_bool();
+  if (problem)
+    return *problem;
+  return made;
+}
+
+class github_plan final : public source_plan {
+public:
+  github_plan(webhook_rules rules,
+              std::shared_ptr<const webhook_registration> registration)
+    : rules_(std::move(rules)), registration_(std::move(registration)) {}
+
+  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
+                                                  int64_t) const override {
+    std::vector<std::unique_ptr<source_lane>> lanes;
+    if (registration_)
+      lanes.push_back(make_registration(registration_, marks));
+    return lanes;
+  }
+
+  hook_answer receive(const hook_request& request,
+                      int64_t now_ms) const override {
+    return answer_webhook(rules_, request, now_ms);
+  }
+
+  std::vector<std::pair<std::string, std::string>> attributes() const override {
+    std::vector<std::pair<std::string, std::string>> made;
+    for (const auto& x : rules_.event_types)
+      if (x != "*")
+        made.emplace_back(github_event_type(x), github_event_source(rules_));
+    return made;
+  }
+
+  std::optional<http_call> farewell(const source_marks& marks,
+                                    int64_t) const override {
+    return registration_ ? remove_webhook(*registration_, marks)
+                         : std::optional<http_call>{};
+  }
+
+private:
+  webhook_rules rules_;
+  std::shared_ptr<const webhook_registration> registration_; ///< Null: none.
+};
+
+/// Where GitHub is to send the events; empty if nobody knows.
+std::string webhook_url(const json::object& document, const source_context& in,
+                        std::optional<bool> is_secure) {
+  auto colon = in.public_url.find("://");
+  if (colon == in.public_url.npos)
+    return {};
+  auto scheme = !is_secure   ? in.public_url.substr(0, colon)
+                : *is_secure ? "https"
+                             : "http";
+  auto rest = in.public_url.substr(colon);
+  while (rest.ends_with('/'))
+    rest.pop_back();
+  return scheme + rest + '/'
+         + std::string{string_at(document, "metadata.namespace")}
+         + "/githubsources/"
+         + std::string{string_at(document, "metadata.name")};
+}
+
+result<std::shared_ptr<const source_plan>>
+plan_github(const json::object& document, const source_context& in) {
+  auto spec = read_github(document);
+  if (!spec)
+    return spec.error();
+  auto space = string_at(document, "metadata.namespace");
+  auto secret = secret_value(in, space, spec->secret_token);
+  if (!secret)
+    return secret.error();
+  spec->rules.secret = std::move(*secret);
+  std::shared_ptr<webhook_registration> registration;
+  if (!spec->access_token.name.empty()) {
+    auto token = secret_value(in, space, spec->access_token);
+    if (!token)
+      return token.error();
+    registration = std::make_shared<webhook_registration>(webhook_registration{
+      spec->api, std::move(*token), webhook_url(document, in, spec->is_secure),
+      spec->rules});
+  }
+  return std::make_shared<const github_plan>(std::move(spec->rules),
+                                             std::move(registration));
+}
+
+result<void> admit_github(const json::object& given,
+                          const json::object* current) {
+  auto spec = read_github(given);
+  return spec ? admit_source(given, current) : spec.error();
+}
+
+} // namespace
+
+const resource_kind github_source_kind{
+  .group = "sources.knative.dev",
+  .version = "v1alpha1",
+  .name = "GitHubSource",
+  .plural = "githubsources",
+  .singular = "githubsource",
+  .about = "Sends an event for each call of a webhook at GitHub.",
+  .categories = shapes::source_categories,
+  .since = sources_protocol,
+  .fields = &github_parts::whole,
+  .columns = shapes::source_columns,
+  .role = kind_role::source,
+  .admit = admit_github,
+  .read_source = plan_github,
+};
+
+const resource_kind old_github_source_kind{
+  .group = "sources.eventing.knative.dev",
+  .version = "v1alpha1",
+  .name = "GitHubSource",
+  .plural = "githubsources",
+  .singular = "githubsource",
+  .about = "A GitHubSource in the form of 2019.",
+  .categories = shapes::source_categories,
+  .since = sources_protocol,
+  .fields = &github_parts::old_whole,
+  .columns = shapes::source_columns,
+  .role = kind_role::source,
+  .admit = admit_github,
+  .read_source = plan_github,
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,41 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/source/plan.hpp"
+
+/// Turns the requests of a GitHub webhook into events. Pure.
+namespace eventd::actors {
+
+/// Which requests a source takes.
+struct webhook_rules {
+  std::string owner;
+  std::string repository;               ///< Empty: all of the owner's.
+  std::vector<std::string> event_types; ///< "push"; "*" stands for all.
+  std::string secret;                   ///< Not empty.
+
+  /// "octokit/rest.js" or "octokit", as the user wrote it.
+  std::string origin() const;
+};
+
+/// What the events of a source have as their type and source.
+std::string github_event_type(std::string_view event);
+std::string github_event_source(const webhook_rules& rules);
+
+/// "sha256=" and 64 hex digits: how somebody who knows the secret signs a body,
+/// as `X-Hub-Signature-256` has it. Empty, and so never right, if OpenSSL
+/// cannot use the secret.
+std::string signature_of(std::string_view body, std::string_view secret);
+
+/// Checks a request and makes its event. Neither the secret nor a signature is
+/// in the answer.
+hook_answer answer_webhook(const webhook_rules& rules,
+                           const hook_request& request, int64_t now_ms);
+
+} // namespace eventd::actors

@@ -1,0 +1,13 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/kind/kind.hpp"
+
+/// GcpPubSubSource: messages of Google Cloud Pub/Sub, as events.
+namespace eventd::actors {
+
+extern const resource_kind pubsub_source_kind;
+
+} // namespace eventd::actors

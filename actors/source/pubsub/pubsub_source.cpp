@@ -1,0 +1,188 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "actors/kind/annotations.hpp"
+#include "actors/kind/check.hpp"
+#include "actors/kind/shapes.hpp"
+#include "actors/source/pubsub/pubsub.hpp"
+#include "actors/source/pubsub/pull_lane.hpp"
+#include "actors/source/secret_value.hpp"
+#include "actors/source/sink.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace pubsub_parts {
+
+constexpr std::string_view google_url = "https://pubsub.googleapis.com";
+
+constexpr auto spec_fields = std::to_array<field>({
+  {"googleCloudProject", &schemas::text,
+   "ID of the project that has the topic, such as my-project-1234.", 0, true},
+  {"topic", &schemas::text,
+   "ID of the topic, such as orders. eventd creates a subscription of its own.",
+   0, true},
+  {"gcpCredsSecret", &shapes::secret_key,
+   "The key of a service account, as the JSON file that Google Cloud makes. "
+   "The "
+   "account needs the role Pub/Sub Editor. Only a source with the annotation "
+   "eventd.dev/pubsub-url can do without it: the URL of an emulator, such as "
+   "http://127.0.0.1:8085."},
+  shapes::old_sink,
+  shapes::overrides,
+  {"serviceAccountName", &schemas::text, "Kept, but without an effect."},
+});
+constexpr schema spec{value_type::object, spec_fields};
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "Which messages come in, and where they go."},
+  shapes::status(shapes::source_status),
+});
+constexpr schema whole{value_type::object, fields};
+
+constexpr auto condition_names = std::to_array<resource_kind::renamed>({
+  {"Deployed", "Deployed"},
+  {"Deployed", "Subscribed"},
+});
+
+} // namespace pubsub_parts
+
+/// The object, before its Secret is looked up.
+struct pubsub_spec {
+  pull_order order;   ///< Without the key.
+  secret_key account; ///< Without a name: there is none.
+};
+
+/// Names in the API: the first is a letter, and none can leave the path.
+bool is_google_name(std::string_view x) {
+  auto is_letter
+    = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
+  return x.size() >= 3 && x.size() <= 255 && is_letter(x[0])
+         && std::ranges::all_of(x, [&](char c) {
+              return is_letter(c) || (c >= '0' && c <= '9') || c == '-'
+                     || c == '_' || c == '.' || c == '~' || c == '+';
+            });
+}
+
+std::string read_google_name(strict_reader& spec, std::string_view key) {
+  auto name = spec.string(key).value_or("");
+  // Projects of companies: "example.com:shop".
+  auto end = key == "topic" ? name.npos : name.find(':');
+  if (!is_google_name(name.substr(end == name.npos ? 0 : end + 1)))
+    spec.refuse(key, "'" + name + "' must be an ID, such as "
+                       + (key == "topic" ? "orders" : "my-project-1234")
+                       + ", and not a path");
+  return name;
+}
+
+result<pubsub_spec> read_pubsub(const json::object& document) {
+  std::optional<failure> problem;
+  pubsub_spec made;
+  auto& order = made.order;
+  auto spec = strict_reader{document, "", problem}.object("spec");
+  annotation_reader own{object_at(document, "metadata.annotations"), problem};
+  auto project = read_google_name(spec, "googleCloudProject");
+  auto topic = read_google_name(spec, "topic");
+  order.topic = "projects/" + project + "/topics/" + topic;
+  order.subscription = "projects/" + project + "/subscriptions/eventd-"
+                       + std::string{string_at(document, "metadata.uid")};
+  order.source = "//pubsub.googleapis.com/" + project + "/topics/" + topic;
+  auto url = own.text("pubsub-url");
+  order.api = url.value_or(std::string{pubsub_parts::google_url});
+  if (auto why = problem_of_url(order.api); !why.empty())
+    own.refuse("pubsub-url", why);
+  while (order.api.ends_with('/'))
+    order.api.pop_back();
+  if (auto account = spec.object("gcpCredsSecret"); account.present())
+    made.account = read_secret_key(account);
+  else if (!url)
+    spec.refuse("gcpCredsSecret",
+                "is required: which Secret has the key of the "
+                "service account?");
+  if (problem)
+    return *problem;
+  return made;
+}
+
+class pubsub_plan final : public source_plan {
+public:
+  explicit pubsub_plan(pull_order order)
+    : order_(std::make_shared<const pull_order>(std::move(order))) {}
+
+  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
+                                                  int64_t) const override {
+    std::vector<std::unique_ptr<source_lane>> lanes;
+    lanes.push_back(std::make_unique<pull_lane>(order_, marks));
+    return lanes;
+  }
+
+  std::vector<std::pair<std::string, std::string>> attributes() const override {
+    return {{std::string{pubsub_event_type}, order_->source}};
+  }
+
+  std::optional<http_call> farewell(const source_marks&,
+                                    int64_t now_ms) const override {
+    return remove_subscription(*order_, now_ms);
+  }
+
+private:
+  std::shared_ptr<const pull_order> order_;
+};
+
+result<std::shared_ptr<const source_plan>>
+plan_pubsub(const json::object& document, const source_context& in) {
+  auto spec = read_pubsub(document);
+  if (!spec)
+    return spec.error();
+  if (!spec->account.name.empty()) {
+    auto text = secret_value(in, string_at(document, "metadata.namespace"),
+                             spec->account);
+    if (!text)
+      return text.error();
+    auto key = read_google_key(*text);
+    if (!key)
+      return key.error();
+    spec->order.key = std::move(*key);
+  }
+  return std::make_shared<const pubsub_plan>(std::move(spec->order));
+}
+
+/// The subscription belongs to one topic for good.
+result<void> admit_pubsub(const json::object& given,
+                          const json::object* current) {
+  auto spec = read_pubsub(given);
+  if (!spec)
+    return spec.error();
+  for (const auto* path : {"spec.googleCloudProject", "spec.topic"})
+    if (current != nullptr
+        && string_at(given, path) != string_at(*current, path))
+      return immutable(path, std::string{string_at(*current, path)},
+                       std::string{string_at(given, path)});
+  return admit_source(given, current);
+}
+
+} // namespace
+
+const resource_kind pubsub_source_kind{
+  .group = "sources.eventing.knative.dev",
+  .version = "v1alpha1",
+  .name = "GcpPubSubSource",
+  .plural = "gcppubsubsources",
+  .singular = "gcppubsubsource",
+  .about
+  = "Sends an event for each message of a topic of Google Cloud Pub/Sub.",
+  .categories = shapes::source_categories,
+  .since = sources_protocol,
+  .fields = &pubsub_parts::whole,
+  .columns = shapes::source_columns,
+  .role = kind_role::source,
+  .admit = admit_pubsub,
+  .read_source = plan_pubsub,
+  .condition_names = pubsub_parts::condition_names,
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,163 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/github/registration.hpp"
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "actors/object/document.hpp"
+
+/// A namespace of its own: its short names stand in other tests, too.
+namespace eventd::actors::registrations {
+
+namespace {
+
+const std::string hooks = "https://api.github.com/repos/octo/hello/hooks";
+const std::string own_url = "https://events.example/prod/githubsources/octo";
+
+std::shared_ptr<webhook_registration> wanted() {
+  return std::make_shared<webhook_registration>(
+    webhook_registration{"https://api.github.com",
+                         "t0ken",
+                         own_url,
+                         {"octo", "hello", {"push", "issues"}, "hush"}});
+}
+
+/// "GET https://…", or what else the lane wants.
+std::string call_of(const source_step& step) {
+  if (const auto* request = std::get_if<outside_request>(&step))
+    if (const auto* call = std::get_if<http_call>(request))
+      return call->method + ' ' + call->url;
+  if (std::holds_alternative<emit_events>(step))
+    return "emit";
+  return std::holds_alternative<give_up>(step) ? "give up" : "sleep";
+}
+
+std::string body_of(const source_step& step) {
+  return std::get<http_call>(std::get<outside_request>(step)).body;
+}
+
+http_reply reply(int32_t status, std::string body = {}) {
+  return {status, {}, std::move(body), true};
+}
+
+/// What the lane does when GitHub answers like this, one after the other.
+std::vector<std::string> story_of(source_lane& lane,
+                                  const std::vector<http_reply>& replies) {
+  std::vector<std::string> calls;
+  for (const auto& x : replies) {
+    calls.push_back(call_of(lane.next(0)));
+    lane.take(x);
+  }
+  calls.push_back(call_of(lane.next(0)));
+  return calls;
+}
+
+using story = std::vector<std::string>;
+
+} // namespace
+
+TEST_CASE("a webhook is created once, and restored later", "[source][github]") {
+  auto lane = make_registration(wanted(), {});
+  CHECK(call_of(lane->next(0)) == "GET " + hooks + "?per_page=100");
+  lane->take(reply(200, R"([{"id":1,"config":{"url":"https://other"}}])"));
+  auto create = lane->next(0);
+  CHECK(call_of(create) == "POST " + hooks);
+  auto body = parse_document(body_of(create));
+  REQUIRE(body.has_value());
+  CHECK(string_at(*body, "config.url") == own_url);
+  CHECK(string_at(*body, "config.secret") == "hush");
+  CHECK(string_at(*body, "config.content_type") == "json");
+  CHECK(body->at("events") == json::array{"push", "issues"});
+  lane->take(reply(201, R"({"id":12})"));
+  auto stored = std::get<emit_events>(lane->next(0));
+  CHECK(stored.events.empty());
+  CHECK(stored.marks == source_marks{{"webhook", hooks + "/12"}});
+  auto due_ms = std::get<sleep_until>(lane->next(0)).at_ms;
+  CHECK(call_of(lane->next(due_ms - 1)) == "sleep");
+  CHECK(call_of(lane->next(due_ms)) == "PATCH " + hooks + "/12");
+  lane->take(reply(404));
+  CHECK(call_of(lane->next(due_ms)) == "GET " + hooks + "?per_page=100");
+}
+
+TEST_CASE("a webhook that is there is used again", "[source][github]") {
+  auto found = R"([{"id":3,"config":{"url":")" + own_url + R"("}}])";
+  struct row {
+    std::string mark;
+    std::vector<http_reply> replies;
+    story calls;
+  };
+  const row table[]{
+    {"",
+     {reply(200, found), reply(200, R"({"id":3})")},
+     {"GET " + hooks + "?per_page=100", "PATCH " + hooks + "/3", "emit"}},
+    {hooks + "/3", {reply(200, "{}")}, {"PATCH " + hooks + "/3", "sleep"}},
+    // The source was for another repository before.
+    {"https://api.github.com/repos/octo/old/hooks/2",
+     {reply(204), reply(200, "[]")},
+     {"DELETE https://api.github.com/repos/octo/old/hooks/2",
+      "GET " + hooks + "?per_page=100", "POST " + hooks}},
+    // The token is not for that server.
+    {"https://github.example/repos/octo/old/hooks/2",
+     {reply(200, "[]")},
+     {"GET " + hooks + "?per_page=100", "POST " + hooks}},
+  };
+  for (const auto& x : table) {
+    INFO(x.mark);
+    source_marks marks;
+    if (!x.mark.empty())
+      marks["webhook"] = x.mark;
+    CHECK(story_of(*make_registration(wanted(), marks), x.replies) == x.calls);
+  }
+}
+
+TEST_CASE("a webhook of an organization is in its own place",
+          "[source][github]") {
+  auto of = wanted();
+  of->rules.repository = "";
+  CHECK(call_of(make_registration(of, {})->next(0))
+        == "GET https://api.github.com/orgs/octo/hooks?per_page=100");
+}
+
+TEST_CASE("a source says why its webhook cannot be set up",
+          "[source][github]") {
+  struct row {
+    const char* reason;
+    int32_t status;
+    bool is_final;
+  };
+  const row table[]{
+    {"Unauthorized", 401, true},   {"Forbidden", 403, false},
+    {"Forbidden", 404, false},     {"WebhookFailed", 422, false},
+    {"WebhookFailed", 301, false}, {"WebhookFailed", 500, false},
+  };
+  for (const auto& x : table) {
+    INFO(x.status);
+    auto lane = make_registration(wanted(), {});
+    lane->next(0);
+    lane->take(reply(x.status, R"({"message":"Not today"})"));
+    auto why = std::get<give_up>(lane->next(0));
+    CHECK(why.reason == x.reason);
+    CHECK(why.is_final == x.is_final);
+    CHECK(why.message.find("Not today") != std::string::npos);
+    CHECK(why.message.find("t0ken") == std::string::npos);
+  }
+  auto unknown = wanted();
+  unknown->url = "";
+  auto why = std::get<give_up>(make_registration(unknown, {})->next(0));
+  CHECK(why.reason == "NoPublicURL");
+  CHECK(why.message.find("--public-url") != std::string::npos);
+}
+
+TEST_CASE("a source takes its webhook away, and no other", "[source][github]") {
+  auto of = wanted();
+  auto call = remove_webhook(*of, {{"webhook", hooks + "/12"}});
+  REQUIRE(call.has_value());
+  CHECK(call->method == "DELETE");
+  CHECK(call->url == hooks + "/12");
+  CHECK_FALSE(remove_webhook(*of, {}));
+  CHECK_FALSE(
+    remove_webhook(*of, {{"webhook", "https://api.github.com.evil/hooks/1"}}));
+}
+
+} // namespace eventd::actors::registrations

@@ -1,0 +1,203 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/pubsub/pull_lane.hpp"
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "tests/actors/source/pubsub/test_key.hpp"
+
+/// A namespace of its own: its short names stand in other tests, too.
+namespace eventd::actors::pulls {
+
+namespace {
+
+const std::string base = "http://p.example/v1/projects/shop/";
+
+pull_lane lane_of(std::optional<google_key> key = {},
+                  const source_marks& marks = {}) {
+  pull_order order{"http://p.example", "projects/shop/topics/orders",
+                   "projects/shop/subscriptions/eventd-1", "//orders",
+                   std::move(key)};
+  return {std::make_shared<const pull_order>(std::move(order)), marks};
+}
+
+http_reply reply(int32_t status, std::string body = {}, bool is_last = true) {
+  return {status, {}, std::move(body), is_last};
+}
+
+std::string messages(const std::vector<std::string>& ids, size_t bytes = 4) {
+  std::string text;
+  for (const auto& id : ids)
+    text += (text.empty() ? "" : ",") + (R"({"ackId":"ack-)" + id)
+            + R"(","message":{"messageId":")" + id + R"(","data":")"
+            + std::string(bytes, 'A') + R"("}})";
+  return R"({"receivedMessages":[)" + text + "]}";
+}
+
+/// "POST …:pull {…}", "emit 1,2", "sleep 500", or what else the lane wants.
+std::string told(const source_step& step) {
+  if (const auto* request = std::get_if<outside_request>(&step)) {
+    const auto* call = std::get_if<http_call>(request);
+    if (call == nullptr)
+      return "more";
+    auto path
+      = call->url.starts_with(base) ? call->url.substr(base.size()) : call->url;
+    return call->method + ' ' + path;
+  }
+  if (const auto* sleep = std::get_if<sleep_until>(&step))
+    return "sleep " + std::to_string(sleep->at_ms);
+  if (const auto* why = std::get_if<give_up>(&step))
+    return "give up " + why->reason;
+  std::string text = "emit";
+  for (const auto& x : std::get<emit_events>(step).events)
+    text += ' ' + x.id;
+  return text;
+}
+
+std::string body_of(const source_step& step) {
+  return std::get<http_call>(std::get<outside_request>(step)).body;
+}
+
+const std::string subscribe = "PUT subscriptions/eventd-1";
+const std::string pull = "POST subscriptions/eventd-1:pull";
+const std::string acknowledge = "POST subscriptions/eventd-1:acknowledge";
+
+} // namespace
+
+TEST_CASE("a message is acknowledged after its event is stored",
+          "[source][pubsub]") {
+  auto lane = lane_of();
+  auto step = lane.next(0);
+  CHECK(told(step) == subscribe);
+  CHECK(
+    body_of(step)
+    == R"({"topic":"projects/shop/topics/orders","ackDeadlineSeconds":60})");
+  lane.take(reply(409)); // It is there already.
+  step = lane.next(0);
+  CHECK(told(step) == pull);
+  CHECK(body_of(step) == R"({"maxMessages":100})");
+  auto text = messages({"1", "2"});
+  lane.take(reply(200, "", false));
+  CHECK(told(lane.next(0)) == "more");
+  lane.take(reply(200, text.substr(0, 30), false));
+  CHECK(told(lane.next(0)) == "more");
+  lane.take(reply(200, text.substr(30)));
+  CHECK(told(lane.next(10)) == "emit 1 2");
+  step = lane.next(20);
+  CHECK(told(step) == acknowledge);
+  CHECK(body_of(step) == R"({"ackIds":["ack-1","ack-2"]})");
+  lane.take(reply(200, "{}"));
+  CHECK(told(lane.next(30)) == pull);
+}
+
+TEST_CASE("a message that comes again is acknowledged, and not sent again",
+          "[source][pubsub]") {
+  auto lane = lane_of();
+  lane.next(0);
+  lane.take(reply(200));
+  lane.next(0);
+  lane.take(reply(200, messages({"1", "12"})));
+  auto marks = std::get<emit_events>(lane.next(0)).marks;
+  CHECK(marks == source_marks{{"messages", "1 12"}});
+  // The acknowledgement is lost, and the lane begins again.
+  auto later = lane_of({}, marks);
+  later.next(0);
+  later.take(reply(200));
+  later.next(0);
+  later.take(reply(200, messages({"12", "2", "1"})));
+  CHECK(body_of(later.next(0)) == R"({"ackIds":["ack-12","ack-1"]})");
+  later.take(reply(200));
+  CHECK(told(later.next(0)) == "emit 2");
+}
+
+TEST_CASE("an empty subscription is asked less and less often",
+          "[source][pubsub]") {
+  auto lane = lane_of();
+  lane.next(0);
+  lane.take(reply(200));
+  int64_t now_ms = 1'000'000;
+  for (auto pause_ms : {500, 1'000, 2'000, 4'000, 8'000, 10'000, 10'000}) {
+    CHECK(told(lane.next(now_ms)) == pull);
+    lane.take(reply(200, "{}"));
+    CHECK(told(lane.next(now_ms + 1))
+          == "sleep " + std::to_string(now_ms + pause_ms));
+    now_ms += pause_ms;
+  }
+  // A server that waits for messages itself is asked again at once.
+  CHECK(told(lane.next(now_ms)) == pull);
+  lane.take(reply(200, "{}"));
+  CHECK(told(lane.next(now_ms + 90'000)) == pull);
+  lane.take(reply(200, messages({"1"})));
+  CHECK(told(lane.next(now_ms + 90'001)) == "emit 1");
+}
+
+TEST_CASE("large messages are sent in several parts, and not too late",
+          "[source][pubsub]") {
+  auto lane = lane_of();
+  lane.next(0);
+  lane.take(reply(200));
+  lane.next(0);
+  lane.take(reply(200, messages({"1", "2", "3"}, 600'000)));
+  CHECK(told(lane.next(0)) == "emit 1");
+  CHECK(told(lane.next(40'000)) == acknowledge);
+  lane.take(reply(200));
+  CHECK(told(lane.next(50'000)) == "emit 2");
+  CHECK(told(lane.next(50'001)) == acknowledge);
+  lane.take(reply(400));
+  CHECK(told(lane.next(50'001)) == pull); // The third one comes again.
+}
+
+TEST_CASE("messages that are too large together come one by one",
+          "[source][pubsub]") {
+  auto lane = lane_of();
+  lane.next(0);
+  lane.take(reply(200));
+  lane.next(0);
+  lane.take(reply(200, std::string(17 << 20, ' '), false));
+  CHECK(told(lane.next(0)) == "sleep 500");
+  CHECK(body_of(lane.next(500)) == R"({"maxMessages":1})");
+  lane.take(reply(200, messages({"1"})));
+  lane.next(500);
+  lane.next(500);
+  lane.take(reply(200));
+  CHECK(body_of(lane.next(500)) == R"({"maxMessages":2})");
+}
+
+TEST_CASE("a service account gets a new token before the old one ends",
+          "[source][pubsub]") {
+  auto lane = lane_of(*read_google_key(tests::test_key_file("http://t/")));
+  CHECK(told(lane.next(0)) == "POST http://t/");
+  lane.take(reply(200, R"({"access_token":"t0ken","expires_in":3599})"));
+  auto step = lane.next(0);
+  CHECK(told(step) == subscribe);
+  const auto& call = std::get<http_call>(std::get<outside_request>(step));
+  CHECK(
+    call.headers.back()
+    == std::pair<std::string, std::string>{"Authorization", "Bearer t0ken"});
+  lane.take(reply(200));
+  CHECK(told(lane.next(3'538'999)) == pull);
+  lane.take(reply(200));
+  CHECK(told(lane.next(3'539'000)) == "POST http://t/");
+}
+
+TEST_CASE("a source says what Google refuses", "[source][pubsub]") {
+  struct row {
+    int32_t status;
+    const char* reason;
+  };
+  for (const auto& x : {row{401, "Unauthorized"},
+                        {403, "Forbidden"},
+                        {404, "NotFound"},
+                        {500, "PubSubFailed"}}) {
+    auto lane = lane_of();
+    lane.next(0);
+    lane.take(reply(x.status, R"({"error":{"message":"Not today"}})"));
+    auto why = std::get<give_up>(lane.next(0));
+    CHECK(why.reason == x.reason);
+    CHECK_FALSE(why.is_final);
+    CHECK(why.message.find("Not today") != std::string::npos);
+  }
+}
+
+} // namespace eventd::actors::pulls

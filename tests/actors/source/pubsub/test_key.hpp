@@ -1,0 +1,17 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <string>
+#include <string_view>
+
+/// A key of a service account that is made when it is first asked for.
+namespace eventd::tests {
+
+/// The JSON file of the account eventd@shop.example.
+std::string test_key_file(std::string_view token_url);
+
+bool is_signed_by_test_key(std::string_view text, std::string_view signature);
+
+} // namespace eventd::tests
