@@ -1,0 +1,109 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <array>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/shapes.hpp"
+#include "actors/source/container/container.hpp"
+#include "actors/source/container/program_spec.hpp"
+#include "actors/source/plan.hpp"
+#include "actors/source/sink.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace binding_parts {
+
+constexpr auto subject_fields = std::to_array<field>({
+  {"apiVersion", &schemas::text, "Version of the object, such as apps/v1.", 0,
+   true},
+  {"kind", &schemas::text, "Kind of the object, such as Deployment.", 0, true},
+  {"name", &schemas::text, "Name of the object."},
+  {"namespace", &schemas::text,
+   "Its namespace. It must be that of the SinkBinding, which is the default."},
+  {"selector", &schemas::open_object,
+   "Labels of the objects, if they are not named."},
+});
+constexpr schema subject{value_type::object, subject_fields};
+constexpr auto spec_fields = std::to_array<field>({
+  {"subject", &subject, "What sends the events.", 0, true},
+  shapes::sink,
+  shapes::overrides,
+});
+constexpr schema spec{value_type::object, spec_fields};
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "What is to know about which sink."},
+  shapes::status(shapes::source_status),
+});
+constexpr schema whole{value_type::object, fields};
+
+constexpr auto aliases
+  = std::to_array<std::string_view>({"v1beta1", "v1alpha2"});
+constexpr auto condition_names = std::to_array<resource_kind::renamed>({
+  {"Deployed", "SinkBindingAvailable"},
+});
+
+} // namespace binding_parts
+
+result<void> admit_binding(const json::object& given,
+                           const json::object* current) {
+  std::optional<failure> problem;
+  auto spec = strict_reader{given, "", problem}.object("spec");
+  auto subject = spec.object("subject");
+  if (subject.has("name") == subject.has("selector"))
+    subject.refuse("must have either a name or a selector");
+  auto space = string_at(given, "metadata.namespace");
+  if (subject.string("namespace").value_or(std::string{space}) != space)
+    subject.refuse("namespace", "must be '" + std::string{space}
+                                  + "', as that of the SinkBinding");
+  if (problem)
+    return *problem;
+  return admit_source(given, current);
+}
+
+/// There is never a plan: what the subject needs, eventd cannot set from
+/// outside. So the condition says what is left to do.
+result<std::shared_ptr<const source_plan>>
+plan_binding(const json::object& document, const source_context& in) {
+  const auto& subject = object_at(document, "spec.subject");
+  auto kind = std::string{string_at(subject, "kind")};
+  auto name = std::string{string_at(subject, "name")};
+  auto who = name.empty() ? "each " + kind + " with the labels of the selector"
+                          : kind + ' ' + name;
+  if (kind_of_manifest(string_at(subject, "apiVersion"), kind)
+      && kind.ends_with("Source"))
+    return failure{ec::invalid_resource,
+                   who + " has a sink of its own, in spec.sink: set it there",
+                   "SubjectHasSink"};
+  auto set = "K_SINK=" + in.sink_url;
+  if (!object_at(document, "spec.ceOverrides.extensions").empty())
+    set += " and K_CE_OVERRIDES=" + overrides_of(document);
+  return failure{ec::invalid_resource,
+                 "eventd does not run " + who + ": start it with " + set,
+                 "SubjectNotRun"};
+}
+
+} // namespace
+
+const resource_kind sink_binding_kind{
+  .group = "sources.knative.dev",
+  .version = "v1",
+  .name = "SinkBinding",
+  .plural = "sinkbindings",
+  .singular = "sinkbinding",
+  .about = "Finds the address of a sink for a program that runs elsewhere.",
+  .categories = shapes::source_categories,
+  .aliases = binding_parts::aliases,
+  .since = sources_protocol,
+  .fields = &binding_parts::whole,
+  .columns = shapes::source_columns,
+  .role = kind_role::source,
+  .admit = admit_binding,
+  .read_source = plan_binding,
+  .condition_names = binding_parts::condition_names,
+};
+
+} // namespace eventd::actors

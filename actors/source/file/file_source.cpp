@@ -1,0 +1,190 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/file/file_source.hpp"
+
+#include <array>
+#include <utility>
+
+#include "actors/object/duration.hpp"
+#include "actors/source/file/arrival_lane.hpp"
+#include "actors/source/file/line_lane.hpp"
+#include "actors/source/file/line_text.hpp"
+#include "actors/source/sink.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace file_parts {
+
+constexpr auto modes = std::to_array<std::string_view>({"Arrival", "Lines"});
+constexpr schema mode{value_type::text, {}, nullptr, {}, modes};
+
+constexpr auto spec_fields = std::to_array<field>({
+  {"directory", &schemas::text,
+   "Absolute path of the directory to look in. Directories below it are left "
+   "alone. It must be in one that eventd may read: --file-dir.",
+   0, true},
+  {"pattern", &schemas::text,
+   "Names of the files, as in a shell: *.csv, app.log, data-[0-9]*. By "
+   "default, all but those that begin with a dot."},
+  {"mode", &mode,
+   "Arrival, the default: an event for each file that is complete. Lines: an "
+   "event for each line, also of those that are added later."},
+  {"content", &schemas::boolean,
+   "Of Arrival: whether events have the content of the file as their data, if "
+   "it has at most 1 MiB. By default, they only tell about it."},
+  {"contentType", &schemas::text,
+   "Media type of the data. By default, application/octet-stream for a file, "
+   "and text/plain for a line."},
+  {"encoding", &schemas::text,
+   "Of Lines: encoding of the files, such as Shift_JIS; see iconv --list. By "
+   "default, UTF-8 or UTF-16 as their byte-order mark says. Without a mark, a "
+   "line is UTF-8 or else Windows-1252."},
+  {"settle", &schemas::duration,
+   "A file that has not changed for so long is complete, and so is a last line "
+   "without an end. By default, PT2S."},
+  shapes::sink,
+  shapes::overrides,
+  shapes::node_name,
+});
+constexpr schema spec{value_type::object, spec_fields};
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "Which files are read, and where the events go."},
+  shapes::status(shapes::source_status),
+});
+constexpr schema whole{value_type::object, fields};
+
+constexpr auto columns = std::to_array<column>({
+  name_column,
+  {"Directory", "spec.directory", "Where the files are."},
+  {"Sink", "status.sinkUri", "Where the events go."},
+  age_column,
+  ready_column,
+  reason_column,
+});
+constexpr auto categories = std::to_array<std::string_view>({"all", "sources"});
+
+constexpr int64_t settle_max_ms = 86'400'000;
+constexpr size_t pattern_bytes_max = 255;
+
+} // namespace file_parts
+
+/// "/srv/in" of "/srv/in/"; empty if the path is not absolute or has a "..".
+std::string clean_directory(std::string path) {
+  while (path.size() > 1 && path.ends_with('/'))
+    path.pop_back();
+  auto is_bad = !path.starts_with('/') || path.find('\0') != path.npos
+                || (path + '/').find("/../") != path.npos;
+  return is_bad ? "" : path;
+}
+
+void read_text_fields(strict_reader& spec, file_spec& made) {
+  made.content_type = spec.string("contentType").value_or("");
+  auto slash = made.content_type.find('/');
+  if (!made.content_type.empty()
+      && (slash == 0 || slash >= made.content_type.size() - 1))
+    spec.refuse("contentType", "must be a media type, such as text/csv");
+  made.encoding = spec.string("encoding").value_or("");
+  if (made.encoding.empty())
+    return;
+  if (!made.lines)
+    spec.refuse("encoding", "is only for mode Lines: without it, the content "
+                            "of a file stays as it is");
+  else if (!form_of_encoding(made.encoding))
+    spec.refuse("encoding", "'" + made.encoding
+                              + "' is not an encoding that eventd can read "
+                                "lines in; use one of iconv --list, and for "
+                                "UTF-16 say UTF-16LE or UTF-16BE");
+}
+
+result<file_spec> read_file_spec(const json::object& document) {
+  std::optional<failure> problem;
+  auto spec = strict_reader{document, "", problem}.object("spec");
+  file_spec made;
+  made.uid = string_at(document, "metadata.uid");
+  made.source = "/apis/eventd.dev/v1/namespaces/"
+                + std::string{string_at(document, "metadata.namespace")}
+                + "/filesources/"
+                + std::string{string_at(document, "metadata.name")};
+  made.directory = clean_directory(spec.string("directory").value_or(""));
+  if (made.directory.empty())
+    spec.refuse("directory", "must be an absolute path without '..'");
+  made.pattern = spec.string("pattern").value_or(made.pattern);
+  if (made.pattern.empty() || made.pattern.find('/') != std::string::npos
+      || made.pattern.size() > file_parts::pattern_bytes_max)
+    spec.refuse("pattern", "must match the name of a file, such as *.csv; the "
+                           "directory has a field of its own");
+  made.lines = spec.string("mode").value_or("") == "Lines";
+  const auto* content = spec.any("content");
+  made.content = content && content->is_bool() && content->get_bool();
+  if (made.content && made.lines)
+    spec.refuse("content", "is only for mode Arrival: the data of a line is "
+                           "always its text");
+  if (auto ms = parse_duration(spec.string("settle").value_or("")))
+    made.settle_ms = *ms;
+  if (made.settle_ms > file_parts::settle_max_ms)
+    spec.refuse("settle", "must be at most a day");
+  read_text_fields(spec, made);
+  if (problem)
+    return *problem;
+  return made;
+}
+
+class file_plan final : public source_plan {
+public:
+  explicit file_plan(file_spec spec)
+    : spec_(std::make_shared<const file_spec>(std::move(spec))) {}
+
+  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
+                                                  int64_t) const override {
+    std::vector<std::unique_ptr<source_lane>> lanes;
+    lanes.push_back(spec_->lines ? make_line_lane(spec_, marks)
+                                 : make_arrival_lane(spec_, marks));
+    return lanes;
+  }
+
+  std::vector<std::pair<std::string, std::string>> attributes() const override {
+    return {{std::string{spec_->lines ? line_event_type : arrival_event_type},
+             spec_->source}};
+  }
+
+private:
+  std::shared_ptr<const file_spec> spec_;
+};
+
+result<std::shared_ptr<const source_plan>>
+plan_files(const json::object& document, const source_context&) {
+  auto spec = read_file_spec(document);
+  if (!spec)
+    return failure{ec::invalid_resource, spec.error().detail, "InvalidSpec"};
+  return std::make_shared<const file_plan>(std::move(*spec));
+}
+
+result<void> admit_files(const json::object& given,
+                         const json::object* current) {
+  auto spec = read_file_spec(given);
+  return spec ? admit_source(given, current) : result<void>{spec.error()};
+}
+
+} // namespace
+
+const resource_kind file_source_kind{
+  .group = "eventd.dev",
+  .version = "v1",
+  .name = "FileSource",
+  .plural = "filesources",
+  .singular = "filesource",
+  .about = "Sends an event for each file that arrives in a directory, or for "
+           "each line of its files.",
+  .categories = file_parts::categories,
+  .since = sources_protocol,
+  .fields = &file_parts::whole,
+  .columns = file_parts::columns,
+  .role = kind_role::source,
+  .admit = admit_files,
+  .read_source = plan_files,
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,13 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/kind/kind.hpp"
+
+namespace eventd::actors {
+
+/// FileSource: files that arrive in a folder, or the lines that they get.
+extern const resource_kind file_source_kind;
+
+} // namespace eventd::actors

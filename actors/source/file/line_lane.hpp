@@ -1,0 +1,24 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <memory>
+#include <string_view>
+
+#include "actors/source/file/file_spec.hpp"
+#include "actors/source/plan.hpp"
+
+namespace eventd::actors {
+
+inline constexpr std::string_view line_event_type = "dev.eventd.file.line";
+
+/// Bytes of a log that are read at a time. More than its longest line.
+inline constexpr size_t log_piece_bytes = size_t{1} << 20;
+
+/// Sends each line that is written to the files of a folder. Pure.
+std::unique_ptr<source_lane>
+make_line_lane(std::shared_ptr<const file_spec> spec,
+               const source_marks& marks);
+
+} // namespace eventd::actors

@@ -1,0 +1,178 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "actors/source/event_text.hpp"
+#include "actors/source/file/file_spec.hpp"
+#include "actors/source/plan.hpp"
+
+namespace eventd::tests {
+
+/// A folder in memory, and a lane that reads it as SOURCE and OUTSIDE let it.
+class fake_folder {
+public:
+  struct file {
+    std::string bytes;
+    uint64_t inode = 0;
+    int64_t changed_ms = 0;
+    int64_t born_ms = 0;
+    std::string problem;
+  };
+  using make_lane = std::function<std::unique_ptr<actors::source_lane>(
+    std::shared_ptr<const actors::file_spec>, const actors::source_marks&)>;
+
+  explicit fake_folder(make_lane make, actors::file_spec given = {})
+    : spec(std::move(given)), make_(std::move(make)) {
+    spec.uid = "uid-1";
+    spec.source = "/source";
+    spec.directory = "/in";
+  }
+
+  void write(const std::string& name, const std::string& bytes) {
+    auto [at, is_new] = files.try_emplace(name);
+    if (is_new) {
+      at->second.inode = next_inode++;
+      at->second.born_ms = now_ms;
+    }
+    at->second.bytes = bytes;
+    at->second.changed_ms = now_ms;
+  }
+  void append(const std::string& name, const std::string& bytes) {
+    write(name, files[name].bytes + bytes);
+  }
+  void rename(const std::string& from, const std::string& to) {
+    auto x = files.extract(from);
+    x.key() = to;
+    files.erase(to);
+    files.insert(std::move(x));
+  }
+
+  /// The lane ends, and another goes on from the marks.
+  void restart() { lane_.reset(); }
+
+  /// Runs the lane until it waits for a change, and says what came.
+  std::vector<actors::source_event> look() {
+    if (!lane_)
+      lane_ = make_(std::make_shared<const actors::file_spec>(spec), marks);
+    std::vector<actors::source_event> all;
+    auto has_listed = false;
+    for (auto steps = 0; steps < 100'000; ++steps) {
+      auto step = lane_->next(now_ms);
+      if (auto* wait = std::get_if<actors::await_change>(request_of(step))) {
+        wait_ms = wait->wait_ms;
+        if (std::exchange(has_listed, true))
+          return all;
+        lane_->take(list());
+      } else if (auto* read
+                 = std::get_if<actors::read_file>(request_of(step))) {
+        lane_->take(piece_of(*read));
+      } else {
+        auto& made = std::get<actors::emit_events>(step);
+        CHECK(made.events.size() <= actors::emitted_events_max);
+        ++batches;
+        if (loses_next_marks && !made.events.empty()) {
+          loses_next_marks = false;
+          restart();
+          return std::move(made.events);
+        }
+        actors::update(marks, made.marks);
+        std::ranges::move(made.events, std::back_inserter(all));
+      }
+    }
+    FAIL("the lane never waits");
+    return all;
+  }
+
+  /// The same after some time.
+  std::vector<actors::source_event> look_after(int64_t ms) {
+    now_ms += ms;
+    return look();
+  }
+
+  /// The data of the events, with a bar behind each.
+  static std::string text_of(const std::vector<actors::source_event>& events) {
+    std::string out;
+    for (const auto& x : events)
+      out += x.data + '|';
+    return out;
+  }
+  std::string lines() { return text_of(look()); }
+  std::string lines_after(int64_t ms) { return text_of(look_after(ms)); }
+
+  actors::file_spec spec;
+  std::map<std::string, file> files;
+  actors::source_marks marks;
+  int64_t now_ms = 1'767'323'045'678;
+  int64_t wait_ms = 0; ///< How long the lane waits for a change.
+  uint64_t next_inode = 100;
+  int batches = 0;
+  /// The next events get to their sink, and then the node dies.
+  bool loses_next_marks = false;
+  /// Happens once between a listing and the next read.
+  std::function<void()> before_read;
+
+private:
+  static actors::outside_request* request_of(actors::source_step& step) {
+    static actors::outside_request none = actors::http_call{};
+    auto* found = std::get_if<actors::outside_request>(&step);
+    return found ? found : &none;
+  }
+
+  actors::folder_listing list() const {
+    actors::folder_listing made;
+    for (const auto& [name, x] : files)
+      made.files.push_back(
+        {name, x.inode, x.bytes.size(), x.changed_ms, x.born_ms});
+    made.version = 1;
+    return made;
+  }
+
+  actors::file_piece piece_of(const actors::read_file& wanted) {
+    if (auto happen = std::exchange(before_read, {}))
+      happen();
+    actors::file_piece made;
+    auto found = files.find(wanted.path.substr(spec.directory.size() + 1));
+    if (found == files.end()) {
+      made.problem = "No such file or directory";
+      return made;
+    }
+    const auto& x = found->second;
+    made.problem = x.problem;
+    if (!x.problem.empty())
+      return made;
+    made.size = x.bytes.size();
+    made.bytes
+      = x.bytes.substr(std::min(wanted.offset, made.size), wanted.bytes_max);
+    made.inode = x.inode;
+    made.changed_ms = x.changed_ms;
+    if (wanted.digest)
+      made.sha256 = "digest-of-" + x.bytes.substr(0, 8);
+    return made;
+  }
+
+  make_lane make_;
+  std::unique_ptr<actors::source_lane> lane_;
+};
+
+/// An attribute of an event; empty: it has none.
+inline std::string attribute_of(const actors::source_event& event,
+                                std::string_view name) {
+  for (const auto& [key, value] : event.attributes)
+    if (key == name)
+      return value;
+  return {};
+}
+
+} // namespace eventd::tests

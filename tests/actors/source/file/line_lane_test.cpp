@@ -1,0 +1,234 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/file/line_lane.hpp"
+
+#include <set>
+#include <string>
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "actors/source/file/line_text.hpp"
+#include "tests/actors/source/file/fake_folder.hpp"
+
+using namespace eventd;
+using namespace eventd::actors;
+using namespace eventd::tests;
+using namespace std::string_literals;
+
+TEST_CASE("each line of a log is an event, also after a restart",
+          "[source][files]") {
+  fake_folder in{make_line_lane};
+  in.write("app.log", "one\ntwo\r\n\nthr");
+  auto events = in.look();
+  CHECK(in.text_of(events) == "one|two||");
+  REQUIRE(events.size() == 3);
+  CHECK(events[0].type == "dev.eventd.file.line");
+  CHECK(events[0].kind == data_kind::text);
+  CHECK(events[0].attributes
+        == std::vector<std::pair<std::string, std::string>>{
+          {"subject", "app.log"}, {"datacontenttype", "text/plain"}});
+  CHECK(events[1].id == events[0].id.substr(0, 17) + "4");
+  in.restart();
+  in.append("app.log", "ee\nfour\n");
+  CHECK(in.lines() == "three|four|");
+  CHECK(in.lines_after(60'000) == "");
+}
+
+TEST_CASE("a last line without an end counts once nothing follows it",
+          "[source][files]") {
+  fake_folder in{make_line_lane};
+  in.write("a", "one\ntwo");
+  CHECK(in.lines() == "one|");
+  CHECK(in.wait_ms == 2'000);
+  CHECK(in.lines_after(1'999) == "");
+  CHECK(in.lines_after(1) == "two|");
+  CHECK(in.wait_ms == folder_wait_ms);
+  // Its end comes late: that is no empty line.
+  in.append("a", "\n");
+  CHECK(in.lines() == "");
+  in.append("a", "\nthree\n");
+  CHECK(in.lines() == "|three|");
+}
+
+TEST_CASE("a log may be renamed, emptied or replaced, and no line is lost or "
+          "doubled",
+          "[source][files]") {
+  for (const auto* pattern : {"*", "app.log"}) {
+    for (auto is_down : {false, true}) {
+      INFO(pattern << (is_down ? ", while no node runs" : ""));
+      fake_folder in{make_line_lane};
+      in.spec.pattern = pattern;
+      in.write("app.log", "1\n2\n");
+      CHECK(in.lines() == "1|2|");
+      auto pause = [&] {
+        if (is_down)
+          in.restart();
+      };
+      pause();
+      in.append("app.log", "3\n"); // Renamed before it was read.
+      in.rename("app.log", "app.log.1");
+      in.write("app.log", "4\n5\n6\n7\n");
+      CHECK(in.lines() == "3|4|5|6|7|");
+      pause();
+      in.rename("app.log.1", "app.log.2");
+      in.rename("app.log", "app.log.1");
+      in.append("app.log.1", "8\n"); // By a program that still has it open.
+      in.write("app.log", "9\n");
+      CHECK(in.lines() == "8|9|");
+      pause();
+      in.append("app.log", "10\n"); // Copied before it was read, and emptied.
+      in.write("app.log.3", in.files["app.log"].bytes);
+      in.write("app.log", "11\n12\n");
+      CHECK(in.lines() == "10|11|12|");
+      pause();
+      in.write("app.log", "");
+      CHECK(in.lines() == "");
+      pause();
+      in.write("app.log", "13\n");
+      CHECK(in.lines() == "13|");
+      pause();
+      auto inode = in.files["app.log"].inode; // The next file gets the same.
+      in.files.erase("app.log");
+      in.write("app.log", "14\n15\n16\n17\n");
+      in.files["app.log"].inode = inode;
+      CHECK(in.lines() == "14|15|16|17|");
+      pause();
+      auto copy = in.files["app.log"].bytes; // As rsync replaces it.
+      in.files.erase("app.log");
+      in.write("app.log", copy + "18\n");
+      CHECK(in.lines() == "18|");
+      CHECK(in.lines_after(60'000) == "");
+    }
+  }
+}
+
+TEST_CASE("a log that is renamed just before it is read keeps its place",
+          "[source][files]") {
+  for (auto has_next : {false, true}) {
+    fake_folder in{make_line_lane};
+    in.write("app.log", "1\n2\n");
+    CHECK(in.lines() == "1|2|");
+    in.append("app.log", "3\n");
+    in.before_read = [&] {
+      in.rename("app.log", "app.log.1");
+      if (has_next)
+        in.write("app.log", "4\n");
+    };
+    auto lines = in.lines() + in.lines();
+    CHECK(lines == (has_next ? "3|4|" : "3|"));
+  }
+}
+
+TEST_CASE("a copy that is still being written is not taken for a new log",
+          "[source][files]") {
+  fake_folder in{make_line_lane};
+  in.write("app.log", "1\n2\n3\n");
+  CHECK(in.lines() == "1|2|3|");
+  in.write("app.log.1", "1\n2");
+  CHECK(in.lines_after(100) == "");
+  in.write("app.log.1", "1\n2\n3\n4\n");
+  CHECK(in.lines_after(100) == "4|");
+  // What only has a similar name is read after a while.
+  in.write("app.log.new", "a\n");
+  CHECK(in.lines_after(100) == "");
+  CHECK(in.lines_after(2'000) == "a|");
+}
+
+TEST_CASE("the same line has the same id after a crash, a new one has its own",
+          "[source][files]") {
+  fake_folder in{make_line_lane};
+  std::set<std::string> ids;
+  auto crash = [&] {
+    in.loses_next_marks = true;
+    auto first = in.look();
+    auto again = in.look();
+    REQUIRE(first.size() == 1);
+    REQUIRE(again.size() == 1);
+    CHECK(first[0].id == again[0].id);
+    CHECK(ids.insert(first[0].id).second);
+  };
+  in.write("a", "x\n");
+  crash();
+  in.append("a", "x\n");
+  crash();
+  in.write("a", "x\n"); // Emptied, and the same once more.
+  crash();
+  in.files.erase("a");
+  CHECK(in.lines_after(1'000) == "");
+  CHECK(in.marks.empty());
+  --in.next_inode;
+  in.write("a", "x\n");
+  crash();
+  in.spec.uid = "uid-2"; // Another FileSource reads it again.
+  in.marks.clear();
+  in.restart();
+  crash();
+}
+
+TEST_CASE("text in any encoding becomes UTF-8, and anything else stays",
+          "[source][files]") {
+  struct row {
+    std::string encoding;
+    std::string first;
+    std::string more;
+    std::string lines;
+  };
+  for (const auto& x : std::initializer_list<row>{
+         {"", "\xef\xbb\xbfé\n", "€\n", "é|€|"},
+         {"", "\xff\xfe\xe9\0\n\0"s, "\xac\x20\r\0\n\0"s, "é|€|"},
+         {"", "\xfe\xff\0\xe9\0\n"s, "\x20\xac\0\r\0\n"s, "é|€|"},
+         {"", "caf\xe9\n", "é\n", "café|é|"},
+         {"UTF-16LE", "a\0\n\0"s, "b\0\n\0"s, "a|b|"},
+         {"SHIFT_JIS", "\x83\x65\n", "a\n", "テ|a|"},
+         {"", "\x81\xff\n", "a\n", "\x81\xff|a|"},
+       }) {
+    fake_folder in{make_line_lane};
+    in.spec.encoding = x.encoding;
+    in.write("a", x.first);
+    auto lines = in.lines();
+    in.restart();
+    in.append("a", x.more);
+    CHECK(lines + in.lines() == x.lines);
+  }
+  fake_folder in{make_line_lane};
+  in.write("a", "\x81\xff\n");
+  CHECK(in.look().at(0).kind == data_kind::binary);
+}
+
+TEST_CASE("a line that is too long comes in parts", "[source][files]") {
+  fake_folder in{make_line_lane};
+  in.write("a", std::string(2 * line_bytes_max + 5, 'x') + "\nend\n");
+  auto events = in.look();
+  REQUIRE(events.size() == 4);
+  CHECK(events[0].data.size() == line_bytes_max);
+  CHECK(attribute_of(events[0], "continued") == "true");
+  CHECK(attribute_of(events[1], "continued") == "true");
+  CHECK(events[2].data == "xxxxx");
+  CHECK(attribute_of(events[2], "continued") == "");
+  CHECK(events[3].data == "end");
+}
+
+TEST_CASE("long logs come in batches, each with its place", "[source][files]") {
+  fake_folder in{make_line_lane};
+  std::string line(99, 'x');
+  std::string all;
+  for (auto i = 0; i < 30'000; ++i)
+    all += line + '\n';
+  in.write("a", all);
+  in.write("b", "b\n");
+  CHECK(in.look().size() == 30'001);
+  CHECK(in.batches >= 31);
+  CHECK(in.marks.size() == 2);
+  CHECK(in.marks["a"].starts_with("3000000 "));
+}
+
+TEST_CASE("a log that cannot be read holds up no other", "[source][files]") {
+  fake_folder in{make_line_lane};
+  in.write("a", "a\n");
+  in.write("b", "b\n");
+  in.files["a"].problem = "Permission denied";
+  CHECK(in.lines() == "b|");
+  in.files["a"].problem = "";
+  CHECK(in.lines_after(file_retry_ms) == "a|");
+}

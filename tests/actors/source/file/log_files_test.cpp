@@ -1,0 +1,76 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/file/log_files.hpp"
+
+#include <memory>
+#include <string>
+
+#include <catch2/catch_test_macros.hpp>
+
+using namespace eventd::actors;
+
+namespace {
+
+/// Logs of a source that was at the given places.
+log_files logs_of(const source_marks& marks, std::string pattern = "*") {
+  file_spec spec;
+  spec.pattern = std::move(pattern);
+  return {std::make_shared<const file_spec>(std::move(spec)), marks};
+}
+
+/// Reads all of the next file that is due; empty: there is none.
+std::string read_next(log_files& logs, int64_t now_ms) {
+  auto* next = logs.next(now_ms);
+  if (!next)
+    return {};
+  next->second.offset = next->second.size;
+  return next->first;
+}
+
+} // namespace
+
+TEST_CASE("marks follow a log to its new name, and end with its file",
+          "[source][files]") {
+  auto logs = logs_of({{"a", "10 stamp 7 1 0"}, {"b", "20 stamp 8 2 3"}});
+  logs.update({{"a", 3, 5}, {"b", 1, 10}, {"c", 2, 20}}, 0);
+  CHECK(logs.take_marks()
+        == source_marks{
+          {"a", ""}, {"b", "10 stamp 7 1 0"}, {"c", "20 stamp 8 2 3"}});
+  logs.update({{"b", 1, 10}}, 0);
+  CHECK(logs.take_marks() == source_marks{{"c", ""}});
+  logs.update({}, 0);
+  CHECK(logs.take_marks() == source_marks{{"b", ""}});
+}
+
+TEST_CASE("marks that say nothing about a log are removed", "[source][files]") {
+  for (const auto* bad :
+       {"5120 1767323045678 131 0f3a5c7e9b1d2f40", "x stamp 7 1 0",
+        "10 stamp 7 1 9", "10 stamp 7 1", "0 stamp 7 1 0", "10 s 7 1 0 0"}) {
+    INFO(bad);
+    CHECK(logs_of({{"a", bad}}).take_marks() == source_marks{{"a", ""}});
+  }
+}
+
+TEST_CASE("the log that was written to first is read first",
+          "[source][files]") {
+  auto logs = logs_of({{"b", "10 stamp 7 1 0"}});
+  logs.update({{"a", 3, 5, 30},
+               {"b", 4, 5, 40, 2},
+               {"c", 5, 5, 40, 1},
+               {"d", 1, 20, 40, 9},
+               {"e", 6, 0, 10}},
+              0);
+  CHECK(read_next(logs, 0) == "a");
+  CHECK(read_next(logs, 0) == "d"); // It was "b" before.
+  CHECK(read_next(logs, 0) == "c");
+  CHECK(read_next(logs, 0) == "b");
+  CHECK(read_next(logs, 0) == "");
+}
+
+TEST_CASE("a file with two names is read once", "[source][files]") {
+  auto logs = logs_of({});
+  logs.update({{"a", 1, 5}, {"b", 1, 5}}, 0);
+  CHECK(read_next(logs, 0) == "a");
+  CHECK(read_next(logs, 0) == "");
+}
