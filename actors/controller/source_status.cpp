@@ -1,0 +1,52 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/controller/source_status.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+condition runs(const source_facts& facts) {
+  condition made;
+  made.type = "Deployed";
+  auto set = [&made](condition_status status, std::string reason,
+                     std::string message) {
+    made.status = status;
+    made.reason = std::move(reason);
+    made.message = std::move(message);
+    return made;
+  };
+  if (facts.deleting)
+    return set(condition_status::no, "Deleting", "the source is being deleted");
+  if (!facts.sink.ok())
+    return set(condition_status::no, "SinkNotReady",
+               "the source waits for its sink");
+  const auto& report = facts.report;
+  if (!report || report->standing == source_standing::starting)
+    return set(condition_status::unknown, "Starting",
+               facts.node.empty() ? "the source is being started"
+                                  : "the source waits for node " + facts.node
+                                      + ", to which it is bound");
+  if (report->standing != source_standing::running)
+    return set(condition_status::no, report->reason, report->message);
+  return set(condition_status::yes, {}, {});
+}
+
+} // namespace
+
+standing standing_of(const source_facts& facts) {
+  standing made;
+  condition sink{"SinkProvided", condition_status::yes, {}, {}, false};
+  if (!facts.sink.ok())
+    sink = {"SinkProvided", condition_status::no, facts.sink.reason,
+            "spec.sink: " + facts.sink.message, false};
+  made.conditions = {sink, runs(facts)};
+  if (facts.report)
+    made.status = facts.report->status;
+  if (facts.sink.ok())
+    made.status["sinkUri"] = facts.sink.uri;
+  return made;
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,25 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "actors/kind/kind.hpp"
+#include "actors/source/report.hpp"
+
+namespace eventd::actors {
+
+/// What is known of a source beyond its manifest.
+struct source_facts {
+  resolution sink;
+  std::string node; ///< It is bound to it; empty: to none.
+  bool deleting = false;
+  std::optional<source_report> report; ///< The newest one.
+};
+
+/// Its conditions, and what else its status has. Pure.
+standing standing_of(const source_facts& facts);
+
+} // namespace eventd::actors

@@ -1,0 +1,45 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/secret_value.hpp"
+
+#include "storage/model/base64.hpp"
+
+namespace eventd::actors {
+
+secret_key read_secret_key(strict_reader fields) {
+  secret_key made{fields.string("name").value_or(""),
+                  fields.string("key").value_or("")};
+  if (made.name.empty())
+    fields.refuse("name", "is required: which Secret?");
+  if (made.key.empty())
+    fields.refuse("key", "is required: which value of the Secret?");
+  return made;
+}
+
+result<std::string> secret_value(const source_context& in,
+                                 std::string_view namespace_name,
+                                 const secret_key& from) {
+  auto refuse = [](const std::string& why) {
+    return failure{ec::invalid_resource, why, "SecretNotFound"};
+  };
+  auto name = "Secret '" + from.name + "'";
+  auto secret
+    = in.find({"v1", "Secret", std::string{namespace_name}, from.name});
+  if (!secret)
+    return refuse("there is no " + name + " in this namespace");
+  const auto& data = object_at(*secret, "data");
+  const auto* entry = data.if_contains(from.key);
+  if (entry == nullptr || !entry->is_string())
+    return refuse(name + " has no key '" + from.key + "'");
+  std::string_view encoded{entry->get_string()};
+  std::string room(encoded.size(), '\0');
+  auto value = decode_base64(encoded, room.data()).value_or("");
+  while (value.ends_with('\n') || value.ends_with('\r'))
+    value.remove_suffix(1);
+  if (value.empty())
+    return refuse("the value '" + from.key + "' of " + name + " is empty");
+  return std::string{value};
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,82 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/source/folder_watch.hpp"
+
+#include <chrono>
+#include <fstream>
+#include <string>
+
+#include <boost/asio/co_spawn.hpp>
+#include <catch2/catch_test_macros.hpp>
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "tests/fixtures/temp_dir.hpp"
+
+using namespace eventd;
+using namespace eventd::runtime;
+using namespace std::chrono_literals;
+
+namespace {
+
+struct watch_world {
+  void list(const tests::temp_dir& x, folder_watch::clock::duration took = {}) {
+    auto fd = ::open(x.path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    watch.listed(x.path(), watch.add(watch.descriptor(), fd), took);
+    ::close(fd);
+  }
+
+  void begin_wait(const tests::temp_dir& x, bool& is_over) {
+    net::co_spawn(context, watch.wait(x.path(), watch.version(), 60s),
+                  [&](std::exception_ptr) { is_over = true; });
+  }
+
+  void run_for(std::chrono::milliseconds time) {
+    context.restart();
+    context.run_for(time);
+  }
+
+  static void change(const tests::temp_dir& x) {
+    std::ofstream{x / "a", std::ios::app} << 'x';
+  }
+
+  net::io_context context{1};
+  folder_watch watch{context};
+  tests::temp_dir one;
+  tests::temp_dir two;
+};
+
+} // namespace
+
+TEST_CASE("only those who wait for the changed folder are told",
+          "[runtime][files]") {
+  watch_world x;
+  x.list(x.one);
+  x.list(x.two);
+  std::array<bool, 3> over{};
+  x.begin_wait(x.one, over[0]);
+  x.begin_wait(x.one, over[1]);
+  x.begin_wait(x.two, over[2]);
+  x.run_for(20ms);
+  CHECK(over == std::array{false, false, false});
+  x.change(x.one);
+  x.run_for(100ms);
+  CHECK(over == std::array{true, true, false});
+  x.change(x.two);
+  x.run_for(100ms);
+  CHECK(over[2]);
+}
+
+TEST_CASE("a folder that takes long to list is given a rest",
+          "[runtime][files]") {
+  watch_world x;
+  x.list(x.one, 10ms);
+  auto is_over = false;
+  x.begin_wait(x.one, is_over);
+  x.change(x.one);
+  x.run_for(100ms);
+  CHECK_FALSE(is_over);
+  x.run_for(200ms);
+  CHECK(is_over);
+}
