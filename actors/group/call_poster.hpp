@@ -1,0 +1,52 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <list>
+#include <memory>
+
+#include "actors/group/world.hpp"
+
+namespace eventd::limits {
+
+/// Calls of one group that are on their way to endpoints. Each has a connection
+/// and a copy of its body. Others wait; one always fits.
+inline constexpr size_t posted_calls_max = 1'024;
+inline constexpr size_t posted_call_bytes_max = size_t{16} << 20;
+
+} // namespace eventd::limits
+
+namespace eventd::actors {
+
+struct posted_call {
+  std::string token;
+  std::string url;
+  std::shared_ptr<const call_body> body;
+  bool is_kept = false;
+  int64_t deadline_ms = 0;
+  int64_t cap_ms = 0; ///< Progress can move the deadline up to here.
+  answer_to_group<http_reply> then;
+};
+
+/// Posts calls to HTTP endpoints, a limited number at a time.
+class call_poster {
+public:
+  explicit call_poster(group_world& world) : world_(world) {}
+
+  /// If its deadline passes while it waits, it is dropped without an answer.
+  void post(posted_call x);
+
+  /// Drops a call that waits, or closes its connection.
+  void stop(const std::string& token);
+
+private:
+  void post_next();
+
+  group_world& world_;
+  std::list<posted_call> waiting_; ///< Bounded by the jobs of the group.
+  size_t posted_ = 0;
+  size_t bytes_ = 0;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,226 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/group/group.hpp"
+
+#include <set>
+
+#include <caf/event_based_actor.hpp>
+
+#include "actors/group/group_core.hpp"
+#include "actors/protocol/error.hpp"
+#include "storage/state/command.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// A tick looks at everything, so ticks keep this distance.
+constexpr int64_t group_tick_ms = 20;
+
+/// A timer keeps the memory of an actor that has ended.
+constexpr int64_t group_timer_ms_max = 60'000;
+
+/// Translates between messages and `group_core`.
+class running_group final : public caf::event_based_actor, group_world {
+public:
+  running_group(caf::actor_config& config, group_wiring wiring)
+    : caf::event_based_actor(config), wiring_(std::move(wiring)),
+      term_(wiring_.map->lead_term(wiring_.home)),
+      core_(*this, wiring_.namespace_name) {}
+
+  const char* name() const override { return "eventd.group"; }
+
+  caf::behavior make_behavior() override {
+    set_exit_handler([this](caf::exit_msg&) { end(); });
+    load();
+    return {
+      [this](atom::call, group_request& x) { when_sure(&group_core::ask, x); },
+      [this](atom::deliver, delivery_request& x) {
+        when_sure(&group_core::deliver, x);
+      },
+      [this](atom::tick) {
+        ticks_.erase(ticks_.begin(), ticks_.upper_bound(now_ms()));
+        core_.tick();
+        core_.flush();
+      },
+    };
+  }
+
+private:
+  std::string key() const {
+    return "group/" + wiring_.namespace_name + '/' + wiring_.name;
+  }
+  std::string kept_key() const { return key() + "/kept"; }
+
+  /// Requests wait in the mailbox meanwhile.
+  void load() {
+    auto fail = [this](const caf::error&) { end(); };
+    request(wiring_.replica, caf::infinite, atom::cursor_v, key())
+      .await(
+        [this, fail](const std::string& members) {
+          request(wiring_.replica, caf::infinite, atom::cursor_v, kept_key())
+            .await(
+              [this, members](const std::string& kept) {
+                if (core_.load(members, kept))
+                  return;
+                warn("its stored members cannot be read");
+                end();
+              },
+              fail);
+        },
+        fail);
+  }
+
+  void end() {
+    core_.close();
+    for (const auto& x : std::exchange(unsure_, {}))
+      x(false);
+    quit(caf::exit_reason::user_shutdown);
+  }
+
+  template <class T>
+  answer_to_group<T> make_reply() {
+    return [promise = make_response_promise()](result<T> x) mutable {
+      if (x)
+        promise.deliver(std::move(*x));
+      else
+        promise.deliver(to_caf(x.error()));
+    };
+  }
+
+  /// Asks another actor, and lets the core go on with the answer.
+  template <class T, class Handle, class... Ts>
+  void relay(answer_to_group<T> then, const Handle& to, Ts&&... xs) {
+    request(to, caf::infinite, std::forward<Ts>(xs)...)
+      .then(
+        [this, then](T& x) {
+          then(std::move(x));
+          core_.flush();
+        },
+        [this, then](const caf::error& why) {
+          then(from_caf(why));
+          core_.flush();
+        });
+  }
+
+  bool is_of_this_term() const {
+    return term_.value != 0 && wiring_.map->lead_term(wiring_.home) == term_;
+  }
+
+  /// A leader that was cut off must not renew a lease that the next one lets
+  /// expire. So requests wait, in their order, until it surely leads.
+  template <class Request, class T>
+  void when_sure(void (group_core::*take)(Request, answer_to_group<T>),
+                 Request& x) {
+    auto reply = make_reply<T>();
+    auto lease_end_ms = wiring_.map->lease_end_us(wiring_.home, term_) / 1'000;
+    if (unsure_.empty() && now_ms() < lease_end_ms) {
+      (core_.*take)(std::move(x), std::move(reply));
+      core_.flush();
+    } else if (unsure_.size() >= limits::group_waiters_max) {
+      reply(failure{ec::overloaded, "too many requests wait for the group"});
+    } else {
+      unsure_.emplace_back(
+        [this, take, x = std::move(x), reply](bool leads) mutable {
+          if (leads)
+            (core_.*take)(std::move(x), std::move(reply));
+          else
+            reply(failure{ec::not_leader, "the group moves to another node"});
+        });
+      if (unsure_.size() == 1)
+        confirm();
+    }
+  }
+
+  void confirm() {
+    auto then = [this, count = unsure_.size()](result<raft_index> sure) {
+      if (!is_of_this_term())
+        return end();
+      for (size_t i = 0; i < count; ++i, unsure_.pop_front())
+        unsure_.front()(sure.has_value());
+      if (!unsure_.empty())
+        confirm();
+    };
+    relay<raft_index>(then, wiring_.replica, atom::confirm_v);
+  }
+
+  // -- as `group_world` -------------------------------------------------------
+
+  int64_t now_ms() override {
+    return std::chrono::duration_cast<std::chrono::milliseconds>(
+             clock().now().time_since_epoch())
+      .count();
+  }
+
+  int64_t wall_ms() override { return wiring_.wall_ms(); }
+
+  void wake_at(int64_t at_ms) override {
+    at_ms += group_tick_ms - at_ms % group_tick_ms;
+    // CAF's timers cannot be taken back: one that fires earlier will do.
+    if (!ticks_.empty() && *ticks_.begin() <= at_ms)
+      return;
+    auto now = now_ms();
+    at_ms = std::clamp(at_ms, now, now + group_timer_ms_max);
+    ticks_.insert(at_ms);
+    delayed_send(this, std::chrono::milliseconds(at_ms - now), atom::tick_v);
+  }
+
+  void store(std::string members, std::optional<std::string> kept,
+             answer_to_group<void> then) override {
+    // Another leader may have stored newer members in between.
+    if (!is_of_this_term())
+      return send_exit(this, caf::exit_reason::user_shutdown);
+    storage::put_cursors rows{
+      {{key(), storage::no_channel, std::move(members)}}};
+    if (kept)
+      rows.rows.push_back({kept_key(), storage::no_channel, std::move(*kept)});
+    relay<proposed>(
+      [then](result<proposed> x) { then(x ? result<void>{} : x.error()); },
+      wiring_.replica, atom::propose_v,
+      shared_bytes{std::make_shared<std::string>(storage::encode(rows))});
+  }
+
+  void post_event(delivery_request what,
+                  answer_to_group<delivery_outcome> then) override {
+    relay(std::move(then), wiring_.dispatcher, atom::deliver_v,
+          std::move(what));
+  }
+
+  void post_call(const std::string& token, http_call what,
+                 answer_to_group<http_reply> then) override {
+    relay<outside_answer>(
+      [then](result<outside_answer> x) {
+        if (x)
+          then(std::get<http_reply>(std::move(*x)));
+        else
+          then(x.error());
+      },
+      wiring_.outside, atom::call_v, token, outside_request{std::move(what)});
+  }
+
+  void stop_call(const std::string& token) override {
+    send(wiring_.outside, atom::stop_v, token);
+  }
+
+  void warn(const std::string& line) override {
+    if (wiring_.warn)
+      wiring_.warn("group " + wiring_.namespace_name + '/' + wiring_.name + ": "
+                   + line);
+  }
+
+  const group_wiring wiring_;
+  const raft_term term_;
+  group_core core_;
+  std::deque<std::function<void(bool leads)>> unsure_;
+  std::set<int64_t> ticks_; ///< When timers fire.
+};
+
+} // namespace
+
+group_actor spawn_group(caf::actor_system& system, group_wiring wiring) {
+  return caf::actor_cast<group_actor>(
+    system.spawn<running_group>(std::move(wiring)));
+}
+
+} // namespace eventd::actors

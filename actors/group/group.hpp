@@ -1,0 +1,36 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include <caf/actor_system.hpp>
+
+#include "actors/cluster/shard_map.hpp"
+#include "actors/protocol/groups.hpp"
+#include "actors/source/outside_actor.hpp"
+
+namespace eventd::actors {
+
+/// Everyone a GROUP talks to.
+struct group_wiring {
+  std::string namespace_name;
+  std::string name;
+  shard_id home;
+  replica_actor replica; ///< This node's, of that shard.
+  std::shared_ptr<const shard_map> map;
+  dispatcher_actor dispatcher; ///< Posts events to endpoints, and wills.
+  outside_actor outside;       ///< Posts calls to endpoints.
+  std::function<int64_t()> wall_ms;
+  std::function<void(const std::string&)> warn; ///< May be empty.
+};
+
+/// Starts a GROUP for the term in which this node leads its shard now. It ends
+/// by itself when it notices another term.
+/// Thread: scheduler. Blocking: never.
+group_actor spawn_group(caf::actor_system& system, group_wiring wiring);
+
+} // namespace eventd::actors

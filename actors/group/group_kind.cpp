@@ -1,0 +1,56 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/group/group_kind.hpp"
+
+#include "actors/kind/shapes.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace group_parts {
+
+constexpr schema spec{value_type::object};
+
+constexpr auto status_fields = std::to_array<field>({
+  {"conditions", &shapes::conditions, "What is ready, and what is not."},
+  {"observedGeneration", &schemas::integer,
+   "The newest metadata.generation that was looked at."},
+});
+constexpr schema status{value_type::object, status_fields};
+
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "Empty: members bring their own settings when they join."},
+  shapes::status(status),
+});
+constexpr schema whole{value_type::object, fields};
+
+constexpr auto categories = std::to_array<std::string_view>({"all"});
+constexpr auto columns
+  = std::to_array<column>({name_column, age_column, ready_column});
+
+standing judge(const json::object&, const service_map&) {
+  return {{{"Joinable", condition_status::yes, {}, {}}}, {}};
+}
+
+} // namespace group_parts
+
+} // namespace
+
+const resource_kind group_kind{
+  .group = "eventd.dev",
+  .version = "v1",
+  .name = "Group",
+  .plural = "groups",
+  .singular = "group",
+  .about = "A set of members that share events and answer calls.",
+  .categories = group_parts::categories,
+  .since = groups_protocol,
+  .fields = &group_parts::whole,
+  .columns = group_parts::columns,
+  .role = kind_role::group,
+  .judge = group_parts::judge,
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,331 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/group/job_desk.hpp"
+
+#include <algorithm>
+
+#include "actors/text/token.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// Of one answer to `take`; one job always fits.
+constexpr size_t taken_bytes_max = size_t{256} << 10;
+
+/// A session that lives asks again at once, unless its connection is full.
+constexpr int64_t session_silence_ms = 250;
+
+job_news news_of(result<http_reply> reply) {
+  job_news news{job_news::kind::answered};
+  if (!reply) {
+    news.outcome.error = reply.error().detail;
+    return news;
+  }
+  news.outcome.status = reply->status;
+  news.outcome.body = std::move(reply->body);
+  for (const auto& [name, value] : reply->headers)
+    if (name == "content-type")
+      news.type = value;
+  return news;
+}
+
+} // namespace
+
+result<void> job_desk::check_room(size_t jobs, size_t bytes) const {
+  if (jobs_.size() + receipts_.size() + jobs > limits::group_jobs_max
+      || bytes_ + bytes > limits::group_job_bytes_max)
+    return failure{ec::overloaded,
+                   "too many events and calls are open in the group"};
+  return {};
+}
+
+job_id job_desk::add(job_order order) {
+  auto now = world_.now_ms();
+  auto& x = jobs_[++last_id_];
+  x.deadline_ms
+    = now + (order.event ? limits::event_wait_ms_max : order.timeout_ms);
+  x.cap_ms = now + order.timeout_ms * limits::call_extensions_max;
+  x.order = std::move(order);
+  bytes_ += x.order.bytes;
+  world_.wake_at(x.deadline_ms);
+  board_.add(last_id_, x.order.wish);
+  return last_id_;
+}
+
+void job_desk::members_changed() {
+  const auto& all = members_.stored();
+  auto before = std::exchange(outboxes_, {});
+  for (const auto& x : all.members) {
+    if (auto known = before.extract(x.lease))
+      outboxes_.insert(std::move(known));
+    else if (x.is_session)
+      outboxes_[x.lease].member = x;
+  }
+  for (const auto& [lease, box] : before)
+    if (box.taker)
+      box.taker(members_.farewell(box.member));
+  for (auto id : board_.set_members(all))
+    finish(id, {job_news::kind::gone});
+  for (auto& [lease, box] : outboxes_)
+    if (box.fence != all.mark.fence)
+      hand_out(box);
+}
+
+// -- to the member ------------------------------------------------------------
+
+void job_desk::flush() {
+  for (auto ids = board_.take_started(); !ids.empty();
+       ids = board_.take_started())
+    for (auto id : ids)
+      start(id);
+  for (const auto& lease : std::exchange(filled_, {}))
+    if (auto box = outboxes_.find(lease); box != outboxes_.end())
+      hand_out(box->second);
+}
+
+void job_desk::start(job_id id) {
+  auto& x = jobs_.at(id);
+  auto now = world_.now_ms();
+  if (x.deadline_ms <= now)
+    return finish(id, {job_news::kind::timeout});
+  const auto& member = board_.member_of(id);
+  x.token = new_token();
+  x.member = member.id;
+  x.lease = member.lease;
+  tokens_[x.token] = id;
+  if (x.order.event)
+    world_.wake_at(x.deadline_ms = now + x.order.timeout_ms);
+  if (x.order.wish.mode == group_mode::exclusive)
+    x.order.event->origin.fence = members_.stored().mark.fence;
+  if (member.is_session) {
+    outboxes_.at(x.lease).tokens[x.place = ++last_place_] = x.token;
+    filled_.push_back(x.lease);
+  } else {
+    post(id, x, member.url);
+  }
+  x.order.tell({job_news::kind::started, {}, {}, x.member});
+}
+
+void job_desk::post(job_id id, const job& x, const std::string& url) {
+  if (x.order.event) {
+    auto request = *x.order.event;
+    request.target = url;
+    world_.post_event(std::move(request), [this, id](auto outcome) {
+      if (outcome)
+        return posted(id, {job_news::kind::answered, std::move(*outcome)});
+      job_news not_made{job_news::kind::gone};
+      not_made.outcome.error = outcome.error().detail;
+      finish(id, std::move(not_made));
+    });
+    return;
+  }
+  poster_.post(
+    {x.token, url, x.order.call, x.order.is_kept, x.deadline_ms, x.cap_ms,
+     [this, id](auto reply) { posted(id, news_of(std::move(reply))); }});
+}
+
+void job_desk::posted(job_id id, job_news news) {
+  if (auto x = jobs_.find(id); x != jobs_.end() && news.outcome.status == 0)
+    board_.set_silent(x->second.lease, true);
+  finish(id, std::move(news));
+}
+
+void job_desk::take(const group_request& x, group_reply reply) {
+  auto found = outboxes_.find(x.member.lease);
+  if (found == outboxes_.end())
+    return reply(members_.farewell(x.member));
+  auto& box = found->second;
+  if (box.taker)
+    box.taker(failure{ec::timeout, "the session has asked again"});
+  if (x.life == life_)
+    box.tokens.erase(box.tokens.begin(), box.tokens.upper_bound(x.after));
+  box.taker = std::move(reply);
+  box.fence = x.fence;
+  box.asked_ms = world_.now_ms();
+  world_.wake_at(box.until_ms = box.asked_ms + x.wait_ms);
+  board_.set_silent(x.member.lease, false);
+  if (!box.tokens.empty() || box.fence != members_.stored().mark.fence)
+    hand_out(box);
+}
+
+group_job job_desk::shown(const std::string& token, int64_t now) const {
+  group_job made;
+  made.kind = job_kind::cancel;
+  made.token = token;
+  auto found = tokens_.find(token);
+  if (found == tokens_.end())
+    return made;
+  const auto& x = jobs_.at(found->second);
+  made.kind = x.order.wish.kind;
+  made.timeout_ms = std::max<int64_t>(x.deadline_ms - now, 0);
+  made.is_kept = x.order.is_kept;
+  if (const auto* request = x.order.event.get()) {
+    made.event = request->event;
+    made.origin = request->origin;
+    made.error = request->error.value_or(error_extensions{});
+  } else {
+    made.body = *x.order.call;
+  }
+  return made;
+}
+
+void job_desk::hand_out(outbox& box) {
+  if (!box.taker)
+    return;
+  group_answer answer;
+  answer.mark = members_.stored().mark;
+  answer.life = life_;
+  auto now = world_.now_ms();
+  size_t bytes = 0;
+  for (const auto& [place, token] : box.tokens) {
+    if (bytes >= taken_bytes_max)
+      break;
+    auto x = shown(token, now);
+    bytes += x.body.bytes.size() + x.event.records().size();
+    if (x.timeout_ms > 0 || x.kind == job_kind::cancel)
+      answer.jobs.push_back(std::move(x));
+    answer.after = place;
+  }
+  answer.held_ms = now - box.asked_ms;
+  world_.wake_at(box.until_ms = now + session_silence_ms);
+  box.sent = std::max(box.sent, answer.after);
+  std::exchange(box.taker, {})(std::move(answer));
+}
+
+// -- from the member ----------------------------------------------------------
+
+result<job_id> job_desk::find(const group_request& x) {
+  if (auto found = tokens_.find(x.token); found != tokens_.end()) {
+    const auto& open = jobs_.at(found->second);
+    if ((x.member.lease.empty() || x.member.lease == open.lease)
+        && world_.now_ms() < open.deadline_ms)
+      return found->second;
+  }
+  return failure{ec::fenced, "nobody waits for this any more: it was answered, "
+                             "its time is over, or it is not this member's"};
+}
+
+void job_desk::answer(group_request x, group_reply reply) {
+  auto id = find(x);
+  if (!id)
+    return reply(id.error());
+  job_news news{job_news::kind::answered, {}, std::move(x.body.type)};
+  auto& outcome = news.outcome;
+  outcome.status = x.status;
+  outcome.body = std::move(x.body.bytes);
+  outcome.reply = std::move(x.reply);
+  if (x.retry_after_ms > 0)
+    outcome.retry_after_ms = x.retry_after_ms;
+  auto is_good = x.status / 100 == 2;
+  if (!is_good)
+    outcome.error = "status " + std::to_string(x.status);
+  const auto& event = jobs_.at(*id).order.event;
+  if (x.wants_receipt && is_good && event
+      && !event->origin.subscription.empty()) {
+    outcome.receipt = x.token;
+    auto until_ms = world_.now_ms() + group_wait_ms_max;
+    receipts_[x.token] = {until_ms, std::move(reply)};
+    world_.wake_at(until_ms);
+  } else {
+    reply(group_answer{});
+  }
+  finish(*id, std::move(news));
+}
+
+void job_desk::progress(group_request x, group_reply reply) {
+  auto id = find(x);
+  if (!id)
+    return reply(id.error());
+  auto& open = jobs_.at(*id);
+  if (open.order.event)
+    return reply(failure{ec::invalid_request, "only a call has progress"});
+  open.deadline_ms
+    = std::min(world_.now_ms() + open.order.timeout_ms, open.cap_ms);
+  job_news news{job_news::kind::progress, {}, x.body.type, open.member};
+  news.outcome.body = std::move(x.body.bytes);
+  open.order.tell(std::move(news));
+  reply(group_answer{});
+}
+
+void job_desk::receipt(const std::string& token) {
+  if (auto found = receipts_.extract(token))
+    found.mapped().reply(group_answer{});
+}
+
+// -- the end of a job ---------------------------------------------------------
+
+std::optional<job_desk::job> job_desk::extract(job_id id, bool cancels) {
+  auto found = jobs_.extract(id);
+  if (!found)
+    return {};
+  auto& x = found.mapped();
+  bytes_ -= x.order.bytes;
+  board_.remove(id);
+  tokens_.erase(x.token);
+  cancels = cancels && x.order.call && !x.token.empty();
+  if (auto box = outboxes_.find(x.lease); box != outboxes_.end()) {
+    box->second.tokens.erase(x.place);
+    if (cancels && x.place <= box->second.sent) {
+      box->second.tokens[++last_place_] = x.token;
+      filled_.push_back(x.lease);
+    }
+  } else if (cancels && x.place == 0) {
+    poster_.stop(x.token);
+  }
+  return std::move(x);
+}
+
+void job_desk::finish(job_id id, job_news news) {
+  if (auto x = extract(id, news.what != job_news::kind::answered)) {
+    news.member = std::move(x->member);
+    x->order.tell(std::move(news));
+  }
+}
+
+void job_desk::expire(job_id id) {
+  const auto& x = jobs_.at(id);
+  auto box = outboxes_.find(x.lease);
+  if (box == outboxes_.end())
+    board_.set_silent(x.lease, true);
+  // An event that has not reached its session was no attempt.
+  auto is_unseen = x.order.event && box != outboxes_.end()
+                   && box->second.tokens.contains(x.place);
+  finish(id, {is_unseen ? job_news::kind::gone : job_news::kind::timeout});
+}
+
+void job_desk::tick() {
+  auto now = world_.now_ms();
+  std::vector<job_id> late;
+  for (const auto& [id, x] : jobs_)
+    if (world_.is_due(x.deadline_ms, now))
+      late.push_back(id);
+  for (auto id : late)
+    expire(id);
+  for (auto& [lease, box] : outboxes_) {
+    if (!world_.is_due(box.until_ms, now))
+      continue;
+    board_.set_silent(lease, !box.taker);
+    hand_out(box);
+  }
+  std::erase_if(receipts_, [&](const auto& x) {
+    if (!world_.is_due(x.second.until_ms, now))
+      return false;
+    x.second.reply(failure{ec::outcome_unknown,
+                           "the subscription has not confirmed it in time"});
+    return true;
+  });
+}
+
+void job_desk::close(const failure& why) {
+  for (const auto& [lease, box] : std::exchange(outboxes_, {}))
+    if (box.taker)
+      box.taker(why);
+  for (const auto& [token, x] : std::exchange(receipts_, {}))
+    x.reply(failure{ec::outcome_unknown, why.detail});
+  while (!jobs_.empty())
+    finish(jobs_.begin()->first, {job_news::kind::gone});
+}
+
+} // namespace eventd::actors

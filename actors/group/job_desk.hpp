@@ -1,0 +1,155 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <map>
+#include <memory>
+#include <unordered_map>
+
+#include "actors/group/call_poster.hpp"
+#include "actors/group/job_board.hpp"
+#include "actors/group/presence.hpp"
+
+namespace eventd::limits {
+
+/// Events and calls that are open in one group. Past it: `ec::overloaded`.
+inline constexpr size_t group_jobs_max = 16'384;
+inline constexpr size_t group_job_bytes_max = size_t{64} << 20;
+
+/// How long an event waits for a member. Then it goes back to its SUBSCRIPTION,
+/// which must hear of it before it takes the attempt for a failure.
+inline constexpr int64_t event_wait_ms_max = 3'000;
+
+/// Progress extends a call up to so many times its first deadline.
+inline constexpr int64_t call_extensions_max = 10;
+
+} // namespace eventd::limits
+
+namespace eventd::actors {
+
+/// What has become of a job.
+struct job_news {
+  enum class kind : uint8_t {
+    started,
+    progress,
+    // These end it:
+    answered, ///< With status 0 if its endpoint could not be reached.
+    timeout,
+    gone, ///< Its member has left, or never got it.
+  };
+  kind what = kind::started;
+  delivery_outcome outcome = {}; ///< `body` is whole.
+  std::string type = {};         ///< Of the body.
+  std::string member = {};       ///< Empty: it had not started.
+};
+
+struct job_order {
+  job_wish wish;
+  /// A call's time counts from now, an event's from when a member gets it.
+  int64_t timeout_ms = 0;
+  size_t bytes = 0; ///< What it adds to the memory that is held.
+  std::unique_ptr<delivery_request> event; ///< One of these two is set.
+  std::shared_ptr<const call_body> call;
+  bool is_kept = false;
+  std::function<void(job_news)> tell;
+};
+
+/// Brings jobs to members, and their answers back. It posts to an endpoint; a
+/// session fetches its jobs, so a slow one is sent nothing.
+class job_desk {
+public:
+  job_desk(group_world& world, const presence& members, std::string life)
+    : world_(world), members_(members), life_(std::move(life)) {}
+
+  /// Follows `presence::stored`.
+  void members_changed();
+  void heard_of(const group_member& x) {
+    if (!x.is_session)
+      board_.set_silent(x.lease, false);
+  }
+  bool has_takers(job_kind kind) const { return board_.has_takers(kind); }
+
+  /// @errors `ec::overloaded`
+  result<void> check_room(size_t jobs, size_t bytes) const;
+
+  /// Nothing happens to it before `flush`.
+  job_id add(job_order order);
+  job_id next_id() const { return last_id_ + 1; }
+  bool is_open(job_id id) const { return jobs_.contains(id); }
+
+  /// Nobody waits for it any more. Does nothing if it has ended.
+  void drop(job_id id) { extract(id, true); }
+
+  /// The same, but its order is told.
+  void finish(job_id id, job_news news);
+
+  // As `group_verb` describes them.
+  void take(const group_request& x, group_reply reply);
+  void answer(group_request x, group_reply reply);
+  void progress(group_request x, group_reply reply);
+  void receipt(const std::string& token);
+
+  /// Starts what can start. Call it after each message to the GROUP.
+  void flush();
+
+  void tick();
+
+  /// Fails all that wait, except for callers.
+  void close(const failure& why);
+
+private:
+  struct job {
+    job_order order;
+    int64_t deadline_ms = 0;
+    int64_t cap_ms = 0;
+    // Once it has started:
+    std::string token;
+    std::string member;
+    std::string lease;
+    uint64_t place = 0; ///< In a session's outbox; 0: it was posted.
+  };
+
+  /// What a session has not confirmed yet. An answer to `take` can be lost
+  /// between two nodes, so the next `take` says what has arrived.
+  struct outbox {
+    group_member member;
+    /// Tokens by place. If its job has ended, the token cancels it.
+    std::map<uint64_t, std::string> tokens;
+    uint64_t sent = 0;  ///< The last place that was answered.
+    group_reply taker;  ///< May be empty.
+    uint64_t fence = 0; ///< As the taker knows it.
+    int64_t asked_ms = 0;
+    int64_t until_ms = 0; ///< Without a taker: when it counts as silent.
+  };
+
+  struct open_receipt {
+    int64_t until_ms = 0;
+    group_reply reply;
+  };
+
+  void start(job_id id);
+  void post(job_id id, const job& x, const std::string& url);
+  void posted(job_id id, job_news news);
+  std::optional<job> extract(job_id id, bool cancels);
+  void expire(job_id id);
+  result<job_id> find(const group_request& x);
+  group_job shown(const std::string& token, int64_t now) const;
+  void hand_out(outbox& box);
+
+  group_world& world_;
+  const presence& members_;
+  const std::string life_;
+  job_board board_;
+  call_poster poster_{world_};
+  std::map<job_id, job> jobs_;
+  std::unordered_map<std::string, job_id> tokens_;
+  std::unordered_map<std::string, outbox> outboxes_; ///< By lease.
+  std::vector<std::string> filled_; ///< Leases of outboxes with news.
+  std::unordered_map<std::string, open_receipt> receipts_; ///< By token.
+  size_t bytes_ = 0;
+  job_id last_id_ = 0;
+  uint64_t last_place_ = 0;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,109 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <unordered_map>
+
+#include "actors/group/roster.hpp"
+#include "actors/group/world.hpp"
+
+namespace eventd::limits {
+
+/// Changes that a group remembers. A watcher further behind gets a snapshot.
+inline constexpr size_t member_changes_max = 1'024;
+
+/// Requests that wait for a change or for the log. Past it: `ec::overloaded`.
+inline constexpr size_t group_waiters_max = 32'768;
+
+/// Of the kept call, which is stored with the roster.
+inline constexpr size_t kept_call_bytes_max = size_t{256} << 10;
+
+} // namespace eventd::limits
+
+namespace eventd::actors {
+
+/// The members of a group: their leases, their way into the log, their wills,
+/// and those who watch them. Nobody learns of a change before it is stored. One
+/// write is under way at a time, and takes all changes that came before it.
+class presence {
+public:
+  presence(group_world& world, std::string namespace_name)
+    : world_(world), namespace_name_(std::move(namespace_name)) {}
+
+  /// Called when `stored()` has changed, before anybody is answered.
+  std::function<void()> on_stored = [] {};
+  /// Called when a member has joined or renewed its lease.
+  std::function<void(const group_member&)> on_heard = [](const auto&) {};
+
+  /// Goes on from what `group_world::store` was given; all get a full lease.
+  /// @returns false if it cannot be read
+  bool load(std::string_view roster_text, std::string_view kept_text);
+
+  const roster& stored() const { return stored_; }
+
+  // As `group_verb` describes them.
+  void join(const group_request& x, group_reply reply);
+  void renew(const group_request& x, group_reply reply);
+  void leave(const group_request& x, group_reply reply);
+  void members(const group_request& x, group_reply reply);
+  void end(group_reply reply);
+
+  /// Whether `end` was called.
+  bool has_ended() const { return has_ended_; }
+
+  /// The answer to a member that is not there any more.
+  group_answer farewell(const group_member& x) const;
+
+  /// The kept call that is stored; null: there is none.
+  const std::shared_ptr<const call_body>& kept() const { return kept_; }
+  /// Stores another, or with null none. Answers its number.
+  void keep(std::shared_ptr<const call_body> x, answer_to_group<uint64_t> then);
+  /// A member has answered the kept call with this number.
+  void has_answered(const group_member& x, uint64_t number);
+
+  void tick();
+
+  /// Fails all that wait.
+  void close(const failure& why);
+
+private:
+  struct watcher {
+    uint64_t after = 0;
+    int64_t until_ms = 0;
+    group_reply reply;
+  };
+
+  group_member* find(const group_member& x);
+  void extend(const group_member& x);
+  void remove(std::string id, const std::string& reason);
+  void answer_member(group_member x, group_reply reply);
+  group_answer news_after(std::optional<uint64_t> revision) const;
+  void when_stored(answer_to_group<void> then);
+  void write();
+  void take_over(roster written);
+  void publish_will();
+
+  group_world& world_;
+  const std::string namespace_name_;
+  roster wanted_;
+  roster stored_;
+  std::shared_ptr<const call_body> wanted_kept_;
+  std::shared_ptr<const call_body> kept_;
+  std::unordered_map<std::string, int64_t> lease_ends_; ///< By member id.
+  std::deque<roster_change> history_;
+  std::vector<watcher> watchers_;
+  std::vector<answer_to_group<void>> wait_for_this_; ///< The write under way.
+  std::vector<answer_to_group<void>> wait_for_next_;
+  size_t keeps_waiting_ = 0; ///< So many of them, at the front, are of `keep`.
+  int64_t write_after_ms_ = 0;
+  int64_t will_after_ms_ = 0;
+  bool is_dirty_ = false;
+  bool is_writing_ = false;
+  bool is_publishing_ = false;
+  bool has_ended_ = false;
+};
+
+} // namespace eventd::actors

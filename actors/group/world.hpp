@@ -1,0 +1,58 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "actors/protocol/groups.hpp"
+#include "actors/source/outside.hpp"
+
+namespace eventd::actors {
+
+template <class T>
+using answer_to_group = std::function<void(result<T>)>;
+
+/// Answers one `group_request`. It is called once.
+using group_reply = answer_to_group<group_answer>;
+
+/// All that the parts of a GROUP need from outside, so that they can be tested
+/// without an actor. No function calls `then` before it has returned.
+class group_world {
+public:
+  virtual ~group_world() = default;
+
+  virtual int64_t now_ms() = 0; ///< Never goes back.
+  virtual int64_t wall_ms() = 0;
+
+  /// Has `tick` of all parts called at this time or earlier. Each part then
+  /// asks again for what it still needs.
+  virtual void wake_at(int64_t at_ms) = 0;
+
+  /// Writes both texts in one entry of the log; an empty one is removed.
+  /// @param kept none: it stays as it is
+  virtual void store(std::string roster, std::optional<std::string> kept,
+                     answer_to_group<void> then)
+    = 0;
+
+  virtual void post_event(delivery_request what,
+                          answer_to_group<delivery_outcome> then)
+    = 0;
+  virtual void post_call(const std::string& token, http_call what,
+                         answer_to_group<http_reply> then)
+    = 0;
+  virtual void stop_call(const std::string& token) = 0;
+
+  virtual void warn(const std::string& line) = 0;
+
+  /// Whether the time has come. If not, there is a tick when it comes.
+  bool is_due(int64_t at_ms, int64_t now) {
+    if (at_ms > now)
+      wake_at(at_ms);
+    return at_ms <= now;
+  }
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,37 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/protocol/field_text.hpp"
+
+#include "storage/codec/bytes.hpp"
+
+namespace eventd::actors {
+
+void field_writer::text(std::string_view name, std::string_view value) {
+  if (value.empty())
+    return;
+  storage::put_string(out_, name);
+  storage::put_string(out_, value);
+}
+
+void field_writer::number(std::string_view name, uint64_t value) {
+  if (value != 0)
+    text(name, std::to_string(value));
+}
+
+result<void> read_fields(std::string_view text, const field_setter& set) {
+  storage::byte_reader in{text};
+  while (!in.at_end() && in.ok()) {
+    auto name = in.string();
+    auto value = in.string();
+    if (in.ok() && !set(name, value))
+      return failure{ec::invalid_request,
+                     "this node does not know " + std::string{name} + " '"
+                       + std::string{value} + "'; it must be upgraded, too"};
+  }
+  if (!in.ok())
+    return failure{ec::invalid_request, "a call of another node is cut off"};
+  return {};
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,90 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <string>
+#include <type_traits>
+#include <vector>
+
+#include "actors/protocol/field_text.hpp"
+#include "storage/model/event.hpp"
+#include "storage/model/words.hpp"
+
+/// Whole structs as text with named fields. A struct lists its fields once:
+///
+///     void each_field(auto& f, point& x) { f("x", x.x); f("y", x.y); }
+///
+/// A field is a string, a number, an enum, one event, such a struct, or a
+/// vector of such structs. Empty and zero fields are left out, so that must be
+/// their default.
+namespace eventd::actors {
+
+template <class T>
+std::string to_fields(const T& x);
+
+/// @returns false if it is not such a text
+template <class T>
+bool from_fields(std::string_view text, T& x);
+
+template <class T>
+void put_field(field_writer& out, std::string_view name, const T& x) {
+  if constexpr (std::is_same_v<T, std::string>)
+    out.text(name, x);
+  else if constexpr (std::is_same_v<T, event_batch>)
+    out.text(name, x.records());
+  else if constexpr (std::is_scalar_v<T>)
+    out.number(name, static_cast<uint64_t>(x));
+  else if constexpr (requires { x.begin(); })
+    for (const auto& item : x)
+      put_field(out, name, item);
+  else
+    out.text(name, to_fields(x));
+}
+
+template <class T>
+bool get_field(std::string_view text, T& x) {
+  if constexpr (std::is_same_v<T, std::string>) {
+    x = text;
+    return true;
+  } else if constexpr (std::is_same_v<T, event_batch>) {
+    auto event = event_batch::open(std::make_shared<std::string>(text), 0, 1);
+    if (event)
+      x = std::move(*event);
+    return event.has_value();
+  } else if constexpr (std::is_scalar_v<T>) {
+    auto number = parse_number(text);
+    x = static_cast<T>(number.value_or(0));
+    return number.has_value();
+  } else if constexpr (requires { x.begin(); }) {
+    return get_field(text, x.emplace_back());
+  } else {
+    return from_fields(text, x);
+  }
+}
+
+template <class T>
+std::string to_fields(const T& x) {
+  field_writer out;
+  auto put = [&](std::string_view name, const auto& value) {
+    put_field(out, name, value);
+  };
+  each_field(put, const_cast<T&>(x)); // `put` only reads.
+  return out.end();
+}
+
+template <class T>
+bool from_fields(std::string_view text, T& x) {
+  auto set = [&](std::string_view given, std::string_view value) {
+    auto is_good = true;
+    auto get = [&](std::string_view name, auto& field) {
+      if (name == given)
+        is_good = get_field(value, field);
+    };
+    each_field(get, x);
+    return is_good;
+  };
+  return read_fields(text, set).has_value();
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,55 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tests/actors/group/group_stage.hpp"
+
+namespace eventd::actors {
+
+TEST_CASE_METHOD(group_stage,
+                 "a call that expires while it waits reaches no member",
+                 "[group]") {
+  ask(of("a", group_verb::join));
+  ask(of("", group_verb::call, "1"));
+  auto second = ask(of("", group_verb::call, "2"));
+  REQUIRE(jobs_of("a").size() == 1);
+  pass(1'000);
+  CHECK(second->value().call.state == call_state::timeout);
+  auto jobs = jobs_of("a");
+  REQUIRE(jobs.size() == 1);
+  CHECK(jobs[0].kind == job_kind::cancel);
+}
+
+TEST_CASE_METHOD(group_stage, "progress extends a call up to its cap",
+                 "[group]") {
+  ask(of("a", group_verb::join));
+  ask(of("a", group_verb::call, "1"));
+  auto progress = of("a", group_verb::progress, jobs_of("a").at(0).token);
+  for (; now < 60'000 && ask(progress)->has_value(); pass(100))
+    ask(of("a", group_verb::renew));
+  CHECK(now == 1'000 * limits::call_extensions_max);
+  auto view = ask(of("", group_verb::follow, "1"))->value().call;
+  CHECK(view.state == call_state::timeout);
+  CHECK(view.progress.size() == limits::call_progress_max);
+}
+
+TEST_CASE_METHOD(group_stage,
+                 "a kept call is owed across failovers until it is answered",
+                 "[group]") {
+  ask(of("a", group_verb::join));
+  auto call = of("", group_verb::call, "1");
+  call.rule = call_rule::all;
+  call.keeps = true;
+  call.body.bytes = "rules";
+  auto asked = ask(call);
+  fail_over();
+  CHECK(asked->value().call.state == call_state::unknown);
+  ask(of("a", group_verb::renew));
+  auto job = jobs_of("a").at(0);
+  CHECK(job.body.bytes == "rules");
+  ask(of("a", group_verb::answer, job.token));
+  fail_over();
+  ask(of("a", group_verb::renew));
+  CHECK(jobs_of("a").empty());
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,26 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tests/actors/group/group_stage.hpp"
+
+namespace eventd::actors {
+
+TEST_CASE_METHOD(
+  group_stage,
+  "large calls wait for each other, unless they expire or are stopped",
+  "[group]") {
+  call_poster poster{*this};
+  auto body = std::make_shared<call_body>();
+  body->bytes.resize(limits::posted_call_bytes_max);
+  for (int deadline_ms : {1, 2, 3, 4, 5})
+    poster.post({std::to_string(deadline_ms), "", body, false, deadline_ms, 9,
+                 [](const auto&) {}});
+  CHECK(called.size() == 1);
+  now = 2;
+  poster.stop("3");
+  called.at("1")(http_reply{});
+  CHECK(called.size() == 2);
+  CHECK(called.contains("4"));
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,75 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tests/actors/group/group_stage.hpp"
+
+namespace eventd::actors {
+
+TEST_CASE_METHOD(group_stage, "nobody sees a member before it is stored",
+                 "[group]") {
+  auto joined = ask(of("a", group_verb::join), false);
+  CHECK(joined->error() == ec::none);
+  CHECK(ask({}, false)->value().members.empty());
+  std::exchange(writing, {})(failure{ec::no_space});
+  CHECK(joined->error() == ec::no_space);
+  CHECK(size() == 0);
+  pass(1'000);
+  CHECK(size() == 1);
+}
+
+TEST_CASE_METHOD(
+  group_stage,
+  "a lease begins again after a renewal, a failover or a standstill",
+  "[group]") {
+  ask(of("a", group_verb::join));
+  pass(5'999);
+  SECTION("renewal") {
+    ask(of("a", group_verb::renew), false);
+    CHECK_FALSE(writing);
+  }
+  SECTION("failover") {
+    fail_over();
+  }
+  SECTION("standstill") {
+    now += 60'000;
+  }
+  pass(5'999);
+  CHECK(size() == 1);
+  pass(1);
+  CHECK(size() == 0);
+  CHECK(ask(of("a", group_verb::renew))->value().reason == "lease-expired");
+}
+
+TEST_CASE_METHOD(group_stage,
+                 "a will outlives a failover until it is published",
+                 "[group]") {
+  auto join = of("a", group_verb::join);
+  join.member.will = {"alarms", tests::one_event("will")};
+  ask(join);
+  pass(6'000);
+  fail_over();
+  REQUIRE(posted.size() == 2);
+  posted[1](failure{ec::overloaded});
+  pass(1'000);
+  delivery_outcome stored;
+  stored.status = 202;
+  posted.at(2)(stored);
+  sync();
+  fail_over();
+  CHECK(posted.size() == 3);
+}
+
+TEST_CASE_METHOD(group_stage,
+                 "a session that was replaced cannot come back with its lease",
+                 "[group]") {
+  auto join = of("a", group_verb::join);
+  ask(join);
+  join.member.lease = "successor";
+  CHECK(ask(join)->has_value());
+  fail_over();
+  join.member.lease = "back";
+  join.token = "a";
+  CHECK(ask(join)->error() == ec::fenced);
+}
+
+} // namespace eventd::actors
