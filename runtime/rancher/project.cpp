@@ -1,0 +1,116 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/rancher/project.hpp"
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/group/group_kind.hpp"
+#include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/messaging/subscription.hpp"
+#include "actors/object/metadata.hpp"
+#include "runtime/gateway/object_answers.hpp"
+
+namespace eventd::runtime::rancher {
+
+namespace json = boost::json;
+
+namespace {
+
+json::object reference_to(const actors::resource_kind& kind,
+                          const std::string& name) {
+  return {
+    {"apiVersion", kind.api_version()}, {"kind", kind.name}, {"name", name}};
+}
+
+/// The channel is the last, so whoever finds it can rely on the rest.
+std::vector<actors::object_request> objects_for(const std::string& space,
+                                                const std::string& group) {
+  auto name = channel_for(group);
+  json::object channel{{"metadata", {{"name", name}}}};
+  auto last = request_for(actors::channel_kind, space, std::move(channel));
+  if (group.empty())
+    return {last};
+  json::object annotations{{"eventd.dev/start", "earliest"},
+                           {"eventd.dev/mode", "shared"},
+                           {"eventd.dev/max-in-flight", "256"}};
+  // Busy clients drop requests, so they are repeated; but not for ever, because
+  // nothing makes a handler reply. The timeout is Rancher's.
+  json::object spec{
+    {"channel", reference_to(actors::channel_kind, name)},
+    {"subscriber", {{"ref", reference_to(actors::group_kind, group)}}},
+    {"delivery", {{"retry", 3}, {"timeout", "PT45S"}}}};
+  json::object feed{
+    {"metadata", {{"name", name}, {"annotations", annotations}}},
+    {"spec", spec}};
+  return {request_for(actors::subscription_kind, space, std::move(feed)), last};
+}
+
+} // namespace
+
+result<project> project_of(const http_session& session) {
+  const auto& request = session.request();
+  auto query = read_parameters(request.query);
+  if (!query)
+    return query.error();
+  std::string name{request.namespace_name};
+  if (name.empty())
+    name = session.header("x-api-project-id");
+  if (name.empty())
+    name = value_of(*query, "projectId");
+  auto api = session.base_url().append("/").append(request.version);
+  if (name.empty())
+    return project{"default", api, api, std::move(*query)};
+  if (auto ok = actors::check_namespace(name); !ok)
+    return failure{ec::invalid_request,
+                   "a project is a namespace: " + ok.error().detail,
+                   "projectId"};
+  return project{name, api, api + "/projects/" + name, std::move(*query)};
+}
+
+actors::object_request request_for(const actors::resource_kind& kind,
+                                   const std::string& space,
+                                   json::object body) {
+  body["apiVersion"] = kind.api_version();
+  body["kind"] = kind.name;
+  actors::object_request made;
+  made.group = kind.group;
+  made.version = kind.version;
+  made.plural = kind.plural;
+  made.namespace_name = space;
+  made.body = json::serialize(body);
+  return made;
+}
+
+task<result<void>> create_objects(io_worker& worker, std::string space,
+                                  std::string group) {
+  auto requests = objects_for(space, group);
+  for (const auto& request : requests) {
+    auto made = co_await ask_store<actors::object_response>(
+      worker, actors::atom::change_v, request);
+    if (!made && made.error() != ec::already_exists)
+      co_return made.error();
+  }
+  co_return result<void>{};
+}
+
+task<result<std::string>> provide_channel(io_worker& worker, std::string space,
+                                          std::string group) {
+  auto key = space + '/' + channel_for(group);
+  // Another request may be creating it, or this node learns of it a bit later.
+  for (int64_t waited_ms = 0; waited_ms < limits::owner_patience_ms;
+       waited_ms += limits::owner_retry_ms) {
+    auto route = co_await worker.routes().find(worker.asks(), key);
+    if (route || route.error() != ec::not_found)
+      break;
+    if (waited_ms > 0) {
+      co_await sleep_ms(limits::owner_retry_ms);
+      continue;
+    }
+    if (auto ok = co_await create_objects(worker, space, group); !ok)
+      co_return ok.error();
+  }
+  co_return key;
+}
+
+} // namespace eventd::runtime::rancher

@@ -1,0 +1,42 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <string>
+
+#include <boost/json/object.hpp>
+
+#include "actors/protocol/objects.hpp"
+#include "runtime/gateway/http_session.hpp"
+#include "runtime/rancher/names.hpp"
+
+/// The namespace of a request, and the objects that the bus needs in it.
+/// Threads: the I/O thread.
+namespace eventd::runtime::rancher {
+
+struct project {
+  std::string name;
+  std::string api_url; ///< "http://host/v3"
+  std::string url;     ///< The same, or with the project if one was named.
+  parameters query;
+};
+
+/// @errors `ec::invalid_request`
+result<project> project_of(const http_session& session);
+
+/// A request to create the object; `body` lacks its kind.
+actors::object_request request_for(const actors::resource_kind& kind,
+                                   const std::string& space,
+                                   boost::json::object body);
+
+/// Creates the channel for a group, and the Subscription between them, where
+/// they are missing. Without a group: the channel for everybody.
+task<result<void>> create_objects(io_worker& worker, std::string space,
+                                  std::string group);
+
+/// The "namespace/name" of that channel, which is created on first use.
+task<result<std::string>> provide_channel(io_worker& worker, std::string space,
+                                          std::string group);
+
+} // namespace eventd::runtime::rancher

@@ -1,0 +1,312 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The WebSocket at `subscribe`. Its clients have no way to hear of an error,
+// but they all connect again. So whatever goes wrong closes the connection.
+
+#include "actors/kind/core/core.hpp"
+#include "actors/object/metadata.hpp"
+#include "actors/text/token.hpp"
+#include "runtime/gateway/object_answers.hpp"
+#include "runtime/rancher/project.hpp"
+#include "runtime/rancher/resources.hpp"
+#include "runtime/rancher/routes.hpp"
+#include "runtime/session/channel_follower.hpp"
+#include "runtime/session/group_seat.hpp"
+#include "storage/model/words.hpp"
+#include <deque>
+
+namespace eventd::runtime::rancher {
+
+namespace {
+
+/// The UI gives a connection up after 11 s without a frame.
+constexpr uint64_t ping_s = 5;
+
+/// A busy Go client answers no ping, but sends its own every 5 s.
+constexpr std::string_view seat_settings = R"({"leaseMs":15000,"credit":256})";
+
+/// A connection that has closed still waits at the STORE for at most so long.
+constexpr uint64_t change_wait_ms = 10'000;
+
+class subscriber : public std::enable_shared_from_this<subscriber> {
+public:
+  explicit subscriber(http_session& session)
+    : worker_(session.worker()), caller_(session.caller()),
+      base_url_(session.base_url()) {}
+
+  /// Finds where to begin. This comes before the handshake, because clients
+  /// count on all events from then on, and only understand errors in HTTP.
+  task<result<void>> open(const http_session& session);
+  task<> run(websocket_ptr socket);
+
+private:
+  result<void> hold_rights(bool fans_out);
+  task<result<void>> open_channel(std::string group, std::string last_id);
+  task<result<void>> open_changes(std::string version);
+  task<> follow(std::string group);
+  task<> tell_changes();
+  task<> join(std::string group);
+  task<> keep_seat(group_seat& seat);
+  void take_job(const group_seat& seat, const std::string& group,
+                const actors::group_job& job);
+  void send(bus_event x);
+  void close_for(const failure& why);
+
+  void start(task<> work) {
+    spawn(worker_.context(), std::move(work), shared_from_this());
+  }
+
+  io_worker& worker_;
+  const std::shared_ptr<access::caller> caller_;
+  std::deque<std::string> held_keys_; ///< The caller has views of them.
+  const std::string base_url_;
+  std::string space_;
+  names_by_group wanted_;
+  websocket_ptr socket_;
+  std::map<std::string, channel_follower> followers_; ///< By group.
+  std::vector<std::shared_ptr<group_seat>> seats_;
+  std::optional<uint64_t> version_; ///< Changes of objects after it are due.
+};
+
+task<result<void>> subscriber::open(const http_session& session) {
+  auto in = project_of(session);
+  if (!in)
+    co_return in.error();
+  auto wanted = read_wanted(in->query);
+  if (!wanted)
+    co_return wanted.error();
+  space_ = in->name;
+  wanted_ = std::move(*wanted);
+  auto fans_out
+    = in->query.contains("fanout") && is_true(value_of(in->query, "fanout"));
+  auto last_id = value_of(in->query, "lastEventId");
+  if (!last_id.empty() && fans_out && wanted_.size() > 1)
+    co_return failure{
+      ec::invalid_request,
+      "with fanout, lastEventId needs the same suffix on all names",
+      "lastEventId"};
+  if (auto ok = hold_rights(fans_out); !ok)
+    co_return ok;
+  for (const auto& x : wanted_) {
+    if (!x.first.empty() && !fans_out)
+      continue;
+    if (auto ok = co_await open_channel(x.first, last_id); !ok)
+      co_return ok;
+  }
+  if (!wanted_.contains("") || !name_among(wanted_.at(""), "resource.change"))
+    co_return result<void>{};
+  auto version = value_of(in->query, "resourceVersion");
+  co_return co_await open_changes(version);
+}
+
+result<void> subscriber::hold_rights(bool fans_out) {
+  for (const auto& [group, names] : wanted_) {
+    auto joins = !group.empty() && !fans_out;
+    const auto& key = held_keys_.emplace_back(
+      space_ + '/' + (joins ? group : channel_for(group)));
+    auto what = joins ? access::on_group("create", "members", key)
+                      : access::on_events("watch", key);
+    if (auto ok = caller_->hold(what, weak_from_this()); !ok)
+      return ok;
+  }
+  return {};
+}
+
+task<> subscriber::run(websocket_ptr socket) {
+  socket_ = std::move(socket);
+  for (const auto& x : wanted_)
+    if (!followers_.contains(x.first) && socket_->is_open())
+      co_await join(x.first);
+  socket_->on_heard = [this] {
+    for (const auto& seat : seats_)
+      seat->heard();
+  };
+  socket_->on_ping = [this] {
+    bus_event ping;
+    ping.id = actors::new_token();
+    ping.name = "ping";
+    ping.data = R"({"options":{},"resources":[]})";
+    send(std::move(ping));
+  };
+  socket_->on_ping(); // The first frame says that all is ready.
+  for (const auto& seat : seats_)
+    start(keep_seat(*seat));
+  for (const auto& x : followers_)
+    start(follow(x.first));
+  if (version_)
+    start(tell_changes());
+  while (auto text = co_await socket_->read()) {
+    // Clients publish over HTTP.
+  }
+  for (const auto& seat : seats_)
+    seat->end();
+  for (auto& x : followers_)
+    x.second.end();
+  co_await socket_->finish();
+}
+
+void subscriber::send(bus_event x) {
+  if (x.time_ms <= 0)
+    x.time_ms = worker_.shared().options.wall_ms();
+  socket_->send(frame_of(x));
+}
+
+void subscriber::close_for(const failure& why) {
+  socket_->close(why == ec::offset_trimmed ? close_code::gap
+                                           : close_code::try_later,
+                 why.detail);
+}
+
+// -- events for everybody -----------------------------------------------------
+
+failure gap_in(const channel_follower& x) {
+  return {ec::offset_trimmed, "events of " + x.place().channel + " are gone",
+          x.place().next.value};
+}
+
+task<result<void>> subscriber::open_channel(std::string group,
+                                            std::string last_id) {
+  position from{position::kind::latest};
+  std::optional<uint64_t> epoch;
+  if (auto id = parse_event_id(last_id)) {
+    from = {position::kind::offset, id->next};
+    epoch = id->epoch;
+  } else if (!last_id.empty()) {
+    co_return failure{ec::invalid_request, "lastEventId must be EPOCH:OFFSET",
+                      "lastEventId"};
+  }
+  auto channel = co_await provide_channel(worker_, space_, group);
+  if (!channel)
+    co_return channel.error();
+  auto& x = followers_.try_emplace(group, worker_, *channel).first->second;
+  auto ok = co_await x.open(from, epoch);
+  if (ok && !x.gap().empty())
+    co_return gap_in(x);
+  co_return ok;
+}
+
+task<> subscriber::follow(std::string group) {
+  auto& follower = followers_.at(group);
+  const auto& names = wanted_.at(group);
+  follower.on_event = [&](feed_page& page, size_t i) {
+    auto name = name_among(names, std::string{page.event(i).type()});
+    if (!name)
+      return;
+    auto x = event_of(page.event(i));
+    const auto& at = follower.place();
+    x.name = *name;
+    x.place
+      = std::to_string(at.epoch.value) + ':' + std::to_string(at.next.value);
+    send(std::move(x));
+  };
+  follower.on_gap = [&] { close_for(gap_in(follower)); };
+  if (auto ok = co_await follower.run(*socket_); !ok)
+    close_for(ok.error());
+}
+
+// -- changes of objects -------------------------------------------------------
+
+task<result<void>> subscriber::open_changes(std::string version) {
+  // Any small question does: the answer has the version of the whole store.
+  actors::object_query what{&actors::namespace_kind, "", space_};
+  auto now = co_await ask_store<actors::object_list>(
+    worker_, actors::atom::find_v, what);
+  if (!now)
+    co_return now.error();
+  version_ = version.empty() ? now->version : parse_number(version);
+  if (!version_ || *version_ > now->version)
+    co_return failure{ec::invalid_request,
+                      "resourceVersion must be that of an earlier change",
+                      "resourceVersion"};
+  co_return result<void>{};
+}
+
+task<> subscriber::tell_changes() {
+  actors::object_query all{nullptr, space_, ""};
+  while (socket_->is_open()) {
+    auto found = co_await worker_.asks().wait_for(
+      limits::ask_timeout_s, worker_.shared().wiring.store,
+      actors::atom::watch_v, all, *version_, change_wait_ms);
+    if (!found)
+      co_return close_for(found.error());
+    for (const auto& x : found->changes) {
+      co_await socket_->wait_for_room();
+      const auto& object = x.after ? *x.after : *x.before;
+      if (caller_->may({"watch", object.kind->group, object.kind->plural, "",
+                        object.namespace_name(), object.name()}))
+        send(change_event(x, base_url_));
+    }
+    version_ = found->version;
+  }
+}
+
+// -- requests for a handler or agent ------------------------------------------
+
+task<> subscriber::join(std::string group) {
+  auto key = space_ + '/' + group;
+  cloudevents::json_fields settings{seat_settings};
+  auto seat = std::make_shared<group_seat>(
+    worker_, socket_, key,
+    read_member(settings, key, actors::new_token(), true));
+  seat->on_job = [this, own = seat.get(), group](const actors::group_job& job) {
+    take_job(*own, group, job);
+  };
+  if (auto ok = co_await seat->join(""); !ok)
+    co_return close_for(ok.error());
+  seats_.push_back(std::move(seat));
+}
+
+task<> subscriber::keep_seat(group_seat& seat) {
+  auto reason = co_await seat.run();
+  socket_->close(close_code::try_later, "no longer in the group: " + reason);
+}
+
+void subscriber::take_job(const group_seat& seat, const std::string& group,
+                          const actors::group_job& job) {
+  if (job.kind == actors::job_kind::cancel)
+    return; // Rancher has no way to say so.
+  auto answer = seat.request(actors::group_verb::answer);
+  auto refuse = [&](int32_t status, std::string why) {
+    answer.token = job.token;
+    answer.status = status;
+    answer.body = {"text/plain", std::move(why)};
+    tell_group(worker_, std::move(answer));
+  };
+  auto x = job.kind == actors::job_kind::call ? read_event(job.body.bytes)
+                                              : event_of(job.event[0]);
+  if (!x)
+    return refuse(400, x.error().detail);
+  if (x->name.empty())
+    return refuse(400, R"(a Rancher client takes {"name": "...", "data": {}})");
+  // The client would drop it without a word.
+  auto name
+    = name_among(wanted_.at(group), x->name.substr(0, x->name.find(';')));
+  if (!name)
+    return refuse(404, "it has not subscribed to " + x->name);
+  if (x->id.empty())
+    x->id = actors::new_token();
+  x->name = *name;
+  x->reply_to
+    = reply_name({answer.group, job.token, actors::stable_hash(x->id)});
+  x->timeout_ms = job.timeout_ms;
+  send(std::move(*x));
+}
+
+} // namespace
+
+task<> handle_subscribe(http_session& session) {
+  auto x = std::make_shared<subscriber>(session);
+  result<void> opened;
+  if (session.wants_websocket() && session.method() == "GET")
+    opened = co_await x->open(session);
+  if (!opened) {
+    auto why = opened.error();
+    co_await session.fail(why);
+    co_return;
+  }
+  if (auto socket = co_await accept_websocket(session, "", ping_s))
+    co_await x->run(socket);
+}
+
+} // namespace eventd::runtime::rancher

@@ -1,0 +1,95 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// A WebSocket on a channel's events: the CloudEvents WebSocket binding.
+
+#include "runtime/gateway/http_session.hpp"
+#include "runtime/gateway/worker.hpp"
+#include "runtime/session/channel_follower.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+void close_for(websocket& socket, const failure& why) {
+  auto code = close_code::bad_event;
+  if (is_retryable(why))
+    code = close_code::try_later;
+  else if (why == ec::not_found)
+    code = close_code::no_channel;
+  else if (why == ec::forbidden || why == ec::unauthorized)
+    code = lock_out_code(why);
+  else if (why.offset)
+    code = close_code::gap;
+  socket.close(code, why.detail);
+}
+
+failure gap_of(const channel_follower& x) {
+  const auto& at = x.place();
+  return {x.gap() == "epoch" ? ec::epoch_mismatch : ec::offset_trimmed,
+          "events are gone: the channel begins at offset "
+            + std::to_string(at.next.value) + " of epoch "
+            + std::to_string(at.epoch.value),
+          at.next.value};
+}
+
+task<> send_bare(websocket_ptr socket, channel_follower& x) {
+  auto epoch
+    = R"({"eventdepoch":")" + std::to_string(x.place().epoch.value) + "\",";
+  x.on_event = [&](feed_page& page, size_t i) {
+    socket->send(std::string{epoch}.append(page.json(i), 1));
+  };
+  x.on_gap = [&] { close_for(*socket, gap_of(x)); };
+  if (auto ok = co_await x.run(*socket); !ok)
+    close_for(*socket, ok.error());
+}
+
+task<result<std::shared_ptr<channel_follower>>>
+open_bare(http_session& session) {
+  auto query = parse_read_query(session.request().query);
+  if (!query)
+    co_return query.error();
+  if (query->to || query->limit || query->wait_ms > 0)
+    co_return failure{
+      ec::invalid_request,
+      "a WebSocket takes the parameters from, epoch and filter"};
+  auto x = std::make_shared<channel_follower>(
+    session.worker(), std::string{session.request().key}, query->filter);
+  if (auto ok = co_await x->open(query->from, query->epoch); !ok)
+    co_return ok.error();
+  if (!x->gap().empty())
+    co_return gap_of(*x);
+  co_return x;
+}
+
+} // namespace
+
+task<> handle_bare_events(http_session& session) {
+  auto opened = co_await open_bare(session);
+  if (!opened) {
+    co_await session.fail(opened.error());
+    co_return;
+  }
+  auto socket = co_await accept_websocket(session, "cloudevents.json");
+  if (!socket)
+    co_return;
+  auto& worker = session.worker();
+  auto& follower = **opened;
+  spawn(worker.context(), send_bare(socket, follower), *opened);
+  auto key = session.request().key;
+  auto publishing = access::on_events("create", key);
+  // One at a time: nothing is stored behind an event that was refused.
+  while (auto text = co_await socket->read()) {
+    auto ok = session.caller()->count(publishing, text->size());
+    if (ok)
+      ok = session.caller()->check(publishing);
+    if (!ok)
+      close_for(*socket, ok.error());
+    else if (auto stored = co_await publish_json(worker, key, *text); !stored)
+      close_for(*socket, stored.error());
+  }
+  follower.end();
+  co_await socket->finish();
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,60 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "actors/protocol/groups.hpp"
+#include "runtime/gateway/read_query.hpp"
+
+namespace eventd::runtime {
+
+enum class session_op : uint8_t {
+  beat,
+  // These begin a stream:
+  subscribe,
+  join,
+  watch,
+  // These belong to one:
+  credit,
+  end,    ///< `unsubscribe`, `leave`
+  member, ///< `ack`, `answer`, `progress`, `beat` with a sid
+  // Requests:
+  publish,
+  call,
+  cancel,
+};
+
+/// What an answer repeats of the client's message.
+struct message_tag {
+  std::optional<uint64_t> sid = {};
+  std::optional<uint64_t> id = {};
+};
+
+/// One message of `eventd.v1`, checked: docs/protocol-websocket.md.
+struct client_message {
+  session_op op = session_op::beat;
+  message_tag tag;
+  /// Set: it is refused. `op` and `tag` are filled in as far as they are known.
+  std::optional<failure> problem;
+
+  std::string channel; ///< "namespace/name"
+  read_query query;    ///< It has an epoch if the client recovers.
+  std::optional<uint64_t> credit;
+  std::string_view event; ///< A view of the message.
+
+  actors::group_request request;
+  /// While a stream keeps this, its right is checked again.
+  std::shared_ptr<const void> right;
+
+  bool begins_stream() const {
+    return op >= session_op::subscribe && op <= session_op::watch;
+  }
+};
+
+/// Pure. @pre `text` is UTF-8
+client_message read_client_message(std::string_view text);
+
+} // namespace eventd::runtime

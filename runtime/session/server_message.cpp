@@ -1,0 +1,112 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/session/server_message.hpp"
+
+#include "runtime/gateway/outgoing.hpp"
+#include "runtime/gateway/problem.hpp"
+#include "runtime/gateway/status.hpp"
+#include "runtime/group/call_text.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+std::string delivery_message(const message_tag& tag,
+                             const actors::group_job& x) {
+  actors::delivery_request dead;
+  dead.leg = actors::delivery_leg::dead_letter;
+  if (x.error.code != 0)
+    dead.error = x.error;
+  std::string event;
+  cloudevents::append_json(event, x.event[0], extra_attributes_of(dead));
+  server_message out{"event", tag};
+  out.string("delivery", x.token);
+  const auto& from = x.origin;
+  if (!from.subscription.empty())
+    out.string("subscription", from.subscription)
+      .string("epoch", std::to_string(from.epoch.value))
+      .number("offset", from.offset.value)
+      .number("attempt", from.attempt);
+  if (from.fence != 0)
+    out.number("fence", from.fence);
+  return out.raw("event", event).end();
+}
+
+} // namespace
+
+server_message::server_message(std::string_view op, const message_tag& tag) {
+  text_.reserve(256);
+  string("op", op);
+  if (tag.sid)
+    number("sid", *tag.sid);
+  if (tag.id)
+    number("id", *tag.id);
+}
+
+server_message& server_message::string(std::string_view name,
+                                       std::string_view value) {
+  if (!value.empty())
+    out_.string(name, value);
+  return *this;
+}
+
+server_message& server_message::number(std::string_view name, uint64_t value) {
+  out_.number(name, value);
+  return *this;
+}
+
+server_message& server_message::raw(std::string_view name,
+                                    std::string_view json) {
+  out_.raw(name, json);
+  return *this;
+}
+
+server_message& server_message::data(const actors::call_body& x) {
+  write_body(out_, "data", x);
+  return *this;
+}
+
+std::string server_message::end(std::string_view more) {
+  if (more.empty())
+    out_.close();
+  else
+    out_.close_with(more);
+  return std::move(text_);
+}
+
+std::string error_message(const message_tag& tag, const failure& why,
+                          bool ends_stream) {
+  server_message out{"error", tag};
+  if (ends_stream)
+    out.raw("ended", "true");
+  return out.end(problem_json(why, http_status(why.code)));
+}
+
+std::string job_message(const message_tag& tag, const actors::group_job& x,
+                        int64_t wall_ms) {
+  if (x.kind == actors::job_kind::event)
+    return delivery_message(tag, x);
+  if (x.kind == actors::job_kind::cancel)
+    return server_message{"cancel", tag}.string("call", x.token).end();
+  server_message out{"call", tag};
+  out.string("call", x.token)
+    .number("timeoutMs", x.timeout_ms)
+    .number("deadline", wall_ms + x.timeout_ms);
+  if (x.is_kept)
+    out.raw("kept", "true");
+  return out.data(x.body).end();
+}
+
+std::string result_message(const message_tag& tag, const actors::call_view& x) {
+  auto outcome = outcome_of(x);
+  if (outcome.is_problem)
+    return server_message{"error", tag}.end(outcome.body.bytes);
+  return server_message{"result", tag}
+    .string("member", outcome.member)
+    .number("status", outcome.status)
+    .data(outcome.body)
+    .end();
+}
+
+} // namespace eventd::runtime

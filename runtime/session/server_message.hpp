@@ -1,0 +1,46 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <string>
+
+#include "runtime/cloudevents/json_writer.hpp"
+#include "runtime/session/client_message.hpp"
+
+/// What eventd says in `eventd.v1`: docs/protocol-websocket.md. Pure.
+namespace eventd::runtime {
+
+/// A message that is being written:
+/// `server_message{"left", tag}.string("reason", "left").end()`.
+class server_message {
+public:
+  server_message(std::string_view op, const message_tag& tag);
+  server_message(const server_message&) = delete;
+  server_message& operator=(const server_message&) = delete;
+
+  /// Left out if it is empty.
+  server_message& string(std::string_view name, std::string_view value);
+  server_message& number(std::string_view name, uint64_t value);
+  server_message& raw(std::string_view name, std::string_view json);
+  server_message& data(const actors::call_body& x);
+
+  /// @param more a JSON object whose members are added, if it is not empty
+  std::string end(std::string_view more = {});
+
+private:
+  std::string text_;
+  cloudevents::json_object_writer out_{text_};
+};
+
+std::string error_message(const message_tag& tag, const failure& why,
+                          bool ends_stream = false);
+
+/// `event`, `call` or `cancel`, to a member.
+std::string job_message(const message_tag& tag, const actors::group_job& x,
+                        int64_t wall_ms);
+
+/// `result` or `error`, to a caller. @pre the call has ended
+std::string result_message(const message_tag& tag, const actors::call_view& x);
+
+} // namespace eventd::runtime

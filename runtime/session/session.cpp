@@ -1,0 +1,389 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// A connection that speaks `eventd.v1`. Each stream and each request is a
+// coroutine of its own, so none waits for another.
+
+#include <map>
+#include <unordered_map>
+
+#include "runtime/gateway/http_session.hpp"
+#include "runtime/gateway/worker.hpp"
+#include "runtime/session/channel_follower.hpp"
+#include "runtime/session/group_seat.hpp"
+#include "runtime/session/server_message.hpp"
+#include "runtime/session/session_rights.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// Of one connection. Past these: `ec::overloaded`.
+constexpr size_t session_streams_max = 256;
+constexpr size_t session_calls_max = 1'024;
+constexpr size_t session_held_bytes_max = size_t{32} << 20; ///< Calls, watches.
+
+/// A stream that the client has ended may still wait for an actor.
+constexpr size_t session_stream_tasks_max = 4 * session_streams_max;
+
+/// While so many other requests are unanswered, the connection is not read.
+constexpr size_t session_requests_max = 1'024;
+constexpr size_t session_request_bytes_max = size_t{4} << 20;
+
+class v1_session : public std::enable_shared_from_this<v1_session> {
+public:
+  v1_session(http_session& session, websocket_ptr socket)
+    : worker_(session.worker()), caller_(session.caller()),
+      socket_(std::move(socket)), answered_(worker_.context()) {}
+
+  task<> run();
+
+private:
+  /// A watch has neither a follower nor a seat.
+  struct stream {
+    message_tag tag;
+    std::optional<channel_follower> follower;
+    std::shared_ptr<group_seat> seat;
+    std::shared_ptr<const void> right;
+    bool has_ended = false;
+  };
+
+  void greet();
+  bool hold(size_t bytes);
+  void release(size_t bytes);
+  task<> take(std::string_view text);
+  result<void> carry_out(client_message& x, size_t bytes);
+  result<void> begin_stream(client_message& x);
+  result<void> steer_stream(client_message& x, size_t bytes);
+  void end_stream(stream& x);
+  task<> run_stream(std::shared_ptr<stream> x, task<result<void>> work);
+  task<result<void>> subscribe(stream& x, position from,
+                               std::optional<uint64_t> epoch);
+  task<result<void>> join(stream& x, std::string previous_lease);
+  task<result<void>> watch(stream& x, member_watch members);
+  task<> run_request(message_tag tag, size_t bytes, task<result<void>> work);
+  task<result<void>> publish(message_tag tag, std::string channel,
+                             std::string event);
+  task<result<void>> answer(message_tag tag, actors::group_request request);
+  task<> call(message_tag tag, size_t bytes);
+
+  void start(task<> work) {
+    spawn(worker_.context(), std::move(work), shared_from_this());
+  }
+  void send(const std::string& text) { socket_->send(text); }
+  int64_t wall_ms() { return worker_.shared().options.wall_ms(); }
+
+  io_worker& worker_;
+  const std::shared_ptr<access::caller> caller_;
+  const websocket_ptr socket_;
+  std::map<uint64_t, std::shared_ptr<stream>> streams_; ///< By sid.
+  std::unordered_map<uint64_t, open_call> calls_;       ///< By id.
+  size_t stream_tasks_ = 0;
+  size_t held_bytes_ = 0;
+  size_t requests_ = 0;
+  size_t request_bytes_ = 0;
+  wakeup answered_;
+};
+
+bool v1_session::hold(size_t bytes) {
+  auto fits = held_bytes_ + bytes <= session_held_bytes_max
+              && worker_.shared().session_bytes.take(bytes);
+  held_bytes_ += fits ? bytes : 0;
+  return fits;
+}
+
+void v1_session::release(size_t bytes) {
+  held_bytes_ -= bytes;
+  worker_.shared().session_bytes.give_back(bytes);
+}
+
+void v1_session::greet() {
+  socket_->on_heard = [this] {
+    for (const auto& [sid, x] : streams_)
+      if (x->seat)
+        x->seat->heard();
+  };
+  socket_->on_ping = [this] {
+    send(server_message{"ping", {}}.number("time", wall_ms()).end());
+  };
+  send(
+    server_message{"hello", {}}
+      .string("protocol", "eventd.v1")
+      .number("pingMs", websocket_ping_s * 1'000)
+      .number("messageBytesMax", worker_.shared().options.bounds.body_bytes_max)
+      .number("time", wall_ms())
+      .end());
+}
+
+task<> v1_session::run() {
+  greet();
+  while (auto text = co_await socket_->read())
+    co_await take(*text);
+  for (const auto& [sid, x] : std::exchange(streams_, {})) {
+    if (x->seat)
+      x->seat->end();
+    end_stream(*x);
+  }
+  for (auto& [id, x] : calls_)
+    x.cancel();
+  co_await socket_->finish();
+}
+
+task<> v1_session::take(std::string_view text) {
+  auto x = read_client_message(text);
+  admit_message(*caller_, x, text.size());
+  // Publishes that each looked the channel up could overtake each other. If
+  // this fails, so does the publish.
+  if (!x.problem && x.op == session_op::publish
+      && !worker_.routes().known(x.channel))
+    co_await worker_.routes().find(worker_.asks(), x.channel);
+  if (auto ok = x.problem ? *x.problem : carry_out(x, text.size()); !ok)
+    send(error_message(x.tag, ok.error(),
+                       x.begins_stream() && x.tag.sid
+                         && !streams_.contains(*x.tag.sid)));
+  while (requests_ >= session_requests_max
+         || request_bytes_ >= session_request_bytes_max) {
+    co_await answered_.wait_ms(limits::stream_retry_ms);
+    socket_->on_heard(); // It is not the client that is silent.
+  }
+}
+
+result<void> v1_session::carry_out(client_message& x, size_t bytes) {
+  switch (x.op) {
+  case session_op::beat:
+    return {};
+  case session_op::publish:
+    start(
+      run_request(x.tag, bytes,
+                  publish(x.tag, std::move(x.channel), std::string{x.event})));
+    return {};
+  case session_op::cancel:
+    if (auto found = calls_.find(*x.tag.id); found != calls_.end())
+      found->second.cancel();
+    return {};
+  case session_op::call:
+    if (calls_.contains(*x.tag.id))
+      return failure{ec::conflict, "a call with this id is open", "id"};
+    if (calls_.size() >= session_calls_max || !hold(bytes))
+      return failure{ec::overloaded, "too many calls are open"};
+    calls_.try_emplace(*x.tag.id, worker_, std::move(x.request));
+    start(call(x.tag, bytes));
+    return {};
+  default:
+    return x.begins_stream() ? begin_stream(x) : steer_stream(x, bytes);
+  }
+}
+
+// -- streams ------------------------------------------------------------------
+
+result<void> v1_session::begin_stream(client_message& x) {
+  if (streams_.contains(*x.tag.sid))
+    return failure{ec::conflict, "a stream with this sid is open", "sid"};
+  if (streams_.size() >= session_streams_max
+      || stream_tasks_ >= session_stream_tasks_max)
+    return failure{ec::overloaded, "too many streams are open"};
+  auto made = streams_[*x.tag.sid] = std::make_shared<stream>();
+  made->tag.sid = x.tag.sid;
+  made->right = std::move(x.right);
+  auto& asked = x.request;
+  if (x.op == session_op::subscribe) {
+    made->follower.emplace(worker_, x.channel, x.query.filter, x.credit);
+    start(run_stream(made, subscribe(*made, x.query.from, x.query.epoch)));
+  } else if (x.op == session_op::join) {
+    made->seat = std::make_shared<group_seat>(worker_, socket_, asked.group,
+                                              asked.member);
+    start(run_stream(made, join(*made, asked.token)));
+  } else {
+    auto since = asked.has_after ? std::optional{asked.after} : std::nullopt;
+    start(run_stream(made, watch(*made, {worker_, asked.group, since})));
+  }
+  return {};
+}
+
+result<void> v1_session::steer_stream(client_message& x, size_t bytes) {
+  auto found = streams_.find(*x.tag.sid);
+  auto open = found == streams_.end() ? nullptr : found->second;
+  if (x.op == session_op::member) {
+    if (!open || !open->seat)
+      return failure{ec::fenced, "this sid is not a member of a group", "sid"};
+    auto own = open->seat->request(x.request.verb);
+    x.request.group = std::move(own.group);
+    x.request.member = std::move(own.member);
+    start(run_request(x.tag, bytes, answer(x.tag, std::move(x.request))));
+  } else if (!open) {
+    return failure{ec::not_found, "no stream with this sid is open", "sid"};
+  } else if (x.op == session_op::credit) {
+    if (!open->follower)
+      return failure{ec::invalid_request, "only a subscription takes credit"};
+    open->follower->add_credit(*x.credit);
+  } else if (open->seat) {
+    open->seat->leave(actors::leave_reason::left);
+  } else {
+    end_stream(*open);
+  }
+  return {};
+}
+
+void v1_session::end_stream(stream& x) {
+  x.has_ended = true;
+  x.right = nullptr;
+  if (x.follower)
+    x.follower->end();
+  streams_.erase(*x.tag.sid);
+}
+
+task<> v1_session::run_stream(std::shared_ptr<stream> x,
+                              task<result<void>> work) {
+  ++stream_tasks_;
+  auto ok = co_await std::move(work);
+  --stream_tasks_;
+  if (x->has_ended)
+    co_return;
+  if (!ok)
+    send(error_message(x->tag, ok.error(), true));
+  end_stream(*x);
+}
+
+task<result<void>> v1_session::subscribe(stream& x, position from,
+                                         std::optional<uint64_t> epoch) {
+  auto& follower = *x.follower;
+  if (auto ok = co_await follower.open(from, epoch); !ok || x.has_ended)
+    co_return ok;
+  const auto& at = follower.place();
+  auto tell_place = [&](std::string_view op) {
+    send(server_message{op, x.tag}
+           .string("epoch", std::to_string(at.epoch.value))
+           .number("from", at.next.value)
+           .raw("recovered", epoch && follower.gap().empty() ? "true" : "false")
+           .string("gap", follower.gap())
+           .end());
+  };
+  tell_place("granted");
+  follower.on_gap = [&] { tell_place("gap"); };
+  follower.on_event = [&](feed_page& page, size_t i) {
+    send(server_message{"event", x.tag}
+           .number("offset", at.next.value)
+           .raw("event", page.json(i))
+           .end());
+  };
+  follower.on_skipped = [&] {
+    send(server_message{"position", x.tag}
+           .number("offset", at.next.value - 1)
+           .end());
+  };
+  co_return co_await follower.run(*socket_);
+}
+
+task<result<void>> v1_session::join(stream& x, std::string previous_lease) {
+  auto& seat = *x.seat;
+  auto mark = co_await seat.join(std::move(previous_lease));
+  if (!mark)
+    co_return mark.error();
+  send(server_message{"joined", x.tag}
+         .string("member", seat.member().id)
+         .string("lease", seat.member().lease)
+         .number("leaseMs", seat.member().lease_ms)
+         .number("revision", mark->revision)
+         .end());
+  seat.on_role = [&](uint64_t fence) {
+    send(fence == 0
+           ? server_message{"standby", x.tag}.end()
+           : server_message{"granted", x.tag}.number("fence", fence).end());
+  };
+  seat.on_job = [&](const actors::group_job& job) {
+    send(job_message(x.tag, job, wall_ms()));
+  };
+  auto reason = co_await seat.run();
+  send(server_message{"left", x.tag}.string("reason", reason).end());
+  co_return result<void>{};
+}
+
+task<result<void>> v1_session::watch(stream& x, member_watch members) {
+  while (!x.has_ended) {
+    auto notes = co_await members.next();
+    if (!notes)
+      co_return notes.error();
+    size_t bytes = 0;
+    for (const auto& note : *notes)
+      bytes += note.json.size();
+    if (!hold(bytes))
+      co_return failure{ec::overloaded, "too many bytes wait to be sent"};
+    for (const auto& note : *notes) {
+      co_await socket_->wait_for_room();
+      if (!x.has_ended)
+        send(server_message{"presence", x.tag}
+               .string("change", note.change)
+               .end(note.json));
+    }
+    release(bytes);
+    notes->clear();
+    co_await socket_->wait_for_room();
+  }
+  co_return result<void>{};
+}
+
+// -- requests -----------------------------------------------------------------
+
+task<> v1_session::run_request(message_tag tag, size_t bytes,
+                               task<result<void>> work) {
+  ++requests_;
+  request_bytes_ += bytes;
+  if (auto ok = co_await std::move(work); !ok)
+    send(error_message(tag, ok.error()));
+  --requests_;
+  request_bytes_ -= bytes;
+  answered_.notify();
+}
+
+task<result<void>> v1_session::publish(message_tag tag, std::string channel,
+                                       std::string event) {
+  auto stored = co_await publish_json(worker_, channel, event);
+  if (!stored)
+    co_return stored.error();
+  server_message out{"published", tag};
+  if (stored->stored + stored->duplicates > 0)
+    out.number("offset", stored->first.value);
+  send(out.number("count", stored->stored)
+         .number("duplicates", stored->duplicates)
+         .end());
+  co_return result<void>{};
+}
+
+task<result<void>> v1_session::answer(message_tag tag,
+                                      actors::group_request request) {
+  auto done = co_await ask_group(worker_, std::move(request));
+  if (!done)
+    co_return done.error();
+  if (!done->reason.empty())
+    co_return failure{ec::fenced, "this member is gone: " + done->reason};
+  if (tag.id)
+    send(server_message{"acked", tag}.end());
+  co_return result<void>{};
+}
+
+task<> v1_session::call(message_tag tag, size_t bytes) {
+  auto& open = calls_.at(*tag.id);
+  auto on_progress = [&](const actors::call_row& x) {
+    send(server_message{"progress", tag}
+           .string("member", x.member)
+           .data(x.body)
+           .end());
+  };
+  auto view = co_await open.run(on_progress);
+  release(bytes);
+  if (!open.is_cancelled())
+    send(view ? result_message(tag, *view) : error_message(tag, view.error()));
+  calls_.erase(*tag.id);
+}
+
+} // namespace
+
+task<> handle_session(http_session& session) {
+  auto socket = co_await accept_websocket(session, "eventd.v1");
+  if (!socket)
+    co_return;
+  auto x = std::make_shared<v1_session>(session, std::move(socket));
+  co_await x->run();
+}
+
+} // namespace eventd::runtime

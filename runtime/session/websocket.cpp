@@ -1,0 +1,391 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/session/websocket.hpp"
+
+#include <boost/asio/append.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/websocket/stream.hpp>
+
+#include "actors/text/utf8.hpp"
+#include "runtime/gateway/http_session.hpp"
+#include "runtime/gateway/worker.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+namespace ws = boost::beast::websocket;
+using boost::system::error_code;
+
+/// Streams are not read for while so much waits to be sent.
+constexpr size_t unsent_bytes_room = size_t{256} << 10;
+
+/// Answers cannot be held back. Past it: `close_code::piled_up`.
+constexpr size_t unsent_bytes_max = size_t{32} << 20;
+
+/// What a connection holds beyond this counts against the node's budget.
+constexpr size_t own_bytes_max = 2 * unsent_bytes_room;
+
+/// Room that an idle connection keeps for the next message.
+constexpr size_t kept_input_bytes = 4'096;
+
+/// Each group of a session asks for pings, and clients take a burst for a
+/// flood.
+constexpr int64_t ping_pause_us = 100'000;
+
+/// Without context takeover, no message can reveal another. Small windows keep
+/// the memory of a connection small.
+ws::permessage_deflate deflate_for(std::string_view offer) {
+  ws::permessage_deflate x;
+  x.server_enable = true;
+  x.server_no_context_takeover = x.client_no_context_takeover = true;
+  x.server_max_window_bits = 11;
+  if (offer.find("client_max_window_bits") != offer.npos)
+    x.client_max_window_bits = 11;
+  x.compLevel = 1;
+  x.msg_size_threshold = 1'024;
+  return x;
+}
+
+class beast_websocket;
+
+/// What Beast takes for the socket. A write only adds to a buffer and is always
+/// complete, so frames never mix, whoever writes them and whenever.
+struct buffered_layer {
+  using executor_type = io_executor;
+
+  beast_websocket& owner;
+  server_socket& socket;
+
+  executor_type get_executor() { return socket.get_executor(); }
+  void add(net::const_buffer bytes);
+
+  size_t write_some(const auto& buffers) {
+    for (auto x : boost::beast::buffers_range_ref(buffers))
+      add(x);
+    return net::buffer_size(buffers);
+  }
+
+  size_t write_some(const auto& buffers, error_code& failed) {
+    failed = {};
+    return write_some(buffers);
+  }
+
+  template <class Handler>
+  void async_write_some(const auto& buffers, Handler&& handler) {
+    auto n = write_some(buffers);
+    net::post(get_executor(),
+              net::append(std::forward<Handler>(handler), error_code{}, n));
+  }
+
+  template <class Handler>
+  void async_read_some(const auto& buffers, Handler&& handler) {
+    socket.async_read_some(buffers, std::forward<Handler>(handler));
+  }
+
+  /// Beast asks that it exists, and never calls it.
+  size_t read_some(const auto&, auto&...) { return 0; }
+};
+
+// `websocket::finish` ends the connection, after what is still in the buffer.
+void beast_close_socket(buffered_layer&) {}
+
+template <class Handler>
+void async_teardown(boost::beast::role_type, buffered_layer& x,
+                    Handler&& then) {
+  net::post(x.get_executor(),
+            net::append(std::forward<Handler>(then), error_code{}));
+}
+
+class beast_websocket final
+  : public websocket,
+    public upgraded_connection,
+    public std::enable_shared_from_this<beast_websocket> {
+public:
+  beast_websocket(http_session& session, uint64_t ping_s)
+    : worker_(session.worker()), socket_(session.socket()),
+      stream_(buffered_layer{*this, *socket_}), room_(worker_.context()),
+      ping_s_(ping_s), began_s_(worker_.now_s()), alive_s_(began_s_) {
+    stream_.auto_fragment(false);
+    stream_.read_message_max(worker_.shared().options.bounds.body_bytes_max);
+    stream_.control_callback([this](ws::frame_type type, auto) {
+      was_left = type == ws::frame_type::close && !is_closing_
+                 && stream_.reason().code <= ws::close_code::normal;
+      heard();
+    });
+    ++worker_.shared().websockets;
+  }
+
+  ~beast_websocket() override {
+    worker_.shared().session_bytes.give_back(charged_);
+    --worker_.shared().websockets;
+  }
+
+  error_code accept(http_session& session, std::string_view protocol) {
+    ws::request_type request{http::string_to_verb(session.method()), "/",
+                             session.speaks_chunked() ? 11 : 10};
+    for (const auto& x : session.fields())
+      if (x.name.size() + x.value.size() < 1'024) // It needs no longer ones.
+        request.insert(x.name, x.value);
+    stream_.set_option(
+      ws::stream_base::decorator([protocol](ws::response_type& x) {
+        x.set(http::field::server, "eventd");
+        if (!protocol.empty())
+          x.set(http::field::sec_websocket_protocol, protocol);
+      }));
+    error_code failed;
+    stream_.set_option(deflate_for(session.header("sec-websocket-extensions")));
+    stream_.accept(request, failed);
+    if (failed)
+      output_.clear(); // The session answers instead.
+    else
+      session.hand_over(weak_from_this());
+    return failed;
+  }
+
+  task<std::optional<std::string_view>> read() override {
+    input_.clear();
+    if (input_.capacity() > kept_input_bytes)
+      input_.shrink_to_fit();
+    while (is_open()) {
+      if (!charge())
+        close(close_code::try_later, "the node holds too many bytes");
+      auto [failed, n]
+        = co_await stream_.async_read_some(input_, unsent_bytes_room, no_throw);
+      // Beast closes for all other faults of a frame by itself.
+      if (failed.category()
+          == make_error_code(boost::beast::zlib::error::general).category())
+        add_close(close_code::bad_frame, "the message cannot be inflated");
+      if (failed)
+        break;
+      heard();
+      if (!stream_.got_text())
+        close(close_code::not_text, "messages must be text");
+      if (is_open() && stream_.is_message_done())
+        co_return std::string_view{
+          static_cast<const char*>(input_.data().data()), input_.size()};
+    }
+    begin_closing();
+    co_return std::nullopt;
+  }
+
+  task<> finish() override {
+    on_heard = on_ping = nullptr;
+    begin_closing();
+    while (is_writing_)
+      co_await room_.wait();
+    error_code failed;
+    socket_->end_sending();
+    // To close with unread bytes would reset it, and lose our last frames.
+    input_.clear();
+    while (!failed) {
+      auto read = co_await socket_->async_read_some(
+        input_.prepare(limits::socket_read_bytes), no_throw);
+      failed = std::get<0>(read);
+    }
+    cut();
+  }
+
+  void send(std::string_view text) override {
+    error_code failed;
+    if (is_open())
+      stream_.write(net::buffer(text), failed);
+    if (failed)
+      cut();
+    check_unsent();
+  }
+
+  void ping() override {
+    error_code ignored; // A write into the buffer cannot fail.
+    auto now_us = worker_.shared().options.mono_us();
+    if (!is_open() || now_us < next_ping_us_)
+      return;
+    next_ping_us_ = now_us + ping_pause_us;
+    stream_.ping({}, ignored);
+  }
+
+  void close(close_code code, std::string_view reason) override {
+    if (is_open())
+      add_close(code, reason);
+  }
+
+  /// Beast's own `close` would wait for the read that is under way.
+  void add_close(close_code code, std::string_view reason) {
+    reason = reason.substr(0, 123); // RFC 6455 5.5
+    while (!actors::is_utf8(reason))
+      reason.remove_suffix(1);
+    auto number = static_cast<uint16_t>(code);
+    std::string frame{'\x88', static_cast<char>(reason.size() + 2),
+                      static_cast<char>(number >> 8),
+                      static_cast<char>(number)};
+    add(net::buffer(frame.append(reason)));
+    begin_closing();
+  }
+
+  bool is_open() const override { return !is_closing_ && stream_.is_open(); }
+  bool has_room() const override { return unsent() < unsent_bytes_room; }
+
+  task<> wait_for_room() override {
+    while (is_open() && !has_room())
+      co_await room_.wait();
+  }
+
+  void add(net::const_buffer bytes) {
+    if (is_closing_)
+      return;
+    output_.append(static_cast<const char*>(bytes.data()), bytes.size());
+    if (!std::exchange(is_writing_, true))
+      net::post(worker_.context(),
+                [self = shared_from_this()] { self->write(); });
+  }
+
+  // -- as `upgraded_connection` -----------------------------------------------
+
+  void pass_second() override {
+    auto silent_s = worker_.now_s() - alive_s_;
+    // A slow reader is to learn why, which stands behind all that it lacks.
+    auto waits = is_writing_ && !worker_.shared().draining;
+    if (is_closing_
+        && silent_s > (waits ? 3 * ping_s_ : limits::linger_timeout_s))
+      cut();
+    if (silent_s > 3 * ping_s_)
+      close(close_code::silent, "nothing was heard for three pings");
+    if ((worker_.now_s() - began_s_) % ping_s_ != 0)
+      return;
+    ping();
+    if (on_ping)
+      on_ping();
+  }
+
+  void drain() override { close(close_code::going_away, "the node stops"); }
+
+  void lock_out(const failure& why) override {
+    was_locked_out = true;
+    close(lock_out_code(why), why.detail);
+  }
+
+  void cut() override {
+    begin_closing();
+    socket_->close();
+  }
+
+private:
+  size_t unsent() const { return output_.size() + writing_.size() - written_; }
+
+  void begin_closing() {
+    if (!std::exchange(is_closing_, true))
+      alive_s_ = worker_.now_s();
+    room_.notify();
+  }
+
+  void heard() {
+    check_unsent(); // Beast answers each ping.
+    if (!is_closing_)
+      lives();
+  }
+
+  void lives() {
+    alive_s_ = worker_.now_s();
+    if (on_heard && !is_closing_)
+      on_heard();
+  }
+
+  /// Brings its share of the node's budget up to date, if there is enough.
+  bool charge() {
+    auto due
+      = std::max(unsent() + input_.size(), own_bytes_max) - own_bytes_max;
+    auto& budget = worker_.shared().session_bytes;
+    if (due > charged_ && !budget.take(due - charged_))
+      return false;
+    if (due < charged_)
+      budget.give_back(charged_ - due);
+    charged_ = due;
+    return true;
+  }
+
+  void check_unsent() {
+    if (unsent() > unsent_bytes_max)
+      close(close_code::piled_up, "too many answers wait to be read");
+    else if (!charge())
+      close(close_code::try_later, "the node holds too many bytes");
+  }
+
+  void write() {
+    if (written_ == writing_.size() || !socket_->is_open()) {
+      std::string{}.swap(writing_);
+      writing_.swap(output_);
+      written_ = 0;
+    }
+    charge();
+    is_writing_ = !writing_.empty();
+    if (has_room())
+      room_.notify();
+    if (!is_writing_)
+      return;
+    socket_->async_write_some(
+      net::buffer(writing_) + written_,
+      [self = shared_from_this(), asked_s = worker_.now_s()](error_code failed,
+                                                             size_t n) {
+        // The system had no room at first, so the client is reading.
+        if (self->worker_.now_s() != asked_s || self->written_ > 0)
+          self->lives();
+        self->written_ += n;
+        if (failed)
+          self->cut();
+        self->write();
+      });
+  }
+
+  io_worker& worker_;
+  const std::shared_ptr<server_socket> socket_;
+  ws::stream<buffered_layer> stream_;
+  boost::beast::flat_buffer input_;
+  std::string output_;  ///< Waits for the next write.
+  std::string writing_; ///< Is being written, from `written_` on.
+  size_t written_ = 0;
+  size_t charged_ = 0;
+  int64_t next_ping_us_ = 0;
+  wakeup room_;
+  const uint64_t ping_s_;
+  const uint64_t began_s_;
+  uint64_t alive_s_; ///< When the client was last seen to live.
+  bool is_writing_ = false;
+  bool is_closing_ = false;
+};
+
+void buffered_layer::add(net::const_buffer bytes) {
+  owner.add(bytes);
+}
+
+} // namespace
+
+task<websocket_ptr> accept_websocket(http_session& session,
+                                     std::string_view protocol,
+                                     uint64_t ping_s) {
+  auto offered = session.header_list("sec-websocket-protocol");
+  failure why{ec::invalid_request, "this address takes WebSocket connections"};
+  unsigned status = 0;
+  if (!session.wants_websocket()) {
+    status = 426;
+  } else if (session.worker().shared().draining) {
+    why = node_stops();
+  } else if (session.has_unread()) {
+    why.detail = "a client must send nothing before the handshake is answered";
+  } else if (!offered.empty() && !http::token_list{offered}.exists(protocol)) {
+    why.detail
+      = "the subprotocol at this address is '" + std::string{protocol} + "'";
+  } else {
+    auto made = std::make_shared<beast_websocket>(session, ping_s);
+    auto failed = made->accept(session, offered.empty() ? "" : protocol);
+    if (!failed)
+      co_return made;
+    why.detail = failed.message();
+    status = failed == ws::error::bad_sec_version ? 426 : 0;
+  }
+  std::string_view hint = "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n";
+  co_await session.fail(why, status, status == 426 ? hint : "");
+  co_return nullptr;
+}
+
+} // namespace eventd::runtime
