@@ -1,0 +1,38 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The entry point. ../types.d.ts describes it.
+
+import { subscribe, watch } from './follow.js';
+import { join } from './member.js';
+import { complete } from './messages.js';
+import { Request } from './request.js';
+import { Session } from './session.js';
+
+export { EventdError } from './messages.js';
+
+/** @type {typeof import('../types.js').connect} */
+export function connect(urls, options = {}) {
+  const session = new Session([urls].flat(), options);
+  /** @type {(group: string, data: unknown, options?: any) => Promise<any>} */
+  const call = async (group, data, options = {}) => {
+    const { signal, onProgress, ...fields } = options;
+    const message = { ...fields, op: 'call', group, data };
+    return new Request(session.admit(), message, options).answer;
+  };
+  return {
+    async publish(channel, given, options) {
+      const event = Array.isArray(given)
+        ? given.map(complete) : complete(given);
+      const message = { op: 'publish', channel, event };
+      return new Request(session.admit(), message, options).answer;
+    },
+    subscribe: (...values) => subscribe(session.admit(), ...values),
+    watch: (...values) => watch(session.admit(), ...values),
+    join: (...values) => join(session.admit(), ...values),
+    call,
+    callAll: async (group, data, options) =>
+      (await call(group, data, { ...options, all: true })).data,
+    close: () => session.close(),
+  };
+}

@@ -1,0 +1,184 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Keeps one WebSocket open to one of the nodes, and knows that node's clock.
+
+/** @import { Message } from './messages.js' */
+import { problem } from './messages.js';
+
+const helloMsMax = 5000;
+const closeMsMax = 1000;
+
+// A connection that ends sooner counts as a failed attempt.
+const steadyMs = 1000;
+
+export const now = () => performance.now();
+
+/** @param {string} text */
+function sessionUrl(text) {
+  if (!/^(http|ws)s?:\/\//.test(text))
+    throw new TypeError(`${text} is not an http, https, ws or wss URL`);
+  const url = new URL(text.replace(/^http/, 'ws'));
+  url.pathname = url.pathname.replace(/(\/v1\/ws)?\/?$/, '/v1/ws');
+  url.hash = '';
+  return url.href;
+}
+
+/**
+ * A browser cannot set a header, so the token travels as a subprotocol.
+ * @param {NonNullable<import('../types.js').Options['token']>} token
+ */
+async function protocolOf(token) {
+  const text = typeof token === 'string' ? token : await token();
+  return 'base64url.bearer.authorization.k8s.io.' + btoa(text.trim())
+    .replace(/=/g, '').replace(/\+/g, '-').replace(/\//g, '_');
+}
+
+export class Connection {
+  #urls;
+  #Socket;
+  #options;
+  #onMessage;
+  #onStatus;
+  /** @type {WebSocket & { terminate?(): void } | undefined} */
+  #socket;
+  /** @type {Message | undefined} */
+  #hello;
+  /** How far the node's clock was ahead of `now()` at the last pings. */
+  #leadsMs = [0];
+  /** Counts the attempts that are over. */
+  #turn = 0;
+  #failures = 0;
+  #timer = 0;
+
+  /**
+   * @param {string[]} urls
+   * @param {import('../types.js').Options} options
+   * @param {(message: Message) => void} onMessage
+   * @param {(connected: boolean, url: string, why?: string) => void} onStatus
+   */
+  constructor(urls, options, onMessage, onStatus) {
+    this.#urls = urls.map(sessionUrl);
+    this.#Socket = options.WebSocket ?? globalThis.WebSocket;
+    this.#options = options;
+    this.#onMessage = onMessage;
+    this.#onStatus = onStatus;
+    if (!urls.length)
+      throw new TypeError('the list of URLs is empty');
+    if (!this.#Socket)
+      throw new TypeError('pass the option WebSocket, from the package ws');
+    this.#dial();
+  }
+
+  get isOpen() {
+    return !!this.#hello;
+  }
+
+  /** A ping that was read late makes the clock seem slow, hence the maximum. */
+  get time() {
+    return now() + Math.max(...this.#leadsMs);
+  }
+
+  /**
+   * Partly random, so that the clients of a node do not all return at once.
+   * @param {number} failures
+   */
+  pauseMs(failures) {
+    return Math.min(100 * 2 ** failures, this.#options.retryMsMax ?? 5000)
+      * (1 + Math.random()) / 2;
+  }
+
+  /**
+   * Does nothing without a connection. Throws if the message is too large,
+   * because eventd would close the connection.
+   * @param {Message} message
+   */
+  send(message) {
+    if (!this.#hello)
+      return;
+    const text = JSON.stringify(message);
+    const max = this.#hello.messageBytesMax;
+    if (text.length * 3 > max && new Blob([text]).size > max)
+      throw problem(413, 'payload_too_large', `larger than ${max} bytes`);
+    this.#socket?.send(text);
+  }
+
+  /** @returns {Promise<void>} */
+  close(code = 1000) {
+    const socket = this.#socket;
+    this.#socket = this.#hello = undefined;
+    ++this.#turn;
+    clearTimeout(this.#timer);
+    return new Promise((resolve) => {
+      if (!socket || socket.readyState === socket.CLOSED)
+        return resolve();
+      const timer = setTimeout(() => resolve(socket.terminate?.()), closeMsMax);
+      socket.onmessage = null;
+      socket.onclose = socket.onerror = () => resolve(clearTimeout(timer));
+      socket.close(code);
+    });
+  }
+
+  #dial() {
+    const turn = this.#turn;
+    const url = this.#urls[turn % this.#urls.length];
+    const began = now();
+    /** @param {any} [cause] An error, or an event of the socket. */
+    const drop = (cause) => {
+      if (turn !== this.#turn)
+        return;
+      if (this.#hello && now() - began > steadyMs)
+        this.#failures = 0;
+      this.close(4008); // 1000 would say that its members leave on purpose.
+      this.#after(this.pauseMs(this.#failures++), () => this.#dial());
+      this.#onStatus(false, url, cause?.message ?? cause?.reason);
+    };
+    /** @param {string[]} protocols */
+    const open = (...protocols) => {
+      if (turn !== this.#turn)
+        return;
+      const socket = this.#socket = /** @type {WebSocket} */ (
+        new this.#Socket(url, ['eventd.v1', ...protocols]));
+      socket.onclose = socket.onerror = drop;
+      socket.onmessage = ({ data }) => {
+        const message = this.#read(data);
+        if (!message || !this.#hello)
+          return drop();
+        this.#after(2 * this.#hello.pingMs, drop);
+        if (message === this.#hello)
+          this.#onStatus(true, url);
+        else
+          this.#onMessage(message);
+      };
+    };
+    if (this.#options.token)
+      protocolOf(this.#options.token).then(open).catch(drop);
+    else
+      open();
+    // The user's function may have closed the client.
+    if (turn === this.#turn)
+      this.#after(helloMsMax, drop);
+  }
+
+  /** @type {(text: string) => Message | undefined} */
+  #read(text) {
+    try {
+      const message = JSON.parse(text);
+      if (message.op === 'hello') {
+        this.#hello = message;
+        this.#leadsMs = [message.time - now()];
+      } else if (message.op === 'ping') {
+        this.#leadsMs = [...this.#leadsMs.slice(-2), message.time - now()];
+      }
+      return message;
+    } catch {
+      // The other side is not an eventd.
+    }
+  }
+
+  /** @type {(ms: number, action: () => void) => void} */
+  #after(ms, action) {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(action, ms);
+  }
+}

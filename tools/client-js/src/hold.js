@@ -1,0 +1,55 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Decides whether a member can be sure that it is the holder. Silence proves
+// nothing, and neither do the pings of a node that has lost its cluster. So the
+// holder asks the group to confirm its lease.
+
+import { now } from './connection.js';
+import { Request } from './request.js';
+
+/**
+ * @param {import('./session.js').Session} session
+ * @param {Function | undefined} onHold
+ */
+export function trackHold(session, onHold) {
+  let told = 0;
+  let sureUntil = 0;
+  let doubtTimer = 0;
+  let beatTimer = 0;
+  let grants = 0;
+  const tell = (fence = 0) => {
+    if (told !== fence)
+      session.tell(onHold, told = fence);
+  };
+  /** @type {(fence: number, sid: number, leaseMs: number) => Promise<void>} */
+  const beat = async (fence, sid, leaseMs) => {
+    const grant = grants;
+    // The rest of the lease is the holder's time to stop its work.
+    const until = now() + leaseMs * 3 / 4;
+    const isConfirmed = await new Request(session, { op: 'beat', sid }).answer
+      .catch(() => false);
+    if (grant !== grants)
+      return;
+    beatTimer = setTimeout(beat, leaseMs / 4, fence, sid, leaseMs);
+    if (isConfirmed && now() < until) {
+      sureUntil = until;
+      clearTimeout(doubtTimer);
+      doubtTimer = setTimeout(tell, until - now());
+      tell(fence);
+    }
+  };
+  return {
+    // After a pause of the process, a timer would tell it too late.
+    fence: () => now() < sureUntil ? told : 0,
+    /** Takes the fence that eventd has granted, or 0. */
+    grant(fence = 0, sid = 0, leaseMs = 0) {
+      ++grants;
+      clearTimeout(beatTimer);
+      clearTimeout(doubtTimer);
+      if (fence)
+        beat(fence, sid, leaseMs);
+      tell();
+    },
+  };
+}

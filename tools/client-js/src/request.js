@@ -1,0 +1,110 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// A message with one answer. It waits for a connection, and is sent only once.
+
+/** @import { Message } from './messages.js' */
+import { now } from './connection.js';
+import { EventdError, problem } from './messages.js';
+
+// eventd's own answer to a late call says more, so give it time to arrive.
+const graceMs = 2000;
+
+export class Request {
+  #session;
+  #message;
+  #options;
+  #isCall;
+  #timeoutMs;
+  #id;
+  #began = now();
+  #isSent = false;
+  #timer = 0;
+  #abort = () => this.end(this.#options.signal?.reason);
+  /** @type {(outcome: unknown) => void} */
+  #resolve = () => {};
+  /** @type {Promise<any>} */
+  answer = new Promise((resolve) => { this.#resolve = resolve; });
+
+  /**
+   * @param {import('./session.js').Session} session
+   * @param {Message} message
+   * @param {import('../types.js').CallOptions} options
+   */
+  constructor(session, message, options = {}) {
+    this.#session = session;
+    this.#message = message;
+    this.#options = options;
+    this.#isCall = message.op === 'call';
+    const ms = options.timeoutMs ?? (this.#isCall ? 5000 : 30_000);
+    if (!Number.isFinite(ms) || ms < 1 || ms > 300_000)
+      throw new TypeError('timeoutMs must be from 1 to 300000');
+    options.signal?.throwIfAborted();
+    options.signal?.addEventListener('abort', this.#abort);
+    this.#id = session.add(this);
+    this.#timeoutMs = ms;
+    this.#wait(ms);
+    if (session.link.isOpen)
+      this.start();
+  }
+
+  start() {
+    const leftMs = Math.round(this.#began + this.#timeoutMs - now());
+    if (leftMs < 1)
+      return this.#giveUp();
+    if (this.#isCall) {
+      this.#message.timeoutMs = leftMs;
+      this.#wait(leftMs + graceMs);
+    }
+    try {
+      this.#session.link.send({ ...this.#message, id: this.#id });
+      this.#isSent = true;
+    } catch (error) {
+      this.end(error);
+    }
+  }
+
+  /** @param {Message} message */
+  take({ op, id, ...answer }) {
+    if (op === 'progress') {
+      this.#wait(this.#timeoutMs + graceMs);
+      this.#session.tell(this.#options.onProgress, answer.data, answer.member);
+    } else if (op === 'error') {
+      this.#settle(Promise.reject(new EventdError(answer)));
+    } else if (['result', 'published', 'acked'].includes(op)) {
+      this.#settle(answer);
+    }
+  }
+
+  lose() {
+    if (this.#isSent)
+      this.#giveUp();
+  }
+
+  /** @param {unknown} error */
+  end(error) {
+    if (this.#isSent && this.#isCall)
+      this.#session.link.send({ op: 'cancel', id: this.#id });
+    this.#settle(Promise.reject(error));
+  }
+
+  #giveUp() {
+    this.end(this.#isSent
+      ? problem(504, 'outcome-unknown', 'sent, but eventd did not answer')
+      : problem(503, 'unreachable', 'not sent: no connection to eventd'));
+  }
+
+  /** @param {number} ms */
+  #wait(ms) {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#giveUp(), ms);
+  }
+
+  /** @param {unknown} outcome */
+  #settle(outcome) {
+    clearTimeout(this.#timer);
+    this.#session.remove(this.#id);
+    this.#options.signal?.removeEventListener('abort', this.#abort);
+    this.#resolve(outcome);
+  }
+}

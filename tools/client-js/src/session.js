@@ -1,0 +1,89 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Passes each message to its request or stream, and tells all of them when the
+// connection comes and goes.
+
+/** @import { Message } from './messages.js' */
+import { Connection } from './connection.js';
+import { EventdError, problem } from './messages.js';
+
+/**
+ * @typedef {object} Task A request or a stream.
+ * @property {() => void} start There is a connection now.
+ * @property {(message: Message) => void} take
+ * @property {() => void} lose The connection is gone.
+ * @property {(error: any) => void} end
+ */
+
+// Beyond this, new requests and streams fail with 429.
+const tasksMax = 4096;
+
+export const closed = () => problem(499, 'closed', 'close() was called');
+
+export class Session {
+  /** @type {Map<number, Task>} By `id` or `sid`, which share one counter. */
+  #tasks = new Map();
+  #lastId = 0;
+  /** @type {Promise<void> | undefined} */
+  #closing;
+
+  /**
+   * @param {string[]} urls
+   * @param {import('../types.js').Options} options
+   */
+  constructor(urls, options) {
+    this.report = options.onError ?? console.error;
+    this.link = new Connection(urls, options, (message) => {
+      // In a change of presence, `id` names the member.
+      const id = typeof message.id === 'number' ? message.id : message.sid;
+      if (!id && message.op === 'error')
+        this.report(new EventdError(message));
+      this.#tasks.get(id)?.take(message);
+    }, (connected, url, why) => {
+      for (const id of [...this.#tasks.keys()])
+        this.#tasks.get(id)?.[connected ? 'start' : 'lose']();
+      this.tell(options.onStatus, connected, url, why);
+    });
+  }
+
+  /** Throws unless the user may begin another request or stream. */
+  admit() {
+    if (this.#closing)
+      throw closed();
+    if (this.#tasks.size >= tasksMax)
+      throw problem(429, 'overloaded', 'too many requests are open');
+    return this;
+  }
+
+  /** @param {Task} task */
+  add(task) {
+    this.#tasks.set(++this.#lastId, task);
+    return this.#lastId;
+  }
+
+  /** @param {number} id */
+  remove(id) {
+    this.#tasks.delete(id);
+  }
+
+  /**
+   * Runs a callback of the user, whose errors must not break the client.
+   * @param {Function | undefined} callback
+   * @param {unknown[]} values
+   */
+  async tell(callback, ...values) {
+    try {
+      await callback?.(...values);
+    } catch (error) {
+      this.report(error);
+    }
+  }
+
+  close() {
+    this.#closing ??= this.link.close();
+    for (const task of this.#tasks.values())
+      task.end(closed());
+    return this.#closing;
+  }
+}

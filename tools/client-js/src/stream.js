@@ -1,0 +1,123 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// A stream that outlives connections: it opens again, each time with a new sid.
+
+/** @import { Message } from './messages.js' */
+import { EventdError, problem } from './messages.js';
+import { closed } from './session.js';
+
+/**
+ * @typedef {object} Kind What differs between subscribe, watch and join.
+ * @property {() => Message} opening The message that opens or resumes it.
+ * @property {(message: Message) => void} take
+ * @property {() => void} [lose] Its sid is no longer valid.
+ * @property {Function} [onEnd] The user's callback.
+ */
+
+export class Stream {
+  #session;
+  #kind;
+  #sid;
+  /** The operation that has opened the stream; empty while it is not open. */
+  #op = '';
+  #failures = 0;
+  #timer = 0;
+  #resolve = () => {};
+  /** @type {(error: unknown) => void} */
+  #reject = () => {};
+  hasEnded = false;
+
+  /** @type {import('../types.js').Stream} What the user gets. */
+  handle = {
+    ready: new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    }),
+    close: () => {
+      this.send({ op: this.#op === 'join' ? 'leave' : 'unsubscribe' });
+      this.end(closed());
+    },
+  };
+
+  /**
+   * @param {import('./session.js').Session} session
+   * @param {Kind} kind
+   */
+  constructor(session, kind) {
+    this.#session = session;
+    this.#kind = kind;
+    this.#sid = session.add(this);
+    this.handle.ready.catch(() => {}); // The user does not have to wait for it.
+    if (session.link.isOpen)
+      this.start();
+  }
+
+  /** @param {Message} message */
+  send(message) {
+    if (this.#op)
+      this.#session.link.send({ ...message, sid: this.#sid });
+  }
+
+  start() {
+    const message = this.#kind.opening();
+    this.#op = message.op;
+    try {
+      this.send(message);
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  /** @param {Message} message */
+  take(message) {
+    const { op, ended, status, reason } = message;
+    if (op === 'left') {
+      if (['lease-expired', 'disconnected'].includes(reason))
+        this.#retry();
+      else
+        this.#fail(problem(410, reason, `no longer a member: ${reason}`));
+    } else if (op !== 'error') {
+      this.#failures = 0;
+      this.#resolve();
+      this.#kind.take(message);
+    } else if (!ended) {
+      // 409 only says that an answer came too late.
+      if (status !== 409)
+        this.#session.report(new EventdError(message));
+    } else if ([401, 429, 503, 507].includes(status)) {
+      this.#retry();
+    } else {
+      this.#fail(new EventdError(message));
+    }
+  }
+
+  lose() {
+    clearTimeout(this.#timer);
+    this.#op = '';
+    this.#session.remove(this.#sid);
+    if (!this.hasEnded)
+      this.#sid = this.#session.add(this);
+    this.#kind.lose?.();
+  }
+
+  /** @param {unknown} error */
+  end(error) {
+    this.hasEnded = true;
+    this.#reject(error);
+    this.lose();
+  }
+
+  #retry() {
+    this.lose();
+    if (!this.hasEnded)
+      this.#timer = setTimeout(() => this.start(),
+        this.#session.link.pauseMs(this.#failures++));
+  }
+
+  /** @param {unknown} error */
+  #fail(error) {
+    this.end(error);
+    this.#session.tell(this.#kind.onEnd ?? this.#session.report, error);
+  }
+}

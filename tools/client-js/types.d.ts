@@ -1,0 +1,220 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+/**
+ * Connects to one of the nodes, such as `http://127.0.0.1:8080`, and stays
+ * connected until `close()`. You can use the client immediately.
+ */
+export function connect(urls: string | string[], options?: Options): Client;
+
+export interface Options {
+  /** Needed if there is no global one: before Node 22, pass that of `ws`. */
+  WebSocket?: new (url: string, protocols: string[]) => unknown;
+  /** Who you are. A function is asked before each attempt to connect. */
+  token?: string | (() => string | Promise<string>);
+  /** The longest pause between two attempts; 5 000 by default. */
+  retryMsMax?: number;
+  /** Called after each attempt to connect, and when a connection is lost. */
+  onStatus?(connected: boolean, url: string, why?: string): unknown;
+  /** Gets the errors that nobody waits for; `console.error` by default. */
+  onError?(error: unknown): void;
+}
+
+export interface Client {
+  /** Resolves when the events are on disk. */
+  publish(channel: string, event: NewEvent | NewEvent[],
+    options?: RequestOptions): Promise<Published>;
+  /** Calls `onEvent` for one event at a time, in the order of the channel. */
+  subscribe(channel: string,
+    onEvent: (event: CloudEvent, position: string) => unknown,
+    options?: SubscribeOptions): Stream;
+  /** Calls `onChange` with all members: first now, then after each change. */
+  watch(group: string, onChange: (members: Member[], change: Change) => unknown,
+    options?: WatchOptions): Stream;
+  join(group: string, options?: JoinOptions): Membership;
+  /** Calls any member, or the one that you name. */
+  call<T = any>(group: string, data?: unknown,
+    options?: CallOptions & { member?: string }): Promise<Answer<T>>;
+  /** Calls all members. Resolves with the rows even if the rule is not met. */
+  callAll<T = any>(group: string, data?: unknown,
+    options?: CallAllOptions): Promise<Rows<T>>;
+  /** Ends all streams and requests. Waits at most a second for eventd. */
+  close(): Promise<void>;
+}
+
+export class EventdError extends Error {
+  constructor(problem: Record<string, any>);
+  /** The name of the error, such as `not_found` or `handler-error`. */
+  type: string;
+  /** Its HTTP status. */
+  status: number;
+  /** With `handler-error`: who failed, and that member's own code. */
+  member?: string;
+  code?: string;
+  memberStatus?: number;
+}
+
+// -- events -------------------------------------------------------------------
+
+/** The client fills in `specversion`, `id` and `source` if they are missing. */
+export interface NewEvent {
+  type: string;
+  id?: string;
+  source?: string;
+  subject?: string;
+  time?: string;
+  data?: any;
+  [attribute: string]: unknown;
+}
+
+export interface CloudEvent extends NewEvent {
+  specversion: string;
+  id: string;
+  source: string;
+}
+
+export interface Published {
+  /** Missing for an empty list. */
+  offset?: number;
+  count: number;
+  duplicates: number;
+}
+
+export interface Stream {
+  /** Resolves when eventd first accepts the stream; rejects if it ends first. */
+  readonly ready: Promise<void>;
+  close(): void;
+}
+
+export interface StreamOptions {
+  /** eventd has ended the stream for good. By default, `onError` is called. */
+  onEnd?(error: EventdError): unknown;
+}
+
+export interface SubscribeOptions extends StreamOptions {
+  /** `latest` (the default), `earliest`, an offset, or a time. */
+  from?: string | number;
+  /** The `position` of the last event that you have. */
+  recover?: string;
+  filter?: string;
+  /** How many events may be unfinished in the client; 64 by default. */
+  credit?: number;
+  /** Events are missing before the next one. By default, `onError` is called. */
+  onGap?(gap: { gap: 'trimmed' | 'epoch'; epoch: string; from: number }):
+    unknown;
+}
+
+// -- groups -------------------------------------------------------------------
+
+export interface Member {
+  id: string;
+  meta: Record<string, any>;
+  since: string;
+  leaseMs: number;
+  url?: string;
+  session?: string;
+}
+
+export interface Change extends Partial<Member> {
+  change: 'snapshot' | 'join' | 'update' | 'leave';
+  revision: number;
+  holder?: string;
+  fence?: number;
+  reason?: string;
+}
+
+export interface WatchOptions extends StreamOptions {
+  /** Changes were missed. A snapshot follows, so the members are still right. */
+  onGap?(): unknown;
+}
+
+export interface JoinOptions extends StreamOptions {
+  /** Its id; a random one by default. */
+  member?: string;
+  meta?: object;
+  leaseMs?: number;
+  will?: { channel: string; event: NewEvent };
+  /** How many events, and how many calls, it takes at a time; 64 by default. */
+  credit?: number;
+  calls?: number;
+  /** Return to acknowledge the event, or throw to fail the attempt. */
+  onEvent?(event: CloudEvent, delivery: Delivery): unknown;
+  /** Return the answer, or throw to fail. */
+  onCall?(data: any, call: Call): unknown;
+  /** Gets the fence when it holds, and 0 when it can no longer be sure. */
+  onHold?(fence: number): unknown;
+}
+
+export interface Membership extends Stream {
+  /** Known once the stream is `ready`. */
+  readonly id: string | undefined;
+  /** The fence if it is sure to hold right now, or else 0. */
+  readonly fence: number;
+}
+
+export interface Delivery {
+  /** Aborted when the member loses its connection or its place. */
+  signal: AbortSignal;
+  /** Sets the event for the Subscription's `reply`. */
+  reply(event: NewEvent): void;
+  subscription?: string;
+  epoch?: string;
+  offset?: number;
+  attempt?: number;
+  /** Only from an `exclusive` Subscription. */
+  fence?: number;
+}
+
+// -- calls --------------------------------------------------------------------
+
+/** Describes a body that came over HTTP and is not JSON. */
+export interface Body {
+  contentType?: string;
+  dataBase64?: string;
+}
+
+export interface Call extends Body {
+  /** Aborted when nobody waits for the answer any more. */
+  signal: AbortSignal;
+  /** Tells the caller how it goes, and extends the deadline. */
+  progress(data?: unknown): void;
+  timeoutMs: number;
+  kept?: boolean;
+}
+
+export interface RequestOptions {
+  /** Includes the wait for a connection. 5 000 for calls, otherwise 30 000. */
+  timeoutMs?: number;
+  signal?: AbortSignal;
+}
+
+export interface CallOptions extends RequestOptions {
+  onProgress?(data: any, member: string): unknown;
+}
+
+export interface CallAllOptions extends CallOptions {
+  require?: 'all' | 'quorum' | 'any';
+  /** Members that join later get this call, too. */
+  keep?: boolean;
+}
+
+export interface Answer<T> extends Body {
+  member: string;
+  data: T;
+}
+
+export interface Row<T> {
+  member: string;
+  status: 'ok' | 'error' | 'timeout' | 'gone';
+  ms: number;
+  reply?: T;
+  error?: { code: string; message: string };
+}
+
+export interface Rows<T> {
+  outcome: 'ok' | 'failed';
+  rosterRevision: number;
+  require: 'all' | 'quorum' | 'any';
+  counts: Record<Row<T>['status'], number>;
+  results: Row<T>[];
+}
