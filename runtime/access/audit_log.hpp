@@ -1,0 +1,53 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include <spdlog/fwd.h>
+
+#include "runtime/access/identity.hpp"
+#include "runtime/access/rate_limit.hpp"
+
+namespace eventd::runtime::access {
+
+/// What is empty or 0 is left out.
+struct audit_entry {
+  action what = {};
+  std::string_view user = {};
+  std::string_view impersonator = {};
+  std::string_view from = {};
+  std::string_view target = {};
+  std::string_view reason = {};
+  unsigned status = 0;
+};
+
+/// Who changed, or was refused, what: docs/rights.md. Writes nothing before
+/// `open`. Threads: any. Blocking: like the log, while it writes a line.
+class audit_log {
+public:
+  /// @errors `ec::invalid_config`
+  result<void> open(const std::string& folder);
+
+  void changed(const audit_entry& x, int64_t now_ms);
+
+  /// @param steady_s of a clock that never goes back
+  /// @returns words that lead to the entry, for the caller's error
+  std::string refused(const audit_entry& x, int64_t now_ms, double steady_s);
+
+  uint64_t refusals() const { return n_refused_; }
+
+private:
+  std::shared_ptr<spdlog::logger> changes_;
+  std::shared_ptr<spdlog::logger> refusals_;
+  std::atomic<uint64_t> n_refused_{0};
+  std::mutex mutex_;
+  allowance lines_;
+  uint64_t skipped_ = 0;
+};
+
+} // namespace eventd::runtime::access

@@ -1,0 +1,74 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/model/error.hpp"
+
+/// Who asks, and for what. The names are those of Kubernetes. Pure.
+namespace eventd::runtime::access {
+
+inline constexpr std::string_view masters_group = "system:masters";
+inline constexpr std::string_view account_prefix = "system:serviceaccount:";
+/// Has the keys that tokens are checked with.
+inline constexpr std::string_view system_namespace = "eventd-system";
+
+struct identity {
+  std::string user;
+  std::vector<std::string> groups;
+  int64_t expires_ms = std::numeric_limits<int64_t>::max(); ///< Since 1970.
+  /// Set: it ends with the ServiceAccount that has this uid.
+  std::string account_uid = {};
+  /// Set: it may only publish to the log with this key.
+  std::string only_sink = {};
+  bool is_local = false; ///< Of a source: valid only at the plain listener.
+
+  bool is_anonymous() const { return user == "system:anonymous"; }
+  bool is_master() const;
+};
+
+using identity_ptr = std::shared_ptr<const identity>;
+
+/// Adds the groups that follow from the user's name.
+identity identity_of(std::string user, std::vector<std::string> groups = {});
+
+/// The user that a ServiceAccount is.
+std::string account_user(std::string_view namespace_name,
+                         std::string_view name);
+
+/// Somebody could not be identified. The reason is only for the audit log.
+inline failure unknown_caller(std::string reason) {
+  return {ec::unauthorized, std::move(reason)};
+}
+
+/// What a role can allow.
+struct action {
+  std::string_view verb = {};
+  std::string_view group = {};
+  std::string_view resource = {}; ///< Empty: only `verb` and `path` count.
+  std::string_view subresource = {};
+  std::string_view namespace_name = {};
+  std::string_view name = {};
+  std::string_view path = {};
+
+  friend bool operator==(const action&, const action&) = default;
+};
+
+/// An action on the events of the log with this key.
+action on_events(std::string_view verb, std::string_view key);
+
+/// An action on the "members" or "calls" of the group "namespace/name".
+action on_group(std::string_view verb, std::string_view subresource,
+                std::string_view key);
+
+/// `User "ann" cannot get resource "channels" in …`, as Kubernetes words it.
+std::string cannot(const identity& who, const action& what);
+
+} // namespace eventd::runtime::access

@@ -1,0 +1,240 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/access/key_files.hpp"
+
+#include <filesystem>
+#include <fstream>
+
+#include <boost/json/serialize.hpp>
+#include <fcntl.h>
+#include <spdlog/spdlog.h>
+#include <unistd.h>
+
+#include "runtime/access/certificates.hpp"
+#include "runtime/net/pem.hpp"
+#include "runtime/net/tls_context.hpp"
+#include "runtime/text/unicode.hpp"
+#include "storage/model/base64.hpp"
+
+namespace eventd::runtime::access {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr int64_t day_ms = 86'400'000;
+/// Of eventd's own certificate and the administrator's token.
+constexpr int64_t renewal_ms = 30 * day_ms;
+constexpr size_t setting_file_bytes_max = size_t{4} << 20;
+
+constexpr std::string_view admin_kubeconfig = R"(apiVersion: v1
+kind: Config
+clusters:
+  - name: eventd
+    cluster:
+      server: {}{}
+      extensions: [{{name: eventd.dev, extension: {{}}}}]
+contexts:
+  - name: eventd
+    context:
+      cluster: eventd
+      user: eventd
+current-context: eventd
+users:
+  - name: eventd
+    user:
+      token: {}
+)";
+
+failure bad_file(const std::string& path, const std::string& why) {
+  return {ec::invalid_config, path + ": " + why};
+}
+
+/// Readers, and the next start after a crash, see all of it or nothing.
+result<void> write_private(const std::string& path, std::string_view text) {
+  auto draft = path + ".new";
+  auto file
+    = ::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+  auto ok = file >= 0
+            && ::write(file, text.data(), text.size()) == std::ssize(text)
+            && ::fsync(file) == 0 && ::rename(draft.c_str(), path.c_str()) == 0;
+  auto why = std::generic_category().message(errno);
+  if (file >= 0)
+    ::close(file);
+  return ok ? result<void>{} : bad_file(path, "cannot be written: " + why);
+}
+
+bool is_missing(const std::string& path) {
+  std::error_code problem;
+  return !fs::exists(path, problem) && !problem;
+}
+
+} // namespace
+
+result<std::string> read_setting_file(const std::string& path) {
+  std::error_code problem;
+  auto size = fs::file_size(path, problem);
+  if (problem)
+    return bad_file(path, "cannot be read: " + problem.message());
+  if (size > setting_file_bytes_max)
+    return bad_file(path, "is larger than 4 MiB");
+  std::string bytes(size, '\0');
+  if (!std::ifstream{path, std::ios::binary}.read(bytes.data(), size))
+    return bad_file(path, "cannot be read by the user of eventd");
+  std::string memory;
+  if (auto text = decoded(bytes, memory))
+    return std::string{*text};
+  return bad_file(path, "is not text in UTF-8 or UTF-16");
+}
+
+key_files::key_files(authority& node, std::string folder,
+                     const std::string& host, std::string public_url)
+  : node_(node), config_(node.options.config), folder_(std::move(folder)),
+    public_url_(std::move(public_url)), hosts_(hosts_of_machine()) {
+  if (host != "0.0.0.0" && host != "::") {
+    std::erase(hosts_, host);
+    hosts_.insert(hosts_.begin(), host);
+  }
+  if (auto url = parse_http_url(public_url_))
+    hosts_.push_back(url->host);
+}
+
+result<void> key_files::refresh() {
+  if (auto now_ms = node_.options.wall_ms();
+      now_ms > renewed_ms_ + renewal_ms) {
+    renewed_ms_ = now_ms;
+    taken_.clear();
+  }
+  auto first = make_own_files();
+  auto note = [&](const result<void>& x) { first = first ? x : first; };
+  texts tls{config_.tls_cert, config_.tls_key};
+  if (config_.tls_cert.empty())
+    tls = {folder_ + "/ca.crt", folder_ + "/ca.key"};
+  if (!config_.client_ca.empty())
+    tls.push_back(config_.client_ca);
+  if (config_.tls)
+    note(follow(tls, &key_files::take_certificate));
+  if (!config_.token_file.empty())
+    note(follow({config_.token_file}, &key_files::take_tokens));
+  if (config_.checks_callers)
+    note(follow({folder_ + "/token.key"}, &key_files::take_key));
+  if (config_.checks_callers && owes_admin_files_ && port_ != 0)
+    note(write_admin_files());
+  return first;
+}
+
+result<void> key_files::make_own_files() {
+  std::error_code problem;
+  if (fs::create_directories(folder_, problem))
+    fs::permissions(folder_, fs::perms::owner_all, problem);
+  if (problem)
+    return bad_file(folder_, "cannot be created: " + problem.message());
+  // Only at the start: a new authority would lock all clients out.
+  if (config_.tls && config_.tls_cert.empty() && chain_.empty()
+      && is_missing(folder_ + "/ca.crt")) {
+    auto made = make_authority();
+    auto ok = write_private(folder_ + "/ca.key", made.key);
+    if (ok)
+      ok = write_private(folder_ + "/ca.crt", made.chain);
+    if (!ok)
+      return ok;
+    spdlog::info("made a certificate; clients must trust {}/ca.crt", folder_);
+  }
+  if (config_.checks_callers && is_missing(folder_ + "/token.key"))
+    return write_private(folder_ + "/token.key", token_key::generate());
+  return {};
+}
+
+/// Compares the content, because a file can be replaced and keep its time.
+result<void> key_files::follow(const texts& paths,
+                               result<void> (key_files::*take)(const texts&)) {
+  texts files;
+  std::string digests;
+  for (const auto& path : paths) {
+    auto text = read_setting_file(path);
+    if (!text)
+      return text.error();
+    digests += digest_of(*text);
+    files.push_back(std::move(*text));
+  }
+  if (taken_[paths] == digests)
+    return {};
+  auto names = fmt::format("{}", fmt::join(paths, ", "));
+  if (auto ok = (this->*take)(files); !ok)
+    return bad_file(names, ok.error().detail);
+  if (!std::exchange(taken_[paths], digests).empty())
+    spdlog::info("read {} again", names);
+  return {};
+}
+
+result<void> key_files::take_certificate(const texts& files) {
+  result<certified_key> own = certified_key{files[0], files[1]};
+  if (config_.tls_cert.empty())
+    own = make_certificate(*own, hosts_);
+  if (!own)
+    return own.error();
+  auto made = make_server_context(own->chain, own->key,
+                                  files.size() > 2 ? &files[2] : nullptr);
+  if (!made)
+    return made.error();
+  if (X509_cmp_current_time(
+        X509_get0_notAfter(read_certificates(own->chain)->front().get()))
+      < 0) {
+    if (!chain_.empty())
+      return failure{ec::invalid_config, "the certificate has expired"};
+    // Deliveries and the cluster need the node all the same.
+    spdlog::warn("{} has expired; clients will refuse it", config_.tls_cert);
+  }
+  node_.change_trust([&](trust& x) { x.tls = *made; });
+  chain_ = own->chain;
+  owes_admin_files_ = true;
+  return {};
+}
+
+result<void> key_files::take_tokens(const texts& files) {
+  std::error_code ignored; // Then it has all permissions.
+  if ((fs::status(config_.token_file, ignored).permissions()
+       & fs::perms::others_all)
+      != fs::perms::none)
+    return failure{ec::invalid_config,
+                   "other users can read or write it; run chmod 600 on it"};
+  auto table = read_token_file(files[0]);
+  if (!table)
+    return table.error();
+  node_.change_trust([&](trust& x) { x.tokens = std::move(*table); });
+  return {};
+}
+
+result<void> key_files::take_key(const texts& files) {
+  auto key = token_key::read(files[0]);
+  if (!key || key->id().empty() || key->sign({}).empty())
+    return failure{ec::invalid_config,
+                   "is damaged; delete it to get a new key"};
+  node_.change_trust([&](trust& x) { x.own_key = *key; });
+  owes_admin_files_ = true;
+  return {};
+}
+
+result<void> key_files::write_admin_files() {
+  auto who = identity_of("system:admin", {std::string{masters_group}});
+  who.expires_ms = node_.options.wall_ms() + 365 * day_ms;
+  auto token = node_.now().trusted->own_key->sign(claims_of(who));
+  auto host = config_.tls ? certified_host(chain_, hosts_) : hosts_.front();
+  auto url = config_.tls || public_url_.empty()
+               ? origin_of(config_.tls, host, port_)
+               : public_url_;
+  auto anchor = config_.tls ? to_base64(anchor_of(chain_)) : "";
+  if (!anchor.empty())
+    anchor.insert(0, "\n      certificate-authority-data: ");
+  auto ok = write_private(folder_ + "/admin.kubeconfig",
+                          fmt::format(admin_kubeconfig,
+                                      json::serialize(json::string{url}),
+                                      anchor, token));
+  if (ok)
+    ok = write_private(folder_ + "/admin.token", token + '\n');
+  owes_admin_files_ = !ok;
+  return ok;
+}
+
+} // namespace eventd::runtime::access

@@ -1,0 +1,59 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "runtime/access/authority.hpp"
+
+namespace eventd::runtime::access {
+
+/// The whole text of a file, in UTF-8. Blocks.
+/// @errors `ec::invalid_config`, naming the file
+result<std::string> read_setting_file(const std::string& path);
+
+/// Keeps an authority up to date with the files of certificates, keys and
+/// tokens, and makes those that eventd owns.
+/// Threads: one at a time. Blocking: all calls.
+class key_files {
+public:
+  /// @param folder for eventd's own files
+  /// @param host that the node listens on @param public_url may be empty
+  key_files(authority& node, std::string folder, const std::string& host,
+            std::string public_url);
+
+  /// Reads what has changed. What has a mistake stays as it was.
+  /// @errors `ec::invalid_config`: the first mistake
+  result<void> refresh();
+
+  /// From now on, `refresh` also keeps the administrator's files.
+  void serve_at(uint16_t port) { port_ = port; }
+
+private:
+  using texts = std::vector<std::string>;
+
+  result<void> make_own_files();
+  result<void> follow(const texts& paths,
+                      result<void> (key_files::*take)(const texts&));
+  result<void> take_certificate(const texts& files);
+  result<void> take_tokens(const texts& files);
+  result<void> take_key(const texts& files);
+  result<void> write_admin_files();
+
+  authority& node_;
+  const access_config& config_;
+  const std::string folder_;
+  const std::string public_url_;
+  texts hosts_;
+  uint16_t port_ = 0;
+  std::string chain_;
+  std::map<texts, std::string> taken_; ///< Digests, by paths.
+  int64_t renewed_ms_ = 0;
+  bool owes_admin_files_ = false;
+};
+
+} // namespace eventd::runtime::access

@@ -1,0 +1,257 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/access/policy.hpp"
+
+#include <algorithm>
+
+#include <spdlog/fmt/fmt.h>
+
+#include "actors/kind/core/core.hpp"
+#include "actors/kind/rbac/rbac.hpp"
+#include "actors/source/apiserver/label_selector.hpp"
+#include "runtime/api/selector.hpp"
+
+namespace eventd::runtime::access {
+
+using actors::string_at;
+
+struct policy_part {
+  actors::object_ptr object;
+  std::string uid;
+  // Of a role:
+  rule_list rules;
+  std::vector<selector> aggregates;
+  // Of a binding:
+  std::string role_key;
+  std::vector<std::string> users;
+  std::vector<std::string> groups;
+};
+
+namespace {
+
+/// Single rights in a role that are compared with those of its author, times
+/// the words in the author's rules. Past it, the role needs `escalate`.
+constexpr double grant_comparisons_max = 20'000'000;
+
+/// Empty: it is not a binding.
+std::string role_key_in(const json::object& binding) {
+  auto name = string_at(binding, "roleRef.name");
+  if (!binding.contains("roleRef"))
+    return {};
+  if (string_at(binding, "roleRef.kind") == "ClusterRole")
+    return actors::cluster_role_kind.key("", name);
+  return actors::role_kind.key(string_at(binding, "metadata.namespace"), name);
+}
+
+/// Whoever can add a key can become anybody.
+bool is_reserved(const action& x) {
+  if (x.verb == "deletecollection" && x.resource == "namespaces")
+    return true;
+  return x.namespace_name == system_namespace && x.verb != "get"
+         && x.verb != "list" && x.verb != "watch";
+}
+
+/// Each single thing that a rule allows, without its verb.
+std::vector<action> actions_in(const rule& x, std::string_view space) {
+  static const std::vector<std::string> any_name{""};
+  std::vector<action> made;
+  for (const auto& path : x.paths)
+    if (space.empty())
+      made.push_back({.path = path});
+  for (const auto& group : x.groups)
+    for (std::string_view resource : x.resources)
+      for (const auto& name : x.names.empty() ? any_name : x.names) {
+        auto slash = resource.find('/');
+        auto below = slash == resource.npos ? "" : resource.substr(slash + 1);
+        made.push_back(
+          {"", group, resource.substr(0, slash), below, space, name});
+      }
+  return made;
+}
+
+} // namespace
+
+std::shared_ptr<const policy_part> read_part(actors::object_ptr object) {
+  auto made = std::make_shared<policy_part>();
+  made->object = std::move(object);
+  auto document = actors::parse_document(made->object->document());
+  // A finalizer must not keep tokens and rights alive.
+  if (!document || actors::find_path(*document, "metadata.deletionTimestamp"))
+    return made;
+  made->uid = string_at(*document, "metadata.uid");
+  for (const auto* x :
+       actors::objects_at(*document, "aggregationRule.clusterRoleSelectors")) {
+    std::optional<failure> problem;
+    auto labels = actors::read_label_selector({*x, "", problem});
+    // A misspelt selector must not select all.
+    if (auto which = selector::parse(labels, "", actors::schemas::any);
+        which && !problem && (!labels.empty() || x->empty()))
+      made->aggregates.push_back(std::move(*which));
+  }
+  if (made->aggregates.empty())
+    made->rules = rules_in(*document);
+  made->role_key = role_key_in(*document);
+  for (const auto* x : actors::objects_at(*document, "subjects")) {
+    auto kind = string_at(*x, "kind");
+    auto name = string_at(*x, "name");
+    auto space = string_at(*x, "namespace");
+    if (kind == "ServiceAccount")
+      made->users.push_back(account_user(
+        space.empty() ? made->object->namespace_name() : space, name));
+    else
+      (kind == "User" ? made->users : made->groups).emplace_back(name);
+  }
+  return made;
+}
+
+policy::policy(policy_parts parts) : parts_(std::move(parts)) {
+  std::unordered_map<std::string_view, roles> resolved;
+  for (const auto& [key, part] : parts_) {
+    if (part->object->kind == &actors::service_account_kind)
+      accounts_.insert(part->uid);
+    if (part->role_key.empty())
+      continue;
+    auto& given = resolved[part->role_key];
+    if (given.empty())
+      given = resolve(part->role_key);
+    std::string space{part->object->namespace_name()};
+    auto give = [&](roles& to) {
+      for (const auto* role : given)
+        if (to.empty() || to.back() != role)
+          to.push_back(role);
+    };
+    for (const auto& user : part->users)
+      give(users_[user][space]);
+    for (const auto& group : part->groups)
+      give(groups_[group][space]);
+  }
+}
+
+/// A role and those that it aggregates; empty: there is no such role.
+policy::roles policy::resolve(const std::string& role_key) const {
+  auto cluster_wide = actors::cluster_role_kind.key("", "");
+  auto found = parts_.find(role_key);
+  if (found == parts_.end()) {
+    for (const auto& [name, rules] : built_in_roles())
+      if (role_key == cluster_wide + name)
+        return {&rules};
+    return {};
+  }
+  std::vector all{found->second.get()};
+  roles made;
+  while (made.size() < all.size()) {
+    const auto& role = *all[made.size()];
+    made.push_back(&role.rules);
+    for (const auto& which : role.aggregates)
+      for (auto x = parts_.lower_bound(cluster_wide);
+           x != parts_.end() && x->first.starts_with(cluster_wide); ++x)
+        if (std::ranges::find(all, x->second.get()) == all.end()
+            && which.matches(*x->second->object))
+          all.push_back(x->second.get());
+  }
+  return made;
+}
+
+bool policy::any_rule(const identity& who, std::string_view namespace_name,
+                      const auto& is_it) const {
+  auto in_scope = [&](const grants& all, std::string_view scope) {
+    if (auto found = all.find(scope); found != all.end())
+      for (const auto* role : found->second)
+        for (const auto& x : *role)
+          if (is_it(x))
+            return true;
+    return false;
+  };
+  auto of_subject = [&](const auto& table, const std::string& name) {
+    auto found = table.find(name);
+    return found != table.end()
+           && ((!namespace_name.empty()
+                && in_scope(found->second, namespace_name))
+               || in_scope(found->second, ""));
+  };
+  return of_subject(users_, who.user)
+         || std::ranges::any_of(
+           who.groups, [&](const auto& x) { return of_subject(groups_, x); });
+}
+
+bool policy::allows(const identity& who, const action& what) const {
+  if (!who.only_sink.empty()) {
+    auto sink = on_events("create", who.only_sink);
+    sink.path = what.path;
+    return what == sink;
+  }
+  return who.is_master()
+         || (!is_reserved(what)
+             && any_rule(who, what.resource.empty() ? "" : what.namespace_name,
+                         [&](const rule& x) { return x.allows(what); }));
+}
+
+rule_list policy::rules_of(const identity& who,
+                           std::string_view namespace_name) const {
+  if (who.is_master())
+    return built_in_roles().at("cluster-admin");
+  rule_list made;
+  any_rule(who, namespace_name, [&](const rule& x) {
+    made.push_back(x);
+    return false;
+  });
+  return made;
+}
+
+bool policy::has_binding(const identity& who) const {
+  return users_.contains(who.user)
+         || std::ranges::any_of(
+           who.groups, [&](const auto& x) { return groups_.contains(x); });
+}
+
+std::string policy::first_lacking(const identity& who, std::string_view space,
+                                  const roles& wanted) const {
+  size_t own_words = 100; // Stands for the memory of an action.
+  any_rule(who, space, [&](const rule& x) {
+    own_words += x.verbs.size() + x.groups.size() + x.resources.size()
+                 + x.names.size() + x.paths.size();
+    return false;
+  });
+  double comparisons = 0;
+  for (const auto* role : wanted)
+    for (const auto& x : *role) {
+      auto things = x.groups.size() * x.resources.size() * (x.names.size() + 1);
+      comparisons
+        += 1.0 * own_words * x.verbs.size() * (things + x.paths.size());
+      if (comparisons > grant_comparisons_max)
+        return "the role is too large to be compared with its author's";
+      for (auto what : actions_in(x, space))
+        for (const auto& verb : x.verbs)
+          if (what.verb = verb; !allows(who, what))
+            return "it would grant rights that its author does not have: "
+                   + cannot(who, what);
+    }
+  return {};
+}
+
+std::string policy::problem_of_grant(const identity& who,
+                                     const actors::resource_kind& kind,
+                                     const json::object& document) const {
+  auto space = string_at(document, "metadata.namespace");
+  if (auto key = role_key_in(document); !key.empty()) {
+    auto name = string_at(document, "roleRef.name");
+    if (allows(who, {"bind", kind.group, actors::kind_of_key(key)->plural, "",
+                     space, name}))
+      return {};
+    auto given = resolve(key);
+    if (given.empty())
+      return fmt::format("the role \"{}\" does not exist; create it first",
+                         name);
+    return first_lacking(who, space, given);
+  }
+  if (allows(who, {"escalate", kind.group, kind.plural, "", space,
+                   string_at(document, "metadata.name")}))
+    return {};
+  if (!actors::object_at(document, "aggregationRule").empty())
+    return "an aggregationRule needs the verb escalate";
+  auto rules = rules_in(document);
+  return first_lacking(who, space, {&rules});
+}
+
+} // namespace eventd::runtime::access

@@ -1,0 +1,67 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <unordered_map>
+#include <unordered_set>
+#include <vector>
+
+#include "actors/object/stored_object.hpp"
+#include "runtime/access/rule.hpp"
+
+namespace eventd::runtime::access {
+
+/// What a policy needs of a role, binding or ServiceAccount. It is read once,
+/// and shared by all policies until the object changes.
+struct policy_part;
+using policy_parts = std::map<std::string, std::shared_ptr<const policy_part>>;
+
+std::shared_ptr<const policy_part> read_part(actors::object_ptr object);
+
+/// Who may do what, by Kubernetes' rules. It never changes. Pure.
+class policy {
+public:
+  /// @param parts by the keys of their objects
+  explicit policy(policy_parts parts = {});
+
+  /// Allocates nothing, and looks only at the bindings of this caller.
+  bool allows(const identity& who, const action& what) const;
+
+  /// All rules that hold for a caller in a namespace.
+  rule_list rules_of(const identity& who,
+                     std::string_view namespace_name) const;
+
+  bool has_binding(const identity& who) const;
+  bool has_account(const std::string& uid) const {
+    return accounts_.contains(uid);
+  }
+
+  /// Why the caller may not write this role or binding; empty: it gives
+  /// nothing that the caller lacks.
+  std::string problem_of_grant(const identity& who,
+                               const actors::resource_kind& kind,
+                               const json::object& document) const;
+
+private:
+  using roles = std::vector<const rule_list*>;
+  /// By namespace; "" is the whole cluster.
+  using grants = std::map<std::string, roles, std::less<>>;
+
+  roles resolve(const std::string& role_key) const;
+  bool any_rule(const identity& who, std::string_view namespace_name,
+                const auto& is_it) const;
+  std::string first_lacking(const identity& who, std::string_view space,
+                            const roles& wanted) const;
+
+  policy_parts parts_;
+  std::unordered_map<std::string, grants> users_;
+  std::unordered_map<std::string, grants> groups_;
+  std::unordered_set<std::string_view> accounts_; ///< Their uids.
+};
+
+} // namespace eventd::runtime::access

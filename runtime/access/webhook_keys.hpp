@@ -1,0 +1,36 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <openssl/types.h>
+
+#include "actors/object/document.hpp"
+
+namespace eventd::runtime::access {
+
+/// The value `token` of a Secret, for a header.
+/// @errors `ec::invalid_resource`, without the value
+result<std::string> delivery_token(const boost::json::object& secret);
+
+/// Signs deliveries as Standard Webhooks 1.0 describes it. Pure.
+class webhook_keys {
+public:
+  /// Takes the values of a Secret that begin with `whsec_` or `whsk_`.
+  /// @errors `ec::invalid_resource`, without a value
+  static result<webhook_keys> read(const boost::json::object& secret);
+
+  /// The value of `webhook-signature`.
+  std::string sign(std::string_view id, int64_t now_s,
+                   std::string_view body) const;
+
+private:
+  std::vector<std::shared_ptr<EVP_PKEY>> keys_;
+};
+
+} // namespace eventd::runtime::access

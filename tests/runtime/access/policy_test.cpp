@@ -1,0 +1,73 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/access/policy.hpp"
+
+#include <catch2/benchmark/catch_benchmark.hpp>
+#include <catch2/catch_test_macros.hpp>
+
+#include "actors/kind/rbac/rbac.hpp"
+#include "runtime/access/caller.hpp"
+#include "runtime/node/clock.hpp"
+
+using namespace eventd;
+using namespace eventd::runtime::access;
+
+namespace {
+
+/// Gives a ClusterRole to a ServiceAccount in its own namespace.
+void bind_account(policy_parts& to, const std::string& space,
+                  const std::string& account, const std::string& role) {
+  auto x = std::make_shared<actors::stored_object>();
+  x->kind = &actors::role_binding_kind;
+  x->key = x->kind->key(space, account);
+  x->text = std::make_shared<std::string>(
+    R"({"subjects":[{"kind":"ServiceAccount","name":")" + account
+    + R"("}],"roleRef":{"kind":"ClusterRole","name":")" + role + "\"}}");
+  to[x->key] = read_part(x);
+}
+
+} // namespace
+
+TEST_CASE("a RoleBinding holds only in its namespace", "[access]") {
+  policy_parts parts;
+  bind_account(parts, "shop", "a", "cluster-admin");
+  policy x{parts};
+  auto who = identity_of(account_user("shop", "a"));
+  CHECK(x.allows(who, on_events("create", "shop/orders")));
+  CHECK(!x.allows(who, on_events("create", "bank/orders")));
+  CHECK(!x.allows(who, {"list", "", "secrets"}));
+  CHECK(!x.allows(
+    who, {.verb = "get", .namespace_name = "shop", .path = "/metrics"}));
+  CHECK(!x.allows(identity_of(account_user("bank", "a")),
+                  on_events("create", "shop/orders")));
+}
+
+TEST_CASE("what rights add to a publish, among 10 000 bindings",
+          "[.soak][rights-cost]") {
+  for (bool checks : {false, true}) {
+    authority_options options{{}, 0, 0, runtime::wall_ms, runtime::steady_us};
+    options.config.checks_callers = checks;
+    authority node{options};
+    policy_parts parts;
+    for (int i = 0; i < 10'000; ++i)
+      bind_account(parts, "shop", std::to_string(i), "edit");
+    node.set_policy(parts);
+    auto key = token_key::read(token_key::generate()).value();
+    node.change_trust([&](trust& x) { x.own_key = key; });
+    identity who{account_user("shop", "7"), {}, runtime::wall_ms() + 3'600'000};
+    auto header = "Bearer " + key.sign(claims_of(who));
+    std::vector<runtime::cloudevents::field> fields(8, {"ce-type", "a"});
+    fields.push_back({"Authorization", header});
+    caller client{node, "", "", nullptr};
+    auto admits = [&] {
+      auto what = on_events("create", "shop/orders");
+      return (!checks || client.identify(read_credentials(fields, "")))
+             && client.count(what, 0) && client.check(what);
+    };
+    REQUIRE(admits());
+    BENCHMARK(checks ? "with a token and a role" : "without checks") {
+      return admits();
+    };
+  }
+}
