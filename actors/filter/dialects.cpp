@@ -1,0 +1,191 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/filter/dialects.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "actors/filter/characters.hpp"
+#include "actors/filter/expression.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+constexpr schema nested_filters{value_type::list, {}, &schemas::open_object};
+constexpr auto dialect_fields = std::to_array<field>({
+  {"exact", &schemas::text_map, "Attributes, and the values they must have."},
+  {"prefix", &schemas::text_map, "Attributes, and how they must begin."},
+  {"suffix", &schemas::text_map, "Attributes, and how they must end."},
+  {"all", &nested_filters, "Filters that must all match."},
+  {"any", &nested_filters, "Filters of which at least one must match."},
+  {"not", &schemas::open_object, "A filter that must not match."},
+  {"cesql", &schemas::text, "A condition in CloudEvents SQL."},
+  {"sql", &schemas::text, "Another name for cesql."},
+});
+constexpr auto attribute_filter_fields = std::to_array<field>({
+  {"attributes", &schemas::text_map,
+   "Attributes, and the values they must have. An empty value stands for any."},
+});
+// Filters are open, so that a misspelt field is refused here. If it were
+// dropped, the filter would let more events through.
+constexpr schema one_dialect{
+  .type = value_type::object, .fields = dialect_fields, .is_open = true};
+
+/// An expression whose value is exactly this text.
+std::string text_expression(std::string_view text) {
+  std::string out = "'";
+  bool is_split = false;
+  for (size_t i = 0; i < text.size(); ++i) {
+    // A literal cannot have a single backslash in front of a quote.
+    auto next = text.find_first_not_of('\\', i);
+    if (text[i] == '\\' && (next == text.npos || text[next] == '\'')) {
+      out += R"(', TRIM('\ '), ')";
+      is_split = true;
+    } else {
+      out.append(text[i] == '\'' ? 2 : 1, text[i]);
+    }
+  }
+  return is_split ? "CONCAT(" + out + "')" : out + '\'';
+}
+
+/// A missing attribute makes it false, and is not an error.
+std::string attribute_condition(std::string_view dialect, std::string_view name,
+                                std::string_view wanted) {
+  auto attribute = cesql::spell_attribute(name);
+  if (wanted.empty())
+    return "EXISTS " + attribute;
+  auto test = attribute;
+  if (dialect == "prefix" || dialect == "suffix")
+    test = (dialect == "prefix" ? "LEFT(" : "RIGHT(") + attribute + ", "
+           + std::to_string(cesql::count_characters(wanted)) + ')';
+  test += " = " + text_expression(wanted);
+  if (name == "type" || name == "source" || name == "id")
+    return test;
+  return "(EXISTS " + attribute + " AND " + test + ')';
+}
+
+std::string chain_of(const std::vector<std::string>& parts, const char* word) {
+  std::string out;
+  for (const auto& x : parts)
+    out += (out.empty() ? "" : word) + x;
+  return parts.size() > 1 ? '(' + out + ')' : out;
+}
+
+event_filter parse_member(strict_reader& in, std::string_view key,
+                          const std::string& text) {
+  auto made = event_filter::parse(text);
+  if (made)
+    return *made;
+  in.refuse(key, made.error().detail.substr(std::size("filter:")));
+  return {};
+}
+
+// The functions below return CESQL that can stand beside AND and OR, or an
+// empty text if the member is empty. Their depth is that of the document.
+
+std::string translate_map(strict_reader& in, std::string_view dialect) {
+  auto members = in.object(dialect);
+  if (!members.present())
+    return {};
+  std::vector<std::string> parts;
+  for (const auto& x : in.any(dialect)->get_object()) {
+    std::string_view name = x.key();
+    auto wanted = members.string(name);
+    if (name.empty()
+        || name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789")
+             != name.npos)
+      members.refuse(name, "the name of an attribute has only lower-case "
+                           "letters and digits");
+    else if (!wanted || (wanted->empty() && dialect != "attributes"))
+      members.refuse(name, "must not be empty");
+    else if (wanted->size() > filter_bytes_max)
+      members.refuse(name, "is longer than a filter may be");
+    else
+      parts.push_back(attribute_condition(dialect, name, *wanted));
+  }
+  // The order of members must not make it another filter.
+  std::ranges::sort(parts);
+  return chain_of(parts, " AND ");
+}
+
+std::string translate_filter(strict_reader in, bool is_required);
+
+std::string translate_list(strict_reader& in, std::string_view key,
+                           bool is_required) {
+  const auto* list = in.any(key);
+  if (list && !list->is_array())
+    in.refuse(key, mismatch("a list", *list));
+  if (!list || !list->is_array())
+    return {};
+  std::vector<std::string> parts;
+  for (const auto& x : list->get_array()) {
+    auto path = in.path_of(key) + '[' + std::to_string(parts.size()) + ']';
+    parts.push_back(translate_filter(strict_reader::open(x, path, in.problem()),
+                                     is_required));
+  }
+  return chain_of(parts, key == "any" ? " OR " : " AND ");
+}
+
+std::string translate_dialect(strict_reader& in, std::string_view dialect,
+                              bool is_required) {
+  if (dialect == "all" || dialect == "any")
+    return translate_list(in, dialect, is_required && dialect == "all");
+  if (dialect == "not")
+    return "NOT (" + translate_filter(in.object(dialect), false) + ')';
+  if (!dialect.ends_with("sql"))
+    return translate_map(in, dialect);
+  auto filter = parse_member(in, dialect, in.string(dialect).value_or(""));
+  // As in Knative, an error makes only this expression false.
+  return (is_required ? "(" : "TRY(") + std::string{filter.text()} + ')';
+}
+
+/// @param is_required whether no event can match unless this filter does
+std::string translate_filter(strict_reader in, bool is_required) {
+  std::string dialect;
+  for (const auto& x : dialect_fields) {
+    if (!in.any(x.name))
+      continue;
+    if (!dialect.empty())
+      in.refuse("multiple dialects found: " + dialect + " and "
+                + std::string{x.name} + "; give each its own item of a list");
+    dialect = x.name;
+  }
+  in.done();
+  if (dialect.empty())
+    in.refuse(
+      "must have one of exact, prefix, suffix, all, any, not and cesql");
+  if (in.problem())
+    return {};
+  auto made = translate_dialect(in, dialect, is_required);
+  if (made.empty())
+    in.refuse(dialect, "must not be empty");
+  return made;
+}
+
+} // namespace
+
+const schema schemas::attribute_filter{.type = value_type::object,
+                                       .fields = attribute_filter_fields,
+                                       .is_open = true};
+const schema schemas::filter_list{value_type::list, {}, &one_dialect};
+
+result<event_filter> filter_of_spec(const json::object& spec) {
+  std::optional<failure> problem;
+  strict_reader in{spec, "spec", problem};
+  auto simple = in.object("filter");
+  auto attributes = translate_map(simple, "attributes");
+  simple.done();
+  auto list = translate_list(in, "filters", true);
+  event_filter made;
+  if (!list.empty())
+    made = parse_member(in, "filters", list);
+  else if (!attributes.empty())
+    made = parse_member(in, "filter", attributes);
+  if (problem)
+    return *problem;
+  return made;
+}
+
+} // namespace eventd::actors

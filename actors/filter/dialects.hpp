@@ -1,0 +1,25 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/filter/filter.hpp"
+#include "actors/object/document.hpp"
+#include "actors/object/schema.hpp"
+
+/// Filters as Knative's objects state them. Pure; never blocks.
+namespace eventd::actors {
+
+/// Reads the members `filter` and `filters` of a spec. Both are checked, and
+/// `filters` wins unless it is empty. Without either, all events match.
+/// @errors `ec::invalid_resource` with a path such as "spec.filters[0].exact"
+result<event_filter> filter_of_spec(const json::object& spec);
+
+namespace schemas {
+
+extern const schema attribute_filter; ///< Of `spec.filter`.
+extern const schema filter_list;      ///< Of `spec.filters`.
+
+} // namespace schemas
+
+} // namespace eventd::actors

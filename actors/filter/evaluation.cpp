@@ -1,0 +1,181 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/filter/evaluation.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
+#include <memory>
+
+#include <simdjson.h>
+
+#include "actors/text/utf8.hpp"
+
+namespace eventd::actors::cesql {
+
+namespace {
+
+/// A thread gives up the buffers for larger data when smaller data comes.
+constexpr size_t kept_data_bytes_max = size_t{1} << 20;
+
+bool spells(std::string_view text, std::string_view lower_case_word) {
+  return std::ranges::equal(text, lower_case_word,
+                            [](char a, char b) { return (a | 0x20) == b; });
+}
+
+template <class Number>
+value written_number(evaluation& run, Number x) {
+  std::array<char, 32> room{};
+  auto* end = std::to_chars(room.data(), room.data() + room.size(), x).ptr;
+  return number_value(static_cast<double>(x), run.join({}, {room.data(), end}));
+}
+
+value value_of_json(evaluation& run, simdjson::dom::element x) {
+  using json_type = simdjson::dom::element_type;
+  switch (x.type()) {
+  case json_type::STRING:
+    return {type::string, 0, x.get_string().value_unsafe()};
+  case json_type::BOOL:
+    return {type::boolean, x.get_bool().value_unsafe() ? 1.0 : 0.0};
+  case json_type::INT64:
+    return written_number(run, x.get_int64().value_unsafe());
+  case json_type::UINT64:
+    return written_number(run, x.get_uint64().value_unsafe());
+  case json_type::DOUBLE:
+    return written_number(run, x.get_double().value_unsafe());
+  case json_type::NULL_VALUE:
+    return run.fail(error_kind::missing_attribute);
+  default:
+    return run.fail(error_kind::cast);
+  }
+}
+
+/// Moves `at` to its member or element, and pays for the search.
+bool descend(evaluation& run, simdjson::dom::element& at,
+             const data_path::value_type& step) {
+  if (const auto* name = std::get_if<std::string>(&step)) {
+    simdjson::dom::object members;
+    return !at.get(members) && run.spend(members.size())
+           && !members.at_key(*name).get(at);
+  }
+  auto index = std::get<size_t>(step);
+  simdjson::dom::array elements;
+  return !at.get(elements) && run.spend(std::min(index, elements.size()))
+         && !elements.at(index).get(at);
+}
+
+} // namespace
+
+value number_value(double x, std::string_view text) {
+  bool fits = x >= INT32_MIN && x <= INT32_MAX && x == std::trunc(x);
+  return {fits ? type::integer : type::decimal, x, text};
+}
+
+std::optional<value> read_number(std::string_view text) {
+  auto digits = text.substr(text.starts_with('+') || text.starts_with('-'));
+  if (digits.empty() || digits[0] < '0' || digits[0] > '9')
+    return {};
+  double x = 0;
+  const auto* end = digits.data() + digits.size();
+  auto read = std::from_chars(digits.data(), end, x, std::chars_format::fixed);
+  if (read.ec != std::errc{} || read.ptr != end)
+    return {};
+  auto made = number_value(text[0] == '-' ? -x : x);
+  if (digits.find('.') != digits.npos)
+    made.is = type::decimal;
+  return made;
+}
+
+std::string_view evaluation::join(std::string_view front,
+                                  std::string_view back) {
+  thread_local const auto room
+    = std::make_unique_for_overwrite<char[]>(made_text_bytes_max);
+  auto size = front.size() + back.size();
+  auto* end = room.get() + made_bytes_;
+  // The text that was made last grows in place.
+  if (made_bytes_ > 0 && front.data() + front.size() == end)
+    front = {};
+  auto more = front.size() + back.size();
+  if (!spend(more) || more > made_text_bytes_max - made_bytes_)
+    return fail(error_kind::generic).text;
+  made_bytes_ += more;
+  end += front.copy(end, front.size());
+  end += back.copy(end, back.size());
+  return {end - size, size};
+}
+
+value evaluation::convert(const value& x, type to) {
+  if (to == type::string) {
+    if (!x.text.empty())
+      return {to, 0, x.text};
+    if (x.is == type::boolean)
+      return {to, 0, x.number != 0 ? "true" : "false"};
+    return {to, 0, written_number(*this, static_cast<int64_t>(x.number)).text};
+  }
+  if (to == type::boolean) {
+    bool is_true
+      = x.is == type::string ? spells(x.text, "true") : x.number != 0;
+    if (x.is == type::string && !is_true && !spells(x.text, "false"))
+      return fail(error_kind::cast);
+    return {to, is_true ? 1.0 : 0.0};
+  }
+  if (!spend(x.text.size()))
+    return {};
+  auto made
+    = x.is == type::string ? read_number(x.text) : number_value(x.number);
+  if (!made || (to == type::integer && made->is != to))
+    return fail(error_kind::cast);
+  return {to, made->number};
+}
+
+value evaluation::read(const node& x) {
+  using namespace std::string_view_literals;
+  if (x.what == node::kind::data)
+    return read_data(x.path);
+  if (x.text == "type"sv)
+    return {type::string, 0, event_.type()};
+  if (x.text == "source"sv)
+    return {type::string, 0, event_.source()};
+  if (x.text == "specversion"sv)
+    return {type::string, 0, to_string(event_.version())};
+  // The search jumps from name to name, so it reads only some of the bytes.
+  spend((event_.record().size() - event_.data().size()) / 8);
+  auto found = event_.find(x.text);
+  if (!found)
+    return fail(error_kind::missing_attribute);
+  value made{type::string, 0, found->value};
+  if (found->type == attribute_type::integer)
+    made = cast(made, type::integer);
+  else if (found->type == attribute_type::boolean)
+    made = cast(made, type::boolean);
+  made.text = found->value;
+  return made;
+}
+
+value evaluation::read_data(const data_path& path) {
+  auto data = event_.data();
+  if (data.empty())
+    return fail(error_kind::missing_attribute);
+  if (path.empty())
+    return spend(data.size() / 8) && is_utf8(data)
+             ? value{type::string, 0, data}
+             : fail(error_kind::cast);
+  thread_local simdjson::dom::parser json;
+  if (!is_json_) {
+    if (json.capacity() > kept_data_bytes_max
+        && data.size() <= kept_data_bytes_max)
+      json = simdjson::dom::parser{};
+    is_json_ = !json.parse(data.data(), data.size()).error();
+  }
+  if (!*is_json_)
+    return fail(error_kind::missing_attribute);
+  auto at = json.doc.root();
+  for (const auto& step : path)
+    if (!descend(*this, at, step))
+      return fail(error_kind::missing_attribute);
+  return value_of_json(*this, at);
+}
+
+} // namespace eventd::actors::cesql

@@ -1,0 +1,136 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/filter/filter.hpp"
+
+#include <algorithm>
+#include <set>
+#include <span>
+
+#include "actors/filter/evaluation.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+failure bad_filter(const std::string& why) {
+  return {ec::invalid_request, "filter: " + why, "filter"};
+}
+
+failure long_filter(size_t size) {
+  return bad_filter("may have at most " + std::to_string(filter_bytes_max)
+                    + " bytes of CESQL, and has " + std::to_string(size)
+                    + " when it is written out");
+}
+
+using requirements = std::vector<required_attribute>;
+
+requirements required_by_comparison(const cesql::node& x) {
+  using kind = cesql::node::kind;
+  const auto& name = x.operands[0].text;
+  // IN casts to the type of the attribute, so '01' could match the integer 1.
+  bool compares_texts = x.applies("=") || name == "type" || name == "source"
+                        || name == "id" || name == "subject";
+  if (x.operands[0].what != kind::attribute || !compares_texts)
+    return {};
+  required_attribute made{name, {}};
+  for (const auto& y : std::span{x.operands}.subspan(1)) {
+    if (y.what != kind::literal || y.is != cesql::type::string)
+      return {};
+    made.values.push_back(y.text);
+  }
+  return {made};
+}
+
+/// The attributes that both require, with the values of both.
+requirements required_by_either(requirements a, const requirements& b) {
+  requirements made;
+  for (auto& x : a) {
+    auto y = std::ranges::find(b, x.name, &required_attribute::name);
+    if (y == b.end())
+      continue;
+    x.values.insert(x.values.end(), y->values.begin(), y->values.end());
+    made.push_back(std::move(x));
+  }
+  return made;
+}
+
+requirements required_by(const cesql::node& x) {
+  if (x.applies("=") || x.applies("IN"))
+    return required_by_comparison(x);
+  if (!x.applies("AND") && !x.applies("OR"))
+    return {};
+  auto made = required_by(x.operands[0]);
+  for (const auto& operand : std::span{x.operands}.subspan(1)) {
+    auto more = required_by(operand);
+    if (x.applies("AND"))
+      made.insert(made.end(), more.begin(), more.end());
+    else
+      made = required_by_either(std::move(made), more);
+  }
+  return made;
+}
+
+} // namespace
+
+result<event_filter> event_filter::parse(std::string_view text) {
+  if (text.size() > filter_bytes_max)
+    return long_filter(text.size());
+  auto root = cesql::parse(text);
+  if (!root)
+    return bad_filter(root.error().detail);
+  auto printed = cesql::print(*root);
+  // Only a boolean is a match. If this filter became a part of a larger one,
+  // AND would also accept the text 'true'.
+  if (root->reads_event())
+    return parse("TRY(" + printed + ')');
+  if (root->is != cesql::type::boolean)
+    return bad_filter(
+      "expected a condition, such as type = 'a', at position 1");
+  if (printed.size() > filter_bytes_max)
+    return long_filter(printed.size());
+  event_filter made;
+  if (printed != made.text())
+    made.compiled_ = std::make_shared<const cesql::expression>(
+      cesql::expression{std::move(*root), std::move(printed)});
+  return made;
+}
+
+result<event_filter> event_filter::both(const event_filter& a,
+                                        const event_filter& b) {
+  if (a.takes_all() || b.takes_all())
+    return a.takes_all() ? b : a;
+  return parse('(' + a.compiled_->text + ") AND (" + b.compiled_->text + ')');
+}
+
+filter_verdict event_filter::evaluate(const event_view& event) const {
+  cesql::evaluation run{event};
+  bool is_match = takes_all() || run.boolean(compiled_->root);
+  if (run.error != cesql::error_kind::none)
+    return filter_verdict::error;
+  return is_match ? filter_verdict::match : filter_verdict::no_match;
+}
+
+std::string_view event_filter::text() const {
+  return takes_all() ? "TRUE" : std::string_view{compiled_->text};
+}
+
+std::vector<required_attribute> event_filter::required_attributes() const {
+  auto found = takes_all() ? requirements{} : required_by(compiled_->root);
+  for (auto& x : found) {
+    std::set<std::string> distinct(x.values.begin(), x.values.end());
+    x.values.assign(distinct.begin(), distinct.end());
+  }
+  return found;
+}
+
+std::optional<std::string_view> attribute_text(const event_view& event,
+                                               std::string_view name) {
+  if (name == "specversion")
+    return to_string(event.version());
+  if (auto found = event.find(name))
+    return found->value;
+  return {};
+}
+
+} // namespace eventd::actors
