@@ -1,0 +1,47 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "actors/controller/status.hpp"
+#include "actors/kind/flows/flow.hpp"
+#include "actors/store/edit.hpp"
+#include "actors/store/object_table.hpp"
+
+/// Compares the parts that a flow needs with those that exist. Pure.
+namespace eventd::actors {
+
+enum class part_phase : uint8_t {
+  due,     ///< It is missing, or differs from what the flow needs.
+  leaving, ///< It can be created again when it is gone.
+  taken,   ///< Somebody else's object has its name.
+  done,
+};
+
+struct part_state {
+  part_phase phase = part_phase::due;
+  condition ready;
+};
+
+part_state state_of_part(const object_table& table, const json::object& flow,
+                         const flow_part& part);
+
+/// Creates the part, or makes `current` what the flow needs.
+/// @errors `ec::conflict`: `current` is not the flow's; else as `plan`
+result<edit> plan_part(const json::object& flow, const flow_part& part,
+                       const stored_document& current, std::string_view uid,
+                       int64_t now_ms);
+
+/// Keys of the parts of steps or branches that the flow no longer has.
+std::vector<std::string> spare_parts(const object_table& table,
+                                     const resource_kind& kind,
+                                     const json::object& flow);
+
+/// @param problem why a part could not be written; empty: all could
+json::object flow_status(const status_frame& in, const object_table& table,
+                         const json::object& flow, const std::string& problem);
+
+} // namespace eventd::actors

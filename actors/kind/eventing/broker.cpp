@@ -1,0 +1,85 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <array>
+#include <string>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/check.hpp"
+#include "actors/kind/eventing/eventing.hpp"
+#include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/shapes.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace broker_parts {
+
+constexpr auto spec_fields = std::to_array<field>({
+  {"config", &shapes::reference,
+   "Where Knative finds the options of the Broker, in any namespace. It has no "
+   "effect here, and cannot be changed."},
+  {"delivery", &shapes::delivery,
+   "What holds for the Triggers that have no delivery of their own."},
+});
+constexpr schema spec{value_type::object, spec_fields};
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "What the Broker should be."},
+  shapes::status(shapes::addressable),
+});
+constexpr schema whole{value_type::object, fields};
+
+constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
+constexpr auto condition_names = std::to_array<resource_kind::renamed>({
+  {"BackingChannelReady", "IngressReady"},
+  {"BackingChannelReady", "TriggerChannelReady"},
+  {"BackingChannelReady", "FilterReady"},
+});
+
+} // namespace broker_parts
+
+std::string class_of_broker(const json::object& document) {
+  const auto* x = object_at(document, "metadata.annotations")
+                    .if_contains("eventing.knative.dev/broker.class");
+  return x && x->is_string() ? x->get_string().c_str() : "MTChannelBasedBroker";
+}
+
+result<void> admit_broker(const json::object& given,
+                          const json::object* current) {
+  if (!current)
+    return admit_log(given, current);
+  if (class_of_broker(*current) != class_of_broker(given))
+    return immutable("metadata.annotations[eventing.knative.dev/broker.class]",
+                     class_of_broker(*current), class_of_broker(given));
+  const auto& was = object_at(*current, "spec.config");
+  const auto& is = object_at(given, "spec.config");
+  if (was != is)
+    return immutable("spec.config", json::serialize(was), json::serialize(is));
+  return admit_log(given, current);
+}
+
+} // namespace
+
+const resource_kind broker_kind{
+  .group = "eventing.knative.dev",
+  .version = "v1",
+  .name = "Broker",
+  .plural = "brokers",
+  .singular = "broker",
+  .about = "A stream of events from which Triggers pick what they want.",
+  .categories = shapes::eventing_categories,
+  .aliases = broker_parts::aliases,
+  .names = name_form::label,
+  .since = filters_protocol,
+  .fields = &broker_parts::whole,
+  .columns = shapes::channel_columns,
+  .role = kind_role::log,
+  .has_own_names = true,
+  .admit = admit_broker,
+  .read_log = read_channel,
+  .condition_names = broker_parts::condition_names,
+};
+
+} // namespace eventd::actors

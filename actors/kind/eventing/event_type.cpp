@@ -1,0 +1,167 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/kind/eventing/event_type.hpp"
+
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include "actors/kind/shapes.hpp"
+#include "actors/object/metadata.hpp"
+#include "actors/object/owner.hpp"
+#include "actors/text/utf8.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace event_type_parts {
+
+constexpr auto attribute_fields = std::to_array<field>({
+  {"name", &schemas::text, "Name of the attribute, such as type.", 0, true},
+  {"required", &schemas::boolean, "Whether every such event has it."},
+  {"value", &schemas::text, "Its value, or a template such as /shops/{id}."},
+});
+constexpr schema attribute{value_type::object, attribute_fields};
+constexpr schema attributes{value_type::list, {}, &attribute};
+
+/// The fields of all versions together.
+constexpr auto spec_fields = std::to_array<field>({
+  {"type", &schemas::text,
+   "The type of the events. Required, unless attributes has it."},
+  {"source", &schemas::text, "Their source."},
+  {"schema", &schemas::text, "The URI of the schema of their data."},
+  {"schemaData", &schemas::text, "That schema itself."},
+  {"attributes", &attributes, "Their attributes, as v1beta3 lists them."},
+  {"reference", &shapes::reference, "The Broker or Channel that has them."},
+  {"broker", &schemas::text, "The name of a Broker, instead of reference."},
+  {"description", &schemas::text, "What the events mean."},
+});
+constexpr schema spec{value_type::object, spec_fields};
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "What the events look like, and where they are."},
+  shapes::status(shapes::judged),
+});
+constexpr schema whole{value_type::object, fields};
+
+/// What either version says of an attribute.
+std::string value_of(const json::object& x, std::string_view path,
+                     std::string_view name) {
+  const auto* list = find_path(x, "spec.attributes");
+  if (string_at(x, path).empty() && list && list->is_array())
+    for (const auto& entry : list->get_array())
+      if (entry.is_object() && string_at(entry.get_object(), "name") == name)
+        return std::string{string_at(entry.get_object(), "value")};
+  return std::string{string_at(x, path)};
+}
+
+std::string type_of(const json::object& x) {
+  return value_of(x, "spec.type", "type");
+}
+
+std::string source_of(const json::object& x) {
+  return value_of(x, "spec.source", "source");
+}
+
+std::string schema_of(const json::object& x) {
+  return value_of(x, "spec.schema", "dataschema");
+}
+
+std::vector<reference> refers_to(const json::object& x) {
+  std::optional<failure> problem;
+  std::string space{string_at(x, "metadata.namespace")};
+  auto given = strict_reader{x, "", problem}.object("spec");
+  if (auto to = given.object("reference"); to.present())
+    return {read_reference(to, space)};
+  if (auto name = given.string("broker"); name && !name->empty())
+    return {reference{"eventing.knative.dev/v1", "Broker", space, *name}};
+  return {};
+}
+
+std::string reference_of(const json::object& x) {
+  auto to = refers_to(x);
+  return to.empty() ? "" : to[0].kind + '/' + to[0].name;
+}
+
+result<void> admit(const json::object& x, const json::object*) {
+  std::optional<failure> problem;
+  auto given = strict_reader{x, "", problem}.object("spec");
+  if (type_of(x).empty())
+    given.refuse("type", "is required, unless spec.attributes has a type");
+  read_reference(given.object("reference"), string_at(x, "metadata.namespace"));
+  if (problem)
+    return *problem;
+  return {};
+}
+
+constexpr auto columns = std::to_array<column>({
+  name_column,
+  {"Type", "spec.type", "The type of the events.", false, false, type_of},
+  {"Source", "spec.source", "Their source.", false, false, source_of},
+  {"Reference", "spec.reference.name", "Where they are.", false, false,
+   reference_of},
+  age_column,
+  ready_column,
+  reason_column,
+  {"Schema", "spec.schema", "Their schema.", true, false, schema_of},
+  {"Description", "spec.description", "What they mean.", true},
+});
+
+constexpr auto aliases
+  = std::to_array<std::string_view>({"v1beta3", "v1beta1"});
+
+} // namespace event_type_parts
+
+} // namespace
+
+std::string event_type_name(std::string_view broker, std::string_view type) {
+  std::array<char, 16> hex{};
+  auto* end = std::to_chars(hex.begin(), hex.end(), stable_hash(type), 16).ptr;
+  return "et-" + std::string{broker} + '-' + std::string{hex.data(), end};
+}
+
+json::object event_type_of(const json::object& broker,
+                           const event_view& event) {
+  auto name = string_at(broker, "metadata.name");
+  json::object spec;
+  json::array attributes;
+  auto add = [&](const char* key, const char* attribute, std::string_view x) {
+    if (x.size() > event_type_text_max || !is_utf8(x))
+      return;
+    spec[key] = x;
+    attributes.push_back(
+      json::object{{"name", attribute}, {"required", true}, {"value", x}});
+  };
+  add("type", "type", event.type());
+  add("source", "source", event.source());
+  if (auto x = event.find("dataschema"))
+    add("schema", "dataschema", x->value);
+  spec["attributes"] = std::move(attributes);
+  spec["reference"] = {{"apiVersion", string_at(broker, "apiVersion")},
+                       {"kind", string_at(broker, "kind")},
+                       {"name", name}};
+  spec["description"] = "Created from the first event of this type.";
+  auto made = controlled_by(broker);
+  made["metadata"].get_object()["name"] = event_type_name(name, event.type());
+  made["spec"] = std::move(spec);
+  return made;
+}
+
+const resource_kind event_type_kind{
+  .group = "eventing.knative.dev",
+  .version = "v1beta2",
+  .name = "EventType",
+  .plural = "eventtypes",
+  .singular = "eventtype",
+  .about = "Describes a type of events that a Broker or Channel has.",
+  .categories = shapes::eventing_categories,
+  .aliases = event_type_parts::aliases,
+  .since = flows_protocol,
+  .fields = &event_type_parts::whole,
+  .columns = event_type_parts::columns,
+  .admit = event_type_parts::admit,
+  .refers_to = event_type_parts::refers_to,
+};
+
+} // namespace eventd::actors

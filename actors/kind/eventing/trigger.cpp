@@ -1,0 +1,165 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <array>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "actors/filter/dialects.hpp"
+#include "actors/kind/check.hpp"
+#include "actors/kind/eventing/eventing.hpp"
+#include "actors/kind/messaging/subscription.hpp"
+#include "actors/kind/shapes.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace trigger_parts {
+
+constexpr auto spec_fields = std::to_array<field>({
+  {"broker", &schemas::text,
+   "Name of the Broker whose events are delivered; by default, default. It "
+   "cannot be changed."},
+  {"brokerRef", &shapes::reference, "The same Broker, as a reference."},
+  {"filter", &schemas::attribute_filter,
+   "Which events are delivered, if there are no filters."},
+  {"filters", &schemas::filter_list,
+   "Which events are delivered: those that match all of these."},
+  {"subscriber", &shapes::destination,
+   "Where the events are sent. Its replies go back into the Broker.", 0, true},
+  {"delivery", &shapes::delivery,
+   "Retries, time limits and the dead letter sink; by default, the Broker's."},
+});
+constexpr schema spec{value_type::object, spec_fields};
+
+constexpr auto status_fields = std::to_array<field>({
+  {"conditions", &shapes::conditions, "What is ready, and what is not."},
+  {"subscriberUri", &schemas::uri, "Where the events are sent."},
+  {"deadLetterSinkUri", &schemas::uri,
+   "Where events go that could not be delivered."},
+  {"observedGeneration", &schemas::integer,
+   "The newest metadata.generation that was carried out."},
+  {"eventd", &schemas::open_object,
+   "Figures of the delivery: offset, lag, counts."},
+});
+constexpr schema status{value_type::object, status_fields};
+
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "What is delivered, and to whom."},
+  shapes::status(status),
+});
+constexpr schema whole{value_type::object, fields};
+
+constexpr auto columns = std::to_array<column>({
+  name_column,
+  {"Broker", "spec.broker", "Whose events are delivered."},
+  {"Subscriber_URI", "status.subscriberUri", "Where they are sent."},
+  age_column,
+  ready_column,
+  reason_column,
+});
+
+constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
+constexpr auto condition_names = std::to_array<resource_kind::renamed>({
+  {"AddedToChannel", "SubscriptionReady"},
+});
+
+} // namespace trigger_parts
+
+std::string broker_name_of(const json::object& trigger) {
+  for (const auto* path : {"spec.broker", "spec.brokerRef.name"})
+    if (auto name = string_at(trigger, path); !name.empty())
+      return std::string{name};
+  return "default";
+}
+
+void complete_trigger(json::object& given) {
+  auto name = broker_name_of(given);
+  auto* spec = given.if_contains("spec");
+  if (!spec || !spec->is_object())
+    return;
+  if (auto& broker = spec->get_object()["broker"];
+      broker.is_null() || broker == "")
+    broker = name;
+}
+
+std::optional<reference> read_dependency(strict_reader annotations,
+                                         std::string_view own_namespace) {
+  constexpr auto key = "knative.dev/dependency";
+  auto text = annotations.string(key);
+  if (!text)
+    return {};
+  reference made;
+  if (auto given = parse_document(*text))
+    made = read_reference(
+      {*given, annotations.path_of(key), annotations.problem()}, own_namespace);
+  if (made.api_version.empty() || made.kind.empty() || made.name.empty())
+    annotations.refuse(key, "must be JSON with apiVersion, kind and name");
+  return made;
+}
+
+result<subscription_manifest> read_trigger(const json::object& document) {
+  auto filter = filter_of_spec(object_at(document, "spec"));
+  if (!filter)
+    return filter.error();
+  std::optional<failure> problem;
+  subscription_manifest made;
+  auto ns = string_at(document, "metadata.namespace");
+  strict_reader root{document, "", problem};
+  auto spec = root.object("spec");
+  made.channel = {broker_kind.api_version(), "Broker", std::string{ns},
+                  broker_name_of(document)};
+  if (!is_label(made.channel.name))
+    spec.refuse("broker", std::string{label_rule});
+  if (auto ref = spec.object("brokerRef");
+      ref.present()
+      && read_reference(ref, ns).run_name() != made.channel.run_name())
+    ref.refuse("must name the Broker '" + made.channel.name + "'");
+  made.subscriber = read_destination(spec.object("subscriber"), ns);
+  made.reply.emplace().ref = made.channel;
+  made.delivery = read_delivery(spec.object("delivery"), ns);
+  made.dependency
+    = read_dependency(root.object("metadata").object("annotations"), ns);
+  if (!filter->takes_all())
+    made.spec.filter = std::make_shared<const event_filter>(std::move(*filter));
+  read_options(document, problem, made);
+  made.spec.name = trigger_kind.run_name(made.spec.name);
+  if (problem)
+    return *problem;
+  return made;
+}
+
+result<void> admit_trigger(const json::object& given,
+                           const json::object* current) {
+  if (current && broker_name_of(*current) != broker_name_of(given))
+    return immutable("spec.broker", broker_name_of(*current),
+                     broker_name_of(given));
+  return admit_follower(read_trigger, given, current);
+}
+
+} // namespace
+
+const resource_kind trigger_kind{
+  .group = "eventing.knative.dev",
+  .version = "v1",
+  .name = "Trigger",
+  .plural = "triggers",
+  .singular = "trigger",
+  .about = "Delivers the matching events of one Broker to one subscriber.",
+  .categories = shapes::eventing_categories,
+  .aliases = trigger_parts::aliases,
+  .since = filters_protocol,
+  .fields = &trigger_parts::whole,
+  .columns = trigger_parts::columns,
+  .role = kind_role::subscription,
+  .has_own_names = true,
+  .admit = admit_trigger,
+  .complete = complete_trigger,
+  .read_subscription = read_trigger,
+  .condition_names = trigger_parts::condition_names,
+};
+
+} // namespace eventd::actors

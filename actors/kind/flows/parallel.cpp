@@ -1,0 +1,138 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <utility>
+
+#include "actors/kind/flows/flow.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace parallel_parts {
+
+constexpr auto branch_fields = std::to_array<field>({
+  {"filter", &shapes::destination,
+   "Gets each event first. Only its replies go on to the subscriber."},
+  {"subscriber", &shapes::destination, "Where the events are sent.", 0, true},
+  {"reply", &shapes::destination, "Where the replies of the subscriber go."},
+  {"delivery", &shapes::delivery,
+   "Retries, time limits and the dead letter sink of filter and subscriber."},
+});
+constexpr schema branch{value_type::object, branch_fields};
+constexpr schema branches{value_type::list, {}, &branch};
+
+constexpr auto spec_fields = std::to_array<field>({
+  {"branches", &branches, "Each branch gets every event.", 0, true},
+  {"reply", &shapes::destination,
+   "Where the replies of a branch go that has no reply of its own."},
+  flow_shapes::channel_template,
+});
+constexpr schema spec{value_type::object, spec_fields};
+
+constexpr auto branch_status_fields = std::to_array<field>({
+  {"filterSubscriptionStatus", &flow_shapes::part,
+   "The Subscription of the filter."},
+  {"filterChannelStatus", &flow_shapes::part,
+   "The Channel between filter and subscriber."},
+  {"subscriberSubscriptionStatus", &flow_shapes::part,
+   "The Subscription of the subscriber."},
+});
+constexpr schema branch_status{value_type::object, branch_status_fields};
+constexpr schema branch_statuses{value_type::list, {}, &branch_status};
+constexpr auto status_fields = std::to_array<field>({
+  {"address", &shapes::address, "Where the Parallel takes events."},
+  shapes::judged_fields[0],
+  shapes::judged_fields[1],
+  {"ingressChannelStatus", &flow_shapes::part,
+   "The Channel that all branches follow."},
+  {"branchStatuses", &branch_statuses, "The parts of each branch."},
+  {"eventd", &schemas::open_object, "Where each branch began to follow."},
+});
+constexpr schema status{value_type::object, status_fields};
+
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "The ways that events take."},
+  shapes::status(status),
+});
+constexpr schema whole{value_type::object, fields};
+
+} // namespace parallel_parts
+
+void check_branch(strict_reader& branch, std::string_view space) {
+  if (!branch.has("subscriber"))
+    branch.refuse("subscriber", "is required");
+  for (const auto* key : {"filter", "subscriber", "reply"})
+    read_destination(branch.object(key), space);
+}
+
+result<void> admit_parallel(const json::object& given,
+                            const json::object* current) {
+  return admit_flow(given, current, "branches", check_branch);
+}
+
+/// A branch has the same parts with and without a filter, so that it keeps its
+/// place when a filter is added or removed.
+void add_branch(std::vector<flow_part>& out, const json::object& flow,
+                const json::object& branch, size_t i) {
+  constexpr std::string_view list = "branchStatuses";
+  auto entry = stem_of_parts(flow);
+  auto number = std::to_string(i);
+  auto name = entry + '-' + number;
+  auto path = "spec.branches[" + number + ']';
+  const auto& delivery = object_at(branch, "delivery");
+  const auto& reply = object_at(branch, "reply");
+  out.push_back(
+    channel_part(flow, name, path, {list, i, "filterChannelStatus"}));
+  out.push_back(subscription_part(
+    flow, name, path, {list, i, "subscriberSubscriptionStatus"},
+    {name, object_at(branch, "subscriber"),
+     reply.empty() ? object_at(flow, "spec.reply") : reply, delivery}));
+  flow_link link{entry, object_at(branch, "filter"), to_channel(name),
+                 delivery};
+  auto has_filter = !link.subscriber.empty();
+  if (!has_filter)
+    link.subscriber.swap(link.reply);
+  auto fork = subscription_part(
+    flow, entry + "-filter-" + number, has_filter ? path + ".filter" : path,
+    {list, i, "filterSubscriptionStatus"}, std::move(link));
+  fork.is_fork = true;
+  if (!has_filter)
+    fork.spec.erase("delivery"); // A mere copy is never given up.
+  out.push_back(std::move(fork));
+}
+
+std::vector<flow_part> read_parallel(const json::object& flow) {
+  std::vector<flow_part> made;
+  made.push_back(channel_part(flow, stem_of_parts(flow), "spec.branches",
+                              {{}, 0, "ingressChannelStatus"}));
+  auto branches = steps_of(flow, "branches");
+  for (size_t i = 0; i < branches.size(); ++i)
+    add_branch(made, flow, branches[i], i);
+  return made;
+}
+
+} // namespace
+
+const resource_kind parallel_kind{
+  .group = "flows.knative.dev",
+  .version = "v1",
+  .name = "Parallel",
+  .plural = "parallels",
+  .singular = "parallel",
+  .about = "Passes each event to several branches, side by side.",
+  .categories = flow_shapes::categories,
+  .aliases = flow_shapes::aliases,
+  .names = name_form::label,
+  .since = flows_protocol,
+  .fields = &parallel_parts::whole,
+  .columns = shapes::channel_columns,
+  .role = kind_role::flow,
+  .log_suffix = "-kn-parallel",
+  .admit = admit_parallel,
+  .read_flow = read_parallel,
+  .refers_to = flow_references,
+  .address = flow_address,
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,105 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/kind/flows/flow.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace sequence_parts {
+
+/// A step is a Destination with one more field.
+constexpr auto step_fields = [] {
+  std::array<field, shapes::destination_fields.size() + 1> made{};
+  std::ranges::copy(shapes::destination_fields, made.begin());
+  made.back() = {"delivery", &shapes::delivery,
+                 "Retries, time limits and the dead letter sink of this step."};
+  return made;
+}();
+constexpr schema step{value_type::object, step_fields};
+constexpr schema steps{value_type::list, {}, &step};
+
+constexpr auto spec_fields = std::to_array<field>({
+  {"steps", &steps,
+   "The subscribers, in their order. Each gets the replies of the one before.",
+   0, true},
+  {"reply", &shapes::destination, "Where the replies of the last step go."},
+  flow_shapes::channel_template,
+});
+constexpr schema spec{value_type::object, spec_fields};
+
+constexpr schema parts{value_type::list, {}, &flow_shapes::part};
+constexpr auto status_fields = std::to_array<field>({
+  {"address", &shapes::address, "Where the first step takes events."},
+  shapes::judged_fields[0],
+  shapes::judged_fields[1],
+  {"channelStatuses", &parts, "The Channel of each step."},
+  {"subscriptionStatuses", &parts, "The Subscription of each step."},
+});
+constexpr schema status{value_type::object, status_fields};
+
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "The way that events take."},
+  shapes::status(status),
+});
+constexpr schema whole{value_type::object, fields};
+
+} // namespace sequence_parts
+
+result<void> admit_sequence(const json::object& given,
+                            const json::object* current) {
+  return admit_flow(given, current, "steps",
+                    [](strict_reader& step, std::string_view space) {
+                      read_destination(step, space);
+                    });
+}
+
+/// Each step follows a Channel of its own, and replies to that of the next.
+std::vector<flow_part> read_sequence(const json::object& flow) {
+  std::vector<flow_part> made;
+  auto stem = stem_of_parts(flow) + '-';
+  auto steps = steps_of(flow, "steps");
+  for (size_t i = 0; i < steps.size(); ++i) {
+    auto name = stem + std::to_string(i);
+    auto path = "spec.steps[" + std::to_string(i) + ']';
+    flow_link link{name, steps[i],
+                   i + 1 < steps.size()
+                     ? to_channel(stem + std::to_string(i + 1))
+                     : object_at(flow, "spec.reply"),
+                   object_at(steps[i], "delivery")};
+    link.subscriber.erase("delivery");
+    made.push_back(channel_part(flow, name, path, {"channelStatuses", i}));
+    made.push_back(subscription_part(
+      flow, name, path, {"subscriptionStatuses", i}, std::move(link)));
+  }
+  return made;
+}
+
+} // namespace
+
+const resource_kind sequence_kind{
+  .group = "flows.knative.dev",
+  .version = "v1",
+  .name = "Sequence",
+  .plural = "sequences",
+  .singular = "sequence",
+  .about = "Passes each event through several subscribers, one after another.",
+  .categories = flow_shapes::categories,
+  .aliases = flow_shapes::aliases,
+  .names = name_form::label,
+  .since = flows_protocol,
+  .fields = &sequence_parts::whole,
+  .columns = shapes::channel_columns,
+  .role = kind_role::flow,
+  .log_suffix = "-kn-sequence-0",
+  .admit = admit_sequence,
+  .read_flow = read_sequence,
+  .refers_to = flow_references,
+  .address = flow_address,
+};
+
+} // namespace eventd::actors

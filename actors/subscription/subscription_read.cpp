@@ -1,0 +1,192 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// How SUBSCRIPTION reads its channel.
+
+#include "actors/subscription/subscription.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/protocol/error.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// How long one wait at the channel's end lasts before it is asked again.
+constexpr int64_t await_ms = 30'000;
+
+/// How often the end is looked at when nothing is read: for the status only.
+constexpr int64_t look_interval_ms = 1'000;
+
+} // namespace
+
+void subscription_state::read_on(int64_t now) {
+  if (reading)
+    return;
+  if (now < read_backoff.not_before_ms) {
+    wake_at(read_backoff.not_before_ms);
+    return;
+  }
+  auto plan = window.wants_more(now);
+  if (plan && damaged_offset) {
+    if (plan->from < *damaged_offset) {
+      plan->events_max = static_cast<uint32_t>(
+        std::min<uint64_t>(plan->events_max, *damaged_offset - plan->from));
+    } else if (now < damage_look_ms) {
+      report_is_due = report_is_due || !stopped_at_damage;
+      stopped_at_damage = true;
+      wake_at(damage_look_ms);
+      plan.reset();
+    }
+  }
+  if (!plan || plan->from >= end) {
+    if (!awaiting && (plan || now >= look_again_ms))
+      await_end(plan.has_value());
+    else if (!awaiting)
+      wake_at(look_again_ms);
+    return;
+  }
+  reading = true;
+  auto from = plan->from;
+  auto request = sieve.request_for(*plan);
+  if (damaged_offset) // Exactly up to the damage.
+    request = {from, plan->events_max, request.bytes_max};
+  self->request(wiring.channel, caf::infinite, atom::read_v, std::move(request))
+    .then(
+      [this, asked = *plan, turn = read_turn](const read_result& read) {
+        reading = false;
+        if (turn == read_turn)
+          on_read(read, asked);
+        pump();
+      },
+      [this, from, turn = read_turn](const caf::error& why) {
+        reading = false;
+        if (turn == read_turn)
+          on_read_failed(why, from);
+        pump();
+      });
+}
+
+/// The new filter judges all events that have not been tried. But while the
+/// subscription slept, the index has applied the old filter on its behalf.
+void subscription_state::change_filter(bool was_paused) {
+  window.drop_fresh();
+  if (!awaiting || !awaited)
+    return;
+  awaiting = false;
+  ++await_turn;
+  if (reading || was_paused)
+    return;
+  reading = true;
+  self
+    ->request(wiring.channel, caf::infinite, atom::read_v,
+              read_request{end, 1, 1, awaited})
+    .then(
+      [this, from = end, turn = read_turn](const read_result& read) {
+        reading = false;
+        if (turn == read_turn)
+          window.pass(from, read.batches.empty()
+                              ? read.next
+                              : read.batches.front().first_offset);
+        end = read.end;
+        pump();
+      },
+      [this](const caf::error&) {
+        reading = false;
+        pump();
+      });
+}
+
+void subscription_state::await_end(bool wants_events) {
+  awaiting = true;
+  awaited = wants_events ? sieve.interest() : nullptr;
+  auto heard = [this, turn = await_turn] {
+    if (turn == await_turn)
+      awaiting = false;
+    look_again_ms = now_ms() + look_interval_ms;
+  };
+  self
+    ->request(wiring.channel, caf::infinite, atom::await_v,
+              await_request{end, await_ms, awaited})
+    .then(
+      [this, heard](log_offset now_end) {
+        heard();
+        report_is_due = report_is_due || end != now_end;
+        end = now_end;
+        pump();
+      },
+      [this, heard](const caf::error&) {
+        heard();
+        read_backoff.on_failure(now_ms());
+        pump();
+      });
+}
+
+void subscription_state::on_read(const read_result& read,
+                                 const delivery_window::read_plan& plan) {
+  auto from = plan.from;
+  report_is_due = true;
+  end = read.end;
+  if (read.epoch != window.epoch()) {
+    window.reset(read.epoch, log_offset{0});
+    buffer.clear();
+    read_elsewhere();
+    return;
+  }
+  if (read.batches.empty() && read.next < read.end) {
+    read_backoff.on_failure(now_ms()); // Nothing at all, and not at the end.
+    return;
+  }
+  read_backoff.on_success();
+  if (damaged_offset == from)
+    clear_damage();
+  else if (damaged_offset && *damaged_offset < from)
+    damage_look_ms = now_ms() + damaged_ms; // Its own retry settles it.
+  sieve.take(plan, read, window, buffer);
+}
+
+void subscription_state::on_read_failed(const caf::error& why,
+                                        log_offset from) {
+  auto failed = from_caf(why);
+  report_is_due = true;
+  last_error
+    = failed.detail.empty() ? std::string{name_of(failed.code)} : failed.detail;
+  if (failed == ec::offset_trimmed && failed.offset.value_or(0) > from.value) {
+    auto skipped = window.on_trimmed(log_offset{*failed.offset});
+    last_error = std::to_string(skipped) + " events below offset "
+                 + std::to_string(*failed.offset)
+                 + " left retention undelivered";
+    ++read_turn;
+    if (damaged_offset && damaged_offset->value < *failed.offset)
+      clear_damage();
+    return;
+  }
+  if (failed == ec::corrupt_record)
+    note_damage(log_offset{failed.offset.value_or(from.value)}, from);
+  read_backoff.on_failure(now_ms());
+}
+
+void subscription_state::note_damage(log_offset offset, log_offset from) {
+  // What lies before the damage is still delivered.
+  damaged_offset = std::max(offset, from);
+  damage_look_ms = now_ms() + damaged_ms;
+  if (*damaged_offset == from)
+    stopped_at_damage = true;
+}
+
+void subscription_state::clear_damage() {
+  damaged_offset.reset();
+  damage_look_ms = 0;
+  stopped_at_damage = false;
+  report_is_due = true;
+}
+
+void subscription_state::read_elsewhere() {
+  ++read_turn;
+  read_backoff.on_success();
+  clear_damage();
+}
+
+} // namespace eventd::actors
