@@ -2,7 +2,9 @@ eventd_module(NAME actors
   HEADERS
     channel/channel.hpp
     channel/dedup_window.hpp
+    channel/event_index.hpp
     channel/memory_log.hpp
+    channel/rounds.hpp
     cluster/forwarder.hpp
     cluster/local_actors.hpp
     cluster/member_plan.hpp
@@ -12,20 +14,45 @@ eventd_module(NAME actors
     cluster/shard_map.hpp
     controller/controller.hpp
     controller/core.hpp
+    controller/flow_state.hpp
+    controller/group_runner.hpp
     controller/local_runner.hpp
     controller/object_keeper.hpp
     controller/old_calls.hpp
     controller/report_book.hpp
+    controller/source_runner.hpp
+    controller/source_status.hpp
     controller/status.hpp
     controller/story_book.hpp
+    controller/type_spotter.hpp
     directory/directory.hpp
+    filter/characters.hpp
+    filter/dialects.hpp
+    filter/evaluation.hpp
+    filter/expression.hpp
+    filter/filter.hpp
+    group/call_desk.hpp
+    group/call_poster.hpp
+    group/delivery_desk.hpp
+    group/group.hpp
+    group/group_core.hpp
+    group/group_kind.hpp
+    group/job_board.hpp
+    group/job_desk.hpp
+    group/presence.hpp
+    group/roster.hpp
+    group/switchboard.hpp
+    group/target.hpp
+    group/world.hpp
     kind/annotations.hpp
     kind/check.hpp
     kind/condition.hpp
     kind/core/core.hpp
     kind/delivery.hpp
     kind/destination.hpp
+    kind/eventing/event_type.hpp
     kind/eventing/eventing.hpp
+    kind/flows/flow.hpp
     kind/kind.hpp
     kind/manifests.hpp
     kind/messaging/channel.hpp
@@ -43,6 +70,7 @@ eventd_module(NAME actors
     object/duration.hpp
     object/metadata.hpp
     object/object_meta.hpp
+    object/owner.hpp
     object/patch/field_set.hpp
     object/patch/json_patch.hpp
     object/patch/managers.hpp
@@ -53,9 +81,12 @@ eventd_module(NAME actors
     object/stored_object.hpp
     protocol/atoms.hpp
     protocol/error.hpp
+    protocol/field_text.hpp
+    protocol/groups.hpp
     protocol/inspect.hpp
     protocol/interfaces.hpp
     protocol/messages.hpp
+    protocol/named_fields.hpp
     protocol/objects.hpp
     protocol/registration.hpp
     protocol/stats.hpp
@@ -64,6 +95,50 @@ eventd_module(NAME actors
     replica/read_lease.hpp
     replica/replica.hpp
     scrubber/scrubber.hpp
+    source/apiserver/api_call.hpp
+    source/apiserver/apiserver.hpp
+    source/apiserver/event_portions.hpp
+    source/apiserver/label_selector.hpp
+    source/apiserver/object_event.hpp
+    source/apiserver/position.hpp
+    source/apiserver/watch_lane.hpp
+    source/apiserver/watch_plan.hpp
+    source/container/container.hpp
+    source/container/program_order.hpp
+    source/container/program_plan.hpp
+    source/container/program_spec.hpp
+    source/event_text.hpp
+    source/file/arrival_lane.hpp
+    source/file/file_name.hpp
+    source/file/file_source.hpp
+    source/file/file_spec.hpp
+    source/file/line_lane.hpp
+    source/file/line_text.hpp
+    source/file/log_files.hpp
+    source/file/problem_list.hpp
+    source/github/event_attributes.hpp
+    source/github/github.hpp
+    source/github/registration.hpp
+    source/github/webhook.hpp
+    source/hook_text.hpp
+    source/outside.hpp
+    source/outside_actor.hpp
+    source/outside_files.hpp
+    source/outside_program.hpp
+    source/ping/cron.hpp
+    source/ping/ping.hpp
+    source/ping/tick_plan.hpp
+    source/ping/tick_spec.hpp
+    source/ping/zone_clock.hpp
+    source/plan.hpp
+    source/pubsub/google_key.hpp
+    source/pubsub/pubsub.hpp
+    source/pubsub/pull_lane.hpp
+    source/pubsub/pulled_message.hpp
+    source/report.hpp
+    source/secret_value.hpp
+    source/sink.hpp
+    source/source.hpp
     store/edit.hpp
     store/edit_document.hpp
     store/edit_managers.hpp
@@ -73,17 +148,21 @@ eventd_module(NAME actors
     subscription/dead_letter.hpp
     subscription/delivery_window.hpp
     subscription/event_buffer.hpp
+    subscription/event_sieve.hpp
     subscription/pace.hpp
     subscription/retry_policy.hpp
     subscription/subscription.hpp
     supervisor/restart_policy.hpp
     supervisor/supervisor.hpp
+    text/token.hpp
+    text/utf8.hpp
   SOURCES
     channel/channel.cpp
     channel/channel_append.cpp
     channel/channel_read.cpp
     channel/channel_time.cpp
     channel/dedup_window.cpp
+    channel/event_index.cpp
     channel/memory_log.cpp
     cluster/forwarder.cpp
     cluster/local_actors.cpp
@@ -94,16 +173,44 @@ eventd_module(NAME actors
     cluster/membership_view.cpp
     controller/controller.cpp
     controller/controller_answers.cpp
+    controller/controller_sources.cpp
     controller/core.cpp
+    controller/flow_state.cpp
+    controller/group_runner.cpp
     controller/keeper_complete.cpp
+    controller/keeper_flows.cpp
     controller/keeper_remove.cpp
+    controller/keeper_sources.cpp
+    controller/keeper_status.cpp
     controller/local_runner.cpp
     controller/object_keeper.cpp
     controller/old_calls.cpp
     controller/report_book.cpp
+    controller/source_runner.cpp
+    controller/source_status.cpp
     controller/status.cpp
     controller/story_book.cpp
+    controller/type_spotter.cpp
     directory/directory.cpp
+    filter/characters.cpp
+    filter/dialects.cpp
+    filter/evaluation.cpp
+    filter/filter.cpp
+    filter/operations.cpp
+    filter/parse.cpp
+    filter/print.cpp
+    group/call_desk.cpp
+    group/call_poster.cpp
+    group/delivery_desk.cpp
+    group/group.cpp
+    group/group_core.cpp
+    group/group_kind.cpp
+    group/job_board.cpp
+    group/job_desk.cpp
+    group/presence.cpp
+    group/roster.cpp
+    group/switchboard.cpp
+    group/target.cpp
     kind/annotations.cpp
     kind/check.cpp
     kind/core/config_map.cpp
@@ -114,9 +221,15 @@ eventd_module(NAME actors
     kind/core/service_account.cpp
     kind/delivery.cpp
     kind/destination.cpp
+    kind/eventing/broker.cpp
     kind/eventing/channel.cpp
+    kind/eventing/event_type.cpp
     kind/eventing/provisioner.cpp
     kind/eventing/subscription.cpp
+    kind/eventing/trigger.cpp
+    kind/flows/flow.cpp
+    kind/flows/parallel.cpp
+    kind/flows/sequence.cpp
     kind/kind.cpp
     kind/messaging/channel.cpp
     kind/messaging/other_channels.cpp
@@ -131,6 +244,7 @@ eventd_module(NAME actors
     object/document.cpp
     object/duration.cpp
     object/metadata.cpp
+    object/owner.cpp
     object/patch/field_set.cpp
     object/patch/json_patch.cpp
     object/patch/managers.cpp
@@ -138,6 +252,8 @@ eventd_module(NAME actors
     object/patch/parts.cpp
     object/patch/strategic_patch.cpp
     protocol/error.cpp
+    protocol/field_text.cpp
+    protocol/groups.cpp
     protocol/objects.cpp
     protocol/registration.cpp
     reader/reader.cpp
@@ -150,6 +266,49 @@ eventd_module(NAME actors
     replica/replica_raft.cpp
     replica/replica_send.cpp
     scrubber/scrubber.cpp
+    source/apiserver/api_call.cpp
+    source/apiserver/api_server_source.cpp
+    source/apiserver/event_portions.cpp
+    source/apiserver/kubernetes_event_source.cpp
+    source/apiserver/label_selector.cpp
+    source/apiserver/object_event.cpp
+    source/apiserver/position.cpp
+    source/apiserver/watch_lane.cpp
+    source/apiserver/watch_plan.cpp
+    source/container/container_source.cpp
+    source/container/program_order.cpp
+    source/container/program_plan.cpp
+    source/container/program_spec.cpp
+    source/container/sink_binding.cpp
+    source/event_text.cpp
+    source/file/arrival_lane.cpp
+    source/file/file_name.cpp
+    source/file/file_source.cpp
+    source/file/line_lane.cpp
+    source/file/line_text.cpp
+    source/file/log_files.cpp
+    source/file/problem_list.cpp
+    source/github/event_attributes.cpp
+    source/github/github_source.cpp
+    source/github/registration.cpp
+    source/github/webhook.cpp
+    source/hook_text.cpp
+    source/ping/cron.cpp
+    source/ping/cron_job_source.cpp
+    source/ping/ping_source.cpp
+    source/ping/tick_plan.cpp
+    source/ping/tick_spec.cpp
+    source/ping/zone_clock.cpp
+    source/pubsub/google_key.cpp
+    source/pubsub/pubsub_source.cpp
+    source/pubsub/pull_lane.cpp
+    source/pubsub/pulled_message.cpp
+    source/report.cpp
+    source/secret_value.cpp
+    source/sink.cpp
+    source/source.cpp
+    source/source_place.cpp
+    source/source_send.cpp
     store/edit.cpp
     store/edit_document.cpp
     store/edit_managers.cpp
@@ -160,12 +319,18 @@ eventd_module(NAME actors
     subscription/delivery_window.cpp
     subscription/delivery_window_cursor.cpp
     subscription/event_buffer.cpp
+    subscription/event_sieve.cpp
     subscription/retry_policy.cpp
     subscription/subscription.cpp
     subscription/subscription_cursor.cpp
     subscription/subscription_pump.cpp
+    subscription/subscription_read.cpp
     supervisor/supervisor.cpp
     supervisor/supervisor_stop.cpp
+    text/token.cpp
+    text/utf8.cpp
   PUBLIC eventd::storage CAF::core
-  PRIVATE Boost::json Boost::url
+  PRIVATE Boost::json Boost::url date::date-tz OpenSSL::Crypto
+    simdjson::simdjson
+  PRIVATE Boost::json Boost::url OpenSSL::Crypto date::date-tz
   PRECOMPILED caf)

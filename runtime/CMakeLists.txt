@@ -2,8 +2,27 @@
 set_source_files_properties(cluster/hello.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
+# Beast's WebSocket takes long to compile, and rarely changes.
+set_source_files_properties(session/websocket.cpp
+  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
 eventd_module(NAME runtime
   HEADERS
+    access/audit_log.hpp
+    access/authority.hpp
+    access/caller.hpp
+    access/certificates.hpp
+    access/credentials.hpp
+    access/identity.hpp
+    access/issuer_keys.hpp
+    access/jwt.hpp
+    access/key_files.hpp
+    access/policy.hpp
+    access/rate_limit.hpp
+    access/rule.hpp
+    access/token_file.hpp
+    access/trust.hpp
+    access/webhook_keys.hpp
     api/discovery.hpp
     api/discovery_answer.hpp
     api/discovery_groups.hpp
@@ -22,6 +41,7 @@ eventd_module(NAME runtime
     cloudevents/cloudevents.hpp
     cloudevents/draft.hpp
     cloudevents/header_codec.hpp
+    cloudevents/json_fields.hpp
     cloudevents/json_reader.hpp
     cloudevents/json_writer.hpp
     cloudevents/media_type.hpp
@@ -43,31 +63,33 @@ eventd_module(NAME runtime
     cluster/tls.hpp
     cluster/transport.hpp
     cluster/trouble_log.hpp
+    config/access_config.hpp
     config/cluster_config.hpp
     config/config.hpp
     config/gateway_limits.hpp
+    config/host_pattern.hpp
+    config/kube_access.hpp
     config/node_address.hpp
+    config/proxy_config.hpp
     config/service_config.hpp
+    config/source_config.hpp
     config/web_config.hpp
+    gateway/access_keeper.hpp
     gateway/api/json_check.hpp
     gateway/api/yaml.hpp
     gateway/api/yaml_scalar.hpp
     gateway/append_joiner.hpp
     gateway/body_pace.hpp
     gateway/bridge.hpp
-    gateway/byte_budget.hpp
-    gateway/client.hpp
+    gateway/channel_feed.hpp
     gateway/connection_counter.hpp
-    gateway/deadline.hpp
+    gateway/delivery_proofs.hpp
     gateway/dispatcher.hpp
     gateway/error_status.hpp
     gateway/event_text.hpp
-    gateway/framing_guard.hpp
     gateway/gateway.hpp
     gateway/http_session.hpp
     gateway/listener.hpp
-    gateway/message_parser.hpp
-    gateway/net.hpp
     gateway/object_address.hpp
     gateway/object_answers.hpp
     gateway/outgoing.hpp
@@ -76,22 +98,77 @@ eventd_module(NAME runtime
     gateway/positions.hpp
     gateway/problem.hpp
     gateway/read_query.hpp
-    gateway/resolver.hpp
     gateway/response.hpp
+    gateway/route_list.hpp
     gateway/router.hpp
     gateway/routes.hpp
     gateway/status.hpp
     gateway/times.hpp
-    gateway/url.hpp
     gateway/wiring.hpp
     gateway/worker.hpp
+    group/ask_group.hpp
+    group/call_text.hpp
+    group/member_text.hpp
+    net/byte_budget.hpp
+    net/client.hpp
+    net/client_stream.hpp
+    net/connection.hpp
+    net/deadline.hpp
+    net/framing_guard.hpp
+    net/io_actor.hpp
+    net/message_parser.hpp
+    net/net.hpp
+    net/pem.hpp
+    net/resolver.hpp
+    net/server_socket.hpp
+    net/target_guard.hpp
+    net/tls_context.hpp
+    net/tls_session.hpp
+    net/tls_transfer.hpp
+    net/url.hpp
+    net/wakeup.hpp
     node/clock.hpp
     node/file_limit.hpp
     node/node.hpp
     observe/log.hpp
     observe/metrics.hpp
+    rancher/bus_event.hpp
+    rancher/names.hpp
+    rancher/project.hpp
+    rancher/resources.hpp
+    rancher/routes.hpp
+    session/channel_follower.hpp
+    session/client_message.hpp
+    session/group_seat.hpp
+    session/server_message.hpp
+    session/session_rights.hpp
+    session/websocket.hpp
+    source/http_door.hpp
+    source/outside.hpp
+    source/program_door.hpp
+    source/program_start.hpp
+    source/program_text.hpp
+    source/file_access.hpp
+    source/file_door.hpp
+    source/folder_watch.hpp
+    source/slow_work.hpp
     text/unicode.hpp
   SOURCES
+    access/audit_log.cpp
+    access/authority.cpp
+    access/caller.cpp
+    access/certificates.cpp
+    access/credentials.cpp
+    access/identity.cpp
+    access/issuer_keys.cpp
+    access/jwt.cpp
+    access/key_files.cpp
+    access/policy.cpp
+    access/rate_limit.cpp
+    access/rule.cpp
+    access/token_file.cpp
+    access/trust.cpp
+    access/webhook_keys.cpp
     api/discovery.cpp
     api/discovery_answer.cpp
     api/discovery_groups.cpp
@@ -113,6 +190,7 @@ eventd_module(NAME runtime
     cloudevents/cloudevents.cpp
     cloudevents/draft.cpp
     cloudevents/header_codec.cpp
+    cloudevents/json_fields.cpp
     cloudevents/json_format.cpp
     cloudevents/json_reader.cpp
     cloudevents/json_writer.cpp
@@ -134,27 +212,35 @@ eventd_module(NAME runtime
     cluster/tls.cpp
     cluster/transport.cpp
     cluster/trouble_log.cpp
+    config/access_config.cpp
     config/cluster_config.cpp
     config/config.cpp
     config/gateway_limits.cpp
+    config/host_pattern.cpp
+    config/kube_access.cpp
     config/node_address.cpp
+    config/proxy_config.cpp
     config/service_config.cpp
+    config/source_config.cpp
     config/web_config.cpp
+    gateway/access_keeper.cpp
     gateway/api/json_check.cpp
     gateway/api/yaml.cpp
     gateway/api/yaml_scalar.cpp
     gateway/append_joiner.cpp
     gateway/body_pace.cpp
     gateway/bridge.cpp
-    gateway/client.cpp
+    gateway/change_guard.cpp
+    gateway/channel_feed.cpp
     gateway/cluster.cpp
     gateway/connection_counter.cpp
+    gateway/delivery_proofs.cpp
     gateway/discovery_pages.cpp
     gateway/dispatcher.cpp
     gateway/error_status.cpp
     gateway/event_text.cpp
-    gateway/framing_guard.cpp
     gateway/gateway.cpp
+    gateway/hooks.cpp
     gateway/http_session.cpp
     gateway/listener.cpp
     gateway/object_address.cpp
@@ -170,24 +256,65 @@ eventd_module(NAME runtime
     gateway/read.cpp
     gateway/read_query.cpp
     gateway/request_body.cpp
-    gateway/subscription_verbs.cpp
-    gateway/resolver.cpp
     gateway/response.cpp
+    gateway/review_answers.cpp
     gateway/router.cpp
     gateway/routes.cpp
+    gateway/session_access.cpp
     gateway/session_answer.cpp
+    gateway/subscription_verbs.cpp
     gateway/times.cpp
-    gateway/url.cpp
     gateway/worker.cpp
+    group/ask_group.cpp
+    group/call_text.cpp
+    group/group_routes.cpp
+    group/member_text.cpp
+    net/client.cpp
+    net/client_open.cpp
+    net/client_stream.cpp
+    net/connection.cpp
+    net/framing_guard.cpp
+    net/io_actor.cpp
+    net/pem.cpp
+    net/resolver.cpp
+    net/server_socket.cpp
+    net/target_guard.cpp
+    net/tls_context.cpp
+    net/tls_session.cpp
+    net/url.cpp
+    net/wakeup.cpp
     node/clock.cpp
     node/file_limit.cpp
     node/node.cpp
     node/node_actors.cpp
+    node/node_stop.cpp
     observe/log.cpp
     observe/metrics.cpp
+    rancher/bus_event.cpp
+    rancher/names.cpp
+    rancher/project.cpp
+    rancher/resources.cpp
+    rancher/routes.cpp
+    rancher/subscriber.cpp
+    session/bare_events.cpp
+    session/channel_follower.cpp
+    session/client_message.cpp
+    session/group_seat.cpp
+    session/server_message.cpp
+    session/session.cpp
+    session/session_rights.cpp
+    session/websocket.cpp
+    source/http_door.cpp
+    source/outside.cpp
+    source/program_door.cpp
+    source/program_start.cpp
+    source/program_text.cpp
+    source/file_access.cpp
+    source/file_door.cpp
+    source/folder_watch.cpp
     text/unicode.cpp
   PUBLIC eventd::actors OpenSSL::SSL Boost::headers Boost::json Boost::url spdlog::spdlog Threads::Threads
-  PRIVATE CAres::cares simdjson::simdjson yaml-cpp CLI11::CLI11 OpenSSL::Crypto eventd::rocksdb
+  PRIVATE CAres::cares PkgConfig::cjose simdjson::simdjson yaml-cpp CLI11::CLI11 OpenSSL::Crypto eventd::rocksdb
   PRECOMPILED gateway)
 eventd_uses_asio(eventd_runtime)
 target_compile_definitions(eventd_runtime PRIVATE

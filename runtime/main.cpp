@@ -60,6 +60,10 @@ int main(int argc, char** argv) {
     spdlog::warn("--insecure: anyone who reaches {} may publish, read and "
                  "change everything",
                  settings.listen);
+  if (settings.access.checks_callers)
+    spdlog::info("callers need a token; for the administrator's, run: eventctl "
+                 "kubeconfig --admin --data-dir {}",
+                 settings.data_dir);
   // In a cluster the others may not be there yet; requests wait for them.
   auto stop = false;
   while (!stop && !(*node)->is_ready())

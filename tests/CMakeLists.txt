@@ -15,7 +15,7 @@ set_source_files_properties(
   runtime/gateway/bad_body_vectors.cpp
   runtime/gateway/bad_header_vectors.cpp
   runtime/gateway/page_guard_test.cpp
-  runtime/gateway/resolver_test.cpp
+  runtime/net/resolver_test.cpp
   scenario/story_commands.cpp
   simulation/actor_operator.cpp
   simulation/disk_state.cpp
@@ -35,6 +35,7 @@ set_source_files_properties(
 
 add_library(eventd_fixtures STATIC
   fixtures/actor_fixture.hpp
+  fixtures/certificates.hpp
   fixtures/crash_file_system.cpp
   fixtures/crash_file_system.hpp
   fixtures/damage.hpp
@@ -179,6 +180,7 @@ eventd_test(NAME test_actors
     actors/channel/channel_test.cpp
     actors/channel/channel_time_test.cpp
     actors/channel/dedup_window_test.cpp
+    actors/channel/event_index_test.cpp
     actors/channel/memory_log_test.cpp
     actors/cluster/forwarder_test.cpp
     actors/cluster/local_actors_test.cpp
@@ -190,6 +192,21 @@ eventd_test(NAME test_actors
     actors/cluster/peer_outlet_test.cpp
     actors/cluster/shard_map_test.cpp
     actors/directory/directory_test.cpp
+    actors/filter/characters_test.cpp
+    actors/filter/dialects_test.cpp
+    actors/filter/evaluation_test.cpp
+    actors/filter/filter_test.cpp
+    actors/filter/samples.hpp
+    actors/group/call_desk_test.cpp
+    actors/group/call_poster_test.cpp
+    actors/group/delivery_desk_test.cpp
+    actors/group/group_core_test.cpp
+    actors/group/group_stage.hpp
+    actors/group/job_board_test.cpp
+    actors/group/job_desk_test.cpp
+    actors/group/presence_test.cpp
+    actors/group/roster_test.cpp
+    actors/group/target_test.cpp
     actors/link/link_bytes_test.cpp
     actors/link/link_test.cpp
     actors/link/link_versions_test.cpp
@@ -198,6 +215,8 @@ eventd_test(NAME test_actors
     actors/mender/mender_test.cpp
     actors/mender/mender_world.hpp
     actors/protocol/error_test.cpp
+    actors/protocol/field_text_test.cpp
+    actors/protocol/groups_test.cpp
     actors/protocol/objects_test.cpp
     actors/protocol/roundtrip_test.cpp
     actors/reader/reader_test.cpp
@@ -210,6 +229,45 @@ eventd_test(NAME test_actors
     actors/replica/replica_leave_test.cpp
     actors/replica/replica_probe_test.cpp
     actors/replica/replica_test.cpp
+    actors/source/file/arrival_lane_test.cpp
+    actors/source/file/file_name_test.cpp
+    actors/source/file/file_source_test.cpp
+    actors/source/file/line_lane_test.cpp
+    actors/source/file/line_text_test.cpp
+    actors/source/file/log_files_test.cpp
+    actors/source/file/problem_list_test.cpp
+    actors/source/github/event_attributes_test.cpp
+    actors/source/github/github_source_test.cpp
+    actors/source/github/registration_test.cpp
+    actors/source/github/webhook_test.cpp
+    actors/source/apiserver/api_call_test.cpp
+    actors/source/apiserver/apiserver_test.cpp
+    actors/source/apiserver/event_portions_test.cpp
+    actors/source/apiserver/label_selector_test.cpp
+    actors/source/apiserver/object_event_test.cpp
+    actors/source/apiserver/position_test.cpp
+    actors/source/apiserver/watch_lane_test.cpp
+    actors/source/apiserver/watch_plan_test.cpp
+    actors/source/container/container_test.cpp
+    actors/source/container/program_order_test.cpp
+    actors/source/container/program_plan_test.cpp
+    actors/source/container/program_spec_test.cpp
+    actors/source/event_text_test.cpp
+    actors/source/hook_text_test.cpp
+    actors/source/pubsub/google_key_test.cpp
+    actors/source/pubsub/pubsub_source_test.cpp
+    actors/source/pubsub/pull_lane_test.cpp
+    actors/source/pubsub/pulled_message_test.cpp
+    actors/source/pubsub/test_key.cpp
+    actors/source/pubsub/test_key.hpp
+    actors/source/secret_value_test.cpp
+    actors/source/report_test.cpp
+    actors/source/sink_test.cpp
+    actors/source/source_test.cpp
+    actors/source/ping/cron_test.cpp
+    actors/source/ping/tick_plan_test.cpp
+    actors/source/ping/tick_spec_test.cpp
+    actors/source/ping/zone_clock_test.cpp
     actors/kind/annotations_test.cpp
     actors/kind/check_test.cpp
     actors/kind/core/core_test.cpp
@@ -244,6 +302,8 @@ eventd_test(NAME test_actors
     actors/controller/old_calls_test.cpp
     actors/controller/report_book_test.cpp
     actors/controller/story_book_test.cpp
+    actors/controller/source_runner_test.cpp
+    actors/controller/source_status_test.cpp
     actors/controller/status_test.cpp
     actors/kind/messaging/subscription_test.cpp
     actors/scrubber/scrubber_test.cpp
@@ -253,6 +313,7 @@ eventd_test(NAME test_actors
     actors/subscription/delivery_window_outage_test.cpp
     actors/subscription/delivery_window_test.cpp
     actors/subscription/event_buffer_test.cpp
+    actors/subscription/event_sieve_test.cpp
     actors/subscription/pace_test.cpp
     actors/subscription/retry_policy_test.cpp
     actors/subscription/subscription_dead_letter_test.cpp
@@ -261,13 +322,18 @@ eventd_test(NAME test_actors
     actors/subscription/subscription_test.cpp
     actors/supervisor/restart_policy_test.cpp
     actors/supervisor/supervisor_test.cpp
+    actors/text/token_test.cpp
+    actors/text/utf8_test.cpp
     actors/channel/fake_shard.hpp
+    actors/source/apiserver/watch_world.hpp
+    actors/source/container/container_world.hpp
     actors/controller/runner_world.hpp
     actors/cluster/member_plan_model.hpp
     actors/cluster/membership_world.hpp
     actors/link/link_world.hpp
     actors/replica/replica_group.hpp
     actors/kind/admission.hpp
+    actors/source/file/fake_folder.hpp
     actors/kind/manifests.hpp
     actors/object/patch/shape.hpp
     actors/store/stored_world.hpp
@@ -282,6 +348,10 @@ eventd_test(NAME test_actors
 eventd_test(NAME test_runtime
   SOURCES
     actors/kind/samples_test.cpp
+    runtime/access/policy_test.cpp
+    runtime/access/rate_limit_test.cpp
+    runtime/access/rule_test.cpp
+    runtime/access/token_file_test.cpp
     runtime/api/discovery_answer_test.cpp
     runtime/api/discovery_groups_test.cpp
     runtime/api/discovery_test.cpp
@@ -311,7 +381,6 @@ eventd_test(NAME test_runtime
     runtime/cluster/tls_test.cpp
     runtime/cluster/transport_test.cpp
     runtime/cluster/trouble_log_test.cpp
-    runtime/cluster/certificates.hpp
     runtime/cluster/cluster_fixture.hpp
     runtime/cluster/link_node.hpp
     runtime/cloudevents/batch_test.cpp
@@ -331,8 +400,11 @@ eventd_test(NAME test_runtime
     runtime/config/cluster_config_test.cpp
     runtime/config/config_test.cpp
     runtime/config/gateway_limits_test.cpp
+    runtime/config/kube_access_test.cpp
     runtime/config/node_address_test.cpp
+    runtime/config/proxy_config_test.cpp
     runtime/config/service_config_test.cpp
+    runtime/config/source_config_test.cpp
     runtime/config/web_config_test.cpp
     runtime/gateway/api/json_check_test.cpp
     runtime/gateway/api/yaml_scalar_test.cpp
@@ -340,10 +412,6 @@ eventd_test(NAME test_runtime
     runtime/gateway/append_joiner_test.cpp
     runtime/gateway/body_pace_test.cpp
     runtime/gateway/bridge_test.cpp
-    runtime/gateway/client_kept_test.cpp
-    runtime/gateway/byte_budget_test.cpp
-    runtime/gateway/client_test.cpp
-    runtime/gateway/deadline_test.cpp
     runtime/gateway/cluster_test.cpp
     runtime/gateway/connection_counter_test.cpp
     runtime/gateway/discovery_test.cpp
@@ -352,13 +420,12 @@ eventd_test(NAME test_runtime
     runtime/gateway/event_text_test.cpp
     runtime/gateway/every_route_test.cpp
     runtime/gateway/fake_store.cpp
-    runtime/gateway/framing_guard_test.cpp
     runtime/gateway/gateway_test.cpp
     runtime/gateway/header_injection_test.cpp
+    runtime/gateway/hooks_test.cpp
     runtime/gateway/http_session_test.cpp
     runtime/gateway/limits_crowd_test.cpp
     runtime/gateway/limits_test.cpp
-    runtime/gateway/message_parser_test.cpp
     runtime/gateway/object_address_test.cpp
     runtime/gateway/objects_test.cpp
     runtime/gateway/operations_test.cpp
@@ -369,32 +436,62 @@ eventd_test(NAME test_runtime
     runtime/gateway/publish_test.cpp
     runtime/gateway/read_query_test.cpp
     runtime/gateway/read_test.cpp
-    runtime/gateway/resolver_test.cpp
     runtime/gateway/response_test.cpp
     runtime/gateway/router_test.cpp
     runtime/gateway/subscriptions_test.cpp
     runtime/gateway/times_test.cpp
-    runtime/gateway/url_test.cpp
     runtime/gateway/watch_test.cpp
     runtime/gateway/wire_guard_test.cpp
+    runtime/net/byte_budget_test.cpp
+    runtime/net/client_kept_test.cpp
+    runtime/net/client_proxy_test.cpp
+    runtime/net/client_stream_test.cpp
+    runtime/net/client_test.cpp
+    runtime/net/connection_test.cpp
+    runtime/net/deadline_test.cpp
+    runtime/net/framing_guard_test.cpp
+    runtime/net/io_actor_test.cpp
+    runtime/net/message_parser_test.cpp
+    runtime/net/resolver_test.cpp
+    runtime/net/target_guard_test.cpp
+    runtime/net/tls_context_test.cpp
+    runtime/net/tls_session_test.cpp
+    runtime/net/url_test.cpp
     runtime/node/clock_test.cpp
     runtime/node/file_limit_test.cpp
     runtime/node/node_test.cpp
     runtime/observe/log_test.cpp
     runtime/observe/metrics_test.cpp
+    runtime/rancher/bus_event_test.cpp
+    runtime/rancher/names_test.cpp
+    runtime/rancher/resources_test.cpp
+    runtime/session/client_message_test.cpp
+    runtime/session/server_message_test.cpp
+    runtime/source/http_door_test.cpp
+    runtime/source/outside_test.cpp
+    runtime/source/program_door_test.cpp
+    runtime/source/program_start_test.cpp
+    runtime/source/program_text_test.cpp
+    runtime/source/file_access_test.cpp
+    runtime/source/file_door_test.cpp
+    runtime/source/folder_watch_test.cpp
     runtime/text/unicode_test.cpp
     runtime/cloudevents/messages.hpp
     runtime/gateway/bad_body_vectors.cpp
     runtime/gateway/bad_header_vectors.cpp
     runtime/gateway/gateway_fixture.cpp
-    runtime/gateway/client_fixture.hpp
     runtime/gateway/fake_store.hpp
     runtime/gateway/gateway_fixture.hpp
     runtime/gateway/good_vectors.cpp
-    runtime/gateway/name_server.hpp
     runtime/gateway/raw_socket.hpp
     runtime/gateway/wire_vectors.cpp
     runtime/gateway/wire_vectors.hpp
+    runtime/net/client_fixture.hpp
+    runtime/net/name_server.hpp
+    runtime/source/outside_fixture.hpp
+    runtime/source/program_fixture.hpp
+    runtime/source/slow_work_test.cpp
+    runtime/net/tls_side.hpp
   LINK OpenSSL::SSL eventd::runtime simdjson::simdjson yaml-cpp OpenSSL::Crypto CLI11::CLI11
   PRECOMPILED gateway)
 set_source_files_properties(actors/kind/samples_test.cpp PROPERTIES
@@ -418,6 +515,7 @@ eventd_test(NAME test_tools
     tools/client/event_text_test.cpp
     tools/client/http_client_test.cpp
     tools/client/problem_test.cpp
+    tools/client/server_flags_test.cpp
     tools/eventctl/apply_test.cpp
     tools/eventctl/batches_test.cpp
     tools/eventctl/change_test.cpp
@@ -443,6 +541,12 @@ eventd_test(NAME test_tools
   LINK eventd::eventctl_tool eventd::replay_tool eventd::bench_tool eventd::client yaml-cpp
   PRECOMPILED asio)
 
+# These take longer to compile than to run. The simulations, and the clients
+# that put load on a cluster, need their speed.
+foreach(target test_actors test_runtime test_tools)
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Dev>:-Og>)
+endforeach()
+
 # What tools/bench/compare measures beside eventd. It stands here because only
 # the tests of the tools may know RocksDB.
 add_executable(raw_rocksdb tools/bench/raw_rocksdb.cpp)
@@ -461,7 +565,7 @@ function(eventd_of_version name ahead dropped)
 endfunction()
 eventd_of_version(eventd_before -1 0)
 eventd_of_version(eventd_next 1 0)
-eventd_of_version(eventd_next_only 1 2)
+eventd_of_version(eventd_next_only 1 3)
 
 # eventd with a disk that fails as it is told.
 add_executable(eventd_faulty
@@ -478,6 +582,7 @@ target_link_options(eventd_faulty PRIVATE
   LINKER:--wrap=_ZN6eventd7storage8database4openERKNS1_7optionsE)
 
 add_executable(test_system
+  system/api_server_source_test.cpp
   system/clock_test.cpp
   system/cluster.cpp
   system/cluster.hpp
@@ -493,6 +598,7 @@ add_executable(test_system
   system/cluster_replay_test.cpp
   system/cluster_tls_test.cpp
   system/cluster_versions_test.cpp
+  system/container_source_test.cpp
   system/crash_test.cpp
   system/damage_test.cpp
   system/delay_proxy.cpp
@@ -509,11 +615,14 @@ add_executable(test_system
   system/history.cpp
   system/history.hpp
   system/history_test.cpp
+  system/https_test.cpp
   system/leader_watch.cpp
   system/leader_watch.hpp
   system/file_limit.hpp
+  system/file_source_test.cpp
   system/hostile_test.cpp
   system/limits_test.cpp
+  system/many_sources_test.cpp
   system/load.cpp
   system/load.hpp
   system/network.cpp
@@ -524,6 +633,7 @@ add_executable(test_system
   system/outage_test.cpp
   system/process.cpp
   system/process.hpp
+  system/ping_source_test.cpp
   system/publish_test.cpp
   system/replay_test.cpp
   system/resources_test.cpp
@@ -532,12 +642,17 @@ add_executable(test_system
   system/small_disk.cpp
   system/small_disk.hpp
   system/start_test.cpp
+  system/stopped_node.cpp
+  system/stopped_node.hpp
   system/trial.cpp
   system/trial.hpp
 )
 target_link_libraries(test_system PRIVATE
   eventd_rules eventd::client eventd::runtime Catch2::Catch2WithMain)
 eventd_precompiled(test_system test asio)
+set_source_files_properties(system/container_source_test.cpp PROPERTIES
+  COMPILE_DEFINITIONS
+  EVENTD_SAMPLES_DIR="${CMAKE_SOURCE_DIR}/docs/examples/sources")
 target_compile_definitions(test_system PRIVATE
   EVENTD_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 add_dependencies(test_system eventd eventd_faulty eventd_before eventd_next
@@ -561,23 +676,24 @@ set_tests_properties(trials_sum PROPERTIES FIXTURES_CLEANUP trials)
 
 eventd_test(NAME test_tidy SOURCES tools/tidy/rules_test.cpp LINK eventd_tidy)
 
-# Each header compiles alone. A sanitizer has nothing to see there.
-if(NOT EVENTD_SANITIZE)
-  add_test(NAME headers COMMAND ${CMAKE_SOURCE_DIR}/tools/tidy/headers)
-  set_tests_properties(headers PROPERTIES TIMEOUT 600 RUN_SERIAL TRUE)
-endif()
+add_subdirectory(code)
 
-# What was added to the project lately is free of complaints.
-add_test(NAME lint COMMAND ${CMAKE_SOURCE_DIR}/tools/lint)
-set_tests_properties(lint PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE
-  SKIP_RETURN_CODE 77)
+# The service of the Debian package has an exposure of at most 2.0 out of 10.
+add_test(NAME service-exposure
+  COMMAND systemd-analyze security --offline=true --threshold=20 --no-pager
+    ${CMAKE_SOURCE_DIR}/tools/debian/eventd.service)
+
+# When schedules come due, for tests/npm/ticks.test.mjs.
+add_executable(print_ticks npm/print_ticks.cpp)
+target_link_libraries(print_ticks PRIVATE eventd_rules eventd::actors)
 
 # Real clients. Without a network they cannot be installed, and are skipped.
+# COST starts these long tests first, so that they do not run alone at the end.
 foreach(clients npm kubectl)
   add_test(NAME ${clients}
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${clients}/run)
   set_tests_properties(${clients} PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77
-    ENVIRONMENT "EVENTD_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+    COST 100 ENVIRONMENT "EVENTD_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
 endforeach()
 
 # The programs run from where they are installed.
@@ -590,3 +706,10 @@ foreach(program eventd eventctl replay eventd-bench)
   set_tests_properties(installed-${program} PROPERTIES
     FIXTURES_REQUIRED installed)
 endforeach()
+
+# It waits for three ping intervals.
+add_test(NAME silent-sessions
+  COMMAND sh -c "./install && node --test silence.soak.mjs"
+  WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/npm)
+set_tests_properties(silent-sessions PROPERTIES LABELS soak SKIP_RETURN_CODE 77
+  ENVIRONMENT "EVENTD_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")

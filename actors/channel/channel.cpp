@@ -109,6 +109,7 @@ void channel_state::begin_at(const channel_place& place) {
   info_.epoch = place.epoch;
   start_ = place.start;
   end_ = next_ = place.end;
+  index_new_events();
   bytes_below_ = place.bytes_below;
   bytes_end_ = place.bytes_end;
   // After a refusal the clock runs on, and what the window holds is right.
@@ -222,6 +223,7 @@ void channel_state::tick_in(int64_t wait_ms) {
 void channel_state::do_chores(int64_t now_ms) {
   chores_due_ms_ = now_ms + tick_ms;
   window_.expire(log_now());
+  wake_late_sleepers(now_ms);
   free_idle_memory();
   if (memory_)
     trim_memory();

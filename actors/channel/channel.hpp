@@ -6,9 +6,12 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -18,6 +21,7 @@
 #include <caf/typed_response_promise.hpp>
 
 #include "actors/channel/dedup_window.hpp"
+#include "actors/channel/event_index.hpp"
 #include "actors/channel/memory_log.hpp"
 #include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/interfaces.hpp"
@@ -99,6 +103,7 @@ private:
     log_offset seen;
     int64_t deadline_ms;
     caf::typed_response_promise<log_offset> promise;
+    std::shared_ptr<const event_interest> wanted;
   };
   struct early {
     std::function<void()> answer;
@@ -138,8 +143,9 @@ private:
   bool surely_leads() const;
   template <class T, class F>
   void when_sure(caf::typed_response_promise<T> promise, F answer);
-  void answer_read(const read_request& x,
+  void answer_read(read_request x,
                    caf::typed_response_promise<read_result> promise);
+  std::vector<event_batch> read_memory(const read_request& what) const;
   void read_disk(const read_request& what,
                  caf::typed_response_promise<read_result> promise);
   void answer_locate(log_time when,
@@ -153,6 +159,9 @@ private:
   void do_chores(int64_t now_ms);
   int64_t next_tick_ms(int64_t now_ms) const;
   void wake_waiters();
+  void index_new_events();
+  void wake_sleeper(uint64_t id);
+  void wake_late_sleepers(int64_t now_ms);
   void check_retention();
   void trim(const trim_plan& plan);
   channel_status standing() const;
@@ -192,6 +201,11 @@ private:
   size_t last_entry_requests_ = 0;
   std::vector<early> early_; ///< Asked before `begun_`.
   queue<waiter> waiters_;
+  event_index index_;
+  /// Waiters that want only some events, the oldest first.
+  std::map<uint64_t, waiter> sleepers_;
+  std::set<std::pair<uint64_t, uint64_t>> sleepers_by_key_;
+  uint64_t next_sleeper_ = 0;
   size_t unsure_reads_ = 0; ///< Wait until it is sure that this node leads.
   std::optional<memory_log> memory_;
   int64_t retention_due_ms_ = 0;

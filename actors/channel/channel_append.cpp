@@ -286,6 +286,9 @@ void channel_state::fail_all(const caf::error& why) {
   for (auto& x : waiters_)
     x.promise.deliver(why);
   waiters_.clear();
+  for (auto& [id, x] : std::exchange(sleepers_, {}))
+    x.promise.deliver(why);
+  sleepers_by_key_.clear();
   for (auto& x : std::exchange(early_, {}))
     x.refuse(why);
 }

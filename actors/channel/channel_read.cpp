@@ -90,7 +90,13 @@ void channel_state::when_sure(caf::typed_response_promise<T> promise,
 }
 
 void channel_state::answer_read(
-  const read_request& x, caf::typed_response_promise<read_result> promise) {
+  read_request x, caf::typed_response_promise<read_result> promise) {
+  // First of all, so that unwanted events may have left retention.
+  auto is_indexed = x.wanted && index_.keep(*x.wanted, steady_ms());
+  if (is_indexed) {
+    x.from = index_.first(*x.wanted, x.from);
+    x.events_max = index_.span(*x.wanted, x.from, x.events_max);
+  }
   if (x.from < start_) {
     promise.deliver(to_caf(
       failure{ec::offset_trimmed, "the offset left retention", start_.value}));
@@ -118,15 +124,25 @@ void channel_state::answer_read(
     promise.deliver(std::move(y));
     return;
   }
-  if (memory_)
-    memory_->read(x.from, what.events_max, what.bytes_max, y.batches);
-  else
-    wiring_.tail->read(info_.id, x.from, what.events_max, what.bytes_max,
-                       y.batches);
+  y.batches = read_memory(what);
   if (y.batches.empty())
     return read_disk(what, promise);
   y.next = y.batches.back().end_offset();
+  if (is_indexed)
+    y.next = index_.first(*x.wanted, y.next);
   promise.deliver(std::move(y));
+}
+
+/// Empty: the first event is not in memory.
+std::vector<event_batch>
+channel_state::read_memory(const read_request& what) const {
+  std::vector<event_batch> found;
+  if (memory_)
+    memory_->read(what.from, what.events_max, what.bytes_max, found);
+  else
+    wiring_.tail->read(info_.id, what.from, what.events_max, what.bytes_max,
+                       found);
+  return found;
 }
 
 void channel_state::read_disk(
@@ -171,20 +187,81 @@ caf::result<log_offset> channel_state::await(const await_request& x) {
 
 void channel_state::answer_await(
   const await_request& x, caf::typed_response_promise<log_offset> promise) {
-  if (end_ > x.seen || x.wait_ms <= 0) {
+  auto is_indexed = x.wanted && index_.keep(*x.wanted, steady_ms());
+  auto next = is_indexed ? index_.first(*x.wanted, x.seen) : x.seen;
+  if (end_ > next || x.wait_ms <= 0) {
     promise.deliver(end_);
     return;
   }
-  if (waiters_.size() >= limits::channel_waiters_max) {
+  if (waiters_.size() + sleepers_.size() >= limits::channel_waiters_max) {
     promise.deliver(to_caf(failure{ec::overloaded, "too many readers wait"}));
     return;
   }
   auto wait = std::min(x.wait_ms, limits::wait_ms_max);
-  waiters_.push_back({x.seen, steady_ms() + wait, promise});
+  waiter made{x.seen, steady_ms() + wait, promise, x.wanted};
+  if (is_indexed) {
+    for (auto key : x.wanted->keys)
+      sleepers_by_key_.emplace(key, next_sleeper_);
+    sleepers_.emplace(next_sleeper_++, std::move(made));
+    return;
+  }
+  waiters_.push_back(std::move(made));
   tick_in(wait);
 }
 
+/// Must follow each change of `end_`. Wakes those who want one of the events.
+void channel_state::index_new_events() {
+  std::vector<uint64_t> hits;
+  while (!index_.empty() && index_.end() < end_) {
+    auto batches
+      = read_memory({index_.end(), static_cast<uint32_t>(end_ - index_.end()),
+                     limits::read_bytes_max});
+    if (batches.empty())
+      break;
+    for (const auto& batch : batches)
+      index_.add(batch, hits);
+  }
+  if (index_.end() != end_) {
+    // The events have left memory already, so everybody has to look at them.
+    index_.reset(end_);
+    while (!sleepers_.empty())
+      wake_sleeper(sleepers_.begin()->first);
+  }
+  for (auto key : hits)
+    for (auto i = sleepers_by_key_.lower_bound({key, 0});
+         i != sleepers_by_key_.end() && i->first == key;
+         i = sleepers_by_key_.lower_bound({key, 0}))
+      wake_sleeper(i->second);
+}
+
+void channel_state::wake_sleeper(uint64_t id) {
+  auto x = sleepers_.extract(id);
+  for (auto key : x.mapped().wanted->keys)
+    sleepers_by_key_.erase({key, id});
+  x.mapped().promise.deliver(end_);
+}
+
+/// Lets cursors follow the end although nothing matches: after a restart there
+/// is no index, and each subscription reads all events beyond its cursor.
+void channel_state::wake_late_sleepers(int64_t now_ms) {
+  constexpr uint64_t far_behind_events = 1'024;
+  // Of the others, so that one event a second does not move thousands of
+  // cursors.
+  constexpr size_t wakes_max = 64;
+  std::vector<uint64_t> late;
+  for (const auto& [id, x] : sleepers_)
+    if (x.deadline_ms <= now_ms || x.seen < start_
+        || x.seen + far_behind_events < end_
+        || (x.seen < end_ && late.size() < wakes_max))
+      late.push_back(id);
+  for (auto id : late)
+    wake_sleeper(id);
+  // Whoever still sleeps has asked since then.
+  index_.expire(now_ms - 2 * limits::wait_ms_max);
+}
+
 void channel_state::wake_waiters() {
+  index_new_events();
   remove_where(waiters_, [this](waiter& x) {
     if (x.seen >= end_)
       return false;

@@ -6,6 +6,8 @@
 #include <functional>
 #include <utility>
 
+#include "actors/channel/rounds.hpp"
+
 namespace eventd::actors {
 
 namespace {
@@ -26,11 +28,18 @@ uint32_t tag_of(std::string_view key) {
 /// Neither source nor id may hold a control character, so the join is
 /// unambiguous. A dead letter keeps its event's id: two subscriptions that give
 /// up the same event leave two records, told apart by where each failed.
+/// Many services keep the id in their reply, which a Broker must not drop.
 void dedup_window::make_key(const event_view& event) {
   key_.assign(event.source()).push_back('\0');
   key_.append(event.id());
-  if (auto failed_at = event.find("knativeerrordest"))
+  auto failed_at = event.find("knativeerrordest");
+  if (failed_at)
     key_.append(1, '\0').append(failed_at->value);
+  if (auto round = event.find_header(rounds_header))
+    key_.append(1, '\1')
+      .append(failed_at ? "" : round->value)
+      .append(1, '\1')
+      .append(event.type());
   tag_ = tag_of(key_);
 }
 

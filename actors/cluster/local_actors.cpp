@@ -27,6 +27,16 @@ void local_actors::erase_subscription(const std::string& name) {
   subscriptions_.erase(name);
 }
 
+void local_actors::set_group(const std::string& name, caf::actor x) {
+  std::lock_guard guard{mutex_};
+  groups_[name] = std::move(x);
+}
+
+void local_actors::erase_group(const std::string& name) {
+  std::lock_guard guard{mutex_};
+  groups_.erase(name);
+}
+
 void local_actors::set_supervisor(caf::actor x) {
   std::lock_guard guard{mutex_};
   supervisor_ = std::move(x);
@@ -52,6 +62,11 @@ void local_actors::set_store(caf::actor x) {
   store_ = std::move(x);
 }
 
+void local_actors::set_controller(caf::actor x) {
+  std::lock_guard guard{mutex_};
+  controller_ = std::move(x);
+}
+
 void local_actors::set_replicas(std::vector<caf::actor> xs) {
   std::lock_guard guard{mutex_};
   replicas_ = std::move(xs);
@@ -61,11 +76,13 @@ void local_actors::clear() {
   std::lock_guard guard{mutex_};
   channels_.clear();
   subscriptions_.clear();
+  groups_.clear();
   supervisor_ = nullptr;
   resources_ = nullptr;
   membership_ = nullptr;
   reader_ = nullptr;
   store_ = nullptr;
+  controller_ = nullptr;
   replicas_.clear();
 }
 
@@ -81,6 +98,10 @@ caf::actor local_actors::find(const call_address& x) const {
     if (auto found = subscriptions_.find(x.name); found != subscriptions_.end())
       return found->second;
     return nullptr;
+  case call_target::group:
+    if (auto found = groups_.find(x.name); found != groups_.end())
+      return found->second;
+    return nullptr;
   case call_target::replica:
     return x.shard.value < replicas_.size() ? replicas_[x.shard.value]
                                             : nullptr;
@@ -94,6 +115,8 @@ caf::actor local_actors::find(const call_address& x) const {
     return reader_;
   case call_target::store:
     return store_;
+  case call_target::controller:
+    return controller_;
   }
   return nullptr;
 }

@@ -33,6 +33,16 @@ result<void> member_versions::all_speak(uint32_t version,
   return {};
 }
 
+std::vector<uint64_t> member_versions::that_speak(uint32_t version,
+                                                  uint64_t except) const {
+  std::vector<uint64_t> found;
+  if (nodes_)
+    for (const auto& x : nodes_())
+      if (x.member && x.connected && x.node != except && x.protocol >= version)
+        found.push_back(x.node);
+  return found;
+}
+
 uint32_t member_versions::version_of(uint64_t node) const {
   if (nodes_)
     for (const auto& x : nodes_())

@@ -37,6 +37,10 @@ public:
   result<void> all_speak(uint32_t version,
                          std::string_view what = "this kind") const;
 
+  /// The connected members, without `except`, that speak `version` or a later
+  /// one.
+  std::vector<uint64_t> that_speak(uint32_t version, uint64_t except) const;
+
   /// Of one node; 1 if it is not known.
   uint32_t version_of(uint64_t node) const;
 

@@ -41,6 +41,14 @@ void controller_state::init(controller_self self, controller_wiring wiring) {
       caf::actor_cast<replica_actor>(self->spawn(forwarder, w.forwarding, to)));
   }
   runner_.emplace(core_);
+  sources_.emplace(core_, source_watcher_actor{self});
+  if (w.forwarding.locals)
+    w.forwarding.locals->set_controller(
+      caf::actor_cast<caf::actor>(controller_actor{self}));
+  self->set_down_handler([this](caf::down_msg& x) {
+    sources_->down(x);
+    groups_.down(x);
+  });
   for (const auto& x : w.shards)
     self->send(x, atom::watch_v, shard_watcher_actor{self});
   self->delayed_send(self, std::chrono::milliseconds(keeper_tick_ms),
@@ -49,6 +57,8 @@ void controller_state::init(controller_self self, controller_wiring wiring) {
     if (keeper_)
       keeper_->end();
     keeper_ = nullptr;
+    sources_->end_all();
+    groups_.end_all();
     core_.self->quit(std::move(x.reason));
   });
 }
@@ -58,9 +68,12 @@ void controller_state::tick() {
     core_.self, std::chrono::milliseconds(keeper_tick_ms), atom::tick_v);
   if (keeper_)
     keeper_->tick();
+  sources_->tick();
   if (++ticks_ % ticks_per_second != 0)
     return;
   figures_ = nullptr;
+  groups_.restart();
+  types_.tick();
   wake(nullptr);
   if (core_.wiring.every_second)
     core_.wiring.every_second();
@@ -77,6 +90,8 @@ void controller_state::lead(shard_id shard, uint64_t node) {
   // It may have been lost and won again in between.
   if (was_here) {
     runner_->let_go(shard);
+    sources_->let_go(shard);
+    groups_.lead(shard, false);
     if (shard == shard_id{0} && keeper_) {
       core_.wiring.forwarding.locals->set_resources(nullptr);
       core_.wiring.forwarding.locals->set_store(nullptr);
@@ -85,6 +100,8 @@ void controller_state::lead(shard_id shard, uint64_t node) {
   }
   if (here) {
     runner_->take_over(shard);
+    sources_->take_over(shard);
+    groups_.lead(shard, true);
     if (shard == shard_id{0})
       begin_keeping();
   }
@@ -144,6 +161,9 @@ void controller_state::changed(const std::string& key,
 
 void controller_state::apply(const table_row& before, const stored_object& x) {
   runner_->changed(x, before.log.get());
+  sources_->changed(x);
+  groups_.changed(x);
+  types_.changed(x);
   if (keeper_)
     keeper_->changed(x);
   if (!core_.table.is_reloading())
@@ -179,6 +199,14 @@ controller_actor::behavior_type controller(controller_self self,
       return x->change_for_other(request);
     },
     [x](atom::lookup, const std::string& name) { return x->lookup(name); },
+    [x](atom::report, const std::string& uid, std::string& report) {
+      x->source_told(uid, std::move(report));
+    },
+    [x](atom::sources, bool all) { return x->sources(all); },
+    [x](atom::hook, const std::string& key, const std::string& request) {
+      return x->hook(key, request);
+    },
+    [x](atom::stop, const std::string& uid) { return x->end_source(uid); },
     [x](atom::subs) { return x->subscriptions(); },
     [x](atom::chans) { return x->channels(); },
     [x](atom::confirm) { return x->confirm(); },

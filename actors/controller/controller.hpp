@@ -14,8 +14,11 @@
 #include <caf/typed_response_promise.hpp>
 
 #include "actors/controller/core.hpp"
+#include "actors/controller/group_runner.hpp"
 #include "actors/controller/local_runner.hpp"
 #include "actors/controller/object_keeper.hpp"
+#include "actors/controller/source_runner.hpp"
+#include "actors/controller/type_spotter.hpp"
 
 namespace eventd::limits {
 
@@ -56,6 +59,15 @@ public:
   caf::result<resource_response> pause(const std::string& namespace_name,
                                        const std::string& name, bool paused);
 
+  // -- about sources: controller_sources.cpp
+  caf::result<std::vector<std::string>> sources(bool of_all_nodes);
+  caf::result<std::string> hook(const std::string& key,
+                                const std::string& request);
+  caf::result<bool> end_source(const std::string& uid);
+  void source_told(const std::string& uid, std::string report) {
+    sources_->take(uid, std::move(report));
+  }
+
   // -- for the whole cluster
   caf::result<subscription_actor> lookup(const std::string& name);
   caf::result<std::vector<subscription_status>> subscriptions();
@@ -80,11 +92,15 @@ private:
   void confirmed(std::function<void(result<void>)> then);
   void
   with_figures(std::function<void(std::shared_ptr<const object_figures>)> then);
+  void add_source_figures(std::shared_ptr<object_figures> made);
   template <class T, class Atom>
   void gather(Atom what, std::function<void(std::vector<T>)> then);
 
   controller_core core_;
   std::optional<local_runner> runner_;
+  std::optional<source_runner> sources_;
+  group_runner groups_{core_};
+  type_spotter types_{core_};
   std::shared_ptr<object_keeper> keeper_; ///< Null: shard 0 is led elsewhere.
   std::vector<waiting_watch> watches_;
   std::shared_ptr<const object_figures> figures_; ///< Null: too old.

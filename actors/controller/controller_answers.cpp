@@ -143,8 +143,8 @@ void controller_state::wake(const stored_object* x) {
   auto now = core_.now();
   std::erase_if(watches_, [&](waiting_watch& w) {
     // A namespace comes and goes with what is in it.
-    auto may_match
-      = x && (matches(w.what, *x) || w.what.kind->role == kind_role::space);
+    auto of_spaces = w.what.kind && w.what.kind->role == kind_role::space;
+    auto may_match = x && (matches(w.what, *x) || of_spaces);
     if (x ? !may_match : now < w.end_ms)
       return false;
     auto found = core_.table.changes_after(w.what, w.after);
@@ -161,13 +161,12 @@ caf::result<subscription_actor>
 controller_state::lookup(const std::string& name) {
   failure missing{ec::not_found, "no running subscription " + name};
   auto slash = name.find('/');
-  for (const auto* kind : kinds()) {
-    if (kind->role != kind_role::subscription)
-      continue;
-    const auto* row = core_.table.find_live(kind->key_prefix() + name);
+  for (const auto& key : keys_of(kind_role::subscription, name.substr(0, slash),
+                                 name.substr(slash + 1))) {
+    const auto* row = core_.table.find_live(key);
     auto document = row ? parse_document(row->object->document())
                         : result<json::object>{missing};
-    auto manifest = document ? kind->read_subscription(*document)
+    auto manifest = document ? row->object->kind->read_subscription(*document)
                              : result<subscription_manifest>{missing};
     const auto* log = manifest ? core_.table.find_log(name.substr(0, slash),
                                                       manifest->spec.channel)
@@ -268,10 +267,7 @@ void controller_state::with_figures(
           made->channels[x.info.id] = x;
         for (auto& x : others)
           made->subscriptions[x.uid] = std::move(x);
-        figures_ = made;
-        figures_ms_ = core_.now();
-        for (const auto& tell : std::exchange(figure_askers_, {}))
-          tell(made);
+        add_source_figures(made);
       });
   });
 }

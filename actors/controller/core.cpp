@@ -3,6 +3,8 @@
 
 #include "actors/controller/core.hpp"
 
+#include <algorithm>
+
 namespace eventd::actors {
 
 target_finder controller_core::finder() const {
@@ -13,6 +15,16 @@ target_finder controller_core::finder() const {
     auto document = parse_document(row->object->document());
     return address_of(to, document ? &*document : nullptr, wiring.services);
   };
+}
+
+bool controller_core::has_sources() const {
+  const auto& rows = table.rows();
+  return std::ranges::any_of(kinds(), [&rows](const resource_kind* kind) {
+    auto prefix = kind->key_prefix();
+    auto first = rows.lower_bound(prefix);
+    return kind->role == kind_role::source && first != rows.end()
+           && first->first.starts_with(prefix);
+  });
 }
 
 result<resolved_subscription> resolve(const controller_core& core,
@@ -26,7 +38,7 @@ result<resolved_subscription> resolve(const controller_core& core,
   auto known = its_kind && its_kind->role == kind_role::log;
   auto exists = known && core.table.find_live(to);
   const auto* log
-    = exists ? core.table.find_log(to.namespace_name, to.name) : nullptr;
+    = exists ? core.table.find_log(to.namespace_name, to.run_name()) : nullptr;
   auto made = resolve(*manifest, log ? &log->delivery : nullptr, core.finder());
   made.channel_known = known;
   made.channel_exists = log != nullptr;

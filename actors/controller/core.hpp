@@ -15,20 +15,36 @@
 #include "actors/cluster/forwarder.hpp"
 #include "actors/cluster/member_versions.hpp"
 #include "actors/kind/messaging/subscription.hpp"
+#include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
+#include "actors/source/outside_actor.hpp"
+#include "actors/source/plan.hpp"
 #include "actors/store/object_table.hpp"
 
 /// What the parts of CONTROLLER share.
 namespace eventd::actors {
 
+/// What SOURCEs and GROUPs use of this node.
+struct source_outlets {
+  dispatcher_actor dispatcher;
+  outside_actor outside;
+  /// "http://127.0.0.1:8080", as programs on this machine reach eventd.
+  std::string own_url;
+  std::string public_url;                     ///< `--public-url`; may be empty.
+  kube_access cluster;                        ///< Of the configuration.
+  std::shared_ptr<const local_tokens> tokens; ///< Null: none are needed.
+};
+
 struct controller_wiring {
   std::vector<shard_actor> shards; ///< The replicas of this node, by number.
   supervisor_self_actor supervisor;
   directory_actor directory;
+  group_actor groups; ///< The SWITCHBOARD.
   std::shared_ptr<shard_map> map;
   forwarder_wiring forwarding;
   member_versions members;
-  service_map services;                         ///< `--service`
+  service_map services; ///< `--service`
+  source_outlets outlets;
   std::function<int64_t()> wall_ms;             ///< Unit: ms since 1970.
   std::function<std::string()> new_uid;         ///< A random UUID.
   std::function<void(const std::string&)> note; ///< A line for the log.
@@ -50,6 +66,8 @@ struct controller_core {
   }
   /// Where the objects of the table are that others refer to.
   target_finder finder() const;
+  /// Whether there is any source. Without one, no node is asked about them.
+  bool has_sources() const;
 };
 
 /// What a Subscription is to do now, and what is known of its references.

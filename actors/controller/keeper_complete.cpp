@@ -3,6 +3,7 @@
 
 // How an object becomes true: its log is opened, its conditions are written.
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -10,6 +11,7 @@
 
 #include "actors/controller/object_keeper.hpp"
 #include "actors/controller/status.hpp"
+#include "actors/controller/type_spotter.hpp"
 #include "actors/protocol/error.hpp"
 #include "storage/model/limits.hpp"
 
@@ -23,17 +25,6 @@ constexpr auto report_patience = std::chrono::seconds(2);
 
 /// Every second, in ticks.
 constexpr uint64_t slow_ticks = 1'000 / keeper_tick_ms;
-
-/// The condition `Ready` of a status, or an empty object: the kind has none.
-const json::object& ready_in(const json::object& status) {
-  static const json::object none;
-  const auto* conditions = find_path(status, "conditions");
-  if (conditions && conditions->is_array())
-    for (const auto& x : conditions->get_array())
-      if (x.is_object() && string_at(x.get_object(), "type") == "Ready")
-        return x.get_object();
-  return none;
-}
 
 bool is_ready(const json::object& document) {
   const auto& ready = ready_in(object_at(document, "status"));
@@ -50,7 +41,7 @@ void object_keeper::begin() {
       continue;
     auto document = parse_document(row.object->document());
     if (row.deleting || (row.log && !row.log->opened)
-        || (document && !is_ready(*document)))
+        || row.object->kind->refers_to || (document && !is_ready(*document)))
       dirty_.insert(key);
   }
   pump();
@@ -69,11 +60,10 @@ void object_keeper::changed(const stored_object& x) {
     for (const auto& key : core_.table.users_of(x.key))
       mark(key);
   } else {
-    for (const auto* kind : kinds())
-      if (kind->role == kind_role::log)
-        for (const auto& key :
-             core_.table.users_of(kind->key(x.namespace_name(), x.name())))
-          mark(key);
+    for (const auto& log : keys_of(kind_role::log, x.namespace_name(),
+                                   x.kind->run_name(x.name())))
+      for (const auto& key : core_.table.users_of(log))
+        mark(key);
   }
   pump();
 }
@@ -115,8 +105,12 @@ void object_keeper::tick() {
   for (auto& [key, left] : starting_)
     if (left > 0 && --left == 0)
       mark(key); // Its status says now that it is starting.
-  if (slow || !starting_.empty())
+  auto hurries = std::ranges::any_of(
+    starting_, [](const auto& x) { return x.second > 0; });
+  if (slow || hurries) {
     poll();
+    poll_sources();
+  }
   if (slow)
     for (const auto& key : std::exchange(retry_, {}))
       mark(key);
@@ -142,10 +136,8 @@ void object_keeper::poll() {
 
 void object_keeper::take(const std::vector<subscription_status>& reports) {
   for (const auto& report : reports) {
-    for (const auto* kind : kinds()) {
-      if (kind->role != kind_role::subscription)
-        continue;
-      auto key = kind->key(report.namespace_name, report.name);
+    for (const auto& key :
+         keys_of(kind_role::subscription, report.namespace_name, report.name)) {
       const auto* row = core_.table.find(key);
       // A uid has 36 characters that stand nowhere else in a document.
       if (!row || row->object->document().find(report.uid) == std::string::npos)
@@ -181,10 +173,16 @@ void object_keeper::complete(const std::string& key, next_step then) {
     return;
   }
   auto document = parse_document(row->object->document());
+  const auto& kind = *row->object->kind;
+  auto is_live = document && !row->deleting;
+  if (is_live && is_stray_type(core_.table, kind, *document))
+    remove_for(key, {key}); // It begins when this step has ended.
   if (row->deleting && document && !has_finalizers(*document))
     tear_down(key, std::move(then));
   else if (row->log && !row->log->opened)
     open_log(key, *row->log, std::move(then));
+  else if (is_live && kind.role == kind_role::flow)
+    build_flow(key, std::move(*document), std::move(then));
   else
     settle(key, std::move(then));
 }
@@ -225,7 +223,7 @@ void object_keeper::open_log(const std::string& key, const log_part& log,
 void object_keeper::run_log(const std::string& key, next_step then) {
   const auto* row = core_.table.find_live(key);
   const auto* log = row && row->log ? core_.table.find_log(
-                      row->object->namespace_name(), row->object->name())
+                      row->object->namespace_name(), row->log->info.name)
                                     : nullptr;
   if (!log || !log->opened
       || log->info.shard.value >= core_.supervisors.size()) {
@@ -236,6 +234,34 @@ void object_keeper::run_log(const std::string& key, next_step then) {
     ->request(core_.supervisors[log->info.shard.value], run_patience,
               atom::open_v, log->info, log->settings)
     .then(alive<const channel_actor&>([then](const channel_actor&) { then(); }),
+          alive<const caf::error&>([then](const caf::error&) { then(); }));
+}
+
+/// A changed subscription stays Ready. So the change is answered only when the
+/// node that runs it knows of it: else the next event could meet the old
+/// filter.
+void object_keeper::await_runner(const std::string& key, next_step then) {
+  const auto* row = core_.table.find_live(key);
+  if (!row)
+    return then();
+  auto document = parse_document(row->object->document());
+  auto manifest = document ? row->object->kind->read_subscription(*document)
+                           : document.error();
+  const auto* log = manifest ? core_.table.find_log(
+                      row->object->namespace_name(), manifest->spec.channel)
+                             : nullptr;
+  const auto& w = core_.wiring;
+  call_address to;
+  to.node = log && w.forwarding.link ? w.map->owner(log->info.shard) : 0;
+  to.kind = call_target::controller;
+  to.repeatable = true;
+  if (to.node == 0 || to.node == w.map->self()
+      || w.members.version_of(to.node) < filters_protocol)
+    return then();
+  core_.self
+    ->request(w.forwarding.link, report_patience, atom::call_v, to,
+              caf::make_message(atom::confirm_v))
+    .then(alive<raft_index>([then](raft_index) { then(); }),
           alive<const caf::error&>([then](const caf::error&) { then(); }));
 }
 
@@ -319,81 +345,6 @@ void object_keeper::forget_stories() {
   for (const auto& key : stories_.outdated(core_.table, core_.now()))
     propose(shard_id{0}, storage::remove_resource{key},
             [](const result<void>&) {});
-}
-
-// -- the status ---------------------------------------------------------------
-
-namespace {
-
-channel_facts facts_of_log(const controller_core& core,
-                           const resource_kind& kind,
-                           const json::object& document) {
-  channel_facts made;
-  made.id = number_at(document, "status.eventd.id");
-  made.epoch = number_at(document, "status.eventd.epoch");
-  made.shard = number_at(document, "status.eventd.shard");
-  const auto* opened = find_path(document, "status.eventd.opened");
-  made.opened = opened && opened->is_bool() && opened->get_bool();
-  made.deleting = is_deleting(document);
-  auto manifest = kind.read_log(document);
-  if (!manifest) {
-    // It was valid when it was stored, by the rules of that time.
-    made.problem = manifest.error().detail;
-    return made;
-  }
-  made.no_log = manifest->no_log;
-  if (manifest->delivery.dead_letter)
-    made.dead_letter = resolve(*manifest->delivery.dead_letter, core.finder());
-  return made;
-}
-
-} // namespace
-
-json::object object_keeper::status_now(const resource_kind& kind,
-                                       const json::object& document,
-                                       uint64_t generation) {
-  status_frame frame{kind, object_at(document, "status"), generation,
-                     core_.now()};
-  auto space = string_at(document, "metadata.namespace");
-  auto name = string_at(document, "metadata.name");
-  auto key = kind.key(space, name);
-  auto work = work_.find(key);
-  auto problem = work == work_.end() ? std::string{} : work->second.problem;
-  if (kind.role == kind_role::log) {
-    auto facts = facts_of_log(core_, kind, document);
-    if (!problem.empty())
-      facts.problem = problem;
-    return status_of(frame, facts, space, name);
-  }
-  if (kind.role == kind_role::subscription) {
-    subscription_facts facts;
-    facts.deleting = is_deleting(document);
-    auto found = resolve(core_, kind, document);
-    if (!found) {
-      facts.problem = found.error().detail;
-      return status_of(frame, facts);
-    }
-    facts.found = std::move(*found);
-    if (auto manifest = kind.read_subscription(document))
-      facts.channel = manifest->channel;
-    const auto* log = core_.table.find_log(space, facts.found.spec.channel);
-    facts.channel_opened = log && log->opened;
-    if (!facts.channel_opened)
-      reports_.forget(facts.found.spec.uid);
-    facts.report = reports_.last(facts.found.spec.uid);
-    auto waits = facts.found.ok() && facts.channel_opened
-                 && !(facts.report && facts.report->ready);
-    if (waits)
-      starting_.try_emplace(key, start_grace_ticks);
-    return status_of(frame, facts);
-  }
-  if (!kind.judge)
-    return object_at(document, "status");
-  auto address
-    = kind.address
-        ? std::optional{kind.address(document, core_.wiring.services)}
-        : std::nullopt;
-  return status_of(frame, kind.judge(document, core_.wiring.services), address);
 }
 
 } // namespace eventd::actors

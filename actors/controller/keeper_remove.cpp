@@ -43,6 +43,14 @@ bool has_other_owner(const object_table& table, const json::object& document,
   return false;
 }
 
+/// Otherwise a right in one namespace would delete what is outside it. Anybody
+/// who may create namespaces can write the object of one that is in use.
+bool can_own(const stored_object& owner, const stored_object& x) {
+  return x.kind->role != kind_role::space
+         && (!owner.kind->is_namespaced
+             || owner.namespace_name() == x.namespace_name());
+}
+
 /// Whether something is in the namespace: it may wait for its finalizers.
 bool is_used(const object_table& table, std::string_view space) {
   return std::ranges::any_of(table.rows(), [&](const auto& x) {
@@ -92,6 +100,10 @@ void object_keeper::tear_down(const std::string& key, next_step then) {
     close_log(key, channel_info{row->log->info}, std::move(then));
   else if (row->object->kind->role == kind_role::subscription)
     end_subscription(key, std::move(then));
+  else if (row->object->kind->role == kind_role::source)
+    end_source(key, std::move(then));
+  else if (row->object->kind->role == kind_role::group)
+    end_group(key, std::move(then));
   else
     forget(key, std::move(then));
 }
@@ -116,7 +128,7 @@ object_keeper::dependents_of(const table_row& row) const {
     const auto* x = core_.table.find_live(key);
     auto owned = x ? parse_document(x->object->document())
                    : result<json::object>{json::object{}};
-    if (x && x->object->kind && owned
+    if (x && x->object->kind && owned && can_own(*row.object, *x->object)
         && !has_other_owner(core_.table, *owned, uid))
       found.push_back(key);
   }
@@ -166,20 +178,20 @@ void object_keeper::remove_all(std::vector<std::string> keys,
   }
 }
 
+/// Removes these while `key` is being completed, and completes it again if that
+/// fails. It does not wait, because a removal may itself wait for `key`.
+void object_keeper::remove_for(const std::string& key,
+                               std::vector<std::string> keys) {
+  remove_all(std::move(keys), [this, key](const result<void>& done) {
+    if (!done)
+      retry_.insert(key);
+  });
+}
+
 /// Lets what an object owns live on without it.
 void object_keeper::orphan(std::string_view uid,
                            std::function<void(result<void>)> then) {
-  struct progress {
-    size_t left = 1;
-    result<void> done;
-  };
-  auto now = std::make_shared<progress>();
-  auto next = [now, then](const result<object_response>& done) {
-    if (!done && done.error() != ec::not_found)
-      now->done = done.error();
-    if (--now->left == 0)
-      then(now->done);
-  };
+  std::vector<step_ptr> all;
   for (const auto& key : core_.table.owned_by(uid)) {
     const auto* row = core_.table.find_live(key);
     if (!row || !row->object->kind)
@@ -187,22 +199,20 @@ void object_keeper::orphan(std::string_view uid,
     auto what = std::make_shared<step>();
     what->key = key;
     what->kind = row->object->kind;
-    what->then = next;
     what->plan = [uid = std::string{uid}](const stored_document& current) {
       return without_owner(current, uid);
     };
-    ++now->left;
-    submit(std::move(what));
+    all.push_back(std::move(what));
   }
-  next(object_response{});
+  submit_all(std::move(all), std::move(then));
 }
 
 /// The log ends with the last of its objects.
 void object_keeper::close_log(const std::string& key, const channel_info& info,
                               next_step then) {
-  for (const auto* kind : kinds()) {
-    auto other = kind->key(info.namespace_name, info.name);
-    if (kind->role != kind_role::log || other == key)
+  for (const auto& other :
+       keys_of(kind_role::log, info.namespace_name, info.name)) {
+    if (other == key)
       continue;
     if (const auto* row = core_.table.find_live(other); row && row->log) {
       forget(key, std::move(then));
@@ -274,6 +284,19 @@ void object_keeper::end_subscription(const std::string& key, next_step then) {
               fail(key, from_caf(error));
               then();
             }));
+}
+
+/// The GROUP removes its members itself, so that it stores none afterwards.
+void object_keeper::end_group(const std::string& key, next_step then) {
+  core_.self
+    ->request(core_.wiring.groups, end_patience, atom::call_v,
+              group_request{group_verb::end, key.substr(key.find('/') + 1)})
+    .then(alive<const group_answer&>(
+            [this, key, then](const group_answer&) { forget(key, then); }),
+          alive<const caf::error&>([this, key, then](const caf::error& why) {
+            fail(key, from_caf(why));
+            then();
+          }));
 }
 
 void object_keeper::forget(const std::string& key, next_step then) {

@@ -9,6 +9,7 @@
 #include <caf/actor_cast.hpp>
 #include <caf/binary_serializer.hpp>
 
+#include "actors/filter/filter.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/object/metadata.hpp"
 
@@ -21,8 +22,17 @@ uint64_t mark_of(const subscription_spec& x) {
   std::vector<char> bytes;
   caf::binary_serializer sink{nullptr, bytes};
   auto copy = x;
-  if (sink(copy))
+  std::string filter{x.filter ? x.filter->text() : ""};
+  if (sink(copy, filter))
     return 0;
+  // They are no part of what is sent to other nodes.
+  if (x.cas)
+    for (const auto* text :
+         {&x.cas->subscriber, &x.cas->reply, &x.cas->dead_letter,
+          &x.secrets.token, &x.secrets.signing}) {
+      bytes.insert(bytes.end(), text->begin(), text->end());
+      bytes.push_back('\0');
+    }
   return stable_hash({bytes.data(), bytes.size()}) | 1;
 }
 
@@ -63,7 +73,8 @@ void local_runner::changed(const stored_object& x, const log_part* before) {
   if (!x.kind)
     return;
   if (x.kind->role == kind_role::log)
-    run_log(std::string{x.namespace_name()}, std::string{x.name()}, before);
+    run_log(std::string{x.namespace_name()}, x.kind->run_name(x.name()),
+            before);
   else if (x.kind->role == kind_role::subscription && core_.table.find(x.key))
     follow(x.key);
   else if (x.kind->role == kind_role::subscription)
@@ -112,11 +123,9 @@ void local_runner::open(const log_part& log) {
 /// Their references may have become good or bad.
 void local_runner::follow_users(const std::string& namespace_name,
                                 const std::string& name) {
-  for (const auto* kind : kinds())
-    if (kind->role == kind_role::log)
-      for (const auto& key :
-           core_.table.users_of(kind->key(namespace_name, name)))
-        follow(key);
+  for (const auto& log : keys_of(kind_role::log, namespace_name, name))
+    for (const auto& key : core_.table.users_of(log))
+      follow(key);
 }
 
 /// Usually it has ended already. It has not if this node took its shard over

@@ -26,6 +26,7 @@ std::string place_of(const json::object& document) {
 } // namespace
 
 void object_keeper::end() {
+  ended_ = true;
   work_.clear(); // Nothing that waits is begun by the answers.
   for (const auto& what : std::exchange(open_, {}))
     what->then(failure{ec::timeout, "another node leads the resources now; the "
@@ -95,12 +96,10 @@ void object_keeper::change(object_request request, answer then) {
 void object_keeper::pause(const std::string& namespace_name,
                           const std::string& name, bool paused, answer then) {
   auto what = std::make_shared<step>();
-  for (const auto* kind : kinds()) {
-    if (kind->role != kind_role::subscription)
-      continue;
-    auto key = kind->key(namespace_name, name);
+  for (const auto& key :
+       keys_of(kind_role::subscription, namespace_name, name)) {
     if (!what->kind || core_.table.find(key)) {
-      what->kind = kind;
+      what->kind = kind_of_key(key);
       what->key = key;
     }
     if (core_.table.find(key))
@@ -131,6 +130,28 @@ void object_keeper::submit(step_ptr what) {
   }
   open_.insert(what);
   x.waiting.push_back(std::move(what));
+}
+
+/// Goes on when all have ended, with one of their failures. An object that is
+/// gone by then is no failure.
+void object_keeper::submit_all(std::vector<step_ptr> all,
+                               std::function<void(result<void>)> then) {
+  struct progress {
+    size_t left;
+    result<void> done;
+  };
+  auto now = std::make_shared<progress>(progress{all.size() + 1, {}});
+  auto next = [this, now, then](const result<object_response>& done) {
+    if (!done && done.error() != ec::not_found)
+      now->done = done.error();
+    if (--now->left == 0 && !ended_)
+      then(now->done);
+  };
+  for (auto& what : all) {
+    what->then = next;
+    submit(std::move(what));
+  }
+  next(object_response{});
 }
 
 void object_keeper::start(const step_ptr& what) {
@@ -206,7 +227,11 @@ void object_keeper::carry_out(const step_ptr& what, edit planned) {
           }
           tell_readiness(what->key, before, now);
           complete(what->key, [this, what] {
-            run_log(what->key, [this, what] { close(what, {}); });
+            auto answer = [this, what] { close(what, {}); };
+            if (what->kind->read_subscription && !what->made.created)
+              await_runner(what->key, answer);
+            else
+              run_log(what->key, answer);
           });
         });
 }
@@ -238,10 +263,12 @@ result<void> object_keeper::prepare_new(const resource_kind& kind,
 result<void> object_keeper::give_log(const resource_kind& kind,
                                      json::object& document) {
   auto name = place_of(document);
-  for (const auto* other : kinds()) {
-    if (other->role != kind_role::log || other == &kind)
+  for (const auto& key :
+       keys_of(kind_role::log, string_at(document, "metadata.namespace"),
+               kind.run_name(string_at(document, "metadata.name")))) {
+    const auto* other = kind_of_key(key);
+    if (other == &kind)
       continue;
-    auto key = other->key_prefix() + name;
     const auto* row = core_.table.find(key);
     if (auto found = work_.find(key);
         !row && found != work_.end() && found->second.busy)
@@ -281,6 +308,13 @@ result<void> object_keeper::give_log(const resource_kind& kind,
 
 /// Nodes of the first protocol would lose what they do not know.
 result<void> object_keeper::fit_members(json::object& document) const {
+  if (object_at(document, "metadata.annotations").contains("eventd.dev/mode"))
+    return core_.wiring.members.all_speak(groups_protocol, "groups");
+  for (auto key : {"eventd.dev/token-secret", "eventd.dev/signing-secret"})
+    if (object_at(document, "metadata.annotations").contains(key))
+      return core_.wiring.members.all_speak(groups_protocol, key);
+  if (object_at(document, "metadata.annotations").contains("eventd.dev/filter"))
+    return core_.wiring.members.all_speak(filters_protocol, "filters");
   auto all
     = core_.wiring.members.all_speak(objects_protocol, "finalizers and owners");
   if (all)

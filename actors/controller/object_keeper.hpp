@@ -16,6 +16,7 @@
 
 #include "actors/controller/core.hpp"
 #include "actors/controller/report_book.hpp"
+#include "actors/controller/source_status.hpp"
 #include "actors/controller/story_book.hpp"
 #include "actors/store/edit.hpp"
 #include "storage/state/command.hpp"
@@ -83,6 +84,8 @@ private:
 
   // -- changes
   void submit(step_ptr what);
+  void submit_all(std::vector<step_ptr> all,
+                  std::function<void(result<void>)> then);
   void start(const step_ptr& what);
   void carry_out(const step_ptr& what, edit planned);
   result<void> prepare_new(const resource_kind& kind, json::object& document);
@@ -95,17 +98,28 @@ private:
   void complete(const std::string& key, next_step then);
   void open_log(const std::string& key, const log_part& log, next_step then);
   void run_log(const std::string& key, next_step then);
+  void await_runner(const std::string& key, next_step then);
   void settle(const std::string& key, next_step then);
   void follow_again(const std::string& key);
   void fail(const std::string& key, const failure& why);
+
+  // -- flows
+  void build_flow(const std::string& key, json::object document,
+                  next_step then);
+  std::vector<step_ptr> due_parts(const resource_kind& kind,
+                                  std::shared_ptr<const json::object> flow,
+                                  kind_role role);
 
   // -- removing
   void tear_down(const std::string& key, next_step then);
   void remove_all(std::vector<std::string> keys,
                   std::function<void(result<void>)> then);
+  void remove_for(const std::string& key, std::vector<std::string> keys);
   void close_log(const std::string& key, const channel_info& info,
                  next_step then);
   void end_subscription(const std::string& key, next_step then);
+  void end_group(const std::string& key, next_step then);
+  void end_source(const std::string& key, next_step then);
   void forget(const std::string& key, next_step then);
   std::vector<std::string> dependents_of(const table_row& row) const;
   void orphan(std::string_view uid, std::function<void(result<void>)> then);
@@ -115,6 +129,9 @@ private:
   void pump();
   void poll();
   void take(const std::vector<subscription_status>& reports);
+  void poll_sources();
+  void take_sources(const std::vector<std::string>& reports);
+  void mark_source(const source_report& x);
 
   // -- Events
   void tell(const std::string& key, const story& what);
@@ -124,6 +141,8 @@ private:
 
   json::object status_now(const resource_kind& kind,
                           const json::object& document, uint64_t generation);
+  source_facts facts_of_source(const std::string& key,
+                               const json::object& document);
 
   controller_core& core_;
   uint64_t channel_ids_end_;
@@ -132,13 +151,21 @@ private:
   std::set<std::string> dirty_; ///< To be completed soon.
   std::set<std::string> retry_; ///< To be completed at the next second.
   report_book reports_;
+  /// What SOURCEs told last, by uid.
+  struct known_source {
+    source_report last;
+    int missed = 0; ///< Polls since then.
+  };
+  std::map<std::string, known_source, std::less<>> source_reports_;
   story_book stories_;
   /// Subscriptions that are not ready yet, and for how many ticks their status
   /// is held back.
   std::map<std::string, int> starting_;
   size_t completing_ = 0; ///< Bounded.
   bool pumping_ = false;  ///< `pump` is on the stack already.
+  bool ended_ = false;    ///< Nothing may be written any more.
   bool polling_ = false;
+  bool polling_sources_ = false;
   uint64_t ticks_ = 0;
 };
 

@@ -8,6 +8,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "actors/kind/eventing/eventing.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::actors {
@@ -38,18 +39,6 @@ condition no(std::string type, std::string reason, std::string message) {
 condition unknown(std::string type, std::string reason, std::string message) {
   return {std::move(type), condition_status::unknown, std::move(reason),
           std::move(message), false};
-}
-
-/// The condition of this type in an older status, or null.
-const json::object* find_condition(const json::object& status,
-                                   std::string_view type) {
-  auto* list = find_path(status, "conditions");
-  if (!list || !list->is_array())
-    return nullptr;
-  for (auto& x : list->get_array())
-    if (x.is_object() && string_at(x.get_object(), "type") == type)
-      return &x.get_object();
-  return nullptr;
 }
 
 /// Words that came from elsewhere, as they can be stored and read again: what
@@ -183,8 +172,8 @@ condition added(const subscription_facts& facts) {
               "the subscription waits for what it refers to");
   if (!facts.found.channel_exists)
     return no(type, "NotResolved",
-              "the subscription waits for the Channel '" + facts.channel.name
-                + "', which does not exist");
+              "the subscription waits for the " + facts.channel.kind + " '"
+                + facts.channel.name + "', which does not exist");
   if (!facts.report || !facts.report->ready)
     return unknown(type, "Starting", "the subscription is being started");
   return yes(type);
@@ -211,7 +200,46 @@ std::optional<condition> delivering(const subscription_facts& facts) {
   return made;
 }
 
+json::object trigger_status(const status_frame& in,
+                            const subscription_facts& facts) {
+  const auto& to = facts.found.subscriber;
+  const auto& sink = facts.found.dead_letter;
+  constexpr auto resolved = "SubscriberResolved";
+  std::vector<condition> all{
+    facts.broker.value_or(unknown("BrokerReady", {}, {})),
+    to.ok() ? yes(resolved) : no(resolved, to.reason, to.message),
+    sink_condition(sink),
+    facts.dependency.value_or(yes("DependencyReady")),
+    added(facts),
+    yes("OIDCIdentityCreated")};
+  if (auto x = delivering(facts))
+    all.push_back(std::move(*x));
+  auto made = begin_status(in, std::move(all));
+  if (!to.uri.empty())
+    made["subscriberUri"] = to.uri;
+  if (!sink.uri.empty())
+    made["deadLetterSinkUri"] = sink.uri;
+  return made;
+}
+
 } // namespace
+
+const json::object* find_condition(const json::object& status,
+                                   std::string_view type) {
+  auto* list = find_path(status, "conditions");
+  if (!list || !list->is_array())
+    return nullptr;
+  for (auto& x : list->get_array())
+    if (x.is_object() && string_at(x.get_object(), "type") == type)
+      return &x.get_object();
+  return nullptr;
+}
+
+const json::object& ready_in(const json::object& status) {
+  static const json::object none;
+  const auto* found = find_condition(status, "Ready");
+  return found ? *found : none;
+}
 
 condition ready_of(const std::vector<condition>& dependent) {
   const condition* worst = nullptr;
@@ -241,14 +269,18 @@ json::object status_of(const status_frame& in, const channel_facts& facts,
   std::vector<condition> all{backing(facts)};
   if (facts.no_log.empty())
     all.push_back(yes("Addressable"));
-  if (facts.dead_letter)
-    all.push_back(sink_condition(*facts.dead_letter));
+  auto is_broker = &in.kind == &broker_kind;
+  if (facts.dead_letter || is_broker)
+    all.push_back(sink_condition(facts.dead_letter.value_or(resolution{})));
+  if (is_broker)
+    all.push_back(yes("EventPoliciesReady"));
   auto made = begin_status(in, std::move(all));
   if (facts.dead_letter && facts.dead_letter->ok())
     made["deadLetterSinkUri"] = facts.dead_letter->uri;
   if (!facts.no_log.empty())
     return made;
-  made["address"] = json::object{{"url", channel_url(namespace_name, name)}};
+  made["address"] = json::object{
+    {"url", channel_url(namespace_name, in.kind.run_name(name))}};
   made["eventd"] = json::object{{"id", facts.id},
                                 {"epoch", facts.epoch},
                                 {"shard", facts.shard},
@@ -258,6 +290,8 @@ json::object status_of(const status_frame& in, const channel_facts& facts,
 
 json::object status_of(const status_frame& in,
                        const subscription_facts& facts) {
+  if (&in.kind == &trigger_kind)
+    return trigger_status(in, facts);
   std::vector<condition> all{references(facts), added(facts),
                              channel_ready(facts)};
   if (auto x = delivering(facts))
@@ -310,6 +344,7 @@ void add_figures(json::object& status, const subscription_status& report) {
   own["deadLettered"] = report.dead_lettered;
   own["givenUp"] = report.given_up;
   own["skipped"] = report.skipped;
+  own["filterErrors"] = report.filter_errors;
   own["paused"] = report.paused;
   if (!report.paused_reason.empty())
     own["pausedReason"] = report.paused_reason;

@@ -37,7 +37,17 @@ struct subscription_facts {
   bool deleting = false;
   std::string problem; ///< Why it cannot be read; empty: it can.
   std::optional<subscription_status> report; ///< The newest of this spec's uid.
+  /// Of a Trigger: whether the objects that it needs are ready.
+  std::optional<condition> broker;
+  std::optional<condition> dependency;
 };
+
+/// The condition of this type in a status, or null.
+const json::object* find_condition(const json::object& status,
+                                   std::string_view type);
+
+/// The condition `Ready` of a status, or an empty object: the kind has none.
+const json::object& ready_in(const json::object& status);
 
 /// `Ready` from the conditions it depends on: any that is false makes it
 /// false, with its reason; else any that is unknown makes it unknown.

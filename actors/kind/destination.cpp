@@ -18,6 +18,9 @@ namespace {
 
 namespace urls = boost::urls;
 
+/// How each certificate in PEM form begins (RFC 7468 5.1).
+constexpr std::string_view pem_begin = "-----BEGIN CERTIFICATE-----";
+
 /// Says what of a URI no request could carry to a subscriber; else is empty.
 std::string problem_of_parts(const urls::url_view& uri) {
   if (uri.has_userinfo())
@@ -39,19 +42,16 @@ std::string problem_of_relative(const std::string& uri) {
   return problem_of_parts(*parsed);
 }
 
-resolution check_scheme(resolution found) {
-  if (found.uri.starts_with("https:"))
-    return {{},
-            "TLSNotSupported",
-            "TLS not supported yet: cannot send to " + found.uri};
-  return found;
-}
-
 } // namespace
 
 bool reference::is_channel() const {
   const auto* found = kind_of_manifest(api_version, kind);
-  return found && found->role == kind_role::log;
+  return found && found->has_log();
+}
+
+std::string reference::run_name() const {
+  const auto* found = kind_of_manifest(api_version, kind);
+  return found ? found->run_name(name) : name;
 }
 
 reference read_reference(strict_reader fields, std::string_view own_namespace) {
@@ -75,6 +75,7 @@ destination read_destination(strict_reader fields,
     made.ref = read_reference(ref, own_namespace);
   made.uri = fields.string("uri").value_or("");
   made.audience = !fields.string("audience").value_or("").empty();
+  made.ca_certs = fields.string("CACerts").value_or("");
   if (!fields.present())
     return made;
   if (!made.ref && made.uri.empty())
@@ -91,11 +92,15 @@ resolution resolve(const destination& to, const target_finder& find) {
   if (to.audience)
     return {
       {}, "OIDCNotSupported", "tokens for an audience are not supported yet"};
+  if (!to.ca_certs.empty() && to.ca_certs.find(pem_begin) == std::string::npos)
+    return {{}, "BadCACerts", "CACerts has no certificate in PEM form"};
   if (!to.ref)
-    return check_scheme({to.uri, {}, {}});
+    return {to.uri, {}, {}};
   auto found = find(*to.ref);
   if (!found.ok() || to.uri.empty())
-    return check_scheme(std::move(found));
+    return found;
+  if (group_target_of(found.uri))
+    return {{}, "BadURI", "'" + to.uri + "': a Group has no paths"};
   auto base = urls::parse_uri(found.uri);
   auto added = urls::parse_uri_reference(to.uri);
   urls::url target;
@@ -103,8 +108,10 @@ resolution resolve(const destination& to, const target_finder& find) {
     return {{}, "BadURI", "'" + to.uri + "' cannot be joined to " + found.uri};
   auto path = target.encoded_path();
   if (to.ref->is_channel() && !path.empty() && path != "/")
-    return {{}, "BadURI", "'" + to.uri + "': a Channel takes events at / only"};
-  return check_scheme({std::string{target.buffer()}, {}, {}});
+    return {{},
+            "BadURI",
+            "'" + to.uri + "': a " + to.ref->kind + " takes events at / only"};
+  return {std::string{target.buffer()}, {}, {}};
 }
 
 std::string problem_of_url(const std::string& url) {
@@ -129,7 +136,9 @@ bool is_host_name(std::string_view decoded) {
 
 std::string channel_url(std::string_view namespace_name,
                         std::string_view name) {
-  return "http://" + std::string{name} + "-kn-channel."
+  auto own = name.substr(name.find('/') + 1);
+  return "http://" + std::string{own}
+         + (own == name ? "-kn-channel." : "-kn-broker.")
          + std::string{namespace_name} + ".svc.cluster.local";
 }
 

@@ -21,8 +21,10 @@ struct reference {
   std::string namespace_name;
   std::string name;
 
-  /// Is it of a kind whose objects are logs?
+  /// Is it of a kind whose objects take events in a log?
   bool is_channel() const;
+  /// As `resource_kind::run_name`; the name itself if the kind is not known.
+  std::string run_name() const;
 };
 
 /// A Destination as the manifest has it, checked.
@@ -30,6 +32,7 @@ struct destination {
   std::optional<reference> ref;
   std::string uri; ///< Absolute without `ref`, relative with it; or empty.
   bool audience = false; ///< An OIDC token is asked for.
+  std::string ca_certs;  ///< Of an https server, in PEM form; may be empty.
 };
 
 /// A URI to send to; or why there is none yet.
@@ -71,7 +74,8 @@ std::string problem_of_url(const std::string& url);
 /// in `decoded`, which is without the percent escapes that can hide them.
 bool is_host_name(std::string_view decoded);
 
-/// Address of a channel, as Knative publishes it.
+/// Address of a log, as Knative publishes that of a channel. The log
+/// "brokers/a" has the host "a-kn-broker".
 std::string channel_url(std::string_view namespace_name, std::string_view name);
 
 } // namespace eventd::actors

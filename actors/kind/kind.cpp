@@ -6,9 +6,12 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/group/group_kind.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/eventing/event_type.hpp"
 #include "actors/kind/eventing/eventing.hpp"
+#include "actors/kind/flows/flow.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/other_channels.hpp"
 #include "actors/kind/messaging/subscription.hpp"
@@ -16,6 +19,12 @@
 #include "actors/kind/service_address.hpp"
 #include "actors/kind/serving/serving.hpp"
 #include "actors/object/metadata.hpp"
+#include "actors/source/apiserver/apiserver.hpp"
+#include "actors/source/container/container.hpp"
+#include "actors/source/file/file_source.hpp"
+#include "actors/source/github/github.hpp"
+#include "actors/source/ping/ping.hpp"
+#include "actors/source/pubsub/pubsub.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/words.hpp"
 
@@ -37,14 +46,32 @@ constexpr auto table = std::to_array<const resource_kind*>({
   &kafka_channel_kind,
   &nats_jet_stream_channel_kind,
   &subscription_kind,
+  &broker_kind,
+  &trigger_kind,
+  &event_type_kind,
   &old_channel_kind,
   &old_subscription_kind,
   &provisioner_kind,
+  &sequence_kind,
+  &parallel_kind,
   &knative_service_kind,
   &role_kind,
   &role_binding_kind,
   &cluster_role_kind,
   &cluster_role_binding_kind,
+  &api_server_source_kind,
+  &ping_source_kind,
+  &container_source_kind,
+  &sink_binding_kind,
+  &cron_job_source_kind,
+  &old_container_source_kind,
+  &file_source_kind,
+  &group_kind,
+  &github_source_kind,
+  &old_github_source_kind,
+  &pubsub_source_kind,
+  &old_api_server_source_kind,
+  &kubernetes_event_source_kind,
 });
 
 /// Whether the kind is read and written in this version.
@@ -125,6 +152,40 @@ std::string resource_kind::key(std::string_view namespace_name,
          + std::string{object_name};
 }
 
+std::string resource_kind::run_name(std::string_view object_name) const {
+  return (has_own_names ? std::string{plural} + '/' : "")
+         + std::string{object_name} + std::string{log_suffix};
+}
+
+std::string run_key(const resource_kind& kind, std::string_view namespace_name,
+                    std::string_view name) {
+  return std::string{namespace_name} + '/' + kind.run_name(name);
+}
+
+named_object named_by(kind_role role, std::string_view key) {
+  auto first = key.find('/');
+  auto last = key.rfind('/');
+  if (first == std::string_view::npos)
+    return {};
+  for (const auto* row : table)
+    if (row->role == role && row->has_own_names == (first != last)
+        && (first == last
+            || row->plural == key.substr(first + 1, last - first - 1)))
+      return {row, key.substr(0, first), key.substr(last + 1)};
+  return {};
+}
+
+std::vector<std::string> keys_of(kind_role role,
+                                 std::string_view namespace_name,
+                                 std::string_view run_name) {
+  auto name = run_name.substr(run_name.find('/') + 1);
+  std::vector<std::string> found;
+  for (const auto* row : table)
+    if (row->role == role && row->run_name(name) == run_name)
+      found.push_back(row->key(namespace_name, name));
+  return found;
+}
+
 std::span<const resource_kind* const> kinds() {
   return table;
 }
@@ -188,7 +249,7 @@ resolution address_of(const resource_kind& kind, const json::object& document,
     return kind.address(document, services);
   if (kind.role == kind_role::log)
     return {channel_url(string_at(document, "metadata.namespace"),
-                        string_at(document, "metadata.name")),
+                        kind.run_name(string_at(document, "metadata.name"))),
             {},
             {}};
   return {{},
@@ -207,8 +268,11 @@ resolution address_of(const reference& to, const json::object* document,
             "RefNotSupported",
             "the address of " + name
               + " is not known; use a uri, or a ref to a Channel or Service"};
+  // Its first member creates it; until then, events wait.
+  if (kind->role == kind_role::group)
+    return {to_uri({to.namespace_name + '/' + to.name}), {}, {}};
   if (document && kind->role == kind_role::log && !kind->address)
-    return {channel_url(to.namespace_name, to.name), {}, {}};
+    return {channel_url(to.namespace_name, kind->run_name(to.name)), {}, {}};
   if (document)
     return address_of(*kind, *document, services);
   std::string hint;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -18,13 +19,22 @@
 /// a place in the list in kind.cpp; nothing else names it.
 namespace eventd::actors {
 
+// Of actors/source/plan.hpp, which only sources need.
+class source_plan;
+struct source_context;
+// Of actors/kind/flows/flow.hpp.
+struct flow_part;
+
 /// What runs the objects of a kind.
 enum class kind_role : uint8_t {
   nothing,      ///< They are looked up by others.
   space,        ///< A namespace: one is there for each that is in use.
   story,        ///< Tells what happened to another object. Removed in time.
-  log,          ///< CHANNEL: all objects of one namespace and name share it.
+  log,          ///< CHANNEL: all objects with one `run_key` share it.
   subscription, ///< SUBSCRIPTION: a cursor on a log, and a target.
+  source,       ///< SOURCE: something outside, a position, and a sink.
+  group,        ///< GROUP: members with leases, and their work.
+  flow,         ///< The Channels and Subscriptions that they own.
 };
 
 /// One column of `kubectl get`, in the order in which it prints them.
@@ -71,6 +81,10 @@ enum class name_form : uint8_t {
 /// meets an object of a kind that it does not know.
 inline constexpr uint32_t first_protocol = 1; ///< Of main 5d0f273.
 inline constexpr uint32_t objects_protocol = 2;
+inline constexpr uint32_t sources_protocol = 3;
+inline constexpr uint32_t groups_protocol = 3;
+inline constexpr uint32_t filters_protocol = 3;
+inline constexpr uint32_t flows_protocol = 3;
 
 /// One kind of object.
 struct resource_kind {
@@ -99,6 +113,11 @@ struct resource_kind {
   /// Of several objects on one log the one with the lowest rank has its
   /// options used.
   uint8_t rank = 0;
+  /// Its objects have nothing in common with those of other kinds of the same
+  /// role and name: a Broker does not share the log of a Channel.
+  bool has_own_names = false;
+  /// A flow takes events in the Channel that has its name and this ending.
+  std::string_view log_suffix = {};
 
   /// Rules beyond the schema: may `given` be stored, in place of `current` if
   /// that is not null? Null: there are none.
@@ -112,6 +131,17 @@ struct resource_kind {
   result<subscription_manifest> (*read_subscription)(
     const json::object& document)
     = nullptr;
+  /// Of a source: what it is to do. Where it sends to is read by `read_sink`.
+  /// @errors `ec::invalid_resource`: shown in its conditions. The failure's
+  ///   `field` is their reason, such as "SecretNotFound"
+  result<std::shared_ptr<const source_plan>> (*read_source)(
+    const json::object& document, const source_context& in)
+    = nullptr;
+  /// Of a flow: the objects that it needs.
+  std::vector<flow_part> (*read_flow)(const json::object& document) = nullptr;
+  /// The objects that its status depends on. Without a role, it is ready if
+  /// they exist.
+  std::vector<reference> (*refers_to)(const json::object& document) = nullptr;
   /// Other names for the conditions of the role: {"BackingChannelReady",
   /// "Provisioned"}. A second row with the same first name makes two of it; an
   /// empty second name leaves the condition out.
@@ -135,6 +165,13 @@ struct resource_kind {
   std::string key_prefix() const;
   /// Key of one object, as `storage::put_resource` has it.
   std::string key(std::string_view namespace_name, std::string_view name) const;
+  /// The name of what runs for an object: "orders" for a Channel, and
+  /// "brokers/orders" for a Broker.
+  std::string run_name(std::string_view object_name) const;
+  /// Whether events for its objects go to the log that `run_name` names.
+  bool has_log() const {
+    return role == kind_role::log || role == kind_role::flow;
+  }
 };
 
 /// All kinds, in the order in which discovery shows their groups.
@@ -155,6 +192,27 @@ const resource_kind* kind_of_manifest(std::string_view api_version,
 
 /// The kind that a stored key belongs to; null: this version knows no such.
 const resource_kind* kind_of_key(std::string_view key);
+
+/// The key by which the log or the subscription of an object is found:
+/// "shop/orders" for a Channel, "shop/brokers/orders" for a Broker.
+std::string run_key(const resource_kind& kind, std::string_view namespace_name,
+                    std::string_view name);
+
+/// The views live as long as the key that they were taken from.
+struct named_object {
+  const resource_kind* kind = nullptr; ///< Null: no object has such a key.
+  std::string_view namespace_name;
+  std::string_view name;
+};
+
+/// The reverse of `run_key`. Of kinds that share their keys it answers the
+/// first. It neither allocates nor checks the characters of the names.
+named_object named_by(kind_role role, std::string_view key);
+
+/// The stored keys of all objects that would have this `run_name`.
+std::vector<std::string> keys_of(kind_role role,
+                                 std::string_view namespace_name,
+                                 std::string_view run_name);
 
 /// Where events for an object go: to its log, or where its kind says. If there
 /// is no such place, the message says what the user has to set.

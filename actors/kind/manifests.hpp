@@ -5,6 +5,7 @@
 
 #include <optional>
 
+#include "actors/group/target.hpp"
 #include "actors/kind/delivery.hpp"
 #include "actors/kind/destination.hpp"
 #include "actors/protocol/messages.hpp"
@@ -30,8 +31,11 @@ struct subscription_manifest {
   std::optional<destination> subscriber;
   std::optional<destination> reply;
   delivery_fields delivery;
+  /// Of a Trigger: it is not ready before this object is.
+  std::optional<reference> dependency;
   /// Start, ordering, window, rate, pause and names; no URIs yet.
   subscription_spec spec;
+  group_mode mode = group_mode::shared; ///< If the subscriber is a Group.
 };
 
 } // namespace eventd::actors

@@ -26,7 +26,8 @@ inline constexpr auto destination_fields = std::to_array<field>({
   {"uri", &schemas::uri,
    "An absolute URL; or, beside ref, a path that is added to its address."},
   {"CACerts", &schemas::text,
-   "Certificates in PEM form. Stored, but without an effect yet."},
+   "Who signs the certificate of an https server, in PEM form. The "
+   "authorities that the system trusts count too."},
   {"audience", &schemas::text,
    "Audience of an OIDC token. Such tokens are not supported yet."},
 });

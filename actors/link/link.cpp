@@ -113,6 +113,9 @@ int64_t patience_of(call_target whom, const caf::message& what) {
   auto kind = atom_of(what);
   if (kind == atom::await::value)
     return limits::wait_ms_max + 5 * second;
+  // A member of a group has as long as its Subscription says.
+  if (what.match_elements<atom::deliver, delivery_request>())
+    return what.get_as<delivery_request>(1).timeout_ms + 10 * second;
   // A change of the servers copies a shard; one of an object is a moment.
   if (kind == atom::promote::value
       || (kind == atom::change::value && whom != call_target::store))
@@ -390,10 +393,6 @@ link_holder::link_holder(caf::actor_system& system, link_actor::wiring x) {
   // Not counted as running: the node ends it, not `~actor_system`.
   ptr_ = caf::make_actor<link_actor, caf::strong_actor_ptr>(
     system.next_actor_id(), system.node(), &system, config, std::move(x));
-}
-
-caf::actor link_holder::handle() const {
-  return caf::actor_cast<caf::actor>(ptr_);
 }
 
 } // namespace eventd::actors

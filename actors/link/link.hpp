@@ -11,6 +11,7 @@
 #include <unordered_map>
 
 #include <caf/actor.hpp>
+#include <caf/actor_cast.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/mailbox_element.hpp>
 #include <caf/message.hpp>
@@ -112,7 +113,7 @@ public:
     return static_cast<link_actor*>(ptr_->get());
   }
   explicit operator bool() const { return ptr_ != nullptr; }
-  caf::actor handle() const;
+  caf::actor handle() const { return caf::actor_cast<caf::actor>(ptr_); }
 
 private:
   caf::strong_actor_ptr ptr_;

@@ -194,6 +194,27 @@ const json::object& object_at(const json::object& document,
   return x && x->is_object() ? x->get_object() : nothing;
 }
 
+std::vector<const json::object*> objects_at(const json::object& document,
+                                            std::string_view path) {
+  std::vector<const json::object*> found;
+  if (const auto* list = find_path(document, path); list && list->is_array())
+    for (const auto& x : list->get_array())
+      if (x.is_object())
+        found.push_back(&x.get_object());
+  return found;
+}
+
+std::vector<std::string> strings_in(const json::value* x) {
+  std::vector<std::string> found;
+  if (x && x->is_string())
+    found.emplace_back(x->get_string());
+  if (x && x->is_array())
+    for (const auto& item : x->get_array())
+      if (item.is_string())
+        found.emplace_back(item.get_string());
+  return found;
+}
+
 result<json::value> parse_json(std::string_view text) {
   json::parse_options options;
   options.max_depth = limits::json_depth_max;

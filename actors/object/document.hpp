@@ -92,6 +92,13 @@ uint64_t number_at(const json::object& document, std::string_view path);
 const json::object& object_at(const json::object& document,
                               std::string_view path);
 
+/// The objects in the list there.
+std::vector<const json::object*> objects_at(const json::object& document,
+                                            std::string_view path);
+
+/// The strings in a list, or the one that `x` is. Null has none.
+std::vector<std::string> strings_in(const json::value* x);
+
 /// The JSON value in `text`.
 /// @errors as `parse_document`
 result<json::value> parse_json(std::string_view text);

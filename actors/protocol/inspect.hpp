@@ -14,6 +14,7 @@
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/messages.hpp"
 #include "storage/model/event.hpp"
+#include "storage/model/words.hpp"
 
 // How CAF serialises the payloads of `messages.hpp`: one function a struct,
 // its fields in the order they are declared. Included by `messages.hpp`.
@@ -198,6 +199,8 @@ typename Inspector::result_type inspect(Inspector& f, delivery_policy& x) {
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, subscription_spec& x) {
+  if constexpr (!Inspector::reads_state)
+    x.is_complete = false;
   return f(x.uid, x.namespace_name, x.name, x.channel, x.subscriber_uri,
            x.reply_uri, x.dead_letter_uri, x.delivery, x.start, x.start_value,
            x.ordering, x.max_in_flight, x.rate, x.paused);
@@ -212,14 +215,16 @@ template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, delivery_request& x) {
   optional_field error{x.error};
   return f(x.namespace_name, x.target, x.leg, x.format, x.event, error,
-           x.headers, x.timeout_ms);
+           x.headers, x.timeout_ms, x.origin.subscription, x.origin.epoch,
+           x.origin.offset, x.origin.attempt, x.origin.key, x.origin.fence,
+           x.origin.shard, x.origin.term);
 }
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, delivery_outcome& x) {
   optional_field retry_after_ms{x.retry_after_ms};
   return f(x.status, x.error, retry_after_ms, x.body, x.reply, x.headers,
-           x.reply_error);
+           x.reply_error, x.receipt);
 }
 
 template <class Inspector>
@@ -229,10 +234,23 @@ typename Inspector::result_type inspect(Inspector& f, undelivered& x) {
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, subscription_status& x) {
-  return f(x.uid, x.namespace_name, x.name, x.channel, x.ready, x.paused,
+  // Older nodes would misread another field, so the count follows the name of
+  // the channel. They never see one: filters are refused while they are there.
+  auto channel = x.channel;
+  if (x.filter_errors > 0)
+    channel += '\n' + std::to_string(x.filter_errors);
+  auto load = [&]() -> caf::error {
+    auto end = channel.find('\n');
+    x.channel = channel.substr(0, end);
+    x.filter_errors = end == std::string::npos
+                        ? 0
+                        : parse_number(channel.substr(end + 1)).value_or(0);
+    return caf::none;
+  };
+  return f(x.uid, x.namespace_name, x.name, channel, x.ready, x.paused,
            x.paused_reason, x.low, x.end, x.in_flight, x.waiting, x.delivered,
            x.attempts_failed, x.dead_lettered, x.given_up, x.skipped,
-           x.last_given_up, x.last_error);
+           x.last_given_up, x.last_error, caf::meta::load_callback(load));
 }
 
 template <class Inspector>

@@ -286,11 +286,17 @@ using supervisor_self_actor = supervisor_actor::extend<
   // To itself: a restart may be due.
   caf::reacts_to<atom::tick>>;
 
+/// Role: hears of SOURCEs. Played by CONTROLLER, and by tests.
+using source_watcher_actor = caf::typed_actor<
+  // What the SOURCE with this uid tells about itself, as `source_report` is
+  // encoded: when there is news, and at most once a second.
+  caf::reacts_to<atom::report, std::string, std::string>>;
+
 /// CONTROLLER: knows all objects, answers for them as STORE, runs those whose
 /// shard this node leads, and changes them while it leads shard 0.
 using controller_actor = store_actor::extend_with<shard_watcher_actor>::
   // Calls of nodes that run main 5d0f273.
-  extend_with<resources_actor>::extend<
+  extend_with<resources_actor>::extend_with<source_watcher_actor>::extend<
     // A change from the STORE of another node, and its answer, as text.
     caf::replies_to<atom::change, std::string>::with<std::string>,
     // The SUBSCRIPTION "namespace/name", wherever it runs. Fails: not_found.
@@ -298,6 +304,15 @@ using controller_actor = store_actor::extend_with<shard_watcher_actor>::
     // The newest report of each, of all nodes. Never fail.
     caf::replies_to<atom::subs>::with<std::vector<subscription_status>>,
     caf::replies_to<atom::chans>::with<std::vector<channel_status>>,
+    // The newest report of each SOURCE of this node, or with `true` of all
+    // nodes. Never fails.
+    caf::replies_to<atom::sources, bool>::with<std::vector<std::string>>,
+    // A request to the address of the source with this key, wherever it runs,
+    // and its answer: `hook_request` and `hook_answer` as text.
+    // Fails: not_found, overloaded, unreachable.
+    caf::replies_to<atom::hook, std::string, std::string>::with<std::string>,
+    // Ends the SOURCE with this uid for good, if it runs here.
+    caf::replies_to<atom::stop, std::string>::with<bool>,
     // Answers once this node knows all objects that were stored before it was
     // asked. Fails: not_leader, unreachable.
     caf::replies_to<atom::confirm>::with<raft_index>,

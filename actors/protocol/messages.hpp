@@ -15,6 +15,9 @@
 
 namespace eventd::actors {
 
+class event_filter;    // actors/filter/filter.hpp
+struct event_interest; // actors/channel/event_index.hpp
+
 // -- channels -----------------------------------------------------------------
 
 /// What identifies a channel for its whole life.
@@ -53,6 +56,9 @@ struct read_request {
   log_offset from;         ///< First offset wanted.
   uint32_t events_max = 0; ///< Answer at most this many; at least 1.
   uint64_t bytes_max = 0; ///< Answer at most this much, but one event at least.
+  /// Allows the channel to leave out other events before and after those that
+  /// it answers. Never sent to another node.
+  std::shared_ptr<const event_interest> wanted = nullptr;
 };
 
 /// The same, for one that holds the channel's id: READER's request.
@@ -64,7 +70,7 @@ struct stored_read_request {
 
 struct read_result {
   std::vector<event_batch> batches; ///< Dense, from `from` on; may be empty.
-  log_offset next;                  ///< Offset after the last event answered.
+  log_offset next;                  ///< Where reading goes on.
   log_offset earliest;              ///< First offset that can still be read.
   log_offset end;                   ///< Offset the next event will get.
   incarnation epoch;
@@ -85,6 +91,9 @@ struct channel_status {
 struct await_request {
   log_offset seen;
   int64_t wait_ms = 0; ///< 0 to `limits::wait_ms_max`.
+  /// Other events need not end the wait, and it may last up to 30 s longer.
+  /// Never sent to another node.
+  std::shared_ptr<const event_interest> wanted = nullptr;
 };
 
 // -- the log ------------------------------------------------------------------
@@ -122,12 +131,22 @@ enum class call_target : uint8_t {
   membership,
   reader,
   store,
+  controller, ///< Of the node itself, whatever it leads.
+  group,      ///< `name` is "namespace/name".
 };
 
 /// The version of the protocol between nodes that a node must speak to be
 /// called so. docs/protocol-actors.md says how a message gains a version.
 constexpr uint32_t version_for(call_target x) {
-  return x == call_target::store ? 2 : 1;
+  switch (x) {
+  case call_target::controller:
+  case call_target::group:
+    return 3;
+  case call_target::store:
+    return 2;
+  default:
+    return 1;
+  }
 }
 
 struct call_address {
@@ -217,6 +236,22 @@ struct delivery_policy {
   delivery_format format = delivery_format::unchanged;
 };
 
+/// Who signs the certificates of the https servers that a subscription sends
+/// to, beside those that the system trusts. In PEM form; empty: nobody.
+struct delivery_cas {
+  std::string subscriber;
+  std::string reply;
+  std::string dead_letter;
+};
+
+/// Names of the Secrets by which a subscriber recognises eventd; may be empty.
+struct delivery_secrets {
+  std::string token;
+  std::string signing;
+
+  bool empty() const { return token.empty() && signing.empty(); }
+};
+
 /// Everything SUBSCRIPTION needs to know; made of a valid manifest.
 struct subscription_spec {
   std::string uid; ///< metadata.uid: a new Subscription is a new cursor.
@@ -233,6 +268,12 @@ struct subscription_spec {
   uint32_t max_in_flight = 32; ///< 1 to `limits::in_flight_max`.
   uint32_t rate = 0;           ///< Requests a second; 0: no limit.
   bool paused = false;
+  // These are never sent to another node, which finds them in its own table.
+  std::shared_ptr<const delivery_cas> cas = nullptr;
+  std::shared_ptr<const event_filter> filter = nullptr; ///< Null: all events.
+  delivery_secrets secrets = {};
+  /// False: it comes from another node, and nothing is delivered by it.
+  bool is_complete = true;
 };
 
 /// Who an attempt is made for.
@@ -247,16 +288,34 @@ struct error_extensions {
 
 using header_list = std::vector<std::pair<std::string, std::string>>;
 
+/// What the member of a group is told about an event, and chosen by.
+struct delivery_origin {
+  std::string subscription; ///< Its name; empty: the event is from a source.
+  incarnation epoch;
+  log_offset offset;
+  uint32_t attempt = 0;
+  uint64_t key = 0;   ///< Events with the same key go to the same member.
+  uint64_t fence = 0; ///< Of an exclusive holder; GROUP sets it.
+  shard_id shard = {};
+  raft_term term = {}; ///< In which the sender leads that shard.
+};
+
 /// One attempt to hand one event to one URL. events.md 1.2, 1.3.
 struct delivery_request {
   std::string namespace_name; ///< For header `Kn-Namespace`.
-  std::string target;         ///< Absolute http URL.
+  std::string target;         ///< An http or https URL, or a `group_target`.
   delivery_leg leg = delivery_leg::subscriber;
   delivery_format format = delivery_format::unchanged;
   event_batch event;                     ///< Exactly one event.
   std::optional<error_extensions> error; ///< On the dead letter leg.
   header_list headers; ///< Kept from the answer, on the reply leg.
   int64_t timeout_ms = 30'000;
+  /// As in `delivery_cas`; null: nobody. Never sent to another node.
+  std::shared_ptr<const std::string> ca = nullptr;
+  delivery_origin origin = {};
+  // Never sent to another node either:
+  delivery_secrets secrets = {};
+  std::string signed_id = {}; ///< The same for all attempts of one event.
 };
 
 /// How the attempt ended.
@@ -269,6 +328,8 @@ struct delivery_outcome {
   header_list headers; ///< Of the answer, those that go on with a reply.
   /// Why a reply cannot be taken, in words. Empty: there is none, or it can.
   std::string reply_error;
+  /// Set: a member wants to hear when it is stored that the event is finished.
+  std::string receipt = {};
 };
 
 /// An event given up for want of a dead letter sink.
@@ -297,7 +358,8 @@ struct subscription_status {
   uint64_t given_up = 0;        ///< For good: kept in the cursor.
   uint64_t skipped = 0;         ///< Left retention undelivered; in the cursor.
   std::vector<undelivered> last_given_up; ///< The newest 10.
-  std::string last_error; ///< Of the last failed attempt; empty: none.
+  std::string last_error;     ///< Of the last failed attempt; empty: none.
+  uint64_t filter_errors = 0; ///< Since the actor started.
 };
 
 // -- resources ----------------------------------------------------------------

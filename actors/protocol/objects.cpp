@@ -3,54 +3,14 @@
 
 #include "actors/protocol/objects.hpp"
 
-#include <functional>
 #include <utility>
 
-#include "storage/codec/bytes.hpp"
+#include "actors/protocol/field_text.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
 namespace {
-
-/// A field is [name][value], both with their length; one that has its default
-/// is left out.
-class field_writer {
-public:
-  void text(std::string_view name, std::string_view value) {
-    if (value.empty())
-      return;
-    storage::put_string(out_, name);
-    storage::put_string(out_, value);
-  }
-  void number(std::string_view name, uint64_t value) {
-    if (value != 0)
-      text(name, std::to_string(value));
-  }
-
-  std::string end() { return std::move(out_); }
-
-private:
-  std::string out_;
-};
-
-using field_setter
-  = std::function<bool(std::string_view name, std::string_view value)>;
-
-result<void> read_fields(std::string_view text, const field_setter& set) {
-  storage::byte_reader in{text};
-  while (!in.at_end() && in.ok()) {
-    auto name = in.string();
-    auto value = in.string();
-    if (in.ok() && !set(name, value))
-      return failure{ec::invalid_request,
-                     "this node does not know " + std::string{name} + " '"
-                       + std::string{value} + "'; it must be upgraded, too"};
-  }
-  if (!in.ok())
-    return failure{ec::invalid_request, "a call of another node is cut off"};
-  return {};
-}
 
 template <class T>
 bool read_word(std::string_view value, T last, T& out) {

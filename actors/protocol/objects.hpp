@@ -62,8 +62,9 @@ struct object_request {
   bool dry_run = false;
   field_validation validation = field_validation::strict;
   propagation dependents = propagation::background;
-  std::string uid;            ///< Of the object to remove; empty: whichever.
-  std::string version_wanted; ///< The same: its resourceVersion.
+  std::string uid; ///< Of the object to remove; empty: whichever.
+  /// The resourceVersion that the object must have; "0": it must not exist.
+  std::string version_wanted;
 
   friend bool operator==(const object_request&, const object_request&)
     = default;
@@ -92,7 +93,7 @@ result<object_response> decode_object_response(std::string_view text);
 
 /// Which objects are meant.
 struct object_query {
-  const resource_kind* kind = nullptr; ///< Not null.
+  const resource_kind* kind = nullptr; ///< Null, in a watch only: all.
   std::string namespace_name;          ///< Empty: all.
   std::string name;                    ///< Empty: all.
   /// The newest state of the cluster; else what this node knows now.
@@ -104,6 +105,7 @@ struct object_query {
 struct object_figures {
   std::map<channel_id, channel_status> channels;
   std::map<std::string, subscription_status> subscriptions; ///< By uid.
+  std::map<std::string, std::string> sources; ///< By uid; each as JSON.
 };
 
 struct object_list {

@@ -6,6 +6,7 @@
 #include <caf/actor_system_config.hpp>
 #include <caf/init_global_meta_objects.hpp>
 
+#include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
 
 CAF_BEGIN_TYPE_ID_BLOCK(eventd, first_custom_type_id)
@@ -53,6 +54,8 @@ CAF_BEGIN_TYPE_ID_BLOCK(eventd, first_custom_type_id)
   CAF_ADD_TYPE_ID(eventd, (eventd::actors::state_chunk))
   CAF_ADD_TYPE_ID(eventd, (eventd::actors::shard_watcher_actor))
   CAF_ADD_TYPE_ID(eventd, (eventd::damaged_place))
+  CAF_ADD_TYPE_ID(eventd, (eventd::actors::group_request))
+  CAF_ADD_TYPE_ID(eventd, (eventd::actors::group_answer))
 CAF_END_TYPE_ID_BLOCK(eventd)
 
 namespace eventd::actors {

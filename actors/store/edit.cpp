@@ -185,6 +185,9 @@ result<edit> plan(const resource_kind& kind, const object_request& request,
   }
   if (auto ok = check_state(kind, request, old); !ok)
     return ok.error();
+  if (!request.version_wanted.empty()
+      && request.version_wanted != std::to_string(old ? current.version : 0))
+    return conflicting(named(kind, request) + " has just changed; try again");
   auto wanted = read_wanted(kind, request, current, now_ms);
   if (!wanted)
     return wanted.error();
@@ -207,10 +210,13 @@ result<edit> plan(const resource_kind& kind, const object_request& request,
 
 result<edit> plan_pause(std::string_view namespace_name, std::string_view name,
                         bool paused, const stored_document& current) {
-  const auto& kind = kind_of(kind_role::subscription);
+  auto key = std::string{namespace_name} + '/' + std::string{name};
+  auto object = named_by(kind_role::subscription, key);
+  const auto& kind
+    = object.kind ? *object.kind : kind_of(kind_role::subscription);
   object_request wanted;
   wanted.namespace_name = namespace_name;
-  wanted.name = name;
+  wanted.name = object.name;
   if (!current.document)
     return missing(kind, wanted);
   if (is_deleting(*current.document))

@@ -7,6 +7,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/source/sink.hpp"
 #include "actors/store/edit.hpp"
 
 namespace eventd::actors {
@@ -26,7 +27,7 @@ std::unique_ptr<const log_part> log_of(const stored_object& x,
   made->info.epoch = incarnation{number_at(document, "status.eventd.epoch")};
   made->info.shard = shard_id{number_at(document, "status.eventd.shard")};
   made->info.namespace_name = x.namespace_name();
-  made->info.name = x.name();
+  made->info.name = x.kind->run_name(x.name());
   made->info.in_memory = manifest->in_memory;
   const auto* opened = find_path(document, "status.eventd.opened");
   made->opened = opened && opened->is_bool() && opened->get_bool();
@@ -60,8 +61,16 @@ std::vector<std::string> targets_of(const resource_kind* kind,
       add_target(found, x->channel);
       add_target(found, x->subscriber);
       add_target(found, x->reply);
+      if (x->dependency)
+        add_target(found, *x->dependency);
       add_target(found, x->delivery.dead_letter);
     }
+  } else if (kind && kind->role == kind_role::source) {
+    if (auto x = read_sink(document))
+      add_target(found, x->sink);
+  } else if (kind && kind->refers_to) {
+    for (const auto& x : kind->refers_to(document))
+      add_target(found, x);
   }
   return found;
 }
@@ -100,7 +109,8 @@ std::vector<std::string> second_of(const auto& index, std::string_view first) {
 } // namespace
 
 bool matches(const object_query& what, const stored_object& x) {
-  return x.kind == what.kind
+  // A watch without a kind is about all that this version knows.
+  return (what.kind ? x.kind == what.kind : x.kind != nullptr)
          && (what.namespace_name.empty()
              || x.namespace_name() == what.namespace_name)
          && (what.name.empty() || x.name() == what.name);
@@ -272,10 +282,8 @@ const table_row* object_table::find_live(const reference& to) const {
 const log_part* object_table::find_log(std::string_view namespace_name,
                                        std::string_view name) const {
   const log_part* best = nullptr;
-  for (const auto* kind : kinds()) {
-    if (kind->role != kind_role::log)
-      continue;
-    const auto* row = find_live(kind->key(namespace_name, name));
+  for (const auto& key : keys_of(kind_role::log, namespace_name, name)) {
+    const auto* row = find_live(key);
     if (row && row->log && (!best || row->log->rank < best->rank))
       best = row->log.get();
   }

@@ -107,6 +107,19 @@ public:
   ///   asks for now: things changed while it was read
   bool offer(log_offset first, std::span<const uint64_t> keys);
 
+  /// The events from `first` up to `end` are not wanted, and count as done.
+  /// Does nothing unless reading goes on with one of them.
+  void pass(log_offset first, log_offset end);
+
+  /// Passes the events from `first` on, and offers the one at `wanted`. The
+  /// cursor need not be stored before that event is finished.
+  bool offer_after(log_offset first, log_offset wanted, uint64_t key);
+
+  /// Forgets the events that were offered and not tried; they are read again.
+  void drop_fresh();
+
+  bool has_keys() const { return spec_.ordering == delivery_ordering::by_key; }
+
   /// Where an event stands in order: events of one key never overtake.
   uint64_t key_of(const event_view& event) const;
 
@@ -134,6 +147,10 @@ public:
   /// The attempt could not be made; it does not count, and is due again then.
   void put_back(const delivery_step& sent, int64_t due_ms);
 
+  /// The same if the target takes no event at all now. Nothing goes to it until
+  /// then, and the event stays ahead of the newer ones.
+  void hold(const delivery_step& sent, int64_t until_ms);
+
   // -- the cursor ------------------------------------------------------------
 
   /// Grows with each change of the cursor.
@@ -141,6 +158,9 @@ public:
 
   /// Newest change that attempts wait for, or that must not be lost.
   uint64_t urgent_version() const { return urgent_version_; }
+
+  /// Makes the newest change urgent, and answers its version.
+  uint64_t hurry() { return urgent_version_ = version_; }
 
   /// The cursor as it was at `version`, or a newer one, is durable.
   void on_committed(uint64_t version);
@@ -205,7 +225,6 @@ private:
 
   // -- where it reads --------------------------------------------------------
 
-  void drop_fresh();
   log_offset frontier() const;
   log_offset skip_known(log_offset from) const;
   log_offset next_known(log_offset from) const;

@@ -4,6 +4,7 @@
 // The half of the window that knows where it stands in the log: reading,
 // trimming, and the cursor.
 
+#include "actors/group/target.hpp"
 #include "actors/subscription/delivery_window.hpp"
 
 #include <algorithm>
@@ -130,12 +131,40 @@ bool delivery_window::offer(log_offset first, std::span<const uint64_t> keys) {
   return true;
 }
 
+void delivery_window::pass(log_offset first, log_offset end) {
+  if (read_end_ < first || read_end_ >= end)
+    return;
+  read_end_ = skip_known(end);
+  forget_passed_ranges();
+  if (fresh_.empty())
+    ++version_;
+}
+
+bool delivery_window::offer_after(log_offset first, log_offset wanted,
+                                  uint64_t key) {
+  auto before = version_;
+  pass(first, wanted);
+  if (!offer(wanted, {&key, 1}))
+    return false;
+  version_ = before;
+  return true;
+}
+
 uint64_t delivery_window::key_of(const event_view& event) const {
-  if (spec_.ordering != delivery_ordering::by_key)
+  if (!has_keys())
     return 0;
   if (auto key = event.find("partitionkey"); key && !key->value.empty())
     return hash_of(key->value);
+  if (group_target_of(spec_.subscriber_uri))
+    if (auto subject = event.find("subject"))
+      return hash_of(subject->value);
   return hash_of(event.id());
+}
+
+void delivery_window::hold(const delivery_step& sent, int64_t until_ms) {
+  put_back(sent, 0);
+  auto& rest_until_ms = rest_until_ms_[static_cast<size_t>(sent.leg)];
+  rest_until_ms = std::max(rest_until_ms, until_ms);
 }
 
 uint64_t delivery_window::on_trimmed(log_offset earliest) {

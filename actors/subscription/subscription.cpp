@@ -129,11 +129,14 @@ void subscription_state::begin(const cursor& from, bool is_durable) {
 // -- what others ask ----------------------------------------------------------
 
 void subscription_state::configure(subscription_spec changed) {
+  auto was_paused = spec.paused;
   spec = std::move(changed);
   warned_of_reply = false;
   window.configure(spec, now_ms());
   if (placed)
     read_elsewhere();
+  if (sieve.configure(spec.filter))
+    change_filter(was_paused);
   report_is_due = true;
   pump();
 }
@@ -212,6 +215,7 @@ subscription_status subscription_state::status() const {
   x.skipped = window.skipped();
   x.last_given_up = window.last_given_up();
   x.last_error = last_error;
+  x.filter_errors = sieve.errors();
   return x;
 }
 
@@ -265,6 +269,7 @@ subscription(subscription_self_actor::stateful_pointer<subscription_state> self,
   state.random.seed(static_cast<uint32_t>(wiring.seed));
   state.wiring = std::move(wiring);
   state.spec = std::move(spec);
+  state.sieve.configure(state.spec.filter);
   if (!state.wiring.stats)
     state.wiring.stats = std::make_shared<node_stats>();
   self->monitor(state.wiring.channel);

@@ -18,10 +18,13 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <caf/typed_response_promise.hpp>
 
+#include "actors/cluster/shard_map.hpp"
+#include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/event_buffer.hpp"
+#include "actors/subscription/event_sieve.hpp"
 
 namespace eventd::actors {
 
@@ -32,6 +35,9 @@ inline constexpr int64_t rest_ms_max = 500;
 /// How long a subscription rests. By then another node leads the shard, or the
 /// hand-over has failed and deliveries go on here.
 inline constexpr int64_t rest_ms = 1'000;
+
+/// When a damaged event is looked at again: it may have been repaired.
+inline constexpr int64_t damaged_ms = 30'000;
 
 /// SUBSCRIPTION as it sees itself, and its SUPERVISOR. Converts to
 /// `subscription_actor`, which is all that others need.
@@ -46,6 +52,8 @@ struct subscription_wiring {
   channel_info info;     ///< Of that channel.
   replica_actor replica; ///< Keeps the cursor.
   dispatcher_actor dispatcher;
+  group_actor groups; ///< Gets the receipts that members ask for.
+  std::shared_ptr<const shard_map> map; ///< Needed only with `groups`.
   supervisor_actor supervisor; ///< Gets the reports; may be empty in tests.
   std::shared_ptr<node_stats> stats;
   uint64_t seed = 0; ///< For the jitter of the default retry schedule.
@@ -68,6 +76,7 @@ struct subscription_state {
     /// for. CAF's request timeouts are not used on this path: 0.17 keeps each
     /// of them until it is over, also after the answer.
     int64_t deadline_ms = 0;
+    std::string rounds; ///< Of the event, for its reply; may be empty.
   };
 
   /// Waits longer each time it is told of a failure: 0.1 s doubling to 5 s.
@@ -77,6 +86,14 @@ struct subscription_state {
 
     void on_failure(int64_t now_ms);
     void on_success() { *this = {}; }
+  };
+
+  /// A member waits to hear that its event is finished for good.
+  struct receipt {
+    log_offset offset;
+    std::string group;
+    std::string token;
+    uint64_t version = 0; ///< Of the cursor; 0: its reply is still on its way.
   };
 
   /// A seek whose place is not durable yet.
@@ -100,17 +117,20 @@ struct subscription_state {
   void make_attempt(const delivery_step& step);
   void fetch(const delivery_step& step);
   void dispatch(const delivery_step& step, event_batch event);
-  void on_answer(uint64_t attempt_id, const delivery_outcome& outcome);
+  void on_answer(uint64_t attempt_id, delivery_outcome outcome);
   void warn_of_reply();
   void on_no_answer(uint64_t attempt_id, const caf::error& why);
   void give_up_waiting(int64_t now_ms);
   void read_on(int64_t now_ms);
-  void await_end();
-  void on_read(const read_result& read, log_offset from);
+  void await_end(bool wants_events);
+  void change_filter(bool was_paused);
+  void on_read(const read_result& read, const delivery_window::read_plan& plan);
   void on_read_failed(const caf::error& why, log_offset from);
   void note_damage(log_offset offset, log_offset from);
   void clear_damage();
   void read_elsewhere();
+  void note_receipts(const attempt& sent, const std::string& token,
+                     event_fate fate);
   void commit_changes(int64_t now_ms);
   void on_committed(uint64_t version);
   caf::result<caf::unit_t> rest();
@@ -136,6 +156,7 @@ struct subscription_state {
   subscription_spec spec;
   delivery_window window;
   event_buffer buffer;
+  event_sieve sieve;
   std::minstd_rand random;
 
   bool starting = false; ///< The cursor and the channel's end are asked for.
@@ -151,11 +172,16 @@ struct subscription_state {
   /// Grows when reading goes on elsewhere; older answers are not taken.
   uint64_t read_turn = 0;
   bool awaiting = false;
+  /// What that wait is for; null: any event.
+  std::shared_ptr<const event_interest> awaited;
+  uint64_t await_turn = 0;   ///< Grows when a wait is given up.
   int64_t look_again_ms = 0; ///< For the end, when there is no need to read.
   /// First offset known to be damaged, and whether reading has come there.
   std::optional<log_offset> damaged_offset;
   int64_t damage_look_ms = 0; ///< When it is looked at again.
   bool stopped_at_damage = false;
+  std::vector<receipt> receipts;
+
   bool committing = false;
   bool committing_urgent = false;
   uint64_t committed_version = 0;

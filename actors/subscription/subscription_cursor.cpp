@@ -3,6 +3,7 @@
 
 // How SUBSCRIPTION keeps its place in the channel durable.
 
+#include "actors/group/target.hpp"
 #include "actors/subscription/subscription.hpp"
 
 #include <algorithm>
@@ -13,6 +14,24 @@
 #include "actors/protocol/error.hpp"
 
 namespace eventd::actors {
+
+void subscription_state::note_receipts(const attempt& sent,
+                                       const std::string& token,
+                                       event_fate fate) {
+  // Beyond that, the oldest member learns from its GROUP that none came.
+  constexpr size_t receipts_max = 16'384;
+  if (fate == event_fate::forgotten)
+    return;
+  if (auto to = group_target_of(sent.url); to && !token.empty())
+    receipts.push_back({sent.step.offset, std::string{to->group}, token});
+  if (receipts.size() > receipts_max)
+    receipts.erase(receipts.begin());
+  if (fate == event_fate::goes_on)
+    return;
+  for (auto& x : receipts)
+    if (x.offset == sent.step.offset)
+      x.version = window.hurry();
+}
 
 void subscription_state::commit_changes(int64_t now) {
   if (window.version() <= committed_version)
@@ -58,6 +77,15 @@ void subscription_state::commit_changes(int64_t now) {
 void subscription_state::on_committed(uint64_t version) {
   committed_version = std::max(committed_version, version);
   window.on_committed(version);
+  std::erase_if(receipts, [&](const receipt& x) {
+    if (x.version == 0 || x.version > version)
+      return false;
+    self
+      ->request(wiring.groups, caf::infinite, atom::call_v,
+                group_request{group_verb::receipt, x.group, x.token})
+      .then([](const group_answer&) {}, [](const caf::error&) {});
+    return true;
+  });
   ready = true;
   report_is_due = true;
   if (seeking && version >= seeking->version) {

@@ -90,6 +90,8 @@ void supervisor_state::start(subscription_child& x) {
   wiring.info = owner->info;
   wiring.replica = wiring_.shards.at(owner->info.shard.value);
   wiring.dispatcher = wiring_.dispatcher;
+  wiring.groups = wiring_.groups;
+  wiring.map = wiring_.map;
   wiring.supervisor = supervisor_self_actor{self_};
   wiring.stats = wiring_.stats;
   wiring.seed = next_seed_++;
@@ -235,9 +237,13 @@ supervisor_state::follow(const subscription_spec& spec) {
   auto known = subscriptions_.find(spec.uid);
   if (known != subscriptions_.end()) {
     auto& x = known->second;
-    x.spec = spec;
+    // Another node only ends a pause. All else comes from this node's table,
+    // so that a URL never meets the secrets that were meant for another.
+    if (spec.is_complete || !x.spec.is_complete)
+      x.spec = spec;
+    x.spec.paused = spec.paused;
     if (x.actor)
-      self_->send(x.actor, atom::configure_v, spec);
+      self_->send(x.actor, atom::configure_v, x.spec);
     return x.actor;
   }
   auto* owner = channel_named(spec.namespace_name + "/" + spec.channel);

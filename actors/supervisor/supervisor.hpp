@@ -17,6 +17,7 @@
 
 #include "actors/cluster/local_actors.hpp"
 #include "actors/cluster/shard_map.hpp"
+#include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
 #include "actors/supervisor/restart_policy.hpp"
@@ -36,6 +37,7 @@ struct supervisor_wiring {
   std::vector<reader_actor> readers; ///< Given out in turn; at least one.
   directory_actor directory;
   dispatcher_actor dispatcher;
+  group_actor groups;
   std::shared_ptr<storage::tail_cache> tail;
   std::shared_ptr<node_stats> stats;
   std::function<int64_t()> wall_ms;

@@ -14,7 +14,7 @@
 #include "runtime/api/protobuf.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/gateway/api/yaml.hpp"
-#include "runtime/gateway/url.hpp"
+#include "runtime/net/url.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {

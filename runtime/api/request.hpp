@@ -50,6 +50,7 @@ struct api_request {
   std::string_view subresource; ///< "events"
   std::string_view namespace_name;
   std::string_view name;
+  std::string_view item;  ///< Of a group: the id of a member or a call.
   std::string_view key;   ///< "namespace/name" of a log or subscription.
   std::string_view path;  ///< As it was sent, without its query.
   std::string_view query; ///< After the question mark, as it was sent.

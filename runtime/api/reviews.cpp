@@ -12,8 +12,6 @@ namespace eventd::runtime {
 
 namespace {
 
-namespace json = boost::json;
-
 using actors::field;
 using actors::schema;
 using actors::value_type;
@@ -81,69 +79,30 @@ constexpr schema token_request{value_type::object, token_request_fields};
 
 } // namespace questions
 
-// -- answers ------------------------------------------------------------------
-
-result<json::object> access_answer() {
-  json::object status{{"allowed", true},
-                      {"reason", "eventd does not check permissions yet"}};
-  return json::object{{"status", status}};
-}
-
-result<json::object> rules_answer() {
-  const json::array all{"*"};
-  const json::object objects{
-    {"verbs", all}, {"apiGroups", all}, {"resources", all}};
-  const json::object paths{{"verbs", all}, {"nonResourceURLs", all}};
-  json::object status{{"resourceRules", json::array{objects}},
-                      {"nonResourceRules", json::array{paths}},
-                      {"incomplete", false}};
-  return json::object{{"status", status}};
-}
-
-/// Kubernetes' names for a user who did not log in.
-result<json::object> subject_answer() {
-  const json::object user{{"username", "system:anonymous"},
-                          {"groups", json::array{"system:unauthenticated"}}};
-  return json::object{{"status", json::object{{"userInfo", user}}}};
-}
-
-result<json::object> token_answer() {
-  return failure{ec::method_not_allowed,
-                 "eventd does not make tokens yet, and needs none: every "
-                 "request is allowed"};
-}
-
-result<json::object> definitions_answer() {
-  return json::object{{"metadata", json::object{{"resourceVersion", "1"}}},
-                      {"items", json::array()}};
-}
-
-// -- the table ----------------------------------------------------------------
-
 constexpr auto review_table = std::to_array<review>({
   {"POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
    questions::authorization, "SelfSubjectAccessReview",
    "Asks whether the user may do one thing.", &questions::access_review,
-   access_answer},
+   review_topic::access},
   {"POST", "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews",
    questions::authorization, "SelfSubjectRulesReview",
    "Asks what the user may do in a namespace.", &questions::rules_review,
-   rules_answer},
+   review_topic::rules},
   {"POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews",
    questions::authentication, "SelfSubjectReview", "Asks who the user is.",
-   &questions::subject_review, subject_answer},
+   &questions::subject_review, review_topic::user},
   // kubectl 1.27 asks for this version.
   {"POST", "/apis/authentication.k8s.io/v1beta1/selfsubjectreviews",
    "authentication.k8s.io/v1beta1", "SelfSubjectReview",
-   "Asks who the user is.", &questions::subject_review, subject_answer},
+   "Asks who the user is.", &questions::subject_review, review_topic::user},
   {"POST", "/api/v1/namespaces/*/serviceaccounts/*/token",
    questions::authentication, "TokenRequest",
    "Makes a token for a ServiceAccount.", &questions::token_request,
-   token_answer},
+   review_topic::token},
   {"GET", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
    "apiextensions.k8s.io/v1", "CustomResourceDefinitionList",
    "A kind that a user has defined. There are none.", nullptr,
-   definitions_answer},
+   review_topic::definitions},
 });
 
 bool fits(std::string_view pattern, std::string_view path) {
@@ -171,17 +130,6 @@ const review* find_review(std::string_view path) {
   const auto* found = std::ranges::find_if(
     review_table, [&](const review& x) { return fits(x.path, path); });
   return found == review_table.end() ? nullptr : found;
-}
-
-result<json::object> answer_review(const review& x, const json::object& asked) {
-  auto members = x.members();
-  if (!members)
-    return members;
-  json::object made{{"apiVersion", x.api_version}, {"kind", x.kind}};
-  made.insert(members->begin(), members->end());
-  // Clients send an empty status along: the one that is there stays.
-  made.insert(asked.begin(), asked.end());
-  return made;
 }
 
 } // namespace eventd::runtime

@@ -6,14 +6,13 @@
 #include <span>
 #include <string_view>
 
-#include <boost/json/object.hpp>
-
 #include "actors/object/schema.hpp"
-#include "storage/model/error.hpp"
 
 /// Questions of Kubernetes clients that are answered at once: who am I, what
 /// may I do? Nothing is stored. Pure; any thread.
 namespace eventd::runtime {
+
+enum class review_topic : uint8_t { access, rules, user, token, definitions };
 
 struct review {
   std::string_view method; ///< The only one: "POST", or "GET" of a list.
@@ -23,19 +22,12 @@ struct review {
   std::string_view about;
   /// Of the question, beside apiVersion, kind and metadata. Null: it has none.
   const actors::schema* fields;
-  /// What the answer has beside the members of the question.
-  result<boost::json::object> (*members)();
+  review_topic topic;
 };
 
 std::span<const review> reviews();
 
 /// The question at this path, which has no query; null: there is none.
 const review* find_review(std::string_view path);
-
-/// The answer to a question: 201 to a POST, 200 to a GET.
-/// @param asked the body; empty: there was none
-/// @errors `ec::method_not_allowed`: not supported yet; the detail says why
-result<boost::json::object> answer_review(const review& x,
-                                          const boost::json::object& asked);
 
 } // namespace eventd::runtime

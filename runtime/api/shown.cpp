@@ -44,6 +44,11 @@ void add_figures(json::object& document, kind_role role,
     if (auto found = figures.subscriptions.find(uid);
         found != figures.subscriptions.end())
       actors::add_figures(object_in(document, "status"), found->second);
+  } else if (role == kind_role::source) {
+    auto uid = std::string{actors::string_at(document, "metadata.uid")};
+    if (auto found = figures.sources.find(uid); found != figures.sources.end())
+      if (auto own = actors::parse_document(found->second))
+        object_in(document, "status")["eventd"] = std::move(*own);
   }
 }
 
@@ -60,7 +65,7 @@ json::object shown(const actors::stored_object& x, std::string_view base_url,
   if (!x.kind)
     return std::move(document);
   document["apiVersion"] = api_version_of(*x.kind, version);
-  if (x.kind->role == kind_role::log
+  if (x.kind->has_log()
       && !actors::string_at(document, "status.address.url").empty())
     object_in(object_in(document, "status"), "address")["url"]
       = object_url(x, base_url);
@@ -71,7 +76,7 @@ json::object shown(const actors::stored_object& x, std::string_view base_url,
 
 std::string object_url(const actors::stored_object& x,
                        std::string_view base_url) {
-  EVENTD_ASSERT(x.kind && x.kind->role == kind_role::log);
+  EVENTD_ASSERT(x.kind && x.kind->has_log());
   std::string made{base_url};
   made.append("/").append(x.namespace_name());
   if (x.kind != &actors::kind_of(kind_role::log))

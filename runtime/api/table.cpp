@@ -95,8 +95,7 @@ std::string text_of(const column& column, const table_view& view,
   append_values(text, document, column.path);
   if (column.is_time)
     return age_of(text, view.now_ms);
-  if (column.path == url_path && !text.empty()
-      && x.kind->role == actors::kind_role::log)
+  if (column.path == url_path && !text.empty() && x.kind->has_log())
     return object_url(x, view.base_url);
   return text;
 }

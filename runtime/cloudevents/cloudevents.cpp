@@ -238,6 +238,13 @@ bool has_attributes(std::span<const field> headers) {
   });
 }
 
+std::span<const field> json_mode_of(std::string_view body) {
+  static constexpr field one{"content-type", "application/cloudevents+json"};
+  static constexpr field list{"content-type",
+                              "application/cloudevents-batch+json"};
+  return {body.starts_with('[') ? &list : &one, 1};
+}
+
 bool says_event(std::span<const field> headers) {
   return has_attributes(headers)
          || std::any_of(headers.begin(), headers.end(), [](const field& x) {

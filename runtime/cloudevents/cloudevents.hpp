@@ -50,6 +50,9 @@ result<uint32_t> append_request(std::string& out,
                                 std::string_view body,
                                 const parse_limits& limits);
 
+/// The fields of a request with this JSON as its body: one event, or a list.
+std::span<const field> json_mode_of(std::string_view body);
+
 /// Whether the fields hold an event's attributes (the binary mode).
 bool has_attributes(std::span<const field> headers);
 

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -26,6 +27,34 @@ public:
   void string(std::string_view name, std::string_view value);
   void raw(std::string_view name, std::string_view json);
   void base64(std::string_view name, std::string_view bytes);
+
+  void number(std::string_view name, uint64_t x) {
+    raw(name, std::to_string(x));
+  }
+
+  /// Begins a member that is an object. Close it before you go on.
+  json_object_writer object(std::string_view key) {
+    name(key);
+    return json_object_writer{out_};
+  }
+
+  /// A list with an object for each item, which `write(object, item)` fills.
+  void objects(std::string_view key, const auto& items, auto write) {
+    raw(key, "[");
+    for (const auto& item : items) {
+      if (out_.back() != '[')
+        out_.push_back(',');
+      json_object_writer one{out_};
+      write(one, item);
+      one.close();
+    }
+    out_.push_back(']');
+  }
+
+  /// Ends the object with the members of another, which has at least one.
+  void close_with(std::string_view object) {
+    out_.append(first_ ? "" : ",").append(object.substr(1));
+  }
 
   /// Ends the object.
   void close() { out_.push_back('}'); }

@@ -77,11 +77,6 @@ constexpr std::string_view trimmed(std::string_view x) {
 /// `x` in lower case, in `memory` where that differs.
 std::string_view lowered(std::string_view x, arena& memory);
 
-/// True where `x` may be the value of a CloudEvents String: no control (C0,
-/// DEL, C1) and no noncharacter. CloudEvents 1.0.2, type system.
-/// @pre `is_utf8(x)`
-bool is_clean_string(std::string_view x);
-
 /// True where an HTTP field value may hold `x`: no control character.
 bool is_field_value(std::string_view x);
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/text/utf8.hpp"
 #include "runtime/cloudevents/media_type.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "storage/model/calendar.hpp"
@@ -116,7 +117,7 @@ const char* name_problem(spec_version version, std::string_view name) {
 }
 
 const char* value_problem(spec_version version, const attribute_view& x) {
-  if (!is_clean_string(x.value))
+  if (!actors::is_clean_string(x.value))
     return "holds a control character or noncharacter";
   if (!is_named(x.name))
     return nullptr;

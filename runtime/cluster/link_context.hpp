@@ -12,7 +12,7 @@
 
 #include "runtime/cluster/transport.hpp"
 #include "runtime/cluster/trouble_log.hpp"
-#include "runtime/gateway/net.hpp"
+#include "runtime/net/net.hpp"
 
 namespace eventd::runtime {
 

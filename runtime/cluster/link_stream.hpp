@@ -14,8 +14,8 @@
 #include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/stream.hpp>
 
-#include "runtime/gateway/deadline.hpp"
-#include "runtime/gateway/net.hpp"
+#include "runtime/net/deadline.hpp"
+#include "runtime/net/net.hpp"
 
 namespace eventd::runtime {
 

@@ -41,6 +41,10 @@ void add_options(CLI::App& app, config& x) {
   app.add_option("--listen", x.listen, "HOST:PORT of the HTTP gateway")
     ->envname("EVENTD_LISTEN")
     ->capture_default_str();
+  app
+    .add_option("--plain-listen", x.plain_listen,
+                "HOST:PORT on loopback for plain HTTP, beside TLS")
+    ->envname("EVENTD_PLAIN_LISTEN");
   app.add_option("--data-dir", x.data_dir, "Where the log is kept")
     ->envname("EVENTD_DATA_DIR")
     ->capture_default_str();
@@ -56,7 +60,7 @@ void add_options(CLI::App& app, config& x) {
     ->capture_default_str();
   app
     .add_flag("--insecure", x.insecure,
-              "Allow an address beyond loopback, without authentication")
+              "Let everybody do everything, even beyond loopback")
     ->envname("EVENTD_INSECURE");
   app
     .add_option("--shards", x.shards,
@@ -68,6 +72,7 @@ void add_options(CLI::App& app, config& x) {
     ->envname("EVENTD_IO_THREADS")
     ->check(CLI::Range(1u, 64u))
     ->capture_default_str();
+  add_access_options(app, x.access);
 }
 
 /// Takes the file's values for all that neither flag nor environment set.
@@ -121,41 +126,59 @@ result<void> read_file(CLI::App& app, const std::string& path) {
   return {};
 }
 
-/// Splits "HOST:PORT", "[IPv6]:PORT", and decides whether it is allowed.
-result<void> check_listen(config& x) {
-  auto colon = x.listen.rfind(':');
+/// Splits "HOST:PORT" or "[IPv6]:PORT".
+/// @returns whether it is on loopback
+result<bool> read_listen(const std::string& flag, const std::string& text,
+                         std::string& host, uint16_t& port) {
+  auto is_not = [&](const std::string& part, const char* what) {
+    return bad_setting("--" + flag + ": '" + part + "' is not " + what, flag);
+  };
+  auto colon = text.rfind(':');
   if (colon == std::string::npos || colon == 0)
-    return bad_setting("--listen: '" + x.listen + "' is not HOST:PORT",
-                       "listen");
-  x.host = x.listen.substr(0, colon);
-  if (x.host.front() == '[' && x.host.back() == ']')
-    x.host = x.host.substr(1, x.host.size() - 2);
-  auto digits = x.listen.substr(colon + 1);
+    return is_not(text, "HOST:PORT");
+  host = text.substr(0, colon);
+  if (host.front() == '[' && host.back() == ']')
+    host = host.substr(1, host.size() - 2);
+  auto digits = text.substr(colon + 1);
   auto [end, error]
-    = std::from_chars(digits.data(), digits.data() + digits.size(), x.port);
+    = std::from_chars(digits.data(), digits.data() + digits.size(), port);
   if (error != std::errc{} || end != digits.data() + digits.size())
-    return bad_setting("--listen: '" + digits + "' is not a port (0 to 65535)",
-                       "listen");
-  if (x.host == "localhost")
-    x.host = "127.0.0.1";
+    return is_not(digits, "a port (0 to 65535)");
+  if (host == "localhost")
+    host = "127.0.0.1";
   boost::system::error_code code;
-  auto address = boost::asio::ip::make_address(x.host, code);
+  auto address = boost::asio::ip::make_address(host, code);
   if (code)
-    return bad_setting("--listen: '" + x.host + "' is not an IP address",
-                       "listen");
-  if (!address.is_loopback() && !x.insecure)
-    return bad_setting(
-      "--listen: " + x.host
-        + " is not a loopback address; eventd has no authentication "
-          "yet, so this needs --insecure",
-      "listen");
+    return is_not(host, "an IP address");
+  return address.is_loopback();
+}
+
+result<void> check_listen(config& x) {
+  auto is_local = read_listen("listen", x.listen, x.host, x.port);
+  auto ok = is_local ? check_access(x.access, *is_local, x.insecure)
+                     : is_local.error();
+  if (!ok || x.plain_listen.empty())
+    return ok;
+  is_local
+    = read_listen("plain-listen", x.plain_listen, x.plain_host, x.plain_port);
+  if (!is_local)
+    return is_local.error();
+  if (!x.access.tls)
+    return bad_setting("--plain-listen: needs --tls or --tls-cert; without "
+                       "them, --listen is plain",
+                       "plain-listen");
+  if (!*is_local && !x.insecure)
+    return bad_setting("--plain-listen: must be a loopback address, or tokens "
+                       "would cross the network in plain text",
+                       "plain-listen");
   return {};
 }
 
 /// Whether a variable of our prefix is for somebody else, or from somebody
 /// else: Kubernetes tells every pod where the Service "eventd" is.
 bool is_for_others(std::string_view name) {
-  if (name == "EVENTD_SERVER" || name.starts_with("EVENTD_LOG_")
+  if (name == "EVENTD_SERVER" || name == "EVENTD_TOKEN_FILE"
+      || name == "EVENTD_CA" || name.starts_with("EVENTD_LOG_")
       || name == "EVENTD_BIN_DIR" || name == "EVENTD_WITHOUT_ROOT")
     return true;
   constexpr std::string_view port = "_PORT";
@@ -203,6 +226,9 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   add_web_options(app, x.settings.web);
   std::vector<std::string> services;
   add_service_options(app, services);
+  add_source_options(app, x.settings.sources);
+  proxy_flags proxy;
+  add_proxy_options(app, proxy);
   cluster_flags cluster;
   add_cluster_options(app, cluster);
   app.add_flag("--version", version, "Print versions and end");
@@ -230,6 +256,12 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
     return done.error();
   if (auto done = check_web(x.settings.web); !done)
     return done.error();
+  if (auto done = check_source_config(x.settings.sources); !done)
+    return done.error();
+  auto through = check_proxy(proxy);
+  if (!through)
+    return through.error();
+  x.settings.proxy = std::move(*through);
   auto places = check_services(services);
   if (!places)
     return places.error();

@@ -7,9 +7,12 @@
 #include <optional>
 #include <string>
 
+#include "runtime/config/access_config.hpp"
 #include "runtime/config/cluster_config.hpp"
 #include "runtime/config/gateway_limits.hpp"
+#include "runtime/config/proxy_config.hpp"
 #include "runtime/config/service_config.hpp"
+#include "runtime/config/source_config.hpp"
 #include "runtime/config/web_config.hpp"
 #include "storage/model/error.hpp"
 
@@ -19,18 +22,24 @@ namespace eventd::runtime {
 /// (`EVENTD_…`), which beats the file, which beats the default.
 struct config {
   std::string listen = "127.0.0.1:8080";
+  std::string plain_listen; ///< Beside a `listen` with TLS.
   std::string data_dir = "./eventd-data";
   std::string log_level = "info";  ///< trace debug info warn error
   std::string log_format = "text"; ///< text json
-  bool insecure = false;           ///< Allows a listener beyond loopback.
+  bool insecure = false;           ///< Lets everybody in, from anywhere.
   std::optional<uint32_t> shards;  ///< Fixed when the data is made.
   gateway_limits bounds;
   web_config web;
+  access_config access;
+  proxy_config proxy;           ///< For requests that this node makes.
   actors::service_map services; ///< The same on all nodes.
+  source_config sources;
   uint32_t io_threads = 1;
-  // From `listen`:
+  // From `listen` and `plain_listen`:
   std::string host;
   uint16_t port = 0;
+  std::string plain_host = "127.0.0.1";
+  uint16_t plain_port = 0;
   std::optional<cluster_config> cluster; ///< None: a node of its own.
 };
 

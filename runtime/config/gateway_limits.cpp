@@ -75,6 +75,11 @@ void add_gateway_options(CLI::App& app, gateway_limits& x) {
           "Seconds that a request header may take", unit::seconds},
          {"body-bytes-per-second-min", x.body_bytes_per_s_min, 1, kib * kib,
           "A body that is slower over any 10 seconds is cut", unit::bytes},
+         {"identity-requests-per-second", x.identity_requests_per_s, 0,
+          10'000'000, "Of one user at this node; 0: no limit"},
+         {"identity-bytes-per-second", x.identity_bytes_per_s, 0,
+          16 * kib * kib * kib, "The same for the bytes that a user sends",
+          unit::bytes},
          {"idle-timeout", x.idle_timeout_s, 1, 3'600,
           "Seconds until a connection without a request is closed",
           unit::seconds}})

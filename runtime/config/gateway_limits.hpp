@@ -36,6 +36,8 @@ struct gateway_limits {
   uint64_t header_timeout_s = limits::header_timeout_s;
   uint64_t body_bytes_per_s_min = limits::body_bytes_per_s_min;
   uint64_t idle_timeout_s = limits::idle_timeout_s;
+  uint64_t identity_requests_per_s = 0; ///< 0: no limit.
+  uint64_t identity_bytes_per_s = 0;
 };
 
 /// Adds `--header-bytes-max` and its kin, which write into `x` and check their

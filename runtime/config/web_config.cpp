@@ -72,10 +72,9 @@ void add_web_options(CLI::App& app, web_config& x) {
       "of a proxy in front of it, or a host name")
     ->envname("EVENTD_PUBLIC_URL");
   app
-    .add_option(
-      "--allow-origin", x.origins,
-      "Web pages of this URL may publish, read and change everything; "
-      "may be repeated, or be a list with commas")
+    .add_option("--allow-origin", x.origins,
+                "Web pages of this URL may use this node, like any program; "
+                "may be repeated, or be a list with commas")
     ->envname("EVENTD_ALLOW_ORIGIN")
     ->delimiter(',')
     ->allow_extra_args(false);

@@ -12,7 +12,7 @@
 
 #include "actors/protocol/interfaces.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
-#include "runtime/gateway/net.hpp"
+#include "runtime/net/net.hpp"
 
 namespace eventd::runtime {
 

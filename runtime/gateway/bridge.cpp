@@ -3,10 +3,8 @@
 
 #include "runtime/gateway/bridge.hpp"
 
-#include <caf/actor_config.hpp>
 #include <caf/error.hpp>
 #include <caf/exit_reason.hpp>
-#include <caf/make_actor.hpp>
 
 #include "actors/protocol/error.hpp"
 #include "storage/model/limits.hpp"
@@ -20,33 +18,7 @@ constexpr unsigned place_bits = 24;
 constexpr uint64_t place_mask = (uint64_t{1} << place_bits) - 1;
 static_assert(limits::bridge_asks_max < place_mask);
 
-failure closing() {
-  return {ec::shutting_down, "the node is shutting down"};
-}
-
 } // namespace
-
-// -- delivery_promise ---------------------------------------------------------
-
-delivery_promise::delivery_promise(caf::strong_actor_ptr self,
-                                   caf::strong_actor_ptr asker,
-                                   caf::message_id mid)
-  : self_(std::move(self)), asker_(std::move(asker)), mid_(mid) {}
-
-delivery_promise::~delivery_promise() {
-  answer(closing());
-}
-
-void delivery_promise::answer(result<actors::delivery_outcome> outcome) {
-  auto asker = std::exchange(asker_, nullptr);
-  if (!asker || !mid_.is_request())
-    return;
-  auto* to = caf::actor_cast<caf::abstract_actor*>(asker);
-  if (outcome)
-    to->eq_impl(mid_.response_id(), self_, nullptr, std::move(*outcome));
-  else
-    to->eq_impl(mid_.response_id(), self_, nullptr, to_caf(outcome.error()));
-}
 
 // -- bridge_actor -------------------------------------------------------------
 
@@ -61,44 +33,7 @@ std::optional<failure> failure_in(const caf::type_erased_tuple& answer) {
 
 bridge_actor::bridge_actor(caf::actor_config& config, net::io_context& context,
                            bridge_roles& roles)
-  : caf::monitorable_actor(config), context_(context), roles_(roles) {}
-
-void bridge_actor::enqueue(caf::mailbox_element_ptr what,
-                           caf::execution_unit*) {
-  {
-    std::lock_guard guard{inbox_mutex_};
-    if (open_) {
-      inbox_.push_back(std::move(what));
-      if (scheduled_)
-        return;
-      scheduled_ = true;
-      // Posted under the lock: `close` can not come between, so the context
-      // still lives.
-      net::post(context_,
-                [this, alive = caf::strong_actor_ptr{ctrl()}] { drain(); });
-      return;
-    }
-  }
-  refuse(*what);
-}
-
-/// CAF's own bounce would say that the receiver died, which a SUBSCRIPTION
-/// must not take for an attempt that was made.
-void bridge_actor::refuse(caf::mailbox_element& what) {
-  delivery_promise{caf::strong_actor_ptr{ctrl()}, std::move(what.sender),
-                   what.mid};
-}
-
-void bridge_actor::drain() {
-  {
-    std::lock_guard guard{inbox_mutex_};
-    scheduled_ = false;
-    std::swap(inbox_, batch_);
-  }
-  for (auto& what : batch_)
-    handle(*what);
-  batch_.clear();
-}
+  : io_actor(config, context), roles_(roles) {}
 
 void bridge_actor::handle(caf::mailbox_element& what) {
   if (what.mid.is_response())
@@ -106,8 +41,7 @@ void bridge_actor::handle(caf::mailbox_element& what) {
   auto& content = what.content();
   if (content
         .match_elements<actors::atom::deliver, actors::delivery_request>()) {
-    delivery_promise promise{caf::strong_actor_ptr{ctrl()},
-                             std::move(what.sender), what.mid};
+    delivery_promise promise{strong(), std::move(what.sender), what.mid};
     if (!closed_)
       roles_.on_deliver(content.move_if_unshared<actors::delivery_request>(1),
                         std::move(promise));
@@ -143,7 +77,7 @@ std::optional<caf::message_id>
 bridge_actor::expect(std::unique_ptr<pending_ask>& who, uint64_t timeout_s,
                      bool is_wait, failure& why) {
   if (closed_ || (is_wait && waits_interrupted_)) {
-    why = closing();
+    why = node_stops();
     return std::nullopt;
   }
   if (free_slots_.empty()) {
@@ -176,45 +110,26 @@ void bridge_actor::interrupt_waits() {
   waits_interrupted_ = true;
   for (size_t i = 0; i < slots_.size(); ++i)
     if (slots_[i].who && slots_[i].is_wait)
-      release(i)->fail(closing());
+      release(i)->fail(node_stops());
 }
 
 void bridge_actor::close() {
   if (closed_)
     return;
   closed_ = true;
-  std::vector<caf::mailbox_element_ptr> left;
-  {
-    std::lock_guard guard{inbox_mutex_};
-    open_ = false;
-    left.swap(inbox_);
-  }
-  for (auto& what : left)
-    refuse(*what);
+  close_inbox();
   for (size_t i = 0; i < slots_.size(); ++i)
     if (slots_[i].who)
-      release(i)->fail(closing());
+      release(i)->fail(node_stops());
   cleanup(caf::exit_reason::normal, nullptr);
 }
 
 // -- bridge -------------------------------------------------------------------
 
-namespace {
-
-caf::strong_actor_ptr make_bridge_actor(caf::actor_system& system,
-                                        net::io_context& context,
-                                        bridge_roles& roles) {
-  caf::actor_config config;
-  // Not counted as running: the gateway ends it, not `~actor_system`.
-  return caf::make_actor<bridge_actor, caf::strong_actor_ptr>(
-    system.next_actor_id(), system.node(), &system, config, context, roles);
-}
-
-} // namespace
-
 bridge::bridge(caf::actor_system& system, net::io_context& context,
                bridge_roles& roles)
-  : actor_(make_bridge_actor(system, context, roles), context.get_executor()) {}
+  : actor_(make_io_actor<bridge_actor>(system, context, roles),
+           context.get_executor()) {}
 
 uint64_t bridge::limits_timeout_s() {
   return limits::ask_timeout_s;

@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <tuple>
@@ -18,32 +17,17 @@
 #include <caf/actor_system.hpp>
 #include <caf/detail/type_list.hpp>
 #include <caf/mailbox_element.hpp>
-#include <caf/monitorable_actor.hpp>
 #include <caf/response_type.hpp>
 #include <caf/unit.hpp>
 
 #include "actors/protocol/interfaces.hpp"
-#include "runtime/gateway/net.hpp"
+#include "runtime/net/io_actor.hpp"
+#include "runtime/net/net.hpp"
 
 namespace eventd::runtime {
 
-/// Where the outcome of one attempt is answered, once, from any thread. One
-/// that goes without an answer answers `ec::shutting_down`.
-class delivery_promise {
-public:
-  delivery_promise(caf::strong_actor_ptr self, caf::strong_actor_ptr asker,
-                   caf::message_id mid);
-  delivery_promise(delivery_promise&&) = default;
-  delivery_promise& operator=(delivery_promise&&) = delete;
-  ~delivery_promise();
-
-  void answer(result<actors::delivery_outcome> outcome);
-
-private:
-  caf::strong_actor_ptr self_;
-  caf::strong_actor_ptr asker_; ///< Null once answered or moved from.
-  caf::message_id mid_;
-};
+/// Where the outcome of one attempt is answered.
+using delivery_promise = io_promise<actors::delivery_outcome>;
 
 /// What a bridge does with messages that are no answers. Called on its I/O
 /// thread only; must not block.
@@ -70,20 +54,14 @@ public:
 /// The answer to a request as one of our failures, if it is an error.
 std::optional<failure> failure_in(const caf::type_erased_tuple& answer);
 
-/// The actor by which one I/O context meets all others: CAF threads put
-/// messages in, one posted handler takes out all that came together. Plays
+/// The actor through which coroutines of one I/O context ask all others. Plays
 /// DISPATCHER and ROUTE WATCHER.
-/// Threads: `enqueue` any; all else the I/O thread.
-class bridge_actor : public caf::monitorable_actor {
+class bridge_actor final : public io_actor {
 public:
   bridge_actor(caf::actor_config& config, net::io_context& context,
                bridge_roles& roles);
 
   const char* name() const override { return "eventd.bridge"; }
-
-  using caf::abstract_actor::enqueue;
-  void enqueue(caf::mailbox_element_ptr what,
-               caf::execution_unit* host) override;
 
   /// Keeps `who` until its answer comes. Past `limits::bridge_asks_max` or
   /// after `close` it fails at once and there is no id.
@@ -104,25 +82,16 @@ private:
     bool is_wait = false;
   };
 
-  void refuse(caf::mailbox_element& what);
-  void drain();
-  void handle(caf::mailbox_element& what);
+  void handle(caf::mailbox_element& what) override;
   void handle_answer(caf::mailbox_element& what);
   std::unique_ptr<pending_ask> release(size_t index);
 
-  net::io_context& context_;
   bridge_roles& roles_;
   std::vector<slot> slots_;
   std::vector<uint32_t> free_slots_;
   uint64_t sweeps_ = 0;
   bool waits_interrupted_ = false;
   bool closed_ = false;
-
-  std::mutex inbox_mutex_;
-  std::vector<caf::mailbox_element_ptr> inbox_; ///< Guarded by the mutex.
-  std::vector<caf::mailbox_element_ptr> batch_; ///< What `drain` works on.
-  bool scheduled_ = false;                      ///< Guarded: a drain is posted.
-  bool open_ = true; ///< Guarded: the context still takes handlers.
 };
 
 /// Holds one bridge actor and asks through it.

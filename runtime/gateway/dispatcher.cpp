@@ -13,7 +13,7 @@
 #include "runtime/gateway/outgoing.hpp"
 #include "runtime/gateway/owner.hpp"
 #include "runtime/gateway/router.hpp"
-#include "runtime/gateway/url.hpp"
+#include "runtime/net/url.hpp"
 
 namespace eventd::runtime {
 
@@ -21,6 +21,12 @@ namespace {
 
 /// Targets that are known. Past it: only those with an attempt on the wire.
 constexpr size_t targets_max = 1'024;
+
+/// A subscription's status goes on with "from URL".
+failure unsent(failure why) {
+  why.detail += "; so there is no answer";
+  return why;
+}
 
 bool is_root(std::string_view target) {
   return target.substr(0, target.find('?')) == "/";
@@ -31,8 +37,8 @@ bool is_root(std::string_view target) {
 dispatcher::dispatcher(net::io_context& context, gateway_shared& shared,
                        bridge& asks, route_table& routes)
   : context_(context), shared_(shared), asks_(asks), routes_(routes),
-    client_(context, shared.answers,
-            shared.options.bounds.idle_connections_max) {}
+    client_(context, shared.answers, shared.options.bounds.idle_connections_max,
+            {}, shared.options.proxy, shared.authority.targets()) {}
 
 void dispatcher::deliver(actors::delivery_request request,
                          delivery_promise promise) {
@@ -45,7 +51,7 @@ void dispatcher::deliver(actors::delivery_request request,
   if (request.event.size() != 1)
     return promise.answer(
       failure{ec::internal, "a delivery holds exactly one event"});
-  auto to = target_of(request.target);
+  auto to = target_of(request);
   if (!to)
     return promise.answer(outcome_of(to.error()));
   share took{*to, request.event[0].record().size()};
@@ -103,25 +109,41 @@ void dispatcher::end(const share& took) {
   auto& to = *took.to;
   to.bytes -= took.bytes;
   if (--to.attempts == 0 && targets_.size() > targets_max)
-    targets_.erase(to.text);
+    targets_.erase(to.key);
   shared_.delivered.give_back(took.bytes);
   --running_;
   --shared_.deliveries;
   shared_.one_ended();
 }
 
+result<std::shared_ptr<dispatcher::target>>
+dispatcher::target_of(const actors::delivery_request& request) {
+  if (!request.ca || request.ca->empty())
+    return target_of(request.target, request.target, {});
+  return target_of(request.target + '\n' + *request.ca, request.target,
+                   *request.ca);
+}
+
 /// A few URLs are used over and over.
 result<std::shared_ptr<dispatcher::target>>
-dispatcher::target_of(const std::string& text) {
-  if (auto found = targets_.find(text); found != targets_.end())
+dispatcher::target_of(const std::string& key, const std::string& url_text,
+                      const std::string& ca) {
+  if (auto found = targets_.find(key); found != targets_.end())
     return found->second;
-  auto url = parse_http_url(without_address(text, shared_.own_urls));
+  auto url = parse_http_url(without_address(url_text, shared_.own_urls));
   if (!url)
     return url.error();
   if (targets_.size() >= targets_max)
     std::erase_if(targets_,
                   [](const auto& x) { return x.second->attempts == 0; });
-  return targets_[text] = std::make_shared<target>(text, std::move(*url));
+  auto made = std::make_shared<target>(key, std::move(*url));
+  if (!ca.empty()) {
+    actors::http_trust trust;
+    trust.ca = ca;
+    trust.also_system = true;
+    made->trust = std::make_shared<const actors::http_trust>(std::move(trust));
+  }
+  return targets_[key] = std::move(made);
 }
 
 task<result<actors::delivery_outcome>>
@@ -135,10 +157,17 @@ dispatcher::attempt(const actors::delivery_request& request, target& to) {
       failure{ec::not_found,
               "a channel takes events at / only, not at " + url.target}});
   }
-  auto text = build_delivery(request, url);
+  result<delivery_proof> proof;
+  if (!request.secrets.empty())
+    proof = co_await proofs_.find(request);
+  if (!proof && is_retryable(proof.error()))
+    co_return proof.error();
+  if (!proof)
+    co_return outcome_of(unsent(proof.error()));
+  auto text = build_delivery(request, url, *proof);
   auto timeout_ms = std::max<int64_t>(request.timeout_ms, 1);
-  auto answer
-    = co_await client_.exchange(url, std::move(text), timeout_ms, to.answers);
+  auto answer = co_await client_.exchange(url, std::move(text), timeout_ms,
+                                          to.answers, to.trust);
   if (answer)
     co_return outcome_of(**answer, shared_.options.wall_ms());
   // Cut by ourselves: the event is delivered by the next start, and this
@@ -148,16 +177,25 @@ dispatcher::attempt(const actors::delivery_request& request, target& to) {
   // Others may be to blame: it is made again, and not counted either.
   if (answer.error() == ec::overloaded)
     co_return answer.error();
+  if (answer.error() == ec::forbidden)
+    co_return outcome_of(unsent(answer.error()));
   co_return outcome_of(answer.error());
 }
 
 task<result<actors::delivery_outcome>>
 dispatcher::append(const actors::delivery_request& request,
                    const std::string& channel) {
+  auto allowed
+    = shared_.authority.check_delivery(request.namespace_name, channel);
+  if (!allowed && is_retryable(allowed.error()))
+    co_return allowed.error();
+  // Like a server that is away, so that events wait until a role is bound.
+  if (!allowed)
+    co_return outcome_of(unsent(allowed.error()));
   if (!shared_.serving)
     co_return failure{ec::overloaded,
                       "the node does not know its channels yet"};
-  auto event = event_to_store(request);
+  auto event = event_to_store(request, channel);
   if (!event)
     co_return outcome_of(result<actors::append_result>{event.error()});
   auto stored = co_await ask_channel<actors::append_result>(

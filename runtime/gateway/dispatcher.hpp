@@ -10,9 +10,10 @@
 #include <vector>
 
 #include "runtime/gateway/bridge.hpp"
-#include "runtime/gateway/client.hpp"
+#include "runtime/gateway/delivery_proofs.hpp"
 #include "runtime/gateway/routes.hpp"
 #include "runtime/gateway/wiring.hpp"
+#include "runtime/net/client.hpp"
 
 namespace eventd::runtime {
 
@@ -33,17 +34,21 @@ public:
   void deliver(actors::delivery_request request, delivery_promise promise);
 
   /// Call once a second.
-  void sweep() { client_.sweep(); }
+  void sweep() {
+    client_.sweep();
+    proofs_.forget();
+  }
 
   /// Cuts what is on its way; those attempts count as not made.
   void close() { client_.close(); }
 
 private:
   struct target {
-    target(std::string t, http_url u) : text(std::move(t)), url(std::move(u)) {}
+    target(std::string k, http_url u) : key(std::move(k)), url(std::move(u)) {}
 
-    std::string text;
+    std::string key; ///< Of `targets_`.
     http_url url;
+    std::shared_ptr<const actors::http_trust> trust; ///< Null: the system's.
     size_t bytes = 0; ///< Of events on the wire to it.
     size_t attempts = 0;
     byte_budget answers{limits::target_answers_bytes_max};
@@ -67,7 +72,11 @@ private:
   task<result<actors::delivery_outcome>>
   append(const actors::delivery_request& request, const std::string& channel);
 
-  result<std::shared_ptr<target>> target_of(const std::string& text);
+  result<std::shared_ptr<target>>
+  target_of(const actors::delivery_request& request);
+  result<std::shared_ptr<target>> target_of(const std::string& key,
+                                            const std::string& url,
+                                            const std::string& ca);
   result<void> admit(const share& x);
   size_t target_attempts_max() const;
   void answer_all();
@@ -78,8 +87,10 @@ private:
   bridge& asks_;
   route_table& routes_;
   client client_;
+  delivery_proofs proofs_{shared_, asks_};
   size_t running_ = 0;
   std::vector<ended> ended_; ///< Of this turn of the I/O thread.
+  /// By URL, and by the CA certificates of the request if it has some.
   std::unordered_map<std::string, std::shared_ptr<target>> targets_;
 };
 

@@ -8,8 +8,8 @@
 
 #include "runtime/cloudevents/cloudevents.hpp"
 #include "runtime/cloudevents/text.hpp"
-#include "runtime/gateway/framing_guard.hpp"
 #include "runtime/gateway/problem.hpp"
+#include "runtime/net/framing_guard.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::runtime {
@@ -134,6 +134,16 @@ void append_start(std::string& out, incarnation epoch, log_offset next,
   if (as_event)
     out += "event: start\ndata:\n";
   out += '\n';
+}
+
+void append_sse(std::string& out, std::string_view id, std::string_view name,
+                std::string_view json) {
+  out.append("id: ").append(id);
+  if (!name.empty())
+    out.append("\nevent: ").append(name);
+  auto begin = out.append("\ndata: ").size();
+  join_lines(out.append(json), begin);
+  out += "\n\n";
 }
 
 void append_retry(std::string& out, unsigned wait_s) {

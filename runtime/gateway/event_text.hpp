@@ -39,6 +39,10 @@ void append_events(std::string& out, read_format format,
 void append_start(std::string& out, incarnation epoch, log_offset next,
                   bool as_event);
 
+/// Appends one server-sent event with JSON as its data. `name` may be empty.
+void append_sse(std::string& out, std::string_view id, std::string_view name,
+                std::string_view json);
+
 /// Appends what tells an EventSource how long to wait until it connects again.
 void append_retry(std::string& out, unsigned wait_s);
 

@@ -9,6 +9,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "runtime/gateway/access_keeper.hpp"
 #include "runtime/gateway/listener.hpp"
 #include "runtime/gateway/page_guard.hpp"
 #include "runtime/gateway/worker.hpp"
@@ -30,25 +31,66 @@ result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
   EVENTD_ASSERT(options.stats && options.wall_ms && options.mono_us);
   auto n_workers = std::max(options.io_threads, 1U);
   std::unique_ptr<gateway> self{new gateway(std::move(options))};
+  if (auto ok = self->open_checks(); !ok)
+    return ok.error();
   std::vector<io_worker*> peers;
   for (unsigned i = 0; i < n_workers; ++i) {
     self->workers_.push_back(
       std::make_unique<io_worker>(system, self->shared_));
     peers.push_back(self->workers_.back().get());
   }
-  self->listener_ = std::make_unique<listener>(peers[0]->context());
-  const auto& bound = self->shared_.options;
-  if (auto ok = self->listener_->open(bound.host, bound.port); !ok)
+  const auto& x = self->shared_.options;
+  auto ok = self->bind(x.host, x.port, x.access.tls);
+  if (ok && x.access.tls)
+    ok = self->bind(x.plain_host, x.plain_port, false);
+  if (ok && (x.access.tls || x.access.checks_callers)) {
+    self->keeper_ = std::make_unique<access_keeper>(*peers[0]);
+    self->shared_.keeper = self->keeper_.get();
+    ok = self->keeper_->open();
+  }
+  if (!ok)
     return ok.error();
-  auto& own_urls = self->shared_.own_urls;
-  own_urls = origins_of(self->listener_->here());
-  if (!bound.web.public_url.empty())
-    own_urls.push_back(bound.web.public_url);
+  if (!x.web.public_url.empty())
+    self->shared_.own_urls.push_back(x.web.public_url);
   for (auto* worker : peers)
     worker->set_peers(peers);
   for (auto* worker : peers)
     self->threads_.emplace_back([worker] { worker->run(); });
   return self;
+}
+
+/// Comes before the workers, whose clients use the guard.
+result<void> gateway::open_checks() {
+  const auto& x = shared_.options.access;
+  auto allowed = read_host_patterns("allow-target", x.targets);
+  if (!allowed)
+    return allowed.error();
+  if (x.checks_targets)
+    shared_.authority.guard_targets(std::move(*allowed));
+  if (!x.checks_callers && !x.checks_targets && x.audit_dir.empty())
+    return {};
+  return shared_.authority.audit.open(
+    x.audit_dir.empty() ? shared_.options.data_dir + "/audit" : x.audit_dir);
+}
+
+result<void> gateway::bind(const std::string& host, uint16_t port,
+                           bool is_tls) {
+  auto made = std::make_unique<listener>(workers_[0]->context(), is_tls);
+  if (auto ok = made->open(host, port); !ok)
+    return ok;
+  for (auto& url : origins_of(made->here(), is_tls))
+    shared_.own_urls.push_back(std::move(url));
+  listeners_.push_back(std::move(made));
+  return {};
+}
+
+void gateway::close_doors() {
+  net::post(workers_[0]->context(), [this] {
+    for (auto& x : listeners_)
+      x->close();
+    if (keeper_)
+      keeper_->close();
+  });
 }
 
 gateway::~gateway() {
@@ -68,6 +110,8 @@ void gateway::serve(gateway_wiring wiring) {
   shared_.serving = true;
   for (auto& worker : workers_)
     worker->watch_routes();
+  if (keeper_)
+    keeper_->start(port());
   listen();
 }
 
@@ -78,7 +122,8 @@ void gateway::listen() {
   for (auto& worker : workers_)
     workers.push_back(worker.get());
   net::post(workers_[0]->context(), [this, workers = std::move(workers)] {
-    listener_->start(workers);
+    for (auto& x : listeners_)
+      x->start(workers);
   });
 }
 
@@ -87,7 +132,15 @@ actors::dispatcher_actor gateway::dispatcher() const {
 }
 
 uint16_t gateway::port() const {
-  return listener_->here().port();
+  return listeners_.front()->here().port();
+}
+
+uint16_t gateway::plain_port() const {
+  return listeners_.back()->here().port();
+}
+
+std::shared_ptr<const actors::local_tokens> gateway::tokens() const {
+  return keeper_ ? keeper_->tokens() : nullptr;
 }
 
 bool gateway::wait_until_quiet(std::chrono::milliseconds patience) {
@@ -98,7 +151,7 @@ bool gateway::wait_until_quiet(std::chrono::milliseconds patience) {
 
 bool gateway::drain(std::chrono::milliseconds patience) {
   shared_.draining = true;
-  net::post(workers_[0]->context(), [this] { listener_->close(); });
+  close_doors();
   for (auto& worker : workers_)
     net::post(worker->context(), [x = worker.get()] { x->drain(); });
   return wait_until_quiet(patience);
@@ -120,7 +173,7 @@ void gateway::stop() {
     return;
   shared_.draining = true;
   shared_.stopping = true;
-  net::post(workers_[0]->context(), [this] { listener_->close(); });
+  close_doors();
   for (auto& worker : workers_)
     net::post(worker->context(), [x = worker.get()] { x->stop(); });
   wait_until_quiet(stop_patience);

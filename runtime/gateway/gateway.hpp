@@ -14,6 +14,10 @@
 
 #include "runtime/gateway/wiring.hpp"
 
+namespace eventd::actors {
+class local_tokens;
+}
+
 namespace eventd::runtime {
 
 class io_worker;
@@ -26,7 +30,7 @@ class gateway {
 public:
   /// Binds the address and starts the I/O threads. Deliveries can be made from
   /// now on; connections wait until `serve`.
-  /// @errors `ec::address_in_use`: nothing was started
+  /// @errors `ec::address_in_use`, `ec::invalid_config`: nothing was started
   static result<std::unique_ptr<gateway>> start(caf::actor_system& system,
                                                 gateway_options options);
 
@@ -45,6 +49,12 @@ public:
 
   /// The port that was bound.
   uint16_t port() const;
+  /// The one for plain HTTP; the same if there is no TLS.
+  uint16_t plain_port() const;
+
+  const access::authority& authority() const { return shared_.authority; }
+  /// What sources show at that port; null: they need nothing.
+  std::shared_ptr<const actors::local_tokens> tokens() const;
 
   /// Stops to accept, turns `/readyz` to 503, closes idle connections, ends
   /// long polls and streams, refuses new deliveries, and waits until the rest
@@ -63,12 +73,18 @@ public:
 private:
   explicit gateway(gateway_options options);
 
+  result<void> open_checks();
+  result<void> bind(const std::string& host, uint16_t port, bool is_tls);
   void listen();
+  void close_doors();
   bool wait_until_quiet(std::chrono::milliseconds patience);
 
   gateway_shared shared_;
   std::vector<std::unique_ptr<io_worker>> workers_;
-  std::unique_ptr<listener> listener_; ///< On the first worker's context.
+  // On the first worker's context:
+  std::vector<std::unique_ptr<listener>> listeners_;
+  std::unique_ptr<access_keeper> keeper_;
+
   std::vector<std::thread> threads_;
   bool listens_ = false;
 };

@@ -12,8 +12,8 @@
 #include <spdlog/spdlog.h>
 
 #include "runtime/gateway/page_guard.hpp"
-#include "runtime/gateway/url.hpp"
 #include "runtime/gateway/worker.hpp"
+#include "runtime/net/url.hpp"
 
 namespace eventd::runtime {
 
@@ -38,6 +38,15 @@ std::string wrong_method(std::string_view method, const routed& x) {
   return why.append(to.name).append("/events");
 }
 
+std::shared_ptr<access::caller> caller_at(server_socket& socket,
+                                          access::authority& node) {
+  boost::system::error_code is_gone;
+  auto from = socket.raw().remote_endpoint(is_gone).address();
+  return std::make_shared<access::caller>(
+    node, from.to_string(), plain_address(from).to_string(),
+    socket.tls() ? socket.tls()->native() : nullptr);
+}
+
 void log_exception(const std::exception_ptr& thrown) {
   if (!thrown)
     return;
@@ -51,8 +60,12 @@ void log_exception(const std::exception_ptr& thrown) {
 } // namespace
 
 http_session::http_session(io_worker& worker, tcp_socket socket,
-                           connection_ticket ticket)
-  : worker_(worker), ticket_(std::move(ticket)), socket_(std::move(socket)),
+                           connection_ticket ticket, bool is_tls)
+  : worker_(worker), ticket_(std::move(ticket)),
+    socket_(std::make_shared<server_socket>(
+      std::move(socket),
+      is_tls ? worker.shared().authority.now().trusted->tls.get() : nullptr)),
+    caller_(caller_at(*socket_, worker.shared().authority)),
     pace_(bounds().body_bytes_per_s_min) {
   ++worker_.shared().connections;
 }
@@ -87,37 +100,44 @@ const gateway_limits& http_session::bounds() const {
 }
 
 void http_session::close_if_late() {
+  check_again();
+  if (auto other = upgraded_.lock())
+    return other->pass_second();
   auto now_s = worker_.now_s();
   if ((deadline_s_ != 0 && now_s >= deadline_s_) || pace_.is_slow(now_s))
     close();
 }
 
 void http_session::close_if_idle() {
+  if (auto other = upgraded_.lock())
+    return other->drain();
   if (idle_)
     close();
 }
 
 void http_session::close() {
-  boost::system::error_code ignored;
-  socket_.close(ignored);
+  if (auto other = upgraded_.lock())
+    return other->cut();
+  socket_->close();
 }
 
 // -- the way of a request -----------------------------------------------------
 
 task<> http_session::run() {
-  boost::system::error_code ignored;
-  socket_.set_option(tcp::no_delay{true}, ignored);
+  // GCC 12 breaks a coroutine that awaits in a condition and has no variable.
+  auto& socket = *socket_;
   while (co_await read_header()) {
     co_await serve();
     end_request();
-    if (!keep_alive_ || !socket_.is_open())
+    if (!keep_alive_ || !socket.is_open())
       break;
   }
-  if (lingers_ && socket_.is_open())
+  if (lingers_ && socket.is_open())
     co_await linger();
 }
 
 void http_session::end_request() {
+  is_admitted_ = is_change_ = is_dry_run_ = false;
   worker_.shared().bodies.give_back(std::exchange(reserved_bytes_, 0));
 }
 
@@ -143,19 +163,18 @@ void http_session::make_room() {
 
 task<bool> http_session::receive() {
   make_room();
-  auto [failed, n] = co_await socket_.async_read_some(
+  auto [failed, n] = co_await socket_->async_read_some(
     net::buffer(input_.data() + end_, input_.size() - end_), no_throw);
   end_ += n;
   co_return !failed;
 }
 
 bool http_session::had_fold(std::string_view bytes) {
-  bool found = false;
-  for (auto c : bytes) {
-    found = found || (last_byte_ == '\n' && (c == ' ' || c == '\t'));
-    last_byte_ = c;
-  }
-  return found;
+  if (bytes.empty())
+    return false;
+  auto begins_line = std::exchange(last_byte_, bytes.back()) == '\n';
+  return (begins_line && (bytes[0] == ' ' || bytes[0] == '\t'))
+         || bytes.find("\n ") != bytes.npos || bytes.find("\n\t") != bytes.npos;
 }
 
 task<bool> http_session::read_header() {
@@ -172,7 +191,8 @@ task<bool> http_session::read_header() {
   idle_ = begin_ == end_;
   keep_alive_ = true;
   body_done_ = true;
-  if (idle_)
+  // A handshake gets no more time than a header.
+  if (idle_ && !(socket_->tls() && input_.empty()))
     set_deadline(bounds().idle_timeout_s);
   else
     set_header_deadline();
@@ -242,8 +262,9 @@ task<> http_session::serve() {
 /// Whether a browser's request goes on to its route; else it is answered.
 task<bool> http_session::admit_page() {
   const auto& shared = worker_.shared();
-  auto passed = page_guard(method(), fields(), framing_.host, shared.own_urls,
-                           shared.options.web.origins);
+  auto passed
+    = page_guard(method(), fields(), framing_.host, shared.own_urls,
+                 shared.options.web.origins, socket_->tls() != nullptr);
   if (!passed) {
     auto why = passed.error();
     // The browser hides the answer from the page, and often from its user.
@@ -268,6 +289,17 @@ task<> http_session::handle() {
   const auto& row = *routed_.row;
   if (!worker_.shared().serving && !row.always)
     return refuse(worker_.shared().not_yet());
+  if (row.open_to != route_audience::everybody)
+    if (auto known = identify(); !known)
+      return handle_stranger(known.error());
+  return handle_caller();
+}
+
+task<> http_session::handle_caller() {
+  const auto& row = *routed_.row;
+  if (row.open_to != route_audience::everybody)
+    if (auto ok = authorize(); !ok)
+      return refuse(ok.error());
   if (!routed_.is_allowed)
     return refuse({ec::method_not_allowed, wrong_method(method(), routed_)},
                   "Allow: " + std::string{row.methods} + "\r\n");
@@ -308,10 +340,10 @@ task<> handle_no_object(http_session& session) {
 }
 
 task<> http_session::linger() {
-  boost::system::error_code ignored;
-  socket_.shutdown(tcp::socket::shutdown_send, ignored);
+  socket_->end_sending();
   set_deadline(limits::linger_timeout_s);
-  for (size_t read = 0; read < limits::linger_bytes_max; read += end_) {
+  size_t read = 0;
+  for (; read < limits::linger_bytes_max; read += end_) {
     begin_ = end_ = 0;
     if (!co_await receive())
       co_return;

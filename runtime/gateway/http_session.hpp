@@ -4,30 +4,44 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "runtime/access/caller.hpp"
 #include "runtime/gateway/body_pace.hpp"
 #include "runtime/gateway/connection_counter.hpp"
-#include "runtime/gateway/framing_guard.hpp"
-#include "runtime/gateway/message_parser.hpp"
-#include "runtime/gateway/net.hpp"
 #include "runtime/gateway/router.hpp"
+#include "runtime/net/framing_guard.hpp"
+#include "runtime/net/message_parser.hpp"
+#include "runtime/net/net.hpp"
+#include "runtime/net/server_socket.hpp"
 
 namespace eventd::runtime {
 
 class io_worker;
 struct review;
 
+/// Speaks another protocol on a connection that began with HTTP.
+class upgraded_connection {
+public:
+  virtual ~upgraded_connection() = default;
+  virtual void pass_second() = 0;
+  virtual void drain() = 0; ///< The node stops: take leave.
+  virtual void lock_out(const failure& why) = 0; ///< Its rights have ended.
+  virtual void cut() = 0;
+};
+
 /// One connection of a client: reads a request, hands it to its handler, and
 /// goes on with the next, which may be in the buffer already. Lives as long as
 /// its coroutine. Threads: the I/O thread.
 class http_session : public std::enable_shared_from_this<http_session> {
 public:
-  http_session(io_worker& worker, tcp_socket socket, connection_ticket ticket);
+  http_session(io_worker& worker, tcp_socket socket, connection_ticket ticket,
+               bool is_tls);
   ~http_session();
   http_session(const http_session&) = delete;
   http_session& operator=(const http_session&) = delete;
@@ -49,6 +63,13 @@ public:
   std::string_view header(std::string_view name) const {
     return find_field(fields(), name);
   }
+  /// A field that is a list, and so may stand on several lines.
+  std::string header_list(std::string_view name) const;
+  bool wants_websocket() const {
+    return iequals(header("upgrade"), "websocket");
+  }
+  /// Whether the client has sent more than the header.
+  bool has_unread() const { return !body_done_ || begin_ < end_; }
   bool speaks_chunked() const { return request_.version() >= 11; }
 
   /// How the client may call this node: `--public-url`, else by the `Host` of
@@ -60,6 +81,18 @@ public:
   /// @errors `ec::payload_too_large`, `ec::overloaded` (the node holds too many
   ///   bytes), `ec::invalid_request`, `ec::unreachable` (the client is gone)
   task<result<std::string_view>> read_body(size_t bytes_max);
+
+  // -- for the handlers: who asks -------------------------------------------
+
+  const std::shared_ptr<access::caller>& caller() const { return caller_; }
+  /// The request in the words of a role.
+  const access::action& action() const { return action_; }
+
+  /// May the caller have eventd send to this URL? @errors `ec::forbidden`
+  result<void> check_target(std::string_view url);
+
+  /// Tells the audit log that the request changes nothing.
+  void mark_dry_run() { is_dry_run_ = true; }
 
   // -- for the handlers: the answer -------------------------------------------
 
@@ -85,7 +118,7 @@ public:
   task<bool> fail(const failure& why, unsigned status = 0,
                   std::string_view headers = {});
 
-  /// Tells errors the name of a new object, which its URL does not have.
+  /// Tells errors and the audit log the name of a new object.
   void name_object(std::string name);
 
   /// Lets the system find out whether the client's machine is still there,
@@ -93,7 +126,16 @@ public:
   void probe_client();
 
   /// Has the client ended the connection? Does not wait.
-  bool has_client_left();
+  bool has_client_left() { return socket_->has_ended(); }
+
+  /// Calls `then` if it does so. An empty function ends this: pass one before
+  /// the answer is written.
+  void when_client_leaves(std::function<void()> then);
+
+  /// Gives the connection away after a 101. It counts as this session's until
+  /// the handler returns.
+  void hand_over(std::weak_ptr<upgraded_connection> to);
+  const std::shared_ptr<server_socket>& socket() { return socket_; }
 
   /// The status of the last head, 0 before it.
   unsigned status() const { return status_; }
@@ -104,6 +146,12 @@ private:
   task<> serve();
   task<bool> admit_page();
   task<> handle();
+  task<> handle_stranger(failure why);
+  task<> handle_caller();
+  access::action action_of_request();
+  result<void> identify();
+  result<void> authorize();
+  void check_again();
   task<> refuse(failure why, std::string headers = {});
   task<bool> receive();
   task<bool> send();
@@ -127,7 +175,10 @@ private:
 
   io_worker& worker_;
   connection_ticket ticket_;
-  tcp_socket socket_;
+  const std::shared_ptr<server_socket> socket_;
+  const std::shared_ptr<access::caller> caller_;
+  std::weak_ptr<upgraded_connection> upgraded_;
+  std::function<void()> when_left_;
   std::string input_; ///< Received and not yet used: [begin_, end_).
   size_t begin_ = 0;
   size_t end_ = 0;
@@ -136,6 +187,8 @@ private:
   std::optional<message_parser<true>> parser_;
   framing framing_;
   routed routed_;
+  access::action action_;
+  std::string query_;       ///< Without its token, if it had one.
   std::string object_name_; ///< Of `name_object`.
   std::string_view page_;   ///< Origin of a web page that may read the answer.
   body_pace pace_;
@@ -149,11 +202,24 @@ private:
   bool body_done_ = true;
   bool keep_alive_ = false;
   bool lingers_ = false;
+  bool is_admitted_ = false; ///< `caller_` stands for this request.
+  bool is_change_ = false;   ///< The audit log waits for its status.
+  bool is_dry_run_ = false;
 };
 
-/// What the routes of router.cpp answer with; each answers one request.
+/// What the routes of route_list.hpp answer with; each answers one request.
 task<> handle_events(http_session& session);
+task<> handle_hook(http_session& session);
 task<> handle_read(http_session& session);
+task<> handle_bare_events(http_session& session);
+task<> handle_session(http_session& session);
+task<> handle_members(http_session& session);
+task<> handle_member(http_session& session);
+task<> handle_call(http_session& session);
+task<> handle_call_all(http_session& session);
+task<> handle_progress(http_session& session);
+task<> handle_kept(http_session& session);
+task<> handle_operation(http_session& session);
 task<> handle_object(http_session& session);
 task<> handle_pause(http_session& session);
 task<> handle_resume(http_session& session);

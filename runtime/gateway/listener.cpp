@@ -34,8 +34,8 @@ constexpr unsigned waiting_max = 64;
 
 } // namespace
 
-listener::listener(net::io_context& context)
-  : context_(context), acceptor_(context.get_executor()),
+listener::listener(net::io_context& context, bool is_tls)
+  : context_(context), is_tls_(is_tls), acceptor_(context.get_executor()),
     pause_(context.get_executor()) {}
 
 result<void> listener::open(const std::string& host, uint16_t port) {
@@ -116,7 +116,7 @@ void listener::refuse(tcp_socket socket, const failure& why) {
     spdlog::warn("a connection was refused: {}", why.detail);
     silent_until_s_ = now_s + refusal_silence_s;
   }
-  if (refuse(socket, why, waiting_ < waiting_max))
+  if (is_tls_ || refuse(socket, why, waiting_ < waiting_max))
     return;
   ++waiting_;
   net::co_spawn(context_, refuse_soon(std::move(socket), why), net::detached);
@@ -142,11 +142,11 @@ task<> listener::accept() {
       continue;
     }
     if (&worker->context() == &context_)
-      worker->adopt(std::move(socket), std::move(*ticket));
+      worker->adopt(std::move(socket), std::move(*ticket), is_tls_);
     else
-      net::post(worker->context(), [worker, socket = std::move(socket),
+      net::post(worker->context(), [this, worker, socket = std::move(socket),
                                     ticket = std::move(*ticket)]() mutable {
-        worker->adopt(std::move(socket), std::move(ticket));
+        worker->adopt(std::move(socket), std::move(ticket), is_tls_);
       });
   }
 }

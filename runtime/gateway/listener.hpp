@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/gateway/net.hpp"
+#include "runtime/net/net.hpp"
 #include "storage/model/error.hpp"
 
 namespace eventd::runtime {
@@ -16,11 +16,12 @@ class io_worker;
 
 /// Accepts connections and deals them out to the workers in turn. One of too
 /// many gets a 503, whatever it asks for; only an EventSource gets nothing,
-/// because it would never come back.
+/// because it would never come back. With TLS, nobody gets an answer: the
+/// handshake is what costs most.
 /// Threads: `open` before the context runs; all else its I/O thread.
 class listener {
 public:
-  explicit listener(net::io_context& context);
+  explicit listener(net::io_context& context, bool is_tls = false);
 
   /// Binds and listens; clients that come now wait until `start`.
   /// Blocking: where `host` is a name, until it is looked up.
@@ -40,6 +41,7 @@ private:
   task<> refuse_soon(tcp_socket socket, failure why);
 
   net::io_context& context_;
+  const bool is_tls_;
   tcp_acceptor acceptor_;
   steady_timer pause_;
   std::vector<io_worker*> workers_;

@@ -18,7 +18,8 @@ std::string without_address(std::string_view url,
       continue;
     auto to = route("POST", path, {});
     if (takes_events(*to.row) && to.request.query.empty())
-      return actors::channel_url(to.request.namespace_name, to.request.name);
+      return actors::channel_url(to.request.namespace_name,
+                                 to.request.kind->run_name(to.request.name));
   }
   return std::string{url};
 }

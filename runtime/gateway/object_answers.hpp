@@ -26,6 +26,10 @@ task<result<T>> ask_store(io_worker& worker, Ts... xs) {
 actors::object_query query_of(const api_request& request,
                               const read_options& options);
 
+/// Asks the STORE for the change, if the caller may have what comes of it.
+task<result<actors::object_response>>
+change_if_allowed(http_session& session, const actors::object_request& change);
+
 task<> answer_read(http_session& session);
 task<> answer_change(http_session& session);
 

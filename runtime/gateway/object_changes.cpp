@@ -128,15 +128,17 @@ task<> answer_change(http_session& session) {
     co_await session.fail(change.error());
     co_return;
   }
+  if (change->dry_run)
+    session.mark_dry_run();
   if (session.request().verb == request_verb::remove_all)
     co_return co_await remove_all(session, std::move(*change));
-  auto answer = co_await ask_store<actors::object_response>(
-    worker, actors::atom::change_v, *change);
-  if (!answer) {
-    if (auto given = actors::parse_document(change->body);
-        given && change->name.empty())
+  auto answer = co_await change_if_allowed(session, *change);
+  if (change->name.empty())
+    if (auto named
+        = actors::parse_document(answer ? answer->body : change->body))
       session.name_object(
-        std::string{actors::string_at(*given, "metadata.name")});
+        std::string{actors::string_at(*named, "metadata.name")});
+  if (!answer) {
     co_await session.fail(answer.error());
     co_return;
   }

@@ -190,7 +190,8 @@ actors::object_query query_of(const api_request& request,
   x.name = request.name.empty() ? options.select.name() : request.name;
   x.fresh = options.fresh;
   auto runs = x.kind->role == actors::kind_role::log
-              || x.kind->role == actors::kind_role::subscription;
+              || x.kind->role == actors::kind_role::subscription
+              || x.kind->role == actors::kind_role::source;
   x.figures = runs && !options.is_table && !options.watch;
   return x;
 }

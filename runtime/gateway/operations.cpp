@@ -71,8 +71,17 @@ task<> handle_metrics(http_session& session) {
     = co_await asks.ask(shared.wiring.supervisor, actors::atom::subs_v);
   if (subscriptions)
     input.subscriptions = std::move(*subscriptions);
+  auto sources
+    = co_await asks.ask(shared.wiring.sources, actors::atom::sources_v, false);
+  if (sources)
+    for (const auto& text : *sources)
+      if (auto x = actors::decode_source_report(text))
+        input.sources.push_back(std::move(*x));
   input.process = read_process_figures();
   input.connections = shared.connections;
+  input.refusals = shared.authority.audit.refusals();
+  input.websockets = shared.websockets;
+  input.group_requests = shared.group_asks;
   input.refused_for_all = shared.clients.refused_for_all();
   input.refused_for_address = shared.clients.refused_for_address();
   input.inflight_bytes = shared.bodies.used();

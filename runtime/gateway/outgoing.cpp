@@ -8,13 +8,17 @@
 #include <memory>
 #include <optional>
 
+#include "actors/channel/rounds.hpp"
+#include "actors/kind/eventing/eventing.hpp"
+#include "actors/source/event_text.hpp"
 #include "runtime/cloudevents/media_type.hpp"
-#include "runtime/gateway/framing_guard.hpp"
 #include "runtime/gateway/response.hpp"
 #include "runtime/gateway/status.hpp"
 #include "runtime/gateway/times.hpp"
+#include "runtime/net/framing_guard.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
@@ -125,6 +129,19 @@ uint32_t hops_of(const event_view& event) {
   return hops;
 }
 
+/// Adds one to the rounds among the headers, and answers the sum.
+uint64_t count_round(actors::header_list& headers) {
+  for (auto& [name, value] : headers) {
+    if (name != actors::rounds_header)
+      continue;
+    auto rounds = parse_number(value).value_or(0) + 1;
+    value = std::to_string(rounds);
+    return rounds;
+  }
+  headers.emplace_back(actors::rounds_header, "1");
+  return 1;
+}
+
 } // namespace
 
 cloudevents::extra_attributes
@@ -142,12 +159,14 @@ extra_attributes_of(const delivery_request& request) {
   return out;
 }
 
-std::string build_delivery(const delivery_request& request,
-                           const http_url& url) {
+std::string build_delivery(const delivery_request& request, const http_url& url,
+                           const delivery_proof& proof) {
   auto event = request.event[0];
   auto extra = extra_attributes_of(request);
-  auto in_body
-    = request.format == delivery_format::structured || !fits_binary(event);
+  // A signature covers only the body.
+  auto in_body = request.format == delivery_format::structured
+                 || (proof.keys && request.format == delivery_format::unchanged)
+                 || !fits_binary(event);
   auto content = in_body ? cloudevents::to_structured(event, extra)
                          : cloudevents::to_binary(event, extra);
   if (request.format == delivery_format::unchanged && !fits_header(content))
@@ -164,6 +183,16 @@ std::string build_delivery(const delivery_request& request,
     add_header(out, "Prefer", "reply");
   if (!request.namespace_name.empty())
     add_header(out, "Kn-Namespace", request.namespace_name);
+  if (request.origin.fence != 0)
+    add_header(out, "Eventd-Fence", request.origin.fence);
+  if (!proof.token.empty())
+    add_header(out, "Authorization", "Bearer " + proof.token);
+  if (proof.keys) {
+    add_header(out, "webhook-id", request.signed_id);
+    add_header(out, "webhook-timestamp", std::to_string(proof.now_s));
+    add_header(out, "webhook-signature",
+               proof.keys->sign(request.signed_id, proof.now_s, content.body));
+  }
   add_trace(out, event);
   for (const auto& [name, value] : forwarded_headers(request))
     if (cloudevents::is_forwarded_header(name))
@@ -234,10 +263,12 @@ delivery_outcome outcome_of(const result<actors::append_result>& stored) {
   auto status = http_status(stored.error().code);
   out.status = static_cast<int32_t>(status);
   out.error = stored.error().detail;
+  out.body = out.error; // A dead letter says why it was refused.
   return out;
 }
 
-result<event_batch> event_to_store(const delivery_request& request) {
+result<event_batch> event_to_store(const delivery_request& request,
+                                   std::string_view log_key) {
   auto event = request.event[0];
   auto hops = hops_of(event) + 1;
   auto is_dead = request.leg == delivery_leg::dead_letter
@@ -257,8 +288,17 @@ result<event_batch> event_to_store(const delivery_request& request) {
   for (const auto& [name, value] : extra)
     attributes.push_back({name, value, attribute_type::string, {}});
   auto headers = forwarded_headers(request);
+  if (actors::named_by(actors::kind_role::log, log_key).kind
+        == &actors::broker_kind
+      && count_round(headers)
+           >= actors::rounds_max
+                + (request.leg == delivery_leg::dead_letter ? 1 : 0))
+    return failure{ec::loop_detected,
+                   "the event and its replies went through a Broker "
+                     + std::to_string(actors::rounds_max)
+                     + " times: does a Trigger match its own replies?"};
   for (const auto& [name, value] : headers)
-    if (name != hops_header)
+    if (name != hops_header && name != actors::position_header)
       attributes.push_back({name, value, attribute_type::header, {}});
   attributes.push_back({hops_header, hops_text, attribute_type::header, {}});
   auto bytes = std::make_shared<std::string>();

@@ -8,8 +8,9 @@
 #include <utility>
 
 #include "runtime/gateway/bridge.hpp"
-#include "runtime/gateway/net.hpp"
 #include "runtime/gateway/routes.hpp"
+#include "runtime/net/net.hpp"
+#include "runtime/net/wakeup.hpp"
 #include "storage/model/limits.hpp"
 
 /// Asking whoever owns a channel or the resources now.
@@ -33,9 +34,7 @@ task<result<T>> find_owner(Attempt attempt) {
     if (answer || !can_be_found_later(answer.error())
         || std::chrono::steady_clock::now() >= end)
       co_return answer;
-    steady_timer pause{co_await net::this_coro::executor,
-                       std::chrono::milliseconds(limits::owner_retry_ms)};
-    co_await pause.async_wait(use_task);
+    co_await sleep_ms(limits::owner_retry_ms);
   }
 }
 

@@ -6,8 +6,9 @@
 #include <algorithm>
 
 #include "runtime/config/web_config.hpp"
-#include "runtime/gateway/framing_guard.hpp"
 #include "runtime/gateway/response.hpp"
+#include "runtime/net/framing_guard.hpp"
+#include "runtime/net/url.hpp"
 
 namespace eventd::runtime {
 
@@ -27,12 +28,12 @@ failure refuse_page(std::string why, std::string field) {
   return {ec::invalid_request, std::move(why), std::move(field)};
 }
 
-failure unknown_host(std::string_view host) {
+failure unknown_host(std::string_view host, bool is_tls) {
   return refuse_page(
     "a browser asked for the host '" + std::string{host}
       + "', which is not known as this node's; if it is, start "
-        "eventd with --public-url http://"
-      + std::string{host},
+        "eventd with --public-url "
+      + (is_tls ? "https://" : "http://") + std::string{host},
     "host");
 }
 
@@ -77,27 +78,23 @@ bool is_embedded(std::string_view method,
 
 } // namespace
 
-std::vector<std::string> origins_of(const tcp::endpoint& here) {
+std::vector<std::string> origins_of(const tcp::endpoint& here, bool is_tls) {
   auto address = here.address();
   if (address.is_v6() && address.to_v6().is_v4_mapped())
     address = net::ip::make_address_v4(net::ip::v4_mapped, address.to_v6());
-  auto shown = address.to_string();
-  std::vector<std::string> hosts{address.is_v6() ? '[' + shown + ']' : shown};
-  for (const char* name : {"localhost", "127.0.0.1", "[::1]"})
+  std::vector<std::string> hosts{address.to_string()};
+  for (const char* name : {"localhost", "127.0.0.1", "::1"})
     if (address.is_loopback() && hosts.front() != name)
       hosts.emplace_back(name);
-  for (auto& host : hosts) {
-    host.insert(0, "http://");
-    if (here.port() != 80)
-      host += ':' + std::to_string(here.port());
-  }
+  for (auto& host : hosts)
+    host = origin_of(is_tls, host, here.port());
   return hosts;
 }
 
 result<void> page_guard(std::string_view method,
                         std::span<const cloudevents::field> fields,
                         std::string_view host, std::span<const std::string> own,
-                        std::span<const std::string> allowed) {
+                        std::span<const std::string> allowed, bool is_tls) {
   auto any = [&](const auto& is_it) {
     return std::any_of(own.begin(), own.end(), is_it)
            || std::any_of(allowed.begin(), allowed.end(), is_it);
@@ -106,7 +103,7 @@ result<void> page_guard(std::string_view method,
   // (DNS rebinding) has the right to read what it gets.
   auto is_fixed = is_fixed_host(host);
   if (!is_fixed && !any([&](const auto& x) { return is_host_of(x, host); }))
-    return unknown_host(host);
+    return unknown_host(host, is_tls);
   std::string origin{find_field(fields, "origin")};
   if (origin.empty() && is_embedded(method, fields))
     return refuse_page(
@@ -114,7 +111,9 @@ result<void> page_guard(std::string_view method,
       "telling its address; start eventd with --allow-origin and "
       "the page's URL, and let the page ask by fetch",
       "sec-fetch-site");
-  auto is_same = is_fixed && iequals(origin, "http://" + std::string{host});
+  auto is_same
+    = is_fixed
+      && iequals(origin, (is_tls ? "https://" : "http://") + std::string{host});
   if (!origin.empty() && !is_same
       && !any([&](const auto& x) { return iequals(x, origin); }))
     return unknown_page(origin);
@@ -136,7 +135,8 @@ void add_page_headers(std::string& out, std::string_view origin) {
   add_header(out, "Access-Control-Expose-Headers",
              "Allow, Retry-After, Eventd-Offset, Eventd-Count, "
              "Eventd-Duplicates, Eventd-Epoch, Eventd-Earliest-Offset, "
-             "Eventd-End-Offset, Eventd-Next-Offset");
+             "Eventd-End-Offset, Eventd-Next-Offset, Eventd-Member, "
+             "Location, Preference-Applied");
 }
 
 void add_preflight_headers(std::string& out,

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "runtime/cloudevents/cloudevents.hpp"
-#include "runtime/gateway/net.hpp"
+#include "runtime/net/net.hpp"
 #include "storage/model/error.hpp"
 
 /// Somebody else's web page, open in a user's browser, reaches whatever that
@@ -20,7 +20,8 @@ namespace eventd::runtime {
 
 /// The origins of a node that listens at `here`: "http://127.0.0.1:8080"; on
 /// loopback those of `localhost` and `[::1]`, too.
-std::vector<std::string> origins_of(const tcp::endpoint& here);
+std::vector<std::string> origins_of(const tcp::endpoint& here,
+                                    bool is_tls = false);
 
 /// Whether a browser's request may be served. Pure.
 /// @param host of the request, empty where it named none
@@ -31,7 +32,8 @@ std::vector<std::string> origins_of(const tcp::endpoint& here);
 result<void> page_guard(std::string_view method,
                         std::span<const cloudevents::field> fields,
                         std::string_view host, std::span<const std::string> own,
-                        std::span<const std::string> allowed);
+                        std::span<const std::string> allowed,
+                        bool is_tls = false);
 
 /// Whether a browser only asks what a page may send (a CORS preflight).
 bool is_preflight(std::string_view method,

@@ -14,6 +14,7 @@ std::string problem_json(const failure& what, unsigned status) {
   std::string title{name_of(what.code)};
   std::string out = "{\"type\":\"/errors/" + title + "\",\"title\":";
   std::replace(title.begin(), title.end(), '_', ' ');
+  std::replace(title.begin(), title.end(), '-', ' ');
   append_json_string(out, title);
   out += ",\"status\":" + std::to_string(status);
   if (!what.detail.empty()) {

@@ -6,6 +6,7 @@
 #include "runtime/gateway/http_session.hpp"
 #include "runtime/gateway/owner.hpp"
 #include "runtime/gateway/response.hpp"
+#include "runtime/gateway/status.hpp"
 #include "runtime/gateway/worker.hpp"
 
 /// POST and OPTIONS on a channel: the hot path of a single event is one look
@@ -90,6 +91,22 @@ task<> shake_hands(http_session& session) {
 }
 
 } // namespace
+
+task<result<actors::append_result>> publish_json(io_worker& worker,
+                                                 std::string_view channel,
+                                                 std::string_view text) {
+  auto& shared = worker.shared();
+  if (!shared.bodies.take(text.size(), limits::large_bodies_bytes_max))
+    co_return failure{ec::overloaded, "the node holds too many bytes"};
+  cloudevents::parse_limits bounds{shared.options.bounds.batch_events_max,
+                                   shared.options.bounds.json_depth_max};
+  auto stored = co_await worker.appends().append(
+    channel, cloudevents::json_mode_of(text), text, bounds);
+  shared.bodies.give_back(text.size());
+  if (const auto* route = worker.routes().known(channel))
+    route->counts->count(stored ? 202 : http_status(stored.error().code));
+  co_return stored;
+}
 
 /// No coroutine of its own: a publish would pay for one more frame.
 task<> handle_events(http_session& session) {

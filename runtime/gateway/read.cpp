@@ -19,6 +19,10 @@ namespace eventd::runtime {
 
 namespace {
 
+/// A page ends after so many pieces of the log, even if a filter has left it
+/// empty. `Eventd-Next-Offset` says where to go on.
+constexpr size_t filtered_pieces_max = 256;
+
 /// One read on its way.
 class read_job {
 public:
@@ -34,6 +38,8 @@ public:
 private:
   task<result<void>> resolve();
   task<result<bool>> next_piece();
+  task<result<bool>> next_live();
+  void take(const event_batch& batch);
   task<result<void>> fill_page();
   task<result<bool>> wait_for_more(int64_t wait_ms);
   task<> answer_page();
@@ -57,6 +63,8 @@ private:
   log_offset stop_{~uint64_t{0}};
   uint64_t left_ = ~uint64_t{0}; ///< Events that may still be answered.
   std::string text_;
+  log_offset told_; ///< An EventSource would resume here.
+  uint64_t wrote_s_ = 0;
   bool known_ = false; ///< Where the channel stands.
   bool resumes_;       ///< An EventSource that told the last id it has.
 };
@@ -112,7 +120,8 @@ task<result<bool>> read_job::next_piece() {
   actors::read_request what;
   what.from = next_;
   what.events_max = static_cast<uint32_t>(
-    std::min<uint64_t>({left_, stop_ - next_, limits::read_events_max}));
+    std::min<uint64_t>({query_.filter.takes_all() ? left_ : stop_.value,
+                        stop_ - next_, limits::read_events_max}));
   what.bytes_max = limits::read_chunk_bytes_max;
   auto page = co_await ask_channel<actors::read_result>(
     routes_, asks_, channel_, actors::atom::read_v, what);
@@ -127,21 +136,67 @@ task<result<bool>> read_job::next_piece() {
   }
   if (page->epoch != epoch_)
     co_return failure{ec::epoch_mismatch, "the channel was made anew", "epoch"};
-  for (const auto& batch : page->batches) {
-    append_events(text_, format_, batch, epoch_);
-    left_ -= std::min<uint64_t>(left_, batch.size());
-  }
   auto moved = page->next > next_;
-  next_ = page->next;
+  for (const auto& batch : page->batches)
+    take(batch);
   earliest_ = page->earliest;
   end_ = page->end;
   co_return moved;
 }
 
+void read_job::take(const event_batch& batch) {
+  if (query_.filter.takes_all()) {
+    append_events(text_, format_, batch, epoch_);
+    left_ -= std::min<uint64_t>(left_, batch.size());
+    told_ = next_ = batch.end_offset();
+    return;
+  }
+  for (size_t i = 0; i < batch.size() && !is_full(); ++i) {
+    next_ = next_ + 1;
+    if (!query_.filter.matches(batch[i]))
+      continue;
+    append_events(text_, format_, batch.slice(i, i + 1), epoch_);
+    --left_;
+    told_ = next_;
+  }
+}
+
+/// `next_piece` for an EventSource: it waits, together with all others.
+task<result<bool>> read_job::next_live() {
+  if (is_full())
+    co_return false;
+  auto& worker = session_.worker();
+  wakeup reader{worker.context()};
+  feed_place at{channel_, epoch_, next_};
+  auto found = co_await worker.feed().next(at, reader);
+  if (!found)
+    co_return found.error();
+  auto& page = **found;
+  auto epoch = std::to_string(epoch_.value) + ':';
+  for (size_t i = 0; i < page.size() && !is_full(); ++i) {
+    next_ = next_ + 1;
+    if (!query_.filter.matches(page.event(i)))
+      continue;
+    append_sse(text_, epoch + std::to_string(next_.value - 1), {},
+               page.json(i));
+    --left_;
+    told_ = next_;
+  }
+  // What a filter has skipped may be gone when the reader comes back.
+  if (told_ != next_
+      && std::exchange(wrote_s_, worker.now_s()) != worker.now_s())
+    append_start(text_, epoch_, told_ = next_,
+                 !session_.header("sec-fetch-mode").empty());
+  if (page.size() == 0)
+    append_heartbeat(text_);
+  co_return true;
+}
+
 /// Reads until there is a page's worth, the end or the limit is reached.
 task<result<void>> read_job::fill_page() {
   bool any = false;
-  while (text_.size() < limits::read_bytes_max) {
+  for (size_t i = 0;
+       i < filtered_pieces_max && text_.size() < limits::read_bytes_max; ++i) {
     auto more = co_await next_piece();
     if (!more) {
       // What was read stands; the next request meets the error first.
@@ -203,7 +258,7 @@ task<> read_job::run() {
   else if (format_ == read_format::sse && !resumes_)
     append_start(text_, epoch_, next_,
                  !session_.header("sec-fetch-mode").empty());
-  auto begin = next_;
+  auto begin = told_ = next_;
   if (auto ok = co_await fill_page(); !ok)
     co_return co_await fail(ok.error());
   bool waits = next_ == begin && query_.wait_ms > 0 && !is_full();
@@ -248,18 +303,13 @@ task<bool> read_job::stream_step() {
     co_return false;
   std::string trailer;
   add_header(trailer, "Eventd-Next-Offset", next_.value);
-  auto more = co_await next_piece();
-  if (more && !*more && !is_full()) {
-    auto sse = format_ == read_format::sse;
-    if (auto wait_ms = sse ? limits::heartbeat_ms : query_.wait_ms;
-        wait_ms > 0) {
-      more = co_await wait_for_more(wait_ms);
-      if (more && !*more && sse) {
-        append_heartbeat(text_);
-        co_return true;
-      }
-    }
-  }
+  // A filter may skip events for hours, and nothing is written that could fail.
+  if (text.empty() && !query_.filter.takes_all() && session_.has_client_left())
+    co_return false;
+  auto piece = format_ == read_format::sse ? next_live() : next_piece();
+  auto more = co_await std::move(piece);
+  if (more && !*more && !is_full() && query_.wait_ms > 0)
+    more = co_await wait_for_more(query_.wait_ms);
   if (more && *more)
     co_return true;
   if (more || more.error() == ec::shutting_down) {
@@ -281,6 +331,8 @@ task<bool> read_job::stream_step() {
 } // namespace
 
 task<> handle_read(http_session& session) {
+  if (session.wants_websocket())
+    co_return co_await handle_bare_events(session);
   auto format = negotiate_read(session.header("accept"));
   if (!format) {
     co_await session.fail(format.error(), 406);

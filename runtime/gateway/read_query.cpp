@@ -9,22 +9,15 @@
 #include <vector>
 
 #include "runtime/cloudevents/text.hpp"
-#include "runtime/gateway/url.hpp"
+#include "runtime/net/url.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
-namespace {
-
-struct parameter {
-  std::string name;
-  std::string value;
-};
-
-result<std::vector<parameter>> split(std::string_view query) {
-  std::vector<parameter> out;
+result<std::vector<query_parameter>> split_query(std::string_view query) {
+  std::vector<query_parameter> out;
   while (!query.empty()) {
     auto end = std::min(query.find('&'), query.size());
     auto pair = query.substr(0, end);
@@ -33,13 +26,15 @@ result<std::vector<parameter>> split(std::string_view query) {
       continue;
     auto equals = std::min(pair.find('='), pair.size());
     auto name = percent_decoded(pair.substr(0, equals));
-    auto value
-      = percent_decoded(pair.substr(std::min(equals + 1, pair.size())));
+    std::string raw{pair.substr(std::min(equals + 1, pair.size()))};
+    if (name == "filter")
+      std::replace(raw.begin(), raw.end(), '+', ' ');
+    auto value = percent_decoded(raw);
     if (!name || !value)
       return failure{ec::invalid_request,
                      "a percent sign is not followed by two hex digits",
                      std::string{pair.substr(0, equals)}};
-    auto same = [&](const parameter& x) { return x.name == *name; };
+    auto same = [&](const query_parameter& x) { return x.name == *name; };
     if (std::any_of(out.begin(), out.end(), same))
       return failure{ec::invalid_request,
                      "parameter " + *name + " is given twice", *name};
@@ -48,18 +43,20 @@ result<std::vector<parameter>> split(std::string_view query) {
   return out;
 }
 
-failure bad(const parameter& x, const std::string& what) {
+namespace {
+
+failure bad(const query_parameter& x, const std::string& what) {
   return {ec::invalid_request,
           "parameter " + x.name + " must be " + what + ", not \"" + x.value
             + "\"",
           x.name};
 }
 
-failure unknown(const parameter& x) {
+failure unknown(const query_parameter& x) {
   return {ec::invalid_request, "unknown parameter " + x.name, x.name};
 }
 
-result<position> take_position(const parameter& x) {
+result<position> take_position(const query_parameter& x) {
   auto at = parse_position(x.value);
   if (!at)
     return failure{at.error().code,
@@ -67,7 +64,7 @@ result<position> take_position(const parameter& x) {
   return at;
 }
 
-result<void> take(const parameter& x, read_query& out) {
+result<void> take(const query_parameter& x, read_query& out) {
   if (x.name == "from" || x.name == "to") {
     auto at = take_position(x);
     if (!at)
@@ -76,6 +73,13 @@ result<void> take(const parameter& x, read_query& out) {
       out.from = *at;
     else
       out.to = *at;
+    return {};
+  }
+  if (x.name == "filter") {
+    auto filter = actors::event_filter::parse(x.value);
+    if (!filter)
+      return filter.error();
+    out.filter = std::move(*filter);
     return {};
   }
   auto number = parse_number(x.value);
@@ -147,7 +151,7 @@ failure beyond_the_end(log_offset at, log_offset end) {
 }
 
 result<read_query> parse_read_query(std::string_view query) {
-  auto parameters = split(query);
+  auto parameters = split_query(query);
   if (!parameters)
     return parameters.error();
   read_query out;
@@ -158,7 +162,7 @@ result<read_query> parse_read_query(std::string_view query) {
 }
 
 result<position> parse_seek_query(std::string_view query) {
-  auto parameters = split(query);
+  auto parameters = split_query(query);
   if (!parameters)
     return parameters.error();
   for (const auto& x : *parameters)

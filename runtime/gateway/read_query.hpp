@@ -8,10 +8,20 @@
 #include <string>
 #include <string_view>
 
+#include "actors/filter/filter.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/units.hpp"
 
 namespace eventd::runtime {
+
+struct query_parameter {
+  std::string name;
+  std::string value;
+};
+
+/// The parameters of a query, decoded. A plus is a space only in `filter`.
+/// @errors `ec::invalid_request`: a bad escape, or a name that is given twice
+result<std::vector<query_parameter>> split_query(std::string_view query);
 
 /// A place in a channel's log, as a user names it.
 struct position {
@@ -42,6 +52,7 @@ struct read_query {
   std::optional<uint32_t> limit; ///< 1 to `limits::read_events_max`.
   int64_t wait_ms = 0;           ///< 0 to `limits::wait_ms_max`.
   std::optional<uint64_t> epoch; ///< Incarnation that an offset belongs to.
+  actors::event_filter filter = {};
 };
 
 /// Parses "from=42&limit=10&wait=5". Pure.

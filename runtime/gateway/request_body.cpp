@@ -89,6 +89,8 @@ result<void> http_session::reserve(size_t bytes, size_t body_bytes) {
   if (!worker_.shared().bodies.take(bytes, room_for(body_bytes)))
     return no_room();
   reserved_bytes_ += bytes;
+  if (is_admitted_)
+    caller_->count_more(bytes);
   return {};
 }
 
@@ -96,7 +98,7 @@ task<result<void>> http_session::continue_if_asked() {
   if (!framing_.expects_continue || begin_ < end_)
     co_return result<void>{};
   auto [failed, n]
-    = co_await net::async_write(socket_, net::buffer(go_on), no_throw);
+    = co_await net::async_write(*socket_, net::buffer(go_on), no_throw);
   if (failed)
     co_return client_is_gone();
   co_return result<void>{};
@@ -151,7 +153,7 @@ http_session::read_known_length(size_t bytes_max) {
         co_return ok.error();
       body.resize(held + step);
     }
-    auto [failed, n] = co_await socket_.async_read_some(
+    auto [failed, n] = co_await socket_->async_read_some(
       net::buffer(body.data() + held, body.size() - held), no_throw);
     if (failed) {
       keep_alive_ = false;

@@ -10,70 +10,17 @@
 #include "actors/object/metadata.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/gateway/http_session.hpp"
-#include "runtime/gateway/url.hpp"
+#include "runtime/gateway/route_list.hpp"
+#include "runtime/net/url.hpp"
 
 namespace eventd::runtime {
 
 namespace {
 
-// -- the table ----------------------------------------------------------------
-
-constexpr std::string_view read_only = "GET, HEAD";
-// `/apis/{group}/{version}` stands for `/api/{version}`, too.
-constexpr auto table = std::to_array<http_route>({
-  // The first two match in every namespace. The first one is the busiest.
-  {"/{namespace}/{name}", "POST, OPTIONS", handle_events, route_kinds::logs,
-   "events"},
-  {"/{namespace}/{resource}/{name}", "POST, OPTIONS", handle_events,
-   route_kinds::logs, "events"},
-  {"/v1/namespaces/{namespace}/{resource}/{name}/events", "GET", handle_read,
-   route_kinds::logs, "events"},
-  {"/v1/namespaces/{namespace}/{resource}/{name}/pause", "POST", handle_pause,
-   route_kinds::subscriptions, "pause"},
-  {"/v1/namespaces/{namespace}/{resource}/{name}/resume", "POST", handle_resume,
-   route_kinds::subscriptions, "resume"},
-  {"/v1/namespaces/{namespace}/{resource}/{name}/seek", "POST", handle_seek,
-   route_kinds::subscriptions, "seek"},
-  {"/apis/{group}/{version}/{resource}", "GET", handle_object,
-   route_kinds::namespaced},
-  {"/apis/{group}/{version}/namespaces/{namespace}/{resource}",
-   "GET, POST, DELETE", handle_object, route_kinds::namespaced},
-  {"/apis/{group}/{version}/namespaces/{namespace}/{resource}/{name}",
-   "GET, PUT, PATCH, DELETE", handle_object, route_kinds::namespaced},
-  {"/apis/{group}/{version}/namespaces/{namespace}/{resource}/{name}/status",
-   "GET, PUT, PATCH", handle_object, route_kinds::namespaced, "status"},
-  {"/apis/{group}/{version}/{resource}", "GET, POST, DELETE", handle_object,
-   route_kinds::cluster_wide},
-  {"/apis/{group}/{version}/{resource}/{name}", "GET, PUT, PATCH, DELETE",
-   handle_object, route_kinds::cluster_wide},
-  {"/apis/{group}/{version}/{resource}/{name}/status", "GET, PUT, PATCH",
-   handle_object, route_kinds::cluster_wide, "status"},
-  {"/v1/cluster", "GET", handle_cluster, route_kinds::none, "", "cluster"},
-  {"/v1/cluster/nodes", "POST", handle_cluster, route_kinds::none, "", "nodes"},
-  {"/v1/cluster/nodes/{name}", "DELETE", handle_cluster, route_kinds::none, "",
-   "nodes"},
-  {"/v1/cluster/nodes/{name}/replace", "POST", handle_cluster,
-   route_kinds::none, "replace", "nodes"},
-  {"/healthz", read_only, handle_life, route_kinds::none, "", "", true},
-  {"/livez", read_only, handle_life, route_kinds::none, "", "", true},
-  {"/readyz", read_only, handle_ready},
-  {"/startupz", read_only, handle_started},
-  {"/metrics", read_only, handle_metrics},
-  {"/version", read_only, handle_discovery, route_kinds::none, "", "", true},
-  {"/api", read_only, handle_discovery},
-  {"/apis", read_only, handle_discovery},
-  {"/apis/{group}", read_only, handle_discovery},
-  {"/apis/{group}/{version}", read_only, handle_discovery},
-  {"/openapi/v2", read_only, handle_discovery},
-  {"/openapi/v3", read_only, handle_discovery},
-  {"/openapi/v3/api/{version}", read_only, handle_discovery},
-  {"/openapi/v3/apis/{group}/{version}", read_only, handle_discovery},
-});
-
-// What has no row in the table.
-constexpr http_route nothing{"", "", handle_nothing};
-constexpr http_route no_object{"", "", handle_no_object};
-constexpr http_route no_channel{"", "", handle_no_channel};
+// What has no row in the http_routes.
+constexpr auto nothing = for_identified({"", "", handle_nothing});
+constexpr auto no_object = for_identified({"", "", handle_no_object});
+constexpr auto no_channel = for_identified({"", "", handle_no_channel});
 
 // -- patterns -----------------------------------------------------------------
 
@@ -85,6 +32,8 @@ enum class part : uint8_t {
   resource,
   namespace_name,
   name,
+  item,
+  rancher,
 };
 
 struct segment {
@@ -105,13 +54,15 @@ constexpr part part_of(std::string_view word) {
          : word == "{resource}"  ? part::resource
          : word == "{namespace}" ? part::namespace_name
          : word == "{name}"      ? part::name
+         : word == "{item}"      ? part::item
+         : word == "{rancher}"   ? part::rancher
                                  : part::word;
 }
 
 consteval auto read_patterns() {
-  std::array<pattern, table.size()> made{};
-  for (size_t i = 0; i < table.size(); ++i) {
-    auto text = table[i].pattern.substr(1);
+  std::array<pattern, http_routes.size()> made{};
+  for (size_t i = 0; i < http_routes.size(); ++i) {
+    auto text = http_routes[i].pattern.substr(1);
     for (auto& size = made[i].size;;) {
       auto word = text.substr(0, text.find('/'));
       made[i].segments[size++] = {part_of(word), word};
@@ -162,12 +113,15 @@ bool matches(const pattern& x, const path_parts& path) {
     if (what == part::word ? word != path.parts[i]
                            : path.parts[i].empty() && what != part::group)
       return false;
+    if (what == part::rancher && path.parts[i] != "v1"
+        && path.parts[i] != "v2-beta" && path.parts[i] != "v3")
+      return false;
   }
   return true;
 }
 
 void clear_names(api_request& x) {
-  x.group = x.version = x.resource = x.namespace_name = x.name = {};
+  x.group = x.version = x.resource = x.namespace_name = x.name = x.item = {};
 }
 
 /// @pre they match
@@ -181,6 +135,7 @@ void fill_in(const pattern& x, const path_parts& path, api_request& out) {
       out.group = path.parts[i];
       break;
     case part::version:
+    case part::rancher:
       out.version = path.parts[i];
       break;
     case part::resource:
@@ -188,6 +143,9 @@ void fill_in(const pattern& x, const path_parts& path, api_request& out) {
       break;
     case part::namespace_name:
       out.namespace_name = path.parts[i];
+      break;
+    case part::item:
+      out.item = path.parts[i];
       break;
     case part::name:
       out.name = path.parts[i];
@@ -209,10 +167,8 @@ const actors::resource_kind* find_role(actors::kind_role role,
 /// Finds the kind that the row and the path name; null: there is none.
 const actors::resource_kind* find_kind_of(const http_route& row,
                                           const api_request& x) {
-  if (row.kinds == route_kinds::logs)
-    return find_role(actors::kind_role::log, x.resource);
-  if (row.kinds == route_kinds::subscriptions)
-    return find_role(actors::kind_role::subscription, x.resource);
+  if (auto role = role_of(row.kinds))
+    return find_role(*role, x.resource);
   auto kind = actors::find_kind(x.group, x.version, x.resource);
   auto wants_namespace = row.kinds == route_kinds::namespaced;
   return kind && (*kind)->is_namespaced == wants_namespace ? *kind : nullptr;
@@ -226,8 +182,8 @@ void set_key(api_request& x) {
       = {x.namespace_name.data(), x.namespace_name.size() + 1 + x.name.size()};
     return;
   }
-  x.text = std::make_unique<std::string>(x.namespace_name);
-  x.text->append("/").append(x.name);
+  x.text = std::make_unique<std::string>(
+    actors::run_key(*x.kind, x.namespace_name, x.name));
   x.key = *x.text;
 }
 
@@ -256,8 +212,7 @@ bool take(const http_route& row, std::string_view method, routed& out) {
     x.group = x.kind->group;
     x.resource = x.kind->plural;
   }
-  if (row.kinds == route_kinds::logs
-      || row.kinds == route_kinds::subscriptions) {
+  if (role_of(row.kinds)) {
     x.version = x.kind->version;
     if (x.key.empty())
       set_key(x);
@@ -333,20 +288,23 @@ std::optional<std::string> channel_of_host(std::string_view host) {
     return true;
   };
   host = host.substr(0, std::min(host.find(':'), host.size()));
-  if (host.size() > 253 || !take_end(host, domain))
+  if (host.size() > 253 || host.find('/') != host.npos
+      || !take_end(host, domain))
     return std::nullopt;
   auto dot = host.find('.');
   if (dot == host.npos || host.find('.', dot + 1) != host.npos)
     return std::nullopt;
   auto service = host.substr(0, dot);
   auto space = host.substr(dot + 1);
-  if (!take_end(service, "-kn-channel") && !take_end(service, "-channel"))
+  auto is_broker = take_end(service, "-kn-broker");
+  if (!is_broker && !take_end(service, "-kn-channel")
+      && !take_end(service, "-channel"))
     return std::nullopt;
   if (service.empty() || space.empty())
     return std::nullopt;
   std::string key;
   key.reserve(space.size() + 1 + service.size());
-  key.append(space).append("/").append(service);
+  key.append(space).append(is_broker ? "/brokers/" : "/").append(service);
   std::transform(key.begin(), key.end(), key.begin(), cloudevents::lower);
   return key;
 }
@@ -356,15 +314,18 @@ routed route(std::string_view method, std::string_view target,
   routed out;
   auto& x = out.request;
   auto mark = std::min(target.find('?'), target.size());
+  x.verb = verb_of(method, false);
   x.path = target.substr(0, mark);
   x.query = target.substr(std::min(mark + 1, target.size()));
   if (x.path == "/" || x.path == "*") {
     if (auto key = channel_of_host(host)) {
       x.text = std::make_unique<std::string>(std::move(*key));
       x.key = *x.text;
-      x.namespace_name = x.key.substr(0, x.key.find('/'));
-      x.name = x.key.substr(x.namespace_name.size() + 1);
-      take(table.front(), method, out);
+      auto log = actors::named_by(actors::kind_role::log, x.key);
+      x.resource = log.kind->plural;
+      x.namespace_name = log.namespace_name;
+      x.name = log.name;
+      take(http_routes.front(), method, out);
     } else {
       refuse_path(method, out);
     }
@@ -379,12 +340,12 @@ routed route(std::string_view method, std::string_view target,
   }
   // If the name in a URL is forgotten, the rest is the URL of the collection.
   auto lacks_name = path.ends_in_slash && method == "DELETE";
-  for (size_t i = 0; i < table.size() && !lacks_name; ++i) {
-    auto any_namespace = patterns[i].segments[0].what != part::word;
+  for (size_t i = 0; i < http_routes.size() && !lacks_name; ++i) {
+    auto any_namespace = patterns[i].segments[0].what == part::namespace_name;
     if (any_namespace == is_reserved || !matches(patterns[i], path))
       continue;
     fill_in(patterns[i], path, x);
-    if (take(table[i], method, out))
+    if (take(http_routes[i], method, out))
       return out;
   }
   if (is_object)

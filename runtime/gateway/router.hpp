@@ -8,8 +8,9 @@
 #include <string>
 #include <string_view>
 
+#include "actors/kind/kind.hpp"
 #include "runtime/api/request.hpp"
-#include "runtime/gateway/net.hpp"
+#include "runtime/net/net.hpp"
 
 namespace eventd::runtime {
 
@@ -20,8 +21,36 @@ enum class route_kinds : uint8_t {
   none,
   logs,          ///< Those that are a log; without `{resource}` the first one.
   subscriptions, ///< Those that follow a log.
+  sources,       ///< Those that turn something outside into events.
+  groups,        ///< Those that have members.
+  flows,         ///< Those that take events in a Channel that they own.
   namespaced,    ///< All that belong to a namespace.
   cluster_wide,  ///< All others.
+};
+
+/// The role that the kinds have; none: they have different ones.
+constexpr std::optional<actors::kind_role> role_of(route_kinds x) {
+  switch (x) {
+  case route_kinds::logs:
+    return actors::kind_role::log;
+  case route_kinds::subscriptions:
+    return actors::kind_role::subscription;
+  case route_kinds::sources:
+    return actors::kind_role::source;
+  case route_kinds::groups:
+    return actors::kind_role::group;
+  case route_kinds::flows:
+    return actors::kind_role::flow;
+  default:
+    return {};
+  }
+}
+
+/// Who reaches the handler of a route, on a node that checks its callers.
+enum class route_audience : uint8_t {
+  allowed,    ///< Those whom a role allows the request.
+  identified, ///< The handler checks whatever needs more than that.
+  everybody,
 };
 
 /// One row of the table of routes: everything that the server knows about an
@@ -38,10 +67,21 @@ struct http_route {
   std::string_view resource = {}; ///< Of the group `eventd.dev`.
   /// Is it answered before the node serves, too?
   bool always = false;
+  route_audience open_to = route_audience::allowed;
 
   /// May it be called with this method?
   bool allows(std::string_view method) const;
 };
+
+constexpr http_route for_identified(http_route x) {
+  x.open_to = route_audience::identified;
+  return x;
+}
+
+constexpr http_route for_everybody(http_route x) {
+  x.open_to = route_audience::everybody;
+  return x;
+}
 
 /// A request and its route.
 struct routed {
@@ -65,6 +105,7 @@ bool takes_events(const http_route& row);
 
 /// "prod/orders" of `orders-kn-channel.prod.svc.cluster.local` or, as in 2019,
 /// `orders-channel.prod.svc.cluster.local`, with or without a port; else none.
+/// With `orders-kn-broker` it is "prod/brokers/orders".
 std::optional<std::string> channel_of_host(std::string_view host);
 
 } // namespace eventd::runtime

@@ -3,7 +3,22 @@
 
 #include "runtime/gateway/routes.hpp"
 
+#include "actors/kind/kind.hpp"
+
 namespace eventd::runtime {
+
+namespace {
+
+failure no_such_log(const std::string& key) {
+  auto log = actors::named_by(actors::kind_role::log, key);
+  if (!log.kind)
+    return {ec::not_found, "there is no channel " + key};
+  return {ec::not_found, "there is no " + std::string{log.kind->singular} + ' '
+                           + std::string{log.namespace_name} + '/'
+                           + std::string{log.name}};
+}
+
+} // namespace
 
 void route_table::set(const std::string& key,
                       const actors::channel_actor& channel) {
@@ -31,7 +46,7 @@ task<result<channel_route>> route_table::find(bridge& asks,
     = co_await asks.ask(shared_.wiring.directory, actors::atom::lookup_v, name);
   if (!channel) {
     if (channel.error() == ec::not_found)
-      co_return failure{ec::not_found, "there is no channel " + name};
+      co_return no_such_log(name);
     co_return channel.error();
   }
   // Not kept: only what DIRECTORY tells by itself is taken back by it too.

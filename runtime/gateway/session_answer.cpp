@@ -31,6 +31,8 @@ std::string& http_session::begin(unsigned status) {
     lingers_ = true;
   }
   status_ = status;
+  if (std::exchange(is_change_, false))
+    caller_->note_change(action_, status, is_dry_run_ ? "dry run" : "");
   output_.clear();
   begin_response(output_, status, worker_.date());
   if (framing_.from_browser)
@@ -49,7 +51,7 @@ void http_session::skip_small_body() {
 task<bool> http_session::send() {
   set_deadline(bounds().idle_timeout_s);
   auto [failed, n]
-    = co_await net::async_write(socket_, net::buffer(output_), no_throw);
+    = co_await net::async_write(*socket_, net::buffer(output_), no_throw);
   deadline_s_ = 0;
   output_.clear();
   if (output_.capacity() > limits::read_chunk_bytes_max)
@@ -64,7 +66,8 @@ std::string http_session::base_url() const {
   if (!shared.options.web.public_url.empty())
     return shared.options.web.public_url;
   if (!framing_.host.empty())
-    return "http://" + std::string{framing_.host};
+    return (socket_->tls() ? "https://" : "http://")
+           + std::string{framing_.host};
   return shared.own_urls.front();
 }
 
@@ -108,7 +111,9 @@ task<bool> http_session::end_stream(std::string_view trailer) {
 }
 
 bool http_session::is_event_source() const {
-  if (routed_.row == nullptr || routed_.row->answer != handle_read)
+  auto* answer = routed_.row == nullptr ? nullptr : routed_.row->answer;
+  if (answer != handle_read && answer != handle_members
+      && answer != handle_operation)
     return false;
   auto format = negotiate_read(header("accept"));
   return format && *format == read_format::sse;
@@ -116,7 +121,7 @@ bool http_session::is_event_source() const {
 
 task<bool> http_session::fail(const failure& why, unsigned status,
                               std::string_view headers) {
-  if (why == ec::unreachable && !socket_.is_open())
+  if (why == ec::unreachable && !socket_->is_open())
     co_return false;
   if (status == 0)
     status = http_status(why.code);
@@ -131,6 +136,8 @@ task<bool> http_session::fail(const failure& why, unsigned status,
   auto& out = begin(status);
   if (wait_s != 0)
     add_header(out, "Retry-After", uint64_t{wait_s});
+  if (status == 401)
+    add_header(out, "WWW-Authenticate", "Bearer realm=\"eventd\"");
   out += headers;
   const auto& asked = routed_.request;
   std::string text;
@@ -147,7 +154,8 @@ task<bool> http_session::fail(const failure& why, unsigned status,
 
 void http_session::probe_client() {
   auto set = [&](int level, int option, int value) {
-    ::setsockopt(socket_.native_handle(), level, option, &value, sizeof value);
+    ::setsockopt(socket_->raw().native_handle(), level, option, &value,
+                 sizeof value);
   };
   // After a minute of silence; it is lost after four probes without an answer.
   set(IPPROTO_TCP, TCP_KEEPIDLE, 60);
@@ -156,15 +164,40 @@ void http_session::probe_client() {
   set(SOL_SOCKET, SO_KEEPALIVE, 1);
 }
 
-bool http_session::has_client_left() {
-  char byte = 0;
-  auto n = ::recv(socket_.native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
-  return n == 0 || (n < 0 && errno != EAGAIN && errno != EWOULDBLOCK);
+void http_session::when_client_leaves(std::function<void()> then) {
+  boost::system::error_code ignored;
+  when_left_ = std::move(then);
+  socket_->raw().cancel(ignored);
+  if (!when_left_)
+    return;
+  socket_->raw().async_wait(
+    tcp::socket::wait_read, [self = shared_from_this()](auto failed) {
+      if (!failed && self->when_left_ && self->has_client_left())
+        self->when_left_();
+    });
+}
+
+void http_session::hand_over(std::weak_ptr<upgraded_connection> to) {
+  upgraded_ = std::move(to);
+  status_ = 101;
+  keep_alive_ = false;
+  // Otherwise megabytes wait in the system, and pings and answers behind them.
+  int unsent_max = 64 << 10;
+  ::setsockopt(socket_->raw().native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT,
+               &unsent_max, sizeof unsent_max);
+}
+
+std::string http_session::header_list(std::string_view name) const {
+  std::string all;
+  for (const auto& x : fields())
+    if (iequals(x.name, name))
+      all.append(all.empty() ? "" : ", ").append(x.value);
+  return all;
 }
 
 void http_session::name_object(std::string name) {
   object_name_ = std::move(name);
-  routed_.request.name = object_name_;
+  action_.name = routed_.request.name = object_name_;
 }
 
 } // namespace eventd::runtime

@@ -22,12 +22,17 @@ constexpr unsigned http_status(ec code) {
   case ec::loop_detected: // As a Knative broker answers when the TTL is used
                           // up.
     return 400;
+  case ec::unauthorized:
+    return 401;
+  case ec::forbidden:
+    return 403;
   case ec::not_found:
     return 404;
   case ec::method_not_allowed:
     return 405;
   case ec::already_exists:
   case ec::conflict:
+  case ec::fenced:
     return 409;
   case ec::offset_trimmed:
   case ec::epoch_mismatch:
@@ -48,7 +53,14 @@ constexpr unsigned http_status(ec code) {
   case ec::shutting_down:
   case ec::unreachable:
   case ec::actor_died:
+  case ec::no_responders:
+  case ec::no_members:
     return 503;
+  case ec::handler_error:
+    return 502;
+  case ec::reply_timeout:
+  case ec::outcome_unknown:
+    return 504;
   case ec::no_space:
     return 507;
   case ec::corrupt_record:
@@ -76,6 +88,8 @@ constexpr std::string_view status_reason(ec code, unsigned status) {
   switch (status) {
   case 400:
     return "BadRequest";
+  case 401:
+    return "Unauthorized";
   case 403:
     return "Forbidden";
   case 404:
@@ -118,6 +132,8 @@ constexpr std::string_view reason_phrase(unsigned status) {
     return "Not Modified";
   case 400:
     return "Bad Request";
+  case 401:
+    return "Unauthorized";
   case 403:
     return "Forbidden";
   case 404:
@@ -140,14 +156,20 @@ constexpr std::string_view reason_phrase(unsigned status) {
     return "Expectation Failed";
   case 422:
     return "Unprocessable Content";
+  case 426:
+    return "Upgrade Required";
   case 429:
     return "Too Many Requests";
   case 431:
     return "Request Header Fields Too Large";
   case 500:
     return "Internal Server Error";
+  case 502:
+    return "Bad Gateway";
   case 503:
     return "Service Unavailable";
+  case 504:
+    return "Gateway Timeout";
   case 507:
     return "Insufficient Storage";
   default:

@@ -32,7 +32,7 @@ task<> set_paused(http_session& session, bool paused) {
   }
   auto& worker = session.worker();
   std::string space{request.namespace_name};
-  std::string name{request.name};
+  auto name = request.kind->run_name(request.name);
   auto changed = co_await find_owner<actors::resource_response>([&] {
     return ask_resources(worker, actors::atom::pause_v, space, name, paused);
   });

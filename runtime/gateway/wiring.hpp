@@ -12,16 +12,21 @@
 #include <string>
 #include <vector>
 
+#include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
+#include "runtime/access/authority.hpp"
 #include "runtime/config/gateway_limits.hpp"
+#include "runtime/config/proxy_config.hpp"
 #include "runtime/config/web_config.hpp"
-#include "runtime/gateway/byte_budget.hpp"
 #include "runtime/gateway/connection_counter.hpp"
+#include "runtime/net/byte_budget.hpp"
 #include "runtime/observe/metrics.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::runtime {
+
+class access_keeper;
 
 /// What the gateway needs before anything else of the node exists. The clocks
 /// are called on its threads and must not block.
@@ -31,16 +36,30 @@ struct gateway_options {
   unsigned io_threads = 1; ///< At least 1.
   gateway_limits bounds;   ///< 0 connections: `limits::connections_max`.
   web_config web;
+  access_config access;
+  std::string plain_host = "127.0.0.1"; ///< Beside `host`, if that has TLS.
+  uint16_t plain_port = 0;
+  std::string data_dir;       ///< For keys and the audit log.
+  proxy_config proxy;         ///< For deliveries.
   bool counts_seconds = true; ///< False: `gateway::pass_second` does.
   std::shared_ptr<actors::node_stats> stats; ///< Not null.
   std::function<int64_t()> wall_ms;          ///< ms since 1970 UTC.
   std::function<int64_t()> mono_us;          ///< A clock that never goes back.
 };
 
+/// Role: speaks for all sources. Played by CONTROLLER, which has the same
+/// messages in its interface.
+using sources_actor = caf::typed_actor<
+  caf::replies_to<actors::atom::hook, std::string,
+                  std::string>::with<std::string>,
+  caf::replies_to<actors::atom::sources, bool>::with<std::vector<std::string>>>;
+
 /// What it needs to serve.
 struct gateway_wiring {
   actors::directory_actor directory;
-  actors::store_actor store;           ///< All objects.
+  actors::store_actor store; ///< All objects.
+  sources_actor sources;
+  actors::group_actor groups;
   actors::resources_actor resources;   ///< Pauses and resumes subscriptions.
   actors::supervisor_actor supervisor; ///< Of this node.
   actors::supervisor_actor catalog;    ///< Of the whole cluster.
@@ -53,11 +72,18 @@ struct gateway_wiring {
 /// Between two log lines of refused clients of one kind; all are counted.
 inline constexpr uint64_t refusal_silence_s = 60;
 
+/// What all WebSockets hold beyond their own small share: large messages that
+/// are being read or written, and open calls.
+inline constexpr size_t session_bytes_max = size_t{256} << 20;
+
 /// What all I/O contexts of one gateway share. Written before the first
 /// connection is accepted, or atomic.
 struct gateway_shared {
   explicit gateway_shared(gateway_options x)
     : options(std::move(x)),
+      authority({options.access, options.bounds.identity_requests_per_s,
+                 options.bounds.identity_bytes_per_s, options.wall_ms,
+                 options.mono_us}),
       clients(options.bounds.connections_max == 0
                 ? limits::connections_max
                 : options.bounds.connections_max,
@@ -80,6 +106,8 @@ struct gateway_shared {
   bool is_quiet() const { return connections == 0 && deliveries == 0; }
 
   const gateway_options options;
+  access::authority authority;
+  access_keeper* keeper = nullptr; ///< Null: no TLS, and nobody is checked.
   /// What leads to this node: `--public-url`, and the address listened on.
   std::vector<std::string> own_urls;
   gateway_wiring wiring;
@@ -91,6 +119,9 @@ struct gateway_shared {
   std::atomic<size_t> deliveries{0};
   byte_budget delivered{limits::delivery_bytes_max}; ///< Events on the wire.
   byte_budget answers{limits::answers_bytes_max};    ///< Being read.
+  byte_budget session_bytes{session_bytes_max};
+  std::atomic<size_t> websockets{0};
+  std::atomic<size_t> group_asks{0}; ///< Requests that wait at groups.
   std::atomic<bool> serving{false};
   std::atomic<bool> was_ready{false};
   std::atomic<bool> draining{false};

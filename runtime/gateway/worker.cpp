@@ -58,9 +58,10 @@ void io_worker::watch_routes() {
                  bridge_.route_watcher());
 }
 
-void io_worker::adopt(tcp_socket socket, connection_ticket ticket) {
+void io_worker::adopt(tcp_socket socket, connection_ticket ticket,
+                      bool is_tls) {
   auto session = std::make_shared<http_session>(*this, std::move(socket),
-                                                std::move(ticket));
+                                                std::move(ticket), is_tls);
   sessions_.insert(session.get());
   session->start();
 }

@@ -13,10 +13,11 @@
 
 #include "runtime/gateway/append_joiner.hpp"
 #include "runtime/gateway/bridge.hpp"
+#include "runtime/gateway/channel_feed.hpp"
 #include "runtime/gateway/dispatcher.hpp"
-#include "runtime/gateway/net.hpp"
 #include "runtime/gateway/routes.hpp"
 #include "runtime/gateway/wiring.hpp"
+#include "runtime/net/net.hpp"
 
 namespace eventd::runtime {
 
@@ -38,6 +39,7 @@ public:
   bridge& asks() { return bridge_; }
   route_table& routes() { return routes_; }
   append_joiner& appends() { return appends_; }
+  channel_feed& feed() { return feed_; }
 
   /// Seconds since the start, as counted here; every deadline is one of these.
   uint64_t now_s() const { return now_s_; }
@@ -54,7 +56,7 @@ public:
   /// Learns all routes from DIRECTORY.
   void watch_routes();
 
-  void adopt(tcp_socket socket, connection_ticket ticket);
+  void adopt(tcp_socket socket, connection_ticket ticket, bool is_tls);
   void leave(http_session* x) { sessions_.erase(x); }
 
   /// Closes idle connections and ends long waits; the rest finishes.
@@ -84,7 +86,14 @@ private:
   steady_timer timer_;
   bridge bridge_;
   append_joiner appends_;
+  channel_feed feed_{context_, bridge_, routes_};
   dispatcher dispatcher_;
 };
+
+/// Publishes one event in JSON, or a list of them, that came over a WebSocket.
+/// It is limited and counted like a POST to the channel "namespace/name".
+task<result<actors::append_result>> publish_json(io_worker& worker,
+                                                 std::string_view channel,
+                                                 std::string_view text);
 
 } // namespace eventd::runtime

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How a node starts and stops; node_actors.cpp has what it is made of.
+// How a node starts; node_actors.cpp has what it is made of.
 
 #include "runtime/node/node.hpp"
 
@@ -18,6 +18,8 @@
 
 #include "actors/cluster/member_plan.hpp"
 #include "actors/protocol/registration.hpp"
+#include "runtime/config/kube_access.hpp"
+#include "runtime/net/url.hpp"
 #include "runtime/node/clock.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "storage/raft/server_id.hpp"
@@ -37,29 +39,27 @@ constexpr uint64_t alone_id = 1;
 /// How long a node that is alone waits for its own shards at its start.
 constexpr auto start_patience = 60s;
 
-/// How the 10 s of a stop are shared: leadership first, then requests, then
-/// the actors.
-constexpr auto hand_over_patience = 2'000ms;
-constexpr auto drain_patience = 5s;
-constexpr auto stop_patience = 3s;
-
 /// Whether the data directory can not be used as it is, now or later.
 bool is_damage(const failure& x) {
   return x == ec::corrupt_store || x == ec::corrupt_record;
 }
 
-/// Asks and waits for an answer that says only: done. It is an empty message,
-/// which a typed request refuses in CAF 0.17; the untyped one takes it.
-template <class Handle, class... Ts>
-result<void> tell_now(caf::scoped_actor& self, const Handle& whom,
-                      std::chrono::milliseconds patience, Ts&&... xs) {
-  result<void> answer{failure{ec::timeout, "no answer"}};
-  self
-    ->request(caf::actor_cast<caf::actor>(whom), patience,
-              std::forward<Ts>(xs)...)
-    .receive([&] { answer = {}; },
-             [&](const caf::error& why) { answer = from_caf(why); });
-  return answer;
+gateway_options gateway_options_of(const config& settings) {
+  gateway_options options;
+  options.host = settings.host;
+  options.port = settings.port;
+  options.io_threads = settings.io_threads;
+  options.web = settings.web;
+  options.proxy = settings.proxy;
+  options.plain_host = settings.plain_host;
+  options.plain_port = settings.plain_port;
+  options.data_dir = settings.data_dir;
+  options.access = settings.access;
+  for (const auto& [name, text] : settings.services)
+    if (auto url = parse_http_url(text); url && settings.access.checks_targets)
+      options.access.targets.push_back('[' + url->host
+                                       + "]:" + std::to_string(url->port));
+  return options;
 }
 
 } // namespace
@@ -100,13 +100,11 @@ node::start(const config& settings, const std::function<bool()>& interrupted) {
   bounds.idle_connections_max
     = idle_connections_for(files, *connections, settings.io_threads);
   std::unique_ptr<node> self{new node(settings)};
+  if (auto done = self->find_kubernetes(); !done)
+    return done.error();
   self->system_ = std::make_unique<caf::actor_system>(self->caf_config_);
-  gateway_options options;
-  options.host = settings.host;
-  options.port = settings.port;
-  options.io_threads = settings.io_threads;
+  auto options = gateway_options_of(settings);
   options.bounds = bounds;
-  options.web = settings.web;
   options.stats = self->stats_;
   options.wall_ms = wall_ms;
   options.mono_us = steady_us;
@@ -268,7 +266,23 @@ result<void> node::recover_shards() {
 // -- serving
 // -------------------------------------------------------------------
 
+result<void> node::find_kubernetes() {
+  auto found = find_kube_access(settings_.sources.kubeconfig);
+  if (!found)
+    return found.error();
+  kubernetes_ = std::move(*found);
+  return {};
+}
+
 result<void> node::is_ready() const {
+  auto ok = has_its_shards();
+  if (ok && settings_.access.checks_callers
+      && !gateway_->authority().now().rights)
+    return failure{ec::not_leader, "the node does not know the roles yet"};
+  return ok;
+}
+
+result<void> node::has_its_shards() const {
   if (auto why = actors::why_outside(map_->place()); !why.empty())
     return failure{ec::not_leader, std::string{why}};
   if (reserve_->low(steady_us() / 1'000))
@@ -283,6 +297,8 @@ void node::serve() {
   gateway_wiring wiring;
   wiring.directory = directory_;
   wiring.store = caf::actor_cast<actors::store_actor>(controller_);
+  wiring.sources = caf::actor_cast<sources_actor>(controller_);
+  wiring.groups = switchboard_;
   wiring.resources = resources_;
   wiring.supervisor = supervisor_;
   wiring.catalog = caf::actor_cast<actors::supervisor_actor>(controller_);
@@ -292,84 +308,20 @@ void node::serve() {
   gateway_->serve(std::move(wiring));
 }
 
+std::string node::local_url() const {
+  const auto& host
+    = settings_.access.tls ? settings_.plain_host : settings_.host;
+  return origin_of(false,
+                   host == "0.0.0.0" || host == "::" ? "localhost" : host,
+                   gateway_->plain_port());
+}
+
 std::string node::url() const {
   auto host = settings_.host.find(':') == std::string::npos
                 ? settings_.host
                 : "[" + settings_.host + "]";
-  return "http://" + host + ":" + std::to_string(gateway_->port());
-}
-
-// -- stopping
-// ------------------------------------------------------------------
-
-/// So that the others need not wait for a timeout to find a new leader; what no
-/// other voter can take stays.
-void node::hand_over() {
-  if (!cluster_ || shards_.empty())
-    return;
-  auto now = std::chrono::steady_clock::now;
-  auto end = now() + hand_over_patience;
-  caf::scoped_actor self{*system_};
-  std::map<uint32_t, actors::shard_status> led;
-  for (uint32_t i = 0; i < map_->shards() && now() < end; ++i)
-    if (map_->is_own(shard_id{i}))
-      self->request(shards_[i], hand_over_patience / 8, actors::atom::status_v)
-        .receive([&](actors::shard_status& x) { led[i] = std::move(x); },
-                 [&](const caf::error&) { led[i] = {}; });
-  auto can_go = [&](const auto& x) {
-    return map_->is_own(shard_id{x.first})
-           && actors::has_heir(x.second, cluster_->nodes(), cluster_->node());
-  };
-  for (auto next = now();
-       now() < end && std::any_of(led.begin(), led.end(), can_go);) {
-    if (now() >= next) {
-      next += hand_over_patience / 20;
-      for (const auto& x : led)
-        if (can_go(x))
-          caf::anon_send(shards_[x.first], actors::atom::transfer_v,
-                         uint64_t{0});
-    }
-    std::this_thread::sleep_for(1ms);
-  }
-}
-
-void node::stop() {
-  if (stopped_ || !system_)
-    return;
-  stopped_ = true;
-  if (cluster_)
-    cluster_->leave();
-  hand_over();
-  if (gateway_ && supervisor_)
-    gateway_->drain(drain_patience);
-  // The others may have given some of it back in the meantime.
-  hand_over();
-  {
-    caf::scoped_actor self{*system_};
-    if (supervisor_)
-      if (auto done
-          = tell_now(self, supervisor_, stop_patience, actors::atom::stop_v);
-          !done)
-        spdlog::warn("the supervisor did not stop in time: {}",
-                     done.error().detail);
-    for (const auto& shard : shards_)
-      if (auto done
-          = tell_now(self, shard, stop_patience, actors::atom::stop_v);
-          !done && done.error() == ec::timeout)
-        spdlog::warn("a shard did not stop in time: {}", done.error().detail);
-  }
-  if (gateway_)
-    gateway_->stop();
-  if (database_)
-    database_->stop_compacting();
-  if (cluster_)
-    cluster_->stop();
-  end_actors();
-  gateway_.reset();
-  system_->await_all_actors_done();
-  system_.reset();
-  cluster_.reset();
-  database_.reset();
+  return (settings_.access.tls ? "https://" : "http://") + host + ":"
+         + std::to_string(gateway_->port());
 }
 
 } // namespace eventd::runtime

@@ -17,9 +17,11 @@
 #include "actors/link/link.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
+#include "actors/source/plan.hpp"
 #include "runtime/cluster/cluster.hpp"
 #include "runtime/config/config.hpp"
 #include "runtime/gateway/gateway.hpp"
+#include "runtime/source/outside.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/disk_reserve.hpp"
@@ -60,6 +62,8 @@ public:
 
   /// Where it serves: "http://127.0.0.1:8080".
   std::string url() const;
+  /// The same, as programs on this machine reach it.
+  std::string local_url() const;
 
   /// Hands over what it leads, takes no new requests, lets what runs finish,
   /// keeps cursors, stops. Within 10 s; what is not finished then is delivered
@@ -68,6 +72,10 @@ public:
 
 private:
   explicit node(const config& settings);
+
+  result<void> find_kubernetes();
+  /// Unlike `is_ready`, it may be called after the gateway is gone.
+  result<void> has_its_shards() const;
 
   /// Opens the directory, and where it is damaged and other nodes have the
   /// data, sets its files aside and opens it as a new one.
@@ -104,6 +112,8 @@ private:
   system_config caf_config_;
   std::unique_ptr<caf::actor_system> system_;
   std::unique_ptr<gateway> gateway_;
+  std::unique_ptr<outside> outside_;
+  actors::kube_access kubernetes_; ///< The API that sources watch, if any.
   actors::log_writer_actor log_writer_;
   actors::reclaimer_actor reclaimer_;
   std::vector<actors::reader_actor> readers_; ///< For users.
@@ -113,6 +123,7 @@ private:
   std::vector<actors::shard_actor> shards_;
   actors::directory_actor directory_;
   actors::supervisor_self_actor supervisor_;
+  actors::group_actor switchboard_;
   actors::controller_actor controller_;
   actors::resources_actor resources_; ///< A FORWARDER to them.
   actors::cluster_actor membership_;

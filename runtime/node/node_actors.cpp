@@ -15,6 +15,7 @@
 #include "actors/cluster/membership.hpp"
 #include "actors/controller/controller.hpp"
 #include "actors/directory/directory.hpp"
+#include "actors/group/switchboard.hpp"
 #include "actors/log_writer/log_writer.hpp"
 #include "actors/mender/mender.hpp"
 #include "actors/reader/reader.hpp"
@@ -143,12 +144,14 @@ void node::spawn_services() {
     cluster_->serve(shards_, link_);
   actors::directory_wiring directory;
   directory.forwarding = {map_, locals_, link_ ? link_.handle() : caf::actor{}};
+  switchboard_ = actors::make_switchboard(*system_, directory.forwarding,
+                                          gateway_->dispatcher());
   directory_ = system_->spawn(actors::directory, std::move(directory));
   actors::supervisor_wiring wiring;
   wiring.shards = shards_;
   wiring.readers = readers_;
   wiring.directory = directory_;
-  wiring.dispatcher = gateway_->dispatcher();
+  wiring.dispatcher = wiring.groups = switchboard_;
   wiring.tail = tail_;
   wiring.stats = stats_;
   wiring.wall_ms = wall_ms;
@@ -195,6 +198,18 @@ void node::spawn_controller() {
   wiring.map = map_;
   wiring.forwarding = forwarding;
   wiring.services = settings_.services;
+  outside_options options;
+  options.allowed = settings_.sources;
+  options.data_dir = settings_.data_dir;
+  options.proxy = settings_.proxy;
+  options.guard = gateway_->authority().targets();
+  outside_ = outside::start(*system_, std::move(options));
+  wiring.outlets.outside = outside_->handle();
+  wiring.outlets.dispatcher = wiring.groups = switchboard_;
+  wiring.outlets.own_url = local_url();
+  wiring.outlets.tokens = gateway_->tokens();
+  wiring.outlets.cluster = kubernetes_;
+  wiring.outlets.public_url = settings_.web.public_url;
   wiring.wall_ms = wall_ms;
   wiring.new_uid = new_uuid;
   wiring.note = [](const std::string& line) { spdlog::info("{}", line); };
@@ -240,7 +255,7 @@ void node::spawn_membership() {
   };
   members.note = [](const std::string& line) { spdlog::info("{}", line); };
   members.waits_for = [this] {
-    auto ready = is_ready();
+    auto ready = has_its_shards();
     return ready ? std::string{} : ready.error().detail;
   };
   membership_ = system_->spawn(actors::membership, std::move(members));
@@ -258,6 +273,7 @@ void node::end_actors() {
   if (link_)
     link_->close();
   link_ = {};
+  switchboard_ = nullptr;
   end(membership_);
   end(controller_);
   end(resources_);

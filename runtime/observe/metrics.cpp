@@ -158,12 +158,12 @@ void damage_figures(page& out, const actors::node_stats& x) {
           value(x.damaged_families));
 }
 
-/// One gauge of every item, under its labels.
+/// One gauge or counter of every item, under its labels.
 template <class T, class Get>
 void gauges(page& out, std::string_view name, std::string_view help,
-            const std::vector<std::pair<std::string, const T*>>& items,
-            Get get) {
-  out.family(name, "gauge", help);
+            const std::vector<std::pair<std::string, const T*>>& items, Get get,
+            std::string_view type = "gauge") {
+  out.family(name, type, help);
   for (const auto& [labels, item] : items)
     out.sample(name, labels, std::to_string(get(*item)));
 }
@@ -209,6 +209,32 @@ void subscription_figures(page& out,
          [](const auto& x) { return x.waiting; });
   gauges(out, "eventd_subscription_paused", "1 while paused.", items,
          [](const auto& x) { return x.paused ? 1 : 0; });
+  gauges(
+    out, "eventd_subscription_filter_errors_total",
+    "Events for which its filter failed since it was started.", items,
+    [](const auto& x) { return x.filter_errors; }, "counter");
+}
+
+void source_figures(page& out, const std::vector<actors::source_report>& all) {
+  std::vector<std::pair<std::string, const actors::source_report*>> items;
+  for (const auto& x : all) {
+    if (items.size() >= limits::metric_channels_max)
+      break;
+    items.emplace_back("source=\"" + escape_label(x.name) + "\",kind=\""
+                         + escape_label(x.kind) + '"',
+                       &x);
+  }
+  gauges(out, "eventd_source_up", "1 while it works.", items,
+         [](const auto& x) {
+           return x.standing == actors::source_standing::running ? 1 : 0;
+         });
+  gauges(
+    out, "eventd_source_events_total", "Events sent since it was started.",
+    items, [](const auto& x) { return x.events; }, "counter");
+  gauges(
+    out, "eventd_source_failures_total",
+    "Failures of its origin or its sink since it was started.", items,
+    [](const auto& x) { return x.failures; }, "counter");
 }
 
 void process(page& out, const metrics_input& x) {
@@ -223,6 +249,12 @@ void process(page& out, const metrics_input& x) {
           x.process.open_fds);
   out.one("eventd_http_connections", "gauge", "Open HTTP connections.",
           x.connections);
+  out.one("eventd_websocket_connections", "gauge",
+          "Those of them that are WebSockets.", x.websockets);
+  out.one("eventd_refusals_total", "counter",
+          "Tokens, rights, rates and targets that were refused.", x.refusals);
+  out.one("eventd_group_requests", "gauge",
+          "Sessions, watches and calls that wait at groups.", x.group_requests);
   out.family("eventd_connections_refused_total", "counter",
              "Connections refused because of too many, in all or of one "
              "address.");
@@ -329,6 +361,7 @@ std::string render_metrics(const metrics_input& x) {
   damage_figures(out, x.stats);
   channel_figures(out, x.channels);
   subscription_figures(out, x.subscriptions);
+  source_figures(out, x.sources);
   process(out, x);
   return out.take();
 }

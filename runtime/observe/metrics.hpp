@@ -16,6 +16,7 @@
 
 #include "actors/protocol/messages.hpp"
 #include "actors/protocol/stats.hpp"
+#include "actors/source/report.hpp"
 
 namespace eventd::runtime {
 
@@ -97,8 +98,12 @@ struct metrics_input {
   std::vector<request_stats::entry> requests = {};
   std::vector<actors::channel_status> channels = {};
   std::vector<actors::subscription_status> subscriptions = {};
+  std::vector<actors::source_report> sources = {};
   process_figures process = {};
   uint64_t connections = 0;
+  uint64_t websockets = 0;
+  uint64_t group_requests = 0;
+  uint64_t refusals = 0;
   uint64_t refused_for_all = 0;     ///< Connections: too many in all.
   uint64_t refused_for_address = 0; ///< Too many of one address.
   uint64_t inflight_bytes = 0;

@@ -11,7 +11,6 @@
 #include <optional>
 
 #include <boost/nowide/utf/utf.hpp>
-#include <simdjson.h>
 
 namespace eventd::runtime {
 
@@ -61,10 +60,6 @@ result<std::string_view> from_utf16(std::string_view bytes, std::endian order,
 }
 
 } // namespace
-
-bool is_utf8(std::string_view x) {
-  return simdjson::validate_utf8(x.data(), x.size());
-}
 
 size_t character_bytes(std::string_view x) {
   const auto* end = x.data();

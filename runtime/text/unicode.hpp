@@ -7,13 +7,13 @@
 #include <string>
 #include <string_view>
 
+#include "actors/text/utf8.hpp"
 #include "storage/model/error.hpp"
 
 /// Text from files and bodies. Pure; any thread; never blocks.
 namespace eventd::runtime {
 
-/// True where `x` is well-formed UTF-8: no overlong form, no surrogate.
-bool is_utf8(std::string_view x);
+using actors::is_utf8;
 
 /// How many bytes from the front of `x` are one UTF-8 character; 0 for none.
 size_t character_bytes(std::string_view x);

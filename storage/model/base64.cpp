@@ -77,4 +77,27 @@ std::optional<std::string_view> decode_base64(std::string_view text,
   return std::string_view{room, static_cast<size_t>(to - room)};
 }
 
+std::optional<std::string> from_base64(std::string_view text) {
+  std::string room(text.size(), '\0');
+  return std::optional<std::string>{decode_base64(text, room.data())};
+}
+
+std::string to_url_base64(std::string_view bytes) {
+  auto text = to_base64(bytes);
+  while (text.ends_with('='))
+    text.pop_back();
+  for (auto& c : text)
+    c = c == '+' ? '-' : c == '/' ? '_' : c;
+  return text;
+}
+
+std::optional<std::string> from_url_base64(std::string_view text) {
+  std::string usual{text};
+  for (auto& c : usual)
+    c = c == '-' ? '+' : c == '_' ? '/' : c;
+  usual.resize((usual.size() + 3) / 4 * 4, '=');
+  auto bytes = from_base64(usual);
+  return bytes && to_url_base64(*bytes) == text ? bytes : std::nullopt;
+}
+
 } // namespace eventd

@@ -27,4 +27,12 @@ inline std::string to_base64(std::string_view bytes) {
 std::optional<std::string_view> decode_base64(std::string_view text,
                                               char* room);
 
+/// The same into a string of its own.
+std::optional<std::string> from_base64(std::string_view text);
+
+/// With the alphabet for URLs, and without padding (RFC 7515 section 2).
+std::string to_url_base64(std::string_view bytes);
+/// @returns none unless `to_url_base64` makes exactly this text
+std::optional<std::string> from_url_base64(std::string_view text);
+
 } // namespace eventd

@@ -48,6 +48,15 @@ enum class ec : uint8_t {
   actor_died,          ///< An actor ended by an exception.
   loop_detected,       ///< The event went through too many channels.
   internal,            ///< A bug of ours.
+  // Nodes send each other these numbers, so new ones are added here.
+  no_responders,   ///< No member of the group can take the call.
+  no_members,      ///< The same, of a call to all.
+  reply_timeout,   ///< The deadline of the call has passed.
+  handler_error,   ///< The member that was called has failed.
+  outcome_unknown, ///< It may or may not have been carried out.
+  fenced,          ///< The delivery or call is not this member's any more.
+  unauthorized,    ///< The caller has no valid token or certificate.
+  forbidden,       ///< No role allows it, or the target is not allowed.
 };
 
 struct error_row {
@@ -88,13 +97,21 @@ inline constexpr auto error_table = std::to_array<error_row>({
   {ec::actor_died, "actor_died", true},
   {ec::loop_detected, "loop_detected", false},
   {ec::internal, "internal", false},
+  {ec::no_responders, "no-responders", true},
+  {ec::no_members, "no-members", true},
+  {ec::reply_timeout, "reply-timeout", false},
+  {ec::handler_error, "handler-error", false},
+  {ec::outcome_unknown, "outcome-unknown", false},
+  {ec::fenced, "fenced", false},
+  {ec::unauthorized, "unauthorized", false},
+  {ec::forbidden, "forbidden", false},
 });
 
 constexpr bool table_is_in_enum_order() {
   for (size_t i = 0; i < error_table.size(); ++i)
     if (static_cast<size_t>(error_table[i].code) != i)
       return false;
-  return error_table.size() == static_cast<size_t>(ec::internal) + 1;
+  return error_table.size() == static_cast<size_t>(ec::forbidden) + 1;
 }
 static_assert(table_is_in_enum_order());
 
@@ -131,6 +148,11 @@ struct failure {
 
   friend bool operator==(const failure& x, ec code) { return x.code == code; }
 };
+
+/// Whether the same call may succeed later.
+inline bool is_retryable(const failure& x) {
+  return error_table[static_cast<size_t>(x.code)].retryable;
+}
 
 /// What a function that can fail answers: a `T`, or a `failure`.
 template <class T>

@@ -274,7 +274,7 @@ inline constexpr uint64_t disk_in_flight_bytes = uint64_t{16} << 20;
 
 /// Calls to other nodes that wait for an answer, and calls of other nodes that
 /// are being answered. Beyond it: `ec::overloaded`.
-inline constexpr size_t link_calls_max = 16'384;
+inline constexpr size_t link_calls_max = 65'536;
 
 /// Bytes of newly applied entries that a replica keeps for followers, before it
 /// reads them from the disk. Only in a group of several.
@@ -349,5 +349,8 @@ inline constexpr int64_t hand_over_ms = 300;
 
 /// Between two attempts to find it. Unit: ms.
 inline constexpr int64_t owner_retry_ms = 20;
+
+/// After so long, a stream asks again for what it has not found.
+inline constexpr int64_t stream_retry_ms = 200;
 
 } // namespace eventd::limits

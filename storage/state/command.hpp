@@ -36,6 +36,10 @@ struct trim_channel {
   uint64_t bytes_below = 0; ///< Payload bytes of all entries below it.
 };
 
+/// In place of a channel: the cursor belongs to none, so it outlives them all.
+/// The position of a source is kept like this.
+inline constexpr channel_id no_channel{UINT32_MAX};
+
 /// Newest cursors of some subscriptions; an empty cursor removes it.
 struct put_cursors {
   struct row {

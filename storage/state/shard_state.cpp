@@ -100,7 +100,9 @@ struct shard_state::command_applier {
     for (const auto& row : x.rows) {
       auto key
         = state_key(state_row::cursor, state.shard_, row.subscription_uid);
-      if (row.cursor.empty() || !state.channels_.contains(row.channel)) {
+      if (row.cursor.empty()
+          || (row.channel != no_channel
+              && !state.channels_.contains(row.channel))) {
         state.cursors_.erase(row.subscription_uid);
         rows.push_back(remove_row(std::move(key)));
         continue;

@@ -10,12 +10,8 @@ import test from 'node:test';
 
 import { freePort } from '../npm/cluster.mjs';
 
-import { here, kubectls, play, servers, startShell } from './session.mjs';
-import { stepsOf, stepsOfPage } from './story.mjs';
-
-function read(file) {
-  return stepsOf(readFileSync(join(here, file), 'utf8'));
-}
+import { here, kubectls, play, read, servers, startShell } from './session.mjs';
+import { stepsOfPage } from './story.mjs';
 
 const commands = {
   old: read('commands.txt'),
@@ -36,6 +32,8 @@ for (const kubectl of kubectls) {
   }
   test(`the ${kubectl} kubectl applies Knative's manifests`,
     (t) => tell(t, read('knative.txt'), kubectl, servers['one node']));
+  test(`the ${kubectl} kubectl routes events through a Broker and flows`,
+    (t) => tell(t, read('flows.txt'), kubectl, servers['one node']));
 }
 
 test('it does not matter how a manifest was saved',

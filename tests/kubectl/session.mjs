@@ -5,7 +5,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -13,9 +13,11 @@ import { freePort, startCluster } from '../npm/cluster.mjs';
 import { binDir, inFolder, inTime, kubeconfig, launch }
   from '../npm/fixture.mjs';
 
-import { difference } from './story.mjs';
+import { difference, stepsOf } from './story.mjs';
 
 export const here = fileURLToPath(new URL('.', import.meta.url));
+
+export const read = (file) => stepsOf(readFileSync(join(here, file), 'utf8'));
 
 /** Debian's kubectl, and a current one: tests/kubectl/run fetches both. */
 export const kubectls = ['old', 'current'];
@@ -47,10 +49,10 @@ export const servers = { 'one node': startAlone, 'three nodes': startThree };
 
 /**
  * Starts a shell in a copy of some folders of this one. Its home is new, so
- * kubectl remembers nothing of another server.
+ * kubectl remembers nothing of another server. `env` has more variables.
  */
-export async function startShell(t, { kubectl, url, folders = [] }) {
-  const config = await kubeconfig(url);
+export async function startShell(t, { kubectl, url, folders = [], env, config }) {
+  config ??= await kubeconfig(url);
   return inFolder(t, (dir) => {
     writeFileSync(join(dir, 'kubeconfig'), config);
     const work = join(dir, 'work');
@@ -64,6 +66,7 @@ export async function startShell(t, { kubectl, url, folders = [] }) {
         process.env.PATH].join(delimiter),
       EVENTD_SERVER: url,
       KUBECONFIG: join(dir, 'kubeconfig'),
+      ...env,
     });
     t.after(() => shell.end());
     return shell;

@@ -8,7 +8,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { inFolder, inTime, launch } from './fixture.mjs';
+import { bearer, inFolder, inTime, launch } from './fixture.mjs';
 
 const nodeIds = [1, 2, 3];
 
@@ -22,14 +22,14 @@ export async function freePort(host = '127.0.0.1') {
   return port;
 }
 
-/** Starts three nodes, and waits until all shards are healthy. */
-export async function startCluster(t, flags = []) {
+/** Starts three nodes with `start`, and waits until all shards are healthy. */
+export async function startCluster(t, flags = [], start = launch) {
   const hosts = nodeIds.map((id) => `127.0.0.${id}`);
   const links = await Promise.all(
     hosts.map(async (host) => `${host}:${await freePort(host)}`));
   const peers = nodeIds.map((id, i) => `${id}=${links[i]}`).join();
   const nodes = await inFolder(t, (dir) => Promise.all(
-    nodeIds.map((id, i) => launch(t, [
+    nodeIds.map((id, i) => start(t, [
       '--listen', `${hosts[i]}:0`,
       '--data-dir', join(dir, String(id)),
       '--node-id', String(id),
@@ -48,13 +48,18 @@ class Cluster {
   }
 
   /** Where a client talks to: a node that lives on when the leader dies. */
+  get follower() {
+    return this.nodes.find((node, i) => nodeIds[i] !== this.leader);
+  }
+
   get url() {
-    return this.nodes.find((node, i) => nodeIds[i] !== this.leader).url;
+    return this.follower.url;
   }
 
   async becomeHealthy() {
     for (;; await sleep(50)) {
-      const answer = await fetch(`${this.nodes[0].url}/v1/cluster`);
+      const [{ url, token }] = this.nodes;
+      const answer = await fetch(`${url}/v1/cluster`, { headers: bearer(token) });
       const { shards } = await answer.json();
       if (shards?.every((shard) => shard.leader && shard.health === 'ok')) {
         this.leader = shards[0].leader;

@@ -15,11 +15,13 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 // What a busy machine may take.
-const patienceMs = 60_000;
+export const patienceMs = Number(process.env.TEST_PATIENCE_MS ?? 60_000);
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 export const binDir
   = process.env.EVENTD_BIN_DIR ?? join(here, '../../build/dev/bin');
+
+export const bearer = (token) => token ? { authorization: `Bearer ${token}` } : {};
 
 /** Rejects where `promise` takes too long. */
 export async function inTime(promise, what) {
@@ -42,22 +44,36 @@ export async function kubeconfig(url) {
   return stdout;
 }
 
-/** Starts an eventd with some flags. `ended` resolves when it has ended. */
-export async function launch(t, flags) {
-  const child = spawn(join(binDir, 'eventd'), flags,
-    { stdio: ['ignore', 'pipe', 'inherit'] });
-  const ended = once(child, 'exit');
+/**
+ * Starts an eventd with some flags. `ended` resolves when it has ended. After
+ * that, `start()` runs it again, and sets `url`, `child` and `ended` again.
+ * `dir` is its data directory, and `log` what it has logged.
+ */
+export function launch(t, flags) {
+  const node = { dir: flags[flags.indexOf('--data-dir') + 1], log: '' };
   t.after(async () => {
-    child.kill('SIGTERM');
-    await ended;
+    node.child.kill('SIGCONT');
+    node.child.kill('SIGTERM');
+    await node.ended;
   });
-  const lines = createInterface({ input: child.stdout });
-  const [line] = await inTime(
-    Promise.race([once(lines, 'line'), ended.then(() => ['eventd ended'])]),
-    'the start of eventd');
-  if (!line.startsWith('ready '))
-    throw new Error(line);
-  return { url: line.slice('ready '.length), child, ended };
+  node.start = async () => {
+    node.child = spawn(join(binDir, 'eventd'), flags,
+      { stdio: ['ignore', 'pipe', 'pipe'] });
+    node.child.stderr.setEncoding('utf8').on('data', (text) => {
+      node.log += text;
+      process.stderr.write(text);
+    });
+    node.ended = once(node.child, 'exit');
+    const lines = createInterface({ input: node.child.stdout });
+    const [line] = await inTime(
+      Promise.race([once(lines, 'line'), node.ended.then(() => ['eventd ended'])]),
+      'the start of eventd');
+    if (!line.startsWith('ready '))
+      throw new Error(line);
+    node.url = line.slice('ready '.length);
+    return node;
+  };
+  return node.start();
 }
 
 /**
@@ -71,14 +87,14 @@ export function inFolder(t, start) {
   return started;
 }
 
-/** Starts an eventd on a free port, with an empty log. */
-export async function startNode(t) {
+/** Starts an eventd with an empty log, by default on a free port. */
+export async function startNode(t, flags = [], listen = '127.0.0.1:0') {
   const { url } = await inFolder(t, (dir) => launch(t,
-    ['--listen', '127.0.0.1:0', '--data-dir', join(dir, 'data')]));
+    ['--listen', listen, '--data-dir', join(dir, 'data'), ...flags]));
   return new EventdNode(url);
 }
 
-class EventdNode {
+export class EventdNode {
   constructor(url) {
     this.url = url;
   }

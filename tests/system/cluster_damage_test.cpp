@@ -14,7 +14,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "tests/fixtures/table_blocks.hpp"
+#include "tests/fixtures/damage.hpp"
+#include "tests/system/stopped_node.hpp"
 #include "tests/system/trial.hpp"
 #include "tools/client/address.hpp"
 
@@ -73,10 +74,9 @@ void heal(trial& world, size_t n) {
 /// Starts a node once more, so that what was in its write-ahead log is in
 /// tables, and ends it.
 void put_into_tables(trial& world, size_t n) {
-  auto& nodes = world.nodes();
-  nodes.kill(n);
+  world.nodes().kill(n);
   heal(world, n);
-  nodes.kill(n);
+  world.nodes().kill(n);
 }
 
 uint64_t figure(const cluster& nodes, size_t n, const std::string& name) {
@@ -101,6 +101,15 @@ void wait_scrubbed(const cluster& nodes, size_t n) {
       return figure(nodes, n, "eventd_scrub_passes_total") > 0;
     },
     heal_max));
+}
+
+/// Checks that a node was mended, and not rebuilt.
+void check_mended(const cluster& nodes, size_t n) {
+  wait_scrubbed(nodes, n);
+  auto aside = nodes.data_dir(n) / "damaged-1";
+  INFO("node " << n << ", REASON: " << bytes_of(aside / "REASON"));
+  CHECK_FALSE(fs::exists(aside));
+  CHECK(figure(nodes, n, "eventd_mended_records_total") > 0);
 }
 
 /// What was set aside may go once the node is whole, or the next damage is
@@ -247,21 +256,21 @@ void damage_everywhere(size_t rounds) {
         nodes.kill(n);
     };
     kill_all();
-    bring_all();
-    kill_all();
+    // Only applied entries are mended, and a follower may have been behind.
+    for (size_t tries = 0, applied = 0; applied < all.size(); ++tries) {
+      REQUIRE(tries < 10);
+      applied = applied_by_all(nodes, world.channel());
+      bring_all(); // Moves them into tables.
+      kill_all();
+    }
     // Each node in a third of its own: no block is damaged on two of them.
     for (size_t n = 1; n <= nodes.size(); ++n)
       for (size_t i = 0; i < 3; ++i)
         flip_event(nodes.data_dir(n),
                    all[all.size() * (10 * n - 6 + i) / 30].id);
     bring_all();
-    for (size_t n = 1; n <= nodes.size(); ++n) {
-      wait_scrubbed(nodes, n);
-      // One record holds several of the events.
-      CHECK(figure(nodes, n, "eventd_mended_records_total") > 0);
-      // It was mended, not rebuilt.
-      CHECK_FALSE(fs::exists(nodes.data_dir(n) / "damaged-1"));
-    }
+    for (size_t n = 1; n <= nodes.size(); ++n)
+      check_mended(nodes, n);
   }
   world.settle();
 }
@@ -276,17 +285,9 @@ void flip_each_block() {
     REQUIRE(nodes.send(binary_event(trimmed, std::to_string(i))).status == 202);
   auto n = nodes.other_than({nodes.leader_of_channel(trimmed)});
   put_into_tables(world, n);
-  auto state = tables_of(nodes.data_dir(n), "state");
-  for (const auto& table : files_like(nodes.data_dir(n), "", ".sst"))
-    for (const auto& block : blocks_of(table))
-      if (block.kind == "data"
-          && std::find(state.begin(), state.end(), table) == state.end())
-        flip_bit(table, block.begin + block.size / 2);
+  flip_mendable_bits(nodes.data_dir(n));
   heal(world, n);
-  wait_scrubbed(nodes, n);
-  CHECK(figure(nodes, n, "eventd_mended_records_total") > 0);
-  // It was mended, not rebuilt.
-  CHECK_FALSE(fs::exists(nodes.data_dir(n) / "damaged-1"));
+  check_mended(nodes, n);
   auto left = nodes.read_all(trimmed);
   REQUIRE(left.size() >= 100);
   CHECK(left.back().offset == 299);

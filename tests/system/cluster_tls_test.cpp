@@ -15,7 +15,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "tests/runtime/cluster/certificates.hpp"
+#include "tests/fixtures/certificates.hpp"
 #include "tests/system/trial.hpp"
 
 /// Who may speak with the nodes of a cluster, and who may not.

@@ -19,8 +19,8 @@ namespace {
 using namespace std::chrono_literals;
 
 /// As hello.cpp has them.
-constexpr uint32_t today = 2;
-constexpr uint32_t next = 3;
+constexpr uint32_t today = 3;
+constexpr uint32_t next = 4;
 
 std::string connected_by(uint32_t version) {
   return "is connected, with protocol version " + std::to_string(version);
@@ -102,20 +102,24 @@ TEST_CASE("an object of a new kind is refused while a member does not know the "
           "kind, and the answer names the node to upgrade",
           "[system][cluster][versions]") {
   cluster nodes{3, {}, [](cluster& x) { x.how(1).program = "eventd_before"; }};
-  auto create = [&](const std::string& where, const std::string& name) {
+  auto create = [&](const std::string& where, const std::string& name,
+                    const std::string& spec) {
     auto answer
       = tools::http_client{*tools::parse_url(nodes.url(2)), {2s, 10s, nullptr}}
-          .send({"POST",
-                 where,
-                 {{"Content-Type", "application/json"}},
-                 R"({"metadata":{"name":")" + name + "\"}}"});
+          .send(
+            {"POST",
+             where,
+             {{"Content-Type", "application/json"}},
+             R"({"metadata":{"name":")" + name + R"("},"spec":)" + spec + "}"});
     REQUIRE(answer);
     return *answer;
   };
   const std::string channels
     = "/apis/messaging.knative.dev/v1/namespaces/test/channels";
-  auto create_new
-    = [&] { return create("/api/v1/namespaces/test/configmaps", "colours"); };
+  auto create_new = [&] {
+    return create("/apis/sources.knative.dev/v1/namespaces/test/pingsources",
+                  "tick", R"({"sink":{"uri":"http://127.0.0.1:9/"}})");
+  };
   auto check_refused = [&] {
     auto answer = create_new();
     INFO(answer.body);
@@ -127,7 +131,7 @@ TEST_CASE("an object of a new kind is refused while a member does not know the "
   check_refused();
   // The old node leads shard 0, and is asked in the way that it knows.
   REQUIRE(eventually([&] { return nodes.leader_of(0) == 1; }));
-  CHECK(create(channels, "known").status == 201);
+  CHECK(create(channels, "known", "{}").status == 201);
   // It may come back as it was.
   CHECK(nodes.stop(1) == 0);
   check_refused();
@@ -149,9 +153,9 @@ TEST_CASE("a node that has no version in common is refused, and both sides say "
   auto n = nodes.add_place();
   nodes.how(n).program = "eventd_next_only";
   nodes.start(n);
-  const std::string why = "node 4 speaks protocol versions 3 to 3 and node ";
+  const std::string why = "node 4 speaks protocol versions 4 to 4 and node ";
   for (size_t other = 1; other < n; ++other) {
-    auto text = why + std::to_string(other) + " speaks 1 to 2";
+    auto text = why + std::to_string(other) + " speaks 1 to 3";
     INFO(text << "\n" << nodes.last_words());
     CHECK(
       eventually([&] { return lines_with(nodes.log_of(other), {text}) == 1; }));

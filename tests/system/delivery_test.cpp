@@ -156,7 +156,8 @@ TEST_CASE_METHOD(world,
   create_subscription(
     {"capped", channel, capped.url(), delivery, {{"start", "earliest"}}});
   publish(channel, "1");
-  REQUIRE(sink.wait_count(1));
+  // The sink counts a request before eventd has its answer.
+  wait_figure("attemptsFailed", 1);
   publish(channel, "2");
   REQUIRE(sink.wait_count(3));
   CHECK((gaps()[0] >= 1'990ms && gaps()[0] < 2s + late));

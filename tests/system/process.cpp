@@ -270,10 +270,22 @@ uint64_t process::resident_bytes_max() const {
   return status_kib(state_->pid, "VmHWM") * 1'024;
 }
 
-size_t process::files_open() const {
-  std::filesystem::directory_iterator all{"/proc/" + std::to_string(state_->pid)
-                                          + "/fd"};
+namespace {
+
+size_t entries_of_process(pid_t pid, const std::string& folder) {
+  std::filesystem::directory_iterator all{"/proc/" + std::to_string(pid) + '/'
+                                          + folder};
   return static_cast<size_t>(std::distance(begin(all), end(all)));
+}
+
+} // namespace
+
+size_t process::files_open() const {
+  return entries_of_process(state_->pid, "fd");
+}
+
+size_t process::threads() const {
+  return entries_of_process(state_->pid, "task");
 }
 
 size_t process::connections_at(uint16_t port) const {

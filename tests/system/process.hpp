@@ -75,8 +75,9 @@ public:
   uint64_t resident_bytes() const;
   uint64_t resident_bytes_max() const;
 
-  /// How many file descriptors it has open.
+  /// How many file descriptors it has open, and how many threads.
   size_t files_open() const;
+  size_t threads() const;
   /// Connections that were accepted at a port, over IPv4.
   size_t connections_at(uint16_t port) const;
 

@@ -181,7 +181,7 @@ TEST_CASE_METHOD(shop, "requests beyond the contract are answered as it says",
                 415, "content-encoding");
   check_problem(get(events_path + "?from=1"), 416);
   check_problem(get(events_path + "?from=nonsense"), 400, "from");
-  check_problem(get(events_path + "?filter=true"), 400, "filter");
+  check_problem(get(events_path + "?filter=1"), 400, "filter");
   check_problem(get(events_path + "?epoch=99999"), 410, "epoch");
   CHECK(publish("shop/orders", "after all that") == 0);
 }

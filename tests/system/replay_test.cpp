@@ -111,7 +111,7 @@ TEST_CASE_METHOD(filled, "a replay writes the events of a range to a file",
     == 3);
   CHECK(replay(*this, {"--channel", "test/log"}).code == 2);
   CHECK(replay(*this,
-               {"--channel", "test/log", "--output", "-", "--filter", "true"})
+               {"--channel", "test/log", "--output", "-", "--filter", "id ="})
           .code
         == 2);
 }

@@ -60,3 +60,7 @@ eventd_uses_asio(eventd_bench_tool)
 
 add_executable(eventd-bench main.cpp)
 target_link_libraries(eventd-bench PRIVATE eventd::bench_tool)
+
+# For tools/bench/filters.
+add_executable(filter-speed filter_speed.cpp)
+target_link_libraries(filter-speed PRIVATE eventd::actors)

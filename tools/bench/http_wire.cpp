@@ -5,14 +5,15 @@
 
 #include <chrono>
 
+#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/http/string_body.hpp>
 
 #include "tools/bench/net.hpp"
 #include "tools/client/problem.hpp"
+#include "tools/client/server_link.hpp"
 
 namespace eventd::bench {
 
@@ -26,28 +27,39 @@ constexpr std::chrono::seconds answer_timeout{30};
 class http_wire final : public wire {
 public:
   http_wire(net::io_context& context, request_maker& events)
-    : context_(context), events_(events), stream_(context) {}
+    : events_(events), link_(std::make_shared<tools::server_link>(
+                         context.get_executor(), events.server())),
+      deadline_(context) {}
 
   net::awaitable<std::string> send(const event_range& x) override {
     events_.make(text_, x.first, x.count, x.sent_ns);
-    stream_.expires_after(answer_timeout);
-    if (!open_)
-      if (auto failed = co_await open(); failed)
-        co_return failed.message();
+    deadline_.expires_after(answer_timeout);
+    deadline_.async_wait([link = link_](beast::error_code cancelled) {
+      if (!cancelled)
+        link->close();
+    });
+    beast::error_code failed;
+    if (!link_->is_open()) {
+      buffer_.clear();
+      failed = co_await net::co_spawn(link_->get_executor(), link_->open(),
+                                      net::use_awaitable);
+    }
     answer_parser parser;
-    auto [failed, written]
-      = co_await net::async_write(stream_, net::buffer(text_), no_throw);
-    if (!failed) {
-      auto [broken, n]
-        = co_await http::async_read(stream_, buffer_, parser, no_throw);
-      failed = broken;
-    }
-    if (failed || !parser.get().keep_alive()) {
-      stream_.close();
-      open_ = false;
-    }
+    if (!failed)
+      failed = std::get<0>(
+        co_await net::async_write(*link_, net::buffer(text_), no_throw));
+    if (!failed)
+      failed = std::get<0>(
+        co_await http::async_read(*link_, buffer_, parser, no_throw));
+    auto is_late = deadline_.cancel() == 0;
+    if (failed || !parser.get().keep_alive())
+      link_->close();
+    is_shut_out_ = link_->has_tls_problem()
+                   || tools::refuses_caller(parser.get().result_int());
+    if (failed && is_late)
+      co_return "the server did not answer in time";
     if (failed)
-      co_return failed.message();
+      co_return link_->explain(failed);
     auto& answer = parser.get();
     auto status = answer.result_int();
     if (status < 200 || status > 299)
@@ -58,29 +70,16 @@ public:
 
   std::string_view offset() const override { return offset_; }
 
+  bool is_shut_out() const override { return is_shut_out_; }
+
 private:
   using answer_parser = http::response_parser<http::string_body>;
 
-  net::awaitable<beast::error_code> open() {
-    auto& to = events_.server();
-    beast::error_code unknown;
-    auto found = tcp::resolver{context_}.resolve(to.host, to.port, unknown);
-    if (unknown)
-      co_return unknown;
-    auto [failed, at] = co_await stream_.async_connect(found, no_throw);
-    if (failed)
-      co_return failed;
-    stream_.socket().set_option(tcp::no_delay{true}, unknown);
-    buffer_.clear();
-    open_ = true;
-    co_return beast::error_code{};
-  }
-
-  net::io_context& context_;
   request_maker& events_;
-  beast::tcp_stream stream_;
+  std::shared_ptr<tools::server_link> link_; ///< A late timer shares it.
+  runtime::steady_timer deadline_;
   beast::flat_buffer buffer_;
-  bool open_ = false;
+  bool is_shut_out_ = false;
   std::string text_;
   std::string offset_;
 };

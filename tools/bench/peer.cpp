@@ -53,7 +53,7 @@ exit_code run_checked(const plan_flags& flags, const peer_kind& kind, Run run) {
 }
 
 void add_server_flags(CLI::App& command, plan_flags& out) {
-  command.add_option("--server", out.server, "HOST:PORT")
+  command.add_option("--server", out.server.url, "HOST:PORT")
     ->capture_default_str();
   command.add_option("--pid", out.plan.server_pid,
                      "Of the server, to tell its CPU time and memory");
@@ -82,7 +82,8 @@ void add_publish_flags(CLI::App& command, plan_flags& out) {
 
 std::shared_ptr<plan_flags> flags_for(const peer_kind& kind) {
   auto flags = std::make_shared<plan_flags>();
-  flags->server = kind.address;
+  flags->server.url = kind.address;
+  flags->is_peer = true;
   flags->mode = "batch";
   flags->plan.batch = 1;
   return flags;

@@ -20,12 +20,20 @@ namespace {
 constexpr int connections_max = 10'000;
 constexpr int threads_max = 64;
 
+result<tools::url> server_of(const plan_flags& x) {
+  if (x.is_peer)
+    return tools::parse_url(x.server.url);
+  auto server = tools::choose_server(x.server);
+  if (!server)
+    return server.error();
+  return server->address;
+}
+
 } // namespace
 
 void add_plan_flags(CLI::App& command, plan_flags& out) {
   auto& plan = out.plan;
-  command.add_option("--server", out.server,
-                     "URL; else EVENTD_SERVER, else http://127.0.0.1:8080");
+  tools::add_server_flags(command, out.server);
   command.add_option("--channel", out.channel, "NAMESPACE/NAME")
     ->capture_default_str();
   command.add_option("--connections", plan.connections, "Requests in flight")
@@ -42,6 +50,10 @@ void add_plan_flags(CLI::App& command, plan_flags& out) {
     ->capture_default_str();
   command.add_option("--batch", plan.batch, "Events of a batch")
     ->check(CLI::Range(size_t{1}, limits::batch_events_max))
+    ->capture_default_str();
+  command
+    .add_option("--types", plan.maker.types, "Event types that take turns")
+    ->check(CLI::PositiveNumber)
     ->capture_default_str();
   command.add_option("--pid", plan.server_pid,
                      "Of the server, to tell its CPU time and memory");
@@ -72,7 +84,7 @@ void add_time_flags(CLI::App& command, plan_flags& out) {
 
 result<publish_plan> check(const plan_flags& x) {
   auto plan = x.plan;
-  auto server = tools::parse_url(tools::server_or_default(x.server));
+  auto server = server_of(x);
   if (!server)
     return server.error();
   auto channel = tools::parse_channel(x.channel);

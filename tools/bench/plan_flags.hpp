@@ -8,6 +8,7 @@
 #include "tools/bench/publisher.hpp"
 #include "tools/client/address.hpp"
 #include "tools/client/exit_code.hpp"
+#include "tools/client/server_flags.hpp"
 
 namespace CLI {
 class App;
@@ -17,7 +18,8 @@ namespace eventd::bench {
 
 /// Flags that `publish`, `load` and `deliver` share, as typed.
 struct plan_flags {
-  std::string server = {};
+  tools::server_flags server = {};
+  bool is_peer = false; ///< The server is no eventd, and gets no token.
   std::string channel = "default/bench";
   std::string mode = "binary";
   publish_plan plan = {};

@@ -38,6 +38,7 @@ struct shared_run {
   steady::time_point end
     = measure + std::chrono::milliseconds{plan.duration_ms};
   std::atomic<uint64_t> next_number{0};
+  std::atomic<bool> is_shut_out{false};
   std::mutex acked_lock;
   std::unique_ptr<FILE, int (*)(FILE*)> acked{nullptr, std::fclose};
 
@@ -53,7 +54,8 @@ struct shared_run {
   }
 
   bool over(steady::time_point at) const {
-    return tools::interrupted() || (plan.events_max == 0 && at >= end);
+    return tools::interrupted() || is_shut_out
+           || (plan.events_max == 0 && at >= end);
   }
 };
 
@@ -120,6 +122,10 @@ private:
       if (auto now = steady::now(); now >= run_.measure && now < run_.end)
         done.figures.refusals.record((now - begin).count());
       done.last_error = why;
+      if (peer.is_shut_out()) {
+        run_.is_shut_out = true;
+        co_return;
+      }
       timer.expires_after(pause_after_error);
       co_await timer.async_wait(no_throw);
       if (!run_.plan.retry || attempt == retries_max || tools::interrupted())

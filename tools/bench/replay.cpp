@@ -14,6 +14,7 @@
 #include "tools/bench/measurement.hpp"
 #include "tools/bench/publisher.hpp"
 #include "tools/client/event_stream.hpp"
+#include "tools/client/server_flags.hpp"
 
 namespace eventd::bench {
 
@@ -22,14 +23,14 @@ namespace {
 using tools::exit_code;
 
 struct replay_flags {
-  std::string server;
+  tools::server_flags server;
   std::string channel = "default/bench";
   tools::event_range range;
   int pid = 0;
 };
 
 exit_code measure(const replay_flags& x) {
-  auto server = tools::parse_url(tools::server_or_default(x.server));
+  auto server = tools::choose_server(x.server);
   if (!server)
     return tools::report(server.error());
   auto channel = tools::parse_channel(x.channel);
@@ -38,7 +39,7 @@ exit_code measure(const replay_flags& x) {
   tools::catch_interrupts();
   tools::client_options how;
   how.stop = &tools::interrupted();
-  tools::event_stream stream{tools::http_client{*server, how}};
+  tools::event_stream stream{tools::http_client{server->address, how}};
   measurement out;
   out.name = "replay";
   if (x.pid > 0)
@@ -71,8 +72,7 @@ void add_replay(CLI::App& app, tools::action& chosen) {
   auto command = app.add_subcommand(
     "replay", "Measure reading a channel as NDJSON, which is thrown away");
   command->footer("Example:\n  eventd-bench replay --channel default/bench");
-  command->add_option("--server", x->server,
-                      "URL; else EVENTD_SERVER, else http://127.0.0.1:8080");
+  tools::add_server_flags(*command, x->server);
   command->add_option("--channel", x->channel, "NAMESPACE/NAME")
     ->capture_default_str();
   command->add_option("--from", x->range.from, "First event");

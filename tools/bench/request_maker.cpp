@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "storage/model/assert.hpp"
+#include "tools/client/credentials.hpp"
 
 namespace eventd::bench {
 
@@ -57,11 +58,15 @@ std::string request_maker::id_of(uint64_t n) const {
   return options_.id_prefix + std::string(digits, static_cast<size_t>(size));
 }
 
+std::string request_maker::type_suffix(uint64_t n) const {
+  return options_.types > 1 ? '.' + std::to_string(n % options_.types) : "";
+}
+
 void request_maker::append_event(std::string& out, uint64_t n,
                                  std::optional<int64_t> sent_ns) const {
   out.append(R"({"specversion":"1.0","id":")").append(id_of(n));
   out.append(R"(","source":")").append(source);
-  out.append(R"(","type":")").append(type);
+  out.append(R"(","type":")").append(type).append(type_suffix(n));
   if (sent_ns)
     out.append(R"(","benchsent":")").append(std::to_string(*sent_ns));
   out.append(R"(","datacontenttype":")").append(data_type);
@@ -89,10 +94,12 @@ void request_maker::make(std::string& out, uint64_t first, size_t count,
   if (options_.channels > 1)
     out.append("-").append(std::to_string(first / count % options_.channels));
   out.append(" HTTP/1.1\r\nHost: ").append(options_.server.authority);
+  if (options_.server.identity)
+    options_.server.identity->append_header(out);
   if (binary) {
     out.append("\r\nce-specversion: 1.0\r\nce-id: ").append(id_of(first));
     out.append("\r\nce-source: ").append(source);
-    out.append("\r\nce-type: ").append(type);
+    out.append("\r\nce-type: ").append(type).append(type_suffix(first));
     if (sent_ns)
       out.append("\r\nce-benchsent: ").append(std::to_string(*sent_ns));
   }

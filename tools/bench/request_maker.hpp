@@ -27,11 +27,13 @@ struct maker_options {
   std::string id_prefix = {};
   /// More than one: they are `path` with -0, -1… behind, and take turns.
   size_t channels = 1;
+  /// More than one: the type has .0, .1… behind it, in turn.
+  size_t types = 1;
 };
 
 /// Writes publish requests as they stand on the wire: made once, and only ids,
 /// times and lengths written anew, so that the generator takes little of the
-/// two cores that it shares with the server. Pure; any thread.
+/// two cores that it shares with the server. Any thread.
 class request_maker {
 public:
   explicit request_maker(maker_options options);
@@ -52,6 +54,8 @@ public:
   const tools::url& server() const { return options_.server; }
 
 private:
+  std::string type_suffix(uint64_t n) const;
+
   maker_options options_;
   std::string data_; ///< Same for each event: {"fill":"xx…"}.
   std::string body_;

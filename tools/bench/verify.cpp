@@ -12,6 +12,7 @@
 
 #include "tools/bench/ack_ledger.hpp"
 #include "tools/client/event_stream.hpp"
+#include "tools/client/server_flags.hpp"
 
 namespace eventd::bench {
 
@@ -21,7 +22,7 @@ using tools::exit_code;
 
 struct verify_flags {
   std::string acked;
-  std::string server;
+  tools::server_flags server;
   std::string channel;
   std::string input;
   std::string delivered;
@@ -38,13 +39,13 @@ void each_line(std::string_view text, Function call) {
 }
 
 result<void> note_channel(ack_ledger& ledger, const verify_flags& x) {
-  auto server = tools::parse_url(tools::server_or_default(x.server));
+  auto server = tools::choose_server(x.server);
   if (!server)
     return server.error();
   auto channel = tools::parse_channel(x.channel);
   if (!channel)
     return channel.error();
-  tools::event_stream stream{tools::http_client{*server}};
+  tools::event_stream stream{tools::http_client{server->address}};
   auto begun = stream.open(*channel, {});
   if (!begun)
     return begun.error();
@@ -111,8 +112,7 @@ void add_verify(CLI::App& app, tools::action& chosen) {
     ->add_option("--acked", x->acked,
                  "Lines \"offset id\", as publish --acked writes them")
     ->required();
-  command->add_option("--server", x->server,
-                      "URL; else EVENTD_SERVER, else http://127.0.0.1:8080");
+  tools::add_server_flags(*command, x->server);
   auto what = command->add_option_group("what", "What is compared with it");
   what->add_option("--channel", x->channel, "A channel, read now");
   what->add_option("--input", x->input, "NDJSON that was read; - for stdin");

@@ -39,6 +39,10 @@ public:
   /// Offset that the server gave the first event of the last `send`; empty
   /// where it told none.
   virtual std::string_view offset() const { return {}; }
+
+  /// Whether the last `send` failed for a token, a right or a certificate, as
+  /// all further ones would.
+  virtual bool is_shut_out() const { return false; }
 };
 
 /// Makes one connection of a thread, whose context and events outlive it.

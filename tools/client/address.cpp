@@ -7,26 +7,33 @@
 #include <boost/url/rfc/unreserved_chars.hpp>
 
 #include "runtime/gateway/read_query.hpp"
-#include "runtime/gateway/url.hpp"
+#include "runtime/net/url.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::tools {
 
 result<url> parse_url(std::string_view text) {
-  std::string whole{text};
+  std::string whole{text.substr(0, text.find('#'))};
   if (whole.find("://") == std::string::npos)
     whole.insert(0, "http://");
+  auto begin = whole.find("://") + 3;
+  if (auto at = whole.rfind('@', whole.find_first_of("/?", begin));
+      at != whole.npos && at >= begin)
+    whole.erase(begin, at + 1 - begin);
   auto parsed = runtime::parse_http_url(whole);
   if (!parsed)
     return failure{ec::invalid_config,
-                   "'" + std::string{text} + "': " + parsed.error().detail
+                   "'" + whole + "': " + parsed.error().detail
                      + "; write a URL such as http://127.0.0.1:8080"};
   return url{parsed->host, std::to_string(parsed->port), parsed->authority,
-             parsed->target};
+             parsed->target, parsed->is_tls};
 }
 
+constexpr std::string_view brokers = "brokers/";
+
 std::string channel_name::events_path() const {
-  return "/v1/namespaces/" + ns + "/channels/" + name + "/events";
+  return "/v1/namespaces/" + ns
+         + (name.starts_with(brokers) ? "/" : "/channels/") + name + "/events";
 }
 
 result<channel_name> parse_channel(std::string_view text) {
@@ -41,9 +48,22 @@ result<channel_name> parse_channel(std::string_view text) {
                  std::string{text.substr(slash + 1)}};
   if (!is_label(x.ns))
     return refuse("is not a channel: its namespace " + std::string{label_rule});
-  if (!is_label(x.name))
+  if (!is_label(
+        x.name.substr(x.name.starts_with(brokers) ? brokers.size() : 0)))
     return refuse("is not a channel: its name " + std::string{label_rule});
   return x;
+}
+
+result<std::string> group_path(std::string_view text) {
+  auto slash = text.find('/');
+  std::string ns{text.substr(0, slash)};
+  std::string name{slash == text.npos ? "" : text.substr(slash + 1)};
+  if (!is_label(ns) || !is_subdomain(name))
+    return failure{ec::invalid_config,
+                   "'" + std::string{text}
+                     + "' is not a group: write NAMESPACE/NAME with lower-case "
+                       "letters, digits and '-', as in default/agents"};
+  return "/v1/namespaces/" + ns + "/groups/" + name;
 }
 
 result<std::string> parse_place(std::string_view flag, std::string_view text) {

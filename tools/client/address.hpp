@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -13,20 +14,32 @@
 /// Pure; any thread; never blocks.
 namespace eventd::tools {
 
-/// An `http://` URL taken apart.
+class credentials;
+
+/// An http or https URL taken apart.
 struct url {
   std::string host;         ///< Without brackets, as a resolver takes it.
-  std::string port;         ///< "80" where the URL names none.
+  std::string port;         ///< "80" or "443" if the URL names none.
   std::string authority;    ///< As the `Host` header wants it.
   std::string target = "/"; ///< Path and query, at least "/".
+  bool is_tls = false;
+  /// They travel with their address, so that no other server can get them.
+  /// Null: be anonymous, and trust the authorities of the system.
+  std::shared_ptr<credentials> identity = {};
+
+  std::string origin() const {
+    return (is_tls ? "https://" : "http://") + authority;
+  }
 };
 
-/// Takes `http://HOST[:PORT][/PATH]` apart; the scheme may be left out.
-/// "127.0.0.1:8080" is host 127.0.0.1, port 8080, target "/".
-/// @errors `ec::invalid_config`: not a URL, or `https`, which is not spoken.
+/// Takes `http[s]://HOST[:PORT][/PATH]` apart; the scheme may be left out.
+/// "127.0.0.1:8080" is host 127.0.0.1, port 8080, target "/". A user, a
+/// password and a fragment are dropped: they are neither sent nor shown.
+/// @errors `ec::invalid_config`: not a URL.
 result<url> parse_url(std::string_view text);
 
 /// A channel as the command line names it: NAMESPACE/NAME.
+/// The name of a Broker begins with "brokers/".
 struct channel_name {
   std::string ns;
   std::string name;
@@ -43,6 +56,10 @@ struct channel_name {
 /// Takes NAMESPACE/NAME apart.
 /// @errors `ec::invalid_config`: not two DNS labels with a slash between.
 result<channel_name> parse_channel(std::string_view text);
+
+/// The path in the HTTP API of the group NAMESPACE/NAME.
+/// @errors `ec::invalid_config`: no group can have this name.
+result<std::string> group_path(std::string_view text);
 
 /// Takes a place in a channel's log that `flag` gives: earliest, latest, an
 /// offset or a time as people write it.

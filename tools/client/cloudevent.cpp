@@ -25,22 +25,22 @@ constexpr size_t data_depth_max = limits::json_depth_max - 2;
 
 } // namespace
 
-std::string json_of(const event_fields& x) {
-  auto type = x.content_type;
-  std::string_view data = x.data;
+std::string guess_type(std::string& data) {
+  if (data.empty())
+    return {};
   std::string memory;
-  // A file of JSON may have a byte-order mark or be in UTF-16; the event's data
-  // is JSON all the same. With a type of their own the bytes stay as they are.
-  if (type.empty())
-    if (auto text = runtime::decoded(data, memory);
-        text && ce::is_json_text(*text, data_depth_max))
-      data = *text;
+  auto text = runtime::decoded(data, memory);
+  if (!text || !ce::is_json_text(*text, data_depth_max))
+    return runtime::is_utf8(data) ? "text/plain" : "application/octet-stream";
+  data = std::string{*text};
+  return "application/json";
+}
+
+std::string json_of(const event_fields& x) {
+  auto data = x.data;
+  auto type = x.content_type.empty() ? guess_type(data) : x.content_type;
   auto data_is_json = ce::is_json_text(data, data_depth_max);
   auto data_is_text = runtime::is_utf8(data);
-  if (type.empty() && !data.empty())
-    type = data_is_json   ? "application/json"
-           : data_is_text ? "text/plain"
-                          : "application/octet-stream";
   auto parsed = ce::parse_media_type(type);
   auto type_is_json = parsed && ce::is_json(*parsed);
   std::string out;

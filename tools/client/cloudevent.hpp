@@ -22,6 +22,10 @@ struct event_fields {
   std::string data = {};         ///< Bytes; empty: no data.
 };
 
+/// The media type of `data`: JSON, text or bytes; empty if there is no data.
+/// JSON in UTF-16 or with a byte-order mark is changed to plain UTF-8.
+std::string guess_type(std::string& data);
+
 /// The event as JSON (CloudEvents JSON format 1.0.2). Data that is JSON stands
 /// in it byte for byte, other UTF-8 as a string, other bytes as base64. Only
 /// where its type is guessed, JSON becomes UTF-8 without a byte-order mark.

@@ -37,6 +37,10 @@ std::string explain(const CLI::App& app, const CLI::ParseError& wrong) {
   auto unknown = app.remaining(true);
   if (unknown.empty())
     return wrong.what();
+  for (auto& word : unknown)
+    if (word == "--token" || word.starts_with("--token="))
+      return "other users can see a command line: use --token-file FILE "
+             "instead of --token";
   auto last = &app;
   while (!last->get_subcommands().empty())
     last = last->get_subcommands().back();
@@ -109,6 +113,14 @@ result<std::string> read_file(const std::string& path) {
   return text.str();
 }
 
+result<std::string> read_data(const std::string& flag) {
+  if (flag == "-")
+    return read_file(flag);
+  if (flag.starts_with('@'))
+    return read_file(flag.substr(1));
+  return flag;
+}
+
 result<std::string> read_text(const std::string& path) {
   auto bytes = read_file(path);
   if (!bytes)
@@ -125,12 +137,9 @@ std::string shown_path(const std::string& path) {
   return path == "-" ? "stdin" : path;
 }
 
-std::string server_or_default(const std::string& flag) {
-  if (!flag.empty())
-    return flag;
-  auto from_environment = std::getenv("EVENTD_SERVER");
-  return from_environment && *from_environment ? from_environment
-                                               : "http://127.0.0.1:8080";
+std::string environment(const char* name) {
+  const auto* value = std::getenv(name);
+  return value ? value : "";
 }
 
 } // namespace eventd::tools

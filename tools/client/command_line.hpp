@@ -38,6 +38,10 @@ void catch_interrupts();
 /// @errors `ec::not_found`, `ec::io_error`, with the path.
 result<std::string> read_file(const std::string& path);
 
+/// What `--data` names: TEXT, @FILE, or "-" for stdin.
+/// @errors as `read_file`
+result<std::string> read_data(const std::string& flag);
+
 /// A file of JSON, YAML or NDJSON as UTF-8, whatever it was saved in.
 /// @errors as `read_file`, and with path and line what can not be decoded
 result<std::string> read_text(const std::string& path);
@@ -45,7 +49,7 @@ result<std::string> read_text(const std::string& path);
 /// How messages name a file: its path, or "stdin" for "-".
 std::string shown_path(const std::string& path);
 
-/// `--server` where given, else EVENTD_SERVER, else http://127.0.0.1:8080.
-std::string server_or_default(const std::string& flag);
+/// The value of an environment variable; empty if it is not set.
+std::string environment(const char* name);
 
 } // namespace eventd::tools

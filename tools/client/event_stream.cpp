@@ -32,15 +32,15 @@ std::string event_range::query() const {
   add("epoch", epoch);
   add("limit", limit ? std::to_string(*limit) : "");
   add("wait", wait_s ? std::to_string(*wait_s) : "");
+  add("filter", filter);
   return out;
 }
 
 result<stream_position> event_stream::open(const channel_name& channel,
-                                           const event_range& range) {
-  auto answer = open({"GET",
-                      channel.events_path() + range.query(),
-                      {{"Accept", "application/x-ndjson"}},
-                      {}});
+                                           const event_range& range,
+                                           const std::string& accept) {
+  auto answer = open(
+    {"GET", channel.events_path() + range.query(), {{"Accept", accept}}, {}});
   if (!answer)
     return answer.error();
   return stream_position{std::string{answer->header("Eventd-Epoch")},

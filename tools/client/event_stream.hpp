@@ -20,6 +20,7 @@ struct event_range {
   /// Signed, so that the server refuses a negative number as it was typed.
   std::optional<int64_t> limit = {};
   std::optional<int64_t> wait_s = {}; ///< Unit: s.
+  std::string filter = {}; ///< CloudEvents SQL; empty takes all events.
 
   /// Query of the request, with its "?", or empty.
   std::string query() const;
@@ -40,8 +41,9 @@ public:
 
   /// Begins a read.
   /// @errors the server's refusal, or `ec::unreachable`.
-  result<stream_position> open(const channel_name& channel,
-                               const event_range& range);
+  result<stream_position>
+  open(const channel_name& channel, const event_range& range,
+       const std::string& accept = "application/x-ndjson");
 
   /// Begins to read the lines that any other request is answered with.
   /// @returns the head of the answer

@@ -10,12 +10,14 @@ namespace eventd::tools {
 /// What every program of `tools/` ends with.
 enum class exit_code : int {
   ok = 0,
-  error = 1,       ///< It failed for a reason that is none of those below.
-  usage = 2,       ///< The command line can not be understood.
-  not_found = 3,   ///< No such channel, resource, offset or file.
-  refused = 4,     ///< The server understood and said no (4xx).
-  unreachable = 5, ///< No server answers at the address.
-  partial = 6,     ///< Some of it was done, some failed.
+  error = 1,         ///< It failed for a reason that is none of those below.
+  usage = 2,         ///< The command line can not be understood.
+  not_found = 3,     ///< No such channel, resource, offset or file.
+  refused = 4,       ///< The server understood and said no (4xx).
+  unreachable = 5,   ///< No server answers at the address.
+  partial = 6,       ///< Some of it was done, some failed.
+  member_failed = 7, ///< The member that was called answered with an error.
+  no_answer = 8,     ///< A call got no answer, and may have been carried out.
 };
 
 /// The exit code that tells of `code`.
@@ -28,6 +30,8 @@ constexpr exit_code exit_code_of(ec code) {
   case ec::not_found:
   case ec::offset_trimmed:
   case ec::offset_out_of_range:
+  case ec::no_responders:
+  case ec::no_members:
     return exit_code::not_found;
   case ec::invalid_event:
   case ec::invalid_request:
@@ -40,12 +44,19 @@ constexpr exit_code exit_code_of(ec code) {
   case ec::conflict:
   case ec::epoch_mismatch:
   case ec::overloaded:
+  case ec::unauthorized:
+  case ec::forbidden:
     return exit_code::refused;
   case ec::unreachable:
   case ec::timeout:
   case ec::shutting_down:
   case ec::not_leader:
     return exit_code::unreachable;
+  case ec::handler_error:
+    return exit_code::member_failed;
+  case ec::reply_timeout:
+  case ec::outcome_unknown:
+    return exit_code::no_answer;
   default:
     return exit_code::error;
   }

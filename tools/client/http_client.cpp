@@ -3,20 +3,23 @@
 
 #include "tools/client/http_client.hpp"
 
+#include <algorithm>
+#include <exception>
 #include <optional>
 
-#include <boost/asio/connect.hpp>
+#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/write.hpp>
+#include <boost/beast/core/error.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/core/string.hpp>
-#include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http/buffer_body.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/read.hpp>
 
+#include "tools/client/credentials.hpp"
 #include "tools/client/problem.hpp"
+#include "tools/client/server_link.hpp"
 
 namespace eventd::tools {
 
@@ -25,7 +28,6 @@ namespace {
 namespace net = boost::asio;
 namespace beast = boost::beast;
 namespace http = beast::http;
-using tcp = net::ip::tcp;
 using boost::system::error_code;
 
 /// An answer that is read whole. Past it: `ec::payload_too_large`.
@@ -41,8 +43,11 @@ bool has_control(std::string_view x) {
 }
 
 result<std::string> request_text(const http_request& what, const url& to) {
-  auto text = what.method + " " + what.target
-              + " HTTP/1.1\r\nHost: " + to.authority + "\r\n";
+  auto text
+    = what.method + " " + what.target + " HTTP/1.1\r\nHost: " + to.authority;
+  if (to.identity)
+    to.identity->append_header(text);
+  text += "\r\n";
   for (auto& [name, value] : what.headers) {
     if (has_control(name) || has_control(value))
       return failure{ec::invalid_request,
@@ -61,6 +66,14 @@ bool peer_closed(const error_code& x) {
          || x == net::error::broken_pipe || x == net::error::eof;
 }
 
+/// What a failure means once the request may have arrived.
+failure after_sending(const http_request& what, const failure& why) {
+  if (!what.is_once)
+    return why;
+  return {ec::outcome_unknown,
+          why.detail + "; the request may have been carried out"};
+}
+
 } // namespace
 
 struct http_client::connection {
@@ -75,19 +88,19 @@ struct http_client::connection {
   url to;
   client_options options;
   net::io_context context;
-  std::optional<beast::tcp_stream> stream;
+  server_link stream{context.get_executor(), to};
   beast::flat_buffer buffer;
   std::optional<parser_type> parser;
 
   bool stopping() const { return options.stop && options.stop->load(); }
 
   failure explain(const error_code& why) const {
-    auto where = "http://" + to.authority;
+    auto where = to.origin();
     if (stopping())
       return {ec::shutting_down, "interrupted"};
     if (why == beast::error::timeout)
       return {ec::timeout, where + " did not answer in time"};
-    return {ec::unreachable, where + ": " + why.message()};
+    return {ec::unreachable, where + ": " + stream.explain(why)};
   }
 
   /// Starts one asynchronous operation and waits for it, so that timeouts and
@@ -95,39 +108,41 @@ struct http_client::connection {
   template <class Start>
   error_code await(std::chrono::milliseconds timeout, Start start) {
     std::optional<error_code> done;
-    stream->expires_after(timeout);
     start([&done](error_code why, auto&&...) { done = why; });
     context.restart();
+    // Looking up a name blocks, and does not count as the server's time.
+    context.poll();
+    auto end = std::chrono::steady_clock::now() + timeout;
     while (!done) {
-      context.run_one_for(stop_poll);
-      if (!done && stopping())
-        stream->cancel();
+      context.run_one_for(std::min(stop_poll, timeout));
+      if (!done && (stopping() || std::chrono::steady_clock::now() >= end)) {
+        stream.close();
+        context.run();
+        return beast::error::timeout;
+      }
     }
     return *done;
   }
 
   result<void> connect() {
-    error_code why;
-    tcp::resolver resolver{context};
-    auto found = resolver.resolve(to.host, to.port, why);
-    if (why)
-      return explain(why);
-    stream.emplace(context);
     buffer.clear();
-    why = await(options.connect_timeout, [&](auto handler) {
-      stream->async_connect(found, std::move(handler));
+    auto why = await(options.connect_timeout, [&](auto handler) {
+      net::co_spawn(context, stream.open(),
+                    [handler](std::exception_ptr thrown, error_code failed) {
+                      if (thrown)
+                        std::rethrow_exception(thrown);
+                      handler(failed);
+                    });
     });
-    if (why) {
-      stream.reset();
-      return explain(why);
-    }
-    stream->socket().set_option(tcp::no_delay{true}, why);
-    return {};
+    if (!why)
+      return {};
+    stream.close();
+    return explain(why);
   }
 
   error_code exchange(const std::string& text) {
     auto why = await(options.answer_timeout, [&](auto handler) {
-      net::async_write(*stream, net::buffer(text), std::move(handler));
+      net::async_write(stream, net::buffer(text), std::move(handler));
     });
     if (why)
       return why;
@@ -135,7 +150,7 @@ struct http_client::connection {
       parser.emplace();
       parser->body_limit(boost::none);
       why = await(options.answer_timeout, [&](auto handler) {
-        http::async_read_header(*stream, buffer, *parser, std::move(handler));
+        http::async_read_header(stream, buffer, *parser, std::move(handler));
       });
       // A 1xx is not the answer (RFC 9110 15.2).
       if (why || parser->get().result_int() >= 200)
@@ -167,10 +182,10 @@ result<http_answer> http_client::open(const http_request& what) {
   auto text = request_text(what, c.to);
   if (!text)
     return text.error();
-  if (c.parser && !c.parser->is_done())
+  if (what.is_once || (c.parser && !c.parser->is_done()))
     close();
-  for (bool reused = c.stream.has_value();; reused = false) {
-    if (!c.stream)
+  for (bool reused = c.stream.is_open();; reused = false) {
+    if (!c.stream.is_open())
       if (auto connected = c.connect(); !connected)
         return connected.error();
     auto why = c.exchange(*text);
@@ -179,7 +194,7 @@ result<http_answer> http_client::open(const http_request& what) {
     auto early = !c.parser || !c.parser->got_some();
     close();
     if (!reused || !early || !peer_closed(why))
-      return c.explain(why);
+      return after_sending(what, c.explain(why));
   }
   http_answer answer;
   answer.status = c.parser->get().result_int();
@@ -196,7 +211,7 @@ result<size_t> http_client::read(std::span<char> out) {
     body.size = out.size();
     body.more = true;
     auto why = c.await(c.options.answer_timeout, [&](auto handler) {
-      http::async_read_some(*c.stream, c.buffer, *c.parser, std::move(handler));
+      http::async_read_some(c.stream, c.buffer, *c.parser, std::move(handler));
     });
     // What came before the connection broke counts; the next call meets the
     // error again.
@@ -207,9 +222,17 @@ result<size_t> http_client::read(std::span<char> out) {
       return c.explain(why);
     }
   }
-  if (c.parser && !c.parser->keep_alive())
-    close();
+  // The parser stays, because it has the trailers.
+  if (c.parser && !c.parser->keep_alive()) {
+    c.stream.close();
+    c.buffer.clear();
+  }
   return size_t{0};
+}
+
+std::string http_client::final_field(const std::string& name) const {
+  const auto& parser = connection_->parser;
+  return parser ? std::string{parser->get()[name]} : "";
 }
 
 result<http_answer> http_client::send(const http_request& what) {
@@ -220,7 +243,7 @@ result<http_answer> http_client::send(const http_request& what) {
   for (;;) {
     auto n = read(piece);
     if (!n)
-      return n.error();
+      return after_sending(what, n.error());
     if (*n == 0)
       return answer;
     if (answer->body.size() + *n > answer_body_bytes_max) {
@@ -239,7 +262,7 @@ result<http_answer> http_client::call(const http_request& what) {
 }
 
 void http_client::close() {
-  connection_->stream.reset();
+  connection_->stream.close();
   connection_->parser.reset();
   connection_->buffer.clear();
 }

@@ -24,6 +24,9 @@ struct http_request {
   std::string target = "/"; ///< Path and query, already percent-encoded.
   header_list headers = {}; ///< Without Host and Content-Length.
   std::string body = {};
+  /// It must not arrive twice, so it is never sent again. A failure after the
+  /// connection was made is `ec::outcome_unknown`.
+  bool is_once = false;
 };
 
 struct http_answer {
@@ -78,6 +81,9 @@ public:
   /// Next bytes of the answer's body, as soon as there are any; 0 is the end.
   /// @pre `open` answered, and no other request since
   result<size_t> read(std::span<char> out);
+
+  /// A header or a trailer of the answer that `read` has ended, or empty.
+  std::string final_field(const std::string& name) const;
 
   /// Closes the connection; the next request opens another.
   void close();

@@ -3,7 +3,6 @@
 
 #include "tools/client/problem.hpp"
 
-#include <algorithm>
 #include <optional>
 
 #include <boost/json/parse.hpp>
@@ -24,6 +23,10 @@ ec code_of_status(unsigned status) {
   case 400:
   case 422:
     return ec::invalid_request;
+  case 401:
+    return ec::unauthorized;
+  case 403:
+    return ec::forbidden;
   case 404:
     return ec::not_found;
   case 405:
@@ -122,10 +125,23 @@ failure failure_of(unsigned status, std::string_view body) {
                  + std::string{body.substr(0, quoted_bytes_max)};
   if (out.detail.empty())
     out.detail = "the server answered " + std::to_string(status);
+  if (out.code == ec::unauthorized)
+    out.detail += "; give a valid token with --token-file or --kubeconfig";
   if (out.code == ec::offset_trimmed && out.offset)
     if (auto earliest = std::to_string(*out.offset);
         out.detail.find(earliest) == std::string::npos)
       out.detail += "; the earliest is " + earliest;
+  return out;
+}
+
+std::string printable(std::string_view text) {
+  std::string out;
+  for (unsigned char c : text) {
+    if (out.ends_with('\xc2') && c < 0xa0) // U+0080 to U+009F.
+      out.back() = ' ';
+    else
+      out += c < 0x20 || c == 0x7f ? ' ' : static_cast<char>(c);
+  }
   return out;
 }
 
@@ -136,10 +152,7 @@ std::string one_line(const failure& what) {
     line = what.field + ": " + line;
   if (!what.detail.empty())
     line += " (" + std::string{name_of(what.code)} + ")";
-  std::replace_if(
-    line.begin(), line.end(),
-    [](unsigned char c) { return c < 0x20 || c == 0x7f; }, ' ');
-  return line;
+  return printable(line);
 }
 
 } // namespace eventd::tools

@@ -17,8 +17,16 @@ namespace eventd::tools {
 /// `ec::not_found` with detail "no channel x".
 failure failure_of(unsigned status, std::string_view body);
 
+/// `text` with a space for each control character, which a terminal would obey.
+std::string printable(std::string_view text);
+
 /// The failure as one line without line feeds:
 /// "no channel default/x (not_found)".
 std::string one_line(const failure& what);
+
+/// Whether the server refuses the caller, so that other events would fail too.
+constexpr bool refuses_caller(unsigned status) {
+  return status == 401 || status == 403;
+}
 
 } // namespace eventd::tools

@@ -19,14 +19,10 @@ constexpr std::chrono::milliseconds pause_first{100}; ///< Doubles.
 constexpr std::chrono::milliseconds pause_max{5'000};
 constexpr int doublings_max = 6; ///< More are beyond `pause_max`.
 
-bool is_passing(const failure& why) {
-  return error_table[static_cast<size_t>(why.code)].retryable;
-}
-
 } // namespace
 
 bool retry::wait_after(const failure& why) {
-  if (!is_passing(why) || is_exhausted() || interrupted())
+  if (!is_retryable(why) || is_exhausted() || interrupted())
     return false;
   if (failed_ == 0)
     std::cerr << one_line(why) << "; trying again\n";

@@ -24,6 +24,12 @@ if(EVENTD_SANITIZE)
   target_link_options(eventd_rules INTERFACE -fsanitize=${EVENTD_SANITIZE})
 endif()
 
+# LLVM's linker is several times faster. What is shipped does not depend on it.
+find_program(LLD ld.lld)
+if(LLD AND NOT EVENTD_SANITIZE)
+  target_link_options(eventd_rules INTERFACE $<$<CONFIG:Dev>:-fuse-ld=lld>)
+endif()
+
 # RocksDB is linked in where it can be: a quarter of it is never called, and the
 # rest takes 3.7 MB less of memory than the shared one. Beside sanitizers its
 # templates, compiled without them, would take the place of ours.

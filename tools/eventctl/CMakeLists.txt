@@ -2,6 +2,7 @@ eventd_module(NAME eventctl_tool
   HEADERS
     apply.hpp
     batches.hpp
+    call.hpp
     change.hpp
     cluster.hpp
     cluster_table.hpp
@@ -10,12 +11,14 @@ eventd_module(NAME eventctl_tool
     description.hpp
     discovery.hpp
     fetch.hpp
+    follow.hpp
     get.hpp
     globals.hpp
     kind.hpp
     kubeconfig.hpp
     listing.hpp
     manifests.hpp
+    members.hpp
     publish.hpp
     read.hpp
     remove.hpp
@@ -23,11 +26,13 @@ eventd_module(NAME eventctl_tool
     subscription.hpp
     table.hpp
     tally.hpp
+    verbatim.hpp
     watch.hpp
     yaml_text.hpp
   SOURCES
     apply.cpp
     batches.cpp
+    call.cpp
     change.cpp
     cluster.cpp
     cluster_table.cpp
@@ -36,18 +41,21 @@ eventd_module(NAME eventctl_tool
     description.cpp
     discovery.cpp
     fetch.cpp
+    follow.cpp
     get.cpp
     globals.cpp
     kind.cpp
     kubeconfig.cpp
     listing.cpp
     manifests.cpp
+    members.cpp
     publish.cpp
     read.cpp
     remove.cpp
     rows.cpp
     subscription.cpp
     table.cpp
+    verbatim.cpp
     watch.cpp
     yaml_text.cpp
   PUBLIC eventd::client eventd::runtime yaml-cpp

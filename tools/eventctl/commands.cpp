@@ -8,10 +8,12 @@
 #include <CLI/Formatter.hpp>
 
 #include "tools/eventctl/apply.hpp"
+#include "tools/eventctl/call.hpp"
 #include "tools/eventctl/cluster.hpp"
 #include "tools/eventctl/describe.hpp"
 #include "tools/eventctl/get.hpp"
 #include "tools/eventctl/kubeconfig.hpp"
+#include "tools/eventctl/members.hpp"
 #include "tools/eventctl/publish.hpp"
 #include "tools/eventctl/read.hpp"
 #include "tools/eventctl/remove.hpp"
@@ -25,10 +27,11 @@ constexpr auto footer = R"(Examples:
   eventctl apply -f channel.yaml
   eventctl get channels -A
   eventctl publish default/orders --data '{"n":1}'
-  eventctl read default/orders --follow
+  eventctl watch default/orders
+  eventctl call default/agents --all --data @rules.json
 
 Exit codes: 0 done, 1 error, 2 usage, 3 not found, 4 refused, 5 unreachable,
-6 some of it failed.)";
+6 some of it failed, 7 the called member failed, 8 a call got no answer.)";
 
 } // namespace
 
@@ -38,9 +41,12 @@ void add_commands(CLI::App& app, globals& shared, tools::action& chosen) {
   // anywhere on the line.
   app.fallthrough();
   app.require_subcommand(1);
-  app.add_option("--server", shared.server,
-                 "URL of eventd; else EVENTD_SERVER, else "
-                 "http://127.0.0.1:8080");
+  tools::add_server_flags(app, shared.flags);
+  app.callback([&app, &shared] {
+    shared.server = tools::choose_server(shared.flags);
+    if (shared.server && !shared.server->ns.empty() && app.count("-n") == 0)
+      shared.ns = shared.server->ns;
+  });
   app.add_option("-n,--namespace", shared.ns, "Namespace")
     ->capture_default_str();
   app
@@ -55,6 +61,9 @@ void add_commands(CLI::App& app, globals& shared, tools::action& chosen) {
   add_remove(app, shared, chosen);
   add_publish(app, shared, chosen);
   add_read(app, shared, chosen);
+  add_watch(app, shared, chosen);
+  add_members(app, shared, chosen);
+  add_call(app, shared, chosen);
   add_subscription(app, shared, chosen);
   add_cluster(app, shared, chosen);
   add_kubeconfig(app, shared, chosen);

@@ -44,8 +44,8 @@ void add_section(std::string& out, const std::string& title,
                || (x.is_array() && x.get_array().empty());
   if (!empty)
     out += title
-           + (x.is_structured() ? ":\n" + indented(to_yaml(x))
-                                : ": " + to_yaml(x));
+           + (x.is_structured() ? ":\n" + indented(to_readable_yaml(x))
+                                : ": " + to_readable_yaml(x));
 }
 
 /// The object at a path without one of its members.

@@ -45,10 +45,6 @@ struct answered {
   json::value found;
 };
 
-bool is_table(output_format x) {
-  return x == output_format::table || x == output_format::wide;
-}
-
 /// The listings that the command line means.
 result<std::vector<listing>>
 listings_of(discovery& kinds, const globals& shared, const get_options& x) {

@@ -14,11 +14,10 @@ namespace eventd::eventctl {
 
 result<tools::http_client> client_of(const globals& x,
                                      tools::client_options how) {
-  auto to = tools::parse_url(tools::server_or_default(x.server));
-  if (!to)
-    return to.error();
+  if (!x.server)
+    return x.server.error();
   how.stop = &tools::interrupted();
-  return tools::http_client{std::move(*to), how};
+  return tools::http_client{x.server->address, how};
 }
 
 output_format format_of(const globals& x) {

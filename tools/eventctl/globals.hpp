@@ -8,21 +8,27 @@
 
 #include "storage/model/error.hpp"
 #include "tools/client/http_client.hpp"
+#include "tools/client/server_flags.hpp"
 
 namespace eventd::eventctl {
 
 enum class output_format : uint8_t { table, wide, json, yaml, name };
 
+constexpr bool is_table(output_format x) {
+  return x == output_format::table || x == output_format::wide;
+}
+
 /// Flags that every command understands.
 struct globals {
-  std::string server = {};
+  tools::server_flags flags = {};
+  result<tools::chosen_server> server = {}; ///< What `flags` stand for.
   std::string ns = "default";
   std::string output = {}; ///< As typed: an `output_format` or empty.
   bool no_color = false;
 };
 
 /// Opens no connection yet. A signal ends its calls, whatever `how` says.
-/// @errors `ec::invalid_config`: not a URL.
+/// @errors as `tools::choose_server`
 result<tools::http_client> client_of(const globals& x,
                                      tools::client_options how = {});
 

@@ -3,14 +3,21 @@
 
 #include "tools/eventctl/kubeconfig.hpp"
 
-#include <chrono>
+#include <cerrno>
 #include <iostream>
+#include <memory>
+#include <vector>
 
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 #include <boost/json/value.hpp>
+#include <sys/stat.h>
+#include <unistd.h>
 
+#include "runtime/config/kube_access.hpp"
+#include "storage/model/base64.hpp"
+#include "tools/client/credentials.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/yaml_text.hpp"
@@ -19,46 +26,111 @@ namespace eventd::eventctl {
 
 namespace {
 
+namespace json = boost::json;
 using tools::exit_code;
 
-/// A kubeconfig with one context, of the same name as its cluster.
-boost::json::value kubeconfig_of(const std::string& server,
-                                 const std::string& ns) {
-  constexpr auto name = "eventd";
-  // Over plain HTTP there is no certificate. kubectl does not mind the field,
-  // and the JavaScript client refuses an http URL without it.
-  boost::json::object cluster{{"server", server},
-                              {"insecure-skip-tls-verify", true}};
-  boost::json::object context{{"cluster", name}, {"namespace", ns}};
-  boost::json::array clusters{
-    boost::json::object{{"name", name}, {"cluster", cluster}}};
-  boost::json::array contexts{
-    boost::json::object{{"name", name}, {"context", context}}};
-  return {{"apiVersion", "v1"},
-          {"kind", "Config"},
-          {"clusters", clusters},
-          {"contexts", contexts},
-          {"current-context", name}};
+struct kubeconfig_options {
+  bool is_admin = false;
+  std::string data_dir;
+};
+
+json::array list_of_one(const char* name, const char* key, json::object x) {
+  json::array list;
+  list.push_back(json::object{{"name", name}, {key, std::move(x)}});
+  return list;
 }
 
-exit_code print_kubeconfig(const globals& shared) {
+/// A kubeconfig with one context, of the same name as its cluster and user.
+json::value kubeconfig_of(const tools::chosen_server& server,
+                          const std::string& ns, const std::string& token) {
+  constexpr auto name = "eventd";
+  json::object cluster{{"server", server.address.origin()}};
+  // Over plain HTTP there is no certificate. kubectl does not mind the field,
+  // and the JavaScript client refuses an http URL without it.
+  if (!server.address.is_tls)
+    cluster["insecure-skip-tls-verify"] = true;
+  else if (!server.ca.empty())
+    cluster["certificate-authority-data"] = to_base64(server.ca);
+  cluster["extensions"]
+    = list_of_one(runtime::kubeconfig_mark, "extension", {});
+  json::object config{{"apiVersion", "v1"}, {"kind", "Config"}};
+  config["clusters"] = list_of_one(name, "cluster", cluster);
+  json::object context{{"cluster", name}, {"namespace", ns}};
+  if (!token.empty()) {
+    context["user"] = name;
+    config["users"] = list_of_one(name, "user", json::object{{"token", token}});
+  }
+  config["contexts"] = list_of_one(name, "context", context);
+  config["current-context"] = name;
+  return config;
+}
+
+result<tools::chosen_server> server_of_admin(tools::server_flags flags,
+                                             const std::string& data_dir) {
+  if (!flags.kubeconfig.empty() || !flags.token_file.empty())
+    return failure{ec::invalid_config,
+                   "--admin excludes --kubeconfig and --token-file"};
+  std::vector<std::string> folders{
+    data_dir.empty() ? tools::environment("EVENTD_DATA_DIR") : data_dir};
+  if (folders.front().empty())
+    folders = {"./eventd-data", "/var/lib/eventd"};
+  std::string tried;
+  for (const auto& folder : folders) {
+    flags.kubeconfig = folder + "/access/admin.kubeconfig";
+    if (::access(flags.kubeconfig.c_str(), R_OK) == 0)
+      return tools::choose_server(flags);
+    if (errno == EACCES)
+      return failure{ec::io_error, "you may not read " + flags.kubeconfig
+                                     + "; run this as root or eventd's user"};
+    tried += (tried.empty() ? "" : " or ") + flags.kubeconfig;
+  }
+  return failure{ec::not_found,
+                 "there is no " + tried
+                   + "; give the --data-dir of a node that checks callers, "
+                     "such as one with --tls, and wait until it is ready"};
+}
+
+/// A shell makes a file that everybody can read.
+void make_stdout_private() {
+  struct stat file {};
+  if (::fstat(STDOUT_FILENO, &file) == 0 && S_ISREG(file.st_mode)
+      && ::fchmod(STDOUT_FILENO, file.st_mode & S_IRWXU) != 0)
+    std::cerr << "warning: other users may be able to read the token\n";
+}
+
+void warn_if_useless(const tools::url& address) {
   tools::client_options patience;
   patience.answer_timeout = patience.connect_timeout;
-  auto server = client_of(shared, patience);
-  if (!server)
-    return tools::report(server.error());
-  auto url = "http://" + server->address().authority;
-  auto config = kubeconfig_of(url, shared.ns);
-  std::cout << (shared.output == "json" ? to_pretty_json(config)
-                                        : to_yaml(config))
-            << std::flush;
-  auto found = fetch(*server, "/apis");
+  tools::http_client server{address, patience};
+  auto found = fetch(server, "/apis");
   if (!found && found.error() == ec::not_found)
-    std::cerr << "warning: " << url
+    std::cerr << "warning: " << address.origin()
               << " answers, but is too old an eventd for kubectl\n";
   else if (!found)
     std::cerr << "warning: kubectl will not reach the server: "
               << tools::one_line(found.error()) << '\n';
+}
+
+exit_code print_kubeconfig(const globals& shared, const kubeconfig_options& x) {
+  auto server
+    = x.is_admin ? server_of_admin(shared.flags, x.data_dir) : shared.server;
+  if (!server)
+    return tools::report(server.error());
+  auto token = server->address.identity->token();
+  // The file may be for somebody else, who must not get ours by accident.
+  if (!token.empty() && !x.is_admin && shared.flags.token_file.empty()) {
+    std::cerr << "warning: it has no user without --token-file or --admin\n";
+    token.clear();
+  }
+  if (!token.empty())
+    make_stdout_private();
+  auto config = kubeconfig_of(*server, shared.ns, token);
+  std::cout << (shared.output == "json" ? to_pretty_json(config)
+                                        : to_yaml(config))
+            << std::flush;
+  if (!token.empty() && !server->address.is_tls)
+    std::cerr << "warning: kubectl sends no token over plain HTTP\n";
+  warn_if_useless(server->address);
   return exit_code::ok;
 }
 
@@ -66,14 +138,25 @@ exit_code print_kubeconfig(const globals& shared) {
 
 void add_kubeconfig(CLI::App& app, const globals& shared,
                     tools::action& chosen) {
+  auto x = std::make_shared<kubeconfig_options>();
   auto command = app.add_subcommand(
     "kubeconfig", "Print a kubeconfig, with which kubectl finds the server");
-  command->footer("Example:\n"
-                  "  eventctl kubeconfig -n shop >eventd.kubeconfig\n"
-                  "  export KUBECONFIG=$PWD/eventd.kubeconfig\n"
-                  "  kubectl get channels");
-  command->callback([&shared, &chosen] {
-    chosen = [&shared] { return print_kubeconfig(shared); };
+  command->footer(
+    "Examples:\n"
+    "  eventctl kubeconfig -n shop >eventd.kubeconfig\n"
+    "  sudo eventctl kubeconfig --admin >eventd.kubeconfig\n"
+    "  export KUBECONFIG=$PWD/eventd.kubeconfig\n"
+    "  kubectl create token shop >shop.token\n"
+    "  eventctl kubeconfig --token-file shop.token >shop.kubeconfig");
+  auto admin = command->add_flag(
+    "--admin", x->is_admin, "For the administrator of a node on this machine");
+  command
+    ->add_option("--data-dir", x->data_dir,
+                 "Of that node; else EVENTD_DATA_DIR, else ./eventd-data or "
+                 "/var/lib/eventd")
+    ->needs(admin);
+  command->callback([&shared, &chosen, x] {
+    chosen = [&shared, x] { return print_kubeconfig(shared, *x); };
   });
 }
 

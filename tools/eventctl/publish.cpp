@@ -48,18 +48,10 @@ void print_offsets(const tools::http_answer& answer) {
   std::cout.flush();
 }
 
-result<std::string> data_of(const std::string& text) {
-  if (text == "-")
-    return tools::read_file("-");
-  if (text.starts_with("@"))
-    return tools::read_file(text.substr(1));
-  return text;
-}
-
 exit_code publish_one(tools::http_client& server, const std::string& path,
                       const publish_options& x) {
   auto event = x.event;
-  auto data = data_of(x.data);
+  auto data = tools::read_data(x.data);
   if (!data)
     return tools::report(data.error());
   event.data = std::move(*data);

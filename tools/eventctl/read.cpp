@@ -14,10 +14,9 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "storage/model/limits.hpp"
+#include "runtime/gateway/read_query.hpp"
 #include "tools/client/event_stream.hpp"
-#include "tools/client/event_text.hpp"
-#include "tools/client/retry.hpp"
+#include "tools/eventctl/follow.hpp"
 
 namespace eventd::eventctl {
 
@@ -31,24 +30,12 @@ struct read_options {
   bool follow = false;
 };
 
-/// One wait of `--follow`; the server would allow somewhat more.
-constexpr int64_t follow_wait_s = limits::wait_ms_max / 2'000;
-
-/// Where the next request of `--follow` begins, after these lines.
-void advance(tools::event_range& range, std::string_view lines) {
-  lines.remove_suffix(1);
-  auto before = lines.rfind('\n');
-  auto last
-    = before == std::string_view::npos ? lines : lines.substr(before + 1);
-  std::string unused;
-  auto marks = tools::append_unmarked(unused, last);
-  if (marks && marks->offset)
-    range.from = std::to_string(*marks->offset + 1);
-}
-
-/// Prints one answer to its end.
-result<void> print_answer(tools::event_stream& stream,
-                          tools::event_range& range) {
+/// Sends one request and prints its answer.
+result<void> print_range(tools::event_stream& stream,
+                         const tools::channel_name& channel,
+                         const tools::event_range& range) {
+  if (auto begun = stream.open(channel, range); !begun)
+    return begun.error();
   for (;;) {
     auto lines = stream.next();
     if (!lines)
@@ -59,49 +46,38 @@ result<void> print_answer(tools::event_stream& stream,
         || std::fflush(stdout) != 0)
       return failure{ec::io_error,
                      std::string{"stdout: "} + std::strerror(errno)};
-    advance(range, *lines);
   }
 }
 
-/// Sends one request and prints its answer.
-result<void> print_next(tools::event_stream& stream,
+/// Prints events as they come, also after a restart of the server. It asks for
+/// server-sent events, because only those tell how far a filter has skipped.
+result<void> follow_all(tools::event_stream& stream,
                         const tools::channel_name& channel,
-                        tools::event_range& range, bool follow) {
-  auto begun = stream.open(channel, range);
-  if (!begun)
-    return begun.error();
-  range.epoch = begun->epoch;
-  // Nothing may be lost between two answers when nothing came in the first.
-  if ((range.from == "latest" || range.from.empty()) && follow)
-    if (auto at = range.from.empty() ? begun->earliest : begun->end)
-      range.from = std::to_string(*at);
-  return print_answer(stream, range);
-}
-
-/// Prints events as they come, also after a restart of the server.
-/// @returns why it ended
-failure follow_all(tools::event_stream& stream,
-                   const tools::channel_name& channel,
-                   tools::event_range range) {
-  if (!range.wait_s)
-    range.wait_s = follow_wait_s;
-  for (tools::retry again;;) {
-    auto from = range.from;
-    auto printed = print_next(stream, channel, range, true);
-    if (printed || range.from != from)
-      again.reset();
-    if (printed)
-      continue;
-    auto why = printed.error();
-    // Without an epoch there was no answer yet: the address may be wrong.
-    if (range.epoch.empty())
-      return why;
-    if (!again.wait_after(why)) {
-      if (again.is_exhausted())
-        why.detail += "; go on with --from " + range.from;
-      return why;
+                        tools::event_range range) {
+  auto open = [&]() -> result<void> {
+    auto begun = stream.open(channel, range, "text/event-stream");
+    if (!begun)
+      return begun.error();
+    // The connection may break before the first id arrives.
+    if (range.from == "latest" && begun->end) {
+      range.from = std::to_string(*begun->end);
+      range.epoch = begun->epoch;
     }
-  }
+    return {};
+  };
+  auto print = [&range](const sent_event& x) {
+    if (auto id = runtime::parse_event_id(x.id)) {
+      range.from = std::to_string(id->next);
+      range.epoch = std::to_string(id->epoch);
+    }
+    if (!x.data.empty())
+      std::cout << x.data << '\n';
+  };
+  auto done = follow_stream(stream, {open, print});
+  if (done || range.epoch.empty() || !is_retryable(done.error()))
+    return done;
+  return failure{done.error().code,
+                 done.error().detail + "; go on with --from " + range.from};
 }
 
 /// The range with its places as every server reads them.
@@ -133,25 +109,34 @@ exit_code read(const globals& shared, const read_options& x) {
     return tools::report(range.error());
   tools::catch_interrupts();
   tools::event_stream stream{std::move(*server)};
-  auto done = x.follow
-                ? result<void>{follow_all(stream, *channel, std::move(*range))}
-                : print_next(stream, *channel, *range, false);
-  // Ctrl-C is how following ends.
-  if (!done && !(x.follow && tools::interrupted()))
-    return tools::report(done.error());
-  return exit_code::ok;
+  auto done = x.follow ? follow_all(stream, *channel, std::move(*range))
+                       : print_range(stream, *channel, *range);
+  return done ? exit_code::ok : tools::report(done.error());
+}
+
+/// Adds what `read` and `watch` have in common.
+std::shared_ptr<read_options>
+add_reader(CLI::App& command, const globals& shared, tools::action& chosen) {
+  auto x = std::make_shared<read_options>();
+  command.add_option("CHANNEL", x->channel, "NAMESPACE/NAME")->required();
+  command.add_option(
+    "--filter", x->range.filter,
+    "Only events that match: type = 'x' AND subject LIKE 'y%'");
+  command.callback([&shared, &chosen, x] {
+    chosen = [&shared, x] { return read(shared, *x); };
+  });
+  return x;
 }
 
 } // namespace
 
 void add_read(CLI::App& app, const globals& shared, tools::action& chosen) {
-  auto x = std::make_shared<read_options>();
   auto command
     = app.add_subcommand("read", "Print events of a channel, one JSON a line");
   command->footer("Examples:\n"
                   "  eventctl read default/orders --from 100 --limit 10\n"
                   "  eventctl read default/orders --from latest --follow");
-  command->add_option("CHANNEL", x->channel, "NAMESPACE/NAME")->required();
+  auto x = add_reader(*command, shared, chosen);
   command->add_option("--from", x->range.from,
                       "earliest (default), latest, OFFSET or a time such as "
                       "2026-01-31T12:00:00Z");
@@ -162,9 +147,21 @@ void add_read(CLI::App& app, const globals& shared, tools::action& chosen) {
   command->add_flag("-f,--follow", x->follow, "Wait for new events for ever")
     ->excludes("--limit")
     ->excludes("--to");
-  command->callback([&shared, &chosen, x] {
-    chosen = [&shared, x] { return read(shared, *x); };
-  });
+}
+
+void add_watch(CLI::App& app, const globals& shared, tools::action& chosen) {
+  auto command
+    = app.add_subcommand("watch", "Print new events of a channel as they come");
+  command->footer(
+    "Examples:\n"
+    "  eventctl watch default/orders\n"
+    "  eventctl watch default/orders --filter \"type = 'order.placed'\"");
+  auto x = add_reader(*command, shared, chosen);
+  x->follow = true;
+  x->range.from = "latest";
+  command->add_option("--from", x->range.from,
+                      "latest (default), earliest, OFFSET or a time such as "
+                      "2026-01-31T12:00:00Z");
 }
 
 } // namespace eventd::eventctl

@@ -47,7 +47,7 @@ public:
       with_type_(with_type), kind_(what.kind), rows_(what.kind, style) {}
 
   void print(const std::string& type, const json::value& x) {
-    if (format_ == output_format::table || format_ == output_format::wide) {
+    if (is_table(format_)) {
       print_rows(type, x);
     } else if (auto items = find_at(x, {"items"}); items && items->is_array()) {
       for (auto& each : items->get_array())

@@ -3,6 +3,8 @@
 
 #include "tools/eventctl/yaml_text.hpp"
 
+#include <string_view>
+
 #include <boost/json/serialize.hpp>
 #include <yaml-cpp/emitter.h>
 #include <yaml-cpp/emittermanip.h>
@@ -30,30 +32,57 @@ bool is_plain_string(const std::string& x) {
          && x != "NULL";
 }
 
-void emit(YAML::Emitter& out, const json::value& x) {
+/// Whether a text has several lines, and nothing that a terminal would obey:
+/// no character of Unicode's Cc but tabs and line feeds.
+bool is_lines(std::string_view x) {
+  constexpr char deleted = '\x7f';
+  constexpr char first_of_two = '\xc2'; // Of U+0080 to U+00BF.
+  char before = 0;
+  for (auto c : x) {
+    auto is_low = c >= 0 && c < ' ' && c != '\n' && c != '\t';
+    if (is_low || c == deleted || (before == first_of_two && c < '\xa0'))
+      return false;
+    before = c;
+  }
+  return x.substr(0, x.find_last_not_of('\n') + 1).find('\n') != x.npos;
+}
+
+void emit(YAML::Emitter& out, const json::value& x, bool for_people) {
   if (auto object = x.if_object()) {
     out << (object->empty() ? YAML::Flow : YAML::Block) << YAML::BeginMap;
     for (auto& member : *object) {
       out << YAML::Key << std::string{std::string_view{member.key()}}
           << YAML::Value;
-      emit(out, member.value());
+      emit(out, member.value(), for_people);
     }
     out << YAML::EndMap;
   } else if (auto array = x.if_array()) {
     out << (array->empty() ? YAML::Flow : YAML::Block) << YAML::BeginSeq;
     for (auto& item : *array)
-      emit(out, item);
+      emit(out, item, for_people);
     out << YAML::EndSeq;
   } else if (auto text = x.if_string()) {
     std::string plain{std::string_view{*text}};
-    if (!is_plain_string(plain))
+    if (for_people && is_lines(plain)) {
+      plain.erase(plain.find_last_not_of('\n') + 1);
+      out << YAML::Literal;
+    } else if (!is_plain_string(plain)) {
       out << YAML::DoubleQuoted;
+    }
     out << plain;
   } else if (x.is_null()) {
     out << YAML::Null;
   } else {
     out << json::serialize(x);
   }
+}
+
+std::string written(const json::value& x, bool for_people) {
+  YAML::Emitter out;
+  out.SetIndent(2);
+  out.SetNullFormat(YAML::LowerNull);
+  emit(out, x, for_people);
+  return std::string{out.c_str()} + "\n";
 }
 
 void indent(std::string& out, const json::value& x, size_t depth) {
@@ -88,11 +117,11 @@ void indent(std::string& out, const json::value& x, size_t depth) {
 } // namespace
 
 std::string to_yaml(const json::value& x) {
-  YAML::Emitter out;
-  out.SetIndent(2);
-  out.SetNullFormat(YAML::LowerNull);
-  emit(out, x);
-  return std::string{out.c_str()} + "\n";
+  return written(x, false);
+}
+
+std::string to_readable_yaml(const json::value& x) {
+  return written(x, true);
 }
 
 std::string to_pretty_json(const json::value& x) {

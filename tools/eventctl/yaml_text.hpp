@@ -13,6 +13,10 @@ namespace eventd::eventctl {
 /// YAML would read as something else are quoted. Pure; any thread.
 std::string to_yaml(const boost::json::value& x);
 
+/// The same for people: a text of several lines is shown as such. Whether it
+/// ends with a line feed cannot be seen.
+std::string to_readable_yaml(const boost::json::value& x);
+
 /// The value as JSON over several lines, indented by two.
 std::string to_pretty_json(const boost::json::value& x);
 

@@ -4,7 +4,7 @@ if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
   # Not all of eventd::runtime and eventd::actors, whose coroutines an older
   # Clang can not compile: what reads foreign bytes, and what that needs.
   add_library(eventd_fuzzed STATIC EXCLUDE_FROM_ALL)
-  foreach(folder actors/kind actors/object actors/store runtime/text)
+  foreach(folder actors/filter actors/kind actors/object actors/store runtime/text)
     file(GLOB_RECURSE sources ${CMAKE_SOURCE_DIR}/${folder}/*.cpp)
     target_sources(eventd_fuzzed PRIVATE ${sources})
   endforeach()
@@ -28,7 +28,7 @@ if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
       ${CMAKE_SOURCE_DIR}/runtime/cluster/${name}.cpp)
   endforeach()
   foreach(name cluster/local_actors link/link protocol/error
-      protocol/registration)
+      protocol/registration text/utf8)
     target_sources(eventd_fuzzed PRIVATE ${CMAKE_SOURCE_DIR}/actors/${name}.cpp)
   endforeach()
   target_link_libraries(eventd_fuzzed PUBLIC eventd::storage CAF::core
@@ -52,10 +52,12 @@ if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
   eventd_fuzzer(manifest manifest_fuzzer.cpp)
   eventd_fuzzer(protobuf protobuf_fuzzer.cpp)
   eventd_fuzzer(selector selector_fuzzer.cpp)
+  eventd_fuzzer(filter filter_fuzzer.cpp)
 else()
   add_library(eventd_fuzzers OBJECT
     call_fuzzer.cpp
     cloudevents_fuzzer.cpp
+    filter_fuzzer.cpp
     frame_fuzzer.cpp
     header_codec_fuzzer.cpp
     http_guard_fuzzer.cpp

@@ -16,11 +16,11 @@
 #include "runtime/cloudevents/json_reader.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/config/gateway_limits.hpp"
-#include "runtime/gateway/framing_guard.hpp"
-#include "runtime/gateway/message_parser.hpp"
 #include "runtime/gateway/problem.hpp"
 #include "runtime/gateway/response.hpp"
 #include "runtime/gateway/router.hpp"
+#include "runtime/net/framing_guard.hpp"
+#include "runtime/net/message_parser.hpp"
 #include "storage/model/limits.hpp"
 
 using namespace eventd;
@@ -104,7 +104,7 @@ void check_route(std::string_view method, const framing& passed,
   if (x.key.empty())
     return;
   require(!x.namespace_name.empty() && !x.name.empty());
-  require(x.key == std::string{x.namespace_name} + '/' + std::string{x.name});
+  require(x.key == actors::run_key(*x.kind, x.namespace_name, x.name));
 }
 
 /// What a chunked body holds, read by RFC 9112 section 7.1 a second time; none

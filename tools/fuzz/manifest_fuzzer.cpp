@@ -21,7 +21,7 @@
 #include "runtime/api/object_options.hpp"
 #include "runtime/gateway/api/yaml.hpp"
 #include "runtime/gateway/router.hpp"
-#include "runtime/gateway/url.hpp"
+#include "runtime/net/url.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
 
@@ -191,7 +191,7 @@ void check_refused(const failure& why) {
 void check_target(const resolution& x) {
   if (!x.ok() || x.uri.empty())
     return;
-  require(x.uri.starts_with("http:"));
+  require(x.uri.starts_with("http:") || x.uri.starts_with("https:"));
   auto url = runtime::parse_http_url(x.uri);
   require(url.has_value());
   auto is_visible = [](char c) { return c > 0x20 && c < 0x7f; };

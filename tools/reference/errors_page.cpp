@@ -1,6 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <algorithm>
 #include <sstream>
 
 #include "runtime/gateway/status.hpp"
@@ -13,7 +14,9 @@ namespace {
 
 /// What stands after `///<` at an enumerator of error.hpp.
 std::string meaning_of(std::string_view header, std::string_view name) {
-  auto at = header.find("\n  " + std::string{name} + ",");
+  auto enumerator = "\n  " + std::string{name} + ",";
+  std::ranges::replace(enumerator, '-', '_');
+  auto at = header.find(enumerator);
   if (at == std::string_view::npos)
     return {};
   auto line = header.substr(at + 1);

@@ -18,6 +18,11 @@ namespace {
 constexpr size_t batch_bytes_max = limits::body_bytes_default * 3 / 4;
 constexpr size_t batch_events_max = limits::batch_events_max / 2;
 
+/// It is not the fault of an event, so none is given up for it.
+constexpr bool ends_replay(unsigned status) {
+  return is_retriable(status) || tools::refuses_caller(status);
+}
+
 class channel_target final : public event_target {
 public:
   channel_target(const tools::url& server, const tools::channel_name& to,
@@ -30,7 +35,8 @@ public:
       = client_.send_once({"GET", to_.events_path() + "?from=latest", {}, {}});
     if (!answer)
       return answer.error();
-    if (!answer->ok())
+    // The user may be allowed to publish there, but not to read.
+    if (!answer->ok() && answer->status != 403)
       return tools::failure_of(answer->status, answer->body);
     return {};
   }
@@ -59,7 +65,7 @@ public:
     if (!answer)
       return answer.error();
     if (!answer->ok())
-      return is_retriable(answer->status)
+      return ends_replay(answer->status)
                ? tools::failure_of(answer->status, answer->body)
                : send_singly();
     delivered(waiting_.size(), joined_.size());
@@ -111,7 +117,7 @@ private:
         continue;
       }
       auto answer = client_.send(*request);
-      if (!answer || is_retriable(answer->status)) {
+      if (!answer || ends_replay(answer->status)) {
         forget_before(offset);
         return answer ? tools::failure_of(answer->status, answer->body)
                       : answer.error();

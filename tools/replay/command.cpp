@@ -31,9 +31,7 @@ Exit codes: 0 all was delivered, 1 error, 2 usage, 3 not found, 4 refused,
 void add_replay(CLI::App& app, tools::action& chosen) {
   auto raw = std::make_shared<raw_options>();
   app.footer(examples);
-  app.add_option("--server", raw->server,
-                 "URL of eventd; else EVENTD_SERVER, else "
-                 "http://127.0.0.1:8080");
+  tools::add_server_flags(app, raw->server);
   app.add_option("--data-dir", raw->data_dir,
                  "Read the files of a stopped node instead");
   app.add_option("--channel", raw->channel, "Channel to read: NAMESPACE/NAME")
@@ -44,6 +42,9 @@ void add_replay(CLI::App& app, tools::action& chosen) {
   app.add_option("--to", raw->to,
                  "End, exclusive: OFFSET or time; default: the end of the log "
                  "at the start");
+  app.add_option("--filter", raw->filter,
+                 "Only events that match this CloudEvents SQL, such as "
+                 "\"type = 'order.paid' AND data.total > 100\"");
   app
     .add_option("--speed", raw->speed,
                 "max, original, FACTORx (2x, 0.5x) or N/s")

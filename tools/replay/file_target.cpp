@@ -130,10 +130,7 @@ make_target(const options& to, const counters& so_far,
     return make_sink_target(*to.sink, so_far, to.retry);
   if (!to.into)
     return make_file_target(to.output, so_far, output_bytes);
-  auto server = tools::parse_url(to.server);
-  if (!server)
-    return server.error();
-  return make_channel_target(*server, *to.into, so_far, to.retry);
+  return make_channel_target(to.server.address, *to.into, so_far, to.retry);
 }
 
 } // namespace eventd::replay

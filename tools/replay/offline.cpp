@@ -10,6 +10,7 @@
 #include "runtime/gateway/event_text.hpp"
 #include "runtime/gateway/read_query.hpp"
 #include "storage/model/limits.hpp"
+#include "tools/client/command_line.hpp"
 
 namespace eventd::replay {
 
@@ -17,8 +18,9 @@ namespace {
 
 class stopped_source final : public event_source {
 public:
-  explicit stopped_source(std::unique_ptr<stopped_channel> channel)
-    : channel_(std::move(channel)) {}
+  stopped_source(std::unique_ptr<stopped_channel> channel,
+                 actors::event_filter filter)
+    : channel_(std::move(channel)), filter_(std::move(filter)) {}
 
   result<source_span> open(const std::string& from, const std::string& to,
                            const std::string& epoch) override {
@@ -67,22 +69,32 @@ private:
   /// @param page what an earlier page took, to be used again
   result<std::string> make_page(std::string page) {
     page.clear();
-    if (next_ >= end_)
-      return page;
-    std::vector<event_batch> batches;
-    auto read = channel_->read(next_, end_, limits::read_events_max,
-                               limits::read_bytes_max, batches);
-    if (!read)
-      return read.error();
-    for (auto& x : batches) {
-      runtime::append_events(page, runtime::read_format::ndjson, x,
-                             channel_->epoch());
-      next_ = x.end_offset();
+    while (page.empty() && next_ < end_) {
+      std::vector<event_batch> batches;
+      auto read = channel_->read(next_, end_, limits::read_events_max,
+                                 limits::read_bytes_max, batches);
+      if (!read)
+        return read.error();
+      if (batches.empty() || batches.back().end_offset() <= next_)
+        return failure{ec::internal, "nothing is stored at offset "
+                                       + std::to_string(next_.value)};
+      for (const auto& x : batches)
+        append_matches(page, x);
+      next_ = batches.back().end_offset();
+      if (page.empty() && tools::interrupted())
+        return failure{ec::shutting_down, "interrupted"};
     }
-    if (page.empty())
-      return failure{ec::internal, "nothing is stored at offset "
-                                     + std::to_string(next_.value)};
     return page;
+  }
+
+  void append_matches(std::string& page, const event_batch& batch) const {
+    constexpr auto format = runtime::read_format::ndjson;
+    if (filter_.takes_all())
+      return runtime::append_events(page, format, batch, channel_->epoch());
+    for (size_t i = 0; i < batch.size(); ++i)
+      if (filter_.matches(batch[i]))
+        runtime::append_events(page, format, batch.slice(i, i + 1),
+                               channel_->epoch());
   }
 
   result<log_offset> place_of(const std::string& text) {
@@ -103,6 +115,7 @@ private:
   }
 
   std::unique_ptr<stopped_channel> channel_;
+  actors::event_filter filter_;
   log_offset next_;
   log_offset end_;
   std::string page_;
@@ -113,15 +126,17 @@ private:
 } // namespace
 
 std::unique_ptr<event_source>
-make_stopped_source(std::unique_ptr<stopped_channel> channel) {
-  return std::make_unique<stopped_source>(std::move(channel));
+make_stopped_source(std::unique_ptr<stopped_channel> channel,
+                    actors::event_filter filter) {
+  return std::make_unique<stopped_source>(std::move(channel),
+                                          std::move(filter));
 }
 
 result<std::unique_ptr<event_source>> make_offline_source(const options& from) {
   auto channel = open_stopped_channel(from.data_dir, from.channel);
   if (!channel)
     return channel.error();
-  return make_stopped_source(std::move(*channel));
+  return make_stopped_source(std::move(*channel), from.filter);
 }
 
 } // namespace eventd::replay

@@ -49,6 +49,7 @@ open_stopped_channel(const std::string& data_dir,
 
 /// Reads a stopped channel in the same form as a server shows it.
 std::unique_ptr<event_source>
-make_stopped_source(std::unique_ptr<stopped_channel> channel);
+make_stopped_source(std::unique_ptr<stopped_channel> channel,
+                    actors::event_filter filter = {});
 
 } // namespace eventd::replay

@@ -29,6 +29,8 @@ public:
     range_.from = from;
     range_.to = to;
     range_.epoch = epoch;
+    if (!options_.filter.takes_all())
+      range_.filter = options_.filter.text();
     auto begun = begin();
     if (!begun)
       return begun.error();
@@ -53,6 +55,8 @@ public:
     auto pause = pause_first;
     for (int attempt = 0;; ++attempt) {
       auto page = finished() ? std::string_view{} : stream_.next();
+      if (page && page->empty() && !finished())
+        note_skipped();
       if (page && !(page->empty() && ends_early())) {
         auto lines = up_to_end(*page);
         note_last(lines);
@@ -76,9 +80,10 @@ private:
   static tools::event_stream connect(const options& from) {
     tools::client_options how;
     how.stop = &tools::interrupted();
-    // `check` has read the URL once.
-    return tools::event_stream{
-      tools::http_client{*tools::parse_url(from.server), how}};
+    // The server is silent while the filter skips events.
+    if (!from.filter.takes_all())
+      how.answer_timeout = std::chrono::hours{1};
+    return tools::event_stream{tools::http_client{from.server.address, how}};
   }
 
   result<tools::stream_position> begin() {
@@ -126,6 +131,14 @@ private:
       return;
     if (auto offset = offset_of(last_line(lines)))
       next_ = *offset + 1;
+  }
+
+  /// The end of an answer tells how far the filter has skipped.
+  void note_skipped() {
+    auto next
+      = parse_number(stream_.client().final_field("Eventd-Next-Offset"));
+    if (next && !range_.filter.empty())
+      next_ = next;
   }
 
   options options_;

@@ -6,7 +6,6 @@
 #include <algorithm>
 
 #include "storage/model/words.hpp"
-#include "tools/client/command_line.hpp"
 
 namespace eventd::replay {
 
@@ -73,6 +72,10 @@ result<options> check(const raw_options& raw) {
   if (!channel)
     return channel.error();
   out.channel = std::move(*channel);
+  auto filter = actors::event_filter::parse(raw.filter);
+  if (!filter)
+    return failure{ec::invalid_config, "--" + filter.error().detail};
+  out.filter = *filter;
   auto speed = parse_speed(raw.speed);
   if (!speed)
     return speed.error();
@@ -81,7 +84,7 @@ result<options> check(const raw_options& raw) {
     return target.error();
   if (auto places = read_places(raw, out); !places)
     return failure{ec::invalid_config, places.error().detail};
-  if (!raw.data_dir.empty() && !raw.server.empty())
+  if (!raw.data_dir.empty() && !raw.server.url.empty())
     return failure{ec::invalid_config,
                    "--server and --data-dir exclude each other"};
   if (!raw.data_dir.empty() && out.into)
@@ -89,8 +92,12 @@ result<options> check(const raw_options& raw) {
                    "--into publishes to a running server and so can not be "
                    "used with --data-dir: use --sink with the channel's URL"};
   out.data_dir = raw.data_dir;
-  if (out.data_dir.empty())
-    out.server = tools::server_or_default(raw.server);
+  if (out.data_dir.empty()) {
+    auto server = tools::choose_server(raw.server);
+    if (!server)
+      return server.error();
+    out.server = std::move(*server);
+  }
   out.resume = raw.resume;
   return out;
 }

@@ -6,8 +6,10 @@
 #include <optional>
 #include <string>
 
+#include "actors/filter/filter.hpp"
 #include "storage/model/error.hpp"
 #include "tools/client/address.hpp"
+#include "tools/client/server_flags.hpp"
 #include "tools/replay/retrying_client.hpp"
 #include "tools/replay/speed.hpp"
 
@@ -15,11 +17,12 @@ namespace eventd::replay {
 
 /// The command line of `replay` as it was typed.
 struct raw_options {
-  std::string server = {};
+  tools::server_flags server = {};
   std::string data_dir = {};
   std::string channel = {};
   std::string from = {};
   std::string to = {};
+  std::string filter = "TRUE";
   std::string speed = "max";
   std::string sink = {};
   std::string into = {};
@@ -29,12 +32,13 @@ struct raw_options {
 
 /// The same, checked. Exactly one of `sink`, `into` and `output` is set.
 struct options {
-  std::string server = {};   ///< URL; empty when `data_dir` is read.
-  std::string data_dir = {}; ///< Offline: directory of a stopped node.
+  tools::chosen_server server = {}; ///< Empty if `data_dir` is read.
+  std::string data_dir = {};        ///< Offline: directory of a stopped node.
   tools::channel_name channel = {};
   std::string from = "earliest";
   std::string to = {};    ///< Empty: the end of the log at the start.
   std::string epoch = {}; ///< From a `--from EPOCH:OFFSET`.
+  actors::event_filter filter = {};
   replay::speed speed = {};
   std::optional<tools::url> sink = {};
   std::optional<tools::channel_name> into = {};

@@ -41,6 +41,7 @@ std::string to_json(const resume_token& x) {
                                       {"epoch", x.epoch},
                                       {"next", x.next},
                                       {"to", x.to},
+                                      {"filter", x.filter},
                                       {"target", x.target},
                                       {"output_bytes", x.output_bytes},
                                       {"events", x.done.events},
@@ -78,6 +79,8 @@ result<resume_token> token_from_json(std::string_view text) {
   x.channel = string_at("channel");
   x.epoch = string_at("epoch");
   x.next = number_at("next");
+  if (from.contains("filter"))
+    x.filter = string_at("filter");
   x.to = string_at("to");
   x.target = string_at("target");
   x.output_bytes = number_at("output_bytes");
@@ -92,7 +95,7 @@ result<resume_token> token_from_json(std::string_view text) {
 
 std::string target_name(const options& x) {
   if (x.sink)
-    return "sink:http://" + x.sink->authority + x.sink->target;
+    return "sink:" + x.sink->origin() + x.sink->target;
   if (x.into)
     return "channel:" + x.into->text();
   return "file:" + x.output;
@@ -105,9 +108,11 @@ result<void> check_matches(const resume_token& token, const options& now) {
                    std::string{"the resume token is of another "} + what + ": "
                      + a + ", not " + b + "; remove the file to begin anew"};
   };
-  auto& source = now.data_dir.empty() ? now.server : now.data_dir;
+  auto& source = now.data_dir.empty() ? now.server.name : now.data_dir;
   if (token.channel != now.channel.text())
     return differs("channel", token.channel, now.channel.text());
+  if (token.filter != now.filter.text())
+    return differs("filter", token.filter, std::string{now.filter.text()});
   if (token.source != source)
     return differs("source", token.source, source);
   if (token.target != target_name(now))

@@ -25,6 +25,7 @@ struct resume_token {
   std::string target = {};   ///< Kind and name of where events go.
   uint64_t output_bytes = 0; ///< Length of the output file that counts.
   counters done = {};
+  std::string filter = "TRUE"; ///< Older tokens do not have it.
 
   friend bool operator==(const resume_token&, const resume_token&) = default;
 };

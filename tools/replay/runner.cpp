@@ -60,9 +60,10 @@ public:
 private:
   result<void> prepare() {
     token_.source
-      = options_.data_dir.empty() ? options_.server : options_.data_dir;
+      = options_.data_dir.empty() ? options_.server.name : options_.data_dir;
     token_.channel = options_.channel.text();
     token_.target = target_name(options_);
+    token_.filter = options_.filter.text();
     auto from = options_.from;
     token_.to = options_.to;
     token_.epoch = options_.epoch;
@@ -108,7 +109,8 @@ private:
       token_.next = *span->first;
     if (token_.to.empty() && span->end)
       token_.to = std::to_string(*span->end);
-    if (span->first && span->end && *span->first <= *span->end)
+    if (span->first && span->end && *span->first <= *span->end
+        && options_.filter.takes_all())
       total_ = *span->end - *span->first;
     return {};
   }
@@ -234,6 +236,9 @@ private:
               << " bytes, " << all.failures + target_->unanswered()
               << " failures in " << static_cast<double>(ms) / 1'000 << " s ("
               << short_number(rate) << " events/s)\n";
+    if (outcome && all.events == 0 && !options_.filter.takes_all())
+      std::cerr << "an event also does not match if it lacks something that "
+                   "the filter names, or a cast fails\n";
     if (!outcome) {
       std::cerr << "stopped before the end: "
                 << tools::one_line(outcome.error()) << '\n'

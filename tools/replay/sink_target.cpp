@@ -20,7 +20,7 @@ class sink_target final : public event_target {
 public:
   sink_target(const tools::url& sink, const counters& so_far,
               const retry_options& how)
-    : event_target(so_far), name_("http://" + sink.authority + sink.target),
+    : event_target(so_far), name_(sink.origin() + sink.target),
       path_(sink.target), client_(sink, how) {}
 
   result<void> take(std::string_view event_json, uint64_t offset) override {
@@ -42,6 +42,8 @@ public:
       return answer.error();
     auto why = answer ? tools::failure_of(answer->status, answer->body)
                       : answer.error();
+    if (why == ec::unauthorized)
+      why.detail = "the sink answered 401, and a sink never gets a token";
     // A refusal shows that the target lives.
     if (answer && !is_retriable(answer->status)) {
       end_row();

@@ -19,7 +19,10 @@ constexpr schema reference{
 constexpr schema secrets{value_type::list, {}, &reference, {}, {}, "name"};
 
 constexpr auto fields = std::to_array<field>({
-  {"secrets", &secrets, "Kept, but without an effect.", 2},
+  {"secrets", &secrets,
+   "Secrets of the account. Sources that watch a Kubernetes API use the first "
+   "of the type kubernetes.io/service-account-token.",
+   2},
   {"imagePullSecrets", &secrets, "Kept, but without an effect.", 3},
   {"automountServiceAccountToken", &schemas::boolean,
    "Kept, but without an effect.", 4},

@@ -9,6 +9,8 @@
 /// Channel names a provisioner, which keeps its events.
 namespace eventd::actors {
 
+extern const resource_kind broker_kind;
+extern const resource_kind trigger_kind;
 extern const resource_kind old_channel_kind;
 extern const resource_kind old_subscription_kind;
 extern const resource_kind provisioner_kind;

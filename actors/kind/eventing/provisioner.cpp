@@ -38,7 +38,8 @@ const resource_kind provisioner_kind{
   .singular = "clusterchannelprovisioner",
   .about = "What kept the events of a Channel in 2019. It has no effect.",
   .short_names = provisioner_parts::short_names,
-  .categories = shapes::eventing_categories,
+  // Not in "all", which users of a single namespace ask for.
+  .categories = std::span{shapes::eventing_categories}.subspan(1),
   .is_namespaced = false,
   .fields = &provisioner_parts::whole,
   .columns = shapes::knative_columns,

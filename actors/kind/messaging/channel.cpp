@@ -92,6 +92,8 @@ result<channel_manifest> read_channel(const json::object& document) {
   annotation_reader own{object_at(document, "metadata.annotations"), problem};
   made.settings = read_settings(own);
   made.in_memory = own.choice("durability", {"fsync", "memory"}) == size_t{1};
+  if (string_at(document, "kind") == "Broker")
+    own.choice("event-types", {"false", "true"});
   own.done();
   if (problem)
     return *problem;

@@ -6,9 +6,10 @@
 #include <algorithm>
 #include <array>
 #include <limits>
+#include <memory>
 #include <string>
-#include <tuple>
 
+#include "actors/filter/filter.hpp"
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/shapes.hpp"
@@ -88,7 +89,55 @@ void read_own(annotation_reader& own, subscription_spec& made) {
   made.rate = static_cast<uint32_t>(
     own.number("rate", 0, std::numeric_limits<uint32_t>::max()).value_or(0));
   made.paused = own.choice("paused", {"false", "true"}) == size_t{1};
-  own.done();
+}
+
+bool is_group(const std::optional<destination>& to) {
+  const auto* kind = to && to->ref
+                       ? kind_of_manifest(to->ref->api_version, to->ref->kind)
+                       : nullptr;
+  return kind && kind->role == kind_role::group;
+}
+
+void read_secrets(annotation_reader& own, subscription_manifest& made) {
+  auto read = [&](std::string_view key) {
+    auto name = own.text(key);
+    if (name && !is_subdomain(*name))
+      own.refuse(key, "must be the name of a Secret in the same namespace");
+    else if (name && is_group(made.subscriber))
+      own.refuse(key, "is not supported for the members of a Group");
+    return name.value_or("");
+  };
+  made.spec.secrets = {read("token-secret"), read("signing-secret")};
+}
+
+void read_mode(annotation_reader& own, subscription_manifest& made) {
+  auto mode = own.choice("mode", {"shared", "by-key", "exclusive"});
+  if (!mode)
+    return;
+  made.mode = static_cast<group_mode>(*mode);
+  if (!is_group(made.subscriber))
+    own.refuse("mode", "needs a Group of eventd.dev/v1 as spec.subscriber.ref");
+  if (made.mode != group_mode::by_key)
+    return;
+  if (made.spec.ordering == delivery_ordering::ordered)
+    own.refuse(
+      "mode",
+      "by-key orders the events of each key; remove eventd.dev/ordering");
+  made.spec.ordering = delivery_ordering::by_key;
+}
+
+/// The annotation narrows the filter that a Trigger has in its spec.
+void read_filter(annotation_reader& own, subscription_spec& made) {
+  auto text = own.text("filter");
+  if (!text)
+    return;
+  auto filter = event_filter::parse(*text);
+  if (filter && made.filter)
+    filter = event_filter::both(*made.filter, *filter);
+  if (filter)
+    made.filter = std::make_shared<const event_filter>(std::move(*filter));
+  else
+    own.refuse("filter", filter.error().detail);
 }
 
 std::string path_of(const reference& x) {
@@ -130,10 +179,14 @@ void read_options(const json::object& document, std::optional<failure>& problem,
                   subscription_manifest& made) {
   annotation_reader own{object_at(document, "metadata.annotations"), problem};
   read_own(own, made.spec);
+  read_secrets(own, made);
+  read_filter(own, made.spec);
+  read_mode(own, made);
+  own.done();
   made.spec.uid = string_at(document, "metadata.uid");
   made.spec.namespace_name = string_at(document, "metadata.namespace");
   made.spec.name = string_at(document, "metadata.name");
-  made.spec.channel = made.channel.name;
+  made.spec.channel = made.channel.run_name();
 }
 
 result<void>
@@ -162,37 +215,28 @@ resolved_subscription resolve(const subscription_manifest& manifest,
   auto delivery = manifest.delivery;
   if (inherited)
     delivery = inherit(delivery, *inherited);
-  if (manifest.subscriber)
-    made.subscriber = resolve(*manifest.subscriber, find);
-  if (manifest.reply)
-    made.reply = resolve(*manifest.reply, find);
-  if (delivery.dead_letter)
-    made.dead_letter = resolve(*delivery.dead_letter, find);
+  delivery_cas cas;
+  auto look_up = [&](const std::optional<destination>& to, std::string& ca) {
+    if (to)
+      ca = to->ca_certs;
+    return to ? resolve(*to, find) : resolution{};
+  };
+  made.subscriber = look_up(manifest.subscriber, cas.subscriber);
+  if (auto to = group_target_of(made.subscriber.uri))
+    made.subscriber.uri = to_uri({to->group, manifest.mode});
+  made.reply = look_up(manifest.reply, cas.reply);
+  made.dead_letter = look_up(delivery.dead_letter, cas.dead_letter);
   made.spec = manifest.spec;
   made.spec.subscriber_uri = made.subscriber.uri;
   made.spec.reply_uri = made.reply.uri;
-  if (!manifest.subscriber)
+  if (!manifest.subscriber) {
     made.spec.subscriber_uri.swap(made.spec.reply_uri);
+    cas.subscriber.swap(cas.reply);
+  }
+  made.spec.cas = std::make_shared<const delivery_cas>(std::move(cas));
   made.spec.dead_letter_uri = made.dead_letter.uri;
   made.spec.delivery = delivery.policy;
   return made;
-}
-
-bool same(const subscription_spec& x, const subscription_spec& y) {
-  auto names = [](const subscription_spec& s) {
-    return std::tie(s.uid, s.namespace_name, s.name, s.channel,
-                    s.subscriber_uri, s.reply_uri, s.dead_letter_uri);
-  };
-  auto policy = [](const subscription_spec& s) {
-    const auto& d = s.delivery;
-    return std::tie(d.retry, d.backoff, d.backoff_delay_ms, d.timeout_ms,
-                    d.retry_after_max_ms, d.format);
-  };
-  auto own = [](const subscription_spec& s) {
-    return std::tie(s.start, s.start_value, s.ordering, s.max_in_flight, s.rate,
-                    s.paused);
-  };
-  return names(x) == names(y) && policy(x) == policy(y) && own(x) == own(y);
 }
 
 const resource_kind subscription_kind{

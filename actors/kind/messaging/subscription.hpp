@@ -51,7 +51,4 @@ resolved_subscription resolve(const subscription_manifest& manifest,
                               const delivery_fields* inherited,
                               const target_finder& find);
 
-/// Would SUBSCRIPTION do the same by both?
-bool same(const subscription_spec& x, const subscription_spec& y);
-
 } // namespace eventd::actors

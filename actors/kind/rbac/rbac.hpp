@@ -5,8 +5,8 @@
 
 #include "actors/kind/kind.hpp"
 
-/// Kinds of `rbac.authorization.k8s.io`: who may do what. They are kept, and
-/// not enforced yet.
+/// Kinds of `rbac.authorization.k8s.io`: who may do what. runtime/access
+/// enforces them.
 namespace eventd::actors {
 
 extern const resource_kind cluster_role_binding_kind;

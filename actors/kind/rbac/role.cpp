@@ -25,11 +25,11 @@ constexpr schema rule{value_type::object, rule_fields};
 constexpr schema rules{value_type::list, {}, &rule};
 
 constexpr auto fields = std::to_array<field>({
-  {"rules", &rules, "What the Role allows. It is not enforced yet.", 2},
+  {"rules", &rules, "What the Role allows.", 2},
 });
 constexpr schema whole{value_type::object, fields};
 constexpr auto cluster_fields = std::to_array<field>({
-  {"rules", &rules, "What the ClusterRole allows. It is not enforced yet.", 2},
+  {"rules", &rules, "What the ClusterRole allows.", 2},
   {"aggregationRule", &schemas::open_object,
    "Selects ClusterRoles whose rules belong to this one, too.", 3},
 });
@@ -92,7 +92,7 @@ const resource_kind role_kind{
   .name = "Role",
   .plural = "roles",
   .singular = "role",
-  .about = "What may be done in one namespace. It is not enforced yet.",
+  .about = "What may be done in one namespace.",
   .aliases = role_parts::aliases,
   .names = name_form::segment,
   .fields = &role_parts::whole,
@@ -106,7 +106,7 @@ const resource_kind cluster_role_kind{
   .name = "ClusterRole",
   .plural = "clusterroles",
   .singular = "clusterrole",
-  .about = "What may be done in all namespaces. It is not enforced yet.",
+  .about = "What may be done in all namespaces.",
   .aliases = role_parts::aliases,
   .is_namespaced = false,
   .names = name_form::segment,

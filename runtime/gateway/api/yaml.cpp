@@ -305,6 +305,8 @@ std::string look_alike(std::string_view text, int line) {
     return "; a no-break space stands here, YAML takes plain ones only";
   if (text.find('\t') != text.npos)
     return "; a tab stands here, YAML is indented with spaces only";
+  if (text.find(": *") != text.npos)
+    return "; put a value that begins with * in quotes";
   return {};
 }
 

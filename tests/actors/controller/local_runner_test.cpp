@@ -110,6 +110,23 @@ TEST_CASE_METHOD(
 
 TEST_CASE_METHOD(
   runner_world,
+  "a controller follows a subscription anew if only its CA certificates change",
+  "[actors][controller]") {
+  lead(1, 1);
+  put_channel("orders", 1, 1);
+  auto put = [&](const std::string& ca) {
+    put_audit(R"(, "reply": {"uri": "https://sink", "CACerts":
+      "-----BEGIN CERTIFICATE-----)"
+              + ca + "\"}");
+    return log->count("follow u-1");
+  };
+  CHECK(put("one") == 1);
+  CHECK(put("one") == 1);
+  CHECK(put("two") == 2);
+}
+
+TEST_CASE_METHOD(
+  runner_world,
   "a controller opens a channel anew only when its settings change",
   "[actors][controller]") {
   lead(1, 1);

@@ -158,7 +158,11 @@ inline caf::behavior fake_shard(caf::event_based_actor* self, world_ptr world,
     },
     [world](atom::resource) { return world->channel_ids_end; },
     [](atom::await, raft_index index) { return index; },
-    [](atom::commit, const cursor_commit&) { return caf::unit; },
+    [world](atom::commit, const cursor_commit& x) {
+      if (x.cursor.empty())
+        world->steps.push_back("cursor " + x.subscription_uid + " removed");
+      return caf::unit;
+    },
     [](atom::cursor, const std::string&) { return std::string{}; },
     [self, world](atom::confirm) -> caf::result<raft_index> {
       if (!world->answers)

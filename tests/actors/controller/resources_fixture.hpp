@@ -81,22 +81,23 @@ public:
   void start() {
     actors::controller_wiring wiring;
     for (uint64_t shard = 0; shard < 2; ++shard) {
-      helpers.push_back(system.spawn(fake_shard, world, shard));
+      helpers_.push_back(system.spawn(fake_shard, world, shard));
       wiring.shards.push_back(
-        caf::actor_cast<actors::shard_actor>(helpers.back()));
+        caf::actor_cast<actors::shard_actor>(helpers_.back()));
       map->set(shard_id{shard}, 1);
     }
-    locals->set_replicas(helpers);
-    helpers.push_back(system.spawn(fake_supervisor, world));
-    locals->set_supervisor(helpers.back());
+    locals->set_replicas(helpers_);
+    helpers_.push_back(system.spawn(fake_supervisor, world));
+    locals->set_supervisor(helpers_.back());
     wiring.supervisor
-      = caf::actor_cast<actors::supervisor_self_actor>(helpers.back());
-    helpers.push_back(
+      = caf::actor_cast<actors::supervisor_self_actor>(helpers_.back());
+    helpers_.push_back(
       system.spawn([](caf::event_based_actor*) -> caf::behavior {
         return {[](actors::atom::place, const actors::channel_info&, bool) {},
                 [](actors::atom::shut, const std::string&) {}};
       }));
-    wiring.directory = caf::actor_cast<actors::directory_actor>(helpers.back());
+    wiring.directory
+      = caf::actor_cast<actors::directory_actor>(helpers_.back());
     wiring.map = map;
     wiring.forwarding = {map, locals, {}};
     wiring.wall_ms = [this] { return now_ms(); };
@@ -110,9 +111,9 @@ public:
   void stop() {
     self->send_exit(caf::actor_cast<caf::actor>(resources),
                     caf::exit_reason::kill);
-    for (auto& x : helpers)
+    for (auto& x : helpers_)
       self->send_exit(x, caf::exit_reason::kill);
-    helpers.clear();
+    helpers_.clear();
     locals->clear();
     world->watchers.clear();
     run();
@@ -189,7 +190,7 @@ private:
     return got;
   }
 
-  std::vector<caf::actor> helpers;
+  std::vector<caf::actor> helpers_;
 };
 
 } // namespace eventd::tests

@@ -34,10 +34,32 @@ TEST_CASE("a destination resolves to where events go",
     CHECK(found.spec.subscriber_uri == uri);
   };
   check(R"({"uri": "http://sink:8080/a?b=c"})", "http://sink:8080/a?b=c");
+  check(R"({"uri": "https://sink"})", "https://sink");
   // Escapes may stand for what a host or path can hold.
   check(R"({"uri": "http://%73ink/a%20b"})", "http://%73ink/a%20b");
   check(ref + "}", orders_url);
   check(ref + R"(, "uri": "/"})", std::string{orders_url} + "/");
+}
+
+TEST_CASE("each destination has its own CA certificates",
+          "[resource][destination]") {
+  auto to = [](const std::string& name) {
+    return R"({"uri": "https://)" + name
+           + R"(", "CACerts": "-----BEGIN CERTIFICATE-----)" + name + "\"}";
+  };
+  auto found = resolved(
+    subscription(", \"reply\": " + to("reply")
+                   + ", \"delivery\": {\"deadLetterSink\": " + to("dead") + "}",
+                 "{}", to("sink").c_str()));
+  REQUIRE(found.ok());
+  REQUIRE(found.spec.cas);
+  CHECK(found.spec.cas->subscriber.ends_with("-sink"));
+  CHECK(found.spec.cas->reply.ends_with("-reply"));
+  CHECK(found.spec.cas->dead_letter.ends_with("-dead"));
+  // That there are none is known too.
+  found = resolved(subscription());
+  REQUIRE(found.spec.cas);
+  CHECK(found.spec.cas->subscriber.empty());
 }
 
 TEST_CASE("a host name holds no space and no control character",
@@ -57,8 +79,8 @@ TEST_CASE("a destination that can not be reached says why",
     const char* words;
   };
   for (auto& [subscriber, reason, words] : std::vector<row>{
-         {R"({"uri": "https://sink"})", "TLSNotSupported",
-          "TLS not supported yet"},
+         {R"({"uri": "https://sink", "CACerts": "ca.pem"})", "BadCACerts",
+          "no certificate in PEM form"},
          {R"({"uri": "http://sink", "audience": "me"})", "OIDCNotSupported",
           "audience"},
          {R"({"ref": {"apiVersion": "serving.knative.dev/v1",

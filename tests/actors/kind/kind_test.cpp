@@ -20,6 +20,20 @@ const resource_kind& channels() {
 
 } // namespace
 
+TEST_CASE("the key of a log says whose it is", "[kind]") {
+  for (auto [key, kind] : {std::pair{"a/b", "Channel"},
+                           {"a/brokers", "Channel"},
+                           {"a/brokers/b", "Broker"}}) {
+    auto x = named_by(kind_role::log, key);
+    REQUIRE(x.kind);
+    CHECK(x.kind->name == kind);
+    CHECK(run_key(*x.kind, x.namespace_name, x.name) == key);
+  }
+  for (const auto* key :
+       {"", "a", "a//b", "a/channels/b", "a/triggers/b", "a/brokers/b/c"})
+    CHECK(named_by(kind_role::log, key).kind == nullptr);
+}
+
 TEST_CASE("a kind is found by its URL, and a wrong URL lists the kinds",
           "[resource][kind]") {
   auto found = find_kind("messaging.knative.dev", "v1", "subscriptions");
@@ -30,7 +44,7 @@ TEST_CASE("a kind is found by its URL, and a wrong URL lists the kinds",
   CHECK(kind_of_key("channels.messaging.knative.dev/a/b") == &channels());
   for (const auto* kind : kinds())
     CHECK(kind_of_key(kind->key("a", "b")) == kind);
-  for (const auto* key : {"brokers.eventing.knative.dev/a/b", "channels./a/b",
+  for (const auto* key : {"widgets.eventing.knative.dev/a/b", "channels./a/b",
                           "secrets", "secrets/a/b", ""})
     CHECK(kind_of_key(key) == nullptr);
   for (auto plural : {"brokers", "Channel", "channel", ""}) {

@@ -52,7 +52,7 @@ TEST_CASE("a reference to a Service leads to its URL, and adds a path",
     = object_of(service_kind, "", R"({"eventd.dev/url": "http://a/in"})");
   auto led = [&](const char* uri, const json::object* document,
                  const service_map& known) {
-    destination to{reference{"v1", "Service", "prod", "shop"}, uri, false};
+    destination to{reference{"v1", "Service", "prod", "shop"}, uri, false, {}};
     return resolve(
       to, [&](const reference& x) { return address_of(x, document, known); });
   };

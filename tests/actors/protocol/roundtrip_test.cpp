@@ -1,6 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include "actors/protocol/groups.hpp"
 #include "actors/protocol/messages.hpp"
 
 #include <algorithm>
@@ -84,6 +85,12 @@ bool same(const T& x, const T& y) {
   }
 }
 
+/// What only this node has is never sent.
+template <class T>
+constexpr bool is_shared = false;
+template <class T>
+constexpr bool is_shared<std::shared_ptr<T>> = true;
+
 /// True where no field of `x`, however deep, is what it is in `T{}`: then a
 /// field that `inspect` forgets can not go unseen.
 template <class T>
@@ -93,6 +100,8 @@ bool fully_set(const T& x, const T& fresh = {}) {
            && x.stored_at != log_time{};
   } else if constexpr (std::is_same_v<T, shared_bytes>) {
     return x.data && !x.data->empty();
+  } else if constexpr (is_shared<T>) {
+    return !x;
   } else if constexpr (is_vector<T>::value) {
     return !x.empty() && std::all_of(x.begin(), x.end(), [](const auto& a) {
       return fully_set(a);
@@ -105,6 +114,24 @@ bool fully_set(const T& x, const T& fresh = {}) {
   } else {
     return !(x == fresh);
   }
+}
+
+/// A value with something in every field, however deep.
+template <class T>
+T filled() {
+  T x{};
+  if constexpr (std::is_same_v<T, event_batch>)
+    x = one_event("e");
+  else if constexpr (std::is_same_v<T, std::string>)
+    x = "text";
+  else if constexpr (is_vector<T>::value)
+    x.resize(2, filled<typename T::value_type>());
+  else if constexpr (has_fields<T>)
+    boost::pfr::for_each_field(x,
+                               []<class U>(U& field) { field = filled<U>(); });
+  else
+    x = static_cast<T>(1);
+  return x;
 }
 
 // -- there and back -----------------------------------------------------------
@@ -131,9 +158,17 @@ struct roundtrip_world : actor_fixture {
   template <class T>
   void check(const T& x) {
     INFO(system.types().portable_name(0, &typeid(T)));
-    CHECK(fully_set(x));
-    CHECK(same(roundtrip(x), x));
-    CHECK(same(roundtrip(T{}), T{}));
+    auto sent = x; // With what must stay on this node.
+    if constexpr (requires { x.secrets; })
+      sent.secrets = filled<delivery_secrets>();
+    if constexpr (requires { x.signed_id; })
+      sent.signed_id = "id";
+    CHECK(fully_set(sent));
+    CHECK(same(roundtrip(sent), x));
+    T arrived{};
+    if constexpr (std::is_same_v<T, subscription_spec>)
+      arrived.is_complete = false;
+    CHECK(same(roundtrip(T{}), arrived));
   }
 
   std::set<std::string> seen;
@@ -185,6 +220,7 @@ subscription_status some_subscription_status() {
   x.skipped = 9;
   x.last_given_up = {some_undelivered(), some_undelivered()};
   x.last_error = "why";
+  x.filter_errors = 10;
   return x;
 }
 
@@ -246,7 +282,7 @@ TEST_CASE_METHOD(roundtrip_world,
   check(subscription_spec{"uid", "ns", "name", "channel", "http://s/",
                           "http://r/", "http://d/", some_policy(),
                           start_kind::time, -5, delivery_ordering::by_key, 6, 7,
-                          true});
+                          true, nullptr, nullptr, {}, false});
   check(error_extensions{"http://d/", 500, "data"});
   check(delivery_request{"ns",
                          "http://t/",
@@ -255,9 +291,13 @@ TEST_CASE_METHOD(roundtrip_world,
                          some_events(),
                          error_extensions{"http://d/", 500, "data"},
                          {{"a", "b"}, {"c", "d"}},
-                         9});
-  check(
-    delivery_outcome{202, "why", 3, "body", some_events(), {{"a", "b"}}, "no"});
+                         9,
+                         nullptr,
+                         filled<delivery_origin>()});
+  check(delivery_outcome{
+    202, "why", 3, "body", some_events(), {{"a", "b"}}, "no", "receipt"});
+  CHECK(same(roundtrip(filled<group_request>()), filled<group_request>()));
+  CHECK(same(roundtrip(filled<group_answer>()), filled<group_answer>()));
   check(some_undelivered());
   check(some_subscription_status());
   check(resource_request{resource_verb::remove, "group", "v1", "channels", "ns",

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -137,6 +138,36 @@ TEST_CASE_METHOD(subscription_world,
   CHECK(letter.leg == delivery_leg::dead_letter);
   CHECK(letter.event[0].id() == "0");
   CHECK(letter.error->dest == "http://reply/");
+}
+
+TEST_CASE_METHOD(subscription_world,
+                 "each leg is sent with its own CA certificates, once they are "
+                 "known",
+                 "[actors][subscription]") {
+  channel->publish(1);
+  dispatcher->answer = [&](const delivery_request& x) {
+    auto outcome = answered(x.leg == delivery_leg::reply ? 400 : 200);
+    if (x.leg == delivery_leg::subscriber)
+      outcome.reply = one_event("reply");
+    return outcome;
+  };
+  auto spec = a_spec();
+  spec.subscriber_uri = "https://subscriber/";
+  spec.reply_uri = "https://reply/";
+  spec.dead_letter_uri = "https://sink/";
+  spec.is_complete = false;
+  start(spec);
+  advance(10'000);
+  CHECK(dispatcher->requests.empty());
+  CHECK(status().attempts_failed == 0);
+  spec.is_complete = true;
+  spec.cas = std::make_shared<const delivery_cas>(delivery_cas{"s", "r", "d"});
+  caf::anon_send(subscriber, atom::configure_v, spec);
+  advance(10'000);
+  std::string seen;
+  for (const auto& x : dispatcher->requests)
+    seen += x.request.ca ? *x.request.ca : "-";
+  CHECK(seen == "srd");
 }
 
 TEST_CASE_METHOD(subscription_world,

@@ -3,6 +3,7 @@
 
 #include "actors/supervisor/supervisor.hpp"
 
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -151,6 +152,24 @@ TEST_CASE_METHOD(supervisor_world, "two subscriptions of a channel get it all",
   REQUIRE(same.code() == ec::none);
   CHECK(same.value() == lookup("one").value());
   CHECK(deliveries.size() == 3);
+}
+
+TEST_CASE_METHOD(supervisor_world,
+                 "a spec from another node changes neither the URL nor the "
+                 "CA certificates",
+                 "[actors][supervisor]") {
+  auto own = spec("one", start_kind::earliest);
+  own.cas = std::make_shared<const delivery_cas>(delivery_cas{"ours", {}, {}});
+  REQUIRE(follow(own).code() == ec::none);
+  own.cas = nullptr;
+  own.is_complete = false;
+  own.subscriber_uri = "http://two/";
+  REQUIRE(follow(own).code() == ec::none);
+  publish(orders, {"a"});
+  REQUIRE_FALSE(deliveries.empty());
+  CHECK(deliveries.back().target == spec("one", own.start).subscriber_uri);
+  REQUIRE(deliveries.back().ca);
+  CHECK(*deliveries.back().ca == "ours");
 }
 
 TEST_CASE_METHOD(supervisor_world,

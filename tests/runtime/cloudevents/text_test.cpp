@@ -3,27 +3,9 @@
 
 #include "runtime/cloudevents/text.hpp"
 
-#include <string>
-
 #include <catch2/catch_test_macros.hpp>
 
 using namespace eventd::runtime::cloudevents;
-
-TEST_CASE("a clean string has no control and no noncharacter",
-          "[runtime][cloudevents]") {
-  for (const auto* clean : {"", "plain ~", "é€😀", "\u00a0", "\ufdcf", "\ufdf0",
-                            "\ufffd", "\U0010fffd"}) {
-    INFO(clean);
-    CHECK(is_clean_string(clean));
-  }
-  for (const auto* bad :
-       {"\t", "a\n", "\x1f", "\x7f", "é\u0080", "\u009f", "\ufdd0", "\ufdef",
-        "\ufffe", "\uffff", "\U0001fffe", "\U0010ffff"}) {
-    INFO(bad);
-    CHECK_FALSE(is_clean_string(bad));
-  }
-  CHECK_FALSE(is_clean_string(std::string_view{"\0", 1}));
-}
 
 TEST_CASE("a field value holds no control character",
           "[runtime][cloudevents]") {

@@ -7,9 +7,9 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/fixtures/certificates.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"
-#include "tests/runtime/cluster/certificates.hpp"
 #include "tests/runtime/cluster/link_node.hpp"
 
 using namespace eventd;

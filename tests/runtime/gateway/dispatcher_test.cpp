@@ -6,6 +6,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "tests/runtime/gateway/gateway_fixture.hpp"
+#include "tests/runtime/net/tls_side.hpp"
 
 using namespace eventd;
 using tests::raw_socket;
@@ -18,12 +19,14 @@ struct dispatcher_fixture : tests::gateway_fixture {
 
   result<actors::delivery_outcome> deliver(const std::string& target,
                                            int64_t timeout_ms = 5'000,
-                                           const std::string& data = "{}") {
+                                           const std::string& data = "{}",
+                                           const std::string& ca = {}) {
     actors::delivery_request request;
     request.namespace_name = "prod";
     request.target = target;
     request.timeout_ms = timeout_ms;
     request.event = tests::make_event("e1", data);
+    request.ca = std::make_shared<const std::string>(ca);
     caf::scoped_actor self{system};
     result<actors::delivery_outcome> out = failure{ec::internal, "no answer"};
     self->request(gate->dispatcher(), caf::infinite, atom_deliver, request)
@@ -88,10 +91,31 @@ TEST_CASE_METHOD(dispatcher_fixture,
   REQUIRE(silent.has_value());
   CHECK(silent->status == 0);
   CHECK_FALSE(silent->error.empty());
-  auto bad = deliver("https://sink/");
+  auto bad = deliver("ftp://sink/");
   REQUIRE(bad.has_value());
   CHECK(bad->status == 0);
-  CHECK(bad->error == "https targets are not supported yet");
+  CHECK(bad->error == "only http and https URLs can be called");
+}
+
+TEST_CASE_METHOD(dispatcher_fixture,
+                 "an https subscriber gets events if its CA certificates are "
+                 "those of the request",
+                 "[gateway][dispatcher]") {
+  tests::certificate_authority ours{"ours"};
+  tests::certificate_authority other{"other"};
+  tests::tls_side side{ours.issue({"sink", "IP:127.0.0.1"})};
+  auto taken = side.runs(answer("HTTP/1.1 204 X\r\n\r\n"));
+  scripted_server sink{{taken, taken, taken}};
+  auto url = "https://127.0.0.1:" + std::to_string(sink.port()) + "/";
+  CHECK(deliver(url, 5'000, "{}", ours.ca())->status == 204);
+  auto refused = deliver(url, 5'000, "{}", other.ca());
+  CHECK(refused->status == 0);
+  CHECK(refused->error
+        == "the certificate of 127.0.0.1 is not signed by one of the given CA "
+           "certificates");
+  CHECK(deliver(url)->error
+        == "the certificate of 127.0.0.1 is not signed by a known authority; "
+           "set CACerts");
 }
 
 TEST_CASE_METHOD(dispatcher_fixture,

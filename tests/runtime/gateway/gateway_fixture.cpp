@@ -8,6 +8,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/protocol/registration.hpp"
+#include "actors/source/hook_text.hpp"
 
 namespace eventd::tests {
 
@@ -167,6 +168,20 @@ fake_resources(actors::resources_actor::pointer,
   };
 }
 
+runtime::sources_actor::behavior_type
+fake_sources(runtime::sources_actor::pointer,
+             std::shared_ptr<fake_hooks> hooks) {
+  return {[hooks](atom::hook, const std::string& key,
+                  const std::string& request) -> caf::result<std::string> {
+            std::lock_guard guard{hooks->mutex};
+            if (key != hooks->key)
+              return to_caf(failure{ec::not_found, "there is no such source"});
+            hooks->requests.push_back(*actors::decode_hook_request(request));
+            return encode(hooks->answer);
+          },
+          [](atom::sources, bool) { return std::vector<std::string>{}; }};
+}
+
 actors::subscription_actor::behavior_type
 fake_subscription(actors::subscription_actor::pointer, no_arguments) {
   return {
@@ -288,6 +303,7 @@ void gateway_fixture::start(runtime::gateway_options options, bool in_cluster) {
   runtime::gateway_wiring wiring;
   wiring.directory = spawn_directory(system, orders);
   wiring.resources = system.spawn(fake_resources, objects);
+  wiring.sources = system.spawn(fake_sources, hooks);
   wiring.store = object_store = spawn_store(system, objects);
   wiring.supervisor = wiring.catalog = system.spawn(
     fake_supervisor, system.spawn(fake_subscription, no_arguments{}));

@@ -16,6 +16,7 @@
 #include <caf/scoped_actor.hpp>
 
 #include "actors/protocol/interfaces.hpp"
+#include "actors/source/plan.hpp"
 #include "runtime/gateway/gateway.hpp"
 #include "tests/runtime/gateway/fake_store.hpp"
 #include "tests/runtime/gateway/raw_socket.hpp"
@@ -58,6 +59,14 @@ struct fake_log {
   std::vector<size_t> joined; ///< How many requests came together.
 
   uint64_t end() const { return earliest + events.size(); }
+};
+
+/// What a test sees of the fake sources and tells them.
+struct fake_hooks {
+  std::mutex mutex;
+  std::string key; ///< Of the only source.
+  actors::hook_answer answer;
+  std::vector<actors::hook_request> requests;
 };
 
 /// A CHANNEL that keeps its events in `log`.
@@ -155,6 +164,7 @@ struct gateway_fixture {
   std::atomic<bool> ready{true};
   actors::channel_actor orders;
   std::shared_ptr<fake_objects> objects = std::make_shared<fake_objects>();
+  std::shared_ptr<fake_hooks> hooks = std::make_shared<fake_hooks>();
   fake_store_actor object_store;
   std::unique_ptr<runtime::gateway> gate;
 

@@ -6,7 +6,7 @@
 #include <boost/asio/buffer.hpp>
 #include <catch2/catch_test_macros.hpp>
 
-#include "runtime/gateway/framing_guard.hpp"
+#include "runtime/net/framing_guard.hpp"
 #include "tests/runtime/gateway/gateway_fixture.hpp"
 
 using namespace eventd;

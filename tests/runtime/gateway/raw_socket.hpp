@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <functional>
 #include <map>
+#include <memory>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -43,6 +44,15 @@ struct raw_answer {
   }
 };
 
+/// Something between a test and its socket, such as TLS. It may take `fd`
+/// until it is destroyed.
+class wire_layer {
+public:
+  virtual ~wire_layer() = default;
+  virtual ssize_t send(const char* bytes, size_t size) = 0;
+  virtual ssize_t receive(char* bytes, size_t size) = 0;
+};
+
 class raw_socket {
 public:
   explicit raw_socket(int fd) : fd_(fd) {
@@ -65,11 +75,18 @@ public:
   }
 
   raw_socket(raw_socket&& x) noexcept
-    : fd_(std::exchange(x.fd_, -1)), input_(std::move(x.input_)) {}
+    : fd_(std::exchange(x.fd_, -1)), input_(std::move(x.input_)),
+      layer_(std::move(x.layer_)) {}
   raw_socket& operator=(raw_socket&&) = delete;
   ~raw_socket() { close(); }
 
+  int fd() const { return fd_; }
+
+  /// From now on everything goes through `x`.
+  void speak(std::unique_ptr<wire_layer> x) { layer_ = std::move(x); }
+
   void close() {
+    layer_.reset();
     if (fd_ >= 0)
       ::close(std::exchange(fd_, -1));
   }
@@ -92,7 +109,8 @@ public:
 
   bool send(std::string_view text) {
     while (!text.empty()) {
-      auto n = ::send(fd_, text.data(), text.size(), MSG_NOSIGNAL);
+      auto n = layer_ ? layer_->send(text.data(), text.size())
+                      : ::send(fd_, text.data(), text.size(), MSG_NOSIGNAL);
       if (n <= 0)
         return false;
       text.remove_prefix(static_cast<size_t>(n));
@@ -103,11 +121,16 @@ public:
   /// Receives into the buffer. @returns false at the end or after the wait
   bool receive() {
     char bytes[16'384];
-    auto n = ::recv(fd_, bytes, sizeof bytes, 0);
+    auto n = take_from_wire(bytes, sizeof bytes);
     if (n <= 0)
       return false;
     input_.append(bytes, static_cast<size_t>(n));
     return true;
+  }
+
+  /// What has come, or comes next; empty at the end or after the wait.
+  std::string read_some() {
+    return input_.empty() && !receive() ? std::string{} : take(input_.size());
   }
 
   /// Everything up to and with `mark`; empty if it does not come.
@@ -131,7 +154,7 @@ public:
     if (!input_.empty())
       return false;
     char byte;
-    auto n = ::recv(fd_, &byte, 1, 0);
+    auto n = take_from_wire(&byte, 1);
     if (n > 0)
       input_ += byte;
     return n == 0 || (n < 0 && errno == ECONNRESET);
@@ -212,6 +235,10 @@ public:
   }
 
 private:
+  ssize_t take_from_wire(char* bytes, size_t size) {
+    return layer_ ? layer_->receive(bytes, size) : ::recv(fd_, bytes, size, 0);
+  }
+
   std::string take(size_t n) {
     auto text = input_.substr(0, n);
     input_.erase(0, n);
@@ -220,6 +247,7 @@ private:
 
   int fd_;
   std::string input_;
+  std::unique_ptr<wire_layer> layer_;
 };
 
 /// A server whose connections, in the order they come, run the given scripts.

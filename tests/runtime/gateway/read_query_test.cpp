@@ -43,7 +43,7 @@ TEST_CASE("a parameter that can not be used is refused by its name",
     const char* field;
   };
   for (auto [query, field] : std::initializer_list<row>{
-         {"filter=a", "filter"},
+         {"filter=1", "filter"},
          {"from=", "from"},
          {"from=-1", "from"},
          {"from=yesterday", "from"},

@@ -92,7 +92,7 @@ TEST_CASE_METHOD(gateway_fixture,
 
 TEST_CASE_METHOD(gateway_fixture, "what a read can not mean is refused",
                  "[gateway][read]") {
-  auto filter = get(events + "?filter=a");
+  auto filter = get(events + "?filter=1");
   CHECK(filter.status == 400);
   CHECK(boost::json::parse(filter.body).at("field") == "filter");
   CHECK(get(events, "Accept: text/html\r\n").status == 406);

@@ -4,8 +4,8 @@
 #include <boost/asio/buffer.hpp>
 #include <catch2/catch_test_macros.hpp>
 
-#include "runtime/gateway/framing_guard.hpp"
-#include "runtime/gateway/message_parser.hpp"
+#include "runtime/net/framing_guard.hpp"
+#include "runtime/net/message_parser.hpp"
 #include "tests/runtime/gateway/gateway_fixture.hpp"
 #include "tests/runtime/gateway/wire_vectors.hpp"
 

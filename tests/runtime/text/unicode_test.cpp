@@ -19,14 +19,6 @@ std::string text_of(std::string_view bytes) {
 
 } // namespace
 
-TEST_CASE("well-formed UTF-8 is told from all else", "[runtime][unicode]") {
-  CHECK(is_utf8(""));
-  CHECK(is_utf8("é€😀"));
-  for (const auto* bad : {"\xc0\xa0", "\xe0\x80\x80", "\xed\xa0\x80", "\xff",
-                          "\xe2\x82", "\x80", "\xf4\x90\x80\x80"})
-    CHECK_FALSE(is_utf8(bad));
-}
-
 TEST_CASE("one character is one to four bytes", "[runtime][unicode]") {
   CHECK(character_bytes("ab") == 1);
   CHECK(character_bytes("éa") == 2);

@@ -161,6 +161,12 @@ TEST_CASE_METHOD(state_fixture, "a cursor is put, replaced and removed",
   CHECK(count(row_change::kind::remove) == 1);
   REQUIRE(apply(encode(put_cursors{{{"s", b, "of no channel"}}})));
   CHECK(state.cursor_of("s").empty());
+  // The position of a source belongs to none on purpose.
+  REQUIRE(apply(encode(put_cursors{{{"s", no_channel, "3"}}})));
+  REQUIRE(apply(encode(close_channel{a})));
+  CHECK(state.cursor_of("s") == "3");
+  REQUIRE(apply(encode(put_cursors{{{"s", no_channel, ""}}})));
+  CHECK(state.cursor_of("s").empty());
 }
 
 TEST_CASE_METHOD(state_fixture, "a resource carries the index that wrote it",

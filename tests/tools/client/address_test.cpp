@@ -33,9 +33,10 @@ TEST_CASE("a URL keeps its path and query and has port 80 by default",
   CHECK(six->authority == "[::1]:9000");
 }
 
-TEST_CASE("an https URL and a text that is no URL are refused",
+TEST_CASE("a URL is http or https, and other text is refused",
           "[tools][client]") {
-  CHECK(parse_url("https://example.org").error() == ec::invalid_config);
+  CHECK(parse_url("https://example.org").value().port == "443");
+  CHECK(parse_url("ftp://example.org").error() == ec::invalid_config);
   CHECK(parse_url("http://").error() == ec::invalid_config);
   CHECK(parse_url("a b").error() == ec::invalid_config);
 }

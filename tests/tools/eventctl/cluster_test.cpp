@@ -163,7 +163,8 @@ TEST_CASE("a command line that is not understood is told in the user's words",
           "[eventctl][commands]") {
   CHECK(refusal_of({"aply", "-f", "x"})
         == "eventctl: 'aply' is not a command; there are apply, get, describe, "
-           "delete, publish, read, subscription, cluster, kubeconfig");
+           "delete, publish, read, watch, members, call, subscription, "
+           "trigger, cluster, kubeconfig");
   CHECK(refusal_of({"sub", "stop", "billing"})
         == "eventctl: 'stop' is not a command; there are pause, resume, seek");
   CHECK(refusal_of({"publish", "default/orders", "--typ", "a"})
@@ -224,7 +225,7 @@ TEST_CASE("following goes on where it stood when the server comes back",
   CHECK(x.code == exit_code::not_found);
   auto seen = server.seen();
   REQUIRE(seen.size() == 3);
-  CHECK(seen[1].find("?from=5&epoch=3&") != std::string::npos);
+  CHECK(seen[1].find("?from=5&epoch=3") != std::string::npos);
   CHECK(seen[2] == seen[1]);
 }
 

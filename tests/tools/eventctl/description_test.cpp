@@ -30,6 +30,17 @@ TEST_CASE("a description tells conditions with their reasons",
   CHECK(text.find("Annotations") == text.npos);
 }
 
+TEST_CASE("a description shows the output of a program line by line",
+          "[eventctl][description]") {
+  auto text = description_of(
+    json::parse(R"({"kind":"ContainerSource","metadata":{"name":"clock"},)"
+                R"("status":{"eventd":{"output":"one\ntwo\n","events":2}}})"),
+    nullptr, 0, false);
+  CHECK(text.find("Status:\n  eventd:\n    output: |\n      one\n      two\n"
+                  "    events: 2\n")
+        != text.npos);
+}
+
 TEST_CASE("a description tells the Events in their order",
           "[eventctl][description]") {
   auto events = json::parse(

@@ -22,7 +22,9 @@ TEST_CASE("a kubeconfig names the server and the namespace",
         == "apiVersion: v1\nkind: Config\nclusters:\n  - name: eventd\n"
            "    cluster:\n      server: \""
              + server.url()
-             + "\"\n      insecure-skip-tls-verify: true\ncontexts:\n"
+             + "\"\n      insecure-skip-tls-verify: true\n      extensions:\n"
+               "        - name: eventd.dev\n          extension: {}\n"
+               "contexts:\n"
                "  - name: eventd\n    context:\n      cluster: eventd\n"
                "      namespace: shop\ncurrent-context: eventd\n");
 }

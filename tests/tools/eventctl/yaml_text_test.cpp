@@ -29,6 +29,17 @@ TEST_CASE("what is written as YAML is read back the same", "[eventctl][yaml]") {
   CHECK(back->at(0) == x);
 }
 
+TEST_CASE("people see the lines of a text, and nothing that a terminal obeys",
+          "[eventctl][yaml]") {
+  auto x = json::parse(
+    R"({"a":{"b":"one: 1\n  two\n\nüber\n","c":"d"},"e":["x\ny"],"f":"g\n",)"
+    R"("h":"i\n\u001b[2J","j":"k\n\u009b2J"})");
+  CHECK(to_readable_yaml(x)
+        == "a:\n  b: |\n    one: 1\n      two\n\n    über\n  c: d\n"
+           "e:\n  - |\n    x\n    y\nf: \"g\\n\"\n"
+           "h: \"i\\n\\x1b[2J\"\nj: \"k\\n\\x9b2J\"\n");
+}
+
 TEST_CASE("JSON is indented by two", "[eventctl][yaml]") {
   CHECK(to_pretty_json(json::parse(R"({"a":[1,{}],"b":{"c":"d"}})"))
         == "{\n  \"a\": [\n    1,\n    {}\n  ],\n  \"b\": {\n    \"c\": \"d\"\n"

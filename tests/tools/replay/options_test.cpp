@@ -12,7 +12,7 @@ namespace {
 
 raw_options good() {
   raw_options x;
-  x.server = "http://127.0.0.1:1";
+  x.server.url = "http://127.0.0.1:1";
   x.channel = "default/orders";
   x.output = "-";
   return x;
@@ -60,7 +60,7 @@ TEST_CASE("files and a server exclude each other", "[replay][options]") {
   auto x = good();
   x.data_dir = "/tmp";
   CHECK(check(x).error() == ec::invalid_config);
-  x.server.clear();
+  x.server.url.clear();
   CHECK(check(x).has_value());
   x.output.clear();
   x.into = "default/copy";

@@ -35,7 +35,7 @@ TEST_CASE("a token that is damaged or newer is refused", "[replay][resume]") {
 
 TEST_CASE("a token of another target is refused", "[replay][resume]") {
   options now;
-  now.server = "http://h";
+  now.server.name = "http://h";
   now.channel = {"a", "b"};
   now.output = "x";
   CHECK(check_matches(some_token(), now).has_value());

@@ -80,7 +80,7 @@ struct temp_file {
 
 replay::options to_file(const fake_server& server, const temp_file& file) {
   replay::options x;
-  x.server = server.url();
+  x.server = {server.address(), server.url()};
   x.channel = {"default", "orders"};
   x.output = file.path;
   return x;
@@ -164,7 +164,7 @@ TEST_CASE("a replay to a sink posts binary events and retries what is busy",
                         : fake_server::reply{fake_server::answer(202, "")};
   }};
   auto what = replay::options{};
-  what.server = source.url();
+  what.server = {source.address(), source.url()};
   what.channel = {"default", "orders"};
   what.sink = sink.address();
   CHECK(replay::run(what) == exit_code::ok);
@@ -181,7 +181,7 @@ TEST_CASE("events that a sink refuses are failures, and the exit code says so",
       fake_server::answer(x["ce-id"] == "2" ? 400 : 200, "")};
   }};
   auto what = replay::options{};
-  what.server = source.url();
+  what.server = {source.address(), source.url()};
   what.channel = {"default", "orders"};
   what.sink = sink.address();
   CHECK(replay::run(what) == exit_code::partial);
@@ -198,7 +198,7 @@ TEST_CASE("a replay goes on at the first event that a dead sink did not get",
   }};
   temp_file file;
   auto what = replay::options{};
-  what.server = source.url();
+  what.server = {source.address(), source.url()};
   what.channel = {"default", "orders"};
   what.sink = sink.address();
   what.resume = file.path;

@@ -108,12 +108,25 @@ class Eventd(Server):
             wrong = [x for x in log if x.startswith("error")] or log[-1:]
             raise Failed("eventctl apply: " + " ".join(wrong[:1]))
 
-    def leader(self, channel):
-        """The node of the cluster that leads a channel; 0: none does."""
+    def figures(self, channel):
         namespace, name = channel.split("/")
         _, body = http_get(self.address,
                            f"{API}/{namespace}/channels/{name}")
-        shard = json.loads(body)["status"]["eventd"]["shard"]
+        return json.loads(body)["status"]["eventd"]
+
+    def stored(self, channel):
+        """How many events a channel has got so far."""
+        return self.figures(channel).get("endOffset", 0)
+
+    def deliveries(self):
+        """How many attempts the node has made so far."""
+        _, body = http_get(self.address, "/metrics")
+        return sum(int(x.split()[-1]) for x in body.splitlines()
+                   if x.startswith(b"eventd_delivery_duration_seconds_count"))
+
+    def leader(self, channel):
+        """The node of the cluster that leads a channel; 0: none does."""
+        shard = self.figures(channel)["shard"]
         _, body = http_get(self.address, "/v1/cluster")
         return next(x["leader"] for x in json.loads(body)["shards"]
                     if x["shard"] == shard)
@@ -130,6 +143,37 @@ def subscription(name, of, uri):
             "spec": {"channel": {"apiVersion": "messaging.knative.dev/v1",
                                  "kind": "Channel", "name": of},
                      "subscriber": {"uri": uri}}}
+
+
+def broker():
+    return {"apiVersion": "eventing.knative.dev/v1", "kind": "Broker",
+            "metadata": {"namespace": "default", "name": "bench"}}
+
+
+def trigger(name, event_type, uri):
+    """Delivers all events of one type in the Broker "bench", old ones too."""
+    return {"apiVersion": "eventing.knative.dev/v1", "kind": "Trigger",
+            "metadata": {"namespace": "default", "name": name,
+                         "annotations": {"eventd.dev/start": "earliest"}},
+            "spec": {"broker": "bench", "subscriber": {"uri": uri},
+                     "filters": [{"exact": {"type": event_type}}]}}
+
+
+def sink(stage, bin_dir):
+    """A subscriber that takes everything."""
+    address = f"127.0.0.1:{free_port('127.0.0.1')}"
+    return Server(stage, "sink", address, [
+        bin_dir / "eventd-bench", "sink", "--listen", address]).start()
+
+
+def file_source(folder):
+    """Sends the lines of all files of a folder to the channel "bench"."""
+    return {"apiVersion": "eventd.dev/v1", "kind": "FileSource",
+            "metadata": {"namespace": "default", "name": "logs"},
+            "spec": {"directory": str(folder), "mode": "Lines",
+                     "sink": {"ref": {
+                         "apiVersion": "messaging.knative.dev/v1",
+                         "kind": "Channel", "name": "bench"}}}}
 
 
 def eventd(stage, bin_dir, io_threads=1):

@@ -10,7 +10,7 @@ import time
 
 from . import servers
 from .stage import (Failed, Stage, peak_rss_bytes, rss_bytes, settled_bytes,
-                    written_bytes)
+                    wait_for, written_bytes)
 
 SIZE = 256       # Of one event as JSON text. Unit: bytes.
 BATCH = 100      # Events of a batch POST.
@@ -18,6 +18,8 @@ CLIENTS = 64     # Connections, where no other number is said.
 PIPELINE = 64    # Commands that a client of Redis has in flight in P2.
 PACKED = 4_096   # Events of one RocksDB write in P2.
 APPEND = 4_096   # Bytes of one append to a file in P1.
+LINE = 100       # Bytes of a line of a log in P11.
+LINES = 1_000    # Lines of a batch POST in P11, as many as of a FileSource.
 PARTIAL = 6      # Exit code of eventd-bench where some requests failed.
 
 
@@ -252,6 +254,36 @@ class Works:
 
     def cluster_batch(self):
         return self.cluster_publish(self.batch)
+
+    # -- a log: P11 ---------------------------------------------------------
+
+    def eventd_lines(self, lines):
+        """From a log on the disk into a channel, by a FileSource."""
+        with self.stage() as stage:
+            logs = stage.path / "logs"
+            logs.mkdir()
+            with open(logs / "app.log", "w", encoding="ascii") as log:
+                for i in range(lines):
+                    log.write(f"{i} ".ljust(LINE - 1, "x") + "\n")
+            server = servers.Eventd(stage, self.bin, self.io_threads,
+                                    more=["--file-dir", logs]).start()
+            server.apply([servers.channel()])
+            begin = time.monotonic()
+            server.apply([servers.file_source(logs)])
+            wait_for("the last line",
+                     lambda: server.stored("default/bench") >= lines)
+            seconds = time.monotonic() - begin
+            return {"bench": "lines", "events": lines, "seconds": seconds,
+                    "events_per_s": lines / seconds}
+
+    def posted_lines(self, lines):
+        """What a program does that reads the log and publishes its lines."""
+        with self.stage() as stage:
+            server = self.eventd(stage)
+            return self.bench(
+                stage, "load", "--server", server.url, "--pid", server.pid,
+                "--size", SIZE, "--connections", 1, "--mode", "batch",
+                "--batch", LINES, "--events", lines)
 
 
 def ready_after_kill(server):

@@ -85,7 +85,8 @@ TEST_CASE("a Subscription's wrong annotation is refused by its path",
          {"rate", "10/s"},
          {"rate", "4294967296"},
          {"paused", "yes"},
-         {"filter", "type = 'x'"},
+         {"filter", "type ="},
+         {"token-secret", "other/name"},
          {"retention-age", "P7D"},
          {"durability", "fsync"},
        }) {
@@ -176,27 +177,6 @@ TEST_CASE("a Subscription of another kind of channel is not known to us",
   CHECK_FALSE(found.channel_exists);
   CHECK_FALSE(found.ok());
   CHECK(resolved(subscription()).ok());
-}
-
-TEST_CASE("two specs are the same only if every field is",
-          "[resource][subscription]") {
-  subscription_spec x;
-  auto differs = [&](auto change) {
-    auto y = x;
-    change(y);
-    CHECK_FALSE(same(x, y));
-  };
-  CHECK(same(x, x));
-  differs([](auto& y) { y.uid = "u"; });
-  differs([](auto& y) { y.channel = "c"; });
-  differs([](auto& y) { y.subscriber_uri = "s"; });
-  differs([](auto& y) { y.reply_uri = "r"; });
-  differs([](auto& y) { y.dead_letter_uri = "d"; });
-  differs([](auto& y) { y.delivery.retry = 1; });
-  differs([](auto& y) { y.delivery.format = delivery_format::binary; });
-  differs([](auto& y) { y.start_value = 1; });
-  differs([](auto& y) { y.rate = 1; });
-  differs([](auto& y) { y.paused = true; });
 }
 
 } // namespace eventd::actors

@@ -117,6 +117,7 @@ TEST_CASE("a YAML text that can mean two things is refused with its place",
          {"a: &x [*x]", "1:8", "inside of what it names"},
          {"a: b: c", "1:5", ""},
          {"a: 1\nb:\n\tc: 1\n", "3:3", "a tab stands here"},
+         {"a: 1\nb: */5 * * *\n", "2:4", "in quotes"},
          {"a:\xc2\xa0x\nb: 2\n", "2:2", "a no-break space stands here"},
        }) {
     INFO(yaml);

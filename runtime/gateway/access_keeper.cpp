@@ -1,0 +1,208 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/gateway/access_keeper.hpp"
+
+#include <boost/json/serialize.hpp>
+#include <spdlog/spdlog.h>
+
+#include "actors/kind/core/core.hpp"
+#include "actors/kind/rbac/rbac.hpp"
+#include "actors/source/plan.hpp"
+#include "runtime/gateway/object_answers.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+constexpr std::array policy_kinds{
+  &actors::role_kind, &actors::role_binding_kind, &actors::cluster_role_kind,
+  &actors::cluster_role_binding_kind, &actors::service_account_kind};
+
+constexpr uint64_t policy_wait_s = 60;
+constexpr int64_t policy_retry_ms = 100;
+
+class source_tokens final : public actors::local_tokens {
+public:
+  explicit source_tokens(access::token_key key) : key_(std::move(key)) {}
+
+  std::string of_account(std::string_view namespace_name,
+                         std::string_view name) const override {
+    return sign({access::account_user(namespace_name, name), {}});
+  }
+
+  std::string for_sink(const std::string& key) const override {
+    access::identity who{"system:source:" + key, {}};
+    who.only_sink = key;
+    return sign(std::move(who));
+  }
+
+private:
+  /// It ends with its key, which is only in memory.
+  std::string sign(access::identity who) const {
+    constexpr int64_t year_9999_ms = 253'370'764'800'000;
+    who.expires_ms = year_9999_ms;
+    return key_.sign(access::claims_of(who));
+  }
+
+  access::token_key key_;
+};
+
+actors::object_request publication_of(const access::token_key& key) {
+  actors::object_request made;
+  made.version = actors::config_map_kind.version;
+  made.plural = actors::config_map_kind.plural;
+  made.namespace_name = access::system_namespace;
+  made.body = boost::json::serialize(
+    boost::json::object{{"metadata", {{"name", access::published_name(key)}}},
+                        {"data", {{"jwk", key.public_text()}}}});
+  return made;
+}
+
+} // namespace
+
+access_keeper::access_keeper(io_worker& worker)
+  : worker_(worker), node_(worker.shared().authority),
+    files_(node_, worker.shared().options.data_dir + "/access",
+           worker.shared().options.host,
+           worker.shared().options.web.public_url) {}
+
+result<void> access_keeper::open() {
+  const auto& oidc = node_.options.config.oidc;
+  if (auto ok = access::check_issuers(oidc); !ok)
+    return ok;
+  auto ca
+    = oidc.ca.empty() ? std::string{} : access::read_setting_file(oidc.ca);
+  if (!ca)
+    return ca.error();
+  issuers_.emplace(worker_.context(), node_, worker_.shared().answers,
+                   worker_.shared().options.proxy, *ca);
+  return files_.refresh();
+}
+
+void access_keeper::start(uint16_t port) {
+  files_.serve_at(port);
+  spawn(worker_.context(), follow_files());
+  if (node_.options.config.checks_callers)
+    spawn(worker_.context(), follow_objects());
+}
+
+std::shared_ptr<const actors::local_tokens> access_keeper::tokens() const {
+  auto key = node_.now().trusted->local_key;
+  return key ? std::make_shared<source_tokens>(*key) : nullptr;
+}
+
+/// Logs a problem once, however long it lasts.
+void access_keeper::report(const result<void>& x, std::string& last) {
+  auto problem = x ? "" : x.error().detail;
+  if (std::exchange(last, problem) != problem && !x)
+    spdlog::warn("{}", problem);
+}
+
+task<> access_keeper::follow_files() {
+  while (!worker_.shared().draining) {
+    report(files_.refresh(), file_problem_);
+    issuers_->pass_second();
+    if (node_.now().rights)
+      spawn(worker_.context(), publish_key());
+    co_await sleep_ms(1'000);
+  }
+}
+
+task<> access_keeper::publish_key() {
+  auto key = *node_.now().trusted->own_key;
+  if (keys_.contains(access::published_name(key))
+      || std::exchange(is_publishing_, true))
+    co_return;
+  auto request = publication_of(key);
+  auto done = co_await ask_store<actors::object_response>(
+    worker_, actors::atom::change_v, request);
+  is_publishing_ = false;
+  if (!done && done.error() != ec::already_exists)
+    report(failure{done.error().code,
+                   "other nodes do not know this node's key for tokens yet: "
+                     + done.error().detail},
+           key_problem_);
+}
+
+/// @returns the version after which changes may be missing
+task<result<uint64_t>> access_keeper::load_objects() {
+  std::vector<actors::object_query> queries{
+    {&actors::config_map_kind, std::string{access::system_namespace}, ""}};
+  for (const auto* kind : policy_kinds)
+    queries.push_back({kind, "", ""});
+  std::vector<actors::object_list> lists;
+  for (const auto& what : queries) {
+    auto found = co_await ask_store<actors::object_list>(
+      worker_, actors::atom::find_v, what);
+    if (!found)
+      co_return found.error();
+    lists.push_back(std::move(*found));
+  }
+  parts_.clear();
+  keys_.clear();
+  has_new_parts_ = has_new_keys_ = true;
+  for (const auto& list : lists)
+    for (const auto& x : list.objects)
+      take(*x, x);
+  co_await publish_key();
+  co_return lists.front().version;
+}
+
+task<> access_keeper::follow_objects() {
+  const actors::object_query all;
+  result<uint64_t> version = failure{ec::offset_trimmed};
+  while (!worker_.shared().draining) {
+    if (!version) {
+      version = co_await load_objects();
+      co_await sleep_ms(version ? 0 : policy_retry_ms);
+      continue;
+    }
+    // Lists of different moments count only with the changes between them.
+    uint64_t wait_ms = has_new_parts_ ? 0 : policy_wait_s * 1'000;
+    auto found = co_await worker_.asks().wait_for(
+      policy_wait_s + 5, worker_.shared().wiring.store, actors::atom::watch_v,
+      all, *version, wait_ms);
+    if (found) {
+      version = found->version;
+      for (const auto& x : found->changes)
+        take(x.after ? *x.after : *x.before, x.after);
+      hand_on();
+    } else if (found.error() == ec::offset_trimmed) {
+      version = found.error();
+    } else {
+      co_await sleep_ms(policy_retry_ms);
+    }
+  }
+}
+
+/// @param now null: the object is gone
+void access_keeper::take(const actors::stored_object& x,
+                         const actors::object_ptr& now) {
+  if (std::ranges::find(policy_kinds, x.kind) != policy_kinds.end()) {
+    has_new_parts_ = true;
+    parts_.erase(x.key);
+    if (now)
+      parts_[x.key] = access::read_part(now);
+  } else if (x.kind == &actors::config_map_kind
+             && x.namespace_name() == access::system_namespace) {
+    has_new_keys_ = true;
+    keys_.erase(std::string{x.name()});
+    auto document = actors::parse_document(x.document());
+    if (!now || !document)
+      return;
+    if (auto key
+        = access::token_key::read(actors::string_at(*document, "data.jwk"));
+        key && access::published_name(*key) == x.name())
+      keys_.emplace(x.name(), *key);
+  }
+}
+
+void access_keeper::hand_on() {
+  if (std::exchange(has_new_keys_, false))
+    node_.change_trust([this](access::trust& x) { x.node_keys = keys_; });
+  if (std::exchange(has_new_parts_, false))
+    node_.set_policy(parts_);
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,139 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "actors/source/outside.hpp"
+#include "runtime/config/proxy_config.hpp"
+#include "runtime/net/byte_budget.hpp"
+#include "runtime/net/client_stream.hpp"
+#include "runtime/net/message_parser.hpp"
+#include "runtime/net/net.hpp"
+#include "runtime/net/resolver.hpp"
+#include "runtime/net/target_guard.hpp"
+#include "runtime/net/tls_context.hpp"
+#include "runtime/net/url.hpp"
+#include "storage/model/error.hpp"
+
+namespace eventd::runtime {
+
+struct connection;
+
+/// A server's answer.
+struct client_answer {
+  client_answer(byte_budget& all, byte_budget& own) : held(all, own) {}
+
+  unsigned status = 0;
+  message content;           ///< Fields and body.
+  bool body_dropped = false; ///< Larger than `limits::answer_bytes_max`.
+  held_bytes held;           ///< Of the body, but its begin.
+};
+
+/// HTTP/1.1 to others: one request at a time per connection, connections kept
+/// per target. Never follows a redirect, never decodes a content encoding.
+/// An https server must show a certificate for its host. TLS is agreed on once
+/// for each connection, and stays while the connection is kept.
+/// Threads: the I/O thread. Blocking: as `resolver` and `tls_session`.
+class client {
+public:
+  /// @param answers what the bodies of all answers may hold, but for the first
+  ///   `limits::socket_read_bytes` of each; outlives them
+  /// @param idle_max idle connections that are kept
+  /// @param name_servers as of `resolver`
+  /// @param guard outlives the client; null: it calls any server
+  client(net::io_context& context, byte_budget& answers,
+         size_t idle_max = limits::idle_connections_max,
+         std::string name_servers = {}, proxy_config proxy = {},
+         const target_guard* guard = nullptr);
+  ~client();
+  client(const client&) = delete;
+  client& operator=(const client&) = delete;
+
+  /// Sends `request`, a whole HTTP/1.1 message, and reads the answer's end. An
+  /// answer that comes while the request is still being sent counts; a 2xx only
+  /// once all was sent, or the server closed the connection.
+  /// A kept connection that turns out to be closed before a byte of the answer
+  /// is tried once more on a fresh one, within the same timeout.
+  /// @param timeout_ms of the whole attempt: name, connect, send, answer
+  /// @param own what the bodies of answers of this target may hold, as
+  ///   `answers`; outlives the answer
+  /// @errors `ec::timeout`, `ec::unreachable` with the reason in words;
+  ///   `ec::overloaded`: the answer was not read to its end, because `answers`
+  ///   or `own` is spent
+  /// @param trust of an https server; null: the certificates of the system
+  /// @param is_once it gets a connection of its own, and is never sent again
+  task<result<std::unique_ptr<client_answer>>>
+  exchange(const http_url& url, std::string request, int64_t timeout_ms,
+           byte_budget& own,
+           std::shared_ptr<const actors::http_trust> trust = {},
+           bool is_once = false);
+
+  /// Sends `request` on a connection of its own, and reads the answer's header.
+  /// The stream has the rest; nothing of it counts against a budget.
+  /// @param timeout_ms of all that: name, connect, send, header
+  /// @errors as of `exchange`
+  task<result<std::unique_ptr<client_stream>>>
+  open_stream(const http_url& url, std::string request, int64_t timeout_ms,
+              std::shared_ptr<const actors::http_trust> trust = {});
+
+  /// Call once a second: closes what was idle too long.
+  void sweep();
+
+  /// Closes all connections; what is on its way fails with `ec::unreachable`.
+  void close();
+
+  size_t idle_connections() const { return n_idle_; }
+
+private:
+  using connection_ptr = std::shared_ptr<connection>;
+
+  /// How a server is reached.
+  struct way {
+    std::string key; ///< Connections with the same one can replace each other.
+    std::shared_ptr<const tls_context> tls; ///< Null: http.
+    bool is_by_proxy = false;
+    bool is_guarded = false;
+  };
+
+  result<way> way_to(const http_url& url, const actors::http_trust* trust);
+  std::string request_for(const http_url& url, const way& to,
+                          std::string request) const;
+  connection_ptr take_idle(const std::string& key);
+  connection_ptr add(const std::string& key);
+  void keep(connection_ptr x);
+  task<result<void>> open(connection& x, const http_url& url, const way& to,
+                          resolver::clock::time_point end);
+  task<result<resolver::addresses>>
+  allowed_addresses(const http_url& url, const way& to,
+                    resolver::clock::time_point end);
+  task<result<void>> connect(connection& x, const http_url& url, const way& to,
+                             resolver::clock::time_point end);
+  task<result<void>> ask_proxy(connection& x, const http_url& url);
+  task<result<std::unique_ptr<client_answer>>>
+  talk(connection& x, std::shared_ptr<const std::string> request,
+       byte_budget& own);
+  task<result<std::unique_ptr<client_answer>>> listen(connection& x,
+                                                      byte_budget& own);
+
+  net::io_context& context_;
+  byte_budget& answers_;
+  const size_t idle_max_;
+  const proxy_config proxy_;
+  const target_guard* const guard_;
+  resolver names_;
+  tls_contexts tls_;
+  std::unordered_map<std::string, std::vector<connection_ptr>> idle_;
+  std::vector<std::weak_ptr<connection>> busy_;
+  size_t n_idle_ = 0;
+  uint64_t sweeps_ = 0;
+  bool closed_ = false;
+};
+
+} // namespace eventd::runtime

@@ -1,0 +1,175 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// How the client reaches a server: by name, through a proxy, with TLS.
+
+#include <array>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/connect.hpp>
+#include <boost/asio/read.hpp>
+#include <boost/asio/write.hpp>
+
+#include "runtime/net/client.hpp"
+#include "runtime/net/connection.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+constexpr std::string_view header_end = "\r\n\r\n";
+
+/// "[::1]:443": a server as a proxy wants it (RFC 9110 7.1).
+std::string place_of(const http_url& url) {
+  auto is_v6 = url.host.find(':') != url.host.npos;
+  return (is_v6 ? '[' + url.host + ']' : url.host) + ':'
+         + std::to_string(url.port);
+}
+
+/// What a proxy said that opens no way: "HTTP/1.1 407 Proxy Auth…".
+failure refused_by_proxy(std::string_view answer) {
+  auto line = answer.substr(0, answer.find('\r'));
+  auto space = line.find(' ');
+  if (!line.starts_with("HTTP/1.") || space == line.npos)
+    return {ec::unreachable, "the proxy does not answer in HTTP"};
+  auto status = line.substr(space + 1, 3);
+  std::string hint
+    = status == "407" ? ": it asks for a user and a password" : "";
+  return {ec::unreachable, "the proxy refuses the connection with status "
+                             + std::string{status} + hint};
+}
+
+} // namespace
+
+result<client::way> client::way_to(const http_url& url,
+                                   const actors::http_trust* trust) {
+  way to{url.key(), nullptr, proxy_.is_for(url.host, url.port)};
+  to.is_guarded = guard_ && !(trust && trust->is_configured);
+  if (to.is_guarded)
+    to.key += "/guarded";
+  if (!url.is_tls)
+    return to;
+  auto found = tls_.find(trust);
+  if (!found)
+    return found.error();
+  to.tls = std::move(*found);
+  to.key += "/tls" + std::to_string(to.tls->id);
+  return to;
+}
+
+/// A proxy is asked for the whole URL (RFC 9112 3.2.2), unless it only passes
+/// on what it cannot read.
+std::string client::request_for(const http_url& url, const way& to,
+                                std::string request) const {
+  if (!to.is_by_proxy || url.is_tls)
+    return request;
+  auto line_end = request.find("\r\n");
+  if (line_end != request.npos && !proxy_.authorization.empty())
+    request.insert(line_end,
+                   "\r\nProxy-Authorization: " + proxy_.authorization);
+  request.insert(request.find(' ') + 1, "http://" + url.authority);
+  return request;
+}
+
+task<result<void>> client::open(connection& x, const http_url& url,
+                                const way& to,
+                                resolver::clock::time_point end) {
+  auto done = co_await connect(x, url, to, end);
+  if (!done || !to.tls)
+    co_return done;
+  if (to.is_by_proxy)
+    done = co_await ask_proxy(x, url);
+  if (!done)
+    co_return done;
+  x.tls = std::make_unique<tls_session>(x.socket, to.tls, url.host);
+  co_return co_await x.tls->begin();
+}
+
+task<result<resolver::addresses>>
+client::allowed_addresses(const http_url& url, const way& to,
+                          resolver::clock::time_point end) {
+  auto problem = guard_->problem_of(url);
+  if (!problem.empty())
+    co_return guard_->refuse(url, problem);
+  auto found = co_await names_.find(url.host, end);
+  if (!found && !(to.is_by_proxy && found.error() == ec::unreachable))
+    co_return found;
+  resolver::addresses allowed;
+  if (!found)
+    problem = guard_->problem_behind_proxy(url);
+  for (size_t i = 0; found && i < found->size(); ++i) {
+    if (auto why = guard_->problem_at(url, (*found)[i]); why.empty())
+      allowed.push_back((*found)[i]);
+    else
+      problem = why;
+  }
+  // A proxy may choose any of them.
+  if (!problem.empty() && (allowed.empty() || to.is_by_proxy))
+    co_return guard_->refuse(url, problem);
+  co_return allowed;
+}
+
+task<result<void>> client::connect(connection& x, const http_url& url,
+                                   const way& to,
+                                   resolver::clock::time_point end) {
+  const auto& host = to.is_by_proxy ? proxy_.host : url.host;
+  auto port = to.is_by_proxy ? proxy_.port : url.port;
+  result<resolver::addresses> found;
+  if (to.is_guarded)
+    found = co_await allowed_addresses(url, to, end);
+  if (found && (to.is_by_proxy || !to.is_guarded))
+    found = co_await names_.find(host, end);
+  if (!found)
+    co_return found.error();
+  // Connecting would open the closed socket again.
+  if (x.expired)
+    co_return failure{ec::timeout, "no address of " + host + " in time"};
+  std::vector<tcp::endpoint> places;
+  for (const auto& address : *found)
+    places.emplace_back(address, port);
+  auto [refused, endpoint]
+    = co_await net::async_connect(x.socket, places, no_throw);
+  if (refused)
+    co_return x.broken("no connection to " + host + ':' + std::to_string(port),
+                       refused);
+  boost::system::error_code ignored;
+  x.socket.set_option(tcp::no_delay{true}, ignored);
+  co_return result<void>{};
+}
+
+/// Asks the proxy for a way to the server, on which both sides can use TLS.
+task<result<void>> client::ask_proxy(connection& x, const http_url& url) {
+  auto place = place_of(url);
+  auto text = "CONNECT " + place + " HTTP/1.1\r\nHost: " + place + "\r\n";
+  if (!proxy_.authorization.empty())
+    text += "Proxy-Authorization: " + proxy_.authorization + "\r\n";
+  text += "\r\n";
+  auto [unsent, n]
+    = co_await net::async_write(x.socket, net::buffer(text), no_throw);
+  if (unsent)
+    co_return x.broken("the proxy closed the connection", unsent);
+  // The server does not speak first, so nothing follows the header.
+  std::string answer;
+  std::array<char, 1'024> buffer{};
+  while (answer.find(header_end) == answer.npos) {
+    if (answer.size() > limits::header_bytes_max)
+      co_return failure{ec::unreachable, "the proxy's answer is too large"};
+    auto [cut, got] = co_await x.read_some(net::buffer(buffer));
+    if (cut)
+      co_return x.broken("the proxy closed the connection", cut);
+    answer.append(buffer.data(), got);
+  }
+  auto space = answer.find(' ');
+  if (!answer.starts_with("HTTP/1.") || answer.substr(space + 1, 1) != "2")
+    co_return refused_by_proxy(answer);
+  if (!answer.ends_with(header_end))
+    co_return failure{ec::unreachable,
+                      "the proxy sent more than it was asked for"};
+  co_return result<void>{};
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,77 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <tuple>
+
+#include <boost/asio/buffer.hpp>
+
+#include "runtime/net/deadline.hpp"
+#include "runtime/net/net.hpp"
+#include "runtime/net/tls_session.hpp"
+#include "storage/model/error.hpp"
+
+namespace eventd::runtime {
+
+/// One connection of the client to one server, plain or with TLS.
+/// Threads: the I/O thread. Blocking: never.
+struct connection : std::enable_shared_from_this<connection> {
+  using error_code = boost::system::error_code;
+
+  /// @param k connections with the same key are as good as each other
+  connection(io_executor executor, std::string k);
+  ~connection();
+  connection(const connection&) = delete;
+  connection& operator=(const connection&) = delete;
+
+  /// Does not wait: the answer may come before the end of a large request.
+  void send(std::shared_ptr<const std::string> request);
+
+  /// Waits until the request went out, or cannot any more.
+  task<> finish_sending();
+
+  /// Waits for bytes.
+  task<std::tuple<error_code, size_t>> read_some(net::mutable_buffer into) {
+    if (tls)
+      return tls->read_some(into);
+    return socket.async_read_some(into, no_throw);
+  }
+
+  /// Takes what has come. If that is nothing, it fails with `would_block`.
+  std::tuple<error_code, size_t> read_now(net::mutable_buffer into);
+
+  /// Nothing came in while it was idle, neither the end nor an answer that
+  /// nobody asked for.
+  bool is_silent();
+
+  void shut();
+
+  /// Says what went wrong: TLS may know more than the socket.
+  failure broken(std::string what, const error_code& why) const;
+
+  tcp_socket socket;
+  std::unique_ptr<tls_session> tls; ///< Null: plain.
+  deadline late;                    ///< Of an exchange.
+  std::string key;
+  std::optional<steady_timer> sent; ///< Wakes who waits for the request's end.
+  error_code unsent;                ///< Why the request did not go out.
+  uint64_t idle_since = 0;
+  bool sending = false;
+  bool expired = false;
+  bool got_byte = false; ///< Of the answer that is read now.
+  bool reusable = false;
+  bool outlives_deadline = false; ///< It only ends a wait.
+
+private:
+  void expire();
+  void send_secretly(std::shared_ptr<const std::string> request, size_t from);
+  void end_sending(const error_code& failed);
+};
+
+} // namespace eventd::runtime

@@ -1,0 +1,71 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/net/server_socket.hpp"
+
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <sys/socket.h>
+
+namespace eventd::runtime {
+
+server_socket::server_socket(tcp_socket socket, SSL_CTX* tls)
+  : socket_(std::move(socket)),
+    tls_(tls ? std::make_unique<tls_session>(socket_, tls) : nullptr) {
+  error_code ignored;
+  socket_.set_option(tcp::no_delay{true}, ignored);
+}
+
+tls_session::progress server_socket::move_now(net::mutable_buffer into) {
+  if (!is_open())
+    return {0, {}, net::error::bad_descriptor};
+  if (into.size() == 0)
+    return {};
+  auto step = tls_->read_now(into);
+  if (step.failed && ERR_GET_REASON(ERR_peek_error()) == SSL_R_HTTP_REQUEST) {
+    constexpr std::string_view hint
+      = "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n"
+        "Content-Length: 35\r\n\r\nthis port speaks TLS: use https://\n";
+    ::send(socket_.native_handle(), hint.data(), hint.size(),
+           MSG_DONTWAIT | MSG_NOSIGNAL);
+  }
+  return step;
+}
+
+/// Like a plain socket, it takes less than all only if the system is full.
+tls_session::progress server_socket::move_now(net::const_buffer from) {
+  size_t sent = 0;
+  while (sent < from.size()) {
+    auto step = tls_->write_now(from + sent);
+    if (step.wait && sent > 0)
+      break;
+    if (step.bytes == 0)
+      return step;
+    sent += step.bytes;
+  }
+  return {sent, {}, {}};
+}
+
+bool server_socket::has_ended() {
+  if (tls_)
+    return tls_->peek_now().failed.failed();
+  char byte = 0;
+  auto n = ::recv(socket_.native_handle(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
+  return n == 0 || (n < 0 && errno != EAGAIN);
+}
+
+void server_socket::end_sending() {
+  if (tls_ && is_open())
+    tls_->say_goodbye();
+  error_code ignored;
+  socket_.shutdown(tcp::socket::shutdown_send, ignored);
+}
+
+void server_socket::close() {
+  if (tls_ && is_open())
+    tls_->say_goodbye();
+  error_code ignored;
+  socket_.close(ignored);
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,62 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <memory>
+
+#include "runtime/net/tls_transfer.hpp"
+
+namespace eventd::runtime {
+
+/// A connection that a client has opened, plain or with TLS, as a stream of
+/// Asio. The handshake is part of the first read. Threads: the I/O thread.
+class server_socket {
+public:
+  using executor_type = io_executor;
+  using error_code = boost::system::error_code;
+
+  /// @param tls null: plain
+  server_socket(tcp_socket socket, SSL_CTX* tls);
+  server_socket(const server_socket&) = delete;
+  server_socket& operator=(const server_socket&) = delete;
+
+  executor_type get_executor() { return socket_.get_executor(); }
+  tcp_socket& raw() { return socket_; }
+  tls_session* tls() { return tls_.get(); }
+  bool is_open() const { return socket_.is_open(); }
+
+  template <class Token>
+  auto async_read_some(const auto& buffers, Token&& token) {
+    if (!tls_)
+      return socket_.async_read_some(buffers, std::forward<Token>(token));
+    net::mutable_buffer first = first_buffer(buffers);
+    return async_tls_transfer(
+      socket_, first.size() > 0 && tls_->is_drained(),
+      [this, first] { return move_now(first); }, std::forward<Token>(token));
+  }
+
+  template <class Token>
+  auto async_write_some(const auto& buffers, Token&& token) {
+    if (!tls_)
+      return socket_.async_write_some(buffers, std::forward<Token>(token));
+    net::const_buffer first = first_buffer(buffers);
+    return async_tls_transfer(
+      socket_, false, [this, first] { return move_now(first); },
+      std::forward<Token>(token));
+  }
+
+  /// Has the client ended the connection? Does not wait.
+  bool has_ended();
+  void end_sending();
+  void close();
+
+private:
+  tls_session::progress move_now(net::mutable_buffer into);
+  tls_session::progress move_now(net::const_buffer from);
+
+  tcp_socket socket_;
+  std::unique_ptr<tls_session> tls_;
+};
+
+} // namespace eventd::runtime

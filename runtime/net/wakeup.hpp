@@ -1,0 +1,42 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <exception>
+
+#include "runtime/net/net.hpp"
+
+namespace eventd::runtime {
+
+/// Lets coroutines sleep until somebody wakes them. As with a condition
+/// variable, they then look whether what they wait for has come.
+/// Threads: the I/O thread.
+class wakeup {
+public:
+  explicit wakeup(net::io_context& context)
+    : timer_(context.get_executor(), steady_timer::time_point::max()) {}
+
+  /// Any number of coroutines may wait so.
+  task<> wait();
+
+  /// Only for one that waits alone.
+  /// @returns false if nobody woke it in time
+  task<bool> wait_ms(int64_t ms);
+
+  void notify() { timer_.cancel(); }
+
+private:
+  steady_timer timer_;
+};
+
+task<> sleep_ms(int64_t ms);
+
+/// Runs a coroutine beside the caller, at once if that is on the context's
+/// thread. `owner` lives at least as long. An exception is logged.
+void spawn(net::io_context& context, task<> work,
+           std::shared_ptr<void> owner = nullptr);
+
+} // namespace eventd::runtime

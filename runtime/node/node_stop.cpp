@@ -1,0 +1,118 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// How a node stops.
+
+#include <algorithm>
+#include <map>
+#include <thread>
+
+#include <caf/scoped_actor.hpp>
+#include <caf/send.hpp>
+#include <spdlog/spdlog.h>
+
+#include "actors/cluster/member_plan.hpp"
+#include "runtime/node/node.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+/// How the 10 s of a stop are shared: leadership first, then requests, then
+/// the actors.
+constexpr auto hand_over_patience = 2'000ms;
+constexpr auto drain_patience = 5s;
+constexpr auto stop_patience = 3s;
+
+/// Asks and waits for an answer that says only: done. It is an empty message,
+/// which a typed request refuses in CAF 0.17; the untyped one takes it.
+template <class Handle, class... Ts>
+result<void> tell_now(caf::scoped_actor& self, const Handle& whom,
+                      std::chrono::milliseconds patience, Ts&&... xs) {
+  result<void> answer{failure{ec::timeout, "no answer"}};
+  self
+    ->request(caf::actor_cast<caf::actor>(whom), patience,
+              std::forward<Ts>(xs)...)
+    .receive([&] { answer = {}; },
+             [&](const caf::error& why) { answer = from_caf(why); });
+  return answer;
+}
+
+} // namespace
+
+/// So that the others need not wait for a timeout to find a new leader; what no
+/// other voter can take stays.
+void node::hand_over() {
+  if (!cluster_ || shards_.empty())
+    return;
+  auto now = std::chrono::steady_clock::now;
+  auto end = now() + hand_over_patience;
+  caf::scoped_actor self{*system_};
+  std::map<uint32_t, actors::shard_status> led;
+  for (uint32_t i = 0; i < map_->shards() && now() < end; ++i)
+    if (map_->is_own(shard_id{i}))
+      self->request(shards_[i], hand_over_patience / 8, actors::atom::status_v)
+        .receive([&](actors::shard_status& x) { led[i] = std::move(x); },
+                 [&](const caf::error&) { led[i] = {}; });
+  auto can_go = [&](const auto& x) {
+    return map_->is_own(shard_id{x.first})
+           && actors::has_heir(x.second, cluster_->nodes(), cluster_->node());
+  };
+  for (auto next = now();
+       now() < end && std::any_of(led.begin(), led.end(), can_go);) {
+    if (now() >= next) {
+      next += hand_over_patience / 20;
+      for (const auto& x : led)
+        if (can_go(x))
+          caf::anon_send(shards_[x.first], actors::atom::transfer_v,
+                         uint64_t{0});
+    }
+    std::this_thread::sleep_for(1ms);
+  }
+}
+
+void node::stop() {
+  if (stopped_ || !system_)
+    return;
+  stopped_ = true;
+  if (cluster_)
+    cluster_->leave();
+  hand_over();
+  if (gateway_ && supervisor_)
+    gateway_->drain(drain_patience);
+  // The others may have given some of it back in the meantime.
+  hand_over();
+  {
+    caf::scoped_actor self{*system_};
+    if (supervisor_)
+      if (auto done
+          = tell_now(self, supervisor_, stop_patience, actors::atom::stop_v);
+          !done)
+        spdlog::warn("the supervisor did not stop in time: {}",
+                     done.error().detail);
+    for (const auto& shard : shards_)
+      if (auto done
+          = tell_now(self, shard, stop_patience, actors::atom::stop_v);
+          !done && done.error() == ec::timeout)
+        spdlog::warn("a shard did not stop in time: {}", done.error().detail);
+  }
+  if (gateway_)
+    gateway_->stop();
+  if (outside_)
+    outside_->stop();
+  if (database_)
+    database_->stop_compacting();
+  if (cluster_)
+    cluster_->stop();
+  end_actors();
+  gateway_.reset();
+  outside_.reset();
+  system_->await_all_actors_done();
+  system_.reset();
+  cluster_.reset();
+  database_.reset();
+}
+
+} // namespace eventd::runtime

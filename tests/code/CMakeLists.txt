@@ -1,0 +1,16 @@
+# Slow checks of the source code. They have their own folder so that tools/test
+# can run them in a second CTest, with the processor time that the other tests
+# leave. That is also why their timeout is so long.
+set(properties LABELS code RUN_SERIAL TRUE TIMEOUT 7200)
+
+# Each header compiles alone. A sanitizer has nothing to see there.
+if(NOT EVENTD_SANITIZE)
+  add_test(NAME headers COMMAND ${CMAKE_SOURCE_DIR}/tools/tidy/headers)
+  set_tests_properties(headers PROPERTIES ${properties})
+endif()
+
+# What was added to the project lately is free of complaints.
+add_test(NAME lint COMMAND ${CMAKE_SOURCE_DIR}/tools/lint)
+set_tests_properties(lint PROPERTIES ${properties} SKIP_RETURN_CODE 77)
+add_test(NAME lint-js COMMAND ${CMAKE_SOURCE_DIR}/tools/lint-js)
+set_tests_properties(lint-js PROPERTIES ${properties} SKIP_RETURN_CODE 77)

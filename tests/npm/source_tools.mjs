@@ -1,0 +1,122 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// What tests of sources have in common.
+
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { inTime } from './fixture.mjs';
+
+/** The sink of all sources here: a channel of the namespace `npm`. */
+export const sink = {
+  ref: { apiVersion: 'messaging.knative.dev/v1', kind: 'Channel', name: 'in' },
+};
+
+/** An object of the namespace `npm`, at its URL. */
+class Source {
+  constructor(url) {
+    this.url = url;
+  }
+
+  async get() {
+    const answer = await fetch(this.url);
+    return answer.json();
+  }
+
+  /** The object, once the condition `type` has this status. */
+  async becomes(type, status) {
+    let seen;
+    const look = async () => {
+      for (;; await sleep(50)) {
+        seen = (await this.get()).status?.conditions ?? [];
+        if (seen.some((x) => x.type === type && x.status === status))
+          return seen.find((x) => x.type === type);
+      }
+    };
+    return inTime(look(), `${type}=${status} of ${this.url}`).catch((why) => {
+      throw new Error(`${why.message}: ${JSON.stringify(seen)}`);
+    });
+  }
+
+  async remove() {
+    const answer = await fetch(this.url, { method: 'DELETE' });
+    if (answer.status !== 200)
+      throw new Error(`${answer.status} ${await answer.text()}`);
+  }
+}
+
+/** Creates an object of the namespace `npm`. */
+export async function create(node, plural, manifest) {
+  const { apiVersion, kind, name, annotations, ...fields } = manifest;
+  const base = apiVersion.includes('/') ? 'apis' : 'api';
+  const url = `${node.url}/${base}/${apiVersion}/namespaces/npm/${plural}`;
+  const answer = await fetch(url, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({
+      apiVersion,
+      kind,
+      metadata: { name, namespace: 'npm', annotations },
+      ...fields,
+    }),
+  });
+  if (answer.status !== 201)
+    throw new Error(`${name}: ${answer.status} ${await answer.text()}`);
+  return new Source(`${url}/${name}`);
+}
+
+export function createSecret(node, name, stringData) {
+  return create(node, 'secrets',
+    { apiVersion: 'v1', kind: 'Secret', name, stringData });
+}
+
+/** The events of the channel, once there are `n`. */
+export async function eventsOf(node, n) {
+  let events = [];
+  const look = async () => {
+    for (;; await sleep(50)) {
+      const answer = await node.read('npm/in', 'application/x-ndjson',
+        '?limit=1000');
+      const lines = (await answer.text()).split('\n').filter(Boolean);
+      events = lines.map((x) => JSON.parse(x));
+      if (events.length >= n)
+        return events;
+    }
+  };
+  return inTime(look(), `event ${n}`).catch((why) => {
+    throw new Error(`${why.message}: there are ${events.length}`);
+  });
+}
+
+/**
+ * A server whose answers are made by `answer({ method, path, headers, text })`:
+ * `{ status, body }`. It keeps all calls.
+ */
+export async function startApi(t, answer) {
+  const api = { calls: [] };
+  const server = createServer(async (request, response) => {
+    const chunks = [];
+    for await (const chunk of request)
+      chunks.push(chunk);
+    const call = {
+      method: request.method,
+      path: request.url,
+      headers: request.headers,
+      text: Buffer.concat(chunks).toString(),
+    };
+    api.calls.push(call);
+    const { status = 200, body } = await answer(call);
+    response.writeHead(status, { 'content-type': 'application/json' })
+      .end(body === undefined ? '' : JSON.stringify(body));
+  });
+  server.listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.after(() => {
+    server.closeAllConnections?.();
+    server.close();
+  });
+  api.url = `http://127.0.0.1:${server.address().port}`;
+  return api;
+}

@@ -1,0 +1,103 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include <catch2/catch_test_macros.hpp>
+
+#include "tests/system/node.hpp"
+
+/// What a crowd of sources costs that have nothing to do.
+namespace eventd::tests {
+
+namespace {
+
+namespace json = boost::json;
+
+constexpr size_t crowd = 1'000;
+
+const std::string crowd_path
+  = "/apis/sources.knative.dev/v1/namespaces/test/pingsources";
+
+/// A schedule that has no tick within the next months.
+std::string far_schedule() {
+  using namespace std::chrono;
+  year_month_day today{floor<days>(system_clock::now())};
+  return "0 0 1 " + std::to_string((unsigned{today.month()} + 5) % 12 + 1)
+         + " *";
+}
+
+/// Some PingSources, as one file has them.
+std::string manifests_of(size_t first, size_t count) {
+  std::string out;
+  for (size_t i = first; i < first + count; ++i) {
+    json::object ref{{"apiVersion", "messaging.knative.dev/v1"},
+                     {"kind", "Channel"},
+                     {"name", "crowd"}};
+    json::object source{
+      {"apiVersion", "sources.knative.dev/v1"},
+      {"kind", "PingSource"},
+      {"metadata",
+       {{"name", "ping-" + std::to_string(i)}, {"namespace", "test"}}},
+      {"spec", {{"schedule", far_schedule()}, {"sink", {{"ref", ref}}}}}};
+    out += "---\n" + json::serialize(source) + '\n';
+  }
+  return out;
+}
+
+/// Has eventctl do something with all of them, a part at a time: a busy machine
+/// needs a while for so many.
+void with_crowd(const eventd_node& node, const std::string& verb) {
+  constexpr size_t part = 100;
+  for (size_t i = 0; i < crowd; i += part) {
+    auto done = eventctl(node, {verb, "-f", "-"}, manifests_of(i, part));
+    INFO(done.err);
+    REQUIRE(done.code == 0);
+  }
+}
+
+/// How many sources run.
+size_t ready_sources(const eventd_node& node) {
+  auto list = json::parse(node.get(crowd_path).body);
+  size_t n = 0;
+  for (const auto& source : list.at("items").as_array()) {
+    const auto* all
+      = source.as_object().contains("status")
+          ? source.at("status").as_object().if_contains("conditions")
+          : nullptr;
+    if (all)
+      for (const auto& x : all->as_array())
+        n += x.at("type") == "Ready" && x.at("status") == "True" ? 1 : 0;
+  }
+  return n;
+}
+
+} // namespace
+
+TEST_CASE("1 000 sources share the threads and files of a node, and little "
+          "memory",
+          "[system][source]") {
+  constexpr uint64_t bytes_a_source_max = 24'000;
+  eventd_node node;
+  node.create_channel("test/crowd");
+  auto& running = node.running();
+  auto threads = running.threads();
+  auto files = running.files_open();
+  auto memory = running.resident_bytes();
+  with_crowd(node, "apply");
+  REQUIRE(eventually([&] { return ready_sources(node) == crowd; }));
+  CHECK(running.threads() == threads);
+  // A connection of the test may still be open, and the log grows by files.
+  CHECK(running.files_open() < files + 20);
+  auto grown = running.resident_bytes() - memory;
+  INFO("grown by " << grown / crowd << " bytes a source");
+  CHECK((is_sanitized || grown < crowd * bytes_a_source_max));
+  with_crowd(node, "delete");
+  CHECK(eventually([&] { return ready_sources(node) == 0; }));
+}
+
+} // namespace eventd::tests

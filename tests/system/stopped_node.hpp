@@ -1,0 +1,26 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+
+#include "tests/system/cluster.hpp"
+
+/// Reads and damages the data directory of a node that does not run.
+namespace eventd::tests {
+
+/// The offset up to which all nodes have applied a channel ("namespace/name").
+uint64_t applied_by_all(const cluster& nodes, const std::string& channel);
+
+/// Flips one bit in each data block of the logs and of the index.
+///
+/// A node can only be mended once it runs, and to start it needs its unapplied
+/// entries and the end of each channel (docs/damage.md). In a block with such
+/// rows, the bit is in the value of another row, or nowhere if there is none.
+/// In all other blocks it is in the middle, where it may also hit a key.
+void flip_mendable_bits(const std::filesystem::path& dir);
+
+} // namespace eventd::tests

@@ -1,0 +1,112 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Many sessions that subscribe to one channel.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+
+import { Session } from './session.mjs';
+import {
+  clearStage, cpuMs, create, residentKiB, spread, startEventd,
+} from './stage.mjs';
+
+/** @import { Plan, Server } from './stage.mjs' */
+
+const channel = 'bench';
+// More could overflow the server's queue of new connections.
+const handshakesMax = 100;
+const eventsPerRound = 3;
+
+/** @param {Plan} plan */
+async function startWithChannel(plan) {
+  const node = await startEventd(plan,
+    '--connections-max', String(plan.sessions + handshakesMax));
+  await create(node, 'Channel', { name: channel });
+  return node;
+}
+
+/** @param {Server} node @param {number} count */
+async function subscribers(node, count, deflates = false) {
+  const subscribe = async () => {
+    const session = await Session.open(node, deflates);
+    await session.ask({ op: 'subscribe', sid: 1, channel }, 'granted');
+    return session;
+  };
+  /** @type {Session[]} */
+  const all = [];
+  while (all.length < count) {
+    const length = Math.min(handshakesMax, count - all.length);
+    all.push(...await Promise.all(Array.from({ length }, subscribe)));
+  }
+  return all;
+}
+
+/** Percent of a core. @param {Server} node @param {number} seconds */
+async function cpuPercent(node, seconds) {
+  const [began, before] = [performance.now(), cpuMs(node)];
+  await sleep(seconds * 1000);
+  return 100 * (cpuMs(node) - before) / (performance.now() - began);
+}
+
+/** @param {Plan} plan */
+export async function idle(plan) {
+  const rows = [];
+  for (const deflates of [false, true]) {
+    const node = await startWithChannel(plan);
+    await subscribers(node, 1, deflates); // The first one also loads code.
+    const emptyPercent = await cpuPercent(node, plan.idleSeconds / 10);
+    const emptyKiB = residentKiB(node);
+    await subscribers(node, plan.sessions, deflates);
+    const percent = await cpuPercent(node, plan.idleSeconds);
+    const fullKiB = residentKiB(node);
+    rows.push({
+      'sessions': plan.sessions,
+      'deflate': deflates ? 'yes' : 'no',
+      'KiB each': (fullKiB - emptyKiB) / plan.sessions,
+      'node MiB': fullKiB / 1024,
+      '% of a core': percent,
+      '% without them': emptyPercent,
+    });
+    await clearStage();
+  }
+  return rows;
+}
+
+/** Milliseconds. @param {Session} publisher @param {Session[]} readers */
+async function timeToLast(publisher, readers) {
+  let missing = readers.length;
+  /** @type {Promise<number>} */
+  const last = new Promise((resolve) => {
+    for (const reader of readers)
+      reader.once('event', () => --missing === 0 && resolve(performance.now()));
+  });
+  const began = performance.now();
+  await publisher.publish(channel);
+  return await last - began;
+}
+
+/** @param {Plan} plan */
+export async function fanout(plan) {
+  const node = await startWithChannel(plan);
+  const publisher = await Session.open(node);
+  /** @type {Session[]} */
+  const readers = [];
+  const rows = [];
+  for (const count of [Math.round(plan.sessions / 10), plan.sessions]) {
+    readers.push(...await subscribers(node, count - readers.length));
+    await timeToLast(publisher, readers); // Warms up.
+    const [serverMs, clientMs] = [node, process].map(cpuMs);
+    const samples = [];
+    while (samples.length < eventsPerRound * plan.rounds) {
+      await sleep(50); // Each event finds the sessions at rest.
+      samples.push(await timeToLast(publisher, readers));
+    }
+    rows.push({
+      'sessions': count,
+      ...spread(samples),
+      'server CPU ms/event': (cpuMs(node) - serverMs) / samples.length,
+      'client CPU ms/event': (cpuMs(process) - clientMs) / samples.length,
+    });
+  }
+  return rows;
+}

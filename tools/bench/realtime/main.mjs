@@ -1,0 +1,129 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The command line and the report of tools/bench/sessions.
+
+import { cpus, loadavg } from 'node:os';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+
+import { calls } from './calls.mjs';
+import { fanout, idle } from './crowd.mjs';
+import { presence, takeover } from './groups.mjs';
+import { clearStage, inTime } from './stage.mjs';
+
+/** @import { Plan, Row } from './stage.mjs' */
+
+const usage = `usage: tools/bench/sessions [OPTION]... [PROGRAMS]
+
+Measures WebSocket sessions, groups and calls in under two minutes. Prints a
+table for each part, and all figures as one line of JSON. PROGRAMS is the folder
+that has eventd (default: build/release/bin).
+
+  idle      memory and processor time of sessions that wait for events, with
+            and without permessage-deflate
+  fanout    from a publish until the last session has the event
+  calls     calls over WebSocket, in turns with request/reply of nats-server
+  takeover  from the signal to an exclusive holder until the next has its event
+  presence  from a join or leave until watchers on all three nodes know of it
+
+  --only PART,...   run only these parts
+  --sessions N      for idle and fanout, which also takes a tenth (10000)
+  --idle-seconds S  how long idle measures (15, which is one ping interval)
+  --turn-seconds S  how long a turn of calls lasts (1)
+  --rounds N        turns of each server; other samples grow with it (3)
+
+All clients share one Node process, which can be the bottleneck, so the tables
+also show processor time. Needs Linux, nats-server, and the npm packages that
+(cd tests/npm && ./install) installs.`;
+
+/** @type {Record<string, (plan: Plan) => Promise<Row[]>>} */
+const parts = { idle, fanout, calls, takeover, presence };
+
+function readCommandLine() {
+  const text = /** @type {const} */ ({ type: 'string' });
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: {
+      'help': { type: 'boolean', short: 'h' },
+      'only': text,
+      'sessions': text,
+      'idle-seconds': text,
+      'turn-seconds': text,
+      'rounds': text,
+    },
+  });
+  /** @type {(flag: keyof values, usual: number, range: number[]) => number} */
+  const number = (flag, usual, [least, most]) => {
+    const given = Number(values[flag] ?? usual);
+    if (given >= least && given <= most)
+      return given;
+    throw new Error(`--${flag} must be a number from ${least} to ${most}`);
+  };
+  const names = values.only?.split(',') ?? Object.keys(parts);
+  if (!names.every((name) => Object.hasOwn(parts, name)))
+    throw new Error(`--only takes some of ${Object.keys(parts)}`);
+  if (positionals.length > 1)
+    throw new Error('name only one folder of programs');
+  const plan = {
+    programs: positionals[0]
+      ?? fileURLToPath(new URL('../../../build/release/bin', import.meta.url)),
+    // One address has about 28 000 ports to connect from.
+    sessions: Math.round(number('sessions', 10_000, [10, 25_000])),
+    idleSeconds: number('idle-seconds', 15, [0.1, 600]),
+    turnSeconds: number('turn-seconds', 1, [0.1, 60]),
+    rounds: Math.round(number('rounds', 3, [1, 100])),
+  };
+  return { help: values.help, names, plan };
+}
+
+/** @param {string | number} x */
+function rounded(x) {
+  if (typeof x === 'string')
+    return x;
+  return x >= 100 ? Math.round(x) : Number(x.toPrecision(3));
+}
+
+/** A table in Markdown. @param {Row[]} rows */
+function tableOf(rows) {
+  const columns = Object.keys(rows[0]).map((name) => {
+    const cells = [name, ...rows.map((row) => String(rounded(row[name])))];
+    const width = Math.max(...cells.map((cell) => cell.length));
+    cells.splice(1, 0, '-'.repeat(width));
+    return cells.map((cell) => cell.padStart(width));
+  });
+  return columns[0]
+    .map((_, i) => `| ${columns.map((cells) => cells[i]).join(' | ')} |`)
+    .join('\n');
+}
+
+/** @param {ReturnType<typeof readCommandLine>} asked */
+async function run({ help, names, plan }) {
+  if (help)
+    return console.log(usage);
+  const machine = `${cpus().length} x ${cpus()[0]?.model}, `
+    + `load ${loadavg()[0]}, Node ${process.version}`;
+  console.log(`${machine}\n`);
+  const patienceS
+    = 60 + 2 * plan.idleSeconds + 6 * plan.rounds * (plan.turnSeconds + 1);
+  /** @type {Record<string, Row[]>} */
+  const figures = {};
+  for (const name of names) {
+    figures[name] = await inTime(parts[name](plan), name, patienceS);
+    await clearStage();
+    console.log(`${name}\n\n${tableOf(figures[name])}\n`);
+  }
+  console.log(JSON.stringify({ machine, plan, ...figures }));
+}
+
+let failureCode = 2; // Until the command line is understood.
+process.on('uncaughtException', (error) => {
+  console.error(`sessions: ${error.message}`);
+  process.exit(failureCode);
+});
+// The handler of 'exit' stops the servers.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+  process.on(signal, () => process.exit(1));
+const asked = readCommandLine();
+failureCode = 1;
+await run(asked);

@@ -1,0 +1,57 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "storage/model/error.hpp"
+
+namespace eventd::actors {
+struct kube_access;
+}
+
+namespace eventd::runtime {
+struct tls_context;
+}
+
+namespace eventd::tools {
+
+/// Who we are to one server, and how we recognise it.
+/// Threads: any. Blocking: it reads files.
+class credentials {
+public:
+  /// @errors `ec::invalid_config`, which never quotes a secret
+  static result<std::shared_ptr<credentials>>
+  make(const actors::kube_access& from, bool is_tls);
+
+  /// Empty: there is none. While its file is missing or has no token, as when
+  /// somebody is writing it, the last token stays.
+  std::string token();
+
+  /// Appends a line end and the header Authorization, if there is a token.
+  void append_header(std::string& request);
+
+  /// Null for plain HTTP.
+  const std::shared_ptr<const runtime::tls_context>& tls() const {
+    return tls_;
+  }
+
+private:
+  std::shared_ptr<const runtime::tls_context> tls_;
+  std::string token_file_; ///< Empty: the token never changes.
+  std::mutex lock_;        ///< For the members below.
+  std::string token_;
+  std::chrono::steady_clock::time_point read_at_;
+};
+
+/// Reads a file with a token or certificates. An error names `what` instead of
+/// the path, because people give the secret itself by mistake.
+/// @errors `ec::invalid_config`: it is unreadable, empty, or larger than 1 MiB
+result<std::string> read_credential(const std::string& what,
+                                    const std::string& path);
+
+} // namespace eventd::tools

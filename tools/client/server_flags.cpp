@@ -1,0 +1,118 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tools/client/server_flags.hpp"
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "runtime/config/kube_access.hpp"
+#include "runtime/config/node_address.hpp"
+#include "tools/client/command_line.hpp"
+#include "tools/client/credentials.hpp"
+
+namespace eventd::tools {
+
+namespace {
+
+void set_if_empty(std::string& x, const std::string& value) {
+  if (x.empty())
+    x = value;
+}
+
+bool is_same_server(const std::string& one, const std::string& other) {
+  auto x = parse_url(one);
+  auto y = parse_url(other);
+  return x && y && x->is_tls == y->is_tls && x->host == y->host
+         && x->port == y->port;
+}
+
+/// Completes the flags, but with nothing that is meant for another server.
+result<runtime::kube_context> use_environment(server_flags& flags) {
+  auto server = environment("EVENTD_SERVER");
+  set_if_empty(flags.url, server);
+  if (server.empty() || is_same_server(server, flags.url)) {
+    set_if_empty(flags.token_file, environment("EVENTD_TOKEN_FILE"));
+    set_if_empty(flags.ca, environment("EVENTD_CA"));
+  }
+  auto found = runtime::find_eventd_context(environment("KUBECONFIG"));
+  if (found
+      && (flags.url.empty()
+          || (*found && is_same_server((*found)->access.url, flags.url))))
+    return *found;
+  return runtime::kube_context{};
+}
+
+result<void> override_with(const server_flags& flags, actors::kube_access& x) {
+  if (!is_same_server(flags.url, x.url) || !flags.ca.empty())
+    x.trust.is_unchecked = false;
+  if (!flags.token_file.empty()) {
+    x.token_file = flags.token_file;
+    x.trust.certificate.clear();
+  }
+  if (flags.ca.empty())
+    return {};
+  auto ca = read_credential("the CA file " + flags.ca, flags.ca);
+  if (!ca)
+    return ca.error();
+  x.trust.ca = *ca;
+  return {};
+}
+
+bool keeps_secrets(const url& x) {
+  return x.is_tls || x.host == "localhost"
+         || runtime::node_address{x.host}.is_loopback();
+}
+
+} // namespace
+
+void add_server_flags(CLI::App& command, server_flags& out) {
+  // An unset shell variable must not make the caller somebody else.
+  auto is_named = [](const std::string& x) {
+    return x.empty() ? "needs the name of a file" : "";
+  };
+  command.add_option("--server", out.url,
+                     "URL of eventd; else EVENTD_SERVER, else "
+                     "http://127.0.0.1:8080");
+  command
+    .add_option("--kubeconfig", out.kubeconfig,
+                "File with server and user; else KUBECONFIG, if "
+                "eventctl wrote it")
+    ->check(is_named);
+  command
+    .add_option("--token-file", out.token_file,
+                "File with your token; else EVENTD_TOKEN_FILE")
+    ->check(is_named);
+  command.add_option("--ca", out.ca,
+                     "File with the server's authority; else EVENTD_CA");
+}
+
+result<chosen_server> choose_server(server_flags flags) {
+  auto context = flags.kubeconfig.empty()
+                   ? use_environment(flags)
+                   : runtime::read_kube_context(flags.kubeconfig);
+  if (!context)
+    return context.error();
+  auto& access = context->access;
+  set_if_empty(flags.url, access.url);
+  set_if_empty(flags.url, "http://127.0.0.1:8080");
+  auto address = parse_url(flags.url);
+  if (!address)
+    return address.error();
+  if (auto done = override_with(flags, access); !done)
+    return done.error();
+  auto identity = credentials::make(access, address->is_tls);
+  if (!identity)
+    return identity.error();
+  if (!keeps_secrets(*address) && !(*identity)->token().empty())
+    return failure{ec::invalid_config,
+                   "a token is not sent to " + address->origin()
+                     + ", because the network could read it; use https"};
+  address->identity = *identity;
+  auto has_password = flags.url.find('@') != std::string::npos;
+  return chosen_server{*address, has_password ? address->origin() : flags.url,
+                       context->ns, access.trust.ca};
+}
+
+} // namespace eventd::tools

@@ -1,0 +1,214 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tools/eventctl/call.hpp"
+
+#include <chrono>
+#include <iostream>
+#include <map>
+#include <memory>
+#include <optional>
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "runtime/group/call_text.hpp"
+#include "runtime/group/member_text.hpp"
+#include "tools/client/cloudevent.hpp"
+#include "tools/client/problem.hpp"
+#include "tools/eventctl/table.hpp"
+#include "tools/eventctl/verbatim.hpp"
+
+namespace eventd::eventctl {
+
+namespace {
+
+using tools::exit_code;
+
+struct call_options {
+  std::string group;
+  std::optional<std::string> member;
+  bool all = false;
+  std::string rule = "all";
+  bool keep = false;
+  int64_t timeout_s = runtime::call_ms_default / 1'000;
+  std::string data;
+  std::string content_type;
+};
+
+/// Progress lets a call last this many times its timeout, in silence.
+constexpr int64_t call_waits_max = 10;
+
+constexpr auto call_footer = R"(Examples:
+  eventctl call default/agents --data '{"ask":"load"}'
+  eventctl call default/agents --member a1 --timeout 30
+  eventctl call default/agents --all --require quorum --keep --data @rules.json
+
+A call is never repeated. Exit codes: 0 done, 3 nobody takes calls, 5 the server
+is unreachable, 6 too few members succeeded, 7 the member failed, 8 no answer:
+the call may have been carried out.)";
+
+result<tools::http_request> call_request(const call_options& x) {
+  auto path = tools::group_path(x.group);
+  if (!path)
+    return path.error();
+  if (x.member) {
+    if (auto ok = runtime::check_member_id(*x.member); !ok)
+      return failure{ec::invalid_config, ok.error().detail, "--member"};
+    *path += "/members/" + tools::percent_encoded(*x.member);
+  }
+  *path += x.all ? "/call-all?require=" + x.rule + (x.keep ? "&keep=1" : "")
+                 : "/call";
+  auto data = tools::read_data(x.data);
+  if (!data)
+    return data.error();
+  tools::header_list headers{{"Prefer", "wait=" + std::to_string(x.timeout_s)}};
+  auto type
+    = x.content_type.empty() ? tools::guess_type(*data) : x.content_type;
+  if (!type.empty())
+    headers.emplace_back("Content-Type", type);
+  return tools::http_request{.method = "POST",
+                             .target = *path,
+                             .headers = headers,
+                             .body = std::move(*data),
+                             .is_once = true};
+}
+
+std::string reply_cell(std::string_view row) {
+  if (auto error = raw_at(row, "error"); !error.empty())
+    return cell_at(error, "code") + ": " + cell_at(error, "message");
+  if (!raw_at(row, "replyBase64").empty())
+    return "<binary; see -o json>";
+  return cell_at(row, "reply");
+}
+
+std::string replies_table(const std::vector<std::string_view>& results) {
+  std::vector<table_row> rows{{"MEMBER", "STATUS", "TIME", "ANSWER"}};
+  for (auto x : results)
+    rows.push_back({cell_at(x, "member"), cell_at(x, "status"),
+                    cell_at(x, "ms") + "ms", reply_cell(x)});
+  return to_text(rows, false);
+}
+
+/// The answer of one member, as the row that a call to all would have.
+std::string reply_row(const tools::http_answer& x, int64_t took_ms) {
+  std::string text;
+  runtime::cloudevents::json_object_writer out{text};
+  auto is_gone = !x.ok() && raw_at(x.body, "memberStatus").empty();
+  out.string("member", x.header("Eventd-Member"));
+  out.string("status", x.ok() ? "ok" : is_gone ? "gone" : "error");
+  out.number("ms", took_ms);
+  if (x.ok()) {
+    runtime::write_body(out, "reply",
+                        {std::string{x.header("Content-Type")}, x.body});
+  } else {
+    auto error = out.object("error");
+    for (auto name : {"code", "message"})
+      if (auto value = raw_at(x.body, name); !value.empty())
+        error.raw(name, value);
+    error.close();
+  }
+  out.close();
+  return text;
+}
+
+/// Reports an answer that has no row.
+exit_code report_rowless(const tools::http_answer& x) {
+  auto why = tools::failure_of(x.status, x.body);
+  // A proxy that gives up may have passed the call on.
+  if (x.ok()
+      || ((x.status == 502 || x.status == 504) && why != ec::reply_timeout))
+    why.code = ec::outcome_unknown;
+  return tools::report(why);
+}
+
+exit_code show_reply(const tools::http_answer& x, int64_t took_ms,
+                     output_format format) {
+  if (x.header("Eventd-Member").empty())
+    return report_rowless(x);
+  auto row = reply_row(x, took_ms);
+  std::cout << (is_table(format) ? replies_table({row})
+                                 : document_of(row, format));
+  if (x.ok())
+    return exit_code::ok;
+  auto code = tools::report(tools::failure_of(x.status, x.body));
+  return cell_at(row, "status") == "gone" ? exit_code::no_answer : code;
+}
+
+exit_code show_replies(const tools::http_answer& x, output_format format) {
+  auto rows = elements_at(x.body, "results");
+  if (rows.empty())
+    return report_rowless(x);
+  std::cout << (is_table(format) ? replies_table(rows)
+                                 : document_of(x.body, format));
+  if (x.ok())
+    return exit_code::ok;
+  auto counts = raw_at(x.body, "counts");
+  auto asked = std::to_string(rows.size());
+  std::cerr << "error: " << cell_at(counts, "ok") << " of " << asked
+            << " members succeeded, too few for --require "
+            << cell_at(x.body, "require") << '\n';
+  if (raw_at(counts, "ok") != "0")
+    return exit_code::partial;
+  return raw_at(counts, "error") == asked ? exit_code::member_failed
+                                          : exit_code::no_answer;
+}
+
+exit_code run_call(const globals& shared, const call_options& x) {
+  using namespace std::chrono;
+  auto format = format_of(shared);
+  if (format == output_format::name)
+    return tools::report({ec::invalid_config, "-o name is for get only"});
+  auto request = call_request(x);
+  if (!request)
+    return tools::report(request.error());
+  tools::client_options how;
+  how.answer_timeout
+    = how.connect_timeout + seconds{x.timeout_s * call_waits_max};
+  auto server = client_of(shared, how);
+  if (!server)
+    return tools::report(server.error());
+  auto began = steady_clock::now();
+  auto answer = server->send(*request);
+  if (!answer)
+    return tools::report(answer.error());
+  auto took_ms = (steady_clock::now() - began) / milliseconds{1};
+  return x.all ? show_replies(*answer, format)
+               : show_reply(*answer, took_ms, format);
+}
+
+} // namespace
+
+void add_call(CLI::App& app, const globals& shared, tools::action& chosen) {
+  auto x = std::make_shared<call_options>();
+  auto command = app.add_subcommand(
+    "call", "Ask members of a group; prints a row for each");
+  command->footer(call_footer);
+  command->add_option("GROUP", x->group, "NAMESPACE/NAME")->required();
+  // CLI11 would take an empty id for none, and any member would be called.
+  command->add_option_function<std::string>(
+    "--member", [x](const std::string& id) { x->member = id; },
+    "Call this member; default: any");
+  command->add_flag("--all", x->all, "Call all members")->excludes("--member");
+  command->add_option("--require", x->rule, "How many must succeed")
+    ->check(CLI::IsMember({"all", "quorum", "any"}))
+    ->capture_default_str()
+    ->needs("--all");
+  command->add_flag("--keep", x->keep, "Also for members that join later")
+    ->needs("--all");
+  command
+    ->add_option("--timeout", x->timeout_s, "Seconds to wait for an answer")
+    ->transform(CLI::AsNumberWithUnit(
+      std::map<std::string, int64_t>{{"s", 1}, {"m", 60}}))
+    ->check(CLI::Range(int64_t{1}, runtime::call_ms_max / 1'000))
+    ->capture_default_str();
+  command->add_option("--data", x->data, "TEXT, @FILE, or - for stdin");
+  command->add_option("--content-type", x->content_type,
+                      "Of the data; default: guessed");
+  command->callback([&shared, &chosen, x] {
+    chosen = [&shared, x] { return run_call(shared, *x); };
+  });
+}
+
+} // namespace eventd::eventctl

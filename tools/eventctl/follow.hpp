@@ -1,0 +1,34 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "tools/client/event_stream.hpp"
+
+namespace eventd::eventctl {
+
+/// A server-sent event. It may have nothing but an id.
+struct sent_event {
+  std::string id = {};
+  std::string name = {};
+  std::string data = {};
+};
+
+/// What a command does with a stream of server-sent events.
+struct follower {
+  /// Opens the stream after the last event that `print` was given.
+  std::function<result<void>()> open;
+  /// Writes to stdout, which is flushed before the next wait.
+  std::function<void(const sent_event&)> print;
+};
+
+/// Follows server-sent events as eventd writes them. Opens the stream again
+/// after a lost connection, unless the server has never answered.
+/// Threads: main. Blocking: until a signal comes, which is a success.
+/// @errors a refusal that will not pass, or what `tools::retry` gave up on
+result<void> follow_stream(tools::event_stream& stream, const follower& who);
+
+} // namespace eventd::eventctl

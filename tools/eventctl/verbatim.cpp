@@ -1,0 +1,62 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tools/eventctl/verbatim.hpp"
+
+#include "runtime/cloudevents/json_reader.hpp"
+#include "storage/model/limits.hpp"
+#include "tools/client/problem.hpp"
+#include "tools/eventctl/fetch.hpp"
+#include "tools/eventctl/table.hpp"
+#include "tools/eventctl/yaml_text.hpp"
+
+namespace eventd::eventctl {
+
+namespace {
+
+namespace ce = runtime::cloudevents;
+
+/// The user's JSON, and what the server wraps around it.
+constexpr size_t answer_depth_max = limits::json_depth_max + 8;
+
+} // namespace
+
+std::string_view raw_at(std::string_view object, std::string_view name) {
+  ce::json_reader in{object, answer_depth_max};
+  if (in.open_object())
+    for (ce::json_member x; in.next_member(x);)
+      if (x.name.inside() == name)
+        return x.value.raw;
+  return {};
+}
+
+std::string cell_at(std::string_view object, std::string_view name) {
+  auto raw = raw_at(object, name);
+  if (raw.starts_with('"'))
+    if (auto text = parse_answer(raw))
+      return tools::printable(text_of(*text));
+  return tools::printable(raw);
+}
+
+std::vector<std::string_view> elements_at(std::string_view object,
+                                          std::string_view name) {
+  std::vector<std::string_view> found;
+  ce::json_reader in{raw_at(object, name), answer_depth_max};
+  if (in.open_array())
+    for (ce::json_value x; in.next_element() && in.read_value(x);)
+      found.push_back(x.raw);
+  return found;
+}
+
+std::string document_of(std::string_view object, output_format format) {
+  std::string line{object};
+  std::erase_if(line, [](char c) { return c == '\n' || c == '\r'; });
+  line += '\n';
+  if (format != output_format::yaml)
+    return line;
+  // JSON that is too deep for a tree is valid YAML as it stands.
+  auto tree = parse_answer(object);
+  return "---\n" + (tree ? to_yaml(*tree) : line);
+}
+
+} // namespace eventd::eventctl
