@@ -5,6 +5,7 @@
 #include <map>
 #include <mutex>
 #include <string>
+#include <type_traits>
 #include <vector>
 
 #include <boost/json/serialize.hpp>
@@ -54,6 +55,17 @@ tools::http_request no_map(const std::string& name) {
   return {"DELETE", "/api/v1/namespaces/test/configmaps/" + name, {}, {}};
 }
 
+/// Creates or deletes an object. A cluster is asked again if the outcome is
+/// unknown, and may then find that it is done already.
+template <class Nodes>
+void make_change(const Nodes& nodes, const tools::http_request& what) {
+  auto given = nodes.send(what);
+  auto creates = what.method == "POST";
+  INFO(given.body);
+  if (!std::is_same_v<Nodes, cluster> || given.status != (creates ? 409 : 404))
+    REQUIRE(given.status == (creates ? 201 : 200));
+}
+
 /// How often each change was stored: "add a", "delete a".
 std::map<std::string, int> changes_in(const std::vector<stored_event>& events) {
   std::map<std::string, int> found;
@@ -79,26 +91,25 @@ void check_all_told(Nodes& nodes, Disturb disturb) {
   constexpr int rounds = 3;
   constexpr int maps = 8;
   nodes.create_channel(changes_channel);
-  REQUIRE(nodes.send(map_source()).status == 201);
+  make_change(nodes, map_source());
   auto name = [](int round, int i) {
     return "map-" + std::to_string(round) + '-' + std::to_string(i);
   };
   // From here on, the source watches.
   REQUIRE(eventually([&] {
     static int tries = 0;
-    REQUIRE(nodes.send(new_map("try-" + std::to_string(++tries))).status
-            == 201);
+    make_change(nodes, new_map("try-" + std::to_string(++tries)));
     return !nodes.read_all(changes_channel).empty();
   }));
   std::map<std::string, int> wanted;
   for (int round = 0; round < rounds; ++round) {
     for (int i = 0; i < maps; ++i) {
-      REQUIRE(nodes.send(new_map(name(round, i))).status == 201);
+      make_change(nodes, new_map(name(round, i)));
       wanted["add " + name(round, i)] = 1;
     }
     if (round > 0)
       for (int i = 0; i < maps; i += 2) {
-        REQUIRE(nodes.send(no_map(name(round - 1, i))).status == 200);
+        make_change(nodes, no_map(name(round - 1, i)));
         wanted["delete " + name(round - 1, i)] = 1;
       }
     disturb();

@@ -104,15 +104,25 @@ TEST_CASE("an object of a new kind is refused while a member does not know the "
   cluster nodes{3, {}, [](cluster& x) { x.how(1).program = "eventd_before"; }};
   auto create = [&](const std::string& where, const std::string& name,
                     const std::string& spec) {
-    auto answer
-      = tools::http_client{*tools::parse_url(nodes.url(2)), {2s, 10s, nullptr}}
-          .send(
-            {"POST",
-             where,
-             {{"Content-Type", "application/json"}},
-             R"({"metadata":{"name":")" + name + R"("},"spec":)" + spec + "}"});
-    REQUIRE(answer);
-    return *answer;
+    tools::http_request what{"POST",
+                             where,
+                             {{"Content-Type", "application/json"}},
+                             R"({"metadata":{"name":")" + name + R"("},"spec":)"
+                               + spec + "}"};
+    tools::http_answer out;
+    // While the lead moves, the answer is 503, and the object may be made.
+    eventually([&] {
+      auto given = tools::http_client{
+        *tools::parse_url(nodes.url(2)),
+        {2s, 10s,
+         nullptr}}.send(what);
+      REQUIRE(given);
+      if (out.status == 503 && given->status == 409)
+        given->status = 201;
+      out = *given;
+      return out.status != 503;
+    });
+    return out;
   };
   const std::string channels
     = "/apis/messaging.knative.dev/v1/namespaces/test/channels";
@@ -142,6 +152,8 @@ TEST_CASE("an object of a new kind is refused while a member does not know the "
   nodes.how(1).program = "eventd";
   nodes.start(1);
   nodes.wait_ready(1);
+  // A node learns the new version when it is connected.
+  REQUIRE(eventually([&] { return nodes.sees(2, 1) && nodes.sees(3, 1); }));
   CHECK(create_new().status == 201);
 }
 

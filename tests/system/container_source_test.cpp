@@ -64,6 +64,12 @@ struct program_node {
   /// The object, with its status.
   std::string status() const { return node.get(sources + "/example").body; }
 
+  void await_status(const std::string& text) const {
+    auto came = eventually([&] { return status().find(text) != text.npos; });
+    INFO("waits for: " << text << '\n' << status());
+    CHECK(came);
+  }
+
   eventd_node node;
 };
 
@@ -106,7 +112,7 @@ TEST_CASE("a program is started again when it or its node was killed",
 
   ::kill(first.front(), SIGKILL);
   x.await_events(x.node.read_all("test/events").size() + 3);
-  CHECK(x.status().find("killed by signal 9") != std::string::npos);
+  x.await_status("killed by signal 9");
   auto second = processes_of(words);
   REQUIRE(second.size() == 1);
   CHECK(second != first);
@@ -128,19 +134,14 @@ TEST_CASE("what a program says before it fails is in the status",
   std::ofstream{path} << "#!/bin/sh\necho 'no such city: Atlantis'\nexit 3\n";
   std::filesystem::permissions(path, std::filesystem::perms::owner_all);
   program_node x{folder.path(), {path}};
-  CHECK(eventually([&] {
-    return x.status().find("exit code 3; no such city: Atlantis")
-           != std::string::npos;
-  }));
+  x.await_status("exit code 3; no such city: Atlantis");
 }
 
 TEST_CASE("a program outside of the allowed folders is not run",
           "[container_source]") {
   temp_dir folder;
   program_node x{folder.path(), {"/usr/bin/touch", folder / "made"}};
-  CHECK(eventually([&] {
-    return x.status().find("is not in a --program-dir") != std::string::npos;
-  }));
+  x.await_status("is not in a --program-dir");
   CHECK(!std::filesystem::exists(folder / "made"));
 }
 

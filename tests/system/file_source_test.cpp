@@ -136,8 +136,10 @@ TEST_CASE("a file that arrives while no node runs is announced, and once",
   world.node.create_channel(files_channel);
   world.create_source(
     {{"content", true}, {"contentType", "text/plain"}, {"settle", "PT0.2S"}});
+  temp_dir drafts; // A file that stays empty for 0.2 s would be announced.
   auto write = [&](const std::string& name) {
-    std::ofstream{world.in / name} << "this is " + name;
+    std::ofstream{drafts / name} << "this is " + name;
+    fs::rename(drafts / name, world.in / name);
   };
   write("a");
   CHECK(world.stored(1, "/data") == std::vector<std::string>{"this is a"});
@@ -160,12 +162,14 @@ TEST_CASE("a FileSource may read no directory that the configuration does not "
   world.node.create_channel(files_channel);
   world.create_source({{"directory", other.path()}});
   std::string shown;
-  CHECK(eventually([&] {
+  // The figures have the error before the condition is stored.
+  auto is_refused = eventually([&] {
     shown = world.node.get(sources_path + "/in").body;
-    return shown.find("see --file-dir") != std::string::npos;
-  }));
+    return shown.find("see --file-dir") != std::string::npos
+           && text_at(shown, "/status/conditions/1/status") == "False";
+  });
   INFO(shown);
-  CHECK(text_at(shown, "/status/conditions/1/status") == "False");
+  CHECK(is_refused);
 }
 
 } // namespace eventd::tests

@@ -60,6 +60,7 @@ using reading = std::function<std::vector<stored_event>()>;
 void await_ticks(const reading& read, int seconds) {
   using clock = std::chrono::system_clock;
   auto until = clock::to_time_t(clock::now()) + seconds;
+  std::this_thread::sleep_until(clock::from_time_t(until));
   std::vector<int64_t> ticks;
   auto came = eventually([&] {
     ticks = ticks_in(read());
@@ -105,7 +106,8 @@ TEST_CASE("a PingSource misses no tick when the leader dies",
   nodes.create_channel(ticks_channel);
   auto made = nodes.send(each_second());
   INFO(made.body);
-  REQUIRE(made.status == 201);
+  // 409 where the answer to the first try was lost.
+  REQUIRE((made.status == 201 || made.status == 409));
   auto read = [&] { return nodes.read_all(ticks_channel); };
   await_ticks(read, 2);
   for (int i = 0; i < 2; ++i) {

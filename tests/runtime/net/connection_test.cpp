@@ -3,7 +3,7 @@
 
 #include "runtime/net/connection.hpp"
 
-#include <atomic>
+#include <future>
 #include <memory>
 #include <string>
 #include <vector>
@@ -63,25 +63,25 @@ TEST_CASE_METHOD(secret_fixture,
                  "a kept connection that has ended, or brings what nobody "
                  "asked for, is replaced",
                  "[runtime][tls-client]") {
-  std::atomic<bool> is_sent{false};
+  std::promise<void> all_sent;
   scripted_server server{{
     side.runs([&](raw_socket& peer) {
       peer.read_request();
       peer.send(ok);
     }),
     side.runs([&](raw_socket& peer) {
+      peer.send_at_once(); // Else the second answer may wait for an ACK.
       peer.read_request();
       peer.send(ok);
       peer.send("HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n");
-      is_sent = true;
+      all_sent.set_value();
       peer.is_at_end();
     }),
     side.runs(answers({ok})),
   }};
   CHECK((*ask(server))->status == 200);
   CHECK((*ask(server))->status == 200);
-  while (!is_sent) {
-  }
+  all_sent.get_future().wait();
   CHECK((*ask(server))->status == 200);
   CHECK(side.handshakes() == 3);
   requests.close();

@@ -102,7 +102,7 @@ TEST_CASE("a wait ends after its time, or when it is cut", "[runtime][files]") {
   x.run_for(10ms);
   x.cut.emit(net::cancellation_type::terminal);
   CHECK_FALSE(x.end_wait(waiting).has_value());
-  x.run_for(1s); // Nothing is left to do, so it ends at once.
+  x.run_for(10s); // Nothing is left to do, so it ends at once.
   CHECK(x.context.stopped());
 }
 

@@ -37,6 +37,12 @@ struct watch_world {
     context.run_for(time);
   }
 
+  void run_until(const bool& is_over) {
+    context.restart();
+    while (!is_over && context.run_one_for(10s) > 0) {
+    }
+  }
+
   static void change(const tests::temp_dir& x) {
     std::ofstream{x / "a", std::ios::app} << 'x';
   }
@@ -61,22 +67,24 @@ TEST_CASE("only those who wait for the changed folder are told",
   x.run_for(20ms);
   CHECK(over == std::array{false, false, false});
   x.change(x.one);
-  x.run_for(100ms);
+  x.run_until(over[0]);
+  x.run_until(over[1]);
+  x.run_for(20ms);
   CHECK(over == std::array{true, true, false});
   x.change(x.two);
-  x.run_for(100ms);
+  x.run_until(over[2]);
   CHECK(over[2]);
 }
 
 TEST_CASE("a folder that takes long to list is given a rest",
           "[runtime][files]") {
   watch_world x;
+  auto begin = folder_watch::clock::now();
   x.list(x.one, 10ms);
   auto is_over = false;
   x.begin_wait(x.one, is_over);
   x.change(x.one);
-  x.run_for(100ms);
-  CHECK_FALSE(is_over);
-  x.run_for(200ms);
+  x.run_until(is_over);
   CHECK(is_over);
+  CHECK(folder_watch::clock::now() - begin >= 200ms);
 }

@@ -11,6 +11,7 @@
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
+#include <boost/asio/executor_work_guard.hpp>
 #include <catch2/catch_test_macros.hpp>
 
 #include "runtime/source/program_start.hpp"
@@ -47,13 +48,13 @@ struct program_world {
   result<program_news> run(const std::string& lines, uint64_t memory = 0) {
     auto path = files.shell("script", lines);
     auto made = wait_for(door->run(
-      "a", {{path}, {"PATH=/usr/bin:/bin", "DIR=" + files.root}, {}, memory}));
+      lane, {{path}, {"PATH=/usr/bin:/bin", "DIR=" + files.root}, {}, memory}));
     told = made ? *made : program_news{};
     return made;
   }
 
   result<program_news> more(int64_t timeout_ms = 30'000) {
-    return wait_for(door->more("a", timeout_ms));
+    return wait_for(door->more(lane, timeout_ms));
   }
 
   /// All that it writes, and how it ends.
@@ -71,6 +72,7 @@ struct program_world {
 
   /// Waits until the script has written a file.
   std::string await_file(const std::string& name) {
+    auto busy = net::make_work_guard(context); // Else `run_for` may not wait.
     for (int i = 0; i < 3'000 && files.text_of(name).empty(); ++i) {
       context.restart();
       context.run_for(10ms);
@@ -78,6 +80,8 @@ struct program_world {
     return files.text_of(name);
   }
 
+  /// A door kills the leftovers of its lane, also those of another test.
+  const std::string lane = "test" + std::to_string(::getpid());
   tests::program_folder files;
   net::io_context context{1};
   std::optional<program_door> door;
@@ -126,9 +130,11 @@ TEST_CASE("a program that ends at once has not started", "[source][program]") {
   for (auto [patience, has_ended] : {std::pair{1ms, false}, {30'000ms, true}}) {
     limits.settle = patience;
     world.door.emplace(world.context, std::vector{world.files.root}, limits);
-    auto started = world.run("sleep 0.2; echo no; exit 1");
+    auto started = world.run("while ! [ -e $DIR/go ]; do sleep 0.01; done\n"
+                             "sleep 0.2; echo no; exit 1");
     REQUIRE(started);
     CHECK(started->end.has_value() == has_ended);
+    world.files.add("go", "");
     CHECK(world.finish().output == "no\n");
   }
 }
@@ -137,9 +143,8 @@ TEST_CASE("of a program that writes without an end the last lines are kept",
           "[source][program]") {
   program_world world;
   REQUIRE(world.run("i=0; while [ $i -lt 30000 ]; do i=$((i+1)); echo \"line "
-                    "$i of many\"; done"));
-  world.context.restart();
-  world.context.run_for(2s); // Nobody asks.
+                    "$i of many\"; done; echo 1 > $DIR/done"));
+  world.await_file("done"); // Nobody asks.
   auto all = world.finish();
   CHECK(all.output.starts_with("line "));
   CHECK(all.output.ends_with("line 30000 of many\n"));
@@ -190,21 +195,23 @@ TEST_CASE("a program with too many processes is killed", "[source][program]") {
 
 TEST_CASE("a program may tidy up, but not stay", "[source][program]") {
   program_limits limits;
-  limits.grace = 200ms;
-  program_world world{limits};
   SECTION("it ends by itself") {
+    limits.grace = 30s;
+    program_world world{limits};
     REQUIRE(
       world.run("trap 'echo bye > $DIR/bye; exit' TERM; echo 1 > $DIR/up\n"
                 "while :; do sleep 0.01; done"));
     world.await_file("up");
-    world.door->end("a");
+    world.door->end(world.lane);
     CHECK(world.await_file("bye") == "bye\n");
   }
   SECTION("it ignores the signal, and so does its next one wait for it") {
+    limits.grace = 200ms;
+    program_world world{limits};
     REQUIRE(world.run("trap '' TERM; echo $$ > $DIR/up\n"
                       "while :; do sleep 0.01; done"));
     auto process = world.await_file("up");
-    world.door->end("a");
+    world.door->end(world.lane);
     CHECK(tests::runs(process));
     REQUIRE(world.run("exit 6"));
     CHECK(tests::ends(process));
@@ -220,14 +227,14 @@ TEST_CASE("what a killed eventd has left ends before the program starts again",
   if (dead == 0)
     ::_exit(0);
   ::waitpid(dead, nullptr, 0);
-  for (auto [owner, is_left] :
-       {std::pair{std::to_string(dead), true}, {"1", false}}) {
+  for (auto [owner, is_left] : {std::pair{std::to_string(dead), true},
+                                {std::to_string(::getppid()), false}}) {
     std::filesystem::remove(world.files.path("up"));
     auto other
       = start_program(path, "/",
                       {{path},
                        {"PATH=/usr/bin:/bin", "DIR=" + world.files.root,
-                        "K_SOURCE_RUN=a@" + owner + '.'},
+                        "K_SOURCE_RUN=" + world.lane + '@' + owner + '.'},
                        {},
                        0},
                       uint64_t{64} << 20);
@@ -250,14 +257,14 @@ TEST_CASE("a program has the mark and the home that the door gives it",
   auto link = world.files.path("link");
   std::filesystem::create_symlink(path, link);
   auto news = world.wait_for(world.door->run(
-    "a", {{link},
-          {"PATH=/usr/bin:/bin", "K_SOURCE_RUN=b@1.", "HOME=/srv/ftp"},
-          {},
-          0}));
+    world.lane, {{link},
+                 {"PATH=/usr/bin:/bin", "K_SOURCE_RUN=b@1.", "HOME=/srv/ftp"},
+                 {},
+                 0}));
   REQUIRE(news);
   world.told = *news;
   CHECK(world.finish().output
-        == "K_SOURCE_RUN=a@" + std::to_string(::getpid())
+        == "K_SOURCE_RUN=" + world.lane + '@' + std::to_string(::getpid())
              + ".\nHOME=" + world.files.root + "\nPATH=/usr/bin:/bin\n");
 }
 
@@ -278,7 +285,7 @@ TEST_CASE("programs end with the door", "[source][program]") {
 TEST_CASE("a program that may not run says what to do", "[source][program]") {
   program_world world;
   auto refused = [&](const run_program& what) {
-    auto made = world.wait_for(world.door->run("a", what));
+    auto made = world.wait_for(world.door->run(world.lane, what));
     return made ? "it runs" : made.error().detail;
   };
   auto script = world.files.shell("x", "");

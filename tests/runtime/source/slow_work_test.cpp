@@ -33,6 +33,18 @@ struct slow_world {
     return out;
   }
 
+  /// Whether work at this place gets done. On a busy machine, even the start of
+  /// a thread can take so long that the place counts as hanging for a while.
+  bool is_free(const std::string& place) {
+    auto end = std::chrono::steady_clock::now() + 10s;
+    auto out = run(place, answer);
+    while (out == "timeout" && std::chrono::steady_clock::now() < end)
+      out = run(place, answer);
+    return out == "7";
+  }
+
+  static int answer() { return 7; }
+
   net::io_context context{1};
   std::unique_ptr<slow_work> slow = std::make_unique<slow_work>(context, 50ms);
 };
@@ -42,20 +54,17 @@ struct slow_world {
 TEST_CASE("work that hangs holds up no other place, and not the end",
           "[runtime][files]") {
   slow_world x;
-  auto answer = [] { return 7; };
-  CHECK(x.run("/a", answer) == "7");
+  CHECK(x.is_free("/a"));
   std::promise<void> end;
   auto hang = [until = end.get_future().share()] {
     until.wait();
     return 8;
   };
   CHECK(x.run("/a", hang) == "timeout");
-  CHECK(x.run("/a", answer) == "timeout");
-  CHECK(x.run("/b", answer) == "7");
+  CHECK(x.run("/a", slow_world::answer) == "timeout");
+  CHECK(x.is_free("/b"));
   end.set_value();
-  x.context.restart();
-  while (x.run("/a", answer) != "7") {
-  }
+  CHECK(x.is_free("/a"));
   std::promise<void> late;
   auto hang_on = [until = late.get_future().share()] {
     until.wait();
