@@ -39,17 +39,37 @@ for (const kubectl of kubectls) {
 test('it does not matter how a manifest was saved',
   (t) => tell(t, read('saved.txt'), 'current', servers['one node']));
 
+/** What each `sleep` of the tutorial waits for, in their order. */
+const tutorialWaits = [
+  "soon has 1 kubectl get subscription billing -o jsonpath='{.status.eventd.delivered}'",
+  'soon has DeliveryFailed kubectl describe subscription billing',
+  'soon has DeliveryResumed kubectl describe subscription billing',
+  `soon has AddressUnknown eventctl read default/happenings
+   id=$(eventctl read default/happenings | grep AddressUnknown | grep -oP '"id":"\\K[^"]+')
+   soon grep -F "$id" display.log`,
+];
+
+/** The tutorial for a busy machine: it waits for its sink and events as a reader would. */
+function readTutorial(url, sinkPort) {
+  const waits = [...tutorialWaits];
+  const page = readFileSync(join(here, '../../docs/tutorial/knative.md'), 'utf8')
+    .replaceAll('127.0.0.1:8080', new URL(url).host)
+    .replaceAll('127.0.0.1:9101', `127.0.0.1:${sinkPort}`)
+    .replace(/^eventd-bench sink .*&$/gm, (line) => `${line}\nsoon listens ${sinkPort}`)
+    .replace(/^kill \$!$/gm, (line) => `${line} && { wait $! 2>/dev/null || true; }`)
+    .replace(/^sleep \d+$/gm, () => waits.shift() ?? assert.fail('a sleep has no wait'));
+  assert.deepEqual(waits, []);
+  return stepsOfPage(page);
+}
+
 test('every command of the tutorial prints what the page says', async (t) => {
   const server = await servers['one node'](t);
-  const page = readFileSync(join(here, '../../docs/tutorial/knative.md'), 'utf8')
-    .replaceAll('127.0.0.1:8080', new URL(server.url).host)
-    .replaceAll('127.0.0.1:9101', `127.0.0.1:${await freePort()}`);
   const shell = await startShell(t, { kubectl: 'current', url: server.url });
-  await play(t, shell, stepsOfPage(page));
+  await play(t, shell, readTutorial(server.url, await freePort()));
 });
 
 test("Kubernetes' client for Python lists, watches and applies", async (t) => {
   const server = await servers['one node'](t);
   const shell = await startShell(t, { kubectl: 'current', url: server.url });
-  assert.equal(await shell.run(join(here, 'python_client.py')), '');
+  assert.equal(await shell.run(`'${join(here, 'python_client.py')}'`), '');
 });

@@ -74,7 +74,8 @@ export async function startShell(t, { kubectl, url, folders = [], env, config })
 }
 
 // For what eventd does soon, but not at once. `soon COMMAND` repeats a command
-// until it succeeds; `has TEXT COMMAND` succeeds if it prints a text.
+// until it succeeds; `has TEXT COMMAND` succeeds if it prints a text, and
+// `listens PORT` if a server has that port.
 const helpers = `
 soon() {
   local end=$((SECONDS + 20))
@@ -89,6 +90,9 @@ has() {
   local text=$1
   shift
   "$@" | grep -q -- "$text"
+}
+listens() {
+  grep -q "$(printf ':%04X 00000000:0000 0A' "$1")" /proc/net/tcp
 }
 `;
 
@@ -118,7 +122,9 @@ class Shell {
       this.look = () => end.test(this.said) && resolve();
     });
     this.child.stdin.write(`. ${this.step} </dev/null; echo "<end $?>"\n`);
-    await inTime(done, `${commands}\n----\n${this.said}\nThis`);
+    await inTime(done, 'This').catch((late) => {
+      throw new Error(`${commands}\n----\n${this.said}\n${late.message}`);
+    });
     this.busy = undefined;
     const [, status] = this.said.match(end);
     return this.said.replace(end, status === '0' ? '' : `\nexit ${status}\n`);
