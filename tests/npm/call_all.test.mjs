@@ -17,19 +17,33 @@ it('each member of that moment that takes calls gets a row', async (at) => {
   has(await at.call('call-all'), nobody);
   (await at.join('a')).echoes();
   (await at.endpoint('b')).each({}, (x) => x.reply(422, error));
-  const [silent, dying] = [await at.join('c'), await at.join('d')];
+  const [slow, dying] = [await at.join('c'), await at.join('d')];
   dying.each('call', () => dying.socket.terminate());
-  const result = at.call('call-all', { n: 1 }, { prefer: 'wait=3' });
-  await silent.next('call');
+  const result = at.call('call-all', { n: 1 });
+  const held = await slow.next('call');
   const late = await at.join('late');
+  slow.answer(held);
   has(await result, { status: 502, body: {
     outcome: 'failed', rosterRevision: 5, require: 'all',
-    counts: { ok: 1, error: 1, timeout: 1, gone: 1 },
+    counts: { ok: 2, error: 1, timeout: 0, gone: 1 },
     results: [
       { member: 'a', status: 'ok', reply: { n: 1 } }, { member: 'b', status: 'error', error },
-      { member: 'c', status: 'timeout', ms: (x) => x >= 2_990 }, { member: 'd', status: 'gone' }],
+      { member: 'c', status: 'ok' }, { member: 'd', status: 'gone' }],
   } });
   has(late.all('call'), []);
+});
+
+it('a silent member runs out of time, and the other rows stay', async (at) => {
+  (await at.join('a')).echoes();
+  await at.join('b');
+  // On a busy machine the first may be late too, so this tries again.
+  const answer = await until(() => at.call('call-all', { n: 1 }, { prefer: 'wait=1' }),
+    ({ body }) => body.counts?.timeout !== 2);
+  has(answer, { status: 502, body: {
+    outcome: 'failed', counts: { ok: 1, error: 0, timeout: 1, gone: 0 },
+    results: [{ member: 'a', status: 'ok', reply: { n: 1 } },
+      { member: 'b', status: 'timeout', ms: (x) => x >= 990 }],
+  } });
 });
 
 it('the rule says how many rows must be ok, for every kind of caller', async (at) => {

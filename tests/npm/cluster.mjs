@@ -3,26 +3,48 @@
 
 // A cluster of three real nodes, whose leader can be killed.
 
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { bearer, inFolder, inTime, launch } from './fixture.mjs';
+import { until } from './inbox.mjs';
 
 const nodeIds = [1, 2, 3];
 
-/** A port that nobody listens on now. */
+// Below the ports that the system hands out, and those of the C++ tests.
+let nextPort = randomInt(11_000, 19_000);
+
+/** A port that nobody listens on now, and that no connection gets by chance. */
 export async function freePort(host = '127.0.0.1') {
-  const server = createServer().listen(0, host);
-  await once(server, 'listening');
-  const { port } = server.address();
-  server.close();
-  await once(server, 'close');
+  const port = nextPort++;
+  const server = createServer().listen(port, host);
+  try {
+    await once(server, 'listening');
+  } catch (error) {
+    if (error.code === 'EADDRINUSE')
+      return freePort(host);
+    throw error;
+  }
+  await once(server.close(), 'close');
   return port;
 }
 
-/** Starts three nodes with `start`, and waits until all shards are healthy. */
+/** Waits until `holds` is true of each shard, as this node sees them. */
+const untilShards = ({ url, token }, holds) => until(async () => {
+  const answer = fetch(`${url}/v1/cluster`, { headers: bearer(token) });
+  return (await inTime(answer, 'the state of the cluster')).json();
+}, { shards: (all) => all?.every(holds) });
+
+/** Waits until each shard has its preferred leader, so that none is about to move. */
+export const settled = (node) => untilShards(node,
+  (x) => x.health === 'ok' && x.leader === nodeIds[x.shard % nodeIds.length]);
+
+/** Waits until each shard has a leader other than the node with this id. */
+export const ledWithout = (node, id) => untilShards(node, (x) => x.leader && x.leader !== id);
+
+/** Starts three nodes with `start`, and waits until their shards have settled. */
 export async function startCluster(t, flags = [], start = launch) {
   const hosts = nodeIds.map((id) => `127.0.0.${id}`);
   const links = await Promise.all(
@@ -37,12 +59,16 @@ export async function startCluster(t, flags = [], start = launch) {
       '--peers', peers,
       ...flags,
     ]))));
-  const cluster = new Cluster(nodes);
-  await inTime(cluster.becomeHealthy(), 'the start of the cluster');
-  return cluster;
+  for (const node of nodes)
+    node.isInCluster = true;
+  await settled(nodes[0]);
+  return new Cluster(nodes);
 }
 
 class Cluster {
+  /** The preferred leader of shard 0. It gets the shard back after any election. */
+  leader = nodeIds[0];
+
   constructor(nodes) {
     this.nodes = nodes;
   }
@@ -56,21 +82,10 @@ class Cluster {
     return this.follower.url;
   }
 
-  async becomeHealthy() {
-    for (;; await sleep(50)) {
-      const [{ url, token }] = this.nodes;
-      const answer = await fetch(`${url}/v1/cluster`, { headers: bearer(token) });
-      const { shards } = await answer.json();
-      if (shards?.every((shard) => shard.leader && shard.health === 'ok')) {
-        this.leader = shards[0].leader;
-        return;
-      }
-    }
-  }
-
   /** Kills the leader of shard 0, which keeps the objects. */
   async killLeader() {
     const node = this.nodes[nodeIds.indexOf(this.leader)];
+    await untilShards(node, (x) => x.shard > 0 || x.leader === this.leader);
     node.child.kill('SIGKILL');
     await node.ended;
   }

@@ -32,6 +32,7 @@ async function prepare(admin, ...files) {
     await eventctl(admin.node, '--ca', admin.node.file('ca.crt'), '--token-file',
       admin.node.file('admin.token'), 'apply', '-f', `docs/examples/${file}`);
   }
+  await admin.settle();
 }
 
 /** The variables with which an example runs as this account. */
@@ -80,7 +81,7 @@ test('an ingress goes on when agents fail and a controller dies', async (t) => {
     startExample(t, node, `ingress/${role}.mjs`, ...words);
   const call = async (who, body) => (await fetch(
     `${node.url}/v1/namespaces/demo/groups/${who}/call`,
-    { method: 'POST', body: JSON.stringify(body) })).json();
+    { method: 'POST', headers: { prefer: 'wait=60' }, body: JSON.stringify(body) })).json();
   const c1 = start('controller', 'c1');
   await c1.says('c1 leads');
   const c2 = start('controller', 'c2');

@@ -8,16 +8,12 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { startCluster } from './cluster.mjs';
+import { ledWithout, settled, startCluster } from './cluster.mjs';
 import { has, pluck, range, until } from './inbox.mjs';
 import { Scene, event, events } from './scene.mjs';
 
 const modes = ['shared', 'by-key', 'exclusive'];
 const keys = 5;
-
-/** Waits until each shard has its preferred leader, so that none is about to move. */
-const settled = (at) => until(async () => pluck((await at.get('/v1/cluster')).shards, 'leader'),
-  (all) => all.every((id, shard) => id === shard + 1));
 
 /** A scene for each node, beginning with the one that leads only `names`. */
 async function arrange(t, names) {
@@ -25,7 +21,7 @@ async function arrange(t, names) {
   const { nodes } = await startCluster(t,
     ['--shards', String(count), '--election-timeout-ms', '800', '--log-level', 'error']);
   const at = new Scene(t, nodes[0]);
-  const leaders = await settled(at);
+  const leaders = pluck((await settled(at.node)).shards, 'leader');
   const leader = {};
   for (const name of ['c', 'g']) { // A group is on the shard of a channel of its name.
     await at.createChannel(name);
@@ -80,7 +76,7 @@ async function startClients(at, history, member, old) {
   return { worker, reader, events: () => pluck([...read, ...reader.all('event')], 'event') };
 }
 
-function checkWork(steps, mode, count) {
+function checkWork(steps, mode) {
   const seen = { got: new Set(), acknowledged: new Set(), confirmed: new Set() };
   let fence = 1;
   for (const x of steps) {
@@ -97,7 +93,6 @@ function checkWork(steps, mode, count) {
     }
     seen[x.step].add(x.offset);
   }
-  has(range(count).filter((offset) => !seen.acknowledged.has(offset)), []);
   has(fence, mode === 'exclusive' ? 2 : 1);
 }
 
@@ -117,10 +112,11 @@ async function openCalls(at, worker) {
   return async (hasMoved) => {
     calls.forEach((x) => worker.answer(x, 'done'));
     const answer = await result;
-    // On a busy machine, a group may also move without our help.
+    // On a busy machine, a group may also move without our help. Or only a
+    // connection between nodes breaks, which ends the call but not the operation.
     const isLost = hasMoved || answer.status !== 200;
     has(answer, isLost ? { status: 504, body: { type: /outcome-unknown/ } } : { body: 'done' });
-    await watch.next({ state: isLost ? 'unknown' : 'succeeded' });
+    await watch.next({ state: hasMoved ? 'unknown' : isLost ? /unknown|succeeded/ : 'succeeded' });
     has(worker.all('call').length, 2);
     worker.echoes();
     await until(() => at.call('members/w2/call'), { status: 200 });
@@ -153,18 +149,18 @@ async function failOver(t, signal, names) {
   const balanced = new Scene(t, victim.node);
   const sources = [balanced, at].map((x) => x.listen('channels/c/events?from=latest'));
   const watches = [balanced.listen('groups/g/members?watch=1'), await at.watch()];
-  await Promise.all([...sources, watches[0]].map((x) => x.next()));
+  await Promise.all([...sources, watches[0]].map((x) => x.next({ op: /start|snapshot/ })));
   const checkCalls = await openCalls(at, clients[2].worker);
   const stop = keepPublishing(at);
   await flow(history);
 
-  await settled(at);
+  await settled(at.node);
   balanced.node = at.node;
   victim.node.child.kill(signal);
   if (signal !== 'SIGSTOP')
     await victim.node.ended;
   const id = Number(new URL(victim.node.url).hostname.at(-1));
-  await until(async () => (await at.get('/v1/cluster')).shards.every((x) => x.leader !== id));
+  await Promise.all(scenes.slice(1).map((x) => ledWithout(x.node, id)));
   clients[0].worker.socket.terminate();
   clients[0] = await startClients(at, history, 'w0', clients[0]);
   await flow(history);
@@ -181,9 +177,15 @@ async function failOver(t, signal, names) {
 
   const count = await stop();
   for (const mode of modes) {
+    // A lag of 0 may have been measured before the last events came.
+    await until(() => {
+      const done = new Set(pluck(
+        history.filter((x) => x.mode === mode && x.step === 'acknowledged'), 'offset'));
+      return range(count).filter((offset) => !done.has(offset));
+    }, []);
     await until(async () => (await at.object(`subscriptions/${mode}`)).body.status?.eventd,
       { lag: 0 });
-    checkWork(history.filter((x) => x.mode === mode), mode, count);
+    checkWork(history.filter((x) => x.mode === mode), mode);
   }
   for (const read of [...pluck(clients, 'events'), ...sources.map((x) => () => x.all('message'))])
     await until(() => pluck(read(), 'id').map(Number), range(count));

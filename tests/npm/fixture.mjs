@@ -11,6 +11,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
@@ -162,14 +163,18 @@ export class EventdNode {
   }
 }
 
+/** Keeps idle connections. Node would close them after 5 s, even as a request comes. */
+export const patientServer = (handler) =>
+  Object.assign(createServer(handler), { keepAliveTimeout: 0 });
+
 /** A subscriber that keeps what comes, bytes as they are, and says 204. */
 export async function startSink(t) {
   const sink = { deliveries: [], waiting: [] };
-  const server = createServer(async (request, response) => {
-    const chunks = [];
-    for await (const chunk of request)
-      chunks.push(chunk);
-    sink.deliveries.push({ headers: request.headers, body: Buffer.concat(chunks) });
+  const server = patientServer(async (request, response) => {
+    const body = await buffer(request).catch(() => undefined);
+    if (!body)
+      return; // The sender has ended in the middle of it.
+    sink.deliveries.push({ headers: request.headers, body });
     response.writeHead(204).end();
     for (const look of sink.waiting)
       look();

@@ -203,13 +203,14 @@ it('of many events, only those that a killed worker held come twice', async (at)
 it('a holder that was paused cannot finish what the next one has', async (at) => {
   await prepare(at, { mode: 'exclusive' });
   await at.publish(events(2));
-  const old = await at.join('old', { leaseMs: 3_000 });
+  const old = await at.join('old');
   const [done, held] = await old.take(2, 'event');
   has(await old.confirm(done), { op: 'acked' });
-  old.socket.pause();
   const next = await at.join('next');
-  const [, , again] = has(await next.take(3, { sid: 1 }), [{ op: 'standby' },
-    { op: 'granted', fence: 2 }, { offset: held.offset, fence: 2, attempt: 1 }]);
+  has(await next.next({ sid: 1 }), { op: 'standby' });
+  old.socket.pause();
+  const [, again] = has(await next.take(2, { sid: 1 }),
+    [{ op: 'granted', fence: 2 }, { offset: held.offset, fence: 2, attempt: 1 }]);
   const refusal = old.confirm(held);
   old.socket.resume();
   has(await refusal, fenced);

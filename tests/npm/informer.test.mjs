@@ -55,7 +55,7 @@ async function follow(t, config, api) {
 }
 
 test('an informer misses no change while the leader dies', async (t) => {
-  const cluster = await startCluster(t);
+  const cluster = await startCluster(t, ['--shards', '2']);
   const config = new KubeConfig();
   config.loadFromString(await kubeconfig(cluster.url));
   const api = config.makeApiClient(CustomObjectsApi);

@@ -121,12 +121,12 @@ it('a will for a missing channel does not hold up later ones', async (at) => {
 });
 
 it('pongs, beats and renewals keep a lease, even if one is late', async (at) => {
-  const lease = { leaseMs: 3_000 };
-  await at.join('pongs', lease);
+  const lease = { leaseMs: 6_000 };
   const beats = await at.connect('/v1/ws', [], { autoPong: false });
-  await beats.begin({ op: 'join', group: at.group, ...lease });
-  await at.put('renews', lease);
-  for (const ms of [0, 600, 1_400, 600, 700]) {
+  await Promise.all([at.join('pongs', lease), at.put('renews', lease),
+    beats.begin({ op: 'join', group: at.group, ...lease })]);
+  // Together more than a lease. One is due after a third of it.
+  for (const ms of [0, 2_500, ...Array(8).fill(500)]) {
     await sleep(ms);
     beats.send({ op: 'beat' });
     has(await at.put('renews'), { status: 200 });

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
 
-import { startCluster } from './cluster.mjs';
+import { ledWithout, startCluster } from './cluster.mjs';
 import { inTime, startNode } from './fixture.mjs';
 import { ask, GoClient, pythonReply, subscribe, until } from './rancher_clients.mjs';
 
@@ -227,7 +227,7 @@ test("Rancher's clients work with one node", { concurrency: 4 }, async (t) => {
 });
 
 test("Rancher's clients work on any node, and through a failover", async (t) => {
-  const cluster = await startCluster(t);
+  const cluster = await startCluster(t, ['--shards', '3', '--election-timeout-ms', '800']);
   const all = await Promise.all(cluster.nodes.map(({ url }) => enter(url, '1a5')));
   const [leader] = all.splice(cluster.leader - 1, 1);
   const [a, b] = all;
@@ -240,6 +240,7 @@ test("Rancher's clients work on any node, and through a failover", async (t) => 
   await until(() => b.go.publish('news', { id: 'n' }).catch(() => false));
   await until(() => b.go.publish(job, { id: 'j' }).catch(() => false));
   await until(() => ['n', 'j'].every((id) => ids(client.events).includes(id)));
+  await ledWithout(b, cluster.leader);
   const late = await b.go.listen(t, ['a;handler=late']);
   assert.equal((await late.wait(1))[0].id, 'kept');
 });

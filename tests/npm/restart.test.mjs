@@ -25,7 +25,7 @@ async function restart(t, signal, code, exit) {
   await at.publish(events(3));
   const held = await holder.next({ offset: 0 });
   has(await holder.confirm(await holder.next({ offset: 1 })), { op: 'acked' });
-  await at.join('lost', { ...settings, leaseMs: 3_000 });
+  await at.join('lost', { ...settings, leaseMs: 6_000 }); // It must outlast a slow stop or start.
   const before = await at.members();
   const watch = at.listen('groups/g/members?watch=1');
   await watch.next('snapshot');

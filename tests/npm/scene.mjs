@@ -5,14 +5,13 @@
 // clients of sessions, groups and calls. All of them end with their test.
 
 import { once, setMaxListeners } from 'node:events';
-import { createServer } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import test from 'node:test';
 
 import { EventSource } from 'eventsource';
 import WebSocket from 'ws';
 
-import { bearer, inFolder, inTime, launch } from './fixture.mjs';
+import { bearer, inFolder, inTime, launch, patientServer } from './fixture.mjs';
 import { Inbox, has, range, until } from './inbox.mjs';
 
 export const event = (id, more) => (
@@ -139,8 +138,17 @@ export class Scene {
     };
   }
 
+  /** A stall can start an election in a cluster at any time. Clients then ask again. */
+  #meansElection(status) {
+    return this.node.isInCluster && status === 503;
+  }
+
+  #pastElections(ask) {
+    return until(ask, (x) => !this.#meansElection(x.status));
+  }
+
   async get(path) {
-    return has(await this.http('GET', path), { status: 200 }).body;
+    return has(await this.#pastElections(() => this.http('GET', path)), { status: 200 }).body;
   }
 
   /** Reads or deletes an object, such as `channels/c`. */
@@ -163,7 +171,11 @@ export class Scene {
   }
 
   async create(...object) {
-    return has(await this.post(...object), { status: 201 }).body;
+    let tries = 0;
+    const answer = await this.#pastElections(() => ++tries && this.post(...object));
+    if (tries > 1 && answer.status === 409) // An earlier try was carried out.
+      return this.get(this.pathOf(...object));
+    return has(answer, { status: 201 }).body;
   }
 
   patch(kind, name, fields) {
@@ -189,8 +201,8 @@ export class Scene {
   }
 
   async publish(batch, channel = 'c') {
-    has(await this.http('POST', `/${this.namespace}/${channel}`, batch,
-      { 'content-type': 'application/cloudevents-batch+json' }), { status: 202 });
+    has(await this.#pastElections(() => this.http('POST', `/${this.namespace}/${channel}`, batch,
+      { 'content-type': 'application/cloudevents-batch+json' })), { status: 202 });
   }
 
   /** Waits until the events of a channel fit the pattern. */
@@ -209,7 +221,7 @@ export class Scene {
   /** A new session with one stream, whose first message is its `first`. */
   async #stream(message) {
     const session = await this.connect();
-    session.first = await session.begin(message);
+    session.first = await this.#pastElections(() => session.begin(message));
     return session;
   }
 
@@ -248,8 +260,14 @@ export class Scene {
   listen(path, headers) {
     const inbox = new Inbox();
     inbox.source = new EventSource(this.url(path), {
-      fetch: (_, init) => fetch(this.url(path),
-        { ...init, headers: { ...bearer(this.token), ...headers, ...init.headers } }),
+      fetch: async (_, init) => {
+        const answer = await fetch(this.url(path),
+          { ...init, headers: { ...bearer(this.token), ...headers, ...init.headers } });
+        // It gives up for good after any status but 200, though not after an error.
+        if (this.#meansElection(answer.status))
+          throw new Error(await answer.text());
+        return answer;
+      },
     });
     this.t.after(() => inbox.source.close());
     for (const op of ['message', 'start', 'error', 'snapshot', 'join', 'update', 'leave']) {
@@ -262,7 +280,7 @@ export class Scene {
   /** An HTTP server that has joined the group. The test answers its requests. */
   async endpoint(member, more) {
     const inbox = new Inbox();
-    const server = createServer(async (request, response) => {
+    const server = patientServer(async (request, response) => {
       const bytes = await buffer(request).catch(() => undefined);
       const reply = (status, body, headers) => response
         .writeHead(status, { 'content-type': 'application/json', ...headers })

@@ -155,7 +155,7 @@ for (const [filter, wanted] of [
     const all = [...wanted, ...wanted.map((i) => i + 10)].map((i) => ({ id: String(i) }));
     has(pluck(await v1.take(all.length, 'event'), 'event'), all);
     has(await bare.take(all.length), all);
-    has(await source.take(all.length), all);
+    has(await source.take(all.length, 'message'), all);
     has(await at.get(path({ filter })), all);
   });
 }
