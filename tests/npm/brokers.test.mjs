@@ -47,7 +47,7 @@ it('a filter that fails does not match, and is counted', async (at) => {
   await at.send(event(0), event(1, { region: 'us' }), event(2), event(3, { region: 'eu' }));
   has(await sink.next(), { id: '3' });
   await at.shows('triggers/t', { eventd: { filterErrors: 2, delivered: 1 } });
-  has(await at.get('/metrics'),
+  await until(() => at.get('/metrics'),
     new RegExp(`filter_errors_total{subscription="${at.namespace}/triggers/t".*} 2`));
 });
 

@@ -67,6 +67,9 @@ it('a Broker gets at most 500 EventTypes', async (at) => {
   await create(at, 'Broker', 'b', {}, asks);
   const types = range(510, 1000).map(String);
   await send(at, types);
+  // Each one takes an fsync, so all together may take longer than one wait.
+  for (const hundreds of range(4, 1))
+    await listed(at, (all) => all.length >= 100 * hundreds);
   await listed(at, types.slice(0, 500));
   await create(at, 'Broker', 'other', {}, asks);
   await send(at, ['a'], 'other');

@@ -7,10 +7,12 @@ import assert from 'node:assert/strict';
 import { createHmac, randomUUID } from 'node:crypto';
 import { createRequire } from 'node:module';
 import test from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 
 import { freePort, startCluster } from './cluster.mjs';
-import { EventdNode, inTime, startNode } from './fixture.mjs';
+import { inCluster } from './elections.mjs';
+import { startNode } from './fixture.mjs';
+import { until } from './inbox.mjs';
+import { Scene } from './scene.mjs';
 import {
   create, createSecret, eventsOf, sink, startApi,
 } from './source_tools.mjs';
@@ -39,17 +41,19 @@ async function deliver(url, event, body, { id, signature, type } = {}) {
   return { status: answer.status, text: await answer.text() };
 }
 
+const specWith = (more) => ({
+  eventTypes: ['*'],
+  secretToken: { secretKeyRef: { name: 'github', key: 'secret' } },
+  sink,
+  ...more,
+});
+
 function createSource(node, name, spec) {
   return create(node, 'githubsources', {
     apiVersion: 'sources.knative.dev/v1alpha1',
     kind: 'GitHubSource',
     name,
-    spec: {
-      eventTypes: ['*'],
-      secretToken: { secretKeyRef: { name: 'github', key: 'secret' } },
-      sink,
-      ...spec,
-    },
+    spec: specWith(spec),
   });
 }
 
@@ -132,41 +136,39 @@ test('a webhook that nobody signed is refused', async (t) => {
 
 test('any node of a cluster takes webhooks, also after one died', async (t) => {
   const cluster = await startCluster(t);
-  const node = new EventdNode(cluster.url);
-  await node.createChannel('in');
-  await createSecret(node, 'github', { secret });
+  const scenes = cluster.nodes.map((node) => inCluster(new Scene(t, node)));
+  await scenes[0].createChannel('in');
+  await scenes[0].create('Secret', 'github', { stringData: { secret } });
   const names = ['a', 'b', 'c', 'd', 'e', 'f']; // Some run on each node.
-  for (const name of names) {
-    const source = await createSource(node, name, { ownerAndRepository: name });
-    await source.becomes('Ready', 'True');
-  }
+  for (const name of names)
+    await scenes[0].create('GitHubSource', name, { spec: specWith({ ownerAndRepository: name }) });
+  // A node answers 404 until it has heard of the source.
+  const isReady = ({ status }) =>
+    status.conditions.some((x) => x.type === 'Ready' && x.status === 'True');
+  for (const at of scenes)
+    await until(() => at.get(at.pathOf('GitHubSource')), { items: names.map(() => isReady) });
   const ids = [];
   const deliverTo = async (url) => {
     for (const name of names) {
       const id = randomUUID();
       ids.push(id);
-      const isTaken = async () => {
+      await until(async () => {
         const answer = await deliver(`${url}/npm/githubsources/${name}`, 'push',
           '{}', { id }).catch((why) => ({ status: 0, text: `${why}` }));
         // Anything else would not be over soon.
         assert.ok([0, 202, 503, 504].includes(answer.status),
           `${answer.status} ${answer.text}`);
-        return answer.status === 202;
-      };
-      const taken = async () => {
-        while (!await isTaken())
-          await sleep(100);
-      };
-      await inTime(taken(), `a webhook of ${name} at ${url}`);
+        return { name, url, ...answer };
+      }, { status: 202 });
     }
   };
   for (const { url } of cluster.nodes)
     await deliverTo(url);
   await cluster.killLeader();
-  for (const { url, child } of cluster.nodes)
-    if (child.exitCode === null && child.signalCode === null)
-      await deliverTo(url);
-  const events = await eventsOf(node, ids.length);
+  const living = scenes.filter(({ node }) => !node.child.killed);
+  for (const { node } of living)
+    await deliverTo(node.url);
+  const events = await living[0].holds('in', (all) => all.length >= ids.length);
   assert.deepEqual(events.map((x) => x.id).sort(), ids.sort());
 });
 
@@ -217,11 +219,7 @@ test('a webhook is created and removed with its source', async (t) => {
   await source.remove();
   const isRemoved = ({ method, path }) =>
     method === 'DELETE' && path === '/api/v3/repos/octo/hello/hooks/12';
-  const removed = async () => {
-    while (!github.calls.some(isRemoved))
-      await sleep(50);
-  };
-  await inTime(removed(), 'the removal of the webhook');
+  await until(() => github.calls, (calls) => calls.some(isRemoved));
 });
 
 test('a source says why it has no webhook', async (t) => {

@@ -13,7 +13,8 @@ import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { freePort } from './cluster.mjs';
-import { inTime, startNode } from './fixture.mjs';
+import { startNode } from './fixture.mjs';
+import { has, until } from './inbox.mjs';
 import {
   create, createSecret, eventsOf, sink, startApi,
 } from './source_tools.mjs';
@@ -121,29 +122,23 @@ test('a message that comes again is stored once', async (t) => {
   await createKey(node, google.url);
   const source = await createSource(node, google.url,
     { gcpCredsSecret: { name: 'google-cloud-key', key: 'key.json' } });
-  const acknowledged = async () => {
-    while (waiting.size > 0)
-      await sleep(50);
-  };
-  await inTime(acknowledged(), 'the acknowledgement of all messages');
+  await until(() => waiting.size, 0);
   const events = await eventsOf(node, 25);
   assert.deepEqual(inOrder(events.map((x) => x.id - 1)), [...Array(25).keys()]);
   assert.ok(lostAnswers < 0);
   assert.equal(Buffer.from(events[0].data.Data, 'base64').toString(),
     `order ${events[0].id}`);
   await source.remove();
-  const removed = async () => {
-    while (!isRemoved)
-      await sleep(50);
-  };
-  await inTime(removed(), 'the removal of the subscription');
+  await until(() => isRemoved);
 });
 
 /** Starts the emulator, and answers how to call it. */
 async function startEmulator(t) {
   const port = await freePort();
+  // For so short a run, Java's optimizing compiler is only a cost.
+  const env = { ...process.env, JAVA_OPTS: '-XX:TieredStopAtLevel=1' };
   const child = spawn(emulator, ['--host=127.0.0.1', `--port=${port}`],
-    { stdio: 'ignore', detached: true });
+    { stdio: 'ignore', detached: true, env });
   const ended = once(child, 'exit');
   t.after(async () => {
     process.kill(-child.pid); // Its Java, too.
@@ -158,14 +153,8 @@ async function startEmulator(t) {
     });
     return { status: answer.status, body: await answer.json() };
   };
-  const works = async () => {
-    for (;; await sleep(200)) {
-      const answer = await call('PUT', 'topics/orders').catch(() => undefined);
-      if (answer?.status === 200)
-        return;
-    }
-  };
-  await inTime(works(), 'the start of the emulator');
+  await until(() => call('GET', 'topics').catch((why) => why), { status: 200 });
+  has(await call('PUT', 'topics/orders'), { status: 200 });
   return { url, call };
 }
 
@@ -196,9 +185,5 @@ test('messages of the emulator become events', async (t) => {
   assert.deepEqual(inOrder(events.map((x) => Number(x.data.Attributes.shop))),
     [...Array(20).keys()]);
   await source.remove();
-  const removed = async () => {
-    while ((await subscriptions()).length > 0)
-      await sleep(50);
-  };
-  await inTime(removed(), 'the removal of the subscription');
+  await until(subscriptions, []);
 });

@@ -11,6 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import tls from 'node:tls';
 
 import { startCluster } from './cluster.mjs';
+import { despiteElections } from './elections.mjs';
 import { bearer, inFolder, inTime, launch } from './fixture.mjs';
 import { fits, has, until } from './inbox.mjs';
 import { Scene, launchAlone, onOneNode } from './scene.mjs';
@@ -46,6 +47,7 @@ export function replaceFile(file, text, mode = 0o600) {
  */
 export async function launchChecking(t, flags) {
   const node = await launch(t, flags);
+  node.hasPeers = flags.includes('--peers');
   node.file = (name) => join(node.dir, 'access', name);
   node.audit = (name = 'refusals') => {
     const file = join(node.dir, 'audit', `${name}.log`);
@@ -119,6 +121,11 @@ export class User extends Scene {
 
   on(node) {
     return new User(this.t, node, this.namespace, this.token);
+  }
+
+  http(...request) {
+    const send = () => super.http(...request);
+    return this.node.hasPeers ? despiteElections(send) : send();
   }
 
   /**

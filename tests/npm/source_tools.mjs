@@ -5,9 +5,9 @@
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { buffer } from 'node:stream/consumers';
 
-import { inTime } from './fixture.mjs';
+import { until } from './inbox.mjs';
 
 /** The sink of all sources here: a channel of the namespace `npm`. */
 export const sink = {
@@ -25,19 +25,10 @@ class Source {
     return answer.json();
   }
 
-  /** The object, once the condition `type` has this status. */
-  async becomes(type, status) {
-    let seen;
-    const look = async () => {
-      for (;; await sleep(50)) {
-        seen = (await this.get()).status?.conditions ?? [];
-        if (seen.some((x) => x.type === type && x.status === status))
-          return seen.find((x) => x.type === type);
-      }
-    };
-    return inTime(look(), `${type}=${status} of ${this.url}`).catch((why) => {
-      throw new Error(`${why.message}: ${JSON.stringify(seen)}`);
-    });
+  /** The condition `type`, once it has this status. */
+  becomes(type, status) {
+    return until(async () =>
+      (await this.get()).status?.conditions?.find((x) => x.type === type), { type, status });
   }
 
   async remove() {
@@ -73,21 +64,12 @@ export function createSecret(node, name, stringData) {
 }
 
 /** The events of the channel, once there are `n`. */
-export async function eventsOf(node, n) {
-  let events = [];
-  const look = async () => {
-    for (;; await sleep(50)) {
-      const answer = await node.read('npm/in', 'application/x-ndjson',
-        '?limit=1000');
-      const lines = (await answer.text()).split('\n').filter(Boolean);
-      events = lines.map((x) => JSON.parse(x));
-      if (events.length >= n)
-        return events;
-    }
-  };
-  return inTime(look(), `event ${n}`).catch((why) => {
-    throw new Error(`${why.message}: there are ${events.length}`);
-  });
+export function eventsOf(node, n) {
+  return until(async () => {
+    const answer = await node.read('npm/in', 'application/x-ndjson',
+      '?limit=1000');
+    return (await answer.text()).split('\n').filter(Boolean).map((x) => JSON.parse(x));
+  }, (events) => events.length >= n);
 }
 
 /**
@@ -97,14 +79,14 @@ export async function eventsOf(node, n) {
 export async function startApi(t, answer) {
   const api = { calls: [] };
   const server = createServer(async (request, response) => {
-    const chunks = [];
-    for await (const chunk of request)
-      chunks.push(chunk);
+    const bytes = await buffer(request).catch(() => undefined);
+    if (!bytes)
+      return; // The source has ended in the middle of its request.
     const call = {
       method: request.method,
       path: request.url,
       headers: request.headers,
-      text: Buffer.concat(chunks).toString(),
+      text: String(bytes),
     };
     api.calls.push(call);
     const { status = 200, body } = await answer(call);

@@ -269,7 +269,10 @@ test('an issuer needs a trusted certificate, and its keys outlast its absence', 
   for (const [verified, answer] of [[true, accepted], [false, refused], ['false', refused]])
     has(await whois({ email_verified: verified }), answer);
   Object.assign(issuer, { status: 503, asked: [], keys: [] });
-  has(await whois({}, { kid: 'unknown' }), refused);
-  await until(() => issuer.asked.length);
+  // If the first token came before the keys, eventd does not look again for 30 s.
+  await until(async () => {
+    has(await whois({}, { kid: 'unknown' }), refused);
+    return issuer.asked.length;
+  });
   has([await whois(), await whois({}, {}, untrusted), untrusted.asked], [accepted, refused, []]);
 });

@@ -6,12 +6,13 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
 
 import { binDir, inFolder, inTime, launch, startSink } from './fixture.mjs';
+import { replaceFile } from './secured.mjs';
 
 const secret = 'never-show-this-secret';
 const rbac = 'rbac.authorization.k8s.io';
@@ -47,7 +48,7 @@ const manifests = [
 
 /** Starts a node. Commands run in its folder, with KUBECONFIG=admin. */
 async function stage(t, dir) {
-  const write = (name, bytes) => writeFileSync(join(dir, name), bytes, { mode: 0o600 });
+  const write = (name, bytes) => replaceFile(join(dir, name), bytes);
   const admit = (users) => write('tokens', users.map((x) => `${secret}-${x},${x}\n`).join(''));
   admit(Object.keys(rights));
   for (const user of [...Object.keys(rights), 'stranger'])

@@ -7,6 +7,7 @@ import test from 'node:test';
 
 import { BrokerScene, brokerRef, ofType, withBrokers, withIds } from './broker_scene.mjs';
 import { startCluster } from './cluster.mjs';
+import { inCluster } from './elections.mjs';
 import { has, range, until } from './inbox.mjs';
 import { channelRef, event, launchAlone } from './scene.mjs';
 
@@ -107,12 +108,12 @@ test('a new filter holds on all nodes once its change is answered', async (t) =>
   const { nodes } = await startCluster(t,
     ['--shards', '3', '--log-level', 'error', '--election-timeout-ms', '2000']);
   await Promise.all(range(3).map(async (n) => {
-    const at = new BrokerScene(t, nodes[0], `n${n}`);
+    const at = inCluster(new BrokerScene(t, nodes[0], `n${n}`));
     await until(() => at.get('/v1/cluster'), { shards: range(3, 1).map((leader) => ({ leader })) });
     await at.broker();
     const sink = await at.trigger('t', ofType('none'));
     for (const id of ['a', 'b', 'c', 'd']) {
-      await at.change('triggers/t', { spec: ofType(id) });
+      has(await at.change('triggers/t', { spec: ofType(id) }), { status: 200 });
       await at.send(event(id, { type: id }));
       await sink.next({ id });
     }
@@ -146,9 +147,10 @@ test('a Trigger goes on after a crash', async (t) => {
 });
 
 test('a Trigger goes on when its leader is lost', async (t) => {
+  // No stall may cause an election: a new leader counts `filterErrors` from 0.
   const cluster = await startCluster(t,
-    ['--shards', '1', '--election-timeout-ms', '800', '--log-level', 'error']);
-  const at = new BrokerScene(t, cluster.nodes[1]);
+    ['--shards', '1', '--election-timeout-ms', '4000', '--log-level', 'error']);
+  const at = inCluster(new BrokerScene(t, cluster.nodes[1]));
   await until(() => at.get('/v1/cluster'), { shards: [{ leader: 1 }] }); // There it stays.
   await survives(at, () => cluster.nodes[0].child.kill('SIGKILL'));
 });
