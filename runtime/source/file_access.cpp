@@ -8,8 +8,10 @@
 #include <cerrno>
 #include <climits>
 #include <filesystem>
+#include <map>
 #include <string_view>
 #include <system_error>
+#include <utility>
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -25,6 +27,9 @@ namespace {
 /// What one step of a digest reads at most.
 constexpr uint64_t digest_step_bytes = uint64_t{16} << 20;
 constexpr size_t digest_block_bytes = size_t{256} << 10;
+
+/// In a folder that never stops changing, the last of these counts.
+constexpr int scans_max = 5;
 
 constexpr unsigned wanted_facts = STATX_BASIC_STATS | STATX_BTIME;
 
@@ -66,6 +71,57 @@ actors::folder_entry entry_of(std::string name, const struct statx& x) {
 bool look_at(int fd, struct statx& to) {
   return ::statx(fd, "", AT_EMPTY_PATH, wanted_facts, &to) == 0;
 }
+
+/// A log that is rotated during a scan may be found under neither name, and
+/// would lose its position. So a scan counts once the next finds nothing new.
+struct folder_scan {
+  const file_rules& rules;
+  DIR* names;
+  const std::string& path;
+  std::map<std::pair<std::string, ino_t>, actors::folder_entry> files = {};
+  bool is_confirmed = false;
+
+  /// Reads all names, and looks only at the files that are new.
+  result<void> run() {
+    auto before = std::exchange(files, {});
+    is_confirmed = true;
+    ::rewinddir(names);
+    for (errno = 0; const auto* x = ::readdir(names); errno = 0) {
+      std::string name{static_cast<const char*>(x->d_name)};
+      if (auto known = before.extract({name, x->d_ino}))
+        files.insert(std::move(known));
+      else
+        add(name, *x);
+      if (files.size() > actors::folder_files_max)
+        return failure{ec::overloaded,
+                       "'" + path + "' has more than "
+                         + std::to_string(actors::folder_files_max)
+                         + " files: move those away that are done"};
+    }
+    if (errno != 0)
+      return system_failure(errno, path);
+    is_confirmed = is_confirmed && before.empty();
+    return {};
+  }
+
+  void add(const std::string& name, const dirent& x) {
+    struct statx facts {};
+    auto is_known = false;
+    if (x.d_type == DT_LNK) {
+      auto target = rules.find(path + '/' + name);
+      is_known = target && look_at(target->fd(), facts);
+    } else if (x.d_type == DT_REG || x.d_type == DT_UNKNOWN) {
+      is_known = ::statx(::dirfd(names), name.c_str(), AT_SYMLINK_NOFOLLOW,
+                         wanted_facts, &facts)
+                 == 0;
+      is_confirmed = is_confirmed && is_known;
+    }
+    if (is_known && S_ISREG(facts.stx_mode)) {
+      files[{name, x.d_ino}] = entry_of(name, facts);
+      is_confirmed = false;
+    }
+  }
+};
 
 } // namespace
 
@@ -121,32 +177,13 @@ result<actors::folder_listing> list(const file_rules& rules,
     ::fdopendir(::fcntl(folder.fd(), F_DUPFD_CLOEXEC, 0)), &::closedir};
   if (!names)
     return system_failure(errno, path);
+  folder_scan scan{rules, names.get(), path};
+  for (int i = 0; i < scans_max && !scan.is_confirmed; ++i)
+    if (auto ok = scan.run(); !ok)
+      return ok.error();
   actors::folder_listing made;
-  errno = 0;
-  while (const auto* x = ::readdir(names.get())) {
-    std::string name{static_cast<const char*>(x->d_name)};
-    struct statx facts {};
-    auto is_known = false;
-    if (x->d_type == DT_LNK) {
-      auto target = rules.find(path + '/' + name);
-      is_known = target && look_at(target->fd(), facts);
-    } else if (x->d_type == DT_REG || x->d_type == DT_UNKNOWN) {
-      is_known = ::statx(folder.fd(), name.c_str(), AT_SYMLINK_NOFOLLOW,
-                         wanted_facts, &facts)
-                 == 0;
-    }
-    if (is_known && S_ISREG(facts.stx_mode))
-      made.files.push_back(entry_of(std::move(name), facts));
-    if (made.files.size() > actors::folder_files_max)
-      return failure{ec::overloaded,
-                     "'" + path + "' has more than "
-                       + std::to_string(actors::folder_files_max)
-                       + " files: move those away that are done"};
-    errno = 0;
-  }
-  if (errno != 0)
-    return system_failure(errno, path);
-  std::ranges::sort(made.files, {}, &actors::folder_entry::name);
+  for (auto& [key, file] : scan.files)
+    made.files.push_back(std::move(file));
   return made;
 }
 

@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <memory>
 #include <string>
 
@@ -85,6 +86,22 @@ TEST_CASE("only regular files of allowed folders are listed",
   CHECK(names_in(x.rules, x.temp / "allowed/missing") == "not_found");
   CHECK(names_in(x.rules, x.in + "/a") == "not_found");
   CHECK(names_in({}, x.in) == "invalid_request");
+}
+
+TEST_CASE("a file that is renamed while its folder is listed is in the list",
+          "[runtime][files]") {
+  tree x;
+  for (int i = 0; i < 200; ++i)
+    write_file(x.in + '/' + std::to_string(i), "");
+  auto log = [&](int i) { return x.in + "/log." + std::to_string(i); };
+  write_file(log(0), "");
+  for (int i = 0; i < 200; ++i) {
+    auto rotation = std::async(std::launch::async, [&] {
+      ::usleep(i);
+      fs::rename(log(i), log(i + 1));
+    });
+    REQUIRE(names_in(x.rules, x.in).find("log.") != std::string::npos);
+  }
 }
 
 TEST_CASE("eventd's own data is never read", "[runtime][files]") {
