@@ -288,6 +288,8 @@ private:
   bool stopping_ = false;
   bool failed_ = false; ///< The actor is about to end.
   std::map<std::string, storage::put_cursors::row> cursors_; ///< Not proposed.
+  /// Proposed and not applied yet, the newest first.
+  std::deque<std::shared_ptr<storage::put_cursors>> cursors_under_way_;
   std::vector<caf::typed_response_promise<caf::unit_t>> cursor_promises_;
   bool cursor_timer_ = false;
   int64_t timer_ms_ = 0;     ///< When the armed timer fires; 0: none.

@@ -4,6 +4,7 @@
 #include "actors/replica/replica.hpp"
 
 #include <chrono>
+#include <utility>
 
 #include "storage/model/limits.hpp"
 
@@ -17,6 +18,10 @@ using std::chrono::milliseconds;
 std::string replica_state::cursor_of(const std::string& uid) const {
   if (auto waiting = cursors_.find(uid); waiting != cursors_.end())
     return waiting->second.cursor;
+  for (const auto& entry : cursors_under_way_)
+    for (const auto& row : entry->rows)
+      if (row.subscription_uid == uid)
+        return row.cursor;
   return state_.cursor_of(uid);
 }
 
@@ -67,22 +72,26 @@ void replica_state::flush_cursors() {
   size_t bytes = 0;
   auto send = [&] {
     ++*waiting;
+    auto entry
+      = std::make_shared<storage::put_cursors>(std::exchange(command, {}));
+    cursors_under_way_.push_front(entry);
     self_
       ->request(shard_actor{self_}, caf::infinite, atom::propose_v,
                 shared_bytes{std::make_shared<const std::string>(
-                  storage::encode(command))})
+                  storage::encode(*entry))})
       .then(
-        [waiting, promises](const proposed&) {
+        [this, entry, waiting, promises](const proposed&) {
+          std::erase(cursors_under_way_, entry);
           if (--*waiting == 0)
             for (auto& x : *promises)
               x.deliver(caf::unit);
         },
-        [promises](const caf::error& why) {
+        [this, entry, promises](const caf::error& why) {
+          std::erase(cursors_under_way_, entry);
           for (auto& x : *promises)
             x.deliver(why);
           promises->clear();
         });
-    command.rows.clear();
     bytes = 0;
   };
   for (auto& [uid, row] : rows) {

@@ -285,6 +285,7 @@ void replica_state::step_down() {
   for (auto& x : std::exchange(promotions_, {}))
     x.promise.deliver(why);
   cursors_.clear();
+  cursors_under_way_.clear();
   for (auto& x : std::exchange(cursor_promises_, {}))
     x.deliver(why);
 }

@@ -208,6 +208,17 @@ TEST_CASE_METHOD(replica_world, "an urgent cursor is written at once",
   CHECK(patient.code() == ec::none);
 }
 
+TEST_CASE_METHOD(replica_world, "a cursor can be read while it is written",
+                 "[actors][replica][cursor]") {
+  hold_writes();
+  for (const auto* text : {"1", "2"}) {
+    commit("a", text, true);
+    CHECK(cursor_of("a") == text);
+  }
+  release_writes();
+  CHECK(cursor_of("a") == "2");
+}
+
 TEST_CASE_METHOD(replica_world,
                  "a cursor survives a restart once it is answered",
                  "[actors][replica][cursor]") {
