@@ -237,9 +237,8 @@ void object_keeper::run_log(const std::string& key, next_step then) {
           alive<const caf::error&>([then](const caf::error&) { then(); }));
 }
 
-/// A changed subscription stays Ready. So the change is answered only when the
-/// node that runs it knows of it: else the next event could meet the old
-/// filter.
+/// A changed subscription stays Ready. So the change is answered only when its
+/// actor knows of it: else the next event could meet the old filter.
 void object_keeper::await_runner(const std::string& key, next_step then) {
   const auto* row = core_.table.find_live(key);
   if (!row)
@@ -250,19 +249,54 @@ void object_keeper::await_runner(const std::string& key, next_step then) {
   const auto* log = manifest ? core_.table.find_log(
                       row->object->namespace_name(), manifest->spec.channel)
                              : nullptr;
+  if (!log || log->info.shard.value >= core_.supervisors.size())
+    return then();
+  auto trail = alive<raft_index>([this, then, shard = log->info.shard,
+                                  name = manifest->spec.namespace_name + '/'
+                                         + manifest->spec.name](raft_index) {
+    trail_change(shard, name, then);
+  });
   const auto& w = core_.wiring;
   call_address to;
-  to.node = log && w.forwarding.link ? w.map->owner(log->info.shard) : 0;
+  to.node = w.forwarding.link ? w.map->owner(log->info.shard) : 0;
   to.kind = call_target::controller;
   to.repeatable = true;
-  if (to.node == 0 || to.node == w.map->self()
-      || w.members.version_of(to.node) < filters_protocol)
+  if (to.node == 0 || to.node == w.map->self())
+    return trail({});
+  if (w.members.version_of(to.node) < filters_protocol)
     return then();
   core_.self
     ->request(w.forwarding.link, report_patience, atom::call_v, to,
               caf::make_message(atom::confirm_v))
-    .then(alive<raft_index>([then](raft_index) { then(); }),
+    .then(trail,
           alive<const caf::error&>([then](const caf::error&) { then(); }));
+}
+
+/// A change passes SUPERVISOR on its way to SUBSCRIPTION. Each of them answers
+/// a question only after it has handled the change.
+void object_keeper::trail_change(shard_id shard, const std::string& name,
+                                 next_step then) {
+  auto give_up
+    = alive<const caf::error&>([then](const caf::error&) { then(); });
+  auto ask = alive<const subscription_actor&>(
+    [this, then, give_up](const subscription_actor& x) {
+      core_.self->request(x, report_patience, atom::status_v)
+        .then(alive<const subscription_status&>(
+                [then](const subscription_status&) { then(); }),
+              give_up);
+    });
+  // A handle from another node is empty; CONTROLLER has one that forwards.
+  auto find = alive<const subscription_actor&>(
+    [this, name, ask, give_up](const subscription_actor&) {
+      core_.self
+        ->request(controller_actor{core_.self}, report_patience, atom::lookup_v,
+                  name)
+        .then(ask, give_up);
+    });
+  core_.self
+    ->request(core_.supervisors[shard.value], report_patience, atom::lookup_v,
+              name)
+    .then(find, give_up);
 }
 
 /// Tells a SUBSCRIPTION its spec again, which ends a pause of its own.

@@ -99,6 +99,7 @@ private:
   void open_log(const std::string& key, const log_part& log, next_step then);
   void run_log(const std::string& key, next_step then);
   void await_runner(const std::string& key, next_step then);
+  void trail_change(shard_id shard, const std::string& name, next_step then);
   void settle(const std::string& key, next_step then);
   void follow_again(const std::string& key);
   void fail(const std::string& key, const failure& why);
