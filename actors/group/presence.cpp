@@ -116,8 +116,10 @@ void presence::answer_member(group_member x, group_reply reply) {
     answer.mark = stored_.mark;
     answer.members = {*member};
     reply(std::move(answer));
-    if (const auto* newest = find(x))
+    if (const auto* newest = find(x)) {
+      extend(*newest); // It could not renew while it waited for the disk.
       on_heard(*newest);
+    }
   });
 }
 
@@ -304,7 +306,7 @@ void presence::tick() {
   std::vector<std::string> expired;
   for (const auto& x : wanted_.members) {
     auto end_ms = lease_ends_.at(x.id);
-    if (end_ms + stall_ms < now)
+    if (end_ms + stall_ms < now || (end_ms <= now && !stored_.find(x.id)))
       extend(x);
     else if (world_.is_due(end_ms, now))
       expired.push_back(x.id);

@@ -40,6 +40,19 @@ TEST_CASE_METHOD(
   CHECK(ask(of("a", group_verb::renew))->value().reason == "lease-expired");
 }
 
+TEST_CASE_METHOD(group_stage, "a slow disk takes nothing of a new lease",
+                 "[group]") {
+  ask(of("a", group_verb::join), false);
+  now = 6'000;
+  core->tick();
+  now = 9'000;
+  sync();
+  pass(5'999);
+  CHECK(size() == 1);
+  pass(1);
+  CHECK(size() == 0);
+}
+
 TEST_CASE_METHOD(group_stage,
                  "a will outlives a failover until it is published",
                  "[group]") {
