@@ -32,8 +32,18 @@ task<result<std::string>> ask_sources(http_session& session,
     if (kind->role != actors::kind_role::source || kind->plural != plural)
       continue;
     auto key = kind->key(asked.namespace_name, asked.name);
-    answer = co_await find_owner<std::string>(
-      [&] { return ask_source(session.worker(), key, request); });
+    auto& worker = session.worker();
+    auto ask = [&] { return ask_source(worker, key, request); };
+    answer = co_await find_owner<std::string>(ask);
+    if (answer || answer.error() != ec::not_found)
+      break;
+    // This node may lag, and GitHub does not send a webhook a second time.
+    actors::object_query what{kind, std::string{asked.namespace_name},
+                              std::string{asked.name}};
+    auto fresh = co_await worker.asks().ask(worker.shared().wiring.store,
+                                            actors::atom::find_v, what);
+    if (fresh && !fresh->objects.empty())
+      answer = co_await find_owner<std::string>(ask);
     if (answer || answer.error() != ec::not_found)
       break;
   }
