@@ -3,6 +3,7 @@
 
 #include "runtime/access/key_files.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 
@@ -79,8 +80,11 @@ result<std::string> read_setting_file(const std::string& path) {
     return bad_file(path, "cannot be read: " + problem.message());
   if (size > setting_file_bytes_max)
     return bad_file(path, "is larger than 4 MiB");
-  std::string bytes(size, '\0');
-  if (!std::ifstream{path, std::ios::binary}.read(bytes.data(), size))
+  // Another file may have taken its name meanwhile.
+  std::ifstream in{path, std::ios::binary | std::ios::ate};
+  std::string bytes(std::clamp<int64_t>(in.tellg(), 0, setting_file_bytes_max),
+                    '\0');
+  if (!in.seekg(0).read(bytes.data(), bytes.size()))
     return bad_file(path, "cannot be read by the user of eventd");
   std::string memory;
   if (auto text = decoded(bytes, memory))
