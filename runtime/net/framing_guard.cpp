@@ -110,16 +110,6 @@ struct seen {
   bool fetch_mode = false;
 };
 
-/// Notes the fields by which a browser can be told from a program.
-void take_browser_sign(std::string_view name, std::string_view value, seen& met,
-                       framing& out) {
-  if (iequals(name, "origin") || iequals(name, "sec-fetch-site")
-      || (iequals(name, "user-agent") && value.starts_with("Mozilla/")))
-    out.from_browser = true;
-  met.language = met.language || iequals(name, "accept-language");
-  met.fetch_mode = met.fetch_mode || iequals(name, "sec-fetch-mode");
-}
-
 result<void> take_field(const request_header& header, std::string_view name,
                         std::string_view value, seen& met, framing& out) {
   // The length of the name decides first: most fields are none of these.
@@ -257,7 +247,6 @@ result<framing> framing_guard(const request_header& header,
     if (!is_safe_value(field.value))
       return refuse("a header field holds a control character",
                     std::string{field.name});
-    take_browser_sign(field.name, field.value, met, out);
     if (auto ok = take_field(header, field.name, field.value, met, out); !ok)
       return ok.error();
     take_browser_field(field.name, field.value, met, out);
