@@ -689,11 +689,16 @@ target_link_libraries(print_ticks PRIVATE eventd_rules eventd::actors)
 
 # Real clients. Without a network they cannot be installed, and are skipped.
 # COST starts these long tests first, so that they do not run alone at the end.
-foreach(clients npm kubectl)
-  add_test(NAME ${clients}
-    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${clients}/run)
-  set_tests_properties(${clients} PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77
+function(eventd_client_test name)
+  add_test(NAME ${name} COMMAND ${ARGN})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77
     COST 100 ENVIRONMENT "EVENTD_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+endfunction()
+eventd_client_test(kubectl ${CMAKE_CURRENT_SOURCE_DIR}/kubectl/run)
+file(GLOB npm_tests CONFIGURE_DEPENDS npm/*.test.mjs)
+foreach(file IN LISTS npm_tests)
+  cmake_path(GET file STEM topic)
+  eventd_client_test(npm/${topic} ${CMAKE_CURRENT_SOURCE_DIR}/npm/run ${file})
 endforeach()
 
 # The programs run from where they are installed.

@@ -4,8 +4,8 @@
 // A namespace with the Broker `b`, its Triggers and their subscribers.
 
 import { once } from 'node:events';
-import { createServer } from 'node:http';
 
+import { patientServer } from './fixture.mjs';
 import { Inbox, has, until } from './inbox.mjs';
 import { Scene, onOneNode } from './scene.mjs';
 
@@ -73,7 +73,7 @@ export class BrokerScene extends Scene {
   /** Keeps the attributes of each event. `answer` returns a status or a reply. */
   async sink(answer = () => 204) {
     const inbox = new Inbox();
-    const server = createServer((request, response) => {
+    const server = patientServer((request, response) => {
       const got = Object.fromEntries(Object.entries(request.resume().headers)
         .map(([name, x]) => [name.replace(/^ce-/, ''), x]));
       inbox.add(got);

@@ -13,6 +13,9 @@ import { until } from './inbox.mjs';
 
 const nodeIds = [1, 2, 3];
 
+// Few shards settle soon, and a short stall starts no election.
+const usualFlags = [['--shards', '3'], ['--election-timeout-ms', '800']];
+
 // Below the ports that the system hands out, and those of the C++ tests.
 let nextPort = randomInt(11_000, 19_000);
 
@@ -57,6 +60,7 @@ export async function startCluster(t, flags = [], start = launch) {
       '--node-id', String(id),
       '--cluster-listen', links[i],
       '--peers', peers,
+      ...usualFlags.filter(([name]) => !flags.includes(name)).flat(),
       ...flags,
     ]))));
   for (const node of nodes)

@@ -19,7 +19,7 @@ const keys = 5;
 async function arrange(t, names) {
   const count = names.length === 2 ? 1 : 3;
   const { nodes } = await startCluster(t,
-    ['--shards', String(count), '--election-timeout-ms', '800', '--log-level', 'error']);
+    ['--shards', String(count), '--log-level', 'error']);
   const at = new Scene(t, nodes[0]);
   const leaders = pluck((await settled(at.node)).shards, 'leader');
   const leader = {};

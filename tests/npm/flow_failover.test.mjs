@@ -6,7 +6,6 @@
 import test from 'node:test';
 
 import { startCluster } from './cluster.mjs';
-import { inCluster } from './elections.mjs';
 import { arrive, create, list, names, ready, startSteps, to, tryCreate } from './flow_tools.mjs';
 import { has, range, until } from './inbox.mjs';
 import { Scene, event, events, launchAlone } from './scene.mjs';
@@ -53,10 +52,8 @@ test('flows and EventTypes go on after a crash', async (t) => {
 });
 
 test('flows and EventTypes go on under a new leader', async (t) => {
-  const cluster = await startCluster(t, ['--shards', '3', '--log-level', 'error']);
-  const at = inCluster(new Scene(t, cluster.nodes[1]));
-  // Each shard has its preferred leader, so none is about to move.
-  await until(() => at.get('/v1/cluster'), { shards: range(3, 1).map((leader) => ({ leader })) });
+  const cluster = await startCluster(t, ['--log-level', 'error']);
+  const at = new Scene(t, cluster.nodes[1]);
   await survive(at, async () => {
     cluster.nodes[0].child.kill('SIGKILL');
     await cluster.nodes[0].ended;

@@ -4,8 +4,8 @@
 // Knative's objects in the namespace of a Scene, and services that reply.
 
 import { once } from 'node:events';
-import { createServer } from 'node:http';
 
+import { patientServer } from './fixture.mjs';
 import { Inbox, has, until } from './inbox.mjs';
 
 const apiOf = (kind) => ({
@@ -51,7 +51,7 @@ export async function ready(at, kind, name, pattern = { status: 'True' }) {
 export async function startSteps(t) {
   const steps = new Inbox();
   steps.statusOf = () => 200;
-  const server = createServer((request, response) => {
+  const server = patientServer((request, response) => {
     const { 'ce-id': id, 'ce-type': type } = request.headers;
     const letter = request.url.slice(1);
     const status = steps.statusOf({ letter, id });

@@ -9,7 +9,6 @@ import { createRequire } from 'node:module';
 import test from 'node:test';
 
 import { freePort, startCluster } from './cluster.mjs';
-import { inCluster } from './elections.mjs';
 import { startNode } from './fixture.mjs';
 import { until } from './inbox.mjs';
 import { Scene } from './scene.mjs';
@@ -136,17 +135,16 @@ test('a webhook that nobody signed is refused', async (t) => {
 
 test('any node of a cluster takes webhooks, also after one died', async (t) => {
   const cluster = await startCluster(t);
-  const scenes = cluster.nodes.map((node) => inCluster(new Scene(t, node)));
+  const scenes = cluster.nodes.map((node) => new Scene(t, node));
   await scenes[0].createChannel('in');
   await scenes[0].create('Secret', 'github', { stringData: { secret } });
   const names = ['a', 'b', 'c', 'd', 'e', 'f']; // Some run on each node.
   for (const name of names)
     await scenes[0].create('GitHubSource', name, { spec: specWith({ ownerAndRepository: name }) });
-  // A node answers 404 until it has heard of the source.
   const isReady = ({ status }) =>
     status.conditions.some((x) => x.type === 'Ready' && x.status === 'True');
-  for (const at of scenes)
-    await until(() => at.get(at.pathOf('GitHubSource')), { items: names.map(() => isReady) });
+  await until(() => scenes[0].get(scenes[0].pathOf('GitHubSource')),
+    { items: names.map(() => isReady) });
   const ids = [];
   const deliverTo = async (url) => {
     for (const name of names) {

@@ -227,7 +227,7 @@ test("Rancher's clients work with one node", { concurrency: 4 }, async (t) => {
 });
 
 test("Rancher's clients work on any node, and through a failover", async (t) => {
-  const cluster = await startCluster(t, ['--shards', '3', '--election-timeout-ms', '800']);
+  const cluster = await startCluster(t);
   const all = await Promise.all(cluster.nodes.map(({ url }) => enter(url, '1a5')));
   const [leader] = all.splice(cluster.leader - 1, 1);
   const [a, b] = all;

@@ -126,7 +126,16 @@ export class Scene {
     return new URL(path, `${this.node.url}/v1/namespaces/${this.namespace}/`).href;
   }
 
-  async http(method, path, body, headers, signal) {
+  async http(method, path, ...more) {
+    let tries = 0;
+    const send = () => ++tries && this.#httpOnce(method, path, ...more);
+    // For a call, 503 also means that nobody is there.
+    const answer = await (/\/call/.test(path) ? send() : this.#pastElections(send));
+    const wasCreated = tries > 1 && method === 'POST' && answer.status === 409;
+    return wasCreated ? { ...answer, status: 201 } : answer;
+  }
+
+  async #httpOnce(method, path, body, headers, signal) {
     const answer = await inTime(fetch(this.url(path), {
       method, signal, body: encoded(body),
       headers: { 'content-type': 'application/json', ...bearer(this.token), ...headers },
@@ -139,16 +148,12 @@ export class Scene {
   }
 
   /** A stall can start an election in a cluster at any time. Clients then ask again. */
-  #meansElection(status) {
-    return this.node.isInCluster && status === 503;
-  }
-
   #pastElections(ask) {
-    return until(ask, (x) => !this.#meansElection(x.status));
+    return until(ask, (x) => !this.node.isInCluster || x.status !== 503);
   }
 
   async get(path) {
-    return has(await this.#pastElections(() => this.http('GET', path)), { status: 200 }).body;
+    return has(await this.http('GET', path), { status: 200 }).body;
   }
 
   /** Reads or deletes an object, such as `channels/c`. */
@@ -171,11 +176,7 @@ export class Scene {
   }
 
   async create(...object) {
-    let tries = 0;
-    const answer = await this.#pastElections(() => ++tries && this.post(...object));
-    if (tries > 1 && answer.status === 409) // An earlier try was carried out.
-      return this.get(this.pathOf(...object));
-    return has(answer, { status: 201 }).body;
+    return has(await this.post(...object), { status: 201 }).body;
   }
 
   patch(kind, name, fields) {
@@ -201,8 +202,8 @@ export class Scene {
   }
 
   async publish(batch, channel = 'c') {
-    has(await this.#pastElections(() => this.http('POST', `/${this.namespace}/${channel}`, batch,
-      { 'content-type': 'application/cloudevents-batch+json' })), { status: 202 });
+    has(await this.http('POST', `/${this.namespace}/${channel}`, batch,
+      { 'content-type': 'application/cloudevents-batch+json' }), { status: 202 });
   }
 
   /** Waits until the events of a channel fit the pattern. */
@@ -260,14 +261,8 @@ export class Scene {
   listen(path, headers) {
     const inbox = new Inbox();
     inbox.source = new EventSource(this.url(path), {
-      fetch: async (_, init) => {
-        const answer = await fetch(this.url(path),
-          { ...init, headers: { ...bearer(this.token), ...headers, ...init.headers } });
-        // It gives up for good after any status but 200, though not after an error.
-        if (this.#meansElection(answer.status))
-          throw new Error(await answer.text());
-        return answer;
-      },
+      fetch: (_, init) => fetch(this.url(path),
+        { ...init, headers: { ...bearer(this.token), ...headers, ...init.headers } }),
     });
     this.t.after(() => inbox.source.close());
     for (const op of ['message', 'start', 'error', 'snapshot', 'join', 'update', 'leave']) {

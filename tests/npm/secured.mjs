@@ -11,7 +11,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import tls from 'node:tls';
 
 import { startCluster } from './cluster.mjs';
-import { despiteElections } from './elections.mjs';
 import { bearer, inFolder, inTime, launch } from './fixture.mjs';
 import { fits, has, until } from './inbox.mjs';
 import { Scene, launchAlone, onOneNode } from './scene.mjs';
@@ -47,7 +46,6 @@ export function replaceFile(file, text, mode = 0o600) {
  */
 export async function launchChecking(t, flags) {
   const node = await launch(t, flags);
-  node.hasPeers = flags.includes('--peers');
   node.file = (name) => join(node.dir, 'access', name);
   node.audit = (name = 'refusals') => {
     const file = join(node.dir, 'audit', `${name}.log`);
@@ -75,7 +73,7 @@ export const onSecuredNode = (title, flags, start = launchSecured) =>
 export async function startSecuredCluster(t, flags = []) {
   const maker = await launchSecured(t);
   maker.child.kill('SIGTERM');
-  return startCluster(t, ['--tls', '--shards', '2', '--election-timeout-ms', '800', ...flags], (_, all) => {
+  return startCluster(t, ['--tls', '--shards', '2', ...flags], (_, all) => {
     const dir = all[all.indexOf('--data-dir') + 1];
     for (const name of ['ca.crt', 'ca.key'])
       cpSync(maker.file(name), join(dir, 'access', name));
@@ -121,11 +119,6 @@ export class User extends Scene {
 
   on(node) {
     return new User(this.t, node, this.namespace, this.token);
-  }
-
-  http(...request) {
-    const send = () => super.http(...request);
-    return this.node.hasPeers ? despiteElections(send) : send();
   }
 
   /**

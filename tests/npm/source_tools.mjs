@@ -4,9 +4,9 @@
 // What tests of sources have in common.
 
 import { once } from 'node:events';
-import { createServer } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 
+import { patientServer } from './fixture.mjs';
 import { until } from './inbox.mjs';
 
 /** The sink of all sources here: a channel of the namespace `npm`. */
@@ -78,7 +78,7 @@ export function eventsOf(node, n) {
  */
 export async function startApi(t, answer) {
   const api = { calls: [] };
-  const server = createServer(async (request, response) => {
+  const server = patientServer(async (request, response) => {
     const bytes = await buffer(request).catch(() => undefined);
     if (!bytes)
       return; // The source has ended in the middle of its request.

@@ -7,7 +7,6 @@ import test from 'node:test';
 
 import { BrokerScene, brokerRef, ofType, withBrokers, withIds } from './broker_scene.mjs';
 import { startCluster } from './cluster.mjs';
-import { inCluster } from './elections.mjs';
 import { has, range, until } from './inbox.mjs';
 import { channelRef, event, launchAlone } from './scene.mjs';
 
@@ -106,10 +105,9 @@ it('a loop through a dead letter sink ends', async (at) => {
 
 test('a new filter holds on all nodes once its change is answered', async (t) => {
   const { nodes } = await startCluster(t,
-    ['--shards', '3', '--log-level', 'error', '--election-timeout-ms', '2000']);
+    ['--log-level', 'error', '--election-timeout-ms', '2000']);
   await Promise.all(range(3).map(async (n) => {
-    const at = inCluster(new BrokerScene(t, nodes[0], `n${n}`));
-    await until(() => at.get('/v1/cluster'), { shards: range(3, 1).map((leader) => ({ leader })) });
+    const at = new BrokerScene(t, nodes[0], `n${n}`);
     await at.broker();
     const sink = await at.trigger('t', ofType('none'));
     for (const id of ['a', 'b', 'c', 'd']) {
@@ -150,7 +148,6 @@ test('a Trigger goes on when its leader is lost', async (t) => {
   // No stall may cause an election: a new leader counts `filterErrors` from 0.
   const cluster = await startCluster(t,
     ['--shards', '1', '--election-timeout-ms', '4000', '--log-level', 'error']);
-  const at = inCluster(new BrokerScene(t, cluster.nodes[1]));
-  await until(() => at.get('/v1/cluster'), { shards: [{ leader: 1 }] }); // There it stays.
+  const at = new BrokerScene(t, cluster.nodes[1]);
   await survives(at, () => cluster.nodes[0].child.kill('SIGKILL'));
 });

@@ -261,8 +261,6 @@ public:
     at.sin_family = AF_INET;
     at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     socklen_t size = sizeof at;
-    timeval limit{wait_s, 0};
-    ::setsockopt(fd_, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
     if (::bind(fd_, reinterpret_cast<sockaddr*>(&at), size) != 0
         || ::listen(fd_, 16) != 0
         || ::getsockname(fd_, reinterpret_cast<sockaddr*>(&at), &size) != 0)
