@@ -33,7 +33,7 @@ using actors::outside_request;
 
 /// What is cut ends within milliseconds, but a program may have to tidy up.
 /// Past it, it is killed.
-constexpr std::chrono::seconds stop_patience{3};
+constexpr std::chrono::seconds outside_stop_patience{3};
 
 /// Something that a lane waits for.
 struct outside_call {
@@ -161,7 +161,7 @@ void outside_desk::run() {
   context_.run();
   // `close` has cut everything, and the coroutines see it now.
   context_.restart();
-  context_.run_for(stop_patience);
+  context_.run_for(outside_stop_patience);
   programs_ = nullptr;
 }
 

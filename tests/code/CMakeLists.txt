@@ -1,7 +1,9 @@
 # Slow checks of the source code. They have their own folder so that tools/test
 # can run them in a second CTest, with the processor time that the other tests
 # leave. That is also why their timeout is so long.
-set(properties LABELS code RUN_SERIAL TRUE TIMEOUT 7200)
+# Clang is faster with huge pages.
+set(properties LABELS code RUN_SERIAL TRUE TIMEOUT 7200
+  ENVIRONMENT GLIBC_TUNABLES=glibc.malloc.hugetlb=1)
 
 # Each header compiles alone. A sanitizer has nothing to see there.
 if(NOT EVENTD_SANITIZE)

@@ -8,6 +8,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/object/owner.hpp"
 #include "actors/source/event_text.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -32,31 +33,17 @@ std::string plural_of(const std::string& word) {
                              : word + 's';
 }
 
-/// The one owner that is marked as the controller; null: there is none.
-const json::object* controller_of(const json::object& object) {
-  const auto* owners = find_path(object, "metadata.ownerReferences");
-  if (!owners || !owners->is_array())
-    return nullptr;
-  for (const auto& x : owners->get_array()) {
-    const auto* owner = x.if_object();
-    const auto* is_it = owner ? owner->if_contains("controller") : nullptr;
-    if (is_it && *is_it == true)
-      return owner;
-  }
-  return nullptr;
-}
-
 /// The members of an ObjectReference, in the order of Kubernetes.
 std::string reference_text(const event_pattern& pattern,
                            const json::object& object) {
   auto api_version = std::string_view{pattern.api_version};
   auto kind = std::string_view{pattern.kind};
   auto name = string_at(object, "metadata.name");
-  const auto* owner = pattern.to_controller ? controller_of(object) : nullptr;
-  if (owner) {
-    api_version = string_at(*owner, "apiVersion");
-    kind = string_at(*owner, "kind");
-    name = string_at(*owner, "name");
+  const auto& owner = controller_of(object);
+  if (pattern.to_controller && !owner.empty()) {
+    api_version = string_at(owner, "apiVersion");
+    kind = string_at(owner, "kind");
+    name = string_at(owner, "name");
   }
   json::object made{{"kind", kind}};
   if (auto space = string_at(object, "metadata.namespace"); !space.empty())
@@ -151,11 +138,11 @@ std::string type_of(event_form form, change_type change) {
 bool wanted_owner::owns(const json::object& object) const {
   if (api_version.empty() && kind.empty())
     return true;
-  const auto* owner = controller_of(object);
-  return owner
+  const auto& owner = controller_of(object);
+  return !owner.empty()
          && (api_version.empty()
-             || string_at(*owner, "apiVersion") == api_version)
-         && (kind.empty() || string_at(*owner, "kind") == kind);
+             || string_at(owner, "apiVersion") == api_version)
+         && (kind.empty() || string_at(owner, "kind") == kind);
 }
 
 std::string path_of_object(std::string_view api_version, std::string_view kind,

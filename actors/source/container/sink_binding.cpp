@@ -48,8 +48,8 @@ constexpr auto condition_names = std::to_array<resource_kind::renamed>({
 
 } // namespace binding_parts
 
-result<void> admit_binding(const json::object& given,
-                           const json::object* current) {
+result<void> admit_sink_binding(const json::object& given,
+                                const json::object* current) {
   std::optional<failure> problem;
   auto spec = strict_reader{given, "", problem}.object("spec");
   auto subject = spec.object("subject");
@@ -101,7 +101,7 @@ const resource_kind sink_binding_kind{
   .fields = &binding_parts::whole,
   .columns = shapes::source_columns,
   .role = kind_role::source,
-  .admit = admit_binding,
+  .admit = admit_sink_binding,
   .read_source = plan_binding,
   .condition_names = binding_parts::condition_names,
 };

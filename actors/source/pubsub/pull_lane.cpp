@@ -26,8 +26,8 @@ constexpr int64_t held_ms_max = 50'000;
 constexpr int64_t pull_timeout_ms = 180'000;
 
 /// If it answers at once instead.
-constexpr int64_t first_pause_ms = 500;
-constexpr int64_t pause_ms_max = 10'000;
+constexpr int64_t first_pull_pause_ms = 500;
+constexpr int64_t pull_pause_ms_max = 10'000;
 
 constexpr std::string_view messages_mark = "messages";
 
@@ -35,7 +35,7 @@ constexpr std::string_view messages_mark = "messages";
 constexpr int64_t token_reserve_ms = 60'000;
 
 /// What Google says about an error: "Resource not found (resource=orders)."
-std::string message_in(const http_reply& x) {
+std::string google_message_in(const http_reply& x) {
   auto body = parse_document(x.body);
   auto message = body ? string_at(*body, "error.message") : std::string_view{};
   if (body && message.empty())
@@ -191,8 +191,8 @@ void pull_lane::take_messages(const http_reply& reply) {
     return;
   }
   pause_ms_ = !messages->empty() ? 0
-              : pause_ms_ == 0   ? first_pause_ms
-                                 : std::min(2 * pause_ms_, pause_ms_max);
+              : pause_ms_ == 0   ? first_pull_pause_ms
+                                 : std::min(2 * pause_ms_, pull_pause_ms_max);
   if (!messages->empty())
     messages_max_ = std::min(2 * messages_max_, pulled_messages_max);
   for (auto& x : *messages) {
@@ -220,7 +220,7 @@ void pull_lane::refuse(const http_reply& reply) {
     if (x.status == reply.status)
       why = {x.reason, x.message};
   why.message += " (it answered " + std::to_string(reply.status)
-                 + message_in(reply) + ")";
+                 + google_message_in(reply) + ")";
   refusal_ = std::move(why);
 }
 

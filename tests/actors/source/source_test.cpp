@@ -214,7 +214,7 @@ public:
 
   source_actor start(std::shared_ptr<const source_plan> plan) {
     order.plan = std::move(plan);
-    auto made = system.spawn(source, wiring, order);
+    auto made = system.spawn(actors::source, wiring, order);
     run();
     advance(100);
     return made;

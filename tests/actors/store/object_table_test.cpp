@@ -18,7 +18,7 @@ namespace {
 
 const std::string orders = "channels.messaging.knative.dev/prod/orders";
 const std::string bills = "channels.messaging.knative.dev/prod/bills";
-const std::string audit = "subscriptions.messaging.knative.dev/prod/audit";
+const std::string audit_key = "subscriptions.messaging.knative.dev/prod/audit";
 
 struct table_fixture {
   object_table table;
@@ -50,13 +50,13 @@ const object_query channels{&channel_kind, {}, {}};
 TEST_CASE_METHOD(table_fixture,
                  "a table knows who refers to an object, also before it exists",
                  "[store][table]") {
-  put(audit, tests::subscription(R"(, "reply": {"ref": {"kind": "Channel",
+  put(audit_key, tests::subscription(R"(, "reply": {"ref": {"kind": "Channel",
     "apiVersion": "messaging.knative.dev/v1", "name": "bills"}})"));
-  CHECK(table.users_of(orders) == std::vector{audit});
-  CHECK(table.users_of(bills) == std::vector{audit});
-  put(audit, tests::subscription());
+  CHECK(table.users_of(orders) == std::vector{audit_key});
+  CHECK(table.users_of(bills) == std::vector{audit_key});
+  put(audit_key, tests::subscription());
   CHECK(table.users_of(bills).empty());
-  table.remove(audit, ++version);
+  table.remove(audit_key, ++version);
   CHECK(table.users_of(orders).empty());
   CHECK(table.version() == version);
 }
@@ -79,7 +79,7 @@ TEST_CASE_METHOD(table_fixture, "changes are told in order, from any version",
                  "[store][table]") {
   put(orders, tests::channel());
   put(bills, tests::channel());
-  put(audit, tests::subscription());
+  put(audit_key, tests::subscription());
   put(orders, tests::channel(R"({"delivery": {"retry": 1}})"));
   table.remove(bills, ++version);
   CHECK(changes(0, channels) == "+orders +bills ~orders -bills ");

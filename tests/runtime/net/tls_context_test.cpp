@@ -23,10 +23,10 @@ TEST_CASE("certificates that cannot be used are refused in words",
   broken.erase(broken.size() / 2, 10);
   struct row {
     std::string ca;
-    identity own;
+    tests::identity own;
     const char* words; ///< Empty: it can be used.
   };
-  const identity none{};
+  const tests::identity none{};
   for (const auto& [ca, shown, words] : std::vector<row>{
          {"", none, ""},
          {ours.ca(), none, ""},

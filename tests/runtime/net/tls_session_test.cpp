@@ -60,7 +60,7 @@ TEST_CASE_METHOD(tls_fixture,
                  "[runtime][tls-client]") {
   certificate_authority other{"other"};
   struct row {
-    identity shown;
+    tests::identity shown;
     const char* words;
   };
   for (const auto& [shown, words] : std::vector<row>{

@@ -99,6 +99,7 @@ TEST_CASE_METHOD(follow_fixture,
 TEST_CASE("the log is read once for all channels that end in an unreadable "
           "block",
           "[storage][follow][shard_state]") {
+  using tests::channels::shard;
   tests::temp_dir dir;
   auto open = [&] {
     return std::move(

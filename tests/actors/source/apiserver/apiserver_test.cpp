@@ -21,7 +21,7 @@ constexpr auto to_sink = R"("sink": {"uri": "http://a.example/"})";
 constexpr auto of_pods
   = R"("resources": [{"apiVersion": "v1", "kind": "Pod"}])";
 
-std::string spec_of(const std::string& members) {
+std::string watch_spec_of(const std::string& members) {
   return R"("spec": {)" + members + '}';
 }
 
@@ -49,8 +49,8 @@ TEST_CASE("an ApiServerSource is accepted as Knative documents it",
           "[source][apiserver][kind]") {
   const std::string both = std::string{to_sink} + ", " + of_pods;
   std::vector<std::string> good{
-    spec_of(both),
-    spec_of(both + R"(, "mode": "Resource", "serviceAccountName": "a",
+    watch_spec_of(both),
+    watch_spec_of(both + R"(, "mode": "Resource", "serviceAccountName": "a",
       "owner": {"apiVersion": "apps/v1", "kind": "Deployment"},
       "namespaceSelector": {"matchLabels": {"a": "b"}}, "filters": [],
       "ceOverrides": {"extensions": {"a": "b"}})"),
@@ -74,14 +74,15 @@ TEST_CASE("an ApiServerSource is accepted as Knative documents it",
             + R"(, "resources": [{"apiVersion": "v1", "kind": "a b"}])",
           "spec.resources[0].kind"},
        })
-    check_refused(api_server_source_kind, {{spec_of(members).c_str(), field}});
+    check_refused(api_server_source_kind,
+                  {{watch_spec_of(members).c_str(), field}});
 }
 
 TEST_CASE("the sources of 2019 are accepted as their samples have them",
           "[source][apiserver][kind]") {
   const std::string old_sink = R"("sink": {"kind": "Channel", "name": "orders",
     "apiVersion": "eventing.knative.dev/v1alpha1"})";
-  auto source = spec_of(old_sink + R"(, "mode": "Ref", "resources": [
+  auto source = watch_spec_of(old_sink + R"(, "mode": "Ref", "resources": [
     {"apiVersion": "v1", "kind": "Pod", "controller": true,
      "controllerSelector": {"kind": "ReplicaSet", "name": "a", "uid": "b"},
      "labelSelector": {"matchLabels": {"a": "b"}}}])");
@@ -89,13 +90,13 @@ TEST_CASE("the sources of 2019 are accepted as their samples have them",
   CHECK(first_list(old_api_server_source_kind, source)
         == "http://own/api/v1/namespaces/prod/pods?limit=500"
            "&labelSelector=a%3Db");
-  auto events = spec_of(old_sink + R"(, "namespace": "other",
+  auto events = watch_spec_of(old_sink + R"(, "namespace": "other",
     "serviceAccountName": "events-sa")");
   check_accepted(kubernetes_event_source_kind, {events.c_str()});
   CHECK(first_list(kubernetes_event_source_kind, events)
         == "http://own/api/v1/namespaces/other/events?limit=500");
   check_refused(kubernetes_event_source_kind,
-                {{spec_of(old_sink).c_str(), "spec.namespace"}});
+                {{watch_spec_of(old_sink).c_str(), "spec.namespace"}});
 }
 
 TEST_CASE("the status of an ApiServerSource has the namespaces that it watches",
@@ -109,7 +110,7 @@ TEST_CASE("the status of an ApiServerSource has the namespaces that it watches",
          {R"(, "namespaceSelector": {})", R"({"namespaces":[""]})"},
          {R"(, "namespaceSelector": {"matchLabels": {"a": "b"}})", "{}"}}) {
     auto plan = api_server_source_kind.read_source(
-      object_of(api_server_source_kind, spec_of(both + more)), in);
+      object_of(api_server_source_kind, watch_spec_of(both + more)), in);
     REQUIRE(plan);
     CHECK(json::serialize((*plan)->status()) == status);
   }
@@ -118,15 +119,15 @@ TEST_CASE("the status of an ApiServerSource has the namespaces that it watches",
 TEST_CASE("namespaces are those of the source, all, or the selected",
           "[source][apiserver][kind]") {
   const std::string both = std::string{to_sink} + ", " + of_pods;
-  CHECK(first_list(api_server_source_kind, spec_of(both))
+  CHECK(first_list(api_server_source_kind, watch_spec_of(both))
           .starts_with("http://own/api/v1/namespaces/prod/pods?"));
   CHECK(first_list(api_server_source_kind,
-                   spec_of(both + R"(, "namespaceSelector": {})"))
+                   watch_spec_of(both + R"(, "namespaceSelector": {})"))
           .starts_with("http://own/api/v1/pods?"));
-  CHECK(
-    first_list(api_server_source_kind, spec_of(both + R"(, "namespaceSelector":
+  CHECK(first_list(api_server_source_kind,
+                   watch_spec_of(both + R"(, "namespaceSelector":
                                     {"matchLabels": {"a": "b"}})"))
-    == "http://own/api/v1/namespaces?labelSelector=a%3Db");
+        == "http://own/api/v1/namespaces?labelSelector=a%3Db");
 }
 
 } // namespace eventd::actors

@@ -16,7 +16,7 @@ using namespace eventd::actors;
 namespace {
 
 /// A FileSource with these members of its spec, beside the sink.
-json::object source_with(const std::string& members) {
+json::object file_source_with(const std::string& members) {
   auto made = parse_document(
     R"({"apiVersion": "eventd.dev/v1", "kind": "FileSource",
         "metadata": {"namespace": "shop", "name": "in", "uid": "u"},
@@ -36,7 +36,7 @@ TEST_CASE("a FileSource needs an absolute directory, and is admitted with it",
            "contentType": "text/csv", "settle": "PT0S")",
         R"("directory": "/in", "mode": "Lines", "encoding": "Shift_JIS")"}) {
     INFO(good);
-    CHECK(admit(file_source_kind, source_with(good), nullptr).has_value());
+    CHECK(admit(file_source_kind, file_source_with(good), nullptr).has_value());
   }
   struct row {
     const char* members;
@@ -58,7 +58,7 @@ TEST_CASE("a FileSource needs an absolute directory, and is admitted with it",
          {R"("directory": "/in", "nodeName": "a")", "spec.nodeName"},
        }) {
     INFO(bad);
-    auto admitted = admit(file_source_kind, source_with(bad), nullptr);
+    auto admitted = admit(file_source_kind, file_source_with(bad), nullptr);
     REQUIRE_FALSE(admitted.has_value());
     CHECK(admitted.error().field == field);
   }
@@ -66,7 +66,7 @@ TEST_CASE("a FileSource needs an absolute directory, and is admitted with it",
 
 TEST_CASE("a FileSource says what its events look like", "[source][files]") {
   auto type_of = [](const char* members) {
-    auto plan = file_source_kind.read_source(source_with(members), {});
+    auto plan = file_source_kind.read_source(file_source_with(members), {});
     REQUIRE(plan.has_value());
     CHECK((*plan)->begin({}, 0).size() == 1);
     return (*plan)->attributes().at(0);

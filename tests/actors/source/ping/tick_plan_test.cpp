@@ -16,7 +16,8 @@ namespace eventd::actors {
 
 namespace {
 
-tick_spec spec_of(const std::string& expression, const std::string& uid = "u") {
+tick_spec tick_spec_of(const std::string& expression,
+                       const std::string& uid = "u") {
   tick_spec made;
   made.uid = uid;
   made.schedule = expression;
@@ -72,7 +73,7 @@ using texts = std::vector<std::string>;
 TEST_CASE("a source sends each tick once, with an id of its own",
           "[source][ping]") {
   ticking world{"2026-01-01T00:00:30Z"};
-  auto spec = spec_of("* * * * *");
+  auto spec = tick_spec_of("* * * * *");
   CHECK(world.run(spec, "2026-01-01T00:03:30Z")
         == texts{"2026-01-01T00:01:00Z", "2026-01-01T00:02:00Z",
                  "2026-01-01T00:03:00Z"});
@@ -82,7 +83,7 @@ TEST_CASE("a source sends each tick once, with an id of its own",
   again.run(spec, "2026-01-01T00:03:30Z");
   CHECK(again.ids == ids);
   again.ids.clear();
-  again.run(spec_of("* * * * *", "other"), "2026-01-01T00:04:30Z");
+  again.run(tick_spec_of("* * * * *", "other"), "2026-01-01T00:04:30Z");
   CHECK_FALSE(ids.contains(*again.ids.begin()));
 }
 
@@ -119,7 +120,7 @@ TEST_CASE("ticks that nobody sent are sent later if none of them is old",
        }) {
     INFO(claim);
     ticking world{"2026-01-01T00:00:30Z"};
-    auto spec = spec_of(expression);
+    auto spec = tick_spec_of(expression);
     CHECK(world.run(spec, "2026-01-01T00:00:40Z").empty());
     world.now_ms = ms(restarted);
     auto until = format_time(world.now_ms + 20'000);
@@ -129,14 +130,14 @@ TEST_CASE("ticks that nobody sent are sent later if none of them is old",
 
 TEST_CASE("a changed schedule starts from now", "[source][ping]") {
   ticking world{"2026-01-01T00:00:30Z"};
-  world.run(spec_of("* * * * *"), "2026-01-01T00:02:30Z");
+  world.run(tick_spec_of("* * * * *"), "2026-01-01T00:02:30Z");
   world.now_ms = ms("2026-01-01T00:05:30Z");
-  CHECK(world.run(spec_of("*/1 * * * *"), "2026-01-01T00:06:30Z")
+  CHECK(world.run(tick_spec_of("*/1 * * * *"), "2026-01-01T00:06:30Z")
         == texts{"2026-01-01T00:06:00Z"});
 }
 
 TEST_CASE("a clock that is set back repeats no tick", "[source][ping]") {
-  auto spec = spec_of("*/30 * * * *");
+  auto spec = tick_spec_of("*/30 * * * *");
   ticking world{"2026-01-01T10:10:00Z"};
   CHECK(world.run(spec, "2026-01-01T11:10:00Z").size() == 2);
   world.now_ms = ms("2026-01-01T10:10:00Z");
@@ -153,7 +154,7 @@ TEST_CASE("sources send at different moments of half a second",
   std::set<int64_t> all;
   for (int i = 0; i < 100; ++i) {
     ticking world{"2026-01-01T00:00:30Z"};
-    world.run(spec_of("* * * * *", "uid-" + std::to_string(i)),
+    world.run(tick_spec_of("* * * * *", "uid-" + std::to_string(i)),
               "2026-01-01T00:03:30Z");
     REQUIRE(world.delays_ms.size() == 1); // Always the same of one source.
     all.insert(*world.delays_ms.begin());

@@ -16,11 +16,11 @@ using tests::object_of;
 
 namespace {
 
-constexpr auto to_sink = R"("sink": {"uri": "http://sink/"})";
+constexpr auto tick_sink = R"("sink": {"uri": "http://sink/"})";
 
 json::object source(const resource_kind& kind, const std::string& more) {
   auto made
-    = object_of(kind, R"("spec": {)" + std::string{to_sink} + more + '}');
+    = object_of(kind, R"("spec": {)" + std::string{tick_sink} + more + '}');
   if (kind.complete)
     kind.complete(made);
   made["metadata"].get_object()["uid"] = "u-1";
