@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include <string>
-#include <utility>
+#include <vector>
 
 #include "actors/source/hook_text.hpp"
 #include "runtime/gateway/http_session.hpp"
@@ -15,37 +15,39 @@ namespace eventd::runtime {
 
 namespace {
 
-task<result<std::string>> ask_source(io_worker& worker, std::string key,
-                                     std::string request) {
-  co_return co_await worker.asks().ask(worker.shared().wiring.sources,
-                                       actors::atom::hook_v, key, request);
+/// Kinds of several groups can have the name that stands in the URL.
+std::vector<actors::object_query> sources_named_by(http_session& session) {
+  const auto& asked = session.request();
+  std::vector<actors::object_query> found;
+  for (const auto* kind : actors::kinds())
+    if (kind->role == actors::kind_role::source
+        && kind->plural == asked.resource)
+      found.push_back(
+        {kind, std::string{asked.namespace_name}, std::string{asked.name}});
+  return found;
 }
 
-/// Kinds of several groups can have the name that stands in the URL: the first
-/// one that has such an object answers.
+/// The first source that exists answers.
 task<result<std::string>> ask_sources(http_session& session,
-                                      std::string request) {
-  const auto& asked = session.request();
-  std::string plural{asked.resource};
+                                      const std::string& request) {
+  auto& asks = session.worker().asks();
+  const auto& wiring = session.worker().shared().wiring;
+  auto sources = sources_named_by(session);
   result<std::string> answer = failure{ec::not_found};
-  for (const auto* kind : actors::kinds()) {
-    if (kind->role != actors::kind_role::source || kind->plural != plural)
-      continue;
-    auto key = kind->key(asked.namespace_name, asked.name);
-    auto& worker = session.worker();
-    auto ask = [&] { return ask_source(worker, key, request); };
-    answer = co_await find_owner<std::string>(ask);
+  for (const auto& x : sources) {
+    auto key = x.kind->key(x.namespace_name, x.name);
+    answer
+      = co_await asks.ask(wiring.sources, actors::atom::hook_v, key, request);
     if (answer || answer.error() != ec::not_found)
-      break;
-    // This node may lag, and GitHub does not send a webhook a second time.
-    actors::object_query what{kind, std::string{asked.namespace_name},
-                              std::string{asked.name}};
-    auto fresh = co_await worker.asks().ask(worker.shared().wiring.store,
-                                            actors::atom::find_v, what);
-    if (fresh && !fresh->objects.empty())
-      answer = co_await find_owner<std::string>(ask);
-    if (answer || answer.error() != ec::not_found)
-      break;
+      co_return answer;
+  }
+  // A node may lag, and GitHub does not send a webhook a second time.
+  for (const auto& x : sources) {
+    auto fresh = co_await asks.ask(wiring.store, actors::atom::find_v, x);
+    if (!fresh)
+      co_return fresh.error();
+    if (!fresh->objects.empty())
+      co_return failure{ec::not_leader, "the source does not run now"};
   }
   co_return answer;
 }
@@ -64,7 +66,9 @@ task<> handle_hook(http_session& session) {
     co_return;
   }
   request.body = *body;
-  auto answer = co_await ask_sources(session, encode(request));
+  auto text = encode(request);
+  auto answer = co_await find_owner<std::string>(
+    [&] { return ask_sources(session, text); });
   auto read = answer ? actors::decode_hook_answer(*answer) : answer.error();
   if (!read) {
     auto status = read.error() == ec::overloaded ? 503U : 0U;

@@ -174,7 +174,7 @@ fake_sources(runtime::sources_actor::pointer,
   return {[hooks](atom::hook, const std::string& key,
                   const std::string& request) -> caf::result<std::string> {
             std::lock_guard guard{hooks->mutex};
-            if (key != hooks->key)
+            if (key != hooks->key || hooks->lag-- > 0)
               return to_caf(failure{ec::not_found, "there is no such source"});
             hooks->requests.push_back(*actors::decode_hook_request(request));
             return encode(hooks->answer);

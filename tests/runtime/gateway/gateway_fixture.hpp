@@ -65,6 +65,7 @@ struct fake_log {
 struct fake_hooks {
   std::mutex mutex;
   std::string key; ///< Of the only source.
+  int lag = 0;     ///< So many requests do not find it.
   actors::hook_answer answer;
   std::vector<actors::hook_request> requests;
 };

@@ -46,3 +46,14 @@ TEST_CASE_METHOD(gateway_fixture, "a source that does not exist gets nothing",
   CHECK(post("/prod/githubsources/octo", "", large).status == 413);
   CHECK(hooks->requests.empty());
 }
+
+TEST_CASE_METHOD(gateway_fixture, "a webhook waits for a node that lags",
+                 "[gateway][hooks]") {
+  objects->put(
+    **actors::find_kind("sources.knative.dev", "v1alpha1", "githubsources"),
+    "prod", "octo");
+  hooks->key = "githubsources.sources.knative.dev/prod/octo";
+  hooks->lag = 5;
+  CHECK(post("/prod/githubsources/octo", "", "{}").status == 202);
+  CHECK(hooks->requests.size() == 1);
+}
