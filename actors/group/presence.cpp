@@ -106,7 +106,9 @@ void presence::leave(const group_request& x, group_reply reply) {
 }
 
 void presence::answer_member(group_member x, group_reply reply) {
-  when_stored([this, x = std::move(x), reply](result<void> done) {
+  auto waits = unanswered_.insert(x.id);
+  when_stored([this, waits, x = std::move(x), reply](result<void> done) {
+    unanswered_.erase(waits);
     if (!done)
       return reply(done.error());
     const auto* member = stored_.find(x.id);
@@ -117,7 +119,7 @@ void presence::answer_member(group_member x, group_reply reply) {
     answer.members = {*member};
     reply(std::move(answer));
     if (const auto* newest = find(x)) {
-      extend(*newest); // It could not renew while it waited for the disk.
+      extend(*newest);
       on_heard(*newest);
     }
   });
@@ -306,7 +308,8 @@ void presence::tick() {
   std::vector<std::string> expired;
   for (const auto& x : wanted_.members) {
     auto end_ms = lease_ends_.at(x.id);
-    if (end_ms + stall_ms < now || (end_ms <= now && !stored_.find(x.id)))
+    if (end_ms + stall_ms < now
+        || (end_ms <= now && unanswered_.contains(x.id)))
       extend(x);
     else if (world_.is_due(end_ms, now))
       expired.push_back(x.id);

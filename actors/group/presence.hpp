@@ -5,6 +5,7 @@
 
 #include <deque>
 #include <memory>
+#include <set>
 #include <unordered_map>
 
 #include "actors/group/roster.hpp"
@@ -93,6 +94,8 @@ private:
   std::shared_ptr<const call_body> wanted_kept_;
   std::shared_ptr<const call_body> kept_;
   std::unordered_map<std::string, int64_t> lease_ends_; ///< By member id.
+  /// Members whose answer waits for the disk. They cannot renew meanwhile.
+  std::multiset<std::string> unanswered_;
   std::deque<roster_change> history_;
   std::vector<watcher> watchers_;
   std::vector<answer_to_group<void>> wait_for_this_; ///< The write under way.

@@ -84,14 +84,15 @@ task<result<group_answer>> ask_group(io_worker& worker, group_request request,
     if (answer || !can_be_found_later(answer.error()))
       co_return answer;
     // However long it takes to create the group, it is asked once more.
-    auto is_last = (now_us() - began_us) / 1'000 >= limits::owner_patience_ms;
+    if ((now_us() - began_us) / 1'000 >= limits::owner_patience_ms)
+      co_return answer;
     if (auto ok = co_await look_for_group(worker, request); !ok)
       co_return ok.error();
     co_await sleep_ms(pause_ms);
     auto waited_ms = (now_us() - began_us) / 1'000;
     if (timeout_ms > 0 && (request.timeout_ms = timeout_ms - waited_ms) <= 0)
       co_return answer;
-    if (is_last || (is_given_up && *is_given_up))
+    if (is_given_up && *is_given_up)
       co_return answer;
   }
 }

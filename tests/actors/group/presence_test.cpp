@@ -42,7 +42,13 @@ TEST_CASE_METHOD(
 
 TEST_CASE_METHOD(group_stage, "a slow disk takes nothing of a new lease",
                  "[group]") {
-  ask(of("a", group_verb::join), false);
+  auto join = of("a", group_verb::join);
+  SECTION("the first one") {}
+  SECTION("a later one") {
+    ask(join);
+    join.token = std::exchange(join.member.lease, "next");
+  }
+  ask(join, false);
   now = 6'000;
   core->tick();
   now = 9'000;
