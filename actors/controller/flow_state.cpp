@@ -195,6 +195,7 @@ json::object flow_status(const status_frame& in, const object_table& table,
   condition addressable;
   for (const auto& part : parts) {
     auto [phase, ready] = state_of_part(table, flow, part);
+    auto is_updating = ready.reason == "Updating";
     if (phase == part_phase::due && !problem.empty())
       ready = {"Ready", condition_status::no, "WriteFailed", problem};
     slot_in(made.status, part.slot)
@@ -203,7 +204,7 @@ json::object flow_status(const status_frame& in, const object_table& table,
     auto is_log = part.kind->role == kind_role::log;
     (is_log ? channels : subscriptions).push_back(ready);
     // It goes on taking events while its options are changed.
-    if (ready.reason == "Updating")
+    if (is_updating)
       ready.status = condition_status::yes;
     if (is_log && part.name == entry)
       addressable = worst_of({ready}, "Addressable", "EmptyAddress");

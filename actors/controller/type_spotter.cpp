@@ -72,7 +72,14 @@ void type_spotter::ask(const watched_ptr& x, std::function<void(const T&)> then,
         if (!x->ended)
           then(answer);
       },
-      [x](const caf::error&) { x->busy = false; });
+      [&core = core_, x](const caf::error& error) {
+        x->busy = false;
+        if constexpr (std::is_same_v<T, object_response>)
+          if (auto why = from_caf(error);
+              std::exchange(x->refusal, why.code) != why.code)
+            core.note("no EventType can be created for " + x->log.namespace_name
+                      + '/' + x->log.name + ": " + why.detail);
+      });
 }
 
 void type_spotter::tick() {

@@ -42,7 +42,8 @@ private:
     std::optional<log_offset> next;
     /// Types that have their EventType; at most `spotted_types_max`.
     std::set<std::string, std::less<>> known;
-    bool busy = false; ///< A request is on its way.
+    ec refusal = ec::none; ///< The last one that was logged.
+    bool busy = false;     ///< A request is on its way.
     bool full = false;
     bool ended = false;
   };
