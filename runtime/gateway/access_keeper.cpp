@@ -48,14 +48,16 @@ private:
   access::token_key key_;
 };
 
-actors::object_request publication_of(const access::token_key& key) {
+actors::object_request publication_of(const access::token_key& key,
+                                      uint64_t node) {
+  boost::json::object labels{{"eventd.dev/node", std::to_string(node)}};
   actors::object_request made;
   made.version = actors::config_map_kind.version;
   made.plural = actors::config_map_kind.plural;
   made.namespace_name = access::system_namespace;
-  made.body = boost::json::serialize(
-    boost::json::object{{"metadata", {{"name", access::published_name(key)}}},
-                        {"data", {{"jwk", key.public_text()}}}});
+  made.body = boost::json::serialize(boost::json::object{
+    {"metadata", {{"name", access::published_name(key)}, {"labels", labels}}},
+    {"data", {{"jwk", key.public_text()}}}});
   return made;
 }
 
@@ -114,7 +116,7 @@ task<> access_keeper::publish_key() {
   if (keys_.contains(access::published_name(key))
       || std::exchange(is_publishing_, true))
     co_return;
-  auto request = publication_of(key);
+  auto request = publication_of(key, worker_.shared().options.node_id);
   auto done = co_await ask_store<actors::object_response>(
     worker_, actors::atom::change_v, request);
   is_publishing_ = false;

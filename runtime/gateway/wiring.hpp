@@ -39,6 +39,7 @@ struct gateway_options {
   access_config access;
   std::string plain_host = "127.0.0.1"; ///< Beside `host`, if that has TLS.
   uint16_t plain_port = 0;
+  uint64_t node_id = 1;
   std::string data_dir;       ///< For keys and the audit log.
   proxy_config proxy;         ///< For deliveries.
   bool counts_seconds = true; ///< False: `gateway::pass_second` does.

@@ -53,6 +53,7 @@ gateway_options gateway_options_of(const config& settings) {
   options.proxy = settings.proxy;
   options.plain_host = settings.plain_host;
   options.plain_port = settings.plain_port;
+  options.node_id = settings.cluster ? settings.cluster->node_id : 1;
   options.data_dir = settings.data_dir;
   options.access = settings.access;
   for (const auto& [name, text] : settings.services)

@@ -197,6 +197,7 @@ test('keys rotate without a gap, and tokens outlive their node', async (t) => {
     await until(() => user.on(other.node).http('GET', user.pathOf('Channel')), { status: 200 });
   const key = other.in('eventd-system').pathOf('ConfigMap', `token-key-${kid}`);
   assert.ok(!JSON.stringify(await other.get(key)).includes(d));
+  has(await other.get(key), { metadata: { labels: { 'eventd.dev/node': '1' } } });
   await until(() => other.http('DELETE', key), { status: 404 });
   for (const user of [old, admin])
     await until(() => user.on(other.node).whoami(), refused);
