@@ -345,6 +345,10 @@ result<std::vector<json::value>> parse_manifests(std::string_view bytes,
   auto first = text.find_first_not_of(" \t\r\n");
   bool braced
     = first != text.npos && (text[first] == '{' || text[first] == '[');
+  if (braced && text[first] == '{') { // Only YAML has keys without quotes.
+    auto key = text.find_first_not_of(" \t\r\n", first + 1);
+    braced = key == text.npos || text[key] < 'a' || text[key] > 'z';
+  }
   if (format == manifest_format::yaml
       || (format == manifest_format::guess && !braced))
     return parse_yaml(text);

@@ -16,7 +16,7 @@ namespace eventd::runtime {
 
 /// What a text of manifests is written in.
 enum class manifest_format : uint8_t {
-  guess, ///< JSON if it begins with '{' or '[', else YAML.
+  guess, ///< JSON if it begins with '[', or '{' and no bare key; else YAML.
   json,
   yaml,
 };

@@ -47,6 +47,7 @@ TEST_CASE("a YAML text with several documents becomes several JSON values",
           "[gateway][yaml]") {
   CHECK(parsed("a: 1\n---\n# nothing here\n---\nb: [x, y]\n...\n")
         == "{\"a\":1}\n{\"b\":[\"x\",\"y\"]}\n");
+  CHECK(parsed("{ a: 1}\n---\n{b: 2}") == "{\"a\":1}\n{\"b\":2}\n");
   CHECK(parsed("").empty());
   CHECK(parsed("---\n---\n").empty());
 }
@@ -263,7 +264,7 @@ TEST_CASE("nesting is bounded, in YAML, by aliases and in JSON",
   CHECK(refused(nested(n + 1)).code == ec::invalid_request);
 }
 
-TEST_CASE("a text is JSON if it begins with a brace, and read strictly then",
+TEST_CASE("a text is JSON if it begins like JSON, and read strictly then",
           "[gateway][yaml]") {
   CHECK(parsed(" {\"a\": [1, \"\\ud83d\\ude00\"]}\n")
         == "{\"a\":[1,\"\xF0\x9F\x98\x80\"]}\n");
@@ -276,7 +277,7 @@ TEST_CASE("a text is JSON if it begins with a brace, and read strictly then",
   CHECK(parsed("{\"a\": {\"b\": 1}, \"c\": {\"b\": 1}}").starts_with("{"));
   CHECK(refused("{\"a\": 1} x").field == "1:10");
   CHECK(refused("{\"a\": ").code == ec::invalid_request);
-  CHECK(refused("{a: 1}").code == ec::invalid_request);
+  CHECK(refused("{a: 1}", manifest_format::json).code == ec::invalid_request);
   CHECK(parsed("{a: 1}", manifest_format::yaml) == "{\"a\":1}\n");
 }
 
