@@ -54,6 +54,18 @@ result<channel_name> parse_channel(std::string_view text) {
   return x;
 }
 
+result<std::string> publish_path_of(std::string_view text) {
+  for (std::string_view flows : {"/sequences/", "/parallels/"})
+    if (auto at = text.find(flows); at != text.npos
+                                    && is_label(text.substr(0, at))
+                                    && is_label(text.substr(at + flows.size())))
+      return '/' + std::string{text};
+  auto channel = parse_channel(text);
+  if (!channel)
+    return channel.error();
+  return channel->publish_path();
+}
+
 result<std::string> group_path(std::string_view text) {
   auto slash = text.find('/');
   std::string ns{text.substr(0, slash)};

@@ -98,9 +98,9 @@ exit_code publish_lines(tools::http_client& server, const std::string& path,
 }
 
 exit_code publish(const globals& shared, const publish_options& x) {
-  auto channel = tools::parse_channel(x.channel);
-  if (!channel)
-    return tools::report(channel.error());
+  auto path = tools::publish_path_of(x.channel);
+  if (!path)
+    return tools::report(path.error());
   if (x.ndjson.empty()
       && runtime::cloudevents::names_mode(x.event.content_type))
     return tools::report(
@@ -110,9 +110,8 @@ exit_code publish(const globals& shared, const publish_options& x) {
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
-  return x.ndjson.empty()
-           ? publish_one(*server, channel->publish_path(), x)
-           : publish_lines(*server, channel->publish_path(), x.ndjson);
+  return x.ndjson.empty() ? publish_one(*server, *path, x)
+                          : publish_lines(*server, *path, x.ndjson);
 }
 
 /// The events of a file bring all of this along.
