@@ -120,6 +120,24 @@ TEST_CASE("a log that is renamed just before it is read keeps its place",
   }
 }
 
+TEST_CASE("a log that no node has seen is read if its rotated name fits",
+          "[source][files]") {
+  for (auto [pattern, lines] :
+       {std::pair{"app.log*", "2|3|4|"}, {"app.log", "2|4|"}}) {
+    fake_folder in{make_line_lane};
+    in.spec.pattern = pattern;
+    in.write("app.log", "1\n");
+    CHECK(in.lines() == "1|");
+    in.restart();
+    in.append("app.log", "2\n");
+    in.rename("app.log", "app.log.2");
+    in.write("app.log.1", "3\n");
+    ++in.now_ms;
+    in.write("app.log", "4\n");
+    CHECK(in.lines() == lines);
+  }
+}
+
 TEST_CASE("a copy that is still being written is not taken for a new log",
           "[source][files]") {
   fake_folder in{make_line_lane};
