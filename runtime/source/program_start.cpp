@@ -25,6 +25,11 @@
 
 #include "storage/model/words.hpp"
 
+/// `clone` by its other name in glibc. ThreadSanitizer takes the usual one for
+/// a fork, and then forgets all other threads in the memory that we share.
+extern "C" int plain_clone(int (*)(void*), void*, int, void*,
+                           ...) asm("__clone");
+
 namespace eventd::runtime {
 
 namespace fs = std::filesystem;
@@ -118,8 +123,8 @@ pid_t make_process(launch& x, int& handle) {
   // A signal for eventd must not run in the new process, which has its memory.
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
   auto made
-    = ::clone(become_program, stack.data() + stack.size(),
-              CLONE_VM | CLONE_VFORK | CLONE_PIDFD | SIGCHLD, &x, &handle);
+    = plain_clone(become_program, stack.data() + stack.size(),
+                  CLONE_VM | CLONE_VFORK | CLONE_PIDFD | SIGCHLD, &x, &handle);
   auto why = errno;
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
   errno = why;
