@@ -64,7 +64,7 @@ export async function startCluster(t, flags = [], start = launch) {
       ...flags,
     ]))));
   for (const node of nodes)
-    node.isInCluster = true;
+    node.mayElect = true;
   await settled(nodes[0]);
   return new Cluster(nodes);
 }

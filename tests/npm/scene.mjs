@@ -131,7 +131,7 @@ export class Scene {
     const send = () => ++tries && this.#httpOnce(method, path, ...more);
     // For a call, 503 also means that nobody is there.
     const answer = await (/\/call/.test(path) ? send() : this.#pastElections(send));
-    const wasCreated = tries > 1 && method === 'POST' && answer.status === 409;
+    const wasCreated = tries > 1 && answer.body?.reason === 'AlreadyExists';
     return wasCreated ? { ...answer, status: 201 } : answer;
   }
 
@@ -149,7 +149,7 @@ export class Scene {
 
   /** A stall can start an election in a cluster at any time. Clients then ask again. */
   #pastElections(ask) {
-    return until(ask, (x) => !this.node.isInCluster || x.status !== 503);
+    return until(ask, (x) => !this.node.mayElect || x.status !== 503);
   }
 
   async get(path) {

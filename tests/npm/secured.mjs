@@ -4,7 +4,7 @@
 // Nodes that speak TLS and check their callers, and the users of such a node.
 
 import { randomUUID } from 'node:crypto';
-import { cpSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -34,7 +34,8 @@ export async function briefly(use) {
 
 /** Replaces a file in one step, so that eventd never reads half of it. */
 export function replaceFile(file, text, mode = 0o600) {
-  writeFileSync(`${file}.new`, text, { mode });
+  writeFileSync(`${file}.new`, text);
+  chmodSync(`${file}.new`, mode); // Whatever the umask is.
   renameSync(`${file}.new`, file);
   return file;
 }

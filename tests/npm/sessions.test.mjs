@@ -46,10 +46,14 @@ it('every reader gets every event', async (at) => {
 it('an event does not wait for a flush once a second', async (at) => {
   await at.createChannel('c', { durability: 'memory' });
   const reader = await at.subscribe();
-  const began = Date.now();
-  for (const id of range(40))
-    await Promise.all([at.publish([event(id)]), reader.next({ offset: id })]);
-  assert.ok(Date.now() - began < 30_000);
+  let id = 0;
+  // With such a flush, three in a row could never take less than two seconds.
+  await until(async () => {
+    const began = Date.now();
+    for (const end = id + 3; id < end; ++id)
+      await Promise.all([at.publish([event(id)]), reader.next({ offset: id })]);
+    return Date.now() - began;
+  }, (ms) => ms < 1_500);
 });
 
 for (const [from, first] of [[undefined, 3], ['latest', 3], ['earliest', 0], [2, 2],

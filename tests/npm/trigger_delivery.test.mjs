@@ -106,6 +106,7 @@ it('a loop through a dead letter sink ends', async (at) => {
 test('a new filter holds on all nodes once its change is answered', async (t) => {
   const { nodes } = await startCluster(t,
     ['--log-level', 'error', '--election-timeout-ms', '2000']);
+  nodes[0].mayElect = false; // A healthy cluster answers no request with 503.
   await Promise.all(range(3).map(async (n) => {
     const at = new BrokerScene(t, nodes[0], `n${n}`);
     await at.broker();
