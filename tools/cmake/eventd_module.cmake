@@ -16,6 +16,11 @@ target_compile_options(eventd_rules INTERFACE
     -Wno-stringop-overflow $<$<CONFIG:Release>:-Wno-stringop-overread>
     -Wno-array-bounds
     -Wno-mismatched-new-delete>)
+# In large units, GCC collects its garbage only beyond 1 GiB.
+if(EVENTD_UNITY)
+  target_compile_options(eventd_rules INTERFACE
+    $<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=1048576>)
+endif()
 target_compile_definitions(eventd_rules INTERFACE
   _GLIBCXX_ASSERTIONS BOOST_ASIO_NO_DEPRECATED)
 if(EVENTD_SANITIZE)
