@@ -240,18 +240,17 @@ void http_sink::perform(int socket, const reply& what) {
 }
 
 reply http_sink::note(delivery what) {
-  size_t nth = 0;
+  std::lock_guard one_at_a_time{script_lock_};
+  auto given = script_ ? script_(what, count()) : answer(202);
   {
     std::lock_guard hold{lock_};
-    nth = ids_.size();
     ids_.push_back(what.id);
     distinct_.insert(what.id);
     if (keep_deliveries_)
-      seen_.push_back(what);
+      seen_.push_back(std::move(what));
   }
   changed_.notify_all();
-  std::lock_guard hold{script_lock_};
-  return script_ ? script_(what, nth) : answer(202);
+  return given;
 }
 
 std::vector<delivery> http_sink::seen() const {

@@ -50,6 +50,7 @@ reply answer(unsigned status, const std::string& body = {},
 
 /// A subscriber: an HTTP server that notes all that comes and answers as the
 /// test says. One thread per connection; `script` is called by one at a time.
+/// A test sees a request only after `script` has returned.
 class http_sink {
 public:
   /// @param nth counts the requests of all connections, from 0
