@@ -39,6 +39,7 @@ add_library(eventd_fixtures STATIC
   fixtures/crash_file_system.cpp
   fixtures/crash_file_system.hpp
   fixtures/damage.hpp
+  fixtures/free_port.hpp
   fixtures/golden.cpp
   fixtures/golden.hpp
   fixtures/inquiry.hpp

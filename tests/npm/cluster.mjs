@@ -4,6 +4,7 @@
 // A cluster of three real nodes, whose leader can be killed.
 
 import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -19,19 +20,23 @@ const usualFlags = [['--shards', '3'], ['--election-timeout-ms', '800']];
 // Below the ports that the system hands out, and those of the C++ tests.
 let nextPort = randomInt(11_000, 19_000);
 
-/** A port that nobody listens on now, and that no connection gets by chance. */
+/**
+ * A port that stays free while its server is down. To keep other tests away,
+ * this process holds the UDP port of the same number until it ends.
+ */
 export async function freePort(host = '127.0.0.1') {
   const port = nextPort++;
-  const server = createServer().listen(port, host);
   try {
+    await once(createSocket('udp4').unref().bind(port, host), 'listening');
+    const server = createServer().listen(port, host);
     await once(server, 'listening');
+    await once(server.close(), 'close');
+    return port;
   } catch (error) {
     if (error.code === 'EADDRINUSE')
       return freePort(host);
     throw error;
   }
-  await once(server.close(), 'close');
-  return port;
 }
 
 /** Waits until `holds` is true of each shard, as this node sees them. */

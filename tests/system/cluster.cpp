@@ -112,11 +112,7 @@ cluster::cluster(size_t nodes, std::vector<std::string> flags,
 
 size_t cluster::add_place() {
   auto n = static_cast<uint32_t>(size() + 1);
-  auto port = free_port(n);
-  auto link_port = free_port(n);
-  while (link_port == port)
-    link_port = free_port(n);
-  members_.push_back({.port = port, .link_port = link_port});
+  members_.push_back({.port = free_port(n), .link_port = free_port(n)});
   return n;
 }
 

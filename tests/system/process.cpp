@@ -12,16 +12,13 @@
 #include <fstream>
 #include <iterator>
 #include <mutex>
-#include <random>
 #include <sstream>
 #include <string>
 #include <string_view>
 #include <thread>
 
 #include <fcntl.h>
-#include <netinet/in.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -100,23 +97,6 @@ bool eventually(const std::function<bool()>& condition,
 std::string program_path(const std::string& name) {
   const char* folder = std::getenv("EVENTD_BIN_DIR");
   return std::string{folder ? folder : EVENTD_BIN_DIR} + "/" + name;
-}
-
-uint16_t free_port(uint32_t address_number) {
-  static std::mt19937 random{std::random_device{}()};
-  for (;;) {
-    auto port = static_cast<uint16_t>(20'000 + random() % 12'000);
-    int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK + address_number - 1);
-    address.sin_port = htons(port);
-    auto free
-      = ::bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
-    ::close(fd);
-    if (free)
-      return port;
-  }
 }
 
 // -- process ------------------------------------------------------------------

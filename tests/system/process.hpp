@@ -13,6 +13,8 @@
 
 #include <sys/types.h>
 
+#include "tests/fixtures/free_port.hpp"
+
 /// Real processes and what a test needs around them. Threads: the test's own.
 namespace eventd::tests {
 
@@ -35,10 +37,6 @@ bool eventually(const std::function<bool()>& condition,
 /// Path of one of our programs: in EVENTD_BIN_DIR of the environment, else in
 /// the folder that the build was told.
 std::string program_path(const std::string& name);
-
-/// A TCP port of 127.0.0.N that nothing listens on, below the ports that the
-/// system gives to clients, so that it stays free while its owner is away.
-uint16_t free_port(uint32_t address_number = 1);
 
 /// A program that runs, with all it printed. Dies with its owner, and with the
 /// test where that is killed.

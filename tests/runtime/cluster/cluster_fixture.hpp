@@ -12,8 +12,6 @@
 #include <map>
 #include <memory>
 #include <mutex>
-#include <random>
-#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -25,6 +23,7 @@
 #include "runtime/config/node_address.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/raft/server_id.hpp"
+#include "tests/fixtures/free_port.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/runtime/gateway/raw_socket.hpp"
@@ -48,23 +47,6 @@ inline bool eventually(const std::function<bool()>& condition) {
     if (condition())
       return true;
   return condition();
-}
-
-/// Below those that the system gives to connections that go out.
-inline uint16_t free_port() {
-  static std::mt19937 dice{std::random_device{}()};
-  for (;;) {
-    auto port = static_cast<uint16_t>(20'000 + dice() % 12'000);
-    int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    sockaddr_in at{};
-    at.sin_family = AF_INET;
-    at.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    at.sin_port = htons(port);
-    auto free = ::bind(fd, reinterpret_cast<sockaddr*>(&at), sizeof at) == 0;
-    ::close(fd);
-    if (free)
-      return port;
-  }
 }
 
 /// What another process says as node 2, in its start `boot`.
@@ -150,17 +132,9 @@ private:
 /// Three nodes, 1 to 3.
 struct cluster_fixture {
   temp_dir dir;
-  const std::array<uint16_t, nodes> ports = distinct_ports();
+  const std::array<uint16_t, nodes> ports{free_port(), free_port(),
+                                          free_port()};
   std::map<uint64_t, std::unique_ptr<member>> members;
-
-  static std::array<uint16_t, nodes> distinct_ports() {
-    std::set<uint16_t> found;
-    while (found.size() < nodes)
-      found.insert(free_port());
-    std::array<uint16_t, nodes> out{};
-    std::copy(found.begin(), found.end(), out.begin());
-    return out;
-  }
 
   uint16_t port(uint64_t node) const { return ports.at(node - 1); }
 
