@@ -5,6 +5,7 @@
 
 #include "runtime/gateway/event_text.hpp"
 #include "runtime/gateway/http_session.hpp"
+#include "runtime/gateway/object_address.hpp"
 #include "runtime/gateway/read_query.hpp"
 #include "runtime/gateway/response.hpp"
 #include "runtime/gateway/worker.hpp"
@@ -160,6 +161,13 @@ task<result<void>> list_members(group_question& x) {
   co_return result<void>{};
 }
 
+/// The key of the channel that takes what is sent to this URL, or empty.
+std::string channel_at(http_session& session, std::string_view text) {
+  const auto& own_urls = session.worker().shared().own_urls;
+  auto url = parse_http_url(without_address(text, own_urls));
+  return url ? channel_of_host(url->host).value_or("") : "";
+}
+
 result<void> read_settings(http_session& session, group_request& x) {
   auto body = std::exchange(x.body, {});
   std::string memory;
@@ -169,8 +177,10 @@ result<void> read_settings(http_session& session, group_request& x) {
   cloudevents::json_fields in{*text};
   x.member = read_member(in, x.group, x.member.id, false);
   auto ok = in.done();
-  if (auto channel = channel_of_will(x); ok && !channel.empty())
-    ok = session.caller()->check(access::on_events("create", channel));
+  for (const auto& channel :
+       {channel_of_will(x), channel_at(session, x.member.url)})
+    if (ok && !channel.empty())
+      ok = session.caller()->check(access::on_events("create", channel));
   return ok ? session.check_target(x.member.url) : ok;
 }
 

@@ -63,6 +63,17 @@ it('a request acts only on what was checked', async (admin) => {
   }
 });
 
+it('a member names a channel as its URL only if it may publish there', async (admin) => {
+  const user = await admin.account('u', ['create groups/members', 'create channels/events c']);
+  await admin.create('Group', 'g');
+  const { namespace, node } = user;
+  for (const [name, wanted] of [['c', ok], ['d', forbidden]]) {
+    await admin.createChannel(name);
+    for (const url of [`http://${name}-kn-channel.${namespace}.svc.cluster.local`, `${node.url}/${namespace}/${name}`])
+      has(await user.put('m', { url }), wanted);
+  }
+});
+
 it('each of the roles that are always there allows more than the last', async (admin) => {
   const steps = Object.entries({
     'view': ['list channels', 'watch channels/events', 'get groups/members', 'get containersources'],
