@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "actors/source/hook_text.hpp"
+#include "actors/store/edit.hpp"
 #include "runtime/gateway/http_session.hpp"
 #include "runtime/gateway/owner.hpp"
 #include "runtime/gateway/response.hpp"
@@ -27,6 +28,14 @@ std::vector<actors::object_query> sources_named_by(http_session& session) {
   return found;
 }
 
+/// A finalizer keeps a deleted source in the store, but it never runs again.
+bool has_live_source(const actors::object_list& found) {
+  if (found.objects.empty())
+    return false;
+  auto document = actors::parse_document(found.objects[0]->document());
+  return document && !actors::is_deleting(*document);
+}
+
 /// The first source that exists answers.
 task<result<std::string>> ask_sources(http_session& session,
                                       const std::string& request) {
@@ -46,7 +55,7 @@ task<result<std::string>> ask_sources(http_session& session,
     auto fresh = co_await asks.ask(wiring.store, actors::atom::find_v, x);
     if (!fresh)
       co_return fresh.error();
-    if (!fresh->objects.empty())
+    if (has_live_source(*fresh))
       co_return failure{ec::not_leader, "the source does not run now"};
   }
   co_return answer;

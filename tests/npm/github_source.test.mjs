@@ -110,6 +110,18 @@ test('every webhook of GitHub becomes an event', async (t) => {
   }
 });
 
+test('a deleted source that a finalizer holds is not found', async (t) => {
+  const node = await startWithSecret(t);
+  const source = await createSource(node, 'octo', { ownerAndRepository: 'octo/hello' });
+  await source.becomes('Ready', 'True');
+  const at = new Scene(t, node);
+  await at.patch('GitHubSource', 'octo', { metadata: { finalizers: ['example.com/hold'] } });
+  const path = at.pathOf('GitHubSource', 'octo');
+  await at.http('DELETE', path);
+  assert.ok((await at.http('GET', path)).body.metadata.deletionTimestamp);
+  await until(() => deliver(`${node.url}/npm/githubsources/octo`, 'push', '{}'), { status: 404 });
+});
+
 test('a webhook that nobody signed is refused', async (t) => {
   const node = await startWithSecret(t);
   const source = await createSource(node, 'octo',
