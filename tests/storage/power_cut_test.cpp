@@ -272,6 +272,7 @@ void cut_before_each(uint64_t seed) {
   world.files->before_each_step([&] { world.cut(); });
   world.run(35);
   world.files->before_each_step({});
+  world.node.reset(); // A thread of RocksDB may still be making an image.
   CHECK(world.images.size() > 50);
   for (const auto& [path, acked, begun] : world.images) {
     auto said = complaint(path, acked, begun);

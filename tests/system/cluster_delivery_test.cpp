@@ -51,6 +51,7 @@ TEST_CASE("attempts and the decision for a dead letter survive the death of "
     [](auto& x, size_t) { return answer(x.id == "poison" ? 500 : 202); }};
   cluster nodes;
   nodes.create_channel(channel);
+  wait_settled(nodes, nodes.shard_of(channel));
   nodes.create_subscription(
     {"s",
      channel,
@@ -89,6 +90,7 @@ TEST_CASE("a memory channel begins a new life at another leader, and its "
   http_sink sink;
   cluster nodes;
   nodes.create_channel(channel, {{"durability", "memory"}});
+  wait_settled(nodes, nodes.shard_of(channel));
   nodes.create_subscription(
     {"s", channel, sink.url(), {}, {{"start", "earliest"}}});
   for (auto id : {"1", "2", "3"})

@@ -215,8 +215,7 @@ void fail_syncs_alone() {
       REQUIRE(publish());
     auto before = nodes.log_of(1).size();
     nodes.fault(1, fault);
-    for (int i = 0; i < 1'000 && publish(); ++i) {
-    }
+    REQUIRE(eventually([&] { return !publish(); }));
     auto code = nodes.wait_end(1, fail_stop_max);
     auto words = nodes.log_of(1).substr(before);
     INFO(fault << "\n" << words);

@@ -7,6 +7,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "tests/system/leader_watch.hpp"
 #include "tests/system/trial.hpp"
 
 namespace eventd::tests {
@@ -53,6 +54,9 @@ void kill_one(std::chrono::seconds length, bool leader) {
   trial world{leader ? "R-01 SIGKILL of the leader"
                      : "R-01 SIGKILL of a follower"};
   repeat(length, [&] {
+    // Otherwise the follower may be just about to take the lead.
+    if (!leader)
+      wait_settled(world.nodes(), world.nodes().shard_of(world.channel()));
     auto n = leader ? world.leader() : world.follower();
     world.nodes().kill(n);
     std::this_thread::sleep_for(2s);

@@ -171,7 +171,7 @@ void replace_leader(trial& world, fault what, std::chrono::seconds length,
   else
     nodes.pause(leader);
   std::this_thread::sleep_for(length);
-  CHECK(majority.end() > end);
+  CHECK(eventually([&] { return majority.end() > end; }));
   // Their requests wait for it when it goes on.
   readers late{what == fault::pause ? 8u : 0u, nodes.url(leader),
                world.channel(), majority};

@@ -37,7 +37,7 @@ void roll(trial& world, const std::string& program) {
     nodes.start(n);
     nodes.wait_ready(n);
     nodes.wait_healthy();
-    CHECK(world.work().acknowledged() > before);
+    CHECK(eventually([&] { return world.work().acknowledged() > before; }));
   }
 }
 

@@ -217,10 +217,13 @@ TEST_CASE_METHOD(world, "an answer that does not come in time counts as failed",
     });
   }
   follow(delivery);
+  // The timeout begins before the sink sees the request.
+  auto begun = std::chrono::steady_clock::now();
   publish(channel, "1");
   REQUIRE(dead.wait_count(1));
-  CHECK(sink.count() == 2);
-  CHECK((gaps()[0] >= 590ms && gaps()[0] < 600ms + late));
+  REQUIRE(sink.count() == 2);
+  CHECK(sink.seen()[1].at - begun >= 590ms);
+  CHECK(gaps()[0] < 600ms + late);
   auto letter = dead.seen()[0];
   CHECK(letter.header("ce-knativeerrordest") == sink.url());
   CHECK(letter.header("ce-knativeerrorcode") == "500");
@@ -328,14 +331,14 @@ TEST_CASE_METHOD(world,
   for (auto* one : {&sink, &other})
     one->set_script([fails_thrice, left = std::make_shared<int>(3)](
                       auto& x, size_t) { return fails_thrice(x, left); });
+  for (int i = 0; i < 5; ++i)
+    publish(channel, std::to_string(i));
   follow(linear(9, "PT0.2S"), {{"ordering", "ordered"}});
   create_subscription({"free",
                        channel,
                        other.url(),
                        linear(9, "PT0.2S"),
                        {{"start", "earliest"}}});
-  for (int i = 0; i < 5; ++i)
-    publish(channel, std::to_string(i));
   REQUIRE(sink.wait_distinct(5));
   CHECK(sink.ids()
         == std::vector<std::string>{"0", "0", "0", "0", "1", "2", "3", "4"});

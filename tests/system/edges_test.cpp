@@ -143,15 +143,17 @@ void read_at_edges(size_t positions) {
   edge_counts counts;
   for (size_t i = 0; i < positions; ++i)
     read_at_edge(from, dice, earliest, counts);
+  // Both sides of the edge are hit, and it moves, which it does once a second.
+  CHECK(eventually([&] {
+    read_at_edge(from, dice, earliest, counts);
+    return counts.answered > positions / 20 && counts.trimmed > positions / 20
+           && earliest > 2'000;
+  }));
   work.stop();
   std::cout << "R-37: " << counts.answered << " reads answered, "
             << counts.trimmed << " beyond the edge, which moved to " << earliest
             << "\n";
   CHECK(work.failures() == 0);
-  // Both sides of it were hit, and it moved.
-  CHECK(counts.answered > positions / 20);
-  CHECK(counts.trimmed > positions / 20);
-  CHECK(earliest > 2'000);
 }
 
 // -- R-36 ---------------------------------------------------------------------

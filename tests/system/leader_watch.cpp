@@ -22,6 +22,14 @@ uint64_t number_at(const boost::json::value& in, const std::string& pointer) {
   return text.empty() ? 0 : std::stoull(text);
 }
 
+bool all_name_leader(const cluster& nodes, uint64_t shard, uint64_t leader) {
+  auto at = "/shards/" + std::to_string(shard) + "/leader";
+  for (size_t n = 1; n <= nodes.size(); ++n)
+    if (auto now = nodes.view(n); !now || number_at(*now, at) != leader)
+      return false;
+  return true;
+}
+
 } // namespace
 
 leader_watch::leader_watch(const cluster& nodes, uint64_t shard,
@@ -69,7 +77,7 @@ void wait_settled(const cluster& nodes, uint64_t shard) {
   auto wanted = shard % nodes.size() + 1;
   auto settled = eventually(
     [&] {
-      if (nodes.leader_of(shard) == wanted)
+      if (all_name_leader(nodes, shard, wanted))
         return true;
       std::this_thread::sleep_for(look_interval);
       return false;

@@ -112,6 +112,8 @@ TEST_CASE("metrics are what Prometheus reads, and count what happened",
   CHECK(node.send(no_id).status == 400);
   REQUIRE(good.wait_count(5));
   REQUIRE(bad.wait_count(5));
+  for (auto* name : {"test/good", "test/bad"})
+    REQUIRE(eventually([&] { return node.figure(name, "offset") == 5; }));
   auto is_done = [&] {
     metrics_page now{node.get("/metrics").body};
     // What actors report of themselves comes up to a second later.

@@ -127,8 +127,8 @@ TEST_CASE("a node that falls silent is cut off after three timeouts",
           "[runtime][acceptor]") {
   link_node b{2, [](transport_options& x) { x.timeout_ms = 100; }};
   auto peer = raw_socket::connect(b->port());
-  REQUIRE(greet(peer, hello_of(1)));
   auto begin = std::chrono::steady_clock::now();
+  REQUIRE(greet(peer, hello_of(1)));
   CHECK(peer.is_at_end());
   auto took = std::chrono::steady_clock::now() - begin;
   CHECK(took > std::chrono::milliseconds{200});

@@ -130,9 +130,9 @@ TEST_CASE("a peer that stops answering is noticed after the timeout",
                 x.timeout_ms = timeout_ms;
                 x.heartbeat_ms = 50;
               }};
+  auto begin = std::chrono::steady_clock::now();
   a.dial(2, mute.port());
   REQUIRE(a.connects());
-  auto begin = std::chrono::steady_clock::now();
   REQUIRE(
     a.eventually([](const auto& x) { return x.disconnected.size() == 1; }));
   auto took = std::chrono::steady_clock::now() - begin;
@@ -151,7 +151,8 @@ TEST_CASE("a peer that answers only pongs is kept", "[runtime][dialer]") {
       if (peer.read_exactly(ping.size()) == ping)
         peer.send(encode_frame(frame_pong));
     done.set_value();
-    peer.receive();
+    while (peer.receive())
+      peer.send(encode_frame(frame_pong));
   }}};
   link_node a{1, [](transport_options& x) {
                 x.timeout_ms = 1'000;

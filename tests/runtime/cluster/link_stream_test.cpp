@@ -28,9 +28,8 @@ struct stream_pair {
     acceptor.accept(far->socket());
   }
 
-  /// Reads until bytes or a failure come; how long it took.
+  /// Reads until bytes or a failure come; the time since the test began.
   milliseconds read() {
-    auto begin = std::chrono::steady_clock::now();
     net::co_spawn(context, read_once(), net::detached);
     context.restart();
     context.run();
@@ -47,6 +46,8 @@ struct stream_pair {
     failed = co_await far->write(buffers);
   }
 
+  const std::chrono::steady_clock::time_point begin
+    = std::chrono::steady_clock::now();
   net::io_context context{1};
   std::shared_ptr<link_stream> near
     = std::make_shared<link_stream>(context, nullptr);

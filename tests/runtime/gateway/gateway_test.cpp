@@ -96,6 +96,7 @@ TEST_CASE_METHOD(gateway_fixture,
   CHECK(idle.read_answer().status == 200);
   CHECK(gate->drain(std::chrono::seconds{5}));
   CHECK(idle.is_at_end());
+  pass_seconds(1); // Runs after the port was closed.
   CHECK_THROWS(connect());
 }
 

@@ -91,7 +91,10 @@ TEST_CASE_METHOD(watch_fixture,
   // While the watch runs it can only be told in the stream.
   auto client = watch("&resourceVersion=101");
   CHECK(status(client) == 200);
-  objects->forgotten = 1'000;
+  {
+    std::lock_guard hold{objects->mutex};
+    objects->forgotten = 1'000;
+  }
   wake();
   CHECK(next(client) == "ERROR Expired");
 }

@@ -22,12 +22,12 @@ TEST_CASE_METHOD(client_fixture,
   };
   scripted_server server{{[&](raw_socket& peer) {
     answer_after(peer, 0ms);
-    answer_after(peer, 400ms);
+    answer_after(peer, 1'200ms);
     answer_after(peer, 0ms);
     peer.read_request();
     peer.is_at_end();
   }}};
-  CHECK(exchange(server.url(), 200).has_value());
+  CHECK(exchange(server.url(), 1'000).has_value());
   // The first one's time is over in its middle.
   CHECK(exchange(server.url(), 10'000).has_value());
   CHECK(exchange(server.url(), 10'000).has_value());
@@ -98,11 +98,13 @@ TEST_CASE_METHOD(client_fixture,
     CHECK(got.get_future().get() == bytes);
   }
   SECTION("who says yes and takes no more is waited for") {
+    std::promise<void> over;
     scripted_server server{{[&](raw_socket& peer) {
       say(peer, "200");
-      std::this_thread::sleep_for(std::chrono::milliseconds{400});
+      over.get_future().wait_for(std::chrono::seconds{wait_s});
     }}};
     CHECK(exchange(server.url(), 200).error() == ec::timeout);
+    over.set_value();
   }
   requests.close();
 }

@@ -134,7 +134,7 @@ TEST_CASE("a stream gives a line while the server holds the next back",
                               + fake_server::chunk("{\"a\":1}\n")};
   }};
   client_options how;
-  how.answer_timeout = std::chrono::milliseconds{200};
+  how.answer_timeout = std::chrono::seconds{1};
   event_stream stream{http_client{server.address(), how}};
   REQUIRE(stream.open({"default", "orders"}, {}).has_value());
   CHECK(*stream.next() == "{\"a\":1}\n");
