@@ -1,6 +1,6 @@
 # Programs for Clang's libFuzzer, which tools/fuzz/run builds and runs. GCC has
 # none: there they are compiled and no more, so that they do not rot.
-if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
+if(EVENTD_SANITIZE MATCHES fuzzer)
   # Not all of eventd::runtime and eventd::actors, whose coroutines an older
   # Clang can not compile: what reads foreign bytes, and what that needs.
   add_library(eventd_fuzzed STATIC EXCLUDE_FROM_ALL)
