@@ -31,7 +31,7 @@ void replica_state::look_for_offer() {
     copy_->offer = std::move(*offer);
     return;
   }
-  copy_.emplace();
+  copy_ = copy{};
   copy_->offer = std::move(*offer);
   copy_->next = below_ + 1;
   note_copy("copies entries " + std::to_string(copy_->next.value) + " to "
