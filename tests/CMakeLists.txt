@@ -154,8 +154,20 @@ eventd_test(NAME test_storage
 eventd_test(NAME test_simulation
   SOURCES
     simulation/actor_cluster_test.cpp
+    simulation/full_cluster.cpp
+    simulation/full_cluster.hpp
+    simulation/full_cluster_test.cpp
+    simulation/full_node.cpp
+    simulation/full_node.hpp
     simulation/simulation_test.cpp
-  LINK eventd_simulation)
+    simulation/workload.cpp
+    simulation/workload.hpp
+    simulation/workload_filter.cpp
+    simulation/workload_group.cpp
+    simulation/workload_source.cpp
+    simulation/workload_watch.cpp
+  LINK eventd_simulation Boost::json
+  PRECOMPILED caf)
 
 eventd_test(NAME test_scenario
   SOURCES

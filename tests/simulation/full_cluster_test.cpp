@@ -1,0 +1,150 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+#include <iostream>
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "tests/simulation/seeds.hpp"
+#include "tests/simulation/workload.hpp"
+
+using namespace eventd;
+using namespace eventd::tests;
+
+namespace {
+
+using workload_makers
+  = std::vector<std::unique_ptr<workload> (*)(full_cluster&)>;
+
+const workload_makers all_workloads{make_watch_workload, make_filter_workload,
+                                    make_source_workload, make_group_workload};
+
+/// Some seconds of faults, and then calm until eventd owes nothing.
+class full_run {
+public:
+  full_run(uint64_t seed, const workload_makers& makers) : cluster(seed) {
+    if (wanted_seed())
+      cluster.trace = [](const std::string& x) { std::cout << x << '\n'; };
+    for (auto make : makers)
+      users.push_back(make(cluster));
+    cluster.serve = [this](size_t node, const auto& what, const auto& answer) {
+      for (const auto& x : users)
+        x->serve(node, what, answer);
+    };
+    for (const auto& x : users)
+      x->begin();
+    cluster.run_for(2'000);
+    while (cluster.now_ms() < faults_end_ms && cluster.broken().empty()) {
+      disturb();
+      cluster.run_for(cluster.roll_ms(100, 2'000));
+    }
+    calm_down();
+  }
+
+  full_cluster cluster;
+  std::vector<std::unique_ptr<workload>> users;
+
+private:
+  static constexpr int64_t faults_end_ms = 14'000;
+  static constexpr int64_t calm_end_ms = 120'000;
+
+  void crash(size_t i) {
+    cluster.crash(i);
+    cluster.after(cluster.roll_ms(1, 2'000), [this, i] { cluster.start(i); });
+  }
+
+  void cut(size_t i, size_t j, int64_t ms) {
+    cluster.set_cut(i, j, true);
+    cluster.after(ms, [this, i, j] { cluster.set_cut(i, j, false); });
+  }
+
+  void disturb() {
+    auto i = cluster.any_node();
+    auto what = cluster.roll(10);
+    auto ms = cluster.roll_ms(100, 3'500);
+    if (what == 0)
+      for (size_t j = 0; j < full_nodes; ++j)
+        crash(j);
+    else if (what <= 2)
+      crash(i);
+    else if (what <= 4)
+      cluster.transfer(static_cast<uint32_t>(cluster.roll(full_shards)), i);
+    else
+      cut(i, (i + 1) % full_nodes, ms);
+    if (what >= 8)
+      cut(i, (i + 2) % full_nodes, ms);
+  }
+
+  std::string debt() const {
+    for (const auto& x : users)
+      if (auto owed = x->debt(); !owed.empty())
+        return owed;
+    return {};
+  }
+
+  void calm_down() {
+    for (const auto& x : users)
+      x->wind_down();
+    // What comes twice may come late, so it goes on after the last debt.
+    for (int calm_s = 0; calm_s < 4 && cluster.broken().empty();) {
+      cluster.run_for(1'000);
+      calm_s = debt().empty() ? calm_s + 1 : 0;
+      if (calm_s == 0 && cluster.now_ms() > calm_end_ms)
+        cluster.fail(debt());
+    }
+  }
+};
+
+void run_full_seeds(seeds which, const workload_makers& makers) {
+  if (auto wanted = wanted_seed())
+    which = {*wanted, 1};
+  std::vector<size_t> steps(makers.size());
+  size_t snapshots = 0;
+  for (auto seed = which.first; seed < which.first + which.n; ++seed) {
+    INFO("EVENTD_SEED=" << seed << " plays it again");
+    full_run run{seed, makers};
+    CHECK(run.cluster.broken() == "");
+    for (size_t i = 0; i < steps.size(); ++i)
+      steps[i] += run.users[i]->steps();
+    snapshots += run.cluster.snapshots;
+  }
+  // Seeds in which nothing happens would show nothing.
+  if (!wanted_seed()) {
+    CHECK(std::ranges::min(steps) > 5 * which.n);
+    CHECK(snapshots > 0);
+  }
+}
+
+} // namespace
+
+TEST_CASE("a watch is complete, whatever happens", "[simulation][full]") {
+  run_full_seeds({1, 6}, {make_watch_workload});
+}
+
+TEST_CASE("a change holds once it is answered, whatever happens",
+          "[simulation][full]") {
+  run_full_seeds({1, 6}, {make_filter_workload});
+}
+
+TEST_CASE("a source misses and doubles nothing, whatever happens",
+          "[simulation][full]") {
+  run_full_seeds({1, 6}, {make_source_workload});
+}
+
+TEST_CASE("holders never overlap and no job is lost, whatever happens",
+          "[simulation][full]") {
+  run_full_seeds({1, 6}, {make_group_workload});
+}
+
+TEST_CASE("a seed of whole nodes does the same again", "[simulation][full]") {
+  CHECK(full_run{1, all_workloads}.cluster.digest()
+        == full_run{1, all_workloads}.cluster.digest());
+}
+
+TEST_CASE("2 000 seeds of whole nodes keep all promises",
+          "[simulation][.soak]") {
+  auto which = fresh_seeds(2'000);
+  std::cout << "seeds " << which.first << " and on" << std::endl;
+  run_full_seeds(which, all_workloads);
+}

@@ -1,0 +1,339 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tests/simulation/full_node.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <stdexcept>
+#include <utility>
+
+#include <caf/mailbox_element.hpp>
+#include <caf/make_actor.hpp>
+#include <caf/monitorable_actor.hpp>
+
+#include "actors/controller/controller.hpp"
+#include "actors/directory/directory.hpp"
+#include "actors/group/switchboard.hpp"
+#include "actors/log_writer/log_writer.hpp"
+#include "actors/reader/reader.hpp"
+#include "actors/reclaimer/reclaimer.hpp"
+#include "actors/replica/replica.hpp"
+#include "actors/subscription/subscription.hpp"
+#include "actors/supervisor/supervisor.hpp"
+#include "storage/state/identity.hpp"
+#include "storage/state/recover.hpp"
+
+namespace eventd::tests {
+
+using namespace actors;
+
+namespace {
+
+constexpr int64_t first_wall_ms = 1'700'000'000'000;
+
+/// So few that a node that was away for a second needs a snapshot.
+constexpr uint64_t kept_entries = 8;
+
+/// Hands each message to a function.
+class port_actor final : public caf::monitorable_actor {
+public:
+  using taker = std::function<void(caf::mailbox_element&)>;
+
+  port_actor(caf::actor_config& config, taker take)
+    : caf::monitorable_actor(config), take_(std::move(take)) {}
+
+  using caf::abstract_actor::enqueue;
+  void enqueue(caf::mailbox_element_ptr what, caf::execution_unit*) override {
+    take_(*what);
+  }
+
+private:
+  taker take_;
+};
+
+/// Sends nothing once its node is dead.
+class mortal_outlet final : public peer_outlet {
+public:
+  mortal_outlet(peer_outlet& peers, const bool& is_dead)
+    : peers_(peers), is_dead_(is_dead) {}
+
+  bool send(uint64_t node, std::shared_ptr<const std::string> x) override {
+    return !is_dead_ && peers_.send(node, std::move(x));
+  }
+  bool connected(uint64_t node) const override {
+    return !is_dead_ && peers_.connected(node);
+  }
+
+private:
+  peer_outlet& peers_;
+  const bool& is_dead_;
+};
+
+template <class T>
+void throw_unless(const result<T>& x) {
+  if (!x)
+    throw std::runtime_error(x.error().detail);
+}
+
+int64_t microseconds_of(caf::actor_clock::time_point x) {
+  return std::chrono::ceil<std::chrono::microseconds>(x.time_since_epoch())
+    .count();
+}
+
+} // namespace
+
+full_node::full_node(uint64_t id, const std::string& directory, int64_t now_us,
+                     uint32_t seed, surroundings around)
+  : id_(id), seed_(seed), around_(std::move(around)),
+    outlet_(std::make_unique<mortal_outlet>(*around_.peers, is_dead_)),
+    origin_us_(steady_us() - now_us),
+    tail_(std::make_shared<storage::tail_cache>(size_t{1} << 16)),
+    stats_(std::make_shared<node_stats>()) {
+  open(directory);
+  forwarding_.map = map_ = std::make_shared<shard_map>(id, full_shards);
+  forwarding_.locals = std::make_shared<local_actors>();
+  link_ = link_holder{world_.system,
+                      {forwarding_.locals, outlet_.get(),
+                       [this] { return steady_us() / 1'000; },
+                       uint64_t{seed} << 32 | 1}};
+  forwarding_.link = link_.handle();
+  spawn_port();
+  spawn_shards();
+  spawn_services();
+  spawn_controller();
+}
+
+full_node::~full_node() {
+  is_dead_ = true;
+  // Its children end only when it is asked to stop.
+  caf::anon_send(supervisor_, atom::stop_v);
+  world_.advance(rest_ms_max + 500);
+  forwarding_.locals->clear();
+  link_->close();
+  auto end = [this](const auto& x) {
+    caf::anon_send_exit(x, caf::exit_reason::user_shutdown);
+    world_.run();
+  };
+  end(controller_);
+  end(supervisor_);
+  end(directory_);
+  std::ranges::for_each(shards_, end);
+  end(reader_);
+  end(reclaimer_);
+  end(slow_disk_);
+  end(writer_);
+  gate_->waiting.clear();
+  askers_.clear();
+  world_.run();
+  world_.sched.clock().cancel_all();
+}
+
+// -- what it is made of -------------------------------------------------------
+
+void full_node::open(const std::string& directory) {
+  storage::database::options options;
+  options.path = directory;
+  options.shards = full_shards;
+  auto opened = storage::database::open(options);
+  throw_unless(opened);
+  database_ = std::move(*opened);
+  auto who = storage::load_identity(*database_);
+  throw_unless(who);
+  if (who->bootstrapped)
+    return;
+  who->server = id_;
+  who->cluster_id = "simulation";
+  for (uint64_t id = 1; id <= full_nodes; ++id)
+    who->founders.push_back({id, std::to_string(id)});
+  throw_unless(storage::bootstrap_shards(*database_, *who, who->founders));
+}
+
+void full_node::spawn_port() {
+  port_actor::taker take = [this](caf::mailbox_element& x) {
+    if (is_dead_)
+      return;
+    if (x.mid.is_response())
+      return around_.response(x.mid.request_id().integer_value(),
+                              x.move_content_to_message());
+    auto ticket = uint64_t{seed_} << 32 | ++tickets_;
+    if (x.mid.is_request())
+      askers_[ticket] = {x.sender, x.mid};
+    around_.request(ticket, x.move_content_to_message());
+  };
+  auto& system = world_.system;
+  caf::actor_config config;
+  port_ = caf::make_actor<port_actor, caf::actor>(
+    system.next_actor_id(), system.node(), &system, config, std::move(take));
+}
+
+void full_node::spawn_shards() {
+  auto& system = world_.system;
+  writer_ = system.spawn(
+    log_writer,
+    log_writer_wiring{database_.get(), stats_, [this] { return steady_us(); }});
+  gate_->holds = true;
+  slow_disk_ = system.spawn(run_write_gate, gate_, writer_);
+  reclaimer_ = system.spawn(
+    reclaimer, reclaimer_wiring{database_.get(), nullptr, around_.note});
+  reader_
+    = system.spawn(reader, database_.get(), stats_, mender_actor{}, writer_);
+  std::vector<caf::actor> replicas;
+  for (uint32_t i = 0; i < full_shards; ++i) {
+    storage::raft_driver::options options;
+    options.shard = shard_id{i};
+    options.id = id_;
+    options.address = std::to_string(id_);
+    options.seed = seed_ + i;
+    auto recovered = storage::recover(*database_, options, steady_us() / 1'000);
+    throw_unless(recovered);
+    replica_wiring wiring;
+    wiring.shard = shard_id{i};
+    wiring.recovered
+      = std::make_shared<storage::recovered_shard>(std::move(*recovered));
+    wiring.log_writer = slow_disk_;
+    wiring.reclaimer = reclaimer_;
+    wiring.rules = &database_->rules();
+    wiring.tail = tail_;
+    wiring.stats = stats_;
+    wiring.server = id_;
+    wiring.reader = reader_;
+    wiring.outlet = outlet_.get();
+    wiring.map = map_;
+    wiring.link = forwarding_.link;
+    wiring.start_distance = kept_entries;
+    wiring.note = around_.note;
+    shards_.push_back(system.spawn(replica, std::move(wiring)));
+    replicas.push_back(untyped(shards_.back()));
+  }
+  forwarding_.locals->set_replicas(std::move(replicas));
+  forwarding_.locals->set_reader(untyped(reader_));
+}
+
+void full_node::spawn_services() {
+  auto& system = world_.system;
+  switchboard_ = make_switchboard(system, forwarding_,
+                                  caf::actor_cast<dispatcher_actor>(port_));
+  directory_wiring names;
+  names.forwarding = forwarding_;
+  directory_ = system.spawn(actors::directory, std::move(names));
+  supervisor_wiring wiring;
+  wiring.shards = shards_;
+  wiring.readers = {reader_};
+  wiring.directory = directory_;
+  wiring.dispatcher = wiring.groups = switchboard_;
+  wiring.tail = tail_;
+  wiring.stats = stats_;
+  wiring.wall_ms = [this] { return wall_ms(); };
+  wiring.map = map_;
+  wiring.locals = forwarding_.locals;
+  wiring.vital.push_back({"the log writer", writer_.address()});
+  for (const auto& x : shards_)
+    wiring.vital.push_back({"a replica", x.address()});
+  wiring.fatal = [this](const std::string& who, const failure& why) {
+    if (!is_dead_)
+      around_.fatal(who + " failed: " + why.detail);
+  };
+  wiring.warn = around_.note;
+  supervisor_ = system.spawn(supervisor, std::move(wiring));
+  forwarding_.locals->set_supervisor(untyped(supervisor_));
+}
+
+void full_node::spawn_controller() {
+  controller_wiring wiring;
+  wiring.shards = shards_;
+  wiring.supervisor = supervisor_;
+  wiring.directory = directory_;
+  wiring.map = map_;
+  wiring.forwarding = forwarding_;
+  wiring.outlets.outside = caf::actor_cast<outside_actor>(port_);
+  wiring.outlets.dispatcher = wiring.groups = switchboard_;
+  wiring.outlets.own_url = "http://eventd.invalid";
+  wiring.outlets.cluster.url = "http://kubernetes.invalid";
+  wiring.wall_ms = [this] { return wall_ms(); };
+  wiring.new_uid
+    = [this] { return std::to_string(seed_) + '-' + std::to_string(++uids_); };
+  wiring.note = around_.note;
+  wiring.every_second = [this] { link_->sweep(); };
+  wiring.members = member_versions{[this] {
+    std::vector<node_view> all;
+    for (uint64_t id = 1; id <= full_nodes; ++id) {
+      auto is_there = id == id_ || outlet_->connected(id);
+      all.push_back({id, std::to_string(id), id, is_there, "this", false, true,
+                     UINT32_MAX});
+    }
+    return all;
+  }};
+  controller_ = world_.system.spawn(actors::controller, std::move(wiring));
+  caf::actor_cast<caf::abstract_actor*>(controller_)
+    ->attach_functor([this](const caf::error& why) {
+      if (!is_dead_)
+        around_.fatal("the controller failed: " + from_caf(why).detail);
+    });
+  caf::anon_send(directory_, atom::confirm_v, controller());
+}
+
+// -- time ---------------------------------------------------------------------
+
+int64_t full_node::steady_us() {
+  return microseconds_of(world_.sched.clock().current_time);
+}
+
+int64_t full_node::wall_ms() {
+  return first_wall_ms + (steady_us() - origin_us_) / 1'000;
+}
+
+std::optional<int64_t> full_node::next_timer_us() {
+  const auto& timers = world_.sched.clock().schedule();
+  if (timers.empty())
+    return std::nullopt;
+  return microseconds_of(timers.begin()->first) - origin_us_;
+}
+
+void full_node::run_at(int64_t now_us) {
+  world_.sched.advance_time(
+    std::chrono::microseconds(origin_us_ + now_us - steady_us()));
+  world_.run();
+}
+
+// -- messages -----------------------------------------------------------------
+
+void full_node::ask(const caf::actor& whom, uint64_t ticket,
+                    caf::message what) {
+  whom->enqueue(caf::actor_cast<caf::strong_actor_ptr>(port_),
+                caf::make_message_id(ticket), std::move(what), nullptr);
+}
+
+void full_node::answer(uint64_t ticket, caf::message what) {
+  if (auto asker = askers_.extract(ticket))
+    asker.mapped().first->enqueue(caf::actor_cast<caf::strong_actor_ptr>(port_),
+                                  asker.mapped().second.response_id(),
+                                  std::move(what), nullptr);
+}
+
+void full_node::receive(uint64_t from, const std::string& message) {
+  auto kind = static_cast<peer_message>(message.at(0));
+  auto body = std::string_view{message}.substr(1);
+  if (kind != peer_message::raft)
+    return throw_unless(link_->receive(from, kind, body));
+  auto packet = storage::decode_raft_packet(body);
+  throw_unless(packet);
+  const auto& to = shards_.at(packet->shard.value);
+  caf::anon_send(to, atom::raft_v, std::move(*packet));
+}
+
+void full_node::connected() {
+  for (const auto& x : shards_)
+    caf::anon_send(x, atom::probe_v);
+}
+
+void full_node::write() {
+  caf::anon_send(slow_disk_, atom::flush_v);
+}
+
+void full_node::transfer(uint32_t shard, uint64_t to) {
+  if (map_->is_own(shard_id{shard}))
+    caf::anon_send(shards_[shard], atom::transfer_v, to);
+}
+
+} // namespace eventd::tests

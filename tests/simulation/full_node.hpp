@@ -1,0 +1,117 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/cluster/forwarder.hpp"
+#include "actors/link/link.hpp"
+#include "actors/protocol/groups.hpp"
+#include "actors/protocol/stats.hpp"
+#include "storage/log/tail_cache.hpp"
+#include "storage/rocks/database.hpp"
+#include "tests/fixtures/actor_fixture.hpp"
+#include "tests/fixtures/write_gate.hpp"
+
+namespace eventd::tests {
+
+inline constexpr size_t full_nodes = 3;
+inline constexpr uint32_t full_shards = 3;
+
+/// One run of a node, from its start to its crash: the actors of a real node on
+/// a real RocksDB. It has a scheduler and a clock of its own, so nothing that
+/// it began can outlive it.
+class full_node {
+public:
+  /// Everything that reaches the node's surroundings.
+  struct surroundings {
+    actors::peer_outlet* peers = nullptr;
+    /// A message to the dispatcher or to OUTSIDE. `answer` takes the ticket.
+    std::function<void(uint64_t ticket, const caf::message&)> request;
+    /// The answer to `ask`.
+    std::function<void(uint64_t ticket, const caf::message&)> response;
+    std::function<void(const std::string&)> note;
+    std::function<void(const std::string&)> fatal;
+  };
+
+  /// @param seed is different for each run
+  /// @throws std::runtime_error if the directory cannot be opened
+  full_node(uint64_t id, const std::string& directory, int64_t now_us,
+            uint32_t seed, surroundings around);
+  /// Ends the node as SIGKILL does: nothing more is written or sent.
+  ~full_node();
+
+  /// When its next timer fires, in the time of the cluster.
+  std::optional<int64_t> next_timer_us();
+  /// Sets its clock, and handles all that can be handled then.
+  void run_at(int64_t now_us);
+
+  void ask(const caf::actor& whom, uint64_t ticket, caf::message what);
+  void answer(uint64_t ticket, caf::message what);
+
+  void receive(uint64_t from, const std::string& message);
+  void connected();
+  void disconnected(uint64_t node) { link_->lost(node); }
+
+  bool has_writes() const { return !gate_->waiting.empty(); }
+  void write();
+
+  /// Asks the replica to hand its shard to another node, if it leads.
+  void transfer(uint32_t shard, uint64_t to);
+
+  caf::actor controller() const { return untyped(controller_); }
+  caf::actor directory() const { return untyped(directory_); }
+  caf::actor groups() const { return untyped(switchboard_); }
+
+private:
+  template <class Handle>
+  static caf::actor untyped(const Handle& x) {
+    return caf::actor_cast<caf::actor>(x);
+  }
+
+  void open(const std::string& directory);
+  void spawn_port();
+  void spawn_shards();
+  void spawn_services();
+  void spawn_controller();
+  int64_t steady_us();
+  int64_t wall_ms();
+
+  const uint64_t id_;
+  const uint32_t seed_;
+  surroundings around_;
+  bool is_dead_ = false;
+  uint64_t tickets_ = 0;
+  uint64_t uids_ = 0;
+  std::unique_ptr<actors::peer_outlet> outlet_;
+  std::unique_ptr<storage::database> database_;
+  actor_fixture world_;
+  int64_t origin_us_ = 0; ///< Its clock at the cluster's time 0.
+
+  std::shared_ptr<write_gate> gate_ = std::make_shared<write_gate>();
+  std::shared_ptr<storage::tail_cache> tail_;
+  std::shared_ptr<actors::node_stats> stats_;
+  std::shared_ptr<actors::shard_map> map_;
+  actors::forwarder_wiring forwarding_;
+  actors::link_holder link_;
+  caf::actor port_; ///< Plays the gateway and OUTSIDE.
+  std::map<uint64_t, std::pair<caf::strong_actor_ptr, caf::message_id>> askers_;
+  actors::log_writer_actor writer_;
+  actors::log_writer_actor slow_disk_;
+  actors::reclaimer_actor reclaimer_;
+  actors::reader_actor reader_;
+  std::vector<actors::shard_actor> shards_;
+  actors::group_actor switchboard_;
+  actors::directory_actor directory_;
+  actors::supervisor_self_actor supervisor_;
+  actors::controller_actor controller_;
+};
+
+} // namespace eventd::tests

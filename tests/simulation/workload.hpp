@@ -1,0 +1,70 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include <boost/json/object.hpp>
+
+#include "tests/simulation/full_cluster.hpp"
+
+namespace eventd::tests {
+
+/// Users of one feature of a `full_cluster`, and what they were promised. A
+/// broken promise goes to `full_cluster::fail`.
+class workload {
+public:
+  explicit workload(full_cluster& cluster) : cluster_(cluster) {}
+  virtual ~workload() = default;
+
+  /// Creates its objects, and then uses them until `wind_down`.
+  virtual void begin() = 0;
+  /// Plays its servers. Ignores what is not meant for them.
+  virtual void serve(size_t, const caf::message&,
+                     const full_cluster::answer_with&) {}
+  void wind_down() { is_winding_down_ = true; }
+  /// What eventd still owes; empty: nothing.
+  virtual std::string debt() const = 0;
+
+  /// How many steps it has completed. A run without any would prove nothing.
+  size_t steps() const { return steps_; }
+
+protected:
+  /// Applies a manifest in the namespace `default`. Like a client, it tries
+  /// again at any node after a failure that may pass.
+  void apply(const boost::json::object& manifest, std::function<void()> then);
+  /// The same for events.
+  void publish(const std::string& channel, const event_batch& events,
+               std::function<void()> then);
+
+  static boost::json::object manifest(const std::string& kind,
+                                      const std::string& name,
+                                      boost::json::object annotations = {},
+                                      boost::json::object spec = {});
+  static boost::json::object reference(const std::string& kind,
+                                       const std::string& name);
+
+  full_cluster& cluster_;
+  bool is_winding_down_ = false;
+  size_t steps_ = 0;
+};
+
+/// Changes ConfigMaps. A read on any node shows each change that was answered,
+/// and the watch on each node is complete, in order, and prompt.
+std::unique_ptr<workload> make_watch_workload(full_cluster& cluster);
+
+/// Changes the filter of a Subscription. It applies to all later events.
+std::unique_ptr<workload> make_filter_workload(full_cluster& cluster);
+
+/// Edits a source while it sends, into channels with a short retention and no
+/// dedup window. No event is missed or doubled.
+std::unique_ptr<workload> make_source_workload(full_cluster& cluster);
+
+/// Members join, leave and fall silent. Holders never overlap, no member is
+/// lost within its lease, and each job is done.
+std::unique_ptr<workload> make_group_workload(full_cluster& cluster);
+
+} // namespace eventd::tests
