@@ -1,72 +1,52 @@
-# Programs for Clang's libFuzzer, which tools/fuzz/run builds and runs. GCC has
-# none: there they are compiled and no more, so that they do not rot.
-if(EVENTD_SANITIZE MATCHES fuzzer)
-  # Not all of eventd::runtime and eventd::actors, whose coroutines an older
-  # Clang can not compile: what reads foreign bytes, and what that needs.
-  add_library(eventd_fuzzed STATIC EXCLUDE_FROM_ALL)
-  foreach(folder actors/filter actors/kind actors/object actors/store runtime/text)
-    file(GLOB_RECURSE sources ${CMAKE_SOURCE_DIR}/${folder}/*.cpp)
-    target_sources(eventd_fuzzed PRIVATE ${sources})
-  endforeach()
-  foreach(name protobuf reviews selector)
-    target_sources(eventd_fuzzed PRIVATE
-      ${CMAKE_SOURCE_DIR}/runtime/api/${name}.cpp)
-  endforeach()
-  foreach(name batch binary cloudevents draft header_codec json_format
-      json_reader json_writer media_type structured text validate version_map
-      wire)
-    target_sources(eventd_fuzzed PRIVATE
-      ${CMAKE_SOURCE_DIR}/runtime/cloudevents/${name}.cpp)
-  endforeach()
-  foreach(name api/api api/json_check api/yaml api/yaml_scalar framing_guard
-      problem response router url)
-    target_sources(eventd_fuzzed PRIVATE
-      ${CMAKE_SOURCE_DIR}/runtime/gateway/${name}.cpp)
-  endforeach()
-  foreach(name frame hello)
-    target_sources(eventd_fuzzed PRIVATE
-      ${CMAKE_SOURCE_DIR}/runtime/cluster/${name}.cpp)
-  endforeach()
-  foreach(name cluster/local_actors link/link protocol/error
-      protocol/registration text/utf8)
-    target_sources(eventd_fuzzed PRIVATE ${CMAKE_SOURCE_DIR}/actors/${name}.cpp)
-  endforeach()
-  target_link_libraries(eventd_fuzzed PUBLIC eventd::storage CAF::core
-    Boost::json Boost::url simdjson::simdjson yaml-cpp)
+# Programs for Clang's libFuzzer, which tools/fuzz/run builds and runs. Other
+# builds only compile them, so that they keep up with the code.
+set(fuzzers
+  call_fuzzer.cpp
+  cloudevents_fuzzer.cpp
+  cron_fuzzer.cpp
+  file_text_fuzzer.cpp
+  filter_fuzzer.cpp
+  frame_fuzzer.cpp
+  header_codec_fuzzer.cpp
+  http_guard_fuzzer.cpp
+  log_record_fuzzer.cpp
+  manifest_fuzzer.cpp
+  protobuf_fuzzer.cpp
+  raft_packet_fuzzer.cpp
+  rancher_fuzzer.cpp
+  selector_fuzzer.cpp
+  session_fuzzer.cpp
+  snapshot_fuzzer.cpp
+  token_fuzzer.cpp
+)
 
-  function(eventd_fuzzer name source)
-    add_executable(fuzz_${name} EXCLUDE_FROM_ALL ${source})
-    target_link_libraries(fuzz_${name} PRIVATE eventd_fuzzed)
-    target_compile_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
-    target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
-  endfunction()
+# Clang 14 cannot compile the coroutines of eventd::runtime, so these are only
+# its parsers. Every build checks that the files exist.
+file(GLOB parsers CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/runtime/text/*.cpp
+  ${CMAKE_SOURCE_DIR}/runtime/cloudevents/*.cpp
+  ${CMAKE_SOURCE_DIR}/runtime/gateway/api/*.cpp)
+foreach(name access/identity access/jwt access/token_file api/protobuf
+    api/reviews api/selector cluster/frame cluster/hello gateway/problem
+    gateway/read_query gateway/response gateway/router group/call_text
+    group/member_text net/framing_guard net/url rancher/bus_event
+    session/client_message)
+  list(APPEND parsers ${CMAKE_SOURCE_DIR}/runtime/${name}.cpp)
+endforeach()
+add_library(eventd_fuzzed STATIC EXCLUDE_FROM_ALL ${parsers})
+target_link_libraries(eventd_fuzzed PUBLIC eventd::actors Boost::json Boost::url
+  OpenSSL::Crypto PkgConfig::cjose simdjson::simdjson spdlog::spdlog yaml-cpp)
+eventd_unity(eventd_fuzzed)
 
-  eventd_fuzzer(frame frame_fuzzer.cpp)
-  eventd_fuzzer(raft_packet raft_packet_fuzzer.cpp)
-  eventd_fuzzer(log_record log_record_fuzzer.cpp)
-  eventd_fuzzer(http_guard http_guard_fuzzer.cpp)
-  eventd_fuzzer(cloudevents cloudevents_fuzzer.cpp)
-  eventd_fuzzer(call call_fuzzer.cpp)
-  eventd_fuzzer(snapshot snapshot_fuzzer.cpp)
-  eventd_fuzzer(header_codec header_codec_fuzzer.cpp)
-  eventd_fuzzer(manifest manifest_fuzzer.cpp)
-  eventd_fuzzer(protobuf protobuf_fuzzer.cpp)
-  eventd_fuzzer(selector selector_fuzzer.cpp)
-  eventd_fuzzer(filter filter_fuzzer.cpp)
-else()
-  add_library(eventd_fuzzers OBJECT
-    call_fuzzer.cpp
-    cloudevents_fuzzer.cpp
-    filter_fuzzer.cpp
-    frame_fuzzer.cpp
-    header_codec_fuzzer.cpp
-    http_guard_fuzzer.cpp
-    log_record_fuzzer.cpp
-    manifest_fuzzer.cpp
-    protobuf_fuzzer.cpp
-    raft_packet_fuzzer.cpp
-    selector_fuzzer.cpp
-    snapshot_fuzzer.cpp
-  )
+if(NOT EVENTD_SANITIZE MATCHES fuzzer)
+  add_library(eventd_fuzzers OBJECT ${fuzzers})
   target_link_libraries(eventd_fuzzers PRIVATE eventd::runtime)
+  return()
 endif()
+
+foreach(source IN LISTS fuzzers)
+  string(REGEX REPLACE "(.*)_fuzzer.cpp" "fuzz_\\1" program ${source})
+  add_executable(${program} EXCLUDE_FROM_ALL ${source})
+  target_link_libraries(${program} PRIVATE eventd_fuzzed)
+  target_compile_options(${program} PRIVATE -fsanitize=fuzzer)
+  target_link_options(${program} PRIVATE -fsanitize=fuzzer)
+endforeach()

@@ -1,0 +1,30 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <cstdint>
+#include <cstdlib>
+#include <string_view>
+
+#include "actors/text/utf8.hpp"
+#include "runtime/session/client_message.hpp"
+
+using namespace eventd;
+
+/// Called by libFuzzer with each input: a message of `eventd.v1`. A refusal
+/// says why in valid text, and a request survives the way to another node.
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  std::string_view text{reinterpret_cast<const char*>(data), size};
+  if (!actors::is_utf8(text))
+    return 0;
+  auto x = runtime::read_client_message(text);
+  if (x.problem) {
+    if (x.problem->detail.empty() || !actors::is_utf8(x.problem->detail))
+      std::abort();
+    return 0;
+  }
+  auto sent = encode(x.request);
+  actors::group_request received;
+  if (!decode(sent, received) || encode(received) != sent)
+    std::abort();
+  return 0;
+}
