@@ -576,9 +576,9 @@ function(eventd_of_version name ahead dropped)
     EVENTD_PROTOCOL_VERSIONS_AHEAD=${ahead}
     EVENTD_PROTOCOL_VERSIONS_DROPPED=${dropped})
 endfunction()
-eventd_of_version(eventd_before -1 0)
+eventd_of_version(eventd_before -2 0)
 eventd_of_version(eventd_next 1 0)
-eventd_of_version(eventd_next_only 1 3)
+eventd_of_version(eventd_next_only 1 4)
 
 # eventd with a disk that fails as it is told.
 add_executable(eventd_faulty

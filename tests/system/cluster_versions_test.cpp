@@ -9,9 +9,9 @@
 #include "tests/system/trial.hpp"
 
 /// Nodes of two versions in one cluster, and data of a version to come. The
-/// program `eventd_before` speaks only the version of the protocol between
-/// nodes before today's, `eventd_next` the next one beside today's, and
-/// `eventd_next_only` nothing else.
+/// program `eventd_before` speaks the protocol between nodes up to version 2,
+/// which has no sources. `eventd_next` speaks the next version beside today's,
+/// and `eventd_next_only` nothing else.
 namespace eventd::tests {
 
 namespace {
@@ -19,8 +19,8 @@ namespace {
 using namespace std::chrono_literals;
 
 /// As hello.cpp has them.
-constexpr uint32_t today = 3;
-constexpr uint32_t next = 4;
+constexpr uint32_t today = 4;
+constexpr uint32_t next = 5;
 
 std::string connected_by(uint32_t version) {
   return "is connected, with protocol version " + std::to_string(version);
@@ -165,9 +165,9 @@ TEST_CASE("a node that has no version in common is refused, and both sides say "
   auto n = nodes.add_place();
   nodes.how(n).program = "eventd_next_only";
   nodes.start(n);
-  const std::string why = "node 4 speaks protocol versions 4 to 4 and node ";
+  const std::string why = "node 4 speaks protocol versions 5 to 5 and node ";
   for (size_t other = 1; other < n; ++other) {
-    auto text = why + std::to_string(other) + " speaks 1 to 3";
+    auto text = why + std::to_string(other) + " speaks 1 to 4";
     INFO(text << "\n" << nodes.last_words());
     CHECK(
       eventually([&] { return lines_with(nodes.log_of(other), {text}) == 1; }));
