@@ -216,9 +216,10 @@ task<bool> http_session::read_header() {
         keep_alive_ = false;
         lingers_ = true;
         auto large = failed == http::error::header_limit;
-        co_await fail({large ? ec::payload_too_large : ec::invalid_request,
-                       "the request's header: " + failed.message()},
-                      large ? 431 : 400);
+        failure why{large ? ec::payload_too_large : ec::invalid_request,
+                    "the request's header: " + failed.message()
+                      + (large ? " (--header-bytes-max)" : "")};
+        co_await fail(why, large ? 431 : 400);
         co_return false;
       }
     }
