@@ -54,6 +54,11 @@ result<void> admit_config_map(const json::object& given,
 result<void> admit_entries(const json::object& given,
                            const json::object* current,
                            std::initializer_list<std::string_view> fields) {
+  auto is_immutable = [](const json::object& x) {
+    const auto* flag = x.if_contains("immutable");
+    return flag && *flag == true;
+  };
+  auto is_fixed = current && is_immutable(*current);
   for (auto field : fields) {
     for (const auto& [key, value] : object_at(given, field))
       if (!is_entry_name(key)) {
@@ -64,14 +69,17 @@ result<void> admit_entries(const json::object& given,
                            "'.', at most 253",
                        path};
       }
-    const auto* fixed = current ? find_path(*current, "immutable") : nullptr;
-    if (fixed && *fixed == true
-        && object_at(given, field) != object_at(*current, field))
+    if (is_fixed && object_at(given, field) != object_at(*current, field))
       return failure{ec::immutable_field,
                      std::string{field}
                        + ": cannot be changed, because immutable is set",
                      std::string{field}};
   }
+  if (is_fixed && !is_immutable(given))
+    return failure{ec::immutable_field,
+                   "immutable: cannot be unset; delete the object and create "
+                   "it again",
+                   "immutable"};
   return {};
 }
 

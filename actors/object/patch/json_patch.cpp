@@ -60,12 +60,15 @@ std::optional<pointer> parse_pointer(std::string_view text) {
   return made;
 }
 
-/// An index below `end`.
-std::optional<size_t> index_of(const std::string& token, size_t end) {
+/// An index below `end`. A negative one counts back from there.
+std::optional<size_t> index_of(std::string_view token, size_t end) {
+  auto is_negative = token.starts_with('-');
+  token.remove_prefix(is_negative ? 1 : 0);
   auto n = parse_number(token);
-  if (!n || *n >= end || (token.size() > 1 && token.front() == '0'))
+  if (!n || *n > end || (token.size() > 1 && token.front() == '0'))
     return {};
-  return static_cast<size_t>(*n);
+  auto index = static_cast<size_t>(is_negative ? end - *n : *n);
+  return index < end ? std::optional{index} : std::nullopt;
 }
 
 struct extent {
@@ -127,11 +130,14 @@ public:
     if (op_ == "add")
       return put(*path, *value);
     auto* place = find(*path, path->size());
-    if (!place)
+    if (!place && !is_in_object(*path))
       return missing();
     if (op_ == "test")
-      return is_same(*place, *value) ? result<void>{}
-                                     : unfit("the value is another one");
+      return (place ? is_same(*place, *value) : value->is_null())
+               ? result<void>{}
+               : unfit("the value is another one");
+    if (!place)
+      return put(*path, *value);
     if (auto ok = spend(*path, *value); !ok)
       return ok;
     *place = *value;
@@ -181,6 +187,12 @@ private:
                   : nullptr;
     }
     return x;
+  }
+
+  /// @pre the path is not empty
+  bool is_in_object(const pointer& path) {
+    const auto* parent = find(path, path.size() - 1);
+    return parent && parent->is_object();
   }
 
   /// Counts what it costs to put a value there.

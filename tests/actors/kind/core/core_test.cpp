@@ -34,6 +34,21 @@ TEST_CASE("a ConfigMap holds texts by the names of files", "[kind][core]") {
                 ec::immutable_field, "data");
 }
 
+TEST_CASE("immutable can be set, but not unset", "[kind][core]") {
+  for (const auto* kind : {&config_map_kind, &secret_kind}) {
+    auto fixed = object_of(*kind, R"("immutable": true)");
+    for (const auto* fields : {R"("immutable": false)", ""}) {
+      auto loose = object_of(*kind, fields);
+      for (auto* x : {&fixed, &loose})
+        if (kind->complete)
+          kind->complete(*x);
+      CHECK(admitted(*kind, fixed, &loose).has_value());
+      check_refused(admitted(*kind, loose, &fixed), ec::immutable_field,
+                    "immutable");
+    }
+  }
+}
+
 TEST_CASE("a Secret keeps its values as base64, and never tells them",
           "[kind][core]") {
   auto given = object_of(secret_kind, R"("data": {"a": "YW\n55\n", "b": "eA=="},

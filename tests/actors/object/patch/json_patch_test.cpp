@@ -96,9 +96,12 @@ TEST_CASE("a JSON patch that does not fit is refused", "[patch][json]") {
   for (const auto& row : std::vector<json_patch_row>{
          // What the document does not have.
          {"{}", R"([{"op": "remove", "path": "/a"}])", nullptr},
-         {"{}", R"([{"op": "replace", "path": "/a", "value": 1}])", nullptr},
+         {"{}", R"([{"op": "replace", "path": "/a/b", "value": 1}])", nullptr},
+         {"[]", R"([{"op": "replace", "path": "/0", "value": 1}])", nullptr},
+         {"[1]", R"([{"op": "remove", "path": "/-2"}])", nullptr},
          {"{}", R"([{"op": "copy", "from": "/a", "path": "/b"}])", nullptr},
-         {"{}", R"([{"op": "test", "path": "/a", "value": null}])", nullptr},
+         {"{}", R"([{"op": "test", "path": "/a", "value": 1}])", nullptr},
+         {"{}", R"([{"op": "test", "path": "/a/b", "value": null}])", nullptr},
          {R"({"a": 1})", R"([{"op": "add", "path": "/a/b", "value": 1}])",
           nullptr},
          {R"({"a": [1]})", R"([{"op": "add", "path": "/a/2", "value": 1}])",
@@ -122,6 +125,21 @@ TEST_CASE("a JSON patch that does not fit is refused", "[patch][json]") {
   json::value document;
   CHECK(apply_json_patch(document, json::object{}).error()
         == ec::invalid_request);
+}
+
+TEST_CASE("a JSON patch may do what kube-apiserver allows beyond the RFC",
+          "[patch][json]") {
+  for (const auto& row : std::vector<json_patch_row>{
+         {"{}", R"([{"op": "replace", "path": "/a", "value": 1}])",
+          R"({"a": 1})"},
+         {"{}", R"([{"op": "test", "path": "/a", "value": null}])", "{}"},
+         {"[1, 2]", R"([{"op": "remove", "path": "/-1"}])", "[1]"},
+         {"[1, 2]", R"([{"op": "add", "path": "/-1", "value": 3}])",
+          "[1, 2, 3]"},
+         {"[[1], 2]", R"([{"op": "replace", "path": "/-2/0", "value": 3}])",
+          "[[3], 2]"},
+       })
+    check(row);
 }
 
 TEST_CASE("a JSON patch reads null and numbers as values", "[patch][json]") {
