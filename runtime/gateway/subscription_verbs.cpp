@@ -1,8 +1,10 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <boost/json/serialize.hpp>
 #include <spdlog/spdlog.h>
 
+#include "runtime/api/shown.hpp"
 #include "runtime/gateway/http_session.hpp"
 #include "runtime/gateway/object_answers.hpp"
 #include "runtime/gateway/owner.hpp"
@@ -19,6 +21,28 @@ template <class... Ts>
 task<result<actors::resource_response>> ask_resources(io_worker& worker,
                                                       Ts... xs) {
   co_return co_await worker.asks().ask(worker.shared().wiring.resources, xs...);
+}
+
+/// Returns the object as it is now. The path "subscriptions" stands for the
+/// Subscriptions of all API groups.
+task<result<std::string>> current_text(http_session& session) {
+  const auto& request = session.request();
+  auto query = query_of(request, {});
+  auto keys
+    = actors::keys_of(actors::kind_role::subscription, request.namespace_name,
+                      request.kind->run_name(request.name));
+  for (const auto& key : keys) {
+    query.kind = actors::kind_of_key(key);
+    auto found = co_await ask_store<actors::object_list>(
+      session.worker(), actors::atom::find_v, query);
+    if (!found)
+      co_return found.error();
+    if (!found->objects.empty())
+      co_return boost::json::serialize(
+        shown(*found->objects[0], session.base_url(), found->figures.get()));
+  }
+  co_return failure{ec::not_found,
+                    "'" + query.name + "' has just been deleted"};
 }
 
 /// Asks RESOURCES to set or take away the annotation `paused`.
@@ -42,7 +66,13 @@ task<> set_paused(http_session& session, bool paused) {
   }
   spdlog::info("subscription {} {}", request.key,
                paused ? "paused" : "resumed");
-  co_await answer_read(session); // As it is now.
+  auto text = co_await current_text(session);
+  if (!text) {
+    co_await session.fail(text.error());
+    co_return;
+  }
+  add_header(session.begin(200), "Content-Type", "application/json");
+  co_await session.finish(*text);
 }
 
 task<result<log_offset>> seek(http_session& session, position to) {
