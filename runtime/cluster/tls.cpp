@@ -3,11 +3,33 @@
 
 #include "runtime/cluster/tls.hpp"
 
+#include <cerrno>
+#include <fstream>
+#include <sstream>
+
 #include <openssl/ssl.h>
+
+#include "runtime/text/unicode.hpp"
 
 namespace eventd::runtime {
 
 namespace ssl = boost::asio::ssl;
+
+namespace {
+
+/// Returns the text of a PEM file, with line ends that OpenSSL knows.
+std::string read_pem_file(const std::string& path,
+                          boost::system::error_code& failed) {
+  std::ifstream in{path, std::ios::binary};
+  if (!in)
+    failed.assign(errno, boost::system::generic_category());
+  std::ostringstream bytes;
+  bytes << in.rdbuf();
+  auto text = decoded_lines(bytes.str());
+  return text ? *text : bytes.str();
+}
+
+} // namespace
 
 result<std::shared_ptr<ssl::context>> load_tls(const tls_files& files) {
   auto out = std::make_shared<ssl::context>(ssl::context::tls);
@@ -22,18 +44,20 @@ result<std::shared_ptr<ssl::context>> load_tls(const tls_files& files) {
   out->set_password_callback(
     [](size_t, ssl::context::password_purpose) { return std::string{}; },
     failed);
-  if (!failed)
-    out->use_certificate_chain_file(files.cert, failed);
+  if (auto pem = read_pem_file(files.cert, failed); !failed)
+    out->use_certificate_chain(boost::asio::buffer(pem), failed);
   if (failed)
     return refuse("certificate", files.cert);
-  out->use_private_key_file(files.key, ssl::context::pem, failed);
+  if (auto pem = read_pem_file(files.key, failed); !failed)
+    out->use_private_key(boost::asio::buffer(pem), ssl::context::pem, failed);
   if (failed)
     return refuse("key", files.key);
   if (SSL_CTX_check_private_key(raw) != 1)
     return failure{ec::invalid_config,
                    "the key " + files.key
                      + " does not belong to the certificate " + files.cert};
-  out->load_verify_file(files.ca, failed);
+  if (auto pem = read_pem_file(files.ca, failed); !failed)
+    out->add_certificate_authority(boost::asio::buffer(pem), failed);
   if (failed)
     return refuse("CA file", files.ca);
   out->set_verify_mode(ssl::verify_peer | ssl::verify_fail_if_no_peer_cert,

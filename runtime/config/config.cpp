@@ -4,9 +4,10 @@
 #include "runtime/config/config.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <charconv>
+#include <cstring>
 #include <fstream>
-#include <iterator>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -25,6 +26,7 @@
 #include <rocksdb/version.h>
 #include <yaml-cpp/yaml.h>
 
+#include "runtime/gateway/api/yaml_brackets.hpp"
 #include "runtime/text/unicode.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/raft/shim.h"
@@ -75,18 +77,36 @@ void add_options(CLI::App& app, config& x) {
   add_access_options(app, x.access);
 }
 
+/// Returns the one document of the file; null: it has none.
+/// @throws YAML::Exception
+result<YAML::Node> load_settings(const std::string& path) {
+  std::ifstream in{path, std::ios::binary};
+  in.peek(); // A directory can be opened, but not read.
+  if (in.fail())
+    return bad_setting(
+      "--config: cannot read " + path + ": " + std::strerror(errno), "config");
+  std::ostringstream bytes;
+  bytes << in.rdbuf();
+  auto text = decoded_lines(bytes.str());
+  if (auto ok = text ? check_brackets(*text) : text.error(); !ok)
+    return bad_setting(path + ": " + ok.error().detail, path);
+  std::vector<YAML::Node> documents;
+  for (const auto& x : YAML::LoadAll(*text))
+    if (!x.IsNull())
+      documents.push_back(x);
+  if (documents.size() > 1)
+    return bad_setting(path + ": has several documents; remove the '---'",
+                       path);
+  return documents.empty() ? YAML::Node{} : documents.front();
+}
+
 /// Takes the file's values for all that neither flag nor environment set.
 result<void> read_file(CLI::App& app, const std::string& path) {
   try {
-    std::ifstream in{path, std::ios::binary};
-    if (!in)
-      return bad_setting("--config: can not read " + path, "config");
-    std::string bytes{std::istreambuf_iterator<char>{in}, {}};
-    std::string memory;
-    auto text = decoded(bytes, memory);
-    if (!text)
-      return bad_setting(path + ": " + text.error().detail, path);
-    auto root = YAML::Load(std::string{*text});
+    auto loaded = load_settings(path);
+    if (!loaded)
+      return loaded.error();
+    const auto& root = *loaded;
     if (root.IsNull())
       return {};
     if (!root.IsMap())
@@ -102,6 +122,9 @@ result<void> read_file(CLI::App& app, const std::string& path) {
                        : app.get_option_no_throw("--" + key);
       if (option == nullptr)
         return bad_setting(where + ": unknown option '" + key + "'", key);
+      if (YAML::Dump(root[key]) != YAML::Dump(entry.second))
+        return bad_setting(
+          where + ": '" + key + "' has another value in an earlier line", key);
       auto is_list
         = entry.second.IsSequence() && option->get_items_expected_max() > 1;
       if (!is_list && !entry.second.IsScalar())

@@ -17,6 +17,7 @@
 #include "actors/kind/destination.hpp"
 #include "actors/object/document.hpp"
 #include "runtime/gateway/api/yaml.hpp"
+#include "runtime/text/unicode.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::runtime {
@@ -37,7 +38,11 @@ std::optional<std::string> read_whole_file(const fs::path& path) {
   if (!in || fs::is_directory(path, unknown))
     return {};
   std::string bytes{std::istreambuf_iterator<char>{in}, {}};
-  return in.bad() ? std::nullopt : std::optional{std::move(bytes)};
+  if (in.bad())
+    return {};
+  // Whoever parses it says what is wrong with bytes that are no text.
+  auto text = decoded_lines(bytes);
+  return text ? *text : bytes;
 }
 
 const json::object* entry_in(const json::object& part, std::string_view list,
@@ -156,7 +161,7 @@ private:
       std::string room(text.size(), '\0');
       auto bytes = decode_base64(text, room.data());
       if (bytes)
-        return std::string{*bytes};
+        return with_line_feeds(*bytes);
       refuse(where_ + key + "-data", "is not base64");
     }
     auto path = path_in(part, key);

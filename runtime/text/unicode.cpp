@@ -70,7 +70,7 @@ size_t character_bytes(std::string_view x) {
 
 failure failure_at(std::string_view text, size_t position,
                    const std::string& what) {
-  auto before = text.substr(0, position);
+  auto before = with_line_feeds(text.substr(0, position));
   auto line
     = std::to_string(1 + std::count(before.begin(), before.end(), '\n'));
   auto newline = before.rfind('\n');
@@ -97,6 +97,22 @@ result<std::string_view> decoded(std::string_view bytes, std::string& memory) {
   return failure_at(bytes, i,
                     std::string{"the text is not UTF-8 (byte "} + byte.data()
                       + "): save it as UTF-8");
+}
+
+std::string with_line_feeds(std::string_view text) {
+  std::string made{text};
+  for (auto i = made.find('\r'); i != made.npos; i = made.find('\r', i + 1))
+    if (made[i + 1] != '\n')
+      made[i] = '\n';
+  return made;
+}
+
+result<std::string> decoded_lines(std::string_view bytes) {
+  std::string memory;
+  auto text = decoded(bytes, memory);
+  if (!text)
+    return text.error();
+  return with_line_feeds(*text);
 }
 
 } // namespace eventd::runtime

@@ -31,4 +31,11 @@ failure failure_at(std::string_view text, size_t position,
 /// @errors `ec::invalid_request`, as by `failure_at`: neither of the two
 result<std::string_view> decoded(std::string_view bytes, std::string& memory);
 
+/// Replaces each CR that no LF follows by an LF. YAML and PEM allow such line
+/// ends, but yaml-cpp and OpenSSL do not know them.
+std::string with_line_feeds(std::string_view text);
+
+/// `decoded` and `with_line_feeds`, for a text in which lines have a meaning.
+result<std::string> decoded_lines(std::string_view bytes);
+
 } // namespace eventd::runtime

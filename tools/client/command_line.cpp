@@ -125,12 +125,11 @@ result<std::string> read_text(const std::string& path) {
   auto bytes = read_file(path);
   if (!bytes)
     return bytes;
-  std::string memory;
-  auto text = runtime::decoded(*bytes, memory);
+  auto text = runtime::decoded_lines(*bytes);
   if (!text)
     return failure{text.error().code,
                    shown_path(path) + ": " + text.error().detail};
-  return std::string{*text};
+  return text;
 }
 
 std::string shown_path(const std::string& path) {

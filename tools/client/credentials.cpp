@@ -21,7 +21,7 @@ namespace {
 /// Five times as much as all public authorities take.
 constexpr size_t credential_bytes_max = size_t{1} << 20;
 /// The server refuses a longer one.
-constexpr size_t sent_token_bytes_max = size_t{8} << 10;
+constexpr size_t sent_token_bytes_max = size_t{64} << 10;
 /// Less than the pause before a second attempt, which so gets the new token.
 constexpr std::chrono::milliseconds token_kept{50};
 
@@ -33,7 +33,7 @@ result<std::string> token_in(const std::string& what, std::string text) {
       || !std::all_of(text.begin(), text.end(),
                       [](char c) { return c > ' ' && c <= '~'; }))
     return failure{ec::invalid_config,
-                   what + " must have one token: a word of at most 8 KiB"};
+                   what + " must have one token: a word of at most 64 KiB"};
   return text;
 }
 
@@ -60,11 +60,10 @@ result<std::string> read_credential(const std::string& what,
   }
   if (!file.eof())
     return refuse(std::strerror(errno));
-  std::string memory;
-  auto text = runtime::decoded(bytes, memory);
+  auto text = runtime::decoded_lines(bytes);
   if (!text || text->empty())
     return refuse("it has no text");
-  return std::string{*text};
+  return text;
 }
 
 result<std::shared_ptr<credentials>>

@@ -15,6 +15,7 @@
 #include <yaml-cpp/parser.h>
 
 #include "runtime/gateway/api/json_check.hpp"
+#include "runtime/gateway/api/yaml_brackets.hpp"
 #include "runtime/gateway/api/yaml_scalar.hpp"
 #include "runtime/text/unicode.hpp"
 #include "storage/model/limits.hpp"
@@ -313,6 +314,8 @@ std::string look_alike(std::string_view text, int line) {
 result<std::vector<json::value>> parse_yaml(std::string_view text) {
   if (auto ok = check_characters(text); !ok)
     return ok.error();
+  if (auto ok = check_brackets(text); !ok)
+    return ok.error();
   std::istringstream in{std::string{text}};
   builder made;
   try {
@@ -337,11 +340,10 @@ result<std::vector<json::value>> parse_manifests(std::string_view bytes,
     return failure{ec::payload_too_large,
                    "the text is longer than "
                      + std::to_string(limits::manifest_bytes_max) + " bytes"};
-  std::string memory;
-  auto whole = decoded(bytes, memory);
+  auto whole = decoded_lines(bytes);
   if (!whole)
     return whole.error();
-  auto text = *whole;
+  std::string_view text = *whole;
   auto first = text.find_first_not_of(" \t\r\n");
   bool braced
     = first != text.npos && (text[first] == '{' || text[first] == '[');

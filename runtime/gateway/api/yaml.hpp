@@ -22,7 +22,7 @@ enum class manifest_format : uint8_t {
 };
 
 /// Turns JSON (one value) or YAML (any number of documents) into JSON values,
-/// in any encoding that `decoded` knows. Empty documents are left out. YAML is
+/// read by `decoded_lines`. Empty documents are left out. YAML is
 /// typed by its core schema: `yes` and `"1"` are strings, `1` and `0x1f` are
 /// numbers, `~` is null. A repeated key is refused, and so is a tag that is not
 /// of the core schema. Aliases are expanded, so the result holds no reference.

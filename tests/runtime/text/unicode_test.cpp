@@ -85,3 +85,9 @@ TEST_CASE("a place is told by line and column", "[runtime][unicode]") {
   CHECK(place(5) == "3:2");
   CHECK(failure_at("ab", 1, "bad").detail == "line 1, column 2: bad");
 }
+
+TEST_CASE("a CR alone ends a line", "[runtime][unicode]") {
+  CHECK(decoded_lines("a\rb\r\nc\n\r\r").value() == "a\nb\r\nc\n\n\n");
+  CHECK(decoded_lines("a\0\r\0"s).value() == "a\n");
+  CHECK(decoded_lines("a\rb\xff").error().field == "2:2");
+}

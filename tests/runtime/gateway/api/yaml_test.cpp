@@ -264,6 +264,12 @@ TEST_CASE("nesting is bounded, in YAML, by aliases and in JSON",
   CHECK(refused(nested(n + 1)).code == ec::invalid_request);
 }
 
+TEST_CASE("a YAML text may have CR as its only line end", "[gateway][yaml]") {
+  CHECK(parsed("# note\ra: |\r  x\r  y\r---\rb: 1\r")
+        == "{\"a\":\"x\\ny\\n\"}\n{\"b\":1}\n");
+  CHECK(refused("a: 1\ra: 2\r").field == "2:1");
+}
+
 TEST_CASE("a text is JSON if it begins like JSON, and read strictly then",
           "[gateway][yaml]") {
   CHECK(parsed(" {\"a\": [1, \"\\ud83d\\ude00\"]}\n")
