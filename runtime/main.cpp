@@ -4,10 +4,13 @@
 #include <csignal>
 #include <cstdio>
 #include <ctime>
+#include <string>
+#include <utility>
 
 #include <spdlog/spdlog.h>
 
 #include "runtime/config/config.hpp"
+#include "runtime/config/systemd.hpp"
 #include "runtime/node/node.hpp"
 #include "runtime/observe/log.hpp"
 
@@ -16,9 +19,27 @@ namespace {
 /// What could be mended before anything was touched, and what could not.
 constexpr int exit_refused = 2;
 
+using namespace eventd::runtime;
+
+void notify(const std::string& state) {
+  if (auto done = notify_systemd(state); !done)
+    spdlog::warn("{}", done.error().detail);
+}
+
 int refuse(const eventd::failure& why) {
-  std::fprintf(stderr, "eventd: %s\n", why.detail.c_str());
+  auto advice = sandbox::of_this_process().advice_for_error(why.detail);
+  std::fprintf(stderr, "eventd: %s%s\n", why.detail.c_str(), advice.c_str());
   return exit_refused;
+}
+
+/// A directory such as /tmp works, but it is not the one that the user means.
+void warn_of_sandbox(const config& settings) {
+  auto paths = settings.sources.file_dirs;
+  paths.push_back(settings.data_dir);
+  for (const auto& path : paths)
+    if (auto advice = sandbox::of_this_process().advice_for_path(path);
+        !advice.empty())
+      spdlog::warn("{} is not the directory that others see{}", path, advice);
 }
 
 /// Waits for one of the signals, for a moment.
@@ -28,10 +49,22 @@ bool took(const sigset_t& signals) {
   return sigtimedwait(&signals, nullptr, &moment) > 0;
 }
 
+/// In a cluster the others may not be there yet; requests wait for them.
+/// @returns false if a signal came first
+bool await_ready(const node& which, const sigset_t& signals) {
+  std::string told;
+  for (auto ready = which.is_ready(); !ready; ready = which.is_ready()) {
+    if (std::exchange(told, ready.error().detail) != ready.error().detail)
+      notify("STATUS=not ready: " + told);
+    if (took(signals))
+      return false;
+  }
+  return true;
+}
+
 } // namespace
 
 int main(int argc, char** argv) {
-  using namespace eventd::runtime;
   auto asked = parse_command_line(argc, argv);
   if (!asked)
     return refuse(asked.error());
@@ -51,6 +84,9 @@ int main(int argc, char** argv) {
   sigaddset(&signals, SIGINT);
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   std::signal(SIGPIPE, SIG_IGN);
+  warn_of_sandbox(settings);
+  notify(settings.cluster ? "STATUS=opening the data, and joining the cluster"
+                          : "STATUS=opening the data");
   auto node = node::start(settings, [&] { return took(signals); });
   if (!node && node.error() == eventd::ec::shutting_down)
     return 0;
@@ -64,17 +100,15 @@ int main(int argc, char** argv) {
     spdlog::info("callers need a token; for the administrator's, run: eventctl "
                  "kubeconfig --admin --data-dir {}",
                  settings.data_dir);
-  // In a cluster the others may not be there yet; requests wait for them.
-  auto stop = false;
-  while (!stop && !(*node)->is_ready())
-    stop = took(signals);
-  if (!stop) {
+  if (await_ready(**node, signals)) {
+    notify("READY=1\nSTATUS=listening at " + (*node)->url());
     spdlog::info("ready at {}", (*node)->url());
     std::printf("ready %s\n", (*node)->url().c_str());
     std::fflush(stdout);
     int signal = 0;
     sigwait(&signals, &signal);
   }
+  notify("STOPPING=1\nSTATUS=stopping");
   spdlog::info("draining");
   (*node)->stop();
   spdlog::info("stopped");

@@ -20,6 +20,7 @@
 #include <boost/asio/detached.hpp>
 #include <boost/asio/posix/basic_stream_descriptor.hpp>
 
+#include "runtime/config/systemd.hpp"
 #include "runtime/source/program_start.hpp"
 #include "runtime/source/program_text.hpp"
 
@@ -66,11 +67,17 @@ void set_first(std::vector<std::string>& variables, std::string_view name,
 }
 
 std::string end_of_program(int status) {
+  auto is_asked
+    = WIFSIGNALED(status)
+      && (WTERMSIG(status) == SIGTERM || WTERMSIG(status) == SIGKILL);
+  auto advice = status == 0 || is_asked
+                  ? ""
+                  : sandbox::of_this_process().advice_for_program();
   if (WIFEXITED(status))
-    return "exit code " + std::to_string(WEXITSTATUS(status));
+    return "exit code " + std::to_string(WEXITSTATUS(status)) + advice;
   const auto* name = ::sigdescr_np(WTERMSIG(status));
   return "killed by signal " + std::to_string(WTERMSIG(status))
-         + (name ? " (" + std::string{name} + ')' : "");
+         + (name ? " (" + std::string{name} + ')' : "") + advice;
 }
 
 failure no_program() {
