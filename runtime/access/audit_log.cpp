@@ -10,6 +10,7 @@
 
 #include "actors/text/token.hpp"
 #include "runtime/cloudevents/json_writer.hpp"
+#include "runtime/config/directories.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::runtime::access {
@@ -68,9 +69,11 @@ std::string write_entry(spdlog::logger& to, const audit_entry& x,
 } // namespace
 
 result<void> audit_log::open(const std::string& folder) {
+  if (auto why = make_directories(folder, std::filesystem::perms::owner_all))
+    return failure{ec::invalid_config,
+                   "the audit log (--audit-dir): cannot create " + folder + ": "
+                     + why.message()};
   try {
-    if (std::filesystem::create_directories(folder))
-      std::filesystem::permissions(folder, std::filesystem::perms::owner_all);
     changes_ = open_audit_file(folder + "/changes.log");
     refusals_ = open_audit_file(folder + "/refusals.log");
   } catch (const std::exception& x) {

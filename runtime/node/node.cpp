@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <map>
 #include <thread>
 
@@ -18,6 +17,7 @@
 
 #include "actors/cluster/member_plan.hpp"
 #include "actors/protocol/registration.hpp"
+#include "runtime/config/directories.hpp"
 #include "runtime/config/kube_access.hpp"
 #include "runtime/net/url.hpp"
 #include "runtime/node/clock.hpp"
@@ -182,9 +182,7 @@ void node::close() {
 }
 
 result<void> node::open_storage() {
-  std::error_code code;
-  std::filesystem::create_directories(settings_.data_dir, code);
-  if (code)
+  if (auto code = make_directories(settings_.data_dir))
     return failure{ec::io_error, "--data-dir: can not create "
                                    + settings_.data_dir + ": "
                                    + code.message()};
