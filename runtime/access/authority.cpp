@@ -7,8 +7,10 @@ namespace eventd::runtime::access {
 
 namespace {
 
-/// Past it, all are forgotten and checked again.
+/// Past either, all are forgotten and checked again. An identity grows with
+/// its token, which may name hundreds of groups.
 constexpr size_t verified_tokens_max = 4'096;
+constexpr size_t verified_bytes_max = size_t{8} << 20;
 
 } // namespace
 
@@ -52,11 +54,24 @@ result<identity_ptr> authority::identify(const trust& by,
   lock.unlock();
   auto who = by.identify(token, options.wall_ms());
   lock.lock();
-  if (verified_.size() >= verified_tokens_max)
+  if (verified_.size() >= verified_tokens_max
+      || verified_bytes_ >= verified_bytes_max) {
     verified_.clear();
-  if (who && &by == now_.trusted.get())
+    verified_bytes_ = 0;
+  }
+  if (who && &by == now_.trusted.get()) {
     verified_[digest] = *who;
+    verified_bytes_ += token.size();
+  }
   return who;
+}
+
+result<token_key> authority::signing_key() const {
+  auto known = now().trusted;
+  if (known->own_key
+      && known->node_keys.contains(published_name(*known->own_key)))
+    return *known->own_key;
+  return failure{ec::not_leader, "this node's key is not stored yet"};
 }
 
 std::string authority::refused(const audit_entry& x) {

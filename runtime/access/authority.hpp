@@ -47,6 +47,10 @@ public:
   /// As `trust::identify`, but it checks a good signature only once.
   result<identity_ptr> identify(const trust& by, std::string_view token);
 
+  /// Returns this node's key, once the other nodes can know it.
+  /// @errors `ec::not_leader`: it is not stored yet
+  result<token_key> signing_key() const;
+
   /// Writes the audit log. @returns as `audit_log::refused`
   std::string refused(const audit_entry& x);
 
@@ -70,7 +74,8 @@ public:
 private:
   mutable std::mutex mutex_;
   knowledge now_;
-  token_table verified_; ///< By `now_.trusted`.
+  token_table verified_;      ///< By `now_.trusted`.
+  size_t verified_bytes_ = 0; ///< Of the tokens in `verified_`, at most.
   std::atomic<uint64_t> version_{0};
   std::optional<target_guard> targets_;
 };

@@ -94,7 +94,7 @@ result<void> caller::confirm() {
   if (self_->expires_ms <= node_.options.wall_ms())
     return unknown_caller("the token or certificate has expired");
   if (!self_->account_uid.empty() && !rights().has_account(self_->account_uid))
-    return unknown_caller("the token's ServiceAccount was deleted");
+    return unknown_caller("the token's ServiceAccount or Secret was deleted");
   if (self_->is_local && tls_) // Plain listeners are on loopback.
     return unknown_caller("the token of a source is only for its machine");
   return {};

@@ -24,7 +24,8 @@ struct identity {
   std::string user;
   std::vector<std::string> groups;
   int64_t expires_ms = std::numeric_limits<int64_t>::max(); ///< Since 1970.
-  /// Set: it ends with the ServiceAccount that has this uid.
+  /// Set: it ends with the ServiceAccount that has this uid. If a slash and an
+  /// id follow, it also ends with the Secret that holds its token.
   std::string account_uid = {};
   /// Set: it may only publish to the log with this key.
   std::string only_sink = {};

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "runtime/access/certificates.hpp"
+#include "runtime/config/directories.hpp"
 #include "runtime/net/pem.hpp"
 #include "runtime/net/tls_context.hpp"
 #include "runtime/text/unicode.hpp"
@@ -60,10 +61,13 @@ result<void> write_private(const std::string& path, std::string_view text) {
   auto ok = file >= 0
             && ::write(file, text.data(), text.size()) == std::ssize(text)
             && ::fsync(file) == 0 && ::rename(draft.c_str(), path.c_str()) == 0;
-  auto why = std::generic_category().message(errno);
+  auto why = ok ? sync_directory(fs::path{path}.parent_path())
+                : std::error_code{errno, std::generic_category()};
   if (file >= 0)
     ::close(file);
-  return ok ? result<void>{} : bad_file(path, "cannot be written: " + why);
+  if (!ok || why)
+    return bad_file(path, "cannot be written: " + why.message());
+  return {};
 }
 
 bool is_missing(const std::string& path) {
@@ -86,9 +90,8 @@ result<std::string> read_setting_file(const std::string& path) {
                     '\0');
   if (!in.seekg(0).read(bytes.data(), bytes.size()))
     return bad_file(path, "cannot be read by the user of eventd");
-  std::string memory;
-  if (auto text = decoded(bytes, memory))
-    return std::string{*text};
+  if (auto text = decoded_lines(bytes))
+    return text;
   return bad_file(path, "is not text in UTF-8 or UTF-16");
 }
 
@@ -129,10 +132,7 @@ result<void> key_files::refresh() {
 }
 
 result<void> key_files::make_own_files() {
-  std::error_code problem;
-  if (fs::create_directories(folder_, problem))
-    fs::permissions(folder_, fs::perms::owner_all, problem);
-  if (problem)
+  if (auto problem = make_directories(folder_, fs::perms::owner_all))
     return bad_file(folder_, "cannot be created: " + problem.message());
   // Only at the start: a new authority would lock all clients out.
   if (config_.tls && config_.tls_cert.empty() && chain_.empty()
@@ -190,7 +190,10 @@ result<void> key_files::take_certificate(const texts& files) {
     // Deliveries and the cluster need the node all the same.
     spdlog::warn("{} has expired; clients will refuse it", config_.tls_cert);
   }
-  node_.change_trust([&](trust& x) { x.tls = *made; });
+  node_.change_trust([&](trust& x) {
+    x.tls = *made;
+    x.anchor = anchor_of(own->chain);
+  });
   chain_ = own->chain;
   owes_admin_files_ = true;
   return {};
@@ -228,7 +231,7 @@ result<void> key_files::write_admin_files() {
   auto url = config_.tls || public_url_.empty()
                ? origin_of(config_.tls, host, port_)
                : public_url_;
-  auto anchor = config_.tls ? to_base64(anchor_of(chain_)) : "";
+  auto anchor = to_base64(node_.now().trusted->anchor);
   if (!anchor.empty())
     anchor.insert(0, "\n      certificate-authority-data: ");
   auto ok = write_private(folder_ + "/admin.kubeconfig",

@@ -5,11 +5,13 @@
 
 #include <algorithm>
 
+#include <boost/json/serialize.hpp>
 #include <spdlog/fmt/fmt.h>
 
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/source/apiserver/label_selector.hpp"
+#include "runtime/access/token_secret.hpp"
 #include "runtime/api/selector.hpp"
 
 namespace eventd::runtime::access {
@@ -18,8 +20,9 @@ using actors::string_at;
 
 struct policy_part {
   actors::object_ptr object;
-  std::string uid;
+  std::string uid; ///< Of a Secret: the one that its token names.
   // Of a role:
+  bool is_built_in = false;
   rule_list rules;
   std::vector<selector> aggregates;
   // Of a binding:
@@ -70,6 +73,48 @@ std::vector<action> actions_in(const rule& x, std::string_view space) {
   return made;
 }
 
+/// As in Kubernetes, `view` has the rules of all roles with the label
+/// aggregate-to-view, `edit` also those with aggregate-to-edit, and so on.
+policy_parts make_built_in_parts() {
+  static const std::map<std::string, std::vector<std::string>> belongs_to{
+    {"view", {"view", "edit"}},
+    {"edit", {"edit", "admin"}},
+    {"admin", {"admin"}},
+    {"cluster-admin", {}}};
+  const std::string label = "rbac.authorization.k8s.io/aggregate-to-";
+  policy_parts made;
+  for (const auto& [name, rules] : built_in_roles()) {
+    json::object labels;
+    for (const auto& whole : belongs_to.at(name))
+      labels[label + whole] = "true";
+    json::object document;
+    document["metadata"].emplace_object()["labels"] = labels;
+    auto object = std::make_shared<actors::stored_object>();
+    object->kind = &actors::cluster_role_kind;
+    object->key = object->kind->key("", name);
+    object->text = std::make_shared<std::string>(json::serialize(document));
+    auto part = std::make_shared<policy_part>();
+    part->object = object;
+    part->is_built_in = true;
+    part->rules = rules;
+    if (!labels.empty())
+      part->aggregates.push_back(
+        selector::parse(label + name + "=true", "", actors::schemas::any)
+          .value());
+    made[object->key] = part;
+  }
+  return made;
+}
+
+/// A built-in role is not listed anywhere, so its rules would be a surprise in
+/// a role that selects "all" or "all but these". It must be asked for.
+bool selects_role(const selector& which, const policy_part& role) {
+  static const actors::stored_object unlabelled{
+    "//", &actors::cluster_role_kind, std::make_shared<std::string>("{}")};
+  return which.matches(*role.object)
+         && !(role.is_built_in && which.matches(unlabelled));
+}
+
 } // namespace
 
 std::shared_ptr<const policy_part> read_part(actors::object_ptr object) {
@@ -77,7 +122,13 @@ std::shared_ptr<const policy_part> read_part(actors::object_ptr object) {
   made->object = std::move(object);
   auto document = actors::parse_document(made->object->document());
   // A finalizer must not keep tokens and rights alive.
-  if (!document || actors::find_path(*document, "metadata.deletionTimestamp"))
+  auto is_gone
+    = !document || actors::find_path(*document, "metadata.deletionTimestamp");
+  if (made->object->kind == &actors::secret_kind) {
+    made->uid = is_gone ? "" : uid_in_secret(*document);
+    return made->uid.empty() ? nullptr : made;
+  }
+  if (is_gone)
     return made;
   made->uid = string_at(*document, "metadata.uid");
   for (const auto* x :
@@ -106,10 +157,21 @@ std::shared_ptr<const policy_part> read_part(actors::object_ptr object) {
 }
 
 policy::policy(policy_parts parts) : parts_(std::move(parts)) {
+  static const auto built_in = make_built_in_parts();
+  parts_.insert(built_in.begin(), built_in.end()); // Objects take precedence.
+  std::unordered_map<std::string_view, std::string_view> namespace_of;
+  for (const auto& [key, part] : parts_)
+    if (part->object->kind == &actors::service_account_kind) {
+      accounts_.insert(part->uid);
+      namespace_of[part->uid] = part->object->namespace_name();
+    }
   std::unordered_map<std::string_view, roles> resolved;
   for (const auto& [key, part] : parts_) {
-    if (part->object->kind == &actors::service_account_kind)
-      accounts_.insert(part->uid);
+    if (std::string_view uid = part->uid;
+        part->object->kind == &actors::secret_kind
+        && namespace_of[uid.substr(0, uid.find('/'))]
+             == part->object->namespace_name())
+      accounts_.insert(uid);
     if (part->role_key.empty())
       continue;
     auto& given = resolved[part->role_key];
@@ -132,12 +194,8 @@ policy::policy(policy_parts parts) : parts_(std::move(parts)) {
 policy::roles policy::resolve(const std::string& role_key) const {
   auto cluster_wide = actors::cluster_role_kind.key("", "");
   auto found = parts_.find(role_key);
-  if (found == parts_.end()) {
-    for (const auto& [name, rules] : built_in_roles())
-      if (role_key == cluster_wide + name)
-        return {&rules};
+  if (found == parts_.end())
     return {};
-  }
   std::vector all{found->second.get()};
   roles made;
   while (made.size() < all.size()) {
@@ -147,7 +205,7 @@ policy::roles policy::resolve(const std::string& role_key) const {
       for (auto x = parts_.lower_bound(cluster_wide);
            x != parts_.end() && x->first.starts_with(cluster_wide); ++x)
         if (std::ranges::find(all, x->second.get()) == all.end()
-            && which.matches(*x->second->object))
+            && selects_role(which, *x->second))
           all.push_back(x->second.get());
   }
   return made;

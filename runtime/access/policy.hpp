@@ -16,11 +16,12 @@
 
 namespace eventd::runtime::access {
 
-/// What a policy needs of a role, binding or ServiceAccount. It is read once,
-/// and shared by all policies until the object changes.
+/// What a policy needs of a role, binding, ServiceAccount or token Secret. It
+/// is read once, and shared by all policies until the object changes.
 struct policy_part;
 using policy_parts = std::map<std::string, std::shared_ptr<const policy_part>>;
 
+/// Returns null for a Secret that holds no token of eventd.
 std::shared_ptr<const policy_part> read_part(actors::object_ptr object);
 
 /// Who may do what, by Kubernetes' rules. It never changes. Pure.
@@ -37,6 +38,7 @@ public:
                      std::string_view namespace_name) const;
 
   bool has_binding(const identity& who) const;
+  /// @param uid as `identity::account_uid`
   bool has_account(const std::string& uid) const {
     return accounts_.contains(uid);
   }

@@ -85,7 +85,7 @@ result<identity> signer_says(const trust& x, const signed_token& token,
 result<identity_ptr> trust::identify(std::string_view token,
                                      int64_t now_ms) const {
   if (token.size() > token_bytes_max)
-    return unknown_caller("the token is larger than 8 KiB");
+    return unknown_caller("the token is larger than 64 KiB");
   if (auto found = tokens.find(digest_of(token)); found != tokens.end())
     return found->second;
   auto read = read_token(token);

@@ -17,7 +17,8 @@
 
 namespace eventd::runtime::access {
 
-inline constexpr size_t token_bytes_max = size_t{8} << 10;
+/// As much as the largest header. In practice `--header-bytes-max` decides.
+inline constexpr size_t token_bytes_max = size_t{64} << 10;
 
 /// Issuer, and default audience, of eventd's own tokens.
 inline constexpr const char* own_issuer = "eventd";
@@ -28,6 +29,7 @@ inline constexpr const char* unknown_key = "kid";
 /// All by which callers are recognised. It never changes once it is shared.
 struct trust {
   std::shared_ptr<SSL_CTX> tls; ///< With the authorities of clients.
+  std::string anchor; ///< What clients must trust, as PEM; empty: nothing.
   token_table tokens;
   std::optional<token_key> own_key;
   std::optional<token_key> local_key;         ///< For sources; only in memory.

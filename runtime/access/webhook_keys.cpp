@@ -51,7 +51,7 @@ result<std::string> delivery_token(const json::object& secret) {
       || !std::ranges::all_of(token,
                               [](char c) { return c >= ' ' && c <= '~'; }))
     return failure{ec::invalid_resource,
-                   "needs a value 'token' of one line, at most 8 KiB"};
+                   "needs a value 'token' of one line, at most 64 KiB"};
   return token;
 }
 

@@ -3,8 +3,12 @@
 
 // Rights that depend on what a change makes of an object.
 
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/core/core.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/store/edit_wanted.hpp"
+#include "runtime/access/token_secret.hpp"
 #include "runtime/gateway/object_address.hpp"
 #include "runtime/gateway/object_answers.hpp"
 
@@ -117,6 +121,95 @@ change_after_preview(http_session& session, actors::object_request change) {
     worker, actors::atom::change_v, change);
 }
 
+task<result<actors::object_response>>
+change_checked(http_session& session, const actors::object_request& change) {
+  if (!needs_preview(session, change))
+    co_return co_await ask_store<actors::object_response>(
+      session.worker(), actors::atom::change_v, change);
+  for (int tries = 1;; ++tries) {
+    auto done = co_await change_after_preview(session, change);
+    if (done || done.error() != ec::conflict || tries == guarded_tries_max)
+      co_return done;
+  }
+}
+
+/// Returns an object of the request's namespace; null: there is none.
+task<result<actors::object_ptr>> find_beside(http_session& session,
+                                             const actors::resource_kind& kind,
+                                             std::string name) {
+  if (name.empty())
+    co_return actors::object_ptr{};
+  actors::object_query what{
+    &kind, std::string{session.request().namespace_name}, std::move(name)};
+  auto found = co_await ask_store<actors::object_list>(
+    session.worker(), actors::atom::find_v, what);
+  if (!found)
+    co_return found.error();
+  co_return found->objects.empty() ? actors::object_ptr{} : found->objects[0];
+}
+
+/// Puts a token into the manifest of a Secret.
+/// @param what the creation of that token
+/// @returns why it gets none; empty: it has one now
+task<result<std::string>> add_token_to(boost::json::object& secret,
+                                       http_session& session,
+                                       const access::action& what) {
+  auto& node = session.worker().shared().authority;
+  const auto& caller = *session.caller();
+  if (!caller.is_checked())
+    co_return std::string{"this eventd does not check callers"};
+  if (!caller.may(what))
+    co_return access::cannot(caller.who(), what);
+  std::string name{what.name};
+  auto account
+    = co_await find_beside(session, actors::service_account_kind, name);
+  if (!account)
+    co_return account.error();
+  if (!*account)
+    co_return "create the ServiceAccount '" + name + "' before the Secret";
+  name = session.request().name;
+  auto current = co_await find_beside(session, actors::secret_kind, name);
+  if (!current)
+    co_return current.error();
+  auto try_key = [&node]() -> task<result<access::token_key>> {
+    co_return node.signing_key();
+  };
+  auto key = co_await find_owner<access::token_key>(try_key);
+  if (!key)
+    co_return key.error();
+  auto token = access::token_for_secret(*key, **account, current->get(),
+                                        node.options.wall_ms());
+  access::fill_secret(secret, token, what.namespace_name,
+                      node.now().trusted->anchor);
+  co_return std::string{};
+}
+
+/// Only a whole manifest gets a token, because its author has chosen the
+/// account. Whoever adds a label to the Secret of somebody else has not.
+task<result<actors::object_response>>
+change_secret(http_session& session, actors::object_request change) {
+  auto secret = actors::parse_document(change.body);
+  auto account = secret ? access::account_to_fill(*secret) : "";
+  if (account.empty())
+    co_return co_await change_checked(session, change);
+  access::action what{
+    "create", "", "serviceaccounts", "token", session.request().namespace_name,
+    account};
+  auto problem = co_await add_token_to(*secret, session, what);
+  if (!problem)
+    co_return problem.error();
+  change.body = boost::json::serialize(*secret);
+  auto done = co_await change_checked(session, change);
+  if (!done)
+    co_return done;
+  if (problem->empty()) // A dry run returns the token, too.
+    session.caller()->note_change(what, 201, "for a Secret");
+  if (auto stored = actors::parse_document(done->body);
+      stored && !access::account_to_fill(*stored).empty())
+    done->warnings.push_back("the Secret has no token: " + *problem);
+  co_return done;
+}
+
 } // namespace
 
 result<void> http_session::check_target(std::string_view text) {
@@ -132,14 +225,10 @@ change_if_allowed(http_session& session, const actors::object_request& change) {
     if (auto given = actors::parse_json(change.body))
       if (auto ok = check_urls(session, *given); !ok)
         co_return ok.error();
-  if (!needs_preview(session, change))
-    co_return co_await ask_store<actors::object_response>(
-      session.worker(), actors::atom::change_v, change);
-  for (int tries = 1;; ++tries) {
-    auto done = co_await change_after_preview(session, change);
-    if (done || done.error() != ec::conflict || tries == guarded_tries_max)
-      co_return done;
-  }
+  if (session.request().kind == &actors::secret_kind
+      && actors::has_manifest(change) && change.subresource.empty())
+    co_return co_await change_secret(session, change);
+  co_return co_await change_checked(session, change);
 }
 
 } // namespace eventd::runtime

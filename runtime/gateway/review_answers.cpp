@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/core/core.hpp"
+#include "runtime/access/token_secret.hpp"
 #include "runtime/api/protobuf.hpp"
 #include "runtime/api/reviews.hpp"
 #include "runtime/gateway/object_answers.hpp"
@@ -19,7 +20,6 @@ namespace {
 namespace json = boost::json;
 
 constexpr int64_t token_s_default = 3'600;
-constexpr int64_t token_s_max = int64_t{3'653} * 86'400;
 
 json::object access_status(const access::caller& caller,
                            const json::object& spec) {
@@ -63,7 +63,7 @@ result<json::object> sign_token(const access::token_key& key,
   std::optional<failure> problem;
   actors::strict_reader in{spec, "spec", problem};
   auto seconds = in.integer("expirationSeconds").value_or(token_s_default);
-  if (seconds < 1 || seconds > token_s_max)
+  if (seconds < 1 || seconds > access::token_s_max)
     in.refuse("expirationSeconds", "must be from a second to ten years");
   if (in.any("boundObjectRef"))
     in.refuse("boundObjectRef", "is not supported");
@@ -119,13 +119,9 @@ task<result<json::object>> token_status(http_session& session,
   if (found->objects.empty())
     co_return failure{ec::not_found,
                       "serviceaccounts \"" + query.name + "\" not found"};
-  // A new key signs only when the other nodes can know it.
   auto key = co_await find_owner<access::token_key>(
     [&node]() -> task<result<access::token_key>> {
-      auto known = node.now().trusted;
-      if (known->node_keys.contains(access::published_name(*known->own_key)))
-        co_return *known->own_key;
-      co_return failure{ec::not_leader, "this node's key is not stored yet"};
+      co_return node.signing_key();
     });
   auto made
     = key ? sign_token(*key, *found->objects[0], spec, node.options.wall_ms())

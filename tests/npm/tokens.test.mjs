@@ -4,7 +4,9 @@
 // Which tokens eventd accepts, and for whom: docs/identities.md.
 
 import assert from 'node:assert/strict';
-import { createHash, createHmac, createPrivateKey, createPublicKey, sign } from 'node:crypto';
+import {
+  createHash, createHmac, createPrivateKey, createPublicKey, randomUUID, sign,
+} from 'node:crypto';
 import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
@@ -13,7 +15,7 @@ import { SignJWT, decodeJwt, decodeProtectedHeader, jwtVerify } from 'jose';
 
 import { has, range, until } from './inbox.mjs';
 import { inSeconds, newAuthority, newKey, startIssuer } from './issuers.mjs';
-import { launchAlone } from './scene.mjs';
+import { launchAlone, manifest } from './scene.mjs';
 import {
   User, launchChecking, newFolder, replaceFile, startSecured, startSecuredCluster, textOf,
 } from './secured.mjs';
@@ -81,7 +83,7 @@ async function badOfIssuer(issuer, second, stranger) {
     ['another key with a known id', await issuer.sign({}, { kid: issuer.keys[0].jwk.kid }, foreign), /sign/],
     ['a key in the header', await issuer.sign({}, { jwk: foreign.jwk }, foreign), /key/],
     ['a URL of keys in the header', await issuer.sign({}, { jku: `${stranger.url}/keys` }, foreign), /key/],
-    ['more than 8 KiB', await issuer.sign({ more: 'x'.repeat(6200) })],
+    ['a large token of a stranger', await stranger.sign({ more: 'x'.repeat(9000) }), /key/],
   ];
 }
 
@@ -158,6 +160,35 @@ test('the token of a ServiceAccount lasts as asked, and travels in four ways', a
   has(await listen(shop.token), { op: 'error', code: 401 });
 });
 
+test('a token Secret is filled for an author who may, and its token ends with it', async (t) => {
+  const admin = await startSecured(t);
+  const secretOf = (account) => ({ type: 'kubernetes.io/service-account-token',
+    metadata: { annotations: { 'kubernetes.io/service-account.name': account } } });
+  const tokenIn = ({ data }) => atob(data.token);
+  const shop = await admin.account('shop', ['create secrets']);
+  for (const [author, account, why] of [
+    [shop, 'shop', /cannot create .*serviceaccounts\/token/], [admin, 'missing', /before the Secret/]]) {
+    has(await author.post('Secret', account, secretOf(account)), { status: 201, headers: { warning: why } });
+    assert.equal((await admin.patch('Secret', account, { metadata: { labels: { a: 'b' } } })).body.data, undefined);
+  }
+  const made = await admin.create('Secret', 's', secretOf('shop'));
+  has(made.data, { namespace: btoa('npm'), 'ca.crt': btoa(textOf(admin.node.file('ca.crt'))) });
+  const user = admin.as(tokenIn(made));
+  await until(() => user.whoami(), { username: shop.name });
+  await admin.audited({ subresource: 'token', reason: /Secret/ }, 'changes');
+  const again = await admin.http('PUT', admin.pathOf('Secret', 's'), manifest('Secret', 's', secretOf('shop')));
+  has(tokenIn(again.body), user.token);
+
+  await admin.in('other').create('Secret', 'copy', { type: made.type, data: made.data });
+  await admin.remove('Secret', 's');
+  await until(() => user.whoami(), refused);
+  const second = admin.as(tokenIn(await admin.create('Secret', 's', secretOf('shop'))));
+  await until(() => second.whoami(), accepted);
+  has(await user.whoami(), refused);
+  await admin.remove('ServiceAccount', 'shop');
+  await until(() => second.whoami(), refused);
+});
+
 test('the administrator gets a new token at each start, in private files', async (t) => {
   const began = inSeconds(0);
   const admin = await startSecured(t);
@@ -207,7 +238,7 @@ test('keys rotate without a gap, and tokens outlive their node', async (t) => {
 test('a file of tokens is read again, and a mistake in it changes nothing', async (t) => {
   const [a, b, c] = ['a', 'b', 'c'].map((x) => x.repeat(16));
   const hash = `sha256:${createHash('sha256').update(b).digest('hex')}`;
-  const file = replaceFile(join(newFolder(t), 'tokens'), `# Two\r\n${a},al,1,"x,y"\r\n\n${hash},bo`);
+  const file = replaceFile(join(newFolder(t), 'tokens'), `# Two\r${a},al,1,"x,y"\r\n\n${hash},bo`);
   const start = () => launchAlone(t, ['--token-auth-file', file, '--log-level', 'warn'], launchChecking);
   const node = has(await start(), { url: /^http:/ });
   const whois = (token) => new User(t, node).as(token).whoami();
@@ -241,6 +272,9 @@ test('an issuer signs with nine algorithms, and speaks only for its own users', 
       has(await whois({}, { alg: `${family}${bits}` }, key), accepted);
   }
   has(await whois({ aud: ['x', 'second'], nbf: inSeconds(50) }), accepted);
+  // Microsoft Entra ID names up to 200 groups.
+  has((await whois({ groups: range(200).map(() => randomUUID()) })).groups.length, 201);
+  has(await whois({ more: 'x'.repeat(16_000) }), { status: 431 });
   has(await whois({ sub: 'system:admin', groups: ['system:masters'] }), {
     username: `${issuer.url}#system:admin`,
     groups: [`${issuer.url}#system:masters`, 'system:authenticated'],
