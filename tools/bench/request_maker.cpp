@@ -90,7 +90,7 @@ void request_maker::make(std::string& out, uint64_t first, size_t count,
     body_.append(batch ? "]" : "");
   }
   out.clear();
-  out.append("POST ").append(options_.path);
+  out.append("POST ").append(options_.server.prefix).append(options_.path);
   if (options_.channels > 1)
     out.append("-").append(std::to_string(first / count % options_.channels));
   out.append(" HTTP/1.1\r\nHost: ").append(options_.server.authority);

@@ -26,10 +26,14 @@ struct url {
   /// They travel with their address, so that no other server can get them.
   /// Null: be anonymous, and trust the authorities of the system.
   std::shared_ptr<credentials> identity = {};
+  /// Stands before the path of each request, if a proxy has the server below a
+  /// path: "/bus".
+  std::string prefix = {};
 
   std::string origin() const {
     return (is_tls ? "https://" : "http://") + authority;
   }
+  std::string base() const { return origin() + prefix; }
 };
 
 /// Takes `http[s]://HOST[:PORT][/PATH]` apart; the scheme may be left out.

@@ -43,8 +43,8 @@ bool has_control(std::string_view x) {
 }
 
 result<std::string> request_text(const http_request& what, const url& to) {
-  auto text
-    = what.method + " " + what.target + " HTTP/1.1\r\nHost: " + to.authority;
+  auto text = what.method + " " + to.prefix + what.target
+              + " HTTP/1.1\r\nHost: " + to.authority;
   if (to.identity)
     to.identity->append_header(text);
   text += "\r\n";
@@ -95,7 +95,7 @@ struct http_client::connection {
   bool stopping() const { return options.stop && options.stop->load(); }
 
   failure explain(const error_code& why) const {
-    auto where = to.origin();
+    auto where = to.base();
     if (stopping())
       return {ec::shutting_down, "interrupted"};
     if (why == beast::error::timeout)
@@ -144,12 +144,20 @@ struct http_client::connection {
     auto why = await(options.answer_timeout, [&](auto handler) {
       net::async_write(stream, net::buffer(text), std::move(handler));
     });
-    if (why)
-      return why;
+    if (!why)
+      return read_head();
+    // A server that refuses a request may answer and close before it has read
+    // all of it. Its answer says more than the broken connection.
+    auto is_refused = why != beast::error::timeout && !read_head()
+                      && parser->get().result_int() >= 400;
+    return is_refused ? error_code{} : why;
+  }
+
+  error_code read_head() {
     for (;;) {
       parser.emplace();
       parser->body_limit(boost::none);
-      why = await(options.answer_timeout, [&](auto handler) {
+      auto why = await(options.answer_timeout, [&](auto handler) {
         http::async_read_header(stream, buffer, *parser, std::move(handler));
       });
       // A 1xx is not the answer (RFC 9110 15.2).

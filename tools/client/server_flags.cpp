@@ -21,11 +21,20 @@ void set_if_empty(std::string& x, const std::string& value) {
     x = value;
 }
 
+result<url> parse_server(const std::string& text) {
+  auto made = parse_url(text);
+  if (made) {
+    auto path = made->target.substr(0, made->target.find('?'));
+    made->prefix = path.erase(path.find_last_not_of('/') + 1);
+  }
+  return made;
+}
+
 bool is_same_server(const std::string& one, const std::string& other) {
-  auto x = parse_url(one);
-  auto y = parse_url(other);
+  auto x = parse_server(one);
+  auto y = parse_server(other);
   return x && y && x->is_tls == y->is_tls && x->host == y->host
-         && x->port == y->port;
+         && x->port == y->port && x->prefix == y->prefix;
 }
 
 /// Completes the flags, but with nothing that is meant for another server.
@@ -97,7 +106,7 @@ result<chosen_server> choose_server(server_flags flags) {
   auto& access = context->access;
   set_if_empty(flags.url, access.url);
   set_if_empty(flags.url, "http://127.0.0.1:8080");
-  auto address = parse_url(flags.url);
+  auto address = parse_server(flags.url);
   if (!address)
     return address.error();
   if (auto done = override_with(flags, access); !done)
@@ -111,7 +120,7 @@ result<chosen_server> choose_server(server_flags flags) {
                      + ", because the network could read it; use https"};
   address->identity = *identity;
   auto has_password = flags.url.find('@') != std::string::npos;
-  return chosen_server{*address, has_password ? address->origin() : flags.url,
+  return chosen_server{*address, has_password ? address->base() : flags.url,
                        context->ns, access.trust.ca};
 }
 

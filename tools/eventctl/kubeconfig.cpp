@@ -44,7 +44,7 @@ json::array list_of_one(const char* name, const char* key, json::object x) {
 json::value kubeconfig_of(const tools::chosen_server& server,
                           const std::string& ns, const std::string& token) {
   constexpr auto name = "eventd";
-  json::object cluster{{"server", server.address.origin()}};
+  json::object cluster{{"server", server.address.base()}};
   // Over plain HTTP there is no certificate. kubectl does not mind the field,
   // and the JavaScript client refuses an http URL without it.
   if (!server.address.is_tls)
@@ -104,7 +104,7 @@ void warn_if_useless(const tools::url& address) {
   tools::http_client server{address, patience};
   auto found = fetch(server, "/apis");
   if (!found && found.error() == ec::not_found)
-    std::cerr << "warning: " << address.origin()
+    std::cerr << "warning: " << address.base()
               << " answers, but is too old an eventd for kubectl\n";
   else if (!found)
     std::cerr << "warning: kubectl will not reach the server: "

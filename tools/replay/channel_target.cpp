@@ -68,7 +68,7 @@ public:
       return ends_replay(answer->status)
                ? tools::failure_of(answer->status, answer->body)
                : send_singly();
-    delivered(waiting_.size(), joined_.size());
+    done_.add_accepted(*answer, waiting_.size(), joined_.size());
     forget_all();
     return {};
   }
@@ -78,11 +78,6 @@ private:
     size_t end; ///< In `joined_`.
     uint64_t offset;
   };
-
-  void delivered(size_t events, size_t bytes) {
-    done_.events += events;
-    done_.bytes += bytes;
-  }
 
   void forget_all() {
     joined_.clear();
@@ -123,7 +118,7 @@ private:
                       : answer.error();
       }
       if (answer->ok())
-        delivered(1, event.size());
+        done_.add_accepted(*answer, 1, event.size());
       else
         give_up(offset, tools::failure_of(answer->status, answer->body));
     }

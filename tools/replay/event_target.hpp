@@ -3,12 +3,15 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string_view>
 
 #include "storage/model/error.hpp"
+#include "storage/model/words.hpp"
+#include "tools/client/http_client.hpp"
 #include "tools/replay/options.hpp"
 
 namespace eventd::replay {
@@ -21,6 +24,18 @@ struct counters {
   uint64_t events = 0;   ///< Delivered.
   uint64_t bytes = 0;    ///< Of JSON text, delivered.
   uint64_t failures = 0; ///< Events refused, or given up after the last retry.
+  uint64_t duplicates = 0; ///< Events that a channel had already, and dropped.
+
+  /// Counts the events of a request that was answered with 2xx.
+  void add_accepted(const tools::http_answer& answer, uint64_t n_events,
+                    uint64_t n_bytes) {
+    auto dropped = std::min(
+      n_events, parse_number(answer.header("Eventd-Duplicates")).value_or(0));
+    duplicates += dropped;
+    events += n_events - dropped;
+    // The answer does not say which were dropped.
+    bytes += n_bytes * (n_events - dropped) / n_events;
+  }
 
   friend bool operator==(const counters&, const counters&) = default;
 };

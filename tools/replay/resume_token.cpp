@@ -46,7 +46,8 @@ std::string to_json(const resume_token& x) {
                                       {"output_bytes", x.output_bytes},
                                       {"events", x.done.events},
                                       {"bytes", x.done.bytes},
-                                      {"failures", x.done.failures}});
+                                      {"failures", x.done.failures},
+                                      {"duplicates", x.done.duplicates}});
 }
 
 result<resume_token> token_from_json(std::string_view text) {
@@ -87,6 +88,8 @@ result<resume_token> token_from_json(std::string_view text) {
   x.done.events = number_at("events");
   x.done.bytes = number_at("bytes");
   x.done.failures = number_at("failures");
+  if (from.contains("duplicates"))
+    x.done.duplicates = number_at("duplicates");
   if (!bad.empty())
     return failure{ec::invalid_config, "the resume token has no good " + bad,
                    bad};

@@ -236,7 +236,13 @@ private:
               << " bytes, " << all.failures + target_->unanswered()
               << " failures in " << static_cast<double>(ms) / 1'000 << " s ("
               << short_number(rate) << " events/s)\n";
-    if (outcome && all.events == 0 && !options_.filter.takes_all())
+    if (all.duplicates > 0)
+      std::cerr << "dropped as duplicates: " << all.duplicates
+                << "; the channel has stored the same source and id within its "
+                   "dedup window, and does not deliver them again until that "
+                   "has passed\n";
+    if (outcome && all.events + all.duplicates == 0
+        && !options_.filter.takes_all())
       std::cerr << "an event also does not match if it lacks something that "
                    "the filter names, or a cast fails\n";
     if (!outcome) {
@@ -256,7 +262,7 @@ private:
     // Nothing is left to resume; a token would make the next run do nothing.
     if (!options_.resume.empty())
       std::remove(options_.resume.c_str());
-    return exit_code::ok;
+    return all.duplicates > 0 ? exit_code::partial : exit_code::ok;
   }
 
   /// The first event that is not settled.

@@ -32,8 +32,7 @@ public:
     auto answer = client_.send(*request);
     if (answer && answer->ok()) {
       end_row();
-      ++done_.events;
-      done_.bytes += event_json.size();
+      done_.add_accepted(*answer, 1, event_json.size());
       return {};
     }
     if (!first_open_)

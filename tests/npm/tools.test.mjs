@@ -1,0 +1,89 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// What the tools say of what has happened, and the files of the package.
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { join } from 'node:path';
+import test from 'node:test';
+
+import { root, run } from './client_tools.mjs';
+import { binDir, patientServer } from './fixture.mjs';
+import { has, until } from './inbox.mjs';
+import { channelRef, events, launchAlone, onOneNode } from './scene.mjs';
+import { newFolder, replaceFile } from './secured.mjs';
+
+/** Runs a command line, and returns `code`, `stdout` and `stderr`. */
+async function tool(server, line) {
+  const [name, ...words] = line.split(' ');
+  const { code = 0, stdout, stderr }
+    = await run(join(binDir, name), ['--server', server, ...words]).catch((x) => x);
+  return { line, code, stdout, stderr };
+}
+
+const it = onOneNode('the tools');
+
+it('they keep the path of a proxy', async (at) => {
+  const proxy = patientServer((asked, answer) => {
+    const { url, method, headers } = asked;
+    if (!url.startsWith('/bus/'))
+      return answer.writeHead(404).end();
+    asked.pipe(request(at.node.url + url.slice('/bus'.length), { method, headers },
+      (x) => x.pipe(answer.writeHead(x.statusCode, x.headers))));
+  }).listen(0, '127.0.0.1');
+  await once(proxy, 'listening');
+  at.t.after(() => proxy.close());
+  const base = `http://127.0.0.1:${proxy.address().port}/bus`;
+  await at.createChannel();
+  for (const [line, stdout] of [
+    [`eventctl publish ${at.namespace}/c --id first`, '0\n'],
+    [`eventctl get channels -n ${at.namespace} -o name`, /\/c$/m],
+    [`replay --channel ${at.namespace}/c --output -`, /"first"/],
+    ['eventctl kubeconfig', (x) => x.includes(base)],
+  ])
+    has(await tool(`${base}/`, line), { code: 0, stdout });
+});
+
+it('replay does not count the duplicates that a channel drops', async (at) => {
+  await Promise.all([at.createChannel(), at.createChannel('copy')]);
+  await at.publish(events(3));
+  await at.publish(events(1), 'copy');
+  const replay = (to) => tool(at.node.url, `replay --channel ${at.namespace}/c ${to}`);
+  has(await replay(`--into ${at.namespace}/copy`),
+    { code: 6, stderr: /replayed 2 events.*duplicates: 1;/s });
+  has(await replay(`--sink ${at.node.url}/${at.namespace}/copy`),
+    { code: 6, stderr: /replayed 0 events.*duplicates: 3;/s });
+});
+
+it('an event that is far too large is refused, and not unreachable', async (at) => {
+  await at.createChannel();
+  const file = replaceFile(join(newFolder(at.t), 'large'), Buffer.alloc(24 << 20, 0xff));
+  has(await tool(at.node.url, `eventctl publish ${at.namespace}/c --data @${file}`),
+    { code: 4, stderr: /payload_too_large/ });
+});
+
+it('a Subscription of 2019 is paused and resumed, from a file with CR', async (at) => {
+  await at.createChannel();
+  const file = replaceFile(join(newFolder(at.t), 'old.yaml'), [
+    '# Lines end with CR.', 'apiVersion: eventing.knative.dev/v1alpha1', 'kind: Subscription',
+    'metadata:', '  name: old', 'spec:', `  channel: ${JSON.stringify(channelRef('c'))}`,
+    '  subscriber: {uri: "http://127.0.0.1:1/"}'].join('\r'));
+  const eventctl = (line) => tool(at.node.url, `eventctl ${line} -n ${at.namespace}`);
+  for (const line of [`apply -f ${file}`, 'subscription pause old', 'subscription resume old'])
+    has(await eventctl(line), { code: 0 });
+  await until(() => eventctl('subscription seek old --to earliest'), { code: 0 });
+  has(await eventctl('subscription pause none'), { code: 3 });
+});
+
+test('the eventd.yaml of the package has every option, with a default that works', async (t) => {
+  const eventd = join(binDir, 'eventd');
+  const { stdout: config } = await run(join(root, 'tools/debian/default-config'), [eventd]);
+  const names = (text, pattern) => [...text.matchAll(pattern)].map((x) => x[1]);
+  const flags = names((await run(eventd, ['--help'])).stdout, /^ {2}--([a-z-]+)/gm);
+  assert.deepEqual(names(config, /^# [^-].*\n#?([a-z-]+):/gm),
+    flags.filter((x) => x !== 'config' && x !== 'version'));
+  const file = replaceFile(join(newFolder(t), 'eventd.yaml'), config.replace(/^#([a-z-]+: )/gm, '$1'));
+  await launchAlone(t, ['--config', file]);
+});
