@@ -21,6 +21,7 @@ eventd_module(NAME runtime
     access/rate_limit.hpp
     access/rule.hpp
     access/token_file.hpp
+    access/token_secret.hpp
     access/trust.hpp
     access/webhook_keys.hpp
     api/discovery.hpp
@@ -66,6 +67,7 @@ eventd_module(NAME runtime
     config/access_config.hpp
     config/cluster_config.hpp
     config/config.hpp
+    config/directories.hpp
     config/gateway_limits.hpp
     config/host_pattern.hpp
     config/kube_access.hpp
@@ -73,10 +75,12 @@ eventd_module(NAME runtime
     config/proxy_config.hpp
     config/service_config.hpp
     config/source_config.hpp
+    config/systemd.hpp
     config/web_config.hpp
     gateway/access_keeper.hpp
     gateway/api/json_check.hpp
     gateway/api/yaml.hpp
+    gateway/api/yaml_brackets.hpp
     gateway/api/yaml_scalar.hpp
     gateway/append_joiner.hpp
     gateway/body_pace.hpp
@@ -167,6 +171,7 @@ eventd_module(NAME runtime
     access/rate_limit.cpp
     access/rule.cpp
     access/token_file.cpp
+    access/token_secret.cpp
     access/trust.cpp
     access/webhook_keys.cpp
     api/discovery.cpp
@@ -215,6 +220,7 @@ eventd_module(NAME runtime
     config/access_config.cpp
     config/cluster_config.cpp
     config/config.cpp
+    config/directories.cpp
     config/gateway_limits.cpp
     config/host_pattern.cpp
     config/kube_access.cpp
@@ -222,10 +228,12 @@ eventd_module(NAME runtime
     config/proxy_config.cpp
     config/service_config.cpp
     config/source_config.cpp
+    config/systemd.cpp
     config/web_config.cpp
     gateway/access_keeper.cpp
     gateway/api/json_check.cpp
     gateway/api/yaml.cpp
+    gateway/api/yaml_brackets.cpp
     gateway/api/yaml_scalar.cpp
     gateway/append_joiner.cpp
     gateway/body_pace.cpp

@@ -353,6 +353,7 @@ eventd_test(NAME test_runtime
     runtime/access/rate_limit_test.cpp
     runtime/access/rule_test.cpp
     runtime/access/token_file_test.cpp
+    runtime/access/token_secret_test.cpp
     runtime/api/discovery_answer_test.cpp
     runtime/api/discovery_groups_test.cpp
     runtime/api/discovery_test.cpp
@@ -400,14 +401,17 @@ eventd_test(NAME test_runtime
     runtime/cloudevents/wire_test.cpp
     runtime/config/cluster_config_test.cpp
     runtime/config/config_test.cpp
+    runtime/config/directories_test.cpp
     runtime/config/gateway_limits_test.cpp
     runtime/config/kube_access_test.cpp
     runtime/config/node_address_test.cpp
     runtime/config/proxy_config_test.cpp
     runtime/config/service_config_test.cpp
     runtime/config/source_config_test.cpp
+    runtime/config/systemd_test.cpp
     runtime/config/web_config_test.cpp
     runtime/gateway/api/json_check_test.cpp
+    runtime/gateway/api/yaml_brackets_test.cpp
     runtime/gateway/api/yaml_scalar_test.cpp
     runtime/gateway/api/yaml_test.cpp
     runtime/gateway/append_joiner_test.cpp
