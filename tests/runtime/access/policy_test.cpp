@@ -48,9 +48,6 @@ TEST_CASE("labels aggregate roles into view, edit and admin", "[access]") {
                        "apiGroups": [""], "resources": [")"
                        + to + R"("]}])");
   const std::string selects = R"("aggregationRule": {"clusterRoleSelectors": )";
-  add_cluster_role(parts, "own",
-                   selects + R"([{"matchLabels": )" + label
-                     + R"(view": "true"}}]})");
   add_cluster_role(parts, "all", selects + "[{}]}");
   auto readable_with = [&](const std::string& role) {
     bind_account(parts, "shop", "a", role);
@@ -64,8 +61,11 @@ TEST_CASE("labels aggregate roles into view, edit and admin", "[access]") {
   CHECK(readable_with("view") == " view configmaps");
   CHECK(readable_with("edit") == " view edit configmaps secrets");
   CHECK(readable_with("admin") == " view edit admin configmaps secrets");
-  CHECK(readable_with("own") == " view configmaps");
   CHECK(readable_with("all") == " view edit admin");
+  add_cluster_role(parts, "own",
+                   selects + R"([{"matchLabels": )" + label
+                     + R"(view": "true"}}]})");
+  CHECK(readable_with("own") == " view configmaps");
   add_cluster_role(parts, "view", R"("rules": [])");
   CHECK(readable_with("view") == "");
 }

@@ -43,11 +43,11 @@ TEST_CASE("an error names the sandbox only if that can be its cause",
   const sandbox unit{true, true, true, true};
   const std::vector<std::pair<std::string, std::string>> rows{
     {"cannot create /srv/events: Read-only file system", "ReadWritePaths"},
-    {"/home/ann/tokens: cannot be read: Permission denied", "ProtectHome"},
+    {"/run/user/1/tokens: cannot be read: Permission denied", "ProtectHome"},
     {"--file-dir: '/tmp/in' cannot be used: No such file", "PrivateTmp"},
     {"cannot listen on 0.0.0.0:443: Permission denied", "CAP_NET_BIND"},
-    {"/srv/home/tokens: cannot be read: Permission denied", ""},
-    {"/homes/tokens: cannot be read: Permission denied", ""},
+    {"/srv/run/user/tokens: cannot be read: Permission denied", ""},
+    {"/run/users/tokens: cannot be read: Permission denied", ""},
     {"/tmp/eventd.yaml:1:1: unknown option 'x'", ""},
   };
   for (const auto& [error, setting] : rows) {
