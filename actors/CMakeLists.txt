@@ -308,6 +308,7 @@ eventd_module(NAME actors
     source/sink.cpp
     source/source.cpp
     source/source_place.cpp
+    source/source_reports.cpp
     source/source_send.cpp
     store/edit.cpp
     store/edit_document.cpp

@@ -16,6 +16,7 @@
 
 #include "actors/kind/destination.hpp"
 #include "actors/source/outside.hpp"
+#include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
 
 /// What makes a kind of source: it says what to do next, and SOURCE does it.
@@ -61,6 +62,9 @@ struct give_up {
   std::string message; ///< One sentence in the user's words.
   /// Only a change of the object can help, so it is not tried again before.
   bool is_final = false;
+  /// The least pause, if the origin has asked for one. SOURCE waits
+  /// `limits::retry_after_ms_max` at most.
+  int64_t pause_ms = 0;
 };
 
 using source_step
@@ -68,6 +72,12 @@ using source_step
 
 inline constexpr size_t emitted_events_max = 1'000;
 inline constexpr size_t emitted_bytes_max = 1024 * 1024; ///< But for one event.
+
+/// What a lane has skipped or lost since SOURCE last asked.
+struct lane_warnings {
+  uint64_t count = 0;
+  std::string newest; ///< One sentence in the user's words.
+};
 
 /// One line of work of a source: it does one thing after the other. Most
 /// sources have one; a source that watches ten things has ten.
@@ -79,10 +89,14 @@ public:
   /// @param now_ms ms since 1970
   virtual source_step next(int64_t now_ms) = 0;
 
-  /// What came of the last step, if it was an `outside_request`. If OUTSIDE
-  /// fails (no connection, no such folder), the lane is not told: it is begun
-  /// again later, from its marks.
+  /// What came of the last step, if it was an `outside_request`.
   virtual void take(outside_answer answer) = 0;
+
+  /// Called instead of `take` if OUTSIDE fails (no connection, no such folder).
+  /// Returns true if the lane can go on: SOURCE then calls `next` at once.
+  /// Otherwise SOURCE shows the failure, and later begins the lane again from
+  /// its marks.
+  virtual bool recover(const failure&, int64_t /*now_ms*/) { return false; }
 
   /// Does it notice what happens outside? A source is Ready when all its lanes
   /// do. Asked when a step is complete.
@@ -91,6 +105,21 @@ public:
   /// What the user may want to see of it in `status.eventd.output`, such as the
   /// last lines of a program. At most `note_bytes_max`.
   virtual std::string note() const { return {}; }
+
+  /// SOURCE calls this after each `next`.
+  lane_warnings take_warnings() { return std::exchange(warnings_, {}); }
+
+protected:
+  /// Reports that something was skipped or lost, while the lane goes on. The
+  /// source stays Ready. `status.eventd` counts it in `warnings`, and shows the
+  /// sentence as `lastError`.
+  void warn(std::string sentence) {
+    ++warnings_.count;
+    warnings_.newest = std::move(sentence);
+  }
+
+private:
+  lane_warnings warnings_;
 };
 
 inline constexpr size_t note_bytes_max = 4 * 1024;
@@ -104,11 +133,13 @@ struct hook_request {
 };
 
 /// What to do about it: the events are stored before it is answered. With none,
-/// it is answered at once.
+/// it is answered at once. SOURCE reports each error status as a warning.
 struct hook_answer {
   int32_t status = 202; ///< If the events were stored.
   std::string message;  ///< For the caller, if the status is an error.
   std::vector<source_event> events;
+  source_marks marks = {};  ///< Stored with the events, as in `emit_events`.
+  std::string warning = {}; ///< As `source_lane::warn`; empty: none.
 };
 
 // -- the whole source ---------------------------------------------------------
@@ -125,7 +156,8 @@ public:
   begin(const source_marks& marks, int64_t now_ms) const = 0;
 
   /// Only for sources that have an address.
-  virtual hook_answer receive(const hook_request&, int64_t) const {
+  virtual hook_answer receive(const hook_request&, const source_marks&,
+                              int64_t /*now_ms*/) const {
     return {404, "this source takes no requests", {}};
   }
 

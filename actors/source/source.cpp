@@ -12,7 +12,7 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/protocol/error.hpp"
-#include "storage/model/calendar.hpp"
+#include "storage/model/limits.hpp"
 
 namespace eventd::actors {
 
@@ -27,15 +27,7 @@ constexpr int64_t pause_ms_max = 60'000;
 constexpr int64_t healthy_ms = 60'000;
 constexpr int64_t trial_ms = 10'000;
 
-/// Refusals in a row, after which the sink counts as failed.
-constexpr uint32_t sink_failures_max = 3;
-
 constexpr int64_t sleep_ms_max = 60'000;
-
-constexpr int64_t report_pause_ms = 1'000;
-
-/// Marks that `status.eventd.position` shows.
-constexpr size_t shown_marks_max = 20;
 
 give_up as_problem(const failure& why) {
   auto name = std::string{name_of(why.code)};
@@ -120,6 +112,7 @@ void source_state::go_on(size_t i) {
   if (!x.lane)
     return;
   auto step = x.lane->next(wall_ms());
+  warn(x.lane->take_warnings());
   if (!std::holds_alternative<give_up>(step))
     forgive(x);
   std::visit(
@@ -127,6 +120,7 @@ void source_state::go_on(size_t i) {
       using type = std::decay_t<decltype(what)>;
       if constexpr (std::is_same_v<type, sleep_until>) {
         note_work(x);
+        forgive(x);
         sleep(x, what.at_ms);
       } else if constexpr (std::is_same_v<type, emit_events>) {
         parcel made;
@@ -146,14 +140,12 @@ void source_state::go_on(size_t i) {
 /// A lane that has failed once is well as soon as it works. One that fails
 /// again and again has to work for a while first.
 void source_state::forgive(lane_run& x) {
-  if (!x.works || x.failures == 0
-      || (x.failures > 1 && now() < x.begun_ms + trial_ms))
+  if (!x.works || x.problem.message.empty())
     return;
-  if (!x.problem.message.empty())
-    report_soon();
+  if (x.failures > 1 && now() < x.begun_ms + trial_ms)
+    return wake_at(x.begun_ms + trial_ms);
   x.problem = {};
-  if (now() > x.begun_ms + healthy_ms)
-    x.failures = 0;
+  report_soon();
 }
 
 /// The wall clock can be set, so a long sleep is looked at again now and then.
@@ -188,7 +180,11 @@ void source_state::ask(size_t i, outside_request what) {
         go_on(i);
       },
       [this, i, life](const caf::error& why) {
-        if (life == lanes_[i].life)
+        if (life != lanes_[i].life)
+          return;
+        if (lanes_[i].lane->recover(from_caf(why), wall_ms()))
+          go_on(i);
+        else
           fail(i, as_problem(from_caf(why)));
       });
 }
@@ -198,12 +194,12 @@ void source_state::fail(size_t i, give_up why) {
   auto& x = lanes_[i];
   ++failures_;
   x.life = ++lives_;
-  x.works = false;
+  if (std::exchange(x.works, false) && now() > x.begun_ms + healthy_ms)
+    x.failures = 0;
   last_error_ = why.message;
   last_error_ms_ = wall_ms();
-  if (x.problem.message != why.message && wiring_.warn)
-    wiring_.warn(order_.kind + " " + order_.namespace_name + "/" + order_.name
-                 + ": " + why.message);
+  if (x.problem.message != why.message)
+    log(why.message);
   x.problem = std::move(why);
   x.sleeps_until_ms = 0;
   if (wiring_.outside)
@@ -215,7 +211,8 @@ void source_state::fail(size_t i, give_up why) {
     first_pause_ms << std::min(x.failures, pause_doublings_max), pause_ms_max);
   ++x.failures;
   x.begins_again = true;
-  x.due_ms = now() + pause;
+  auto asked = std::min(x.problem.pause_ms, limits::retry_after_ms_max);
+  x.due_ms = now() + std::max(pause, asked);
   wake_at(*x.due_ms);
 }
 
@@ -235,15 +232,23 @@ void source_state::begin_again(size_t i) {
 caf::result<hook_answer> source_state::hook(const hook_request& request) {
   if (!placed_)
     return to_caf(failure{ec::not_leader, "the source is being started"});
-  auto answer = order_.plan->receive(request, wall_ms());
+  auto answer = order_.plan->receive(request, marks_, wall_ms());
+  if (answer.status >= 400)
+    warn({1, "a request was refused: " + answer.message});
+  else if (!answer.warning.empty())
+    warn({1, answer.warning});
   if (answer.events.empty())
     return answer;
-  if (parcels_.size() >= limits::hooks_waiting_max)
-    return to_caf(failure{ec::overloaded, "too many requests wait for the sink "
-                                          "of this source"});
+  if (parcels_.size() >= limits::hooks_waiting_max) {
+    const std::string why
+      = "too many requests wait for the sink of this source";
+    warn({1, "a request was refused: " + why});
+    return to_caf(failure{ec::overloaded, why});
+  }
   parcel made;
   made.promise = self_->make_response_promise<hook_answer>();
   made.events = std::exchange(answer.events, {});
+  made.marks = std::exchange(answer.marks, {});
   made.answer = std::move(answer);
   auto promise = made.promise;
   send(std::move(made));
@@ -297,8 +302,6 @@ void source_state::tick() {
   for (auto& x : lanes_) {
     forgive(x);
     also(x.due_ms);
-    if (x.works && !x.problem.message.empty())
-      also(x.begun_ms + trial_ms);
   }
   if (has_news_)
     also(report_due_ms_);
@@ -308,82 +311,6 @@ void source_state::tick() {
     also(look_due_ms_);
   if (next)
     wake_at(*next);
-}
-
-// -- reports ------------------------------------------------------------------
-
-void source_state::report_soon() {
-  has_news_ = true;
-  if (!wiring_.watcher)
-    return;
-  if (now() < report_due_ms_) {
-    wake_at(report_due_ms_);
-    return;
-  }
-  has_news_ = false;
-  report_due_ms_ = now() + report_pause_ms;
-  self_->send(wiring_.watcher, atom::report_v, order_.uid, encode(standing()));
-}
-
-source_report source_state::standing() const {
-  source_report made;
-  made.uid = order_.uid;
-  made.name = order_.namespace_name + "/" + order_.name;
-  made.kind = order_.kind;
-  made.events = events_;
-  made.failures = failures_;
-  if (placed_)
-    made.standing = source_standing::running;
-  for (const auto& x : lanes_) {
-    if (!x.works && x.problem.message.empty() && placed_)
-      made.standing = source_standing::starting;
-    if (x.problem.message.empty())
-      continue;
-    made.standing
-      = x.problem.is_final ? source_standing::broken : source_standing::failing;
-    made.reason = x.problem.reason;
-    made.message = x.problem.message;
-    break;
-  }
-  if (send_failures_ >= sink_failures_max) {
-    made.standing = source_standing::failing;
-    made.reason = "SinkFailed";
-    made.message = last_error_;
-  }
-  if (!placed_ && !missing_sink_.empty()) {
-    made.standing = source_standing::failing;
-    made.reason = "SinkNotReady";
-    made.message = missing_sink_;
-  }
-  made.status = order_.plan->status();
-  json::array attributes;
-  for (const auto& [type, source] : order_.plan->attributes())
-    attributes.push_back(json::object{{"type", type}, {"source", source}});
-  if (!attributes.empty())
-    made.status["ceAttributes"] = std::move(attributes);
-  auto& figures = made.figures;
-  figures["events"] = events_;
-  if (refused_ > 0)
-    figures["refused"] = refused_;
-  if (last_event_ms_ > 0)
-    figures["lastEvent"] = format_time(last_event_ms_);
-  if (!last_error_.empty()) {
-    figures["lastError"] = last_error_;
-    figures["lastErrorTime"] = format_time(last_error_ms_);
-  }
-  json::object position;
-  for (const auto& [key, value] : marks_)
-    if (position.size() < shown_marks_max)
-      position[key.empty() ? "reached" : key] = value;
-  if (!position.empty())
-    figures["position"] = std::move(position);
-  std::string output;
-  for (const auto& x : lanes_)
-    if (x.lane)
-      output += x.lane->note();
-  if (!output.empty())
-    figures["output"] = output;
-  return made;
 }
 
 source_actor::behavior_type source(source_state::pointer self,

@@ -152,10 +152,15 @@ private:
   void sent();
   void retry(const std::string& why, int64_t least_ms);
 
-  // -- the rest
-  void wake_at(int64_t at_ms);
+  // -- its status: source_reports.cpp
+  void log(const std::string& sentence) const;
+  void warn(lane_warnings what);
   void report_soon();
   source_report standing() const;
+  json::object figures() const;
+
+  // -- the rest
+  void wake_at(int64_t at_ms);
   int64_t wall_ms() const { return wiring_.wall_ms(); }
   /// For all pauses. Never goes back.
   int64_t now() const;
@@ -191,6 +196,8 @@ private:
   uint64_t events_ = 0;
   uint64_t refused_ = 0; ///< Events that the sink will never take.
   uint64_t failures_ = 0;
+  uint64_t warnings_ = 0;
+  int64_t log_due_ms_ = 0;    ///< No warning goes to the log before this time.
   int64_t last_event_ms_ = 0; ///< By the wall clock.
   std::string last_error_;
   int64_t last_error_ms_ = 0; ///< The same.

@@ -168,7 +168,7 @@ public:
     return lanes;
   }
 
-  hook_answer receive(const hook_request& request,
+  hook_answer receive(const hook_request& request, const source_marks&,
                       int64_t now_ms) const override {
     return answer_webhook(rules_, request, now_ms);
   }

@@ -184,7 +184,8 @@ public:
     return made;
   }
 
-  hook_answer receive(const hook_request& x, int64_t) const override {
+  hook_answer receive(const hook_request& x, const source_marks&,
+                      int64_t) const override {
     if (x.body.empty())
       return {400, "a body is needed", {}};
     return {202, {}, {{"hook", "/test", "test.hook"}}};

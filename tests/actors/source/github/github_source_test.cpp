@@ -121,7 +121,7 @@ TEST_CASE("a GitHubSource checks signatures with the value of its Secret",
                         {"X-GitHub-Delivery", "d"},
                         {"X-Hub-Signature-256", signature_of("{}", "hush")}},
                        "{}"};
-  CHECK((*plan)->receive(request, 0).events.size() == 1);
+  CHECK((*plan)->receive(request, {}, 0).events.size() == 1);
 }
 
 TEST_CASE("GitHub is told the public URL of the source", "[source][github]") {
