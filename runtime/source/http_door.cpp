@@ -5,11 +5,13 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <fstream>
 #include <string_view>
 #include <utility>
 
 #include "runtime/gateway/response.hpp"
+#include "runtime/gateway/times.hpp"
 #include "runtime/net/framing_guard.hpp"
 
 namespace eventd::runtime {
@@ -49,12 +51,23 @@ failure with_server(failure why, const http_url& url) {
   return why;
 }
 
+/// `Retry-After` may be a date, but a lane gets it in seconds.
+std::string in_seconds(std::string_view retry_after) {
+  auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
+    std::chrono::system_clock::now().time_since_epoch());
+  auto pause_ms = parse_retry_after(retry_after, now.count()).value_or(0);
+  return std::to_string((pause_ms + 999) / 1'000);
+}
+
 actors::http_reply reply_of(unsigned status,
                             std::span<const cloudevents::field> fields) {
   actors::http_reply out;
   out.status = static_cast<int32_t>(status);
   for (const auto& field : fields)
-    out.headers.emplace_back(in_lower_case(field.name), field.value);
+    out.headers.emplace_back(in_lower_case(field.name),
+                             iequals(field.name, "retry-after")
+                               ? in_seconds(field.value)
+                               : std::string{field.value});
   return out;
 }
 
@@ -62,13 +75,15 @@ std::shared_ptr<const actors::http_trust> trust_of(const actors::http_call& x) {
   return std::make_shared<const actors::http_trust>(x.trust);
 }
 
-/// The first line of a file, which may be replaced at any time.
+/// The first word of a file, which may be replaced at any time.
 result<std::string> read_token(const std::string& path) {
   std::string token;
   if (path.empty())
     return token;
   std::ifstream in{path};
   std::getline(in, token);
+  token.erase(0, token.find_first_not_of(" \t"));
+  token.resize(std::min(token.find_first_of(" \t\r"), token.size()));
   if (!is_safe_value(token) || token.empty())
     return failure{ec::io_error, "there is no token in " + path};
   return token;

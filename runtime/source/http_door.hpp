@@ -48,7 +48,8 @@ public:
             const target_guard* guard = nullptr);
 
   /// Calls a server. If a stream is asked for, the lane has it then, and the
-  /// reply has no body. Both arguments outlive the coroutine.
+  /// reply has no body. Its `Retry-After` is always in seconds. Both arguments
+  /// outlive the coroutine.
   /// @errors `ec::invalid_request`, `ec::unreachable`, `ec::timeout`,
   ///   `ec::overloaded`, `ec::io_error`: no token in its file;
   ///   `ec::payload_too_large`: the answer is larger than

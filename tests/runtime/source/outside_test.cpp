@@ -189,7 +189,7 @@ TEST_CASE_METHOD(outside_fixture,
   call.token_file = dir / "token";
   CHECK(ask<http_reply>("one", call).error() == ec::io_error);
   for (const std::string token : {"a.b.c", "d.e.f"}) {
-    std::ofstream{call.token_file} << token << '\n';
+    std::ofstream{call.token_file} << token << "\r\n";
     CHECK(ask<http_reply>("one", call)->body
           == "Authorization: Bearer " + token);
   }
