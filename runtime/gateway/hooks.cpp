@@ -70,6 +70,11 @@ task<> handle_hook(http_session& session) {
   const auto& bounds = session.worker().shared().options.bounds;
   auto body = co_await session.read_body(bounds.body_bytes_max);
   if (!body) {
+    // The source gets the headers alone, so that its status shows the loss.
+    if (body.error() == ec::payload_too_large) {
+      auto headers = encode(request);
+      co_await ask_sources(session, headers);
+    }
     auto status = body.error() == ec::overloaded ? 503U : 0U;
     co_await session.fail(body.error(), status);
     co_return;
