@@ -97,6 +97,7 @@ eventd_module(NAME actors
     scrubber/scrubber.hpp
     source/apiserver/api_call.hpp
     source/apiserver/apiserver.hpp
+    source/apiserver/change_tracker.hpp
     source/apiserver/event_portions.hpp
     source/apiserver/label_selector.hpp
     source/apiserver/object_event.hpp
@@ -121,6 +122,8 @@ eventd_module(NAME actors
     source/github/registration.hpp
     source/github/webhook.hpp
     source/hook_text.hpp
+    source/json_items.hpp
+    source/origin_reply.hpp
     source/outside.hpp
     source/outside_actor.hpp
     source/outside_files.hpp
@@ -135,6 +138,7 @@ eventd_module(NAME actors
     source/pubsub/pubsub.hpp
     source/pubsub/pull_lane.hpp
     source/pubsub/pulled_message.hpp
+    source/pubsub/sent_messages.hpp
     source/report.hpp
     source/secret_value.hpp
     source/sink.hpp
@@ -268,6 +272,7 @@ eventd_module(NAME actors
     scrubber/scrubber.cpp
     source/apiserver/api_call.cpp
     source/apiserver/api_server_source.cpp
+    source/apiserver/change_tracker.cpp
     source/apiserver/event_portions.cpp
     source/apiserver/kubernetes_event_source.cpp
     source/apiserver/label_selector.cpp
@@ -293,6 +298,8 @@ eventd_module(NAME actors
     source/github/registration.cpp
     source/github/webhook.cpp
     source/hook_text.cpp
+    source/json_items.cpp
+    source/origin_reply.cpp
     source/ping/cron.cpp
     source/ping/cron_job_source.cpp
     source/ping/ping_source.cpp
@@ -303,6 +310,7 @@ eventd_module(NAME actors
     source/pubsub/pubsub_source.cpp
     source/pubsub/pull_lane.cpp
     source/pubsub/pulled_message.cpp
+    source/pubsub/sent_messages.cpp
     source/report.cpp
     source/secret_value.cpp
     source/sink.cpp

@@ -243,6 +243,7 @@ eventd_test(NAME test_actors
     actors/source/github/webhook_test.cpp
     actors/source/apiserver/api_call_test.cpp
     actors/source/apiserver/apiserver_test.cpp
+    actors/source/apiserver/change_tracker_test.cpp
     actors/source/apiserver/event_portions_test.cpp
     actors/source/apiserver/label_selector_test.cpp
     actors/source/apiserver/object_event_test.cpp
@@ -255,15 +256,19 @@ eventd_test(NAME test_actors
     actors/source/container/program_spec_test.cpp
     actors/source/event_text_test.cpp
     actors/source/hook_text_test.cpp
+    actors/source/json_items_test.cpp
+    actors/source/origin_reply_test.cpp
     actors/source/pubsub/google_key_test.cpp
     actors/source/pubsub/pubsub_source_test.cpp
     actors/source/pubsub/pull_lane_test.cpp
     actors/source/pubsub/pulled_message_test.cpp
+    actors/source/pubsub/sent_messages_test.cpp
     actors/source/pubsub/test_key.cpp
     actors/source/pubsub/test_key.hpp
     actors/source/secret_value_test.cpp
     actors/source/report_test.cpp
     actors/source/sink_test.cpp
+    actors/source/source_reports_test.cpp
     actors/source/source_test.cpp
     actors/source/ping/cron_test.cpp
     actors/source/ping/tick_plan_test.cpp

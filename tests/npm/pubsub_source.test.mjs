@@ -97,6 +97,8 @@ test('a message that comes again is stored once', async (t) => {
       return { status: 401, body: { error: { message: 'no token' } } };
     if (method === 'PUT')
       return { body: JSON.parse(text) };
+    if (method === 'GET')
+      return { body: { topic: 'projects/shop/topics/orders' } };
     if (path.endsWith(':pull')) {
       const some = [...waiting.values()].slice(0, 10);
       const receivedMessages = some.map((message) =>

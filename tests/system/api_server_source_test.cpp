@@ -224,6 +224,8 @@ TEST_CASE("an ApiServerSource follows a server that pages, ends watches, and "
      answer(200, list_json(10, map_json("b", 6)))},
     {maps + "watch=true&allowWatchBookmarks=true&resourceVersion=10&",
      broken_stream(changed("ADDED", map_json("c", 11)))},
+    {maps + "limit=1&resourceVersionMatch=NotOlderThan&resourceVersion=11",
+     answer(200, list_json(20, ""))},
     {maps + "watch=true&allowWatchBookmarks=true&resourceVersion=11&",
      answer(410, R"({"code":410,"reason":"Expired"})")},
     {maps + "limit=",

@@ -9,6 +9,9 @@
 #include <boost/url/encode.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
 
+#include "actors/source/origin_reply.hpp"
+#include "storage/model/limits.hpp"
+
 namespace eventd::actors {
 
 namespace {
@@ -28,11 +31,28 @@ std::string path_of_version(const watch_order& order) {
 }
 
 std::string path_of_resource(const watch_order& order,
-                             const api_resource& resource) {
+                             const api_resource& resource,
+                             const std::string& namespace_name) {
   auto path = path_of_version(order);
-  if (resource.is_namespaced && !order.namespace_name.empty())
-    path += "/namespaces/" + order.namespace_name;
+  if (resource.is_namespaced && !namespace_name.empty())
+    path += "/namespaces/" + escaped(namespace_name);
   return path + '/' + resource.plural;
+}
+
+std::string list_form(bool only_metadata) {
+  std::string accept = "application/json";
+  if (only_metadata)
+    accept.append(";as=PartialObjectMetadataList").append(metadata_form);
+  return accept;
+}
+
+/// An error within a watch has no headers, and names the pause in its body.
+int64_t pause_asked_by_api(const http_reply& reply) {
+  auto body = parse_document(reply.body);
+  auto seconds = std::min<uint64_t>(
+    body ? number_at(*body, "details.retryAfterSeconds") : 0,
+    limits::retry_after_ms_max / 1'000);
+  return std::max(retry_after_in(reply), static_cast<int64_t>(seconds) * 1'000);
 }
 
 /// All answers can be long, so they are read in pieces.
@@ -98,25 +118,45 @@ http_call namespaces_call(const watch_order& order) {
   return call(order,
               "/api/v1/namespaces?labelSelector="
                 + escaped(order.namespace_labels),
-              "application/json;as=PartialObjectMetadataList"
-                + std::string{metadata_form});
+              list_form(true));
 }
 
 http_call list_call(const watch_order& order, const api_resource& resource,
                     const std::string& page, size_t limit, bool only_metadata) {
-  auto target = path_of_resource(order, resource)
+  auto target = path_of_resource(order, resource, order.namespace_name)
                 + "?limit=" + std::to_string(limit) + label_query(order.labels);
   if (!page.empty())
     target += "&continue=" + escaped(page);
-  std::string accept = "application/json";
-  if (only_metadata)
-    accept.append(";as=PartialObjectMetadataList").append(metadata_form);
-  return call(order, target, std::move(accept));
+  return call(order, target, list_form(only_metadata));
+}
+
+http_call version_call(const watch_order& order, const api_resource& resource,
+                       const std::string& version) {
+  return call(order,
+              path_of_resource(order, resource, order.namespace_name)
+                + "?limit=1&resourceVersionMatch=NotOlderThan&resourceVersion="
+                + escaped(version),
+              list_form(true));
+}
+
+http_call lookup_call(const watch_order& order, const api_resource& resource,
+                      const json::object& object) {
+  // A field selector gives these characters a meaning of their own.
+  std::string selector = "metadata.name=";
+  for (auto c : string_at(object, "metadata.name"))
+    selector.append(c == '\\' || c == ',' || c == '=' ? "\\" : "").push_back(c);
+  std::string space{string_at(object, "metadata.namespace")};
+  auto made = call(order,
+                   path_of_resource(order, resource, space)
+                     + "?fieldSelector=" + escaped(selector),
+                   list_form(true));
+  made.is_stream = false;
+  return made;
 }
 
 http_call watch_call(const watch_order& order, const api_resource& resource,
                      const std::string& version) {
-  auto target = path_of_resource(order, resource)
+  auto target = path_of_resource(order, resource, order.namespace_name)
                 + "?watch=true&allowWatchBookmarks=true&resourceVersion="
                 + escaped(version) + "&timeoutSeconds="
                 + std::to_string(watch_s) + label_query(order.labels);
@@ -126,35 +166,34 @@ http_call watch_call(const watch_order& order, const api_resource& resource,
   return call(order, target, std::move(accept));
 }
 
-bool is_version_lost(int32_t status, const json::object& body) {
-  return status == 410
-         || string_at(body, "message").find("Too large resource version")
-              != std::string_view::npos;
+bool is_version_lost(const http_reply& reply) {
+  return reply.status == 410
+         || reply.body.find("Too large resource version") != std::string::npos;
 }
 
 give_up refusal(const watch_order& order, std::string_view verb,
-                std::string_view what, int32_t status,
-                const json::object& body) {
-  std::string said{string_at(body, "message")};
-  auto tail = said.empty() ? "" : ": " + said;
+                std::string_view what, const http_reply& reply) {
+  auto said = quoted_reason(reply.body);
   const auto& account = order.access.account;
-  if (status == 401)
-    return {"Unauthorized", order.access.api.url
-                              + " does not accept the token of " + account
-                              + ", which wants to " + std::string{verb} + ' '
-                              + std::string{what} + tail};
-  if (status == 403) {
+  auto wish = std::string{verb} + ' ' + std::string{what};
+  give_up made{reply.status == 429 ? "RateLimited" : "ApiServerFailed",
+               order.access.api.url + " answers " + std::to_string(reply.status)
+                 + " to a " + std::string{verb} + " of " + std::string{what}
+                 + said};
+  if (reply.status == 401)
+    made
+      = {"Unauthorized", order.access.api.url + " does not accept the token of "
+                           + account + ", which wants to " + wish + said};
+  if (reply.status == 403) {
     auto place = order.namespace_name.empty() || what == "namespaces"
                    ? "in all namespaces: bind a ClusterRole with this verb"
                    : "in the namespace " + order.namespace_name
                        + ": bind a Role with this verb";
-    return {"Forbidden", account + " may not " + std::string{verb} + ' '
-                           + std::string{what} + ' ' + place + " to it"
-                           + (said.empty() ? "" : " (" + said + ')')};
+    made = {"Forbidden", account + " may not " + wish + ' ' + place + " to it"
+                           + (said.empty() ? "" : " (" + said.substr(2) + ')')};
   }
-  return {"ApiServerFailed",
-          order.access.api.url + " answers " + std::to_string(status) + " to a "
-            + std::string{verb} + " of " + std::string{what} + tail};
+  made.pause_ms = pause_asked_by_api(reply);
+  return made;
 }
 
 } // namespace eventd::actors

@@ -56,6 +56,16 @@ http_call namespaces_call(const watch_order& order);
 http_call list_call(const watch_order& order, const api_resource& resource,
                     const std::string& page, size_t limit, bool only_metadata);
 
+/// Asks whether the API has reached a version. The answer is a short list.
+http_call version_call(const watch_order& order, const api_resource& resource,
+                       const std::string& version);
+
+/// Asks for the object with the namespace and name of `object`, whatever its
+/// labels are. The answer is a list, so the call needs no further right. It is
+/// no stream, and leaves a watch open.
+http_call lookup_call(const watch_order& order, const api_resource& resource,
+                      const json::object& object);
+
 /// How long a server keeps a watch open. It is short, so that a connection that
 /// is dead is soon noticed. Unit: s.
 inline constexpr int64_t watch_s = 120;
@@ -70,13 +80,12 @@ inline constexpr int64_t watch_wait_ms = watch_s * 1'000 + answer_wait_ms;
 
 /// Does the refusal mean that the version is not known any more, or not yet?
 /// Then all objects have to be listed.
-bool is_version_lost(int32_t status, const json::object& body);
+bool is_version_lost(const http_reply& reply);
 
 /// What to tell the user of a refusal.
 /// @param verb "list" or "watch"
 /// @param what "pods"
 give_up refusal(const watch_order& order, std::string_view verb,
-                std::string_view what, int32_t status,
-                const json::object& body);
+                std::string_view what, const http_reply& reply);
 
 } // namespace eventd::actors

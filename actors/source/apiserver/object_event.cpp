@@ -112,6 +112,7 @@ source_event change_of(const event_pattern& pattern, change_type change,
     {"subject", path_of_object(pattern.api_version, pattern.kind, space, name)},
     {"time", to_rfc3339(now_ms)},
     {"datacontenttype", "application/json"},
+    {"apiversion", pattern.api_version},
     {"kind", pattern.kind},
     {"name", std::string{name}}};
   if (!space.empty())

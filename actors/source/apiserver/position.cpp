@@ -17,6 +17,9 @@ namespace eventd::actors {
 
 namespace {
 
+/// Earlier than the version of any object.
+constexpr std::string_view rewound_version = "0";
+
 /// Takes the text up to a space from the front, and the space too.
 std::string_view take_word(std::string_view& text) {
   auto at = std::min(text.find(' '), text.size());
@@ -105,13 +108,21 @@ watch_position::watch_position(std::string lane, bool needs_names,
     known_.put({x->first.substr(prefix.size()), x->second, {}, 0});
 }
 
-void watch_position::forget() {
-  know({});
-  version_.clear();
-  time_ms_ = 0;
+bool watch_position::needs_list() const {
+  return version_.empty() || version_ == rewound_version;
+}
+
+void watch_position::rewind() {
+  version_ = rewound_version;
+  mark_version();
   passed_key_.clear();
-  drop_mark(lane_);
   drop_mark(lane_ + " list");
+}
+
+void watch_position::ignore(const seen_object& x) {
+  auto known = known_.uids.find(x.key);
+  if (known != known_.uids.end() && known->second == x.uid)
+    drop(x);
 }
 
 void watch_position::mark_version() {
@@ -131,17 +142,19 @@ watch_position::news watch_position::compare(const seen_object& x) const {
     = x.key <= passed_key_ && is_later_version(passed_version_, version_)
         ? passed_version_
         : version_;
-  if (!is_later_version(x.version, told))
+  auto known = known_.uids.find(x.key);
+  auto is_other = known != known_.uids.end() && known->second != x.uid;
+  // In a cluster that was made anew, another object can have an old version.
+  if (!is_later_version(x.version, told) && !(is_other && x.key > passed_key_))
     return {};
   if (!known_.is_complete) {
     // Times of creation are whole seconds.
     auto is_new = x.created_ms + 1'000 > time_ms_;
     return {is_new ? change_type::add : change_type::update, {}};
   }
-  auto known = known_.uids.find(x.key);
   if (known == known_.uids.end())
     return {change_type::add, {}};
-  if (known->second != x.uid)
+  if (is_other)
     return {change_type::add, known->second};
   return {change_type::update, {}};
 }

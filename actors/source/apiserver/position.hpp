@@ -46,8 +46,15 @@ public:
   /// never begun.
   const std::string& version() const { return version_; }
 
-  /// As if the watch had never begun.
-  void forget();
+  /// Does only a list tell where the watch can begin?
+  bool needs_list() const;
+
+  /// The API has other versions now. The next list counts each known object as
+  /// changed, because nothing tells which of them are still the same.
+  void rewind();
+
+  /// Forgets an object that exists, but is not wanted any more.
+  void ignore(const seen_object& x);
 
   // -- a list, in the order of the keys ---------------------------------------
 

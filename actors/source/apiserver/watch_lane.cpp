@@ -4,10 +4,14 @@
 #include "actors/source/apiserver/watch_lane.hpp"
 
 #include <algorithm>
+#include <array>
+#include <string_view>
 #include <utility>
 
+#include <boost/json/serialize.hpp>
+
+#include "actors/source/origin_reply.hpp"
 #include "storage/model/assert.hpp"
-#include "storage/model/calendar.hpp"
 
 namespace eventd::actors {
 
@@ -16,12 +20,25 @@ namespace {
 /// Between the begins of two watches, in case the server ends each at once.
 constexpr int64_t watch_pause_ms = 1'000;
 
-/// How old the stored position gets while nothing happens. Kubernetes remembers
-/// changes for 5 minutes at least.
-constexpr int64_t unstored_ms_max = 4 * 60'000;
+/// After so many cuts within the same change, the lane counts as failed.
+constexpr uint32_t watch_stalls_max = 3;
 
 /// What is read of a refusal.
 constexpr size_t refusal_bytes_max = size_t{64} << 10;
+
+/// The members of lists and changes that a position and a reference need.
+constexpr auto watched_keys = std::to_array<std::string_view>(
+  {"type", "object", "items", "metadata", "continue", "name", "namespace",
+   "uid", "resourceVersion", "creationTimestamp", "ownerReferences",
+   "apiVersion", "kind", "controller"});
+
+json_items list_reader() {
+  return {3, watched_keys, watch_lane::answer_bytes_max};
+}
+
+json_items change_reader() {
+  return {2, watched_keys, watch_lane::answer_bytes_max};
+}
 
 std::optional<change_type> change_of_watch(std::string_view type) {
   if (type == "ADDED")
@@ -33,151 +50,180 @@ std::optional<change_type> change_of_watch(std::string_view type) {
   return {};
 }
 
+/// As a Role names it: "pods", "deployments.apps".
+std::string name_in_roles(const watch_order& order,
+                          const api_resource& resource) {
+  const auto& version = order.pattern.api_version;
+  auto slash = version.find('/');
+  return resource.plural
+         + (slash == version.npos ? "" : '.' + version.substr(0, slash));
+}
+
 } // namespace
 
 watch_lane::watch_lane(std::shared_ptr<const watch_order> order,
                        const source_marks& marks, int64_t now_ms)
   : order_(std::move(order)),
-    position_(order_->lane, order_->pattern.form != event_form::story, marks),
-    stored_ms_(now_ms), must_list_(position_.version().empty()) {}
+    tracker_(order_, marks, now_ms,
+             [this](std::string sentence) { warn(std::move(sentence)); }),
+    must_list_(tracker_.position().needs_list()), items_(list_reader()) {}
 
 // -- what to do ---------------------------------------------------------------
 
 source_step watch_lane::next(int64_t now_ms) {
-  now_ms_ = now_ms;
-  if (std::exchange(has_news_, false))
+  tracker_.set_time(now_ms);
+  if (auto lookup = std::exchange(lookup_, {}))
+    read_lookup(*lookup);
+  if (!failed_ && !tracker_.in_doubt() && std::exchange(has_news_, false))
     read();
-  if (auto portion = portions_.take()) {
-    stored_ms_ = now_ms;
+  if (auto portion = tracker_.take_portion())
     return std::move(*portion);
-  }
   if (failed_)
     return *failed_;
+  if (const auto* object = tracker_.in_doubt())
+    return outside_request{lookup_call(*order_, tracker_.resource(), *object)};
   if (is_open_)
     return outside_request{
       next_piece{asked_ == question::changes ? watch_wait_ms : answer_wait_ms}};
-  return ask_next();
+  return ask_next(now_ms);
 }
 
-source_step watch_lane::ask_next() {
-  if (resource_.plural.empty())
+source_step watch_lane::ask_next(int64_t now_ms) {
+  const auto& resource = tracker_.resource();
+  const auto& version = tracker_.position().version();
+  if (resource.plural.empty())
     return ask(question::resource, discovery_call(*order_));
-  if (is_selective() && !knows_namespaces_)
+  if (!must_list_ && now_ms < watched_ms_ + watch_pause_ms)
+    return sleep_until{watched_ms_ + watch_pause_ms};
+  if (tracker_.selects_namespaces() && !knows_namespaces_)
     return ask(question::namespaces, namespaces_call(*order_));
   if (must_list_) {
-    if (page_.empty())
-      position_.begin_list();
-    auto only_metadata
-      = order_->pattern.form == event_form::reference
-        || (position_.version().empty() && !order_->tells_existing);
-    return ask(question::page, list_call(*order_, resource_, page_,
+    auto only_metadata = order_->pattern.form == event_form::reference
+                         || (version.empty() && !order_->tells_existing);
+    return ask(question::page, list_call(*order_, resource, page_,
                                          page_objects_, only_metadata));
   }
-  if (now_ms_ < watched_ms_ + watch_pause_ms)
-    return sleep_until{watched_ms_ + watch_pause_ms};
-  watched_ms_ = now_ms_;
-  return ask(question::changes,
-             watch_call(*order_, resource_, position_.version()));
+  if (!knows_version_)
+    return ask(question::version, version_call(*order_, resource, version));
+  watched_ms_ = now_ms;
+  knows_namespaces_ = false;
+  knows_version_ = false;
+  return ask(question::changes, watch_call(*order_, resource, version));
 }
 
 source_step watch_lane::ask(question what, http_call call) {
-  forget_question();
+  close();
   asked_ = what;
+  items_ = what == question::changes ? change_reader() : list_reader();
   return outside_request{std::move(call)};
 }
 
-/// Whatever else comes of the answer is of no interest.
-void watch_lane::forget_question() {
+/// Drops the answer, and ignores whatever else comes of it.
+void watch_lane::close() {
   is_open_ = false;
-  text_.clear();
+  reply_ = {};
+  items_ = list_reader();
 }
 
 void watch_lane::take(outside_answer answer) {
   auto* reply = std::get_if<http_reply>(&answer);
   EVENTD_ASSERT(reply);
-  if (!is_open_)
-    status_ = reply->status;
-  is_open_ = !reply->is_last;
-  is_at_work_ = is_at_work_ || (asked_ == question::changes && status_ == 200);
-  text_ += reply->body;
+  if (tracker_.in_doubt()) {
+    lookup_ = std::move(*reply);
+    return;
+  }
+  if (std::exchange(is_open_, !reply->is_last))
+    reply_.body += reply->body;
+  else
+    reply_ = std::move(*reply);
+  if (asked_ == question::changes && reply_.status == 200)
+    is_at_work_ = true;
   has_news_ = true;
+}
+
+/// Proxies cut quiet connections. If the server itself is away, the next call
+/// fails.
+bool watch_lane::recover(const failure& why, int64_t) {
+  if (tracker_.in_doubt()) {
+    // The answer about an object that is gone is never large.
+    if (why == ec::payload_too_large)
+      tracker_.settle(true);
+    return why == ec::payload_too_large;
+  }
+  if (asked_ != question::changes || !is_open_ || reply_.status != 200)
+    return false;
+  stalls_ = items_.bytes() > 0 ? stalls_ + 1 : 0;
+  close();
+  return stalls_ < watch_stalls_max;
 }
 
 // -- what came ----------------------------------------------------------------
 
 void watch_lane::read() {
-  if (status_ != 200) {
-    if (is_open_ && text_.size() < refusal_bytes_max)
+  if (reply_.status != 200) {
+    if (is_open_ && reply_.body.size() < refusal_bytes_max)
       return;
-    auto body = parse_document(text_);
-    read_refusal(status_, body ? *body : json::object{});
-    return forget_question();
-  }
-  if (asked_ == question::changes)
-    return read_changes();
-  if (text_.size() > answer_bytes_max) {
-    forget_question();
-    if (asked_ == question::page && page_objects_ > 1)
-      page_objects_ = std::max(page_objects_ / 8, size_t{1});
-    else
-      fail("AnswerTooLarge", "answers with more than 8 MiB at once");
-    return;
-  }
-  if (is_open_)
-    return;
-  if (asked_ == question::resource)
+    read_refusal(reply_);
+    close();
+  } else if (asked_ == question::changes) {
+    read_changes();
+  } else if (asked_ == question::resource) {
     read_resource();
-  else if (asked_ == question::namespaces)
-    read_namespaces();
-  else
-    read_page();
-  text_.clear();
+  } else {
+    read_list();
+  }
 }
 
-void watch_lane::read_refusal(int32_t status, const json::object& body) {
-  auto has_version = asked_ == question::changes || !page_.empty();
-  if (has_version && is_version_lost(status, body))
+void watch_lane::read_refusal(const http_reply& reply) {
+  auto has_version = asked_ == question::changes || asked_ == question::version
+                     || !page_.empty();
+  if (has_version && is_version_lost(reply))
     return begin_list_again();
   const auto& version = order_->pattern.api_version;
-  if (asked_ == question::resource)
-    failed_
-      = status == 404
-          ? give_up{"ResourceNotFound",
-                    "there is no " + version + " at " + order_->access.api.url}
-          : refusal(*order_, "get", "the kinds of " + version, status, body);
+  if (asked_ == question::resource && reply.status == 404)
+    failed_ = {"ResourceNotFound", "there is no " + version + " at "
+                                     + order_->access.api.url
+                                     + quoted_reason(reply.body)};
+  else if (asked_ == question::resource)
+    failed_ = refusal(*order_, "get", "the kinds of " + version, reply);
   else if (asked_ == question::namespaces)
-    failed_ = refusal(*order_, "list", "namespaces", status, body);
+    failed_ = refusal(*order_, "list", "namespaces", reply);
   else
-    failed_ = refusal(*order_, asked_ == question::page ? "list" : "watch",
-                      resource_.plural
-                        + (version.find('/') == version.npos
-                             ? ""
-                             : '.' + version.substr(0, version.find('/'))),
-                      status, body);
+    failed_ = refusal(*order_, asked_ == question::changes ? "watch" : "list",
+                      name_in_roles(*order_, tracker_.resource()), reply);
 }
 
 void watch_lane::read_resource() {
-  auto found = find_resource(*order_, text_);
+  if (reply_.body.size() > answer_bytes_max)
+    return fail("AnswerTooLarge", "answers with more than 8 MiB at once");
+  if (is_open_)
+    return;
+  auto found = find_resource(*order_, reply_.body);
   if (found)
-    resource_ = std::move(*found);
+    tracker_.set_resource(std::move(*found));
   else
     failed_ = {found.error() == ec::not_found ? "ResourceNotFound"
                                               : "ResourceNotSupported",
                found.error().detail};
 }
 
-void watch_lane::read_namespaces() {
-  auto list = parse_document(text_);
-  if (!list)
-    return fail("AnswerNotUnderstood", list.error().detail);
-  for (auto& x : namespaces_)
-    x.second = false;
-  const auto* items = find_path(*list, "items");
-  if (items && items->is_array())
-    for (const auto& x : items->get_array())
-      if (const auto* item = x.if_object())
-        namespaces_[std::string{string_at(*item, "metadata.name")}] = true;
-  knows_namespaces_ = true;
+void watch_lane::read_lookup(const http_reply& reply) {
+  if (reply.status == 404) // Its whole kind is gone.
+    return tracker_.settle(false);
+  if (reply.status != 200) {
+    failed_ = refusal(*order_, "list",
+                      name_in_roles(*order_, tracker_.resource()), reply);
+    return;
+  }
+  auto found = list_reader();
+  found.add(reply.body);
+  if (auto list = found.frame(); !list)
+    return fail("AnswerNotUnderstood",
+                "has a list that cannot be read: " + list.error().detail);
+  auto uid = string_at(*tracker_.in_doubt(), "metadata.uid");
+  tracker_.settle(std::ranges::any_of(found.items(), [&](const auto& x) {
+    return string_at(x.value, "metadata.uid") == uid;
+  }));
 }
 
 // -- a list -------------------------------------------------------------------
@@ -189,165 +235,97 @@ void watch_lane::begin_list_again() {
   page_.clear();
 }
 
-void watch_lane::read_page() {
-  auto list = parse_document(text_);
-  if (!list)
-    return fail("AnswerNotUnderstood", list.error().detail);
-  if (page_.empty()) {
-    list_version_ = string_at(*list, "metadata.resourceVersion");
-    if (list_version_.empty())
-      return fail("AnswerNotUnderstood", "has a list without a version");
-    // Another cluster, or one that was restored from a backup.
-    if (is_later_version(position_.version(), list_version_))
-      position_.forget();
+void watch_lane::read_list() {
+  auto piece = std::exchange(reply_.body, {});
+  if (asked_ == question::page && page_objects_ > 1
+      && items_.bytes() + piece.size() > answer_bytes_max) {
+    page_objects_ = std::max(page_objects_ / 8, size_t{1});
+    return close();
   }
-  const auto* items = find_path(*list, "items");
-  if (items && items->is_array())
-    for (const auto& x : items->get_array())
-      if (const auto* item = x.if_object())
-        read_item(*item);
-  page_ = string_at(*list, "metadata.continue");
-  if (page_.empty() || position_.has_enough())
-    end_list();
-  else
-    portions_.end(position_);
-}
-
-void watch_lane::read_item(const json::object& item) {
-  if (!is_wanted(item))
+  items_.add(piece);
+  if (is_open_)
     return;
-  auto x = seen(item);
-  auto pass = [&] { position_.pass(x, list_version_); };
-  if (position_.version().empty() && !order_->tells_existing)
-    return pass();
-  auto news = position_.compare(x);
-  if (!news.replaced.empty())
-    tell_gone({x.key, news.replaced, position_.version(), 0}, [] {});
-  if (news.change)
-    tell(*news.change, item, pass);
-  else
-    pass();
+  auto list = items_.frame();
+  if (!list)
+    return fail("AnswerNotUnderstood",
+                "has a list that cannot be read: " + list.error().detail);
+  if (asked_ == question::namespaces) {
+    tracker_.set_namespaces(items_.items());
+    knows_namespaces_ = true;
+  } else if (asked_ == question::page) {
+    read_page(*list);
+  } else {
+    // Some servers, such as eventd, do not refuse a version of the future.
+    must_list_ = is_later_version(tracker_.position().version(),
+                                  string_at(*list, "metadata.resourceVersion"));
+    knows_version_ = true;
+  }
 }
 
-void watch_lane::end_list() {
-  // They can take several portions. Only the last one has the new version.
-  for (const auto& x : position_.gone())
-    tell_gone(x, [&] { position_.drop(x); });
-  position_.end_list(list_version_, now_ms_);
-  portions_.end(position_, true);
+void watch_lane::read_page(const json::object& list) {
+  if (page_.empty()) {
+    std::string version{string_at(list, "metadata.resourceVersion")};
+    if (version.empty())
+      return fail("AnswerNotUnderstood", "has a list without a version");
+    tracker_.begin_list(version);
+  }
+  tracker_.take_page(items_.items());
+  page_ = string_at(list, "metadata.continue");
+  if (!page_.empty() && !tracker_.position().has_enough())
+    return tracker_.flush();
+  tracker_.end_list();
   page_.clear();
   must_list_ = false;
+  knows_version_ = true;
 }
 
 // -- a watch ------------------------------------------------------------------
 
 void watch_lane::read_changes() {
-  auto text = std::exchange(text_, {});
+  auto text = std::exchange(reply_.body, {});
   std::string_view rest{text};
-  auto was_open = std::exchange(is_open_, true);
-  // A change can end the watch.
-  for (auto end = rest.find('\n'); end != rest.npos && is_open_ && !failed_;
-       end = rest.find('\n')) {
-    read_change(rest.substr(0, end));
-    rest.remove_prefix(end + 1);
+  // A change can end the watch, or has to wait for a lookup.
+  while (!rest.empty() && reply_.status == 200 && !tracker_.in_doubt()) {
+    auto end = rest.find('\n');
+    items_.add(rest.substr(0, end));
+    rest.remove_prefix(end == rest.npos ? rest.size() : end + 1);
+    if (end != rest.npos && items_.bytes() > 0)
+      read_change();
   }
-  portions_.end(position_, now_ms_ - stored_ms_ > unstored_ms_max);
-  is_open_ = is_open_ && was_open;
-  if (!is_open_) {
-    knows_namespaces_ = false;
-    return;
+  tracker_.flush();
+  if (tracker_.in_doubt()) {
+    reply_.body = rest;
+    has_news_ = true;
   }
-  text_ = rest;
-  if (text_.size() > answer_bytes_max)
-    fail("AnswerTooLarge", "has an object of more than 8 MiB");
 }
 
-void watch_lane::read_change(std::string_view line) {
-  if (line.find_first_not_of(" \r") == line.npos)
-    return;
-  auto read = parse_document(line);
-  if (!read)
-    return fail("AnswerNotUnderstood", read.error().detail);
-  auto type = string_at(*read, "type");
-  const auto& object = object_at(*read, "object");
-  if (type == "ERROR") {
-    is_open_ = false;
-    auto status = static_cast<int32_t>(number_at(object, "code"));
-    return read_refusal(status, object);
-  }
-  auto x = seen(object);
+void watch_lane::read_change() {
+  stalls_ = 0;
+  auto line = std::exchange(items_, change_reader());
+  auto frame = line.frame();
+  if (!frame || line.items().empty())
+    return warn("a change of the kind " + order_->pattern.kind
+                + " was skipped: it is no JSON with a type and an object");
+  const auto& item = line.items().front();
+  auto type = string_at(*frame, "type");
   auto change = change_of_watch(type);
-  if (!change) // A bookmark.
-    return position_.skip_to(x.version, now_ms_);
-  std::string space{string_at(object, "metadata.namespace")};
-  if (is_selective() && !namespaces_.contains(space)) {
-    // It is new. The change comes again with the next watch.
-    namespaces_.emplace(std::move(space), false);
-    is_open_ = false;
+  if (type == "ERROR") {
+    auto status = static_cast<int32_t>(number_at(item.value, "code"));
+    read_refusal({status, {}, json::serialize(item.value), true});
+    close();
+  } else if (!change) {
+    tracker_.take_bookmark(item.value);
+  } else if (tracker_.meets_namespace(item.value)) {
+    // The lane asks for the namespaces, and the next watch repeats the change.
     watched_ms_ = 0;
-    return;
+    close();
+  } else {
+    tracker_.take_change(*change, item);
   }
-  if (is_wanted(object))
-    tell(*change, object, [&] { position_.take(*change, x, now_ms_); });
-  else
-    position_.skip_to(x.version, now_ms_);
 }
 
-// -- events -------------------------------------------------------------------
-
-void watch_lane::tell(change_type change, const json::object& object,
-                      const std::function<void()>& advance) {
-  auto event = event_of(order_->pattern, change, object, now_ms_);
-  if (event)
-    portions_.prepare(*event, position_);
-  advance();
-  if (event)
-    portions_.add(std::move(*event));
-}
-
-void watch_lane::tell_gone(const seen_object& x,
-                           const std::function<void()>& advance) {
-  auto slash = x.key.find('/');
-  auto has_space = slash != x.key.npos;
-  auto space = has_space ? x.key.substr(0, slash) : order_->namespace_name;
-  json::object meta{{"name", has_space ? x.key.substr(slash + 1) : x.key},
-                    {"uid", x.uid},
-                    {"resourceVersion", x.version}};
-  if (resource_.is_namespaced)
-    meta["namespace"] = space;
-  // If the namespace is not selected any more, the object may be still there.
-  auto selected = namespaces_.find(space);
-  if (is_selective() && (selected == namespaces_.end() || !selected->second))
-    return;
-  tell(change_type::remove, {{"metadata", std::move(meta)}}, advance);
-}
-
-void watch_lane::fail(std::string reason, std::string message) {
-  failed_
-    = {std::move(reason), order_->access.api.url + ' ' + std::move(message)};
-}
-
-bool watch_lane::is_selective() const {
-  return !order_->namespace_labels.empty() && resource_.is_namespaced;
-}
-
-bool watch_lane::is_wanted(const json::object& object) const {
-  if (!order_->owner.owns(object))
-    return false;
-  if (!is_selective())
-    return true;
-  auto found = namespaces_.find(string_at(object, "metadata.namespace"));
-  return found != namespaces_.end() && found->second;
-}
-
-seen_object watch_lane::seen(const json::object& object) const {
-  std::string key{string_at(object, "metadata.name")};
-  if (order_->namespace_name.empty() && resource_.is_namespaced)
-    key = std::string{string_at(object, "metadata.namespace")} + '/' + key;
-  return {
-    std::move(key), std::string{string_at(object, "metadata.uid")},
-    std::string{string_at(object, "metadata.resourceVersion")},
-    parse_rfc3339(string_at(object, "metadata.creationTimestamp")).value_or(0)};
+void watch_lane::fail(std::string reason, const std::string& message) {
+  failed_ = {std::move(reason), order_->access.api.url + ' ' + message};
 }
 
 } // namespace eventd::actors

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "actors/source/apiserver/watch_lane.hpp"
-#include "storage/model/base64.hpp"
+#include "actors/source/secret_value.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -62,24 +62,10 @@ private:
   json::object status_;
 };
 
-/// A value of a Secret; empty: there is none.
-std::string secret_value(const json::object& secret, std::string_view name) {
-  const auto* data = secret.if_contains("data");
-  const auto* value = data && data->is_object()
-                        ? data->get_object().if_contains(name)
-                        : nullptr;
-  if (!value || !value->is_string())
-    return {};
-  std::string_view text{value->get_string()};
-  std::string room(text.size(), '\0');
-  auto decoded = decode_base64(text, room.data());
-  return decoded ? std::string{*decoded} : std::string{};
-}
-
-/// The Secret with the account's token; none: it has none.
-std::optional<json::object> token_of(const source_context& in,
-                                     const std::string& namespace_name,
-                                     const std::string& account) {
+/// Returns the name of the Secret with the account's token, if it has one.
+std::optional<std::string> token_of(const source_context& in,
+                                    const std::string& namespace_name,
+                                    const std::string& account) {
   auto found = in.find({"v1", "ServiceAccount", namespace_name, account});
   const auto* names = found ? found->if_contains("secrets") : nullptr;
   if (!names || !names->is_array())
@@ -90,7 +76,7 @@ std::optional<json::object> token_of(const source_context& in,
     std::string name{string_at(x.get_object(), "name")};
     auto secret = in.find({"v1", "Secret", namespace_name, name});
     if (secret && string_at(*secret, "type") == token_secret)
-      return secret;
+      return name;
   }
   return {};
 }
@@ -137,16 +123,16 @@ result<api_access> access_of(const source_context& in,
     made.account = "the account that eventd is configured with";
     return made;
   }
-  made.api.token = secret_value(*secret, "token");
-  if (made.api.token.empty())
+  auto token = secret_value(in, namespace_name, {*secret, "token"});
+  if (!token)
     return failure{ec::invalid_resource,
-                   "the Secret "
-                     + std::string{string_at(*secret, "metadata.name")}
-                     + " of the ServiceAccount " + account + " has no token",
+                   "the Secret " + *secret + " of " + made.account
+                     + " has no token",
                    "SecretNotComplete"};
+  made.api.token = std::move(*token);
   made.api.token_file.clear();
-  if (auto ca = secret_value(*secret, "ca.crt"); !ca.empty())
-    made.api.trust.ca = std::move(ca);
+  if (auto ca = secret_value(in, namespace_name, {*secret, "ca.crt"}))
+    made.api.trust.ca = std::move(*ca);
   // A certificate would count more than the token.
   made.api.trust.certificate.clear();
   made.api.trust.key.clear();

@@ -168,9 +168,9 @@ public:
     return lanes;
   }
 
-  hook_answer receive(const hook_request& request, const source_marks&,
+  hook_answer receive(const hook_request& request, const source_marks& marks,
                       int64_t now_ms) const override {
-    return answer_webhook(rules_, request, now_ms);
+    return answer_webhook(rules_, request, now_ms, marks);
   }
 
   std::vector<std::pair<std::string, std::string>> attributes() const override {

@@ -3,15 +3,25 @@
 
 #include "actors/source/github/registration.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
+
+#include "actors/source/origin_reply.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
 constexpr int64_t check_interval_ms = 12LL * 3'600'000;
+
+/// GitHub asks for this pause if a rate limit names none.
+constexpr int64_t rate_limit_pause_ms = 60'000;
+
+/// Redirects of one call. The next one counts as a refusal.
+constexpr uint32_t github_redirects_max = 3;
 
 http_call call_github(const webhook_registration& to, std::string method,
                       std::string url, std::string body = {}) {
@@ -47,38 +57,70 @@ std::string hook_text(const webhook_registration& x) {
                                         {"secret", x.rules.secret}}}});
 }
 
-/// What GitHub says about an error: "Validation Failed".
-std::string message_in(const http_reply& x) {
-  auto body = parse_document(x.body);
-  auto message = body ? string_at(*body, "message") : std::string_view{};
-  return message.empty() ? "" : ": " + std::string{message.substr(0, 200)};
+/// GitHub answers 403 both to a missing right and to too many calls.
+bool is_rate_limit(const http_reply& x) {
+  return x.status == 429
+         || (x.status == 403
+             && (!header_in(x, "retry-after").empty()
+                 || header_in(x, "x-ratelimit-remaining") == "0"
+                 || x.body.find("rate limit") != std::string::npos));
 }
 
-give_up refusal_of(const http_reply& x, const webhook_registration& by) {
-  auto answer
-    = " (GitHub answered " + std::to_string(x.status) + message_in(x) + ")";
+int64_t pause_of_rate_limit(const http_reply& x, int64_t now_ms) {
+  if (auto asked = retry_after_in(x); asked > 0)
+    return asked;
+  auto reset_s = parse_number(header_in(x, "x-ratelimit-reset")).value_or(0);
+  auto reset_ms
+    = static_cast<int64_t>(std::min<uint64_t>(reset_s, UINT32_MAX)) * 1'000;
+  if (header_in(x, "x-ratelimit-remaining") == "0" && reset_ms > now_ms)
+    return reset_ms - now_ms;
+  return rate_limit_pause_ms;
+}
+
+std::string github_answer(const http_reply& x) {
+  return " (GitHub answered " + std::to_string(x.status) + quoted_reason(x.body)
+         + ")";
+}
+
+give_up refusal_of(const http_reply& x, const webhook_registration& by,
+                   int64_t now_ms) {
+  auto answer = github_answer(x);
+  if (is_rate_limit(x))
+    return {"RateLimited",
+            "the webhook is set up when the rate limit is over" + answer, false,
+            pause_of_rate_limit(x, now_ms)};
   if (x.status == 401)
-    return {"Unauthorized", "the access token is not valid" + answer, true};
+    return {"Unauthorized", "the access token is not valid" + answer};
   if (x.status == 403 || x.status == 404)
-    return {"Forbidden", "the access token does not allow to manage the "
-                         "webhooks of "
-                           + by.rules.origin()
-                           + ", or there is no such owner "
-                             "or repository"
-                           + answer};
-  return {"WebhookFailed", "the webhook could not be set up" + answer};
+    return {"Forbidden",
+            "the access token does not allow to manage the webhooks of "
+              + by.rules.origin() + ", or there is no such owner or repository"
+              + answer};
+  return {"WebhookFailed", "the webhook could not be set up" + answer, false,
+          retry_after_in(x)};
+}
+
+/// Returns the URL in a mark. The token must not go to another server, so the
+/// result is empty unless the URL belongs to the API.
+std::string url_in_mark(const webhook_registration& x,
+                        const source_marks& marks, std::string_view name) {
+  auto found = marks.find(name);
+  return found != marks.end() && found->second.starts_with(x.api + '/')
+           ? found->second
+           : std::string{};
 }
 
 class registration_lane final : public source_lane {
 public:
   registration_lane(std::shared_ptr<const webhook_registration> wanted,
-                    std::string known)
+                    const source_marks& marks)
     : wanted_(std::move(wanted)), hooks_(hooks_url(*wanted_)),
-      stored_(std::move(known)), hook_(stored_) {
-    if (hook_.empty())
+      hook_(url_in_mark(*wanted_, marks, webhook_mark)),
+      moved_(url_in_mark(*wanted_, marks, moved_webhook_mark)) {
+    if (!hook_.starts_with(hooks_ + '/')) {
+      old_hook_ = std::exchange(hook_, {});
       step_ = step::find;
-    else if (!hook_.starts_with(hooks_ + '/'))
-      step_ = step::leave;
+    }
   }
 
   source_step next(int64_t now_ms) override {
@@ -88,16 +130,15 @@ public:
                      "eventd with --public-url",
                      true};
     if (refusal_)
-      return *refusal_;
+      return refusal_of(*refusal_, *wanted_, now_ms);
     switch (step_) {
-    case step::leave:
-      return *remove_webhook(*wanted_, {{std::string{webhook_mark}, hook_}});
     case step::find:
-      return call_github(*wanted_, "GET", hooks_ + "?per_page=100");
-    case step::create:
-      return call_github(*wanted_, "POST", hooks_, hook_text(*wanted_));
-    case step::update:
-      return call_github(*wanted_, "PATCH", hook_, hook_text(*wanted_));
+      return call("GET", hooks_ + "?per_page=100");
+    case step::leave:
+      return call("DELETE", old_hook_);
+    case step::keep:
+      return hook_.empty() ? call("POST", hooks_, hook_text(*wanted_))
+                           : call("PATCH", hook_, hook_text(*wanted_));
     case step::rest:
       break;
     }
@@ -105,69 +146,121 @@ public:
   }
 
   void take(outside_answer answer) override {
-    const auto& reply = std::get<http_reply>(answer);
+    auto& reply = std::get<http_reply>(answer);
+    if (follow(reply))
+      return;
     auto is_ok = reply.status >= 200 && reply.status < 300;
-    if (step_ == step::leave || (step_ == step::update && reply.status == 404))
+    if (step_ == step::leave && !is_rate_limit(reply)) {
+      if (!is_ok && reply.status != 404)
+        warn("the old webhook " + old_hook_ + " could not be removed"
+             + github_answer(reply));
+      old_hook_.clear();
+      step_ = step::keep;
+    } else if (step_ == step::keep && !hook_.empty() && reply.status == 404
+               && !std::exchange(has_missed_, true)) {
+      warn("the webhook is not at GitHub any more, so events may be missing");
+      hook_.clear();
       step_ = step::find;
-    else if (!is_ok)
-      refusal_ = refusal_of(reply, *wanted_);
-    else if (step_ == step::find)
+    } else if (!is_ok) {
+      refusal_ = std::move(reply);
+    } else if (step_ == step::find) {
       find_in(reply.body);
-    else
+    } else {
       keep(reply.body);
+    }
+    redirect_.clear();
+    redirects_ = 0;
   }
+
+  bool is_at_work() const override { return step_ == step::rest; }
 
 private:
   enum class step : uint8_t {
-    leave, ///< Removes the webhook of the repository that was set before.
     find,
-    create,
-    update,
+    leave, ///< Removes the webhook of the repository that was set before.
+    keep,  ///< Creates or updates the webhook.
     rest,
   };
 
+  http_call call(std::string method, const std::string& url,
+                 std::string body = {}) const {
+    return call_github(*wanted_, std::move(method),
+                       redirect_.empty() ? url : redirect_, std::move(body));
+  }
+
+  /// GitHub redirects the calls of a repository that was renamed.
+  bool follow(const http_reply& reply) {
+    auto to = header_in(reply, "location");
+    if (reply.status / 100 != 3 || !to.starts_with(wanted_->api + '/')
+        || redirects_ == github_redirects_max)
+      return false;
+    ++redirects_;
+    redirect_ = to;
+    return true;
+  }
+
   void find_in(std::string_view body) {
-    step_ = step::create;
     auto hooks = parse_json(body);
-    if (!hooks || !hooks->is_array())
-      return;
-    for (const auto& x : hooks->get_array())
-      if (x.is_object()
-          && string_at(x.get_object(), "config.url") == wanted_->url) {
-        hook_ = hooks_ + '/' + std::to_string(number_at(x.get_object(), "id"));
-        step_ = step::update;
+    if (hooks && hooks->is_array())
+      for (const auto& x : hooks->get_array()) {
+        if (!x.is_object()
+            || string_at(x.get_object(), "config.url") != wanted_->url)
+          continue;
+        auto id = '/' + std::to_string(number_at(x.get_object(), "id"));
+        hook_ = hooks_ + id;
+        // The user has only followed a rename: it is the same webhook.
+        if (old_hook_.ends_with(id))
+          old_hook_.clear();
+        news_[std::string{webhook_mark}] = hook_;
       }
+    step_ = old_hook_.empty() ? step::keep : step::leave;
   }
 
   /// The webhook is as it should be.
   void keep(std::string_view body) {
-    auto hook = parse_document(body);
-    if (auto id = hook ? number_at(*hook, "id") : 0; id != 0)
-      hook_ = hooks_ + '/' + std::to_string(id);
+    auto moved = redirect_;
+    if (hook_.empty()) {
+      auto hook = parse_document(body);
+      auto id = '/' + std::to_string(hook ? number_at(*hook, "id") : 0);
+      hook_ = hooks_ + id;
+      moved += moved.empty() ? "" : id;
+      news_[std::string{webhook_mark}] = hook_;
+    }
+    if (moved != moved_) {
+      if (!moved.empty())
+        warn(wanted_->rules.origin()
+             + " was renamed or transferred: change ownerAndRepository");
+      moved_ = moved;
+      news_[std::string{moved_webhook_mark}] = moved;
+    }
     step_ = step::rest;
+    has_missed_ = false;
     checked_ms_.reset();
   }
 
   source_step rest(int64_t now_ms) {
-    if (stored_ != hook_) {
-      stored_ = hook_;
-      return emit_events{{}, {{std::string{webhook_mark}, hook_}}};
-    }
+    if (!news_.empty())
+      return emit_events{{}, std::exchange(news_, {})};
     if (!checked_ms_)
       checked_ms_ = now_ms;
     if (now_ms < *checked_ms_ + check_interval_ms)
       return sleep_until{*checked_ms_ + check_interval_ms};
-    step_ = step::update;
+    step_ = step::keep;
     return next(now_ms);
   }
 
   std::shared_ptr<const webhook_registration> wanted_;
-  std::string hooks_;  ///< URL of all webhooks.
-  std::string stored_; ///< As the mark has it.
-  std::string hook_;   ///< URL of ours.
-  step step_ = step::update;
+  std::string hooks_;    ///< URL of all webhooks.
+  std::string hook_;     ///< URL of ours; empty: there is none.
+  std::string moved_;    ///< Where GitHub redirects that; empty: nowhere.
+  std::string old_hook_; ///< In another repository; empty: there is none.
+  source_marks news_;    ///< Not stored yet.
+  step step_ = step::keep;
+  bool has_missed_ = false; ///< It looks for a missing webhook only once.
+  std::string redirect_;    ///< Where the call goes instead; empty: nowhere.
+  uint32_t redirects_ = 0;
   std::optional<int64_t> checked_ms_;
-  std::optional<give_up> refusal_;
+  std::optional<http_reply> refusal_;
 };
 
 } // namespace
@@ -175,20 +268,15 @@ private:
 std::unique_ptr<source_lane>
 make_registration(std::shared_ptr<const webhook_registration> wanted,
                   const source_marks& marks) {
-  auto known = marks.find(webhook_mark);
-  auto is_there
-    = known != marks.end() && known->second.starts_with(wanted->api + '/');
-  return std::make_unique<registration_lane>(
-    std::move(wanted), is_there ? known->second : std::string{});
+  return std::make_unique<registration_lane>(std::move(wanted), marks);
 }
 
 std::optional<http_call> remove_webhook(const webhook_registration& wanted,
                                         const source_marks& marks) {
-  auto known = marks.find(webhook_mark);
-  // The token must not go to another server.
-  if (known == marks.end() || !known->second.starts_with(wanted.api + '/'))
-    return {};
-  return call_github(wanted, "DELETE", known->second);
+  for (auto name : {moved_webhook_mark, webhook_mark})
+    if (auto url = url_in_mark(wanted, marks, name); !url.empty())
+      return call_github(wanted, "DELETE", std::move(url));
+  return {};
 }
 
 } // namespace eventd::actors

@@ -25,6 +25,10 @@ struct webhook_registration {
 /// The mark that has the URL of the webhook in the API.
 inline constexpr std::string_view webhook_mark = "webhook";
 
+/// The mark that has the URL to which GitHub redirects calls of the webhook,
+/// after the repository was renamed.
+inline constexpr std::string_view moved_webhook_mark = "moved webhook";
+
 /// Finds the webhook with the source's URL, or creates it. It looks again twice
 /// a day: a webhook that somebody removed or changed is restored.
 std::unique_ptr<source_lane>

@@ -70,6 +70,55 @@ bool is_from(const webhook_rules& rules, std::string_view origin) {
          || is_same_name(origin.substr(slash + 1), rules.repository);
 }
 
+/// The mark is "NAME ID", and " NEW-NAME" after a rename. NAME is as in the
+/// `spec`, so the id does not count once the user names something else.
+constexpr std::string_view origin_mark = "origin";
+
+/// Returns GitHub's id of what the rules name, or 0 if the payload has none.
+uint64_t origin_id_of(const webhook_rules& rules, const json::object& payload) {
+  if (!rules.repository.empty())
+    return number_at(payload, "repository.id");
+  auto id = number_at(payload, "repository.owner.id");
+  return id != 0 ? id : number_at(payload, "organization.id");
+}
+
+/// Accepts a payload by the name of its origin, or else by the id that this
+/// name had before. The answer has no event yet.
+hook_answer check_origin(const webhook_rules& rules,
+                         const json::object& payload,
+                         const source_marks& marks) {
+  auto origin = origin_of(payload);
+  auto id = origin_id_of(rules, payload);
+  auto found = marks.find(origin_mark);
+  auto known = found == marks.end() ? std::string{} : found->second;
+  auto mark = rules.origin() + ' ' + std::to_string(id);
+  hook_answer made;
+  if (!is_from(rules, origin)) {
+    if (!(known + ' ').starts_with(mark + ' '))
+      return {403,
+              "this source takes events of " + rules.origin() + ", not of "
+                + origin + "; after a rename, change ownerAndRepository",
+              {}};
+    auto name
+      = rules.repository.empty() ? origin.substr(0, origin.find('/')) : origin;
+    mark += ' ' + name;
+    if (mark != known)
+      made.warning = rules.origin() + " is called " + name
+                     + " now: change ownerAndRepository";
+  }
+  if (id != 0 && mark != known)
+    made.marks.emplace(origin_mark, std::move(mark));
+  return made;
+}
+
+/// The gateway passes on only the headers of a request that is too large.
+bool has_lost_body(const hook_request& x) {
+  auto length = header_of(x, "Content-Length");
+  return x.body.empty()
+         && (!header_of(x, "Transfer-Encoding").empty()
+             || (!length.empty() && length != "0"));
+}
+
 /// GitHub sends a `ping` for each new webhook, whatever it is to send later.
 bool is_wanted(const webhook_rules& rules, std::string_view event) {
   return event == "ping"
@@ -128,7 +177,11 @@ std::string signature_of(std::string_view body, std::string_view secret) {
 }
 
 hook_answer answer_webhook(const webhook_rules& rules,
-                           const hook_request& request, int64_t now_ms) {
+                           const hook_request& request, int64_t now_ms,
+                           const source_marks& marks) {
+  if (has_lost_body(request))
+    return {
+      413, "its body is larger than eventd takes: see body-bytes-max", {}};
   auto signature = header_of(request, "X-Hub-Signature-256");
   if (signature.empty())
     return {400,
@@ -155,11 +208,9 @@ hook_answer answer_webhook(const webhook_rules& rules,
   auto payload = parse_document(*text);
   if (!payload)
     return {400, payload.error().detail, {}};
-  if (auto origin = origin_of(*payload); !is_from(rules, origin))
-    return {403,
-            "this source takes events of " + rules.origin() + ", not of "
-              + origin,
-            {}};
+  auto answer = check_origin(rules, *payload, marks);
+  if (answer.status >= 400)
+    return answer;
   source_event made;
   made.id = id;
   made.source = github_event_source(rules);
@@ -171,7 +222,8 @@ hook_answer answer_webhook(const webhook_rules& rules,
   made.attributes.emplace_back("datacontenttype", "application/json");
   made.kind = data_kind::binary;
   made.data = std::move(*text);
-  return {202, {}, {std::move(made)}};
+  answer.events.push_back(std::move(made));
+  return answer;
 }
 
 } // namespace eventd::actors

@@ -35,7 +35,10 @@ std::string signature_of(std::string_view body, std::string_view secret);
 
 /// Checks a request and makes its event. Neither the secret nor a signature is
 /// in the answer.
+/// @param marks those of earlier answers. They hold GitHub's id of the
+///   repository or organization, which stays the same if it is renamed.
 hook_answer answer_webhook(const webhook_rules& rules,
-                           const hook_request& request, int64_t now_ms);
+                           const hook_request& request, int64_t now_ms,
+                           const source_marks& marks = {});
 
 } // namespace eventd::actors

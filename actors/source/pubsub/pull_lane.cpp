@@ -4,18 +4,15 @@
 #include "actors/source/pubsub/pull_lane.hpp"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/source/origin_reply.hpp"
+
 namespace eventd::actors {
 
 namespace {
-
-/// One message can have 10 MB, which are 13.4 MB in base64. If several messages
-/// are larger than this, they are pulled one by one.
-constexpr size_t pulled_bytes_max = size_t{16} << 20;
 
 /// How long Pub/Sub waits before it sends a message again. What the sink has
 /// not taken by `held_ms_max` is dropped, because it comes again.
@@ -29,30 +26,35 @@ constexpr int64_t pull_timeout_ms = 180'000;
 constexpr int64_t first_pull_pause_ms = 500;
 constexpr int64_t pull_pause_ms_max = 10'000;
 
-constexpr std::string_view messages_mark = "messages";
+/// A pull that fails after so long was waiting for messages, and was cut.
+constexpr int64_t cut_pull_ms = 1'000;
+
+/// The least time between two looks at the subscription.
+constexpr int64_t inspect_pause_ms = 5'000;
+
+/// What is kept of the body of a refusal.
+constexpr size_t google_refusal_bytes_max = size_t{64} << 10;
 
 /// A token is renewed so long before its end.
 constexpr int64_t token_reserve_ms = 60'000;
 
-/// What Google says about an error: "Resource not found (resource=orders)."
-std::string google_message_in(const http_reply& x) {
-  auto body = parse_document(x.body);
-  auto message = body ? string_at(*body, "error.message") : std::string_view{};
-  if (body && message.empty())
-    message = string_at(*body, "error_description");
-  return message.empty() ? "" : ": " + std::string{message.substr(0, 300)};
+bool is_success(const http_reply& x) {
+  return x.status >= 200 && x.status < 300;
+}
+
+std::string google_answer(const http_reply& x) {
+  return " (it answered " + std::to_string(x.status) + quoted_reason(x.body)
+         + ")";
 }
 
 } // namespace
 
 pull_lane::pull_lane(std::shared_ptr<const pull_order> order,
                      const source_marks& marks)
-  : order_(std::move(order)) {
-  if (auto mark = marks.find(messages_mark); mark != marks.end())
-    known_ = ' ' + mark->second + ' ';
-}
+  : order_(std::move(order)), answer_(pull_reader()), sent_(marks) {}
 
 source_step pull_lane::next(int64_t now_ms) {
+  now_ms_ = now_ms;
   if (refusal_)
     return *refusal_;
   if (has_more_)
@@ -67,6 +69,11 @@ source_step pull_lane::next(int64_t now_ms) {
       question::subscribe, "PUT", order_->subscription,
       json::serialize(json::object{{"topic", order_->topic},
                                    {"ackDeadlineSeconds", acknowledge_s}}));
+  if (is_drained_ && is_orphan_)
+    return ask(question::unsubscribe, "DELETE", order_->subscription);
+  if (must_inspect_
+      || (is_drained_ && now_ms >= inspected_ms_ + inspect_pause_ms))
+    return ask(question::inspect, "GET", order_->subscription);
   if (!stored_.empty())
     return ask(question::acknowledge, "POST",
                order_->subscription + ":acknowledge",
@@ -74,31 +81,42 @@ source_step pull_lane::next(int64_t now_ms) {
                  {"ackIds", json::array(stored_.begin(), stored_.end())}}));
   if (!held_ms_)
     held_ms_ = now_ms;
-  if (now_ms > *held_ms_ + held_ms_max)
+  if (!held_.empty() && now_ms > *held_ms_ + held_ms_max) {
     held_.clear();
-  return held_.empty() ? pull(now_ms) : emit();
+    redelivered_ms_ = *held_ms_ + acknowledge_s * 1'000;
+  }
+  return held_.empty() ? pull() : emit();
 }
 
 void pull_lane::take(outside_answer answer) {
   auto& reply = std::get<http_reply>(answer);
-  if (asked_ == question::pull) {
-    take_piece(reply);
-    if (has_more_)
-      return;
-  }
-  auto is_ok = reply.status >= 200 && reply.status < 300;
   switch (asked_) {
   case question::token:
-    return is_ok ? take_token(reply) : refuse(reply);
-  case question::subscribe: // 409: there is one already.
-    has_subscription_ = is_ok || reply.status == 409;
-    return has_subscription_ ? void() : refuse(reply);
+    return is_success(reply) ? take_token(reply) : refuse(reply);
+  case question::subscribe:
+    return take_subscribed(reply);
+  case question::inspect:
+    return take_subscription(reply);
+  case question::unsubscribe:
+    has_subscription_ = false;
+    return is_success(reply) || reply.status == 404 ? void() : refuse(reply);
   case question::acknowledge: // 400: too late. The messages come again.
     stored_.clear();
-    return is_ok || reply.status == 400 ? void() : refuse(reply);
+    sent_.end_acknowledgement(is_success(reply));
+    return is_success(reply) || reply.status == 400 ? void() : refuse(reply);
   case question::pull:
-    return is_ok ? take_messages(reply) : refuse(reply);
+    return take_pull(reply);
   }
+}
+
+bool pull_lane::recover(const failure& why, int64_t now_ms) {
+  now_ms_ = now_ms;
+  return asked_ == question::pull && answer_.bytes() == 0
+         && (why == ec::unreachable || why == ec::timeout) && take_cut();
+}
+
+bool pull_lane::is_at_work() const {
+  return has_subscription_ && !must_inspect_ && !is_orphan_ && !refusal_;
 }
 
 http_call remove_subscription(const pull_order& order, int64_t now_ms) {
@@ -126,10 +144,13 @@ http_call pull_lane::ask(question what, std::string method,
   return made;
 }
 
-source_step pull_lane::pull(int64_t now_ms) {
-  if (now_ms < pulled_ms_ + pause_ms_)
+// -- messages -----------------------------------------------------------------
+
+source_step pull_lane::pull() {
+  is_drained_ = false;
+  if (now_ms_ < pulled_ms_ + pause_ms_)
     return sleep_until{pulled_ms_ + pause_ms_};
-  pulled_ms_ = now_ms;
+  pulled_ms_ = now_ms_;
   auto call
     = ask(question::pull, "POST", order_->subscription + ":pull",
           json::serialize(json::object{{"maxMessages", messages_max_}}));
@@ -141,35 +162,123 @@ source_step pull_lane::pull(int64_t now_ms) {
 emit_events pull_lane::emit() {
   emit_events made;
   size_t bytes = 0;
-  std::string ids;
+  sent_.forget_old(now_ms_);
   while (!held_.empty() && made.events.size() < emitted_events_max) {
     auto& next = held_.front();
     bytes += next.event.data.size();
     if (bytes > emitted_bytes_max && !made.events.empty())
       break;
-    ids.append(ids.empty() ? "" : " ").append(next.event.id);
+    sent_.add(next, now_ms_);
     made.events.push_back(std::move(next.event));
     stored_.push_back(std::move(next.ack_id));
     held_.pop_front();
   }
-  known_ = ' ' + ids + ' ';
-  made.marks.emplace(messages_mark, std::move(ids));
+  made.marks = sent_.marks();
   return made;
 }
 
-/// Collects the answer of a pull; the last piece gets all of it.
-void pull_lane::take_piece(http_reply& reply) {
-  answer_ += reply.body;
-  has_more_ = !reply.is_last;
-  if (answer_.size() > pulled_bytes_max) {
-    // The next call ends this one, and the messages come again.
+void pull_lane::take_pull(http_reply& reply) {
+  auto piece = std::exchange(reply.body, {});
+  if (!std::exchange(has_more_, !reply.is_last))
+    reply_ = std::move(reply);
+  if (!is_success(reply_)) {
+    reply_.body += piece;
+    has_more_ = has_more_ && reply_.body.size() < google_refusal_bytes_max;
+    // 504: a proxy, or Pub/Sub itself, has lost patience with a quiet pull.
+    if (!has_more_ && (reply_.status != 504 || !take_cut()))
+      refuse(reply_);
+  } else if (messages_max_ > 1
+             && answer_.bytes() + piece.size() > pulled_bytes_max) {
+    // The next call ends this one, and the messages come again one by one.
     has_more_ = false;
+    answer_ = pull_reader();
     messages_max_ = 1;
-    answer_.clear();
+    pause_ms_ = first_pull_pause_ms;
+    redelivered_ms_ = now_ms_ + acknowledge_s * 1'000;
+  } else {
+    answer_.add(piece);
+    if (!has_more_)
+      take_messages(std::exchange(answer_, pull_reader()));
   }
-  if (!has_more_)
-    reply.body = std::exchange(answer_, {});
 }
+
+void pull_lane::take_messages(const json_items& answer) {
+  if (auto frame = answer.frame(); !frame && answer.bytes() > 0) {
+    refusal_ = {"InvalidAnswer", "the answer of Pub/Sub cannot be read: "
+                                   + frame.error().detail};
+    return;
+  }
+  for (const auto& item : answer.items()) {
+    auto x = read_message(item, order_->source);
+    if (!x.problem.empty())
+      warn(x.problem);
+    if (x.problem.empty() && !sent_.comes_again(x))
+      held_.push_back(std::move(x));
+    else if (!x.ack_id.empty())
+      stored_.push_back(std::move(x.ack_id));
+  }
+  held_ms_.reset();
+  if (held_.empty() && stored_.empty())
+    return end_empty_pull(true);
+  pause_ms_ = 0;
+  messages_max_ = std::min(2 * messages_max_, pulled_messages_max);
+}
+
+/// Returns true if the pull was only cut while it waited. If Pub/Sub is away,
+/// the look at the subscription that follows fails.
+bool pull_lane::take_cut() {
+  if (now_ms_ < pulled_ms_ + cut_pull_ms)
+    return false;
+  has_more_ = false;
+  must_inspect_ = true;
+  // A cut counts as the end of the messages only after Pub/Sub has answered.
+  end_empty_pull(is_orphan_);
+  return true;
+}
+
+void pull_lane::end_empty_pull(bool is_drained) {
+  is_drained_ = is_drained && now_ms_ >= redelivered_ms_;
+  pause_ms_ = std::clamp(2 * pause_ms_, first_pull_pause_ms, pull_pause_ms_max);
+}
+
+// -- the subscription ---------------------------------------------------------
+
+void pull_lane::take_subscribed(const http_reply& reply) {
+  auto exists = reply.status == 409;
+  if (!exists && !is_success(reply))
+    return refuse(reply);
+  if (!exists && !is_orphan_ && !sent_.empty())
+    warn("the subscription " + order_->subscription
+         + " was gone and is made again; messages may be missing");
+  has_subscription_ = true;
+  must_inspect_ = exists;
+  inspected_ms_ = now_ms_;
+  is_orphan_ = false;
+  is_drained_ = false;
+}
+
+void pull_lane::take_subscription(const http_reply& reply) {
+  must_inspect_ = false;
+  inspected_ms_ = now_ms_;
+  // An account with fewer rights than Pub/Sub Editor can still pull.
+  if (reply.status == 403) {
+    if (!std::exchange(has_warned_, true))
+      warn("the source cannot notice if its topic is deleted, because Pub/Sub "
+           "does not show the subscription"
+           + google_answer(reply));
+    return;
+  }
+  if (!is_success(reply))
+    return refuse(reply);
+  auto found = parse_document(reply.body);
+  if (found && string_at(*found, "topic") == "_deleted-topic_"
+      && !std::exchange(is_orphan_, true))
+    warn("the topic " + order_->topic
+         + " was deleted; messages of a new topic with this name are missing "
+           "until the source has subscribed again");
+}
+
+// -- the account --------------------------------------------------------------
 
 void pull_lane::take_token(const http_reply& reply) {
   auto answer = parse_document(reply.body);
@@ -183,27 +292,6 @@ void pull_lane::take_token(const http_reply& reply) {
   token_ends_ms_ += static_cast<int64_t>(life_s) * 1'000;
 }
 
-void pull_lane::take_messages(const http_reply& reply) {
-  auto messages = read_messages(reply.body, order_->source);
-  if (!messages) {
-    refusal_ = {"InvalidAnswer", "the answer of Pub/Sub cannot be read: "
-                                   + messages.error().detail};
-    return;
-  }
-  pause_ms_ = !messages->empty() ? 0
-              : pause_ms_ == 0   ? first_pull_pause_ms
-                                 : std::min(2 * pause_ms_, pull_pause_ms_max);
-  if (!messages->empty())
-    messages_max_ = std::min(2 * messages_max_, pulled_messages_max);
-  for (auto& x : *messages) {
-    if (known_.find(' ' + x.event.id + ' ') == known_.npos)
-      held_.push_back(std::move(x));
-    else
-      stored_.push_back(std::move(x.ack_id));
-  }
-  held_ms_.reset();
-}
-
 void pull_lane::refuse(const http_reply& reply) {
   struct row {
     int32_t status;
@@ -214,13 +302,17 @@ void pull_lane::refuse(const http_reply& reply) {
     {401, "Unauthorized", "Google does not accept the service account"},
     {403, "Forbidden", "the service account may not use this subscription"},
     {404, "NotFound", "there is no such topic or subscription"},
+    {429, "RateLimited", "Google limits the calls of this project"},
   };
   give_up why{"PubSubFailed", "Pub/Sub does not work"};
+  // OAuth refuses a key that was revoked with 400.
+  auto status
+    = asked_ == question::token && reply.status == 400 ? 401 : reply.status;
   for (const auto& x : rows)
-    if (x.status == reply.status)
+    if (x.status == status)
       why = {x.reason, x.message};
-  why.message += " (it answered " + std::to_string(reply.status)
-                 + google_message_in(reply) + ")";
+  why.message += google_answer(reply);
+  why.pause_ms = retry_after_in(reply);
   refusal_ = std::move(why);
 }
 

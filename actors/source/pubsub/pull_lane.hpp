@@ -13,6 +13,7 @@
 #include "actors/source/plan.hpp"
 #include "actors/source/pubsub/google_key.hpp"
 #include "actors/source/pubsub/pulled_message.hpp"
+#include "actors/source/pubsub/sent_messages.hpp"
 
 /// Takes messages from a subscription of Google Cloud Pub/Sub.
 /// https://cloud.google.com/pubsub/docs/reference/rest
@@ -35,34 +36,60 @@ http_call remove_subscription(const pull_order& order, int64_t now_ms);
 /// Creates the subscription if there is none, then pulls. A message is
 /// acknowledged when its event is stored: one that was not comes again, with
 /// the same id.
+///
+/// A subscription outlives its topic, and never gets a message of a new topic
+/// with the same name. Its pulls are just empty, so the lane looks at it after
+/// an empty pull, and replaces it if its topic is gone.
 class pull_lane final : public source_lane {
 public:
   pull_lane(std::shared_ptr<const pull_order> order, const source_marks& marks);
 
   source_step next(int64_t now_ms) override;
   void take(outside_answer answer) override;
+  bool recover(const failure& why, int64_t now_ms) override;
+  bool is_at_work() const override;
 
 private:
-  enum class question : uint8_t { token, subscribe, pull, acknowledge };
+  enum class question : uint8_t {
+    token,
+    subscribe,
+    inspect,
+    unsubscribe,
+    pull,
+    acknowledge,
+  };
 
   http_call ask(question what, std::string method, const std::string& path,
-                std::string body);
-  source_step pull(int64_t now_ms);
+                std::string body = {});
+  source_step pull();
   emit_events emit();
-  void take_piece(http_reply& reply);
+  void take_pull(http_reply& reply);
+  void take_messages(const json_items& answer);
+  bool take_cut();
+  void end_empty_pull(bool is_drained);
   void take_token(const http_reply& reply);
-  void take_messages(const http_reply& reply);
+  void take_subscribed(const http_reply& reply);
+  void take_subscription(const http_reply& reply);
   void refuse(const http_reply& reply);
 
   std::shared_ptr<const pull_order> order_;
   std::optional<give_up> refusal_;
+  int64_t now_ms_ = 0;
   question asked_ = question::subscribe; ///< With the last call.
   std::string token_;
   int64_t token_ends_ms_ = 0;
-  bool has_subscription_ = false;
 
-  std::string answer_;                        ///< Of a pull: the pieces so far.
-  bool has_more_ = false;                     ///< There are further pieces.
+  bool has_subscription_ = false;
+  bool must_inspect_ = false;
+  int64_t inspected_ms_ = 0;   ///< When the subscription was last looked at.
+  bool has_warned_ = false;    ///< That it cannot be looked at.
+  bool is_orphan_ = false;     ///< Its topic was deleted.
+  bool is_drained_ = false;    ///< It has no message left.
+  int64_t redelivered_ms_ = 0; ///< When all dropped messages have come again.
+
+  http_reply reply_;      ///< Of a pull; it has a body only if it is a refusal.
+  json_items answer_;     ///< Of a pull: the pieces so far.
+  bool has_more_ = false; ///< There are further pieces.
   size_t messages_max_ = pulled_messages_max; ///< Of the next pull.
   int64_t pulled_ms_ = 0;                     ///< When the last pull began.
   int64_t pause_ms_ = 0; ///< The least time between two pulls.
@@ -70,7 +97,7 @@ private:
   std::deque<pulled_message> held_; ///< Pulled, and not emitted yet.
   std::optional<int64_t> held_ms_;  ///< Since when.
   std::vector<std::string> stored_; ///< To be acknowledged.
-  std::string known_; ///< " 1 2 ": messages of the events emitted last.
+  sent_messages sent_;
 };
 
 } // namespace eventd::actors

@@ -4,7 +4,7 @@
 #include "actors/source/pubsub/pulled_message.hpp"
 
 #include <algorithm>
-#include <utility>
+#include <array>
 
 #include <boost/json/serialize.hpp>
 
@@ -20,7 +20,11 @@ json::value or_null(const json::object& x, std::string_view name) {
   return found ? *found : json::value{};
 }
 
-bool is_event_type(std::string_view x) {
+constexpr auto pulled_keys = std::to_array<std::string_view>(
+  {"receivedMessages", "ackId", "message", "messageId"});
+
+/// Can it be the id or the type of an event?
+bool is_plain_word(std::string_view x) {
   return !x.empty() && x.size() <= 256
          && std::ranges::all_of(x, [](char c) { return c > ' ' && c < 0x7f; });
 }
@@ -32,7 +36,7 @@ source_event event_of(const json::object& message, const std::string& source) {
   const auto& attributes = object_at(message, "attributes");
   const auto* type = attributes.if_contains("ce-type");
   auto is_typed
-    = type && type->is_string() && is_event_type(type->get_string());
+    = type && type->is_string() && is_plain_word(type->get_string());
   made.type = is_typed ? std::string{std::string_view{type->get_string()}}
                        : std::string{pubsub_event_type};
   auto time = string_at(message, "publishTime");
@@ -50,25 +54,25 @@ source_event event_of(const json::object& message, const std::string& source) {
 
 } // namespace
 
-result<std::vector<pulled_message>> read_messages(std::string_view answer,
-                                                  const std::string& source) {
-  std::vector<pulled_message> made;
-  if (answer.empty())
-    return made;
-  auto document = parse_document(answer);
-  if (!document)
-    return document.error();
-  const auto* messages = document->if_contains("receivedMessages");
-  if (messages == nullptr || !messages->is_array())
-    return made;
-  for (const auto& x : messages->get_array()) {
-    if (!x.is_object())
-      return failure{ec::invalid_request, "a message is not an object"};
-    const auto& message = object_at(x.get_object(), "message");
-    if (string_at(message, "messageId").empty())
-      return failure{ec::invalid_request, "a message has no messageId"};
-    made.push_back({std::string{string_at(x.get_object(), "ackId")},
-                    event_of(message, source)});
+json_items pull_reader() {
+  return {3, pulled_keys, pulled_bytes_max};
+}
+
+pulled_message read_message(const json_item& item, const std::string& source) {
+  const auto& message = object_at(item.value, "message");
+  std::string id{string_at(message, "messageId")};
+  pulled_message made;
+  made.ack_id = string_at(item.value, "ackId");
+  if (!is_plain_word(id)) {
+    made.problem
+      = "a message was skipped: "
+        + (item.problem.empty() ? "it has no usable messageId" : item.problem);
+  } else if (!item.problem.empty()) {
+    made.problem = "the message " + id + " was skipped: " + item.problem;
+  } else {
+    made.event = event_of(message, source);
+    made.published_ms
+      = parse_rfc3339(string_at(message, "publishTime")).value_or(0);
   }
   return made;
 }

@@ -44,6 +44,7 @@ TEST_CASE("an event about an object is the one that Knative makes",
         == attribute_rows{{"subject", "/apis/v1/namespaces/shop/pods/web-1"},
                           {"time", "2023-11-14T22:13:20.000Z"},
                           {"datacontenttype", "application/json"},
+                          {"apiversion", "v1"},
                           {"kind", "Pod"},
                           {"name", "web-1"},
                           {"namespace", "shop"}});

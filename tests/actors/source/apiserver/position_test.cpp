@@ -131,6 +131,13 @@ TEST_CASE("objects are forgotten when they become too many",
   CHECK(marks == source_marks{{pod_lane, "11 1700000000000 ?"}});
 }
 
+TEST_CASE("another object with a known name is new, whatever its version",
+          "[source][apiserver][position]") {
+  watch_position at{pod_lane, true, marks_with_a_and_b()};
+  CHECK(told_of_list(at, {{"a", "a-2", "3", 0}, {"b", "b-1", "9", 0}}, "20")
+        == "remove a-1 add a-2");
+}
+
 TEST_CASE("a lane knows its marks from those of others",
           "[source][apiserver][position]") {
   for (const auto* own : {"", "/a", "/a/b", " list"})

@@ -42,6 +42,7 @@ TEST_CASE("a lane asks for the name of its kind, lists, and watches from there",
            "delete b-uid.deleted.ref");
   x.begin();
   x.answer(watch_world::pods_of_core);
+  x.confirm_version();
   CHECK(x.asked == watch_from + "13&timeoutSeconds=120");
 }
 
@@ -68,6 +69,7 @@ TEST_CASE("a watch that ends goes on, but not in a hurry",
   x.answer(change("ADDED", pod("b", 11))
            + change("ADDED", pod("c", 12)).substr(0, 20));
   CHECK(x.take_told() == "add b-uid.11.ref");
+  x.confirm_version();
   CHECK(x.asked == watch_from + "11&timeoutSeconds=120");
   CHECK(x.now_ms == begun + 1'000);
 }
@@ -89,6 +91,7 @@ TEST_CASE("after a 410 all is listed, and only what was missed is told",
     watch_world x;
     x.begin_watch(10, {pod("a", 5), pod("b", 6), pod("c", 7)});
     x.answer(bookmark(10)); // Ends, so that the next answer has a status.
+    x.confirm_version();
     x.answer(text, true, status);
     CHECK(x.asked == "/api/v1/namespaces/shop/pods?limit=500");
     x.answer(page(20, {pod("a", 5), pod("b", 15)}, "next/page"));
@@ -150,13 +153,13 @@ TEST_CASE("a page that is too long is asked for in smaller ones",
   x.answer(watch_world::pods_of_core);
   std::string much(watch_lane::answer_bytes_max, ' ');
   for (const auto* limit : {"62", "7", "1"}) {
+    x.answer("{", false);
     x.answer(much, false);
-    x.answer(" ", false);
     CHECK(x.asked
           == "/api/v1/namespaces/shop/pods?limit=" + std::string{limit});
   }
-  x.answer(much + " ", false);
-  CHECK(x.problem.reason == "AnswerTooLarge");
+  x.answer(page(10, {pod("a", 5)}));
+  CHECK(x.asked == watch_from + "10&timeoutSeconds=120");
 }
 
 TEST_CASE("another cluster behind the same address is watched from its begin",
@@ -165,9 +168,43 @@ TEST_CASE("another cluster behind the same address is watched from its begin",
   x.begin_watch(1'000, {pod("a", 500)});
   x.answer(change("ERROR", gone));
   x.answer(page(20, {pod("b", 15)}));
-  CHECK(x.told.empty());
+  CHECK(x.told == "add b-uid.15.ref delete a-uid.deleted.ref");
   CHECK(x.asked == watch_from + "20&timeoutSeconds=120");
   CHECK_FALSE(x.marks.contains("v1/Pod shop/a"));
+}
+
+TEST_CASE("a watch that is cut is no failure, unless it gets nowhere",
+          "[source][apiserver][lane]") {
+  const failure cut{ec::unreachable, "the answer was cut off"};
+  watch_world x;
+  x.begin_watch(10);
+  for (const auto* piece : {"", "", "", "", "{", "{"}) {
+    x.answer(piece, false);
+    REQUIRE(x.lane->recover(cut, x.now_ms));
+    x.go_on();
+    CHECK_FALSE(x.lane->recover(cut, x.now_ms)); // The server would be away.
+    x.confirm_version();
+    CHECK(x.asked == watch_from + "10&timeoutSeconds=120");
+  }
+  x.answer("{", false);
+  CHECK_FALSE(x.lane->recover(cut, x.now_ms));
+}
+
+TEST_CASE("an API that has too many requests gets the pause that it asks for",
+          "[source][apiserver][lane]") {
+  watch_world x;
+  SECTION("in a header") {
+    x.lane->take(http_reply{429, {{"retry-after", "8"}}, "Slow down\n"});
+    x.go_on();
+  }
+  SECTION("in a watch") {
+    x.begin_watch(10);
+    x.answer(change("ERROR", R"({"code":429,"message":"Slow down",)"
+                             R"("details":{"retryAfterSeconds":8}})"));
+  }
+  CHECK(x.problem.reason == "RateLimited");
+  CHECK(x.problem.message.ends_with(": Slow down"));
+  CHECK(x.problem.pause_ms == 8'000);
 }
 
 TEST_CASE("a refusal names the ServiceAccount and what it may not do",
@@ -247,6 +284,7 @@ TEST_CASE("only the selected namespaces count, also those that are new",
            false);
   CHECK(x.asked == "/api/v1/namespaces?labelSelector=team%3Da");
   x.answer(spaces(R"(,{"metadata":{"name":"new"}})"));
+  x.confirm_version();
   CHECK(x.asked.starts_with("/api/v1/pods?watch=true"));
   CHECK(x.asked.find("resourceVersion=11&") != std::string::npos);
   x.answer("", false);
@@ -254,6 +292,7 @@ TEST_CASE("only the selected namespaces count, also those that are new",
              + change("ADDED", pod("d", 13, "other")),
            false);
   x.answer(spaces());
+  x.confirm_version();
   x.answer(change("ADDED", pod("d", 13, "other"))
              + change("ADDED", pod("e", 14)),
            false);

@@ -33,9 +33,10 @@ source_context context_of(std::map<std::string, std::string> objects = {},
 }
 
 constexpr auto account = R"({"secrets": [{"name": "other"}, {"name": "t"}]})";
+// The token ends with a line break, as one from a file does.
 constexpr auto secret = R"({"type": "kubernetes.io/service-account-token",
   "metadata": {"name": "t"},
-  "data": {"token": "dG9rZW4=", "ca.crt": "Q0E="}})";
+  "data": {"token": "dG9rZW4K", "ca.crt": "Q0E="}})";
 
 } // namespace
 
@@ -106,6 +107,8 @@ TEST_CASE("each resource has a lane with marks of its own",
     auto& lane = *lanes[version == std::string_view{"7"} ? 0 : 1];
     lane.next(0);
     lane.take(http_reply{200, {}, watch_world::pods_of_core});
+    lane.next(10'000);
+    lane.take(http_reply{200, {}, page(9, {})});
     auto step = lane.next(10'000);
     auto call = std::get<http_call>(std::get<outside_request>(step));
     CHECK(call.url.find("resourceVersion=" + std::string{version} + '&')

@@ -78,6 +78,7 @@ struct watch_world {
     asked.clear();
     for (;;) {
       auto step = lane->next(now_ms);
+      warned += lane->take_warnings().newest;
       if (auto* sleep = std::get_if<actors::sleep_until>(&step)) {
         REQUIRE(sleep->at_ms > now_ms);
         now_ms = sleep->at_ms;
@@ -122,6 +123,12 @@ struct watch_world {
     REQUIRE(asked == "more");
   }
 
+  /// Answers that the API has the version from which the lane wants to watch.
+  void confirm_version() {
+    REQUIRE(asked.find("=NotOlderThan") != std::string::npos);
+    answer(page(1'000'000, {}));
+  }
+
   /// What was told since this was last asked.
   std::string take_told() { return std::exchange(told, {}); }
 
@@ -132,6 +139,7 @@ struct watch_world {
   std::string asked;      ///< Path and query, or "more".
   actors::http_call last; ///< The last call.
   std::string told;       ///< "add ID update ID"
+  std::string warned;
   int stores = 0;
   bool works = false;
   actors::give_up problem;

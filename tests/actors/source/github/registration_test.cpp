@@ -94,9 +94,13 @@ TEST_CASE("a webhook that is there is used again", "[source][github]") {
     {hooks + "/3", {reply(200, "{}")}, {"PATCH " + hooks + "/3", "sleep"}},
     // The source was for another repository before.
     {"https://api.github.com/repos/octo/old/hooks/2",
-     {reply(204), reply(200, "[]")},
-     {"DELETE https://api.github.com/repos/octo/old/hooks/2",
-      "GET " + hooks + "?per_page=100", "POST " + hooks}},
+     {reply(200, "[]"), reply(204)},
+     {"GET " + hooks + "?per_page=100",
+      "DELETE https://api.github.com/repos/octo/old/hooks/2", "POST " + hooks}},
+    // The repository had another name before.
+    {"https://api.github.com/repos/octo/old/hooks/3",
+     {reply(200, found), reply(200, "{}")},
+     {"GET " + hooks + "?per_page=100", "PATCH " + hooks + "/3", "emit"}},
     // The token is not for that server.
     {"https://github.example/repos/octo/old/hooks/2",
      {reply(200, "[]")},
@@ -124,12 +128,11 @@ TEST_CASE("a source says why its webhook cannot be set up",
   struct row {
     const char* reason;
     int32_t status;
-    bool is_final;
   };
   const row table[]{
-    {"Unauthorized", 401, true},   {"Forbidden", 403, false},
-    {"Forbidden", 404, false},     {"WebhookFailed", 422, false},
-    {"WebhookFailed", 301, false}, {"WebhookFailed", 500, false},
+    {"Unauthorized", 401},  {"Forbidden", 403},     {"Forbidden", 404},
+    {"WebhookFailed", 422}, {"WebhookFailed", 301}, {"WebhookFailed", 500},
+    {"RateLimited", 429},
   };
   for (const auto& x : table) {
     INFO(x.status);
@@ -138,7 +141,7 @@ TEST_CASE("a source says why its webhook cannot be set up",
     lane->take(reply(x.status, R"({"message":"Not today"})"));
     auto why = std::get<give_up>(lane->next(0));
     CHECK(why.reason == x.reason);
-    CHECK(why.is_final == x.is_final);
+    CHECK_FALSE(why.is_final);
     CHECK(why.message.find("Not today") != std::string::npos);
     CHECK(why.message.find("t0ken") == std::string::npos);
   }
@@ -147,6 +150,55 @@ TEST_CASE("a source says why its webhook cannot be set up",
   auto why = std::get<give_up>(make_registration(unknown, {})->next(0));
   CHECK(why.reason == "NoPublicURL");
   CHECK(why.message.find("--public-url") != std::string::npos);
+}
+
+TEST_CASE("a rate limit is waited for, and the token is not blamed",
+          "[source][github]") {
+  struct row {
+    header_list headers;
+    const char* body = "";
+    int64_t pause_ms = 0;
+  };
+  const row table[]{
+    {{{"retry-after", "90"}}, "", 90'000},
+    {{{"x-ratelimit-remaining", "0"}, {"x-ratelimit-reset", "1500"}},
+     "",
+     500'000},
+    {{}, R"({"message":"You have exceeded a secondary rate limit."})", 60'000},
+  };
+  for (const auto& x : table) {
+    auto lane = make_registration(wanted(), {});
+    lane->next(0);
+    lane->take(http_reply{403, x.headers, x.body, true});
+    CHECK_FALSE(lane->is_at_work());
+    auto why = std::get<give_up>(lane->next(1'000'000));
+    CHECK(why.reason == "RateLimited");
+    CHECK(why.pause_ms == x.pause_ms);
+  }
+}
+
+TEST_CASE("the webhook of a renamed repository is kept and removed at its new "
+          "place",
+          "[source][github]") {
+  const std::string moved = "https://api.github.com/repositories/7/hooks/3";
+  auto redirect = [](const std::string& to) {
+    return http_reply{307, {{"location", to}}, "", true};
+  };
+  auto lane = make_registration(wanted(), {{"webhook", hooks + "/3"}});
+  SECTION("within the API") {
+    CHECK(story_of(*lane, {redirect(moved)}).back() == "PATCH " + moved);
+    lane->take(reply(200, "{}"));
+    auto marks = std::get<emit_events>(lane->next(0)).marks;
+    CHECK(lane->take_warnings().count == 1);
+    CHECK(remove_webhook(*wanted(), marks).value_or(http_call{}).url == moved);
+  }
+  SECTION("but not at another server") {
+    CHECK(story_of(*lane, {redirect("https://other.example/")}).back()
+          == "give up");
+  }
+  SECTION("and not without end") {
+    CHECK(story_of(*lane, std::vector(4, redirect(moved))).back() == "give up");
+  }
 }
 
 TEST_CASE("a source takes its webhook away, and no other", "[source][github]") {

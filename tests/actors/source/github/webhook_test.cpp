@@ -107,6 +107,30 @@ TEST_CASE("a source takes the events that it is for", "[source][github]") {
   }
 }
 
+TEST_CASE("a repository or organization that was renamed is known by its id",
+          "[source][github]") {
+  auto push = [](int id, const std::string& name) {
+    auto member = R"({"id":)" + std::to_string(id);
+    return request_of(R"({"repository":)" + member + R"(,"owner":)" + member
+                      + R"(},"full_name":")" + name + "\"}}");
+  };
+  for (const auto& rules : {rules_of(), rules_of("")}) {
+    auto marks = answer_webhook(rules, push(71, "octo/hello"), 0).marks;
+    auto renamed = answer_webhook(rules, push(71, "cat/shop"), 0, marks);
+    REQUIRE(renamed.events.size() == 1);
+    CHECK(renamed.events[0].source == github_event_source(rules));
+    CHECK(renamed.warning.find("is called cat") != std::string::npos);
+    auto again = answer_webhook(rules, push(71, "cat/shop"), 0, renamed.marks);
+    CHECK(again.status == 202);
+    CHECK(again.warning == "");
+    CHECK(answer_webhook(rules, push(7, "cat/shop"), 0, marks).status == 403);
+    // The user has named another repository since.
+    CHECK(
+      answer_webhook(rules_of("other"), push(71, "cat/shop"), 0, marks).status
+      == 403);
+  }
+}
+
 TEST_CASE("a request that GitHub did not make has no event",
           "[source][github]") {
   auto good = request_of(std::string{issue});

@@ -60,8 +60,20 @@ std::string body_of(const source_step& step) {
 }
 
 const std::string subscribe = "PUT subscriptions/eventd-1";
+const std::string inspect = "GET subscriptions/eventd-1";
 const std::string pull = "POST subscriptions/eventd-1:pull";
 const std::string acknowledge = "POST subscriptions/eventd-1:acknowledge";
+
+const std::string attached = R"({"topic":"projects/shop/topics/orders"})";
+
+/// A lane that has subscribed and waits for its first pull.
+pull_lane pulling_lane() {
+  auto lane = lane_of();
+  lane.next(0);
+  lane.take(reply(200));
+  lane.next(0);
+  return lane;
+}
 
 } // namespace
 
@@ -74,6 +86,10 @@ TEST_CASE("a message is acknowledged after its event is stored",
     body_of(step)
     == R"({"topic":"projects/shop/topics/orders","ackDeadlineSeconds":60})");
   lane.take(reply(409)); // It is there already.
+  CHECK_FALSE(lane.is_at_work());
+  CHECK(told(lane.next(0)) == inspect);
+  lane.take(reply(200, attached));
+  CHECK(lane.is_at_work());
   step = lane.next(0);
   CHECK(told(step) == pull);
   CHECK(body_of(step) == R"({"maxMessages":100})");
@@ -117,17 +133,24 @@ TEST_CASE("an empty subscription is asked less and less often",
   lane.next(0);
   lane.take(reply(200));
   int64_t now_ms = 1'000'000;
+  // What it does apart from a look at its subscription.
+  auto next = [&](int64_t at_ms) {
+    auto step = told(lane.next(at_ms));
+    if (step != inspect)
+      return step;
+    lane.take(reply(200, attached));
+    return told(lane.next(at_ms));
+  };
   for (auto pause_ms : {500, 1'000, 2'000, 4'000, 8'000, 10'000, 10'000}) {
     CHECK(told(lane.next(now_ms)) == pull);
     lane.take(reply(200, "{}"));
-    CHECK(told(lane.next(now_ms + 1))
-          == "sleep " + std::to_string(now_ms + pause_ms));
+    CHECK(next(now_ms + 1) == "sleep " + std::to_string(now_ms + pause_ms));
     now_ms += pause_ms;
   }
   // A server that waits for messages itself is asked again at once.
   CHECK(told(lane.next(now_ms)) == pull);
   lane.take(reply(200, "{}"));
-  CHECK(told(lane.next(now_ms + 90'000)) == pull);
+  CHECK(next(now_ms + 90'000) == pull);
   lane.take(reply(200, messages({"1"})));
   CHECK(told(lane.next(now_ms + 90'001)) == "emit 1");
 }
@@ -164,6 +187,65 @@ TEST_CASE("messages that are too large together come one by one",
   CHECK(body_of(lane.next(500)) == R"({"maxMessages":2})");
 }
 
+TEST_CASE("the subscription of a deleted topic is emptied, then replaced",
+          "[source][pubsub]") {
+  const std::string orphan = R"({"topic":"_deleted-topic_"})";
+  auto lane = lane_of();
+  lane.next(0);
+  std::vector<std::pair<http_reply, std::string>> story;
+  SECTION("while the source runs") {
+    story = {{reply(200), pull}, {reply(200, "{}"), inspect}};
+    story.emplace_back(reply(200, orphan), "DELETE subscriptions/eventd-1");
+  }
+  SECTION("while it was away") {
+    story = {{reply(409), inspect},
+             {reply(200, orphan), pull},
+             {reply(200, messages({"1"})), "emit 1"},
+             {reply(200), pull}};
+    story.emplace_back(reply(200, "{}"), "DELETE subscriptions/eventd-1");
+  }
+  story.emplace_back(reply(200), subscribe);
+  int64_t now_ms = 0;
+  for (const auto& [answer, step] : story) {
+    lane.take(answer);
+    now_ms += 10'000;
+    REQUIRE(told(lane.next(now_ms)) == step);
+    if (step == "emit 1")
+      REQUIRE(told(lane.next(now_ms)) == acknowledge);
+  }
+  CHECK_FALSE(lane.is_at_work());
+  CHECK(lane.take_warnings().newest.find("was deleted") != std::string::npos);
+  lane.take(reply(200));
+  CHECK(lane.is_at_work());
+  CHECK(told(lane.next(now_ms)) == pull);
+}
+
+TEST_CASE("a message that cannot be read costs only itself, an answer fails",
+          "[source][pubsub]") {
+  auto lane = pulling_lane();
+  lane.take(reply(200, R"({"receivedMessages":[{"ackId":"bad"},)"
+                       R"({"ackId":"good","message":{"messageId":"2"}}]})"));
+  CHECK(body_of(lane.next(0)) == R"({"ackIds":["bad"]})");
+  CHECK(lane.take_warnings().count == 1);
+  lane.take(reply(200));
+  CHECK(told(lane.next(0)) == "emit 2");
+  for (const auto* text : {"[]", "<html>"}) {
+    auto other = pulling_lane();
+    other.take(reply(200, text));
+    CHECK(told(other.next(0)) == "give up InvalidAnswer");
+  }
+}
+
+TEST_CASE("a pull that is cut while it waits is no failure",
+          "[source][pubsub]") {
+  const failure cut{ec::unreachable, "the answer was cut off"};
+  CHECK_FALSE(pulling_lane().recover(cut, 10));
+  auto lane = pulling_lane();
+  REQUIRE(lane.recover(cut, 30'000));
+  CHECK(told(lane.next(30'000)) == inspect);
+  CHECK_FALSE(lane.recover(cut, 60'000));
+}
+
 TEST_CASE("a service account gets a new token before the old one ends",
           "[source][pubsub]") {
   auto lane = lane_of(*read_google_key(tests::test_key_file("http://t/")));
@@ -189,13 +271,18 @@ TEST_CASE("a source says what Google refuses", "[source][pubsub]") {
   for (const auto& x : {row{401, "Unauthorized"},
                         {403, "Forbidden"},
                         {404, "NotFound"},
+                        {429, "RateLimited"},
                         {500, "PubSubFailed"}}) {
     auto lane = lane_of();
     lane.next(0);
-    lane.take(reply(x.status, R"({"error":{"message":"Not today"}})"));
+    lane.take(http_reply{x.status,
+                         {{"retry-after", "9"}},
+                         R"({"error":{"message":"Not today"}})"});
+    CHECK_FALSE(lane.is_at_work());
     auto why = std::get<give_up>(lane.next(0));
     CHECK(why.reason == x.reason);
     CHECK_FALSE(why.is_final);
+    CHECK(why.pause_ms == 9'000);
     CHECK(why.message.find("Not today") != std::string::npos);
   }
 }

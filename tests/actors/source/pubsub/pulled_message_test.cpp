@@ -3,14 +3,30 @@
 
 #include "actors/source/pubsub/pulled_message.hpp"
 
+#include <vector>
+
 #include <catch2/catch_test_macros.hpp>
 
 namespace eventd::actors {
 
+namespace {
+
+std::vector<pulled_message> messages_in(std::string_view answer,
+                                        const std::string& source) {
+  auto reader = pull_reader();
+  reader.add(answer);
+  std::vector<pulled_message> made;
+  for (const auto& x : reader.items())
+    made.push_back(read_message(x, source));
+  return made;
+}
+
+} // namespace
+
 TEST_CASE("a message becomes the event that Knative makes of it",
           "[source][pubsub]") {
   // As the emulator of Google Cloud answers.
-  auto made = read_messages(
+  auto made = messages_in(
     R"({"receivedMessages":[{"ackId":"projects/p/subscriptions/s:1",)"
     R"("message":{)"
     R"("data":"aGk=","attributes":{"a":"b"},"messageId":"1",)"
@@ -18,10 +34,9 @@ TEST_CASE("a message becomes the event that Knative makes of it",
     R"({"ackId":"x","message":{"attributes":{"ce-type":"shop.sold"},)"
     R"("messageId":"2","publishTime":"?"}}]})",
     "//pubsub.googleapis.com/p/topics/t");
-  REQUIRE(made.has_value());
-  REQUIRE(made->size() == 2);
-  const auto& [ack_id, event] = made->at(0);
-  CHECK(ack_id == "projects/p/subscriptions/s:1");
+  REQUIRE(made.size() == 2);
+  const auto& event = made.at(0).event;
+  CHECK(made.at(0).ack_id == "projects/p/subscriptions/s:1");
   CHECK(event.id == "1");
   CHECK(event.source == "//pubsub.googleapis.com/p/topics/t");
   CHECK(event.type == "google.pubsub.topic.publish");
@@ -32,21 +47,22 @@ TEST_CASE("a message becomes the event that Knative makes of it",
   CHECK(event.data
         == R"({"ID":"1","Data":"aGk=","Attributes":{"a":"b"},)"
            R"("PublishTime":"2026-12-21T09:52:30.286Z"})");
-  const auto& other = made->at(1).event;
+  const auto& other = made.at(1).event;
   CHECK(other.type == "shop.sold");
   CHECK(other.attributes.size() == 1);
   CHECK(other.data.find(R"("Data":null)") != std::string::npos);
 }
 
-TEST_CASE("an answer without messages is not an error", "[source][pubsub]") {
-  for (const auto* text : {"", "{}", R"({"receivedMessages":[]})"}) {
-    auto made = read_messages(text, "s");
-    REQUIRE(made.has_value());
-    CHECK(made->empty());
-  }
-  for (const auto* text : {"[]", "<html>", R"({"receivedMessages":[1]})",
-                           R"({"receivedMessages":[{"ackId":"a"}]})"})
-    CHECK_FALSE(read_messages(text, "s").has_value());
+TEST_CASE("a message that cannot be read says why, and can be acknowledged",
+          "[source][pubsub]") {
+  auto made
+    = messages_in(R"({"receivedMessages":[{"ackId":"a"},)"
+                  R"({"ackId":"b","message":{"data":oops,"messageId":"2"}}]})",
+                  "s");
+  REQUIRE(made.size() == 2);
+  CHECK(made[0].problem == "a message was skipped: it has no usable messageId");
+  CHECK(made[1].problem == "the message 2 was skipped: it is not valid JSON");
+  CHECK(made[1].ack_id == "b");
 }
 
 } // namespace eventd::actors

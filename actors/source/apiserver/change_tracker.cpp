@@ -1,0 +1,227 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/apiserver/change_tracker.hpp"
+
+#include "storage/model/calendar.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// How old the stored position gets while nothing happens. Kubernetes remembers
+/// changes for 5 minutes at least.
+constexpr int64_t unstored_ms_max = 4 * 60'000;
+
+} // namespace
+
+change_tracker::change_tracker(std::shared_ptr<const watch_order> order,
+                               const source_marks& marks, int64_t now_ms,
+                               std::function<void(std::string)> warn)
+  : order_(std::move(order)), warn_(std::move(warn)),
+    position_(order_->lane, order_->pattern.form != event_form::story, marks),
+    now_ms_(now_ms), stored_ms_(now_ms) {}
+
+std::optional<emit_events> change_tracker::take_portion() {
+  auto portion = portions_.take();
+  if (portion)
+    stored_ms_ = now_ms_;
+  return portion;
+}
+
+// -- namespaces ---------------------------------------------------------------
+
+bool change_tracker::selects_namespaces() const {
+  return !order_->namespace_labels.empty() && resource_.is_namespaced;
+}
+
+void change_tracker::set_namespaces(const std::vector<json_item>& selected) {
+  for (auto& x : namespaces_)
+    x.second = false;
+  for (const auto& x : selected)
+    namespaces_[std::string{string_at(x.value, "metadata.name")}] = true;
+}
+
+bool change_tracker::meets_namespace(const json::object& object) {
+  return selects_namespaces()
+         && namespaces_.emplace(string_at(object, "metadata.namespace"), false)
+              .second;
+}
+
+// -- a list -------------------------------------------------------------------
+
+void change_tracker::begin_list(const std::string& version) {
+  list_version_ = version;
+  has_nameless_ = false;
+  if (is_later_version(position_.version(), version)) {
+    warn_(order_->access.api.url + " went back from version "
+          + position_.version() + " to " + version
+          + ", so it was restored or replaced: all objects of the kind "
+          + order_->pattern.kind + " are compared again");
+    position_.rewind();
+  }
+  position_.begin_list();
+}
+
+void change_tracker::take_page(const std::vector<json_item>& items) {
+  for (const auto& x : items) {
+    if (has_name(x))
+      take_item(x);
+    else
+      has_nameless_ = true;
+  }
+}
+
+void change_tracker::take_item(const json_item& item) {
+  auto x = seen(item.value);
+  if (!is_wanted(item.value))
+    return position_.ignore(x);
+  auto pass = [&] { position_.pass(x, list_version_); };
+  if (position_.version().empty() && !order_->tells_existing)
+    return pass();
+  auto news = position_.compare(x);
+  if (!news.replaced.empty())
+    tell(change_type::remove,
+         remains_of({x.key, news.replaced, position_.version(), 0}), [] {});
+  if (news.change)
+    tell(*news.change, item, pass);
+  else
+    pass();
+}
+
+void change_tracker::end_list() {
+  for (const auto& x : position_.gone()) {
+    if (order_->labels.empty() && !has_nameless_)
+      tell_removed(remains_of(x), false);
+    else
+      doubts_.push_back(remains_of(x));
+  }
+  if (doubts_.empty())
+    finish_list();
+}
+
+/// The removals can take several portions. Only the last has the new version.
+void change_tracker::finish_list() {
+  position_.end_list(std::exchange(list_version_, {}), now_ms_);
+  portions_.end(position_, true);
+}
+
+// -- a watch ------------------------------------------------------------------
+
+void change_tracker::take_change(change_type change, const json_item& item) {
+  auto x = seen(item.value);
+  if (!has_name(item) || !is_wanted(item.value)) {
+    position_.ignore(x);
+    position_.skip_to(x.version, now_ms_);
+  } else if (change != change_type::remove) {
+    tell(change, item, [&] { position_.take(change, x, now_ms_); });
+  } else if (order_->labels.empty()) {
+    tell_removed(item, false);
+  } else {
+    doubts_.push_back(item);
+  }
+}
+
+void change_tracker::take_bookmark(const json::object& object) {
+  position_.skip_to(seen(object).version, now_ms_);
+}
+
+void change_tracker::flush() {
+  portions_.end(position_, now_ms_ - stored_ms_ > unstored_ms_max);
+}
+
+// -- deletions ----------------------------------------------------------------
+
+const json::object* change_tracker::in_doubt() const {
+  return doubts_.empty() ? nullptr : &doubts_.front().value;
+}
+
+void change_tracker::settle(bool exists) {
+  tell_removed(doubts_.front(), exists);
+  doubts_.pop_front();
+  if (doubts_.empty() && !list_version_.empty())
+    finish_list();
+  else
+    flush();
+}
+
+void change_tracker::tell_removed(const json_item& item, bool exists) {
+  auto x = seen(item.value);
+  auto advance = [&] {
+    if (list_version_.empty())
+      position_.take(change_type::remove, x, now_ms_);
+    else
+      position_.drop(x);
+  };
+  if (exists)
+    advance();
+  else
+    tell(change_type::remove, item, advance);
+}
+
+// -- events -------------------------------------------------------------------
+
+/// @param advance makes the position count the change
+void change_tracker::tell(change_type change, const json_item& item,
+                          const std::function<void()>& advance) {
+  auto event = event_of(order_->pattern, change, item.value, now_ms_);
+  // A reference needs no more than the key members.
+  if (event && !item.problem.empty()
+      && order_->pattern.form != event_form::reference) {
+    warn_("a change of the " + order_->pattern.kind + ' ' + seen(item.value).key
+          + " was skipped: " + item.problem);
+    advance();
+    portions_.end(position_, true);
+    return;
+  }
+  if (event)
+    portions_.prepare(*event, position_);
+  advance();
+  if (event)
+    portions_.add(std::move(*event));
+}
+
+/// Warns if the item does not say which object it is.
+bool change_tracker::has_name(const json_item& item) {
+  if (!string_at(item.value, "metadata.name").empty())
+    return true;
+  warn_("an object of the kind " + order_->pattern.kind + " was skipped: "
+        + (item.problem.empty() ? "it has no name" : item.problem));
+  return false;
+}
+
+bool change_tracker::is_wanted(const json::object& object) const {
+  if (!order_->owner.owns(object))
+    return false;
+  if (!selects_namespaces())
+    return true;
+  auto found = namespaces_.find(string_at(object, "metadata.namespace"));
+  return found != namespaces_.end() && found->second;
+}
+
+seen_object change_tracker::seen(const json::object& object) const {
+  std::string key{string_at(object, "metadata.name")};
+  if (order_->namespace_name.empty() && resource_.is_namespaced)
+    key = std::string{string_at(object, "metadata.namespace")} + '/' + key;
+  return {
+    std::move(key), std::string{string_at(object, "metadata.uid")},
+    std::string{string_at(object, "metadata.resourceVersion")},
+    parse_rfc3339(string_at(object, "metadata.creationTimestamp")).value_or(0)};
+}
+
+/// Returns what is known of an object that nobody saw go.
+json_item change_tracker::remains_of(const seen_object& x) const {
+  auto slash = x.key.find('/');
+  auto has_space = slash != x.key.npos;
+  json::object meta{{"name", has_space ? x.key.substr(slash + 1) : x.key},
+                    {"uid", x.uid},
+                    {"resourceVersion", x.version}};
+  if (resource_.is_namespaced)
+    meta["namespace"]
+      = has_space ? x.key.substr(0, slash) : order_->namespace_name;
+  json_item made;
+  made.value["metadata"] = std::move(meta);
+  return made;
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,154 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <deque>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <caf/typed_event_based_actor.hpp>
+#include <catch2/catch_test_macros.hpp>
+
+#include "actors/protocol/error.hpp"
+#include "actors/source/source.hpp"
+#include "tests/fixtures/actor_fixture.hpp"
+
+/// A namespace of its own: its short names stand in other tests, too.
+namespace eventd::actors::reports {
+
+namespace {
+
+/// What the lanes of a source do, and what the source reports.
+struct script {
+  std::deque<source_step> steps; ///< After the last one, a lane sleeps.
+  bool recovers = false;
+  source_report report;
+};
+using script_ptr = std::shared_ptr<script>;
+
+class scripted_lane : public source_lane {
+public:
+  explicit scripted_lane(script_ptr x) : script_(std::move(x)) {}
+
+  source_step next(int64_t) override {
+    if (script_->steps.empty())
+      return sleep_until{INT64_MAX / 2};
+    auto step = std::move(script_->steps.front());
+    script_->steps.pop_front();
+    return step;
+  }
+  void take(outside_answer) override {}
+  bool recover(const failure& why, int64_t) override {
+    if (script_->recovers)
+      warn(why.detail);
+    return script_->recovers;
+  }
+
+private:
+  script_ptr script_;
+};
+
+class scripted_plan : public source_plan {
+public:
+  explicit scripted_plan(script_ptr x) : script_(std::move(x)) {}
+
+  std::vector<std::unique_ptr<source_lane>> begin(const source_marks&,
+                                                  int64_t) const override {
+    std::vector<std::unique_ptr<source_lane>> made;
+    made.push_back(std::make_unique<scripted_lane>(script_));
+    return made;
+  }
+
+private:
+  script_ptr script_;
+};
+
+replica_actor::behavior_type empty_home(replica_actor::pointer) {
+  return {
+    [](atom::propose, const shared_bytes&) { return proposed{}; },
+    [](atom::commit, const cursor_commit&) { return caf::unit; },
+    [](atom::cursor, const std::string&) { return std::string{}; },
+    [](atom::confirm) { return raft_index{}; },
+  };
+}
+
+outside_actor::behavior_type cut_outside(outside_actor::pointer) {
+  return {
+    [](atom::call, const std::string&,
+       const outside_request&) -> caf::result<outside_answer> {
+      return to_caf(failure{ec::unreachable, "it was cut"});
+    },
+    [](atom::stop, const std::string&) {},
+  };
+}
+
+source_watcher_actor::behavior_type watcher(source_watcher_actor::pointer,
+                                            script_ptr x) {
+  return {[x](atom::report, const std::string&, const std::string& text) {
+    x->report = *decode_source_report(text);
+  }};
+}
+
+class scripted_source : public tests::actor_fixture {
+public:
+  ~scripted_source() {
+    caf::anon_send_exit(actor_, caf::exit_reason::user_shutdown);
+    advance(10'000);
+  }
+
+  void start(std::deque<source_step> steps) {
+    world->steps = std::move(steps);
+    source_wiring wiring;
+    wiring.home = system.spawn(empty_home);
+    wiring.outside = system.spawn(cut_outside);
+    wiring.watcher = system.spawn(watcher, world);
+    wiring.wall_ms = [this] { return 1'000'000 + now_ms(); };
+    source_order order;
+    order.uid = "1";
+    order.sink_uri = "http://sink.example/";
+    order.plan = std::make_shared<scripted_plan>(world);
+    actor_ = system.spawn(source, wiring, order);
+  }
+
+  script_ptr world = std::make_shared<script>();
+
+private:
+  source_actor actor_;
+};
+
+} // namespace
+
+TEST_CASE_METHOD(scripted_source,
+                 "a source is Ready again although its origin stays quiet",
+                 "[actors][source][reports]") {
+  const give_up refused{"Forbidden", "not yet"};
+  start({refused, refused, refused});
+  advance(16'000); // The fourth attempt began at 7 s, and is on trial.
+  CHECK(world->report.standing == source_standing::failing);
+  advance(3'000);
+  CHECK(world->report.standing == source_standing::running);
+}
+
+TEST_CASE_METHOD(scripted_source, "a source waits as long as its origin asks",
+                 "[actors][source][reports]") {
+  start({give_up{"RateLimited", "slow down", false, 200'000}});
+  advance(199'000);
+  CHECK(world->report.reason == "RateLimited");
+  advance(3'000);
+  CHECK(world->report.standing == source_standing::running);
+}
+
+TEST_CASE_METHOD(scripted_source,
+                 "a lane that recovers stays Ready, and its warnings show",
+                 "[actors][source][reports]") {
+  world->recovers = true;
+  const source_step call = outside_request{http_call{}};
+  start({call, call, call});
+  advance(2'000);
+  CHECK(world->report.standing == source_standing::running);
+  CHECK(number_at(world->report.figures, "warnings") == 3);
+  CHECK(std::string{string_at(world->report.figures, "lastError")}
+        == "it was cut");
+}
+
+} // namespace eventd::actors::reports
