@@ -16,7 +16,8 @@ namespace old_subscription_parts {
 constexpr auto subscriber_fields = std::to_array<field>({
   {"ref", &shapes::reference,
    "An object of the same namespace that takes events."},
-  {"dnsName", &schemas::text, "A host that takes events on port 80."},
+  {"dnsName", &schemas::text,
+   "A host that takes events on port 80, or an absolute URL."},
   {"uri", &schemas::uri, "An absolute URL that takes events."},
 });
 constexpr schema subscriber{value_type::object, subscriber_fields};
@@ -62,8 +63,10 @@ std::optional<destination> read_subscriber(strict_reader fields,
   destination made;
   if (ref.present())
     made.ref = read_reference(ref, own_namespace);
-  else
-    made.uri = uri.empty() ? "http://" + host + '/' : uri;
+  else if (!uri.empty())
+    made.uri = uri;
+  else // The manifests of 2019 often have a whole URL in `dnsName`.
+    made.uri = host.find("://") != host.npos ? host : "http://" + host + '/';
   if (auto why = made.ref ? "" : problem_of_url(made.uri); !why.empty())
     fields.refuse(uri.empty() ? "dnsName" : "uri", why);
   return made;
