@@ -3,8 +3,13 @@
 
 #include "actors/kind/delivery.hpp"
 
+#include <algorithm>
+#include <cctype>
+#include <string>
+
 #include "actors/kind/shapes.hpp"
 #include "actors/object/duration.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
@@ -21,7 +26,60 @@ std::optional<int64_t> read_duration(strict_reader& fields,
   return *ms;
 }
 
+/// Returns an annotation in lower case, as Knative compares it; empty if there
+/// is none.
+std::string order_annotation(const json::object& document,
+                             std::string_view key) {
+  const auto* x
+    = object_at(document, "metadata.annotations").if_contains(std::string{key});
+  std::string text = x && x->is_string() ? x->get_string().c_str() : "";
+  std::transform(text.begin(), text.end(), text.begin(), [](unsigned char c) {
+    return static_cast<char>(std::tolower(c));
+  });
+  return text;
+}
+
+/// None if the annotation `key` cannot have this value.
+std::optional<delivery_ordering> ordering_of(std::string_view key,
+                                             std::string_view value) {
+  auto is_kafka = key == kafka_order_key;
+  auto workers = parse_number(value).value_or(0);
+  if (is_kafka ? value == "ordered" : workers == 1)
+    return delivery_ordering::ordered;
+  if (is_kafka ? value == "unordered" : workers > 1)
+    return delivery_ordering::unordered;
+  return {};
+}
+
 } // namespace
+
+std::optional<delivery_ordering>
+knative_ordering(const json::object& document) {
+  std::optional<delivery_ordering> made;
+  for (auto key : {kafka_order_key, rabbitmq_parallelism_key})
+    if (auto asked = ordering_of(key, order_annotation(document, key));
+        asked && made != delivery_ordering::ordered)
+      made = asked;
+  return made;
+}
+
+result<void> admit_knative_ordering(const json::object& given,
+                                    const json::object* current) {
+  std::optional<failure> problem;
+  strict_reader annotations{object_at(given, "metadata.annotations"),
+                            "metadata.annotations", problem};
+  for (auto key : {kafka_order_key, rabbitmq_parallelism_key}) {
+    auto value = order_annotation(given, key);
+    if (!value.empty() && !ordering_of(key, value)
+        && !(current && order_annotation(*current, key) == value))
+      annotations.refuse(key, key == kafka_order_key
+                                ? "must be ordered or unordered"
+                                : "must be a whole number from 1");
+  }
+  if (problem)
+    return *problem;
+  return {};
+}
 
 delivery_fields read_delivery(strict_reader fields,
                               std::string_view own_namespace) {
@@ -54,6 +112,8 @@ delivery_fields inherit(const delivery_fields& subscription,
   auto made = subscription.any ? subscription : channel;
   if (!made.dead_letter)
     made.dead_letter = channel.dead_letter;
+  made.ordering
+    = subscription.ordering ? subscription.ordering : channel.ordering;
   return made;
 }
 

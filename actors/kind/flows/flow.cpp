@@ -57,6 +57,8 @@ result<void> admit_options(const json::object& given,
   read_options(only_options(given, subscription_options), problem, unused);
   if (problem)
     return *problem;
+  if (auto ok = admit_knative_ordering(given, current); !ok)
+    return ok;
   auto before = only_options(current ? *current : given, channel_options);
   return admit_log(only_options(given, channel_options), &before);
 }
@@ -91,6 +93,8 @@ flow_part subscription_part(const json::object& flow, std::string name,
                             flow_link link) {
   flow_part made{&subscription_kind, std::move(name), std::move(field), slot,
                  options_of(flow, subscription_options)};
+  if (knative_ordering(flow) == delivery_ordering::ordered)
+    made.options.emplace("eventd.dev/ordering", "ordered");
   // The rule of `inherit`. The Channel cannot carry these defaults, because its
   // spec can never be changed.
   const auto& shared = object_at(flow, "spec.channelTemplate.spec.delivery");

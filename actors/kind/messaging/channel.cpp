@@ -89,6 +89,7 @@ result<channel_manifest> read_channel(const json::object& document) {
   auto spec = root.object("spec");
   made.delivery = read_delivery(spec.object("delivery"),
                                 string_at(document, "metadata.namespace"));
+  made.delivery.ordering = knative_ordering(document);
   annotation_reader own{object_at(document, "metadata.annotations"), problem};
   made.settings = read_settings(own);
   made.in_memory = own.choice("durability", {"fsync", "memory"}) == size_t{1};
@@ -104,6 +105,8 @@ result<void> admit_log(const json::object& given, const json::object* current) {
   auto wanted = read_channel(given);
   if (!wanted)
     return wanted.error();
+  if (auto ok = admit_knative_ordering(given, current); !ok)
+    return ok;
   if (const auto* x = find_path(given, "spec.subscribers");
       x && !x->is_null() && *x != json::array{})
     return failure{ec::invalid_resource,

@@ -75,14 +75,19 @@ void read_start(annotation_reader& own, subscription_spec& made) {
                                  : "2026-01-31T12:00:00Z"));
 }
 
-void read_own(annotation_reader& own, subscription_spec& made) {
-  read_start(own, made);
+/// Our own annotation wins over those of Knative.
+void read_ordering(annotation_reader& own, const json::object& document,
+                   subscription_manifest& made) {
   constexpr std::array orderings{delivery_ordering::unordered,
                                  delivery_ordering::ordered,
                                  delivery_ordering::by_key};
-  made.ordering
-    = orderings[own.choice("ordering", {"unordered", "ordered", "by-key"})
-                  .value_or(0)];
+  if (auto i = own.choice("ordering", {"unordered", "ordered", "by-key"}))
+    made.delivery.ordering = made.spec.ordering = orderings[*i];
+  else
+    made.delivery.ordering = knative_ordering(document);
+}
+
+void read_own(annotation_reader& own, subscription_spec& made) {
   made.max_in_flight = static_cast<uint32_t>(
     own.number("max-in-flight", 1, limits::in_flight_max)
       .value_or(limits::in_flight_default));
@@ -123,7 +128,7 @@ void read_mode(annotation_reader& own, subscription_manifest& made) {
     own.refuse(
       "mode",
       "by-key orders the events of each key; remove eventd.dev/ordering");
-  made.spec.ordering = delivery_ordering::by_key;
+  made.delivery.ordering = made.spec.ordering = delivery_ordering::by_key;
 }
 
 /// The annotation narrows the filter that a Trigger has in its spec.
@@ -178,6 +183,8 @@ result<subscription_manifest> read_subscription(const json::object& document) {
 void read_options(const json::object& document, std::optional<failure>& problem,
                   subscription_manifest& made) {
   annotation_reader own{object_at(document, "metadata.annotations"), problem};
+  read_start(own, made.spec);
+  read_ordering(own, document, made);
   read_own(own, made.spec);
   read_secrets(own, made);
   read_filter(own, made.spec);
@@ -195,6 +202,8 @@ admit_follower(result<subscription_manifest> (*read)(const json::object&),
   auto wanted = read(given);
   if (!wanted)
     return wanted.error();
+  if (auto ok = admit_knative_ordering(given, current); !ok)
+    return ok;
   if (!current)
     return {};
   auto stored = read(*current);
@@ -236,6 +245,7 @@ resolved_subscription resolve(const subscription_manifest& manifest,
   made.spec.cas = std::make_shared<const delivery_cas>(std::move(cas));
   made.spec.dead_letter_uri = made.dead_letter.uri;
   made.spec.delivery = delivery.policy;
+  made.spec.ordering = delivery.ordering.value_or(made.spec.ordering);
   return made;
 }
 

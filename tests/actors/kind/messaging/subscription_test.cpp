@@ -48,6 +48,42 @@ TEST_CASE("a Subscription's annotations become its spec",
   CHECK(read->spec.paused);
 }
 
+TEST_CASE("Knative's annotations ask for order, also those of the Channel",
+          "[resource][subscription]") {
+  auto kafka = [](const std::string& value, const std::string& more = "") {
+    return R"({"kafka.eventing.knative.dev/delivery.order": ")" + value + '"'
+           + more + '}';
+  };
+  auto rabbit = [](const std::string& value) {
+    return R"({"rabbitmq.eventing.knative.dev/parallelism": ")" + value + "\"}";
+  };
+  struct row {
+    std::string own;
+    std::string of_channel;
+    delivery_ordering expected;
+  };
+  for (const auto& [own, of_channel, expected] : std::vector<row>{
+         {kafka("Ordered"), "{}", delivery_ordering::ordered},
+         {rabbit("1"), "{}", delivery_ordering::ordered},
+         {rabbit("10"), "{}", delivery_ordering::unordered},
+         {"{}", kafka("ordered"), delivery_ordering::ordered},
+         {kafka("unordered"), rabbit("1"), delivery_ordering::unordered},
+         {kafka("ordered", R"(, "eventd.dev/ordering": "by-key")"), "{}",
+          delivery_ordering::by_key}}) {
+    INFO(own << of_channel);
+    auto given = subscription(R"(, "delivery": {"retry": 1})", own);
+    CHECK(resolved(given, tests::channel("{}", of_channel)).spec.ordering
+          == expected);
+  }
+  // A wrong value is refused, but one that is stored stops nothing.
+  for (const auto& wrong : {kafka("sorted"), rabbit("0")}) {
+    auto given = subscription("", wrong);
+    CHECK(admit(subscription_kind, given, nullptr).has_error());
+    CHECK(admit(subscription_kind, given, &given).has_value());
+    CHECK(resolved(given).ok());
+  }
+}
+
 TEST_CASE("a Subscription starts at latest, earliest, an offset or a time",
           "[resource][subscription]") {
   struct row {
