@@ -3,8 +3,8 @@ eventd_module(NAME actors
     channel/channel.hpp
     channel/dedup_window.hpp
     channel/event_index.hpp
+    channel/lineage.hpp
     channel/memory_log.hpp
-    channel/rounds.hpp
     cluster/forwarder.hpp
     cluster/local_actors.hpp
     cluster/member_plan.hpp
@@ -149,6 +149,7 @@ eventd_module(NAME actors
     subscription/delivery_window.hpp
     subscription/event_buffer.hpp
     subscription/event_sieve.hpp
+    subscription/inheritance.hpp
     subscription/pace.hpp
     subscription/retry_policy.hpp
     subscription/subscription.hpp
@@ -163,6 +164,7 @@ eventd_module(NAME actors
     channel/channel_time.cpp
     channel/dedup_window.cpp
     channel/event_index.cpp
+    channel/lineage.cpp
     channel/memory_log.cpp
     cluster/forwarder.cpp
     cluster/local_actors.cpp
@@ -320,6 +322,7 @@ eventd_module(NAME actors
     subscription/delivery_window_cursor.cpp
     subscription/event_buffer.cpp
     subscription/event_sieve.cpp
+    subscription/inheritance.cpp
     subscription/retry_policy.cpp
     subscription/subscription.cpp
     subscription/subscription_cursor.cpp

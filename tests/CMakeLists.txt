@@ -326,6 +326,7 @@ eventd_test(NAME test_actors
     actors/text/token_test.cpp
     actors/text/utf8_test.cpp
     actors/channel/fake_shard.hpp
+    actors/channel/lineage_test.cpp
     actors/source/apiserver/watch_world.hpp
     actors/source/container/container_world.hpp
     actors/controller/runner_world.hpp
@@ -341,6 +342,7 @@ eventd_test(NAME test_actors
     actors/controller/resource_world.hpp
     actors/controller/resources_fixture.hpp
     actors/subscription/fake_actors.hpp
+    actors/subscription/inheritance_test.cpp
     actors/subscription/subscription_world.hpp
     actors/subscription/window_world.hpp
   LINK eventd_fixtures eventd_simulation eventd::actors Boost::json eventd::rocksdb

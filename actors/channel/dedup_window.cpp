@@ -6,7 +6,7 @@
 #include <functional>
 #include <utility>
 
-#include "actors/channel/rounds.hpp"
+#include "actors/channel/lineage.hpp"
 
 namespace eventd::actors {
 
@@ -21,25 +21,34 @@ uint32_t tag_of(std::string_view key) {
   return tag != 0 ? tag : 1;
 }
 
+/// Adds the path of an event that did not come from a publisher. A node of an
+/// older version writes only the round, and only in a Broker.
+void add_lineage(std::string& key, const event_view& event) {
+  auto round = event.find_header(rounds_header);
+  auto way = event.find_header(lineage_header);
+  if (!round && !way)
+    return;
+  key.append(1, '\1').append(event.type()).append(1, '\1');
+  if (round)
+    key.append(round->value);
+  if (way)
+    key.append(1, '\1').append(way->value.substr(0, way->value.find(' ')));
+}
+
 } // namespace
 
 // -- the table ----------------------------------------------------------------
 
-/// Neither source nor id may hold a control character, so the join is
-/// unambiguous. A dead letter keeps its event's id: two subscriptions that give
-/// up the same event leave two records, told apart by where each failed.
-/// Many services keep the id in their reply, which a Broker must not drop.
+/// No part may hold a control character, so the join is unambiguous. Dead
+/// letters and many replies keep the id of their event, so the key also says
+/// where an event failed, and which subscriptions it came through.
 void dedup_window::make_key(const event_view& event) {
   key_.assign(event.source()).push_back('\0');
   key_.append(event.id());
-  auto failed_at = event.find("knativeerrordest");
-  if (failed_at)
+  if (auto failed_at = event.find("knativeerrordest"))
     key_.append(1, '\0').append(failed_at->value);
-  if (auto round = event.find_header(rounds_header))
-    key_.append(1, '\1')
-      .append(failed_at ? "" : round->value)
-      .append(1, '\1')
-      .append(event.type());
+  if (event.find_header(hops_header))
+    add_lineage(key_, event);
   tag_ = tag_of(key_);
 }
 

@@ -3,6 +3,7 @@
 
 #include "actors/subscription/dead_letter.hpp"
 
+#include "actors/channel/lineage.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/limits.hpp"
 
@@ -25,6 +26,10 @@ error_extensions make_error_extensions(std::string url,
   return x;
 }
 
+bool ends_loop(const delivery_outcome& outcome) {
+  return outcome.error.starts_with(loop_error);
+}
+
 std::string describe(std::string_view url, const delivery_outcome& outcome) {
   std::string text;
   if (!outcome.reply_error.empty())
@@ -35,6 +40,8 @@ std::string describe(std::string_view url, const delivery_outcome& outcome) {
     text = "status " + std::to_string(outcome.status);
   text += " from ";
   text += url;
+  if (ends_loop(outcome))
+    text += ": " + outcome.error;
   if (text.size() > limits::given_up_reason_bytes_max)
     text.resize(limits::given_up_reason_bytes_max);
   return text;

@@ -27,4 +27,8 @@ error_extensions make_error_extensions(std::string url,
 /// why there was no answer; at most `limits::given_up_reason_bytes_max` bytes.
 std::string describe(std::string_view url, const delivery_outcome& outcome);
 
+/// Whether a channel refused the event because it goes round in a loop. Another
+/// attempt would be refused, too.
+bool ends_loop(const delivery_outcome& outcome);
+
 } // namespace eventd::actors

@@ -254,8 +254,9 @@ event_fate delivery_window::on_failed(tracked_map::iterator event,
                 : after_failure(spec_.delivery, has_sink,
                                 {leg, x.attempts, outcome.status,
                                  outcome.retry_after_ms, chance_permille});
-  auto sink_is_gone = leg == delivery_leg::dead_letter && !has_sink;
-  if (move.what == next_move::kind::give_up || sink_is_gone) {
+  auto sink_is_closed
+    = leg == delivery_leg::dead_letter && (!has_sink || ends_loop(outcome));
+  if (move.what == next_move::kind::give_up || sink_is_closed) {
     record_given_up(event->first, outcome, url_of(leg));
     finish(event);
     urgent_version_ = version_;

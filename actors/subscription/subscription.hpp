@@ -25,6 +25,7 @@
 #include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/event_buffer.hpp"
 #include "actors/subscription/event_sieve.hpp"
+#include "actors/subscription/inheritance.hpp"
 
 namespace eventd::actors {
 
@@ -76,7 +77,7 @@ struct subscription_state {
     /// for. CAF's request timeouts are not used on this path: 0.17 keeps each
     /// of them until it is over, also after the answer.
     int64_t deadline_ms = 0;
-    std::string rounds; ///< Of the event, for its reply; may be empty.
+    header_list inherited; ///< What a reply gets from the event.
   };
 
   /// Waits longer each time it is told of a failure: 0.1 s doubling to 5 s.
@@ -157,6 +158,7 @@ struct subscription_state {
   delivery_window window;
   event_buffer buffer;
   event_sieve sieve;
+  reply_marker replies;
   std::minstd_rand random;
 
   bool starting = false; ///< The cursor and the channel's end are asked for.

@@ -10,7 +10,6 @@
 #include <memory>
 #include <utility>
 
-#include "actors/channel/rounds.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "storage/model/limits.hpp"
@@ -38,6 +37,16 @@ std::shared_ptr<const std::string> ca_for(const subscription_spec& spec,
                      : leg == delivery_leg::dead_letter ? &x.dead_letter
                                                         : &x.subscriber;
   return {spec.cas, text}; // It lives as long as the spec's.
+}
+
+/// Empty if no reply to this request would be passed on.
+header_list inherited_by_reply(const subscription_spec& spec,
+                               const delivery_request& request) {
+  if (request.leg != delivery_leg::subscriber || spec.reply_uri.empty())
+    return {};
+  auto made = headers_for_reply(request.event[0]);
+  made.insert(made.end(), request.headers.begin(), request.headers.end());
+  return made;
 }
 
 } // namespace
@@ -133,6 +142,9 @@ void subscription_state::dispatch(const delivery_step& step,
   if (step.leg == delivery_leg::reply) {
     request.target = spec.reply_uri;
     request.headers = tracked.reply_headers;
+  } else {
+    request.headers.push_back(
+      lineage_after(spec, wiring.info, step.offset, request.event[0]));
   }
   if (step.leg == delivery_leg::dead_letter) {
     request.target = spec.dead_letter_uri;
@@ -151,10 +163,9 @@ void subscription_state::dispatch(const delivery_step& step,
   }
   request.ca = ca_for(spec, step.leg);
   auto id = next_attempt_id++;
-  auto rounds = request.event[0].find_header(rounds_header);
   attempts[id] = {step, request.target, now_us(),
                   now_ms() + request.timeout_ms + answer_grace_ms,
-                  std::string{rounds ? rounds->value : ""}};
+                  inherited_by_reply(spec, request)};
   ++wiring.stats->deliveries;
   if (request.target.empty()) {
     // The leg's URL was taken away while the event was on it.
@@ -186,8 +197,8 @@ void subscription_state::on_answer(uint64_t attempt_id,
   attempts.erase(entry);
   wiring.stats->delivery_duration.record(
     static_cast<uint64_t>(std::max<int64_t>(now_us() - sent.began_us, 0)));
-  if (!sent.rounds.empty())
-    outcome.headers.emplace_back(rounds_header, sent.rounds);
+  if (!sent.inherited.empty() && !outcome.reply.empty())
+    replies.mark(spec.uid, sent.inherited, outcome);
   auto failed_before = window.totals().attempts_failed;
   auto was_probing = window.probing();
   auto fate = window.on_outcome(sent.step, outcome, now_ms(),

@@ -8,9 +8,10 @@
 #include <memory>
 #include <optional>
 
-#include "actors/channel/rounds.hpp"
+#include "actors/channel/lineage.hpp"
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/source/event_text.hpp"
+#include "actors/subscription/inheritance.hpp"
 #include "runtime/cloudevents/media_type.hpp"
 #include "runtime/gateway/response.hpp"
 #include "runtime/gateway/status.hpp"
@@ -51,67 +52,48 @@ bool fits_header(const cloudevents::message& content) {
          && content.headers.size() <= binary_header_fields_max;
 }
 
-/// "00-" 32 hex "-" 16 hex "-" 2 hex, in lower case (W3C Trace Context).
-bool is_traceparent(std::string_view text) {
-  if (text.size() != 55)
-    return false;
-  for (size_t i = 0; i < text.size(); ++i) {
-    auto c = text[i];
-    bool dash = i == 2 || i == 35 || i == 52;
-    bool hex = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
-    if (dash ? c != '-' : !hex)
-      return false;
-  }
-  return true;
-}
-
-struct trace {
-  std::string_view parent;
-  std::string_view state;
-};
-
-/// The trace that the publisher's request stood in; else the one that the event
-/// says it began in. The event keeps its own attribute in any case.
-trace trace_of(const event_view& event) {
-  trace out;
-  for (const auto& x : event.headers()) {
-    if (iequals(x.name, "traceparent") && is_traceparent(x.value))
-      out.parent = x.value;
-    else if (iequals(x.name, "tracestate"))
-      out.state = x.value;
-  }
-  if (!out.parent.empty())
-    return out;
-  auto parent = event.find("traceparent");
-  if (!parent || !is_traceparent(parent->value))
-    return {};
-  auto state = event.find("tracestate");
-  return {parent->value, state ? state->value : std::string_view{}};
-}
-
-void add_trace(std::string& out, const event_view& event) {
-  auto trace = trace_of(event);
-  if (trace.parent.empty())
-    return;
-  add_header(out, "traceparent", trace.parent);
-  if (!trace.state.empty())
-    add_header(out, "tracestate", trace.state);
-}
-
-/// The fields that go on: those of the subscriber's answer with its reply, else
-/// those of the publisher.
+/// The fields that go on: those that a reply was given, else those of the
+/// publisher. The lineage is always the one from the subscription.
 actors::header_list forwarded_headers(const delivery_request& request) {
   if (request.leg == delivery_leg::reply)
     return request.headers;
   actors::header_list out;
   for (const auto& x : request.event[0].headers())
-    out.emplace_back(x.name, x.value);
+    if (x.name != actors::lineage_header)
+      out.emplace_back(x.name, x.value);
+  out.insert(out.end(), request.headers.begin(), request.headers.end());
   return out;
 }
 
-/// Written into an event when it goes from one local channel to the next; no
-/// publisher can send a header of this name, and it is not sent on.
-constexpr std::string_view hops_header = "eventd-hops";
+std::string_view value_of(const actors::header_list& headers,
+                          std::string_view name) {
+  for (const auto& x : headers)
+    if (x.first == name)
+      return x.second;
+  return {};
+}
+
+void add_forwarded_headers(std::string& out, const delivery_request& request) {
+  auto event = request.event[0];
+  actors::trace_context trace{value_of(request.headers, "traceparent"),
+                              value_of(request.headers, "tracestate")};
+  if (trace.parent.empty())
+    trace = actors::trace_of(event);
+  if (!trace.parent.empty())
+    add_header(out, "traceparent", trace.parent);
+  if (!trace.state.empty())
+    add_header(out, "tracestate", trace.state);
+  auto add = [&out](std::string_view name, std::string_view value) {
+    if (cloudevents::is_forwarded_header(name))
+      add_header(out, name, value);
+  };
+  if (request.leg == delivery_leg::reply)
+    for (const auto& [name, value] : request.headers)
+      add(name, value);
+  else
+    for (const auto& x : event.headers())
+      add(x.name, x.value);
+}
 
 /// Nothing in it ends the target or the line (RFC 9112 3.2).
 bool is_request_target(std::string_view text) {
@@ -124,7 +106,7 @@ bool is_request_target(std::string_view text) {
 
 uint32_t hops_of(const event_view& event) {
   uint32_t hops = 0;
-  if (auto x = event.find_header(hops_header))
+  if (auto x = event.find_header(actors::hops_header))
     std::from_chars(x->value.data(), x->value.data() + x->value.size(), hops);
   return hops;
 }
@@ -140,6 +122,39 @@ uint64_t count_round(actors::header_list& headers) {
   }
   headers.emplace_back(actors::rounds_header, "1");
   return 1;
+}
+
+failure loop_failure(const std::string& why) {
+  return {ec::loop_detected, std::string{actors::loop_error} + why};
+}
+
+/// Counts the round if the log is a Broker, and fails if the event is in a
+/// loop.
+result<void> check_loop(const delivery_request& request,
+                        std::string_view log_key, uint32_t hops,
+                        actors::header_list& headers) {
+  auto is_new_letter = request.leg == delivery_leg::dead_letter;
+  auto is_dead
+    = is_new_letter || request.event[0].find("knativeerrordest").has_value();
+  auto hops_max = is_dead ? 2 * limits::hops_max : limits::hops_max;
+  if (hops > hops_max)
+    return loop_failure("the event went through " + std::to_string(hops_max)
+                        + " channels");
+  if (actors::named_by(actors::kind_role::log, log_key).kind
+        == &actors::broker_kind
+      && count_round(headers) >= actors::rounds_max + (is_new_letter ? 1 : 0))
+    return loop_failure("the event and its replies went through a Broker "
+                        + std::to_string(actors::rounds_max) + " times");
+  auto way = actors::lineage::parse(value_of(headers, actors::lineage_header));
+  if (way.replies > actors::replies_max)
+    return loop_failure("one published event has caused too many replies");
+  auto slash = log_key.find('/');
+  auto there = actors::visit_mark(log_key.substr(0, slash),
+                                  log_key.substr(slash + 1), is_dead);
+  if (std::find(way.visits.begin(), way.visits.end(), there)
+      != way.visits.end())
+    return loop_failure("the event has been in this channel before");
+  return {};
 }
 
 } // namespace
@@ -193,10 +208,7 @@ std::string build_delivery(const delivery_request& request, const http_url& url,
     add_header(out, "webhook-signature",
                proof.keys->sign(request.signed_id, proof.now_s, content.body));
   }
-  add_trace(out, event);
-  for (const auto& [name, value] : forwarded_headers(request))
-    if (cloudevents::is_forwarded_header(name))
-      add_header(out, name, value);
+  add_forwarded_headers(out, request);
   add_header(out, "Content-Length", uint64_t{content.body.size()});
   out += "\r\n";
   out += content.body;
@@ -223,6 +235,23 @@ result<event_batch> reply_in(client_answer& answer) {
     {limits::batch_events_max, limits::json_depth_max});
 }
 
+/// The fields of an answer that go on with its reply.
+actors::header_list headers_of_answer(client_answer& answer) {
+  actors::header_list out;
+  auto fields = answer.content.fields();
+  for (const auto& field : fields)
+    if (cloudevents::is_forwarded_header(field.name))
+      out.emplace_back(field.name, field.value);
+  auto parent = find_field(fields, "traceparent");
+  if (!actors::is_traceparent(parent))
+    return out;
+  out.emplace_back("traceparent", parent);
+  if (auto state = find_field(fields, "tracestate");
+      !state.empty() && state.size() <= limits::trace_header_bytes_max)
+    out.emplace_back("tracestate", state);
+  return out;
+}
+
 } // namespace
 
 delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {
@@ -239,9 +268,7 @@ delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {
       out.reply = std::move(*reply);
     else
       out.reply_error = reply.error().detail;
-    for (const auto& field : fields)
-      if (cloudevents::is_forwarded_header(field.name))
-        out.headers.emplace_back(field.name, field.value);
+    out.headers = headers_of_answer(answer);
   } else {
     out.error = "HTTP status " + std::to_string(answer.status);
   }
@@ -271,13 +298,9 @@ result<event_batch> event_to_store(const delivery_request& request,
                                    std::string_view log_key) {
   auto event = request.event[0];
   auto hops = hops_of(event) + 1;
-  auto is_dead = request.leg == delivery_leg::dead_letter
-                 || event.find("knativeerrordest").has_value();
-  auto hops_max = is_dead ? 2 * limits::hops_max : limits::hops_max;
-  if (hops > hops_max)
-    return failure{ec::loop_detected,
-                   "the event went through " + std::to_string(hops_max)
-                     + " channels: do subscriptions form a loop?"};
+  auto headers = forwarded_headers(request);
+  if (auto ok = check_loop(request, log_key, hops, headers); !ok)
+    return ok.error();
   auto hops_text = std::to_string(hops);
   auto extra = extra_attributes_of(request);
   auto attributes = event.attributes();
@@ -287,20 +310,11 @@ result<event_batch> event_to_store(const delivery_request& request,
   });
   for (const auto& [name, value] : extra)
     attributes.push_back({name, value, attribute_type::string, {}});
-  auto headers = forwarded_headers(request);
-  if (actors::named_by(actors::kind_role::log, log_key).kind
-        == &actors::broker_kind
-      && count_round(headers)
-           >= actors::rounds_max
-                + (request.leg == delivery_leg::dead_letter ? 1 : 0))
-    return failure{ec::loop_detected,
-                   "the event and its replies went through a Broker "
-                     + std::to_string(actors::rounds_max)
-                     + " times: does a Trigger match its own replies?"};
   for (const auto& [name, value] : headers)
-    if (name != hops_header && name != actors::position_header)
+    if (name != actors::hops_header && name != actors::position_header)
       attributes.push_back({name, value, attribute_type::header, {}});
-  attributes.push_back({hops_header, hops_text, attribute_type::header, {}});
+  attributes.push_back(
+    {actors::hops_header, hops_text, attribute_type::header, {}});
   auto bytes = std::make_shared<std::string>();
   event_writer writer{*bytes, event.version(), event.kind(), attributes.size()};
   for (const auto& x : attributes)

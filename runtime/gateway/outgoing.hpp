@@ -31,8 +31,8 @@ struct delivery_proof {
 /// bytes, structured where binary mode can not hold it, `Prefer: reply` on the
 /// subscriber leg, `Kn-Namespace`, the publisher's `traceparent` and
 /// `tracestate` or else those of the event, and the forwarded headers: the
-/// publisher's, on the reply leg those of the subscriber's answer. What could
-/// become a second line is left out.
+/// publisher's. On the reply leg, trace and headers are those of the request.
+/// What could become a second line is left out.
 /// @pre `request.event` holds one event
 std::string build_delivery(const actors::delivery_request& request,
                            const http_url& url,
@@ -54,8 +54,8 @@ outcome_of(const result<actors::append_result>& stored);
 /// The event as another channel of this node stores it: with the
 /// `knativeerror…` attributes of a dead letter, the headers that go on, and one
 /// hop more. If `log_key` is that of a Broker, it is also one round more.
-/// @errors `ec::loop_detected`: it went through `limits::hops_max` channels,
-///   or `rounds_max` rounds
+/// @errors `ec::loop_detected`: it was in that channel before, or is beyond
+///   `limits::hops_max`, `rounds_max` or `replies_max`
 result<event_batch> event_to_store(const actors::delivery_request& request,
                                    std::string_view log_key = {});
 

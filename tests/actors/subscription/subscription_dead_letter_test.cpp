@@ -112,7 +112,9 @@ TEST_CASE_METHOD(subscription_world,
   CHECK(last.leg == delivery_leg::reply);
   CHECK(last.target == "http://reply/");
   CHECK(last.event[0].id() == "reply");
-  CHECK(last.headers == header_list{{"x-request-id", "9"}});
+  REQUIRE(last.headers.size() == 2);
+  CHECK(last.headers[0] == header_list::value_type{"x-request-id", "9"});
+  CHECK(last.headers[1].first == "eventd-lineage");
   CHECK(status().delivered == 1);
 }
 

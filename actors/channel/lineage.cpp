@@ -1,0 +1,72 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/channel/lineage.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+
+namespace eventd::actors {
+
+namespace {
+
+/// The finalizer of SplitMix64: each bit of `x` affects all bits of the result.
+uint64_t spread_bits(uint64_t x) {
+  x = (x ^ x >> 30) * 0xbf58476d1ce4e5b9;
+  x = (x ^ x >> 27) * 0x94d049bb133111eb;
+  return x ^ x >> 31;
+}
+
+} // namespace
+
+std::string lineage::text() const {
+  std::string out;
+  out.reserve(17 * (4 + visits.size()));
+  auto put = [&out](uint64_t x) {
+    std::array<char, 16> digits{};
+    auto* begin = digits.data();
+    out.append(begin, std::to_chars(begin, begin + digits.size(), x, 16).ptr);
+    out += ' ';
+  };
+  for (auto x : {path, origin, repliers, replies})
+    put(x);
+  for (auto x : visits)
+    put(x);
+  out.pop_back();
+  return out;
+}
+
+lineage lineage::parse(std::string_view text) {
+  auto take = [&text] {
+    auto word = text.substr(0, text.find(' '));
+    text.remove_prefix(std::min(word.size() + 1, text.size()));
+    uint64_t x = 0;
+    std::from_chars(word.data(), word.data() + word.size(), x, 16);
+    return x;
+  };
+  lineage made;
+  for (auto* x : {&made.path, &made.origin, &made.repliers, &made.replies})
+    *x = take();
+  while (!text.empty())
+    made.visits.push_back(take());
+  return made;
+}
+
+uint64_t lineage_hash(uint64_t seed,
+                      std::initializer_list<std::string_view> texts) {
+  auto x = spread_bits(seed + 0x9e3779b97f4a7c15);
+  for (auto text : texts) {
+    for (auto c : text) // FNV-1a
+      x = (x ^ static_cast<unsigned char>(c)) * 0x100000001b3;
+    x = spread_bits(x + text.size());
+  }
+  return x;
+}
+
+uint64_t visit_mark(std::string_view namespace_name, std::string_view channel,
+                    bool is_dead_letter) {
+  return lineage_hash(is_dead_letter ? 1 : 0, {namespace_name, channel});
+}
+
+} // namespace eventd::actors

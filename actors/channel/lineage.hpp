@@ -1,0 +1,68 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <initializer_list>
+#include <string>
+#include <string_view>
+#include <vector>
+
+/// What eventd stores with an event that a subscription puts into a channel, to
+/// tell duplicates and to end loops. Publishers cannot set these headers, and
+/// subscribers do not see them.
+namespace eventd::actors {
+
+/// Counts the channels that an event has entered since it was published, or
+/// since it was a reply. Each event that comes from a subscription has it.
+inline constexpr std::string_view hops_header = "eventd-hops";
+
+/// Counts how often eventd has put an event, or those that it is a reply to,
+/// into a Broker.
+inline constexpr std::string_view rounds_header = "eventd-rounds";
+
+/// As in Knative, a Broker stores a published event and 254 replies in a row.
+/// One more round is left for a dead letter.
+inline constexpr uint32_t rounds_max = 255;
+
+/// Holds the text of a `lineage`.
+inline constexpr std::string_view lineage_header = "eventd-lineage";
+
+/// The longest chain of replies; ten of the longest Sequences fit. A channel
+/// refuses the next reply.
+inline constexpr uint64_t replies_max = 1'000;
+
+/// How the error of a delivery begins that was refused to end a loop.
+inline constexpr std::string_view loop_error = "a loop was ended: ";
+
+/// How an event descends from one that was published.
+struct lineage {
+  /// A hash of the subscriptions on the way, in their order. Events with
+  /// different paths are never duplicates of each other.
+  uint64_t path = 0;
+  uint64_t origin = 0;   ///< Identifies the published event.
+  uint64_t repliers = 0; ///< A Bloom filter of the subscriptions that replied.
+  uint64_t replies = 0;  ///< How many replies lie on the way.
+  /// The `visit_mark` of each channel that the event was in since the last
+  /// reply. `hops_header` bounds their number.
+  std::vector<uint64_t> visits;
+
+  /// Returns the fields in their order, in hexadecimal, joined by spaces.
+  std::string text() const;
+
+  /// The reverse of `text`. Fields that cannot be read are 0.
+  static lineage parse(std::string_view text);
+};
+
+/// Hashes a number and some texts. The result is stored with events, so it is
+/// the same in every build.
+uint64_t lineage_hash(uint64_t seed,
+                      std::initializer_list<std::string_view> texts);
+
+/// Identifies the stay of an event in a channel. An event may return to a
+/// channel as a dead letter, so that stay has another mark.
+uint64_t visit_mark(std::string_view namespace_name, std::string_view channel,
+                    bool is_dead_letter);
+
+} // namespace eventd::actors

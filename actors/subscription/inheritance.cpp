@@ -1,0 +1,142 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/subscription/inheritance.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <string>
+#include <utility>
+
+#include "actors/channel/lineage.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// Origins that a subscription remembers at least, and half of those that it
+/// remembers at most. A loop that is forgotten ends at `replies_max`.
+constexpr size_t origins_kept = 256;
+
+/// `start` is in lower case; the name may be in any.
+bool name_begins(std::string_view name, std::string_view start) {
+  return name.size() >= start.size()
+         && std::equal(
+           start.begin(), start.end(), name.begin(),
+           [](char x, unsigned char y) { return x == std::tolower(y); });
+}
+
+bool name_is(std::string_view name, std::string_view wanted) {
+  return name.size() == wanted.size() && name_begins(name, wanted);
+}
+
+bool has_header(const header_list& headers, std::string_view start) {
+  return std::any_of(headers.begin(), headers.end(), [start](const auto& x) {
+    return name_begins(x.first, start);
+  });
+}
+
+/// The three bits of a subscription in `lineage::repliers`.
+uint64_t replier_bits(std::string_view uid) {
+  auto x = lineage_hash(0, {uid});
+  return uint64_t{1} << (x & 63) | uint64_t{1} << (x >> 6 & 63)
+         | uint64_t{1} << (x >> 12 & 63);
+}
+
+} // namespace
+
+bool is_traceparent(std::string_view text) {
+  if (text.size() != 55)
+    return false;
+  for (size_t i = 0; i < text.size(); ++i) {
+    auto c = text[i];
+    bool dash = i == 2 || i == 35 || i == 52;
+    bool hex = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
+    if (dash ? c != '-' : !hex)
+      return false;
+  }
+  return true;
+}
+
+trace_context trace_of(const event_view& event) {
+  trace_context out;
+  for (const auto& x : event.headers()) {
+    if (name_is(x.name, "traceparent") && is_traceparent(x.value))
+      out.parent = x.value;
+    else if (name_is(x.name, "tracestate"))
+      out.state = x.value;
+  }
+  if (!out.parent.empty())
+    return out;
+  auto parent = event.find("traceparent");
+  if (!parent || !is_traceparent(parent->value))
+    return {};
+  auto state = event.find("tracestate");
+  return {parent->value, state ? state->value : std::string_view{}};
+}
+
+header_list::value_type lineage_after(const subscription_spec& spec,
+                                      const channel_info& channel,
+                                      log_offset offset,
+                                      const event_view& event) {
+  auto here = visit_mark(spec.namespace_name, spec.channel,
+                         event.find("knativeerrordest").has_value());
+  lineage made;
+  if (auto stored = event.find_header(lineage_header))
+    made = lineage::parse(stored->value);
+  else
+    made.origin = lineage_hash(here + channel.epoch.value, {}) + offset.value;
+  made.path = lineage_hash(made.path, {spec.uid});
+  made.visits.push_back(here);
+  return {std::string{lineage_header}, made.text()};
+}
+
+header_list headers_for_reply(const event_view& event) {
+  header_list out;
+  for (const auto& x : event.headers())
+    if (x.name == rounds_header || name_begins(x.name, "x-b3-"))
+      out.emplace_back(x.name, x.value);
+  auto trace = trace_of(event);
+  if (!trace.parent.empty())
+    out.emplace_back("traceparent", trace.parent);
+  if (!trace.state.empty())
+    out.emplace_back("tracestate", trace.state);
+  return out;
+}
+
+void reply_marker::mark(std::string_view subscription_uid,
+                        const header_list& inherited,
+                        delivery_outcome& outcome) {
+  auto& headers = outcome.headers;
+  auto has_trace = has_header(headers, "traceparent")
+                   || !trace_of(outcome.reply[0]).parent.empty();
+  auto has_b3 = has_header(headers, "x-b3-");
+  for (const auto& [name, value] : inherited) {
+    if ((has_trace && name_begins(name, "trace"))
+        || (has_b3 && name_begins(name, "x-b3-")))
+      continue;
+    headers.emplace_back(name, value);
+    if (name != lineage_header)
+      continue;
+    auto made = lineage::parse(value);
+    auto own = replier_bits(subscription_uid);
+    if ((made.repliers & own) == own && count_return(made.origin) > rounds_max)
+      made.replies = replies_max;
+    ++made.replies;
+    made.repliers |= own;
+    made.visits.clear();
+    headers.back().second = made.text();
+  }
+}
+
+uint32_t reply_marker::count_return(uint64_t origin) {
+  if (auto found = recent_.find(origin); found != recent_.end())
+    return ++found->second;
+  auto found = older_.find(origin);
+  auto before = found != older_.end() ? found->second : 0;
+  if (recent_.size() >= origins_kept)
+    older_ = std::exchange(recent_, {});
+  return recent_[origin] = before + 1;
+}
+
+} // namespace eventd::actors

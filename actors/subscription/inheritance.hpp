@@ -1,0 +1,63 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <unordered_map>
+
+#include "actors/protocol/messages.hpp"
+
+/// What a reply, a dead letter or a forwarded event inherits from the event
+/// that a subscription has read: its lineage and its trace.
+namespace eventd::actors {
+
+/// Whether `text` has the form of a `traceparent` of W3C Trace Context.
+bool is_traceparent(std::string_view text);
+
+struct trace_context {
+  std::string_view parent; ///< Empty: there is no trace.
+  std::string_view state;
+};
+
+/// Returns the trace of the request that brought the event, or else the one in
+/// its attributes. The result points into the event.
+trace_context trace_of(const event_view& event);
+
+/// Returns the header with the lineage that the event has when this
+/// subscription passes it on. It is the same for every attempt.
+header_list::value_type lineage_after(const subscription_spec& spec,
+                                      const channel_info& channel,
+                                      log_offset offset,
+                                      const event_view& event);
+
+/// Returns the headers of `event` that a reply to it may need: its rounds and
+/// its trace.
+header_list headers_for_reply(const event_view& event);
+
+/// Completes the headers of the replies of one subscription.
+///
+/// A limit on the length of a chain does not end a loop in which two
+/// subscriptions answer each event, because their number doubles in each round.
+/// So this class counts how often the replies to one published event come back.
+class reply_marker {
+public:
+  /// Adds the lineage to `outcome.headers`, and the trace unless the answer has
+  /// its own. After `rounds_max` returns, the lineage is one that channels
+  /// refuse.
+  /// @param inherited `lineage_after` and `headers_for_reply` of the event
+  /// @pre `outcome.reply` holds one event
+  void mark(std::string_view subscription_uid, const header_list& inherited,
+            delivery_outcome& outcome);
+
+private:
+  uint32_t count_return(uint64_t origin);
+
+  /// Returns by origin. When `recent_` is full, it replaces `older_`. A loop
+  /// that grows comes back often, so its count stays.
+  std::unordered_map<uint64_t, uint32_t> recent_;
+  std::unordered_map<uint64_t, uint32_t> older_;
+};
+
+} // namespace eventd::actors
