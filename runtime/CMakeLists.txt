@@ -113,6 +113,7 @@ eventd_module(NAME runtime
     net/client.hpp
     net/client_stream.hpp
     net/connection.hpp
+    net/connector.hpp
     net/deadline.hpp
     net/framing_guard.hpp
     net/io_actor.hpp
@@ -139,6 +140,7 @@ eventd_module(NAME runtime
     rancher/routes.hpp
     session/channel_follower.hpp
     session/client_message.hpp
+    session/frames.hpp
     session/group_seat.hpp
     session/server_message.hpp
     session/session_rights.hpp
@@ -273,6 +275,7 @@ eventd_module(NAME runtime
     net/client_open.cpp
     net/client_stream.cpp
     net/connection.cpp
+    net/connector.cpp
     net/framing_guard.cpp
     net/io_actor.cpp
     net/pem.cpp
@@ -299,6 +302,7 @@ eventd_module(NAME runtime
     session/bare_events.cpp
     session/channel_follower.cpp
     session/client_message.cpp
+    session/frames.cpp
     session/group_seat.cpp
     session/server_message.cpp
     session/session.cpp

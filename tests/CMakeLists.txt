@@ -469,6 +469,7 @@ eventd_test(NAME test_runtime
     runtime/rancher/names_test.cpp
     runtime/rancher/resources_test.cpp
     runtime/session/client_message_test.cpp
+    runtime/session/frames_test.cpp
     runtime/session/server_message_test.cpp
     runtime/source/http_door_test.cpp
     runtime/source/outside_test.cpp
@@ -490,6 +491,7 @@ eventd_test(NAME test_runtime
     runtime/gateway/wire_vectors.cpp
     runtime/gateway/wire_vectors.hpp
     runtime/net/client_fixture.hpp
+    runtime/net/connector_test.cpp
     runtime/net/name_server.hpp
     runtime/source/outside_fixture.hpp
     runtime/source/program_fixture.hpp

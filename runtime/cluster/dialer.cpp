@@ -9,7 +9,6 @@
 #include <vector>
 
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/connect.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/ip/basic_resolver.hpp>
@@ -225,22 +224,15 @@ task<bool> dialer::connect(connection& x) {
     x.stream->expire_after(x.patience);
   x.begin = clock::now();
   boost::system::error_code last;
-  for (const auto& to : found) {
-    // Opening would bring a closed stream back to life.
-    if (x.stream->is_closed())
-      break;
-    auto& socket = x.stream->socket();
-    boost::system::error_code failed;
-    socket.close(failed);
-    socket.open(to.protocol(), failed);
-    if (!failed) {
-      bind_source(socket, to);
-      auto [refused] = co_await socket.async_connect(to, no_throw);
-      failed = refused;
-    }
-    if (!failed && !x.stream->is_closed())
+  // Connecting would bring a closed stream back to life.
+  if (!x.stream->is_closed() && !found.empty()) {
+    auto connecting = x.stream->connect(
+      std::move(found), [this](tcp_socket& socket, const tcp::endpoint& to) {
+        bind_source(socket, to);
+      });
+    last = co_await std::move(connecting);
+    if (!last && !x.stream->is_closed())
       co_return true;
-    last = failed;
   }
   x.fail(trouble::unreachable,
          x.stream->is_expired() ? "no connection in time" : last.message());

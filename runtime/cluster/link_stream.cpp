@@ -118,6 +118,7 @@ void link_stream::expire_after(std::chrono::milliseconds time) {
 
 void link_stream::close() {
   closed_ = true;
+  connector_.cancel();
   error_code ignored;
   socket().close(ignored);
   deadline_.cancel();

@@ -8,12 +8,14 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/stream.hpp>
 
+#include "runtime/net/connector.hpp"
 #include "runtime/net/deadline.hpp"
 #include "runtime/net/net.hpp"
 
@@ -35,6 +37,12 @@ public:
 
   /// What is connected or accepted, before `begin`.
   tcp_socket& socket() { return tls_ ? tls_->next_layer() : *plain_; }
+
+  /// Connects to one of the addresses, as `connector` does.
+  task<error_code> connect(std::vector<tcp::endpoint> places,
+                           connector::preparation prepare) {
+    return connector_.connect(socket(), std::move(places), std::move(prepare));
+  }
 
   /// No delay and, where it is TLS, the handshake with verification. A server
   /// looks at the first bytes that come before it takes them.
@@ -68,6 +76,7 @@ private:
 
   std::optional<tcp_socket> plain_;
   std::optional<net::ssl::stream<tcp_socket>> tls_;
+  connector connector_;
   deadline deadline_;
   bool expired_ = false;
   bool closed_ = false;

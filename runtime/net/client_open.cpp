@@ -10,7 +10,6 @@
 #include <vector>
 
 #include <boost/asio/buffer.hpp>
-#include <boost/asio/connect.hpp>
 #include <boost/asio/read.hpp>
 #include <boost/asio/write.hpp>
 
@@ -131,8 +130,8 @@ task<result<void>> client::connect(connection& x, const http_url& url,
   std::vector<tcp::endpoint> places;
   for (const auto& address : *found)
     places.emplace_back(address, port);
-  auto [refused, endpoint]
-    = co_await net::async_connect(x.socket, places, no_throw);
+  auto connecting = x.dial.connect(x.socket, std::move(places));
+  auto refused = co_await std::move(connecting);
   if (refused)
     co_return x.broken("no connection to " + host + ':' + std::to_string(port),
                        refused);

@@ -108,6 +108,7 @@ bool connection::is_silent() {
 }
 
 void connection::shut() {
+  dial.cancel();
   if (tls && socket.is_open())
     tls->say_goodbye();
   error_code ignored;

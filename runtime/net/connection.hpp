@@ -12,6 +12,7 @@
 
 #include <boost/asio/buffer.hpp>
 
+#include "runtime/net/connector.hpp"
 #include "runtime/net/deadline.hpp"
 #include "runtime/net/net.hpp"
 #include "runtime/net/tls_session.hpp"
@@ -56,6 +57,7 @@ struct connection : std::enable_shared_from_this<connection> {
   failure broken(std::string what, const error_code& why) const;
 
   tcp_socket socket;
+  connector dial;
   std::unique_ptr<tls_session> tls; ///< Null: plain.
   deadline late;                    ///< Of an exchange.
   std::string key;

@@ -7,9 +7,9 @@
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/websocket/stream.hpp>
 
-#include "actors/text/utf8.hpp"
 #include "runtime/gateway/http_session.hpp"
 #include "runtime/gateway/worker.hpp"
+#include "runtime/session/frames.hpp"
 
 namespace eventd::runtime {
 
@@ -34,20 +34,6 @@ constexpr size_t kept_input_bytes = 4'096;
 /// flood.
 constexpr int64_t ping_pause_us = 100'000;
 
-/// Without context takeover, no message can reveal another. Small windows keep
-/// the memory of a connection small.
-ws::permessage_deflate deflate_for(std::string_view offer) {
-  ws::permessage_deflate x;
-  x.server_enable = true;
-  x.server_no_context_takeover = x.client_no_context_takeover = true;
-  x.server_max_window_bits = 11;
-  if (offer.find("client_max_window_bits") != offer.npos)
-    x.client_max_window_bits = 11;
-  x.compLevel = 1;
-  x.msg_size_threshold = 1'024;
-  return x;
-}
-
 class beast_websocket;
 
 /// What Beast takes for the socket. A write only adds to a buffer and is always
@@ -57,6 +43,7 @@ struct buffered_layer {
 
   beast_websocket& owner;
   server_socket& socket;
+  std::optional<frame_disguise> disguise = {}; ///< None: nothing is compressed.
 
   executor_type get_executor() { return socket.get_executor(); }
   void add(net::const_buffer bytes);
@@ -81,7 +68,14 @@ struct buffered_layer {
 
   template <class Handler>
   void async_read_some(const auto& buffers, Handler&& handler) {
-    socket.async_read_some(buffers, std::forward<Handler>(handler));
+    net::mutable_buffer into = first_buffer(buffers);
+    auto done = [this, into, then = std::forward<Handler>(handler)](
+                  error_code failed, size_t n) mutable {
+      if (disguise)
+        disguise->apply({static_cast<unsigned char*>(into.data()), n});
+      then(failed, n);
+    };
+    socket.async_read_some(into, std::move(done));
   }
 
   /// Beast asks that it exists, and never calls it.
@@ -129,7 +123,9 @@ public:
       if (x.name.size() + x.value.size() < 1'024) // It needs no longer ones.
         request.insert(x.name, x.value);
     stream_.set_option(
-      ws::stream_base::decorator([protocol](ws::response_type& x) {
+      ws::stream_base::decorator([this, protocol](ws::response_type& x) {
+        if (!x[http::field::sec_websocket_extensions].empty())
+          stream_.next_layer().disguise.emplace();
         x.set(http::field::server, "eventd");
         if (!protocol.empty())
           x.set(http::field::sec_websocket_protocol, protocol);
@@ -153,18 +149,21 @@ public:
         close(close_code::try_later, "the node holds too many bytes");
       auto [failed, n]
         = co_await stream_.async_read_some(input_, unsent_bytes_room, no_throw);
-      // Beast closes for all other faults of a frame by itself.
-      if (failed.category()
-          == make_error_code(boost::beast::zlib::error::general).category())
-        add_close(close_code::bad_frame, "the message cannot be inflated");
       if (failed)
         break;
       heard();
-      if (!stream_.got_text())
+      auto& disguise = stream_.next_layer().disguise;
+      auto is_packed = disguise && disguise->is_disguised();
+      if (!stream_.got_text() && !is_packed)
         close(close_code::not_text, "messages must be text");
-      if (is_open() && stream_.is_message_done())
-        co_return std::string_view{
-          static_cast<const char*>(input_.data().data()), input_.size()};
+      if (!is_open() || !stream_.is_message_done())
+        continue;
+      if (disguise)
+        disguise->pop();
+      if (is_packed)
+        inflate_input();
+      if (is_open())
+        co_return input();
     }
     begin_closing();
     co_return std::nullopt;
@@ -205,21 +204,11 @@ public:
     stream_.ping({}, ignored);
   }
 
-  void close(close_code code, std::string_view reason) override {
-    if (is_open())
-      add_close(code, reason);
-  }
-
   /// Beast's own `close` would wait for the read that is under way.
-  void add_close(close_code code, std::string_view reason) {
-    reason = reason.substr(0, 123); // RFC 6455 5.5
-    while (!actors::is_utf8(reason))
-      reason.remove_suffix(1);
-    auto number = static_cast<uint16_t>(code);
-    std::string frame{'\x88', static_cast<char>(reason.size() + 2),
-                      static_cast<char>(number >> 8),
-                      static_cast<char>(number)};
-    add(net::buffer(frame.append(reason)));
+  void close(close_code code, std::string_view reason) override {
+    if (!is_open())
+      return;
+    add(net::buffer(close_frame(code, reason)));
     begin_closing();
   }
 
@@ -272,6 +261,21 @@ public:
 
 private:
   size_t unsent() const { return output_.size() + writing_.size() - written_; }
+
+  /// Replaces the message with its text, or closes the connection.
+  void inflate_input() {
+    auto text = inflate_message(input(), stream_.read_message_max());
+    if (!text)
+      return close(close_code_for(text.error()), text.error().detail);
+    input_.clear();
+    auto room = input_.prepare(text->size());
+    input_.commit(net::buffer_copy(room, net::buffer(*text)));
+    check_unsent();
+  }
+
+  std::string_view input() const {
+    return {static_cast<const char*>(input_.data().data()), input_.size()};
+  }
 
   void begin_closing() {
     if (!std::exchange(is_closing_, true))

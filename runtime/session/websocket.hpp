@@ -21,6 +21,8 @@ enum class close_code : uint16_t {
   going_away = 1001,
   bad_frame = 1002,
   not_text = 1003,
+  bad_text = 1007,
+  too_big = 1009,
   try_later = 1013,
   silent = 4008,
   piled_up = 4029,

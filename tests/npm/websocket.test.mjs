@@ -116,6 +116,10 @@ for (const [claim, frames, headers] of [
     [fragment(RSV1 | TEXT, packed.subarray(0, 9)), frame(MORE, packed.subarray(9))], offer()],
   ['7692 7.2.2: a message that inflates to the limit',
     [frame(RSV1 | TEXT, deflated(padded(bytesMax)))], offer()],
+  ['7692 7.2.3.4: a block with BFINAL',
+    [frame(RSV1 | TEXT, Buffer.concat([deflateRawSync(probe), hex('00')]))], offer()],
+  ['7692 7.2.1: blocks behind one with BFINAL', [frame(RSV1 | TEXT, Buffer.concat(
+    [...range(40).map((n) => deflateRawSync(' \t\n'.repeat(n * n))), packed]))], offer()],
   ['7692 7.2.3.3: a stored block',
     [frame(RSV1 | TEXT, deflateRawSync(probe, { ...flush, level: 0 }).subarray(0, -4))], offer()],
 ]) {

@@ -3,7 +3,7 @@
 
 #include "tools/client/server_link.hpp"
 
-#include <boost/asio/connect.hpp>
+#include <vector>
 
 #include "tools/client/credentials.hpp"
 
@@ -16,8 +16,9 @@ runtime::task<server_link::error_code> server_link::open() {
     = runtime::tcp::resolver{get_executor()}.resolve(to_.host, to_.port, why);
   if (why)
     co_return why;
-  auto [failed, at]
-    = co_await boost::asio::async_connect(socket_, found, runtime::no_throw);
+  std::vector<runtime::tcp::endpoint> places(found.begin(), found.end());
+  auto connecting = connector_.connect(socket_, std::move(places));
+  auto failed = co_await std::move(connecting);
   if (failed)
     co_return failed;
   socket_.set_option(runtime::tcp::no_delay{true}, why);
@@ -39,6 +40,7 @@ runtime::task<server_link::error_code> server_link::open() {
 }
 
 void server_link::close() {
+  connector_.cancel();
   if (tls_ && is_open())
     tls_->say_goodbye();
   error_code ignored;

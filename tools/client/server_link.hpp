@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "runtime/net/connector.hpp"
 #include "runtime/net/net.hpp"
 #include "runtime/net/tls_transfer.hpp"
 #include "tools/client/address.hpp"
@@ -61,6 +62,7 @@ public:
 private:
   url to_;
   runtime::tcp_socket socket_;
+  runtime::connector connector_;
   std::shared_ptr<const runtime::tls_context> trust_;
   std::optional<runtime::tls_session> tls_;
 };
