@@ -6,6 +6,7 @@
 #include <boost/asio/buffer.hpp>
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/channel/lineage.hpp"
 #include "runtime/net/framing_guard.hpp"
 #include "tests/runtime/gateway/gateway_fixture.hpp"
 
@@ -332,6 +333,36 @@ TEST_CASE("the trace of the request goes before that of the event",
   auto bad = send(request_for(
     published({{"traceparent", "junk"}, {"ce-traceparent", older}})));
   CHECK(bad->header("traceparent") == older);
+}
+
+TEST_CASE("the trace of an answer goes on with its reply, if it is valid",
+          "[gateway][outgoing]") {
+  for (std::string parent : {trace, "junk"}) {
+    auto answer
+      = answer_of("HTTP/1.1 200 X\r\nTraceparent: " + parent
+                  + "\r\nTracestate: a=b\r\nContent-Length: 0\r\n\r\n");
+    auto request = request_for(make_event("reply"));
+    request.leg = actors::delivery_leg::reply;
+    request.headers = outcome_of(answer, 0).headers;
+    auto stored = event_to_store(request);
+    REQUIRE(stored.has_value());
+    for (const auto& x : {request, request_for(*stored)}) {
+      CHECK(send(x)->header("traceparent") == (parent == trace ? trace : ""));
+      CHECK(send(x)->header("tracestate") == (parent == trace ? "a=b" : ""));
+    }
+  }
+}
+
+TEST_CASE("a chain of replies has an end", "[gateway][outgoing]") {
+  auto request = request_for(make_event("reply"));
+  request.leg = actors::delivery_leg::reply;
+  for (auto replies : {actors::replies_max, actors::replies_max + 1}) {
+    actors::lineage way;
+    way.replies = replies;
+    request.headers = {{std::string{actors::lineage_header}, way.text()}};
+    CHECK(event_to_store(request, "prod/orders").has_value()
+          == (replies == actors::replies_max));
+  }
 }
 
 TEST_CASE("an event that goes round through channels is stopped",
