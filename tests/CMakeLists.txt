@@ -343,6 +343,7 @@ eventd_test(NAME test_actors
     actors/text/token_test.cpp
     actors/text/utf8_test.cpp
     actors/channel/fake_shard.hpp
+    actors/channel/lineage_test.cpp
     actors/source/apiserver/watch_world.hpp
     actors/source/container/container_world.hpp
     actors/controller/runner_world.hpp
@@ -358,6 +359,7 @@ eventd_test(NAME test_actors
     actors/controller/resource_world.hpp
     actors/controller/resources_fixture.hpp
     actors/subscription/fake_actors.hpp
+    actors/subscription/inheritance_test.cpp
     actors/subscription/subscription_world.hpp
     actors/subscription/window_world.hpp
   LINK eventd_fixtures eventd_simulation eventd::actors Boost::json eventd::rocksdb
@@ -488,6 +490,7 @@ eventd_test(NAME test_runtime
     runtime/rancher/names_test.cpp
     runtime/rancher/resources_test.cpp
     runtime/session/client_message_test.cpp
+    runtime/session/frames_test.cpp
     runtime/session/server_message_test.cpp
     runtime/source/http_door_test.cpp
     runtime/source/outside_test.cpp
@@ -509,6 +512,7 @@ eventd_test(NAME test_runtime
     runtime/gateway/wire_vectors.cpp
     runtime/gateway/wire_vectors.hpp
     runtime/net/client_fixture.hpp
+    runtime/net/connector_test.cpp
     runtime/net/name_server.hpp
     runtime/source/outside_fixture.hpp
     runtime/source/program_fixture.hpp
