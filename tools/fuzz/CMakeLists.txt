@@ -29,7 +29,7 @@ foreach(name access/identity access/jwt access/token_file api/protobuf
     api/reviews api/selector cluster/frame cluster/hello gateway/problem
     gateway/read_query gateway/response gateway/router group/call_text
     group/member_text net/framing_guard net/url rancher/bus_event
-    session/client_message)
+    session/client_message session/frames)
   list(APPEND parsers ${CMAKE_SOURCE_DIR}/runtime/${name}.cpp)
 endforeach()
 add_library(eventd_fuzzed STATIC EXCLUDE_FROM_ALL ${parsers})

@@ -7,13 +7,19 @@
 
 #include "actors/text/utf8.hpp"
 #include "runtime/session/client_message.hpp"
+#include "runtime/session/frames.hpp"
 
 using namespace eventd;
 
-/// Called by libFuzzer with each input: a message of `eventd.v1`. A refusal
-/// says why in valid text, and a request survives the way to another node.
+/// Called by libFuzzer with each input: a message of `eventd.v1`, which may be
+/// compressed. A refusal says why in valid text, and a request survives the way
+/// to another node.
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   std::string_view text{reinterpret_cast<const char*>(data), size};
+  constexpr size_t bytes_max = 10'000;
+  auto inflated = runtime::inflate_message(text, bytes_max);
+  if (inflated && inflated->size() > bytes_max)
+    std::abort();
   if (!actors::is_utf8(text))
     return 0;
   auto x = runtime::read_client_message(text);
