@@ -46,7 +46,7 @@ enum class ec : uint8_t {
   raft_failed,         ///< libraft refused what it must accept.
   unreachable,         ///< The other side does not answer.
   actor_died,          ///< An actor ended by an exception.
-  loop_detected,       ///< The event went through too many channels.
+  loop_detected,       ///< The event goes round in a loop.
   internal,            ///< A bug of ours.
   // Nodes send each other these numbers, so new ones are added here.
   no_responders,   ///< No member of the group can take the call.
