@@ -10,6 +10,7 @@
 #include "storage/model/limits.hpp"
 #include "tests/actors/controller/resources_fixture.hpp"
 #include "tests/actors/kind/manifests.hpp"
+#include "tests/fixtures/inquiry.hpp"
 
 namespace eventd::actors {
 

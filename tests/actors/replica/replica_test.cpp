@@ -14,6 +14,7 @@
 #include "tests/fixtures/node_fixture.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/test_events.hpp"
+#include "tests/fixtures/told_resources.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;

@@ -5,6 +5,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/source/outside_program.hpp"
+
 namespace eventd::runtime {
 
 TEST_CASE("what a program prints is shown without what only a terminal knows",
