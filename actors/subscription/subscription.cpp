@@ -7,8 +7,6 @@
 #include <chrono>
 #include <utility>
 
-#include <caf/system_messages.hpp>
-
 #include "actors/protocol/error.hpp"
 
 namespace eventd::actors {
@@ -272,11 +270,6 @@ subscription(subscription_self_actor::stateful_pointer<subscription_state> self,
   state.sieve.configure(state.spec.filter);
   if (!state.wiring.stats)
     state.wiring.stats = std::make_shared<node_stats>();
-  self->monitor(state.wiring.channel);
-  self->set_down_handler([self](const caf::down_msg&) {
-    self->quit(to_caf(failure{
-      ec::actor_died, "its channel " + self->state.spec.channel + " ended"}));
-  });
   state.start();
   return {
     [self](atom::configure, subscription_spec& changed) {

@@ -166,15 +166,6 @@ TEST_CASE_METHOD(subscription_world,
   CHECK(status().in_flight == 0);
 }
 
-TEST_CASE_METHOD(subscription_world, "a subscription ends with its channel",
-                 "[actors][subscription]") {
-  channel->publish(1);
-  start(a_spec());
-  CHECK(is_alive());
-  kill_channel();
-  CHECK_FALSE(is_alive());
-}
-
 TEST_CASE_METHOD(subscription_world,
                  "reports come once a second, changes of state at once",
                  "[actors][subscription]") {

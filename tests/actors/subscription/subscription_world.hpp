@@ -103,20 +103,6 @@ public:
     run();
   }
 
-  void kill_channel() {
-    caf::anon_send_exit(channel_handle, caf::exit_reason::kill);
-    run();
-  }
-
-  bool is_alive() {
-    auto answer = self->request(subscriber, caf::infinite, atom::status_v);
-    run();
-    bool alive = true;
-    answer.receive([](const subscription_status&) {},
-                   [&](const caf::error&) { alive = false; });
-    return alive;
-  }
-
   std::shared_ptr<fake_channel> channel = std::make_shared<fake_channel>();
   std::shared_ptr<fake_replica> replica = std::make_shared<fake_replica>();
   std::shared_ptr<fake_dispatcher> dispatcher
