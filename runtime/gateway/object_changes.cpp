@@ -46,7 +46,9 @@ json::object answered(http_session& session,
   x.text = std::make_shared<const std::string>(answer.body);
   x.version = answer.version;
   auto object = shown(x, session.base_url(), nullptr, request.version);
-  return answer.gone ? removed(request, object) : object;
+  // A patch that removes the last finalizer is still answered with the object.
+  auto is_removal = answer.gone && request.verb == request_verb::remove;
+  return is_removal ? removed(request, object) : object;
 }
 
 /// Who changed what is the first question after a surprise: "channel
