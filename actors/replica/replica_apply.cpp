@@ -115,7 +115,8 @@ void replica_state::note_events(raft_index index,
     tail_->add(header->channel, shard_, index, std::move(*batch));
 }
 
-/// Before a trim or an end of a channel is applied: how many bytes it hides.
+/// Counts the bytes of the log that a command makes useless: the events that it
+/// hides, and the command itself, because its effect is kept in the state.
 void replica_state::note_garbage(std::string_view payload) {
   if (payload.empty() || is_events(payload))
     return;
@@ -131,7 +132,7 @@ void replica_state::note_garbage(std::string_view payload) {
     if (auto* row = state_.channel(close->id))
       hidden = row->bytes_end - row->bytes_below;
   }
-  garbage_bytes_ += hidden;
+  garbage_bytes_ += hidden + payload.size();
   live_bytes_ -= std::min(live_bytes_, hidden);
 }
 
@@ -226,9 +227,10 @@ void replica_state::move_start_if_far() {
               : std::max(reclaim_bytes_min, live_bytes_ / reclaim_live_divisor);
   if (garbage_bytes_ >= worth
       || (is_full && applied - start >= limits::shard_inflight_entries_max)) {
-    garbage_bytes_ = 0;
-    if (auto to = held_back(applied); to > start)
+    if (auto to = held_back(applied); to > start) {
+      garbage_bytes_ = 0;
       move_start(to, true);
+    }
     return;
   }
   auto distance = start_distance_;

@@ -342,6 +342,20 @@ TEST_CASE_METHOD(replica_world,
   CHECK(ids(orders) == std::vector<std::string>{"next"});
 }
 
+TEST_CASE_METHOD(replica_world, "old versions of an object leave the disk",
+                 "[actors][replica]") {
+  std::string big(size_t{1} << 20, 'x');
+  for (int i = 0; i < 20; ++i)
+    REQUIRE(propose(shard_id{0}, storage::put_resource{"a", big, 5}).code()
+            == ec::none);
+  advance(20);
+  REQUIRE(database->flush());
+  CHECK(database->disk_bytes(storage::log_family(shard_id{0}))
+        < 8 * big.size());
+  restart();
+  CHECK(resources_told(*this, replicas[0]).size() == 1);
+}
+
 // -- recovery -----------------------------------------------------------------
 
 TEST_CASE_METHOD(replica_world,
