@@ -9,14 +9,16 @@ namespace eventd::actors {
 
 namespace {
 
-/// "runs eventd 0.1.0, which does not know this kind; upgrade it first".
-std::string why_too_old(const node_view& x, std::string_view what) {
+failure why_too_old(const node_view& x, std::string_view what) {
+  auto node = "node " + std::to_string(x.node) + " at " + x.address;
   std::string unknown{what};
   if (x.version.empty())
-    return "has not been seen yet, and may not know " + unknown
-           + "; start it with this version of eventd first";
-  return "runs eventd " + x.version + ", which does not know " + unknown
-         + "; upgrade it first";
+    return {ec::unreachable,
+            node + " has not been seen yet, and may not know " + unknown
+              + "; start it with this version of eventd first"};
+  return {ec::invalid_request, node + " runs eventd " + x.version
+                                 + ", which does not know " + unknown
+                                 + "; upgrade it first"};
 }
 
 } // namespace
@@ -27,9 +29,7 @@ result<void> member_versions::all_speak(uint32_t version,
     return {};
   for (const auto& x : nodes_())
     if (x.member && x.protocol < version)
-      return failure{ec::invalid_request, "node " + std::to_string(x.node)
-                                            + " at " + x.address + ' '
-                                            + why_too_old(x, what)};
+      return why_too_old(x, what);
   return {};
 }
 
@@ -39,6 +39,15 @@ std::vector<uint64_t> member_versions::that_speak(uint32_t version,
   if (nodes_)
     for (const auto& x : nodes_())
       if (x.member && x.connected && x.node != except && x.protocol >= version)
+        found.push_back(x.node);
+  return found;
+}
+
+std::vector<uint64_t> member_versions::away() const {
+  std::vector<uint64_t> found;
+  if (nodes_)
+    for (const auto& x : nodes_())
+      if (x.member && !x.connected)
         found.push_back(x.node);
   return found;
 }

@@ -300,10 +300,11 @@ void membership_state::balance(const std::vector<shard_status>& shards) {
 void membership_state::coordinate(const std::vector<shard_status>& shards) {
   if (changing_ || !shards[0].ready)
     return;
+  auto nodes = wiring_.nodes();
+  refuse_if_too_old(nodes);
   std::optional<member_change> asked;
   if (asked_)
     asked = asked_->what;
-  auto nodes = wiring_.nodes();
   auto wanted = wanted_voters(servers_of(shards[0]), nodes, asked);
   for (const auto& x : shards) {
     if (x.servers.empty() || wiring_.map->owner(x.shard) == 0)

@@ -92,6 +92,7 @@ private:
                        std::function<void(result<std::string>)> then);
   void ask_again(const member_change& x,
                  caf::typed_response_promise<std::string> promise);
+  void refuse_if_too_old(const std::vector<node_view>& nodes);
   void hand_on();
   /// Calls `then` with what the leader of each shard says, or where it does
   /// not answer with what our own replica says.

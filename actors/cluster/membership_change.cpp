@@ -121,6 +121,26 @@ result<void> membership_state::admit(const member_change& x) const {
   return {};
 }
 
+/// The log may hold whatever all members know, so a new node must know as much
+/// as the oldest of them.
+void membership_state::refuse_if_too_old(const std::vector<node_view>& nodes) {
+  if (!asked_ || asked_->what.what != member_change::kind::add
+      || is_member(asked_->what.node))
+    return;
+  auto added = std::ranges::find(nodes, asked_->what.node, &node_view::node);
+  if (added == nodes.end() || !added->connected
+      || std::ranges::any_of(nodes, [&](const node_view& x) {
+           return is_member(x.node) && x.protocol <= added->protocol;
+         }))
+    return;
+  asked_->answer(failure{ec::invalid_request,
+                         node_label(added->node) + " runs eventd "
+                           + added->version
+                           + ", which is older than all nodes of the cluster; "
+                             "upgrade it first"});
+  asked_.reset();
+}
+
 caf::result<std::string> membership_state::change(const std::string& verb,
                                                   uint64_t node,
                                                   const std::string& address) {

@@ -307,7 +307,9 @@ std::vector<actors::node_view> cluster::nodes() const {
     found.try_emplace(node, actors::node_view{node, address, 0, false, {}});
   std::vector<actors::node_view> xs;
   for (auto& [node, x] : found) {
-    x.member = known_.contains(node);
+    // A node that is being added counts once it has said its version.
+    x.member = members_.contains(node)
+               || (known_.contains(node) && seen_.contains(node));
     x.leaving = has_left(node);
     add_what_is_seen(x);
     xs.push_back(std::move(x));

@@ -67,7 +67,9 @@ TEST_CASE("what is new is accepted when every member knows it, and the node "
     CHECK(done.has_value() == x.refusal.empty());
     if (done)
       continue;
-    CHECK(done.error() == ec::invalid_request);
+    // Clients repeat a request that may work once the node has connected.
+    auto is_unknown = x.refusal.find("not been seen") != std::string::npos;
+    CHECK(done.error() == (is_unknown ? ec::unreachable : ec::invalid_request));
     CHECK(done.error().detail == x.refusal);
   }
 }

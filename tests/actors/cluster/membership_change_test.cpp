@@ -47,6 +47,18 @@ TEST_CASE_METHOD(membership_world, "membership refuses what makes no sense",
 }
 
 TEST_CASE_METHOD(membership_world,
+                 "membership refuses a node that is older than all others",
+                 "[actors][membership]") {
+  for (auto& x : cluster->nodes)
+    x.protocol = 4;
+  auto added = change("add", 4, address_of(4));
+  cluster->nodes.push_back({4, address_of(4), 4, true, "0.1.0"});
+  advance(200);
+  CHECK(added.code() == ec::invalid_request);
+  CHECK(cluster->steps.empty());
+}
+
+TEST_CASE_METHOD(membership_world,
                  "membership refuses an address that is taken or can not be "
                  "dialed",
                  "[actors][membership]") {
