@@ -15,9 +15,12 @@ namespace eventd::runtime {
 
 namespace {
 
-constexpr std::array policy_kinds{
-  &actors::role_kind, &actors::role_binding_kind, &actors::cluster_role_kind,
-  &actors::cluster_role_binding_kind, &actors::service_account_kind};
+constexpr std::array policy_kinds{&actors::role_kind,
+                                  &actors::role_binding_kind,
+                                  &actors::cluster_role_kind,
+                                  &actors::cluster_role_binding_kind,
+                                  &actors::service_account_kind,
+                                  &actors::secret_kind};
 
 constexpr uint64_t policy_wait_s = 60;
 constexpr int64_t policy_retry_ms = 100;
@@ -182,10 +185,11 @@ task<> access_keeper::follow_objects() {
 void access_keeper::take(const actors::stored_object& x,
                          const actors::object_ptr& now) {
   if (std::ranges::find(policy_kinds, x.kind) != policy_kinds.end()) {
-    has_new_parts_ = true;
-    parts_.erase(x.key);
-    if (now)
-      parts_[x.key] = access::read_part(now);
+    auto part = now ? access::read_part(now) : nullptr;
+    if (parts_.erase(x.key) > 0 || part)
+      has_new_parts_ = true;
+    if (part)
+      parts_[x.key] = std::move(part);
   } else if (x.kind == &actors::config_map_kind
              && x.namespace_name() == access::system_namespace) {
     has_new_keys_ = true;
