@@ -14,6 +14,7 @@ eventd_module(NAME actors
     cluster/shard_map.hpp
     controller/controller.hpp
     controller/core.hpp
+    controller/effect_scope.hpp
     controller/flow_state.hpp
     controller/group_runner.hpp
     controller/local_runner.hpp
@@ -152,6 +153,7 @@ eventd_module(NAME actors
     subscription/pace.hpp
     subscription/retry_policy.hpp
     subscription/subscription.hpp
+    supervisor/report_table.hpp
     supervisor/restart_policy.hpp
     supervisor/supervisor.hpp
     text/token.hpp
@@ -173,13 +175,17 @@ eventd_module(NAME actors
     cluster/membership_view.cpp
     controller/controller.cpp
     controller/controller_answers.cpp
+    controller/controller_effect.cpp
     controller/controller_sources.cpp
     controller/core.cpp
+    controller/effect_scope.cpp
     controller/flow_state.cpp
     controller/group_runner.cpp
     controller/keeper_complete.cpp
+    controller/keeper_effect.cpp
     controller/keeper_flows.cpp
     controller/keeper_remove.cpp
+    controller/keeper_reports.cpp
     controller/keeper_sources.cpp
     controller/keeper_status.cpp
     controller/local_runner.cpp
@@ -326,6 +332,7 @@ eventd_module(NAME actors
     subscription/subscription_pump.cpp
     subscription/subscription_read.cpp
     supervisor/supervisor.cpp
+    supervisor/supervisor_reports.cpp
     supervisor/supervisor_stop.cpp
     text/token.cpp
     text/utf8.cpp

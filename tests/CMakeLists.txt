@@ -291,7 +291,9 @@ eventd_test(NAME test_actors
     actors/object/metadata_test.cpp
     actors/controller/controller_test.cpp
     actors/controller/core_test.cpp
+    actors/controller/effect_scope_test.cpp
     actors/controller/keeper_complete_test.cpp
+    actors/controller/keeper_effect_test.cpp
     actors/controller/local_runner_test.cpp
     actors/controller/object_keeper_test.cpp
     actors/object/patch/field_set_test.cpp
@@ -321,6 +323,7 @@ eventd_test(NAME test_actors
     actors/subscription/subscription_outage_test.cpp
     actors/subscription/subscription_stop_test.cpp
     actors/subscription/subscription_test.cpp
+    actors/supervisor/report_table_test.cpp
     actors/supervisor/restart_policy_test.cpp
     actors/supervisor/supervisor_test.cpp
     actors/text/token_test.cpp

@@ -17,12 +17,6 @@
 
 namespace eventd::actors {
 
-namespace {
-
-constexpr uint64_t ticks_per_second = 1'000 / keeper_tick_ms;
-
-} // namespace
-
 void controller_state::init(controller_self self, controller_wiring wiring) {
   core_.self = self;
   core_.wiring = std::move(wiring);
@@ -42,6 +36,13 @@ void controller_state::init(controller_self self, controller_wiring wiring) {
   }
   runner_.emplace(core_);
   sources_.emplace(core_, source_watcher_actor{self});
+  source_reports_.start_at(core_.now());
+  sources_->on_report = [this](const std::string& key, const std::string& x) {
+    if (x.empty())
+      source_reports_.erase(key + ' ');
+    else
+      source_reports_.put(key + ' ', x);
+  };
   if (w.forwarding.locals)
     w.forwarding.locals->set_controller(
       caf::actor_cast<caf::actor>(controller_actor{self}));
@@ -69,9 +70,11 @@ void controller_state::tick() {
   if (keeper_)
     keeper_->tick();
   sources_->tick();
-  if (++ticks_ % ticks_per_second != 0)
+  if (++ticks_ % keeper_ticks_a_second != 0)
     return;
-  figures_ = nullptr;
+  for (const auto& [shard, x] : led_)
+    catch_up(shard);
+  give_up_on_rights();
   groups_.restart();
   types_.tick();
   wake(nullptr);
@@ -83,7 +86,7 @@ void controller_state::tick() {
 
 void controller_state::lead(shard_id shard, uint64_t node) {
   auto here = node == core_.wiring.map->self();
-  auto was_here = runner_->leads(shard);
+  auto was_here = led_.erase(shard) > 0;
   if (core_.wiring.forwarding.link && here != was_here)
     core_.note("shard " + std::to_string(shard.value)
                + (here ? " is led here now" : " is led here no more"));
@@ -98,14 +101,11 @@ void controller_state::lead(shard_id shard, uint64_t node) {
       std::exchange(keeper_, nullptr)->end();
     }
   }
-  if (here) {
-    runner_->take_over(shard);
-    sources_->take_over(shard);
-    groups_.lead(shard, true);
-    if (shard == shard_id{0})
-      begin_keeping();
-  }
-  settle(shard, node);
+  if (!here)
+    return settle(shard, node);
+  led_[shard].turn = ++turns_;
+  groups_.lead(shard, true);
+  begin_leading(shard);
 }
 
 /// Told once SUPERVISOR has taken all that was sent before.
@@ -144,7 +144,7 @@ void controller_state::reload() {
   }
   for (const auto& row : core_.table.end_reload())
     apply(row, *row.object);
-  wake(nullptr);
+  wake_all();
 }
 
 void controller_state::changed(const std::string& key,
@@ -160,7 +160,7 @@ void controller_state::changed(const std::string& key,
 }
 
 void controller_state::apply(const table_row& before, const stored_object& x) {
-  runner_->changed(x, before.log.get());
+  runner_->changed(x, before);
   sources_->changed(x);
   groups_.changed(x);
   types_.changed(x);
@@ -170,8 +170,8 @@ void controller_state::apply(const table_row& before, const stored_object& x) {
     wake(&x);
 }
 
-controller_actor::behavior_type controller(controller_self self,
-                                           controller_wiring wiring) {
+controller_node_actor::behavior_type controller(controller_self self,
+                                                controller_wiring wiring) {
   auto* x = &self->state;
   x->init(self, std::move(wiring));
   return {
@@ -210,6 +210,20 @@ controller_actor::behavior_type controller(controller_self self,
     [x](atom::subs) { return x->subscriptions(); },
     [x](atom::chans) { return x->channels(); },
     [x](atom::confirm) { return x->confirm(); },
+    [x](atom::sources, const std::string& prefix) {
+      return x->source_reports().with_prefix(prefix);
+    },
+    [x](atom::sources,
+        uint64_t after) -> caf::result<uint64_t, std::vector<std::string>> {
+      return {x->source_reports().last(), x->source_reports().after(after)};
+    },
+    [x](atom::await, raft_index version, const std::string& uid) {
+      return x->await_runners(version, uid);
+    },
+    [x](atom::await, raft_index version) { return x->await_rights(version); },
+    [x](atom::probe, uint64_t node) {
+      return x->core().reachable().contains(node);
+    },
     [x](atom::tick) { x->tick(); },
   };
 }

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -19,6 +20,7 @@
 #include "actors/controller/object_keeper.hpp"
 #include "actors/controller/source_runner.hpp"
 #include "actors/controller/type_spotter.hpp"
+#include "actors/supervisor/report_table.hpp"
 
 namespace eventd::limits {
 
@@ -30,7 +32,8 @@ inline constexpr size_t object_watches_max = 20'000;
 namespace eventd::actors {
 
 class controller_state;
-using controller_self = controller_actor::stateful_pointer<controller_state>;
+using controller_self
+  = controller_node_actor::stateful_pointer<controller_state>;
 
 /// The one who knows all objects on a node: see `controller_actor`.
 class controller_state {
@@ -68,6 +71,15 @@ public:
     sources_->take(uid, std::move(report));
   }
 
+  const report_table<std::string>& source_reports() const {
+    return source_reports_;
+  }
+
+  // -- for the leader of shard 0: controller_effect.cpp
+  caf::result<raft_index> await_runners(raft_index version,
+                                        const std::string& uid);
+  caf::result<raft_index> await_rights(raft_index version);
+
   // -- for the whole cluster
   caf::result<subscription_actor> lookup(const std::string& name);
   caf::result<std::vector<subscription_status>> subscriptions();
@@ -85,16 +97,29 @@ private:
     caf::typed_response_promise<object_changes> promise;
   };
 
+  struct led_shard {
+    uint64_t turn = 0;  ///< Tells this time of leading from earlier ones.
+    uint64_t lacks = 0; ///< The version of the objects that it waits for.
+  };
+
+  void begin_leading(shard_id shard);
+  void take_over(shard_id shard, uint64_t lacks);
+  void catch_up(shard_id shard);
+  bool still_leads(shard_id shard, uint64_t turn) const;
   void begin_keeping();
   void settle(shard_id shard, uint64_t node);
   void apply(const table_row& before, const stored_object& x);
   void wake(const stored_object* x);
+  void wake_all();
+  void note_rights(uint64_t version, bool waits);
+  void give_up_on_rights();
   void confirmed(std::function<void(result<void>)> then);
   void
-  with_figures(std::function<void(std::shared_ptr<const object_figures>)> then);
-  void add_source_figures(std::shared_ptr<object_figures> made);
+  with_figures(const object_query& what,
+               std::function<void(std::shared_ptr<const object_figures>)> then);
   template <class T, class Atom>
-  void gather(Atom what, std::function<void(std::vector<T>)> then);
+  void gather(Atom what, const std::string& prefix,
+              std::function<void(std::vector<T>)> then);
 
   controller_core core_;
   std::optional<local_runner> runner_;
@@ -103,15 +128,23 @@ private:
   type_spotter types_{core_};
   std::shared_ptr<object_keeper> keeper_; ///< Null: shard 0 is led elsewhere.
   std::vector<waiting_watch> watches_;
-  std::shared_ptr<const object_figures> figures_; ///< Null: too old.
-  int64_t figures_ms_ = 0;
-  std::vector<std::function<void(std::shared_ptr<const object_figures>)>>
-    figure_askers_; ///< Wait for those that are being gathered.
+  report_table<std::string> source_reports_;
+  std::map<shard_id, led_shard> led_;
+  uint64_t turns_ = 0;
+  /// The version of the objects by which callers are checked. None: they are
+  /// not checked, or all changes so far are in effect.
+  std::optional<uint64_t> rights_version_;
+  struct rights_asker {
+    raft_index version;
+    int64_t end_ms = 0;
+    caf::typed_response_promise<raft_index> promise;
+  };
+  std::vector<rights_asker> rights_askers_;
   uint64_t ticks_ = 0;
 };
 
 /// Thread: scheduler. Blocking: never.
-controller_actor::behavior_type controller(controller_self self,
-                                           controller_wiring wiring);
+controller_node_actor::behavior_type controller(controller_self self,
+                                                controller_wiring wiring);
 
 } // namespace eventd::actors

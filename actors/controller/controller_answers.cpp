@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
+#include <iterator>
+#include <type_traits>
 #include <utility>
 
+#include <boost/json/serialize.hpp>
 #include <caf/actor_cast.hpp>
 
 #include "actors/controller/controller.hpp"
@@ -20,7 +22,11 @@ namespace {
 
 /// For the figures of another node. A node that is away has none.
 constexpr auto figures_patience = std::chrono::milliseconds(1'000);
-constexpr int64_t figures_age_max_ms = 500;
+
+/// Only the gateway's keeper of rights and keys watches everything.
+bool is_about_rights(const object_query& what) {
+  return !what.kind && what.namespace_name.empty();
+}
 
 template <class T>
 auto answer_to(caf::typed_response_promise<T> promise) {
@@ -105,7 +111,7 @@ caf::result<object_list> controller_state::find(const object_query& what) {
   };
   auto go_on = [this, what, finish]() mutable {
     if (what.figures)
-      with_figures(finish);
+      with_figures(what, finish);
     else
       finish(std::shared_ptr<const object_figures>{});
   };
@@ -125,11 +131,13 @@ caf::result<object_list> controller_state::find(const object_query& what) {
 caf::result<object_changes>
 controller_state::watch(object_query what, uint64_t after, uint64_t wait_ms) {
   auto found = core_.table.changes_after(what, after);
+  if (is_about_rights(what) && wait_ms != 0)
+    note_rights(after, found && found->changes.empty());
   if (!found)
     return to_caf(found.error());
   if (!found->changes.empty() || wait_ms == 0)
     return std::move(*found);
-  if (watches_.size() >= limits::object_watches_max)
+  if (watches_.size() >= limits::object_watches_max && !is_about_rights(what))
     return to_caf(failure{ec::overloaded, "too many watches wait already"});
   auto promise = core_.self->make_response_promise<object_changes>();
   watches_.push_back({std::move(what), found->version,
@@ -150,9 +158,18 @@ void controller_state::wake(const stored_object* x) {
     auto found = core_.table.changes_after(w.what, w.after);
     if (x && found && found->changes.empty())
       return false;
+    if (is_about_rights(w.what))
+      rights_version_ = w.after;
     answer_to(w.promise)(std::move(found));
     return true;
   });
+}
+
+/// After a snapshot nobody knows what has changed: the watches list again.
+void controller_state::wake_all() {
+  for (auto& x : watches_)
+    x.end_ms = 0;
+  wake(nullptr);
 }
 
 // -- for the whole cluster ----------------------------------------------------
@@ -187,13 +204,15 @@ controller_state::lookup(const std::string& name) {
   return to_caf(missing);
 }
 
-/// From this node and from all that lead a shard.
+/// The reports whose keys have this prefix, from all nodes that may have one.
+/// Nodes of an older version send all that they have.
 template <class T, class Atom>
-void controller_state::gather(Atom what,
+void controller_state::gather(Atom what, const std::string& prefix,
                               std::function<void(std::vector<T>)> then) {
+  constexpr auto of_sources = std::is_same_v<Atom, atom::sources>;
   struct all {
     std::vector<T> found;
-    size_t open = 1;
+    size_t open = 0;
     std::function<void(std::vector<T>)> then;
   };
   auto x = std::make_shared<all>();
@@ -210,66 +229,69 @@ void controller_state::gather(Atom what,
     std::vector<T> nothing;
     take(nothing);
   };
-  const auto& w = core_.wiring;
-  std::set<uint64_t> nodes;
-  for (uint32_t i = 0; i < w.map->shards(); ++i)
-    nodes.insert(w.map->owner(shard_id{i}));
-  nodes.erase(0);
-  nodes.erase(w.map->self());
-  x->open += nodes.size();
+  auto nodes = of_sources ? core_.reachable() : core_.leaders();
+  auto whom = of_sources ? call_target::controller : call_target::supervisor;
+  x->open = nodes.size();
   for (auto node : nodes) {
-    call_address to;
-    to.node = node;
-    to.kind = call_target::supervisor;
-    to.repeatable = true;
-    core_.self
-      ->request(w.forwarding.link, figures_patience, atom::call_v, to,
-                caf::make_message(what))
-      .then(take, none);
+    if (core_.speaks(node, effects_protocol))
+      core_.ask(node, whom, figures_patience, take, none, what, prefix);
+    else if (of_sources)
+      core_.ask(node, whom, figures_patience, take, none, what, false);
+    else
+      core_.ask(node, whom, figures_patience, take, none, what);
   }
-  core_.self->request(w.supervisor, caf::infinite, what).then(take, none);
 }
 
 caf::result<std::vector<subscription_status>>
 controller_state::subscriptions() {
   auto promise
     = core_.self->make_response_promise<std::vector<subscription_status>>();
-  gather<subscription_status>(
-    atom::subs_v, [promise](auto x) mutable { promise.deliver(std::move(x)); });
+  gather<subscription_status>(atom::subs_v, "", [promise](auto x) mutable {
+    promise.deliver(std::move(x));
+  });
   return promise;
 }
 
 caf::result<std::vector<channel_status>> controller_state::channels() {
   auto promise
     = core_.self->make_response_promise<std::vector<channel_status>>();
-  gather<channel_status>(atom::chans_v, [promise](auto x) mutable {
+  gather<channel_status>(atom::chans_v, "", [promise](auto x) mutable {
     promise.deliver(std::move(x));
   });
   return promise;
 }
 
 void controller_state::with_figures(
+  const object_query& what,
   std::function<void(std::shared_ptr<const object_figures>)> then) {
-  if (figures_ && core_.now() - figures_ms_ < figures_age_max_ms) {
-    then(figures_);
-    return;
-  }
-  figure_askers_.push_back(std::move(then));
-  if (figure_askers_.size() > 1)
-    return; // What is gathered for the first one answers all.
-  gather<channel_status>(atom::chans_v, [this](
-                                          std::vector<channel_status> logs) {
-    gather<subscription_status>(
-      atom::subs_v,
-      [this, logs = std::move(logs)](std::vector<subscription_status> others) {
-        auto made = std::make_shared<object_figures>();
-        for (const auto& x : logs)
-          made->channels[x.info.id] = x;
-        for (auto& x : others)
-          made->subscriptions[x.uid] = std::move(x);
-        add_source_figures(made);
+  auto made = std::make_shared<object_figures>();
+  const auto& kind = *what.kind;
+  auto prefix = report_prefix(
+    what.namespace_name, what.name.empty() || kind.role == kind_role::source
+                           ? what.name
+                           : kind.run_name(what.name));
+  if (kind.role == kind_role::log)
+    gather<channel_status>(atom::chans_v, prefix, [made, then](auto found) {
+      for (const auto& x : found)
+        made->channels[x.info.id] = x;
+      then(made);
+    });
+  else if (kind.role == kind_role::subscription)
+    gather<subscription_status>(atom::subs_v, prefix, [made, then](auto found) {
+      for (const auto& x : found)
+        made->subscriptions[x.uid] = x;
+      then(made);
+    });
+  else if (kind.role == kind_role::source)
+    gather<std::string>(
+      atom::sources_v, kind.key_prefix() + prefix, [made, then](auto found) {
+        for (const auto& text : found)
+          if (auto x = decode_source_report(text))
+            made->sources[x->uid] = json::serialize(x->figures);
+        then(made);
       });
-  });
+  else
+    then(made);
 }
 
 caf::result<raft_index> controller_state::confirm() {
@@ -318,7 +340,8 @@ controller_state::old_call(const resource_request& request) {
   confirmed([this, what, promise, request](result<void> done) mutable {
     if (!done)
       return answer_to(promise)(done.error());
-    with_figures([this, what, promise, request](const auto& figures) mutable {
+    with_figures(what, [this, what, promise,
+                        request](const auto& figures) mutable {
       answer_to(promise)(old_read(request, *what.kind, core_.table, *figures));
     });
   });

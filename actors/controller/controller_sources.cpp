@@ -9,7 +9,6 @@
 #include <memory>
 #include <utility>
 
-#include <boost/json/serialize.hpp>
 #include <caf/actor_cast.hpp>
 
 #include "actors/controller/controller.hpp"
@@ -104,28 +103,6 @@ caf::result<std::string> controller_state::hook(const std::string& key,
       [promise](const std::string& answer) mutable { promise.deliver(answer); },
       [promise](const caf::error& why) mutable { promise.deliver(why); });
   return promise;
-}
-
-/// The last of the figures: then all who asked for them are answered.
-void controller_state::add_source_figures(
-  std::shared_ptr<object_figures> made) {
-  auto finish = [this, made](const std::vector<std::string>& reports) {
-    for (const auto& text : reports)
-      if (auto x = decode_source_report(text))
-        made->sources[x->uid] = json::serialize(x->figures);
-    figures_ = made;
-    figures_ms_ = core_.now();
-    for (const auto& tell : std::exchange(figure_askers_, {}))
-      tell(made);
-  };
-  if (!core_.has_sources()) {
-    finish({});
-    return;
-  }
-  core_.self
-    ->request(controller_actor{core_.self}, caf::infinite, atom::sources_v,
-              true)
-    .then(finish, [finish](const caf::error&) { finish({}); });
 }
 
 caf::result<bool> controller_state::end_source(const std::string& uid) {

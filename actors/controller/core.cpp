@@ -27,6 +27,21 @@ bool controller_core::has_sources() const {
   });
 }
 
+std::set<uint64_t> controller_core::leaders() const {
+  std::set<uint64_t> nodes{wiring.map->self()};
+  for (uint32_t i = 0; i < wiring.map->shards(); ++i)
+    nodes.insert(wiring.map->owner(shard_id{i}));
+  nodes.erase(0);
+  return nodes;
+}
+
+std::set<uint64_t> controller_core::reachable() const {
+  std::set<uint64_t> nodes{wiring.map->self()};
+  for (auto node : wiring.members.that_speak(sources_protocol, 0))
+    nodes.insert(node);
+  return nodes;
+}
+
 result<resolved_subscription> resolve(const controller_core& core,
                                       const resource_kind& kind,
                                       const json::object& document) {

@@ -3,12 +3,16 @@
 
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
+#include <caf/actor_cast.hpp>
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
@@ -23,6 +27,32 @@
 
 /// What the parts of CONTROLLER share.
 namespace eventd::actors {
+
+/// The version of the protocol between nodes that has the messages of
+/// `controller_node_actor` and `supervisor_node_actor`.
+inline constexpr uint32_t effects_protocol = 4;
+
+/// CONTROLLER with the messages that only CONTROLLERs send.
+using controller_node_actor = controller_actor::extend<
+  // The newest reports of this node's SOURCEs whose keys begin like this.
+  caf::replies_to<atom::sources, std::string>::with<std::vector<std::string>>,
+  // The number of the newest report, and the reports after the given number.
+  caf::replies_to<atom::sources, uint64_t>::with<uint64_t,
+                                                 std::vector<std::string>>,
+  // Answers once all that runs here knows the objects up to this version, and
+  // the subscription with this uid, if there is one, has its place.
+  // Fails: not_leader, timeout.
+  caf::replies_to<atom::await, raft_index, std::string>::with<raft_index>,
+  // Answers once this node checks its callers by the objects up to this
+  // version. Fails: not_leader, timeout.
+  caf::replies_to<atom::await, raft_index>::with<raft_index>,
+  // Whether this node is connected to that one.
+  caf::replies_to<atom::probe, uint64_t>::with<bool>>;
+
+/// Each shard but the first keeps under this name, among its cursors, the
+/// version of the objects that its leader has to know. So a change that was
+/// answered also holds when a node takes over that has not heard of it yet.
+inline constexpr const char* objects_cursor = "objects";
 
 /// What SOURCEs and GROUPs use of this node.
 struct source_outlets {
@@ -52,7 +82,7 @@ struct controller_wiring {
 };
 
 struct controller_core {
-  controller_actor::pointer self = nullptr;
+  controller_node_actor::pointer self = nullptr;
   controller_wiring wiring;
   object_table table;
   /// By shard: whoever leads it now, here or on another node.
@@ -68,6 +98,39 @@ struct controller_core {
   target_finder finder() const;
   /// Whether there is any source. Without one, no node is asked about them.
   bool has_sources() const;
+
+  /// Whether a node knows the messages of this version of the protocol.
+  bool speaks(uint64_t node, uint32_t version) const {
+    return node == wiring.map->self()
+           || wiring.members.version_of(node) >= version;
+  }
+  /// This node, and those that lead a shard.
+  std::set<uint64_t> leaders() const;
+  /// This node, and the connected members that can run sources.
+  std::set<uint64_t> reachable() const;
+
+  /// Asks the SUPERVISOR or the CONTROLLER of a node. `patience` counts only
+  /// for other nodes, because the actors of this one always answer.
+  template <class Then, class Fail, class... Ts>
+  void ask(uint64_t node, call_target whom, std::chrono::milliseconds patience,
+           Then then, Fail fail, Ts... xs) const {
+    if (node == wiring.map->self()) {
+      auto here = whom == call_target::supervisor
+                    ? caf::actor_cast<caf::actor>(wiring.supervisor)
+                    : caf::actor_cast<caf::actor>(controller_actor{self});
+      self->request(here, caf::infinite, std::move(xs)...)
+        .then(std::move(then), std::move(fail));
+      return;
+    }
+    call_address to;
+    to.node = node;
+    to.kind = whom;
+    to.repeatable = true;
+    self
+      ->request(wiring.forwarding.link, patience, atom::call_v, to,
+                caf::make_message(std::move(xs)...))
+      .then(std::move(then), std::move(fail));
+  }
 };
 
 /// What a Subscription is to do now, and what is known of its references.

@@ -4,10 +4,7 @@
 // How an object becomes true: its log is opened, its conditions are written.
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
-
-#include <caf/actor_cast.hpp>
 
 #include "actors/controller/object_keeper.hpp"
 #include "actors/controller/status.hpp"
@@ -18,13 +15,6 @@
 namespace eventd::actors {
 
 namespace {
-
-/// For an actor of another node. The log runs later, too.
-constexpr auto run_patience = std::chrono::seconds(10);
-constexpr auto report_patience = std::chrono::seconds(2);
-
-/// Every second, in ticks.
-constexpr uint64_t slow_ticks = 1'000 / keeper_tick_ms;
 
 bool is_ready(const json::object& document) {
   const auto& ready = ready_in(object_at(document, "status"));
@@ -50,6 +40,8 @@ void object_keeper::begin() {
 void object_keeper::changed(const stored_object& x) {
   if (!x.kind)
     return;
+  if (!core_.table.find(x.key))
+    forget_reports(x);
   // A namespace that is being deleted waits for what is in it.
   for (const auto* kind : kinds())
     if (kind->role == kind_role::space && !core_.table.find(x.key))
@@ -101,72 +93,35 @@ void object_keeper::pump() {
 }
 
 void object_keeper::tick() {
-  auto slow = ++ticks_ % slow_ticks == 0;
+  auto slow = ++ticks_ % keeper_ticks_a_second == 0;
   for (auto& [key, left] : starting_)
     if (left > 0 && --left == 0)
       mark(key); // Its status says now that it is starting.
   auto hurries = std::ranges::any_of(
     starting_, [](const auto& x) { return x.second > 0; });
-  if (slow || hurries) {
+  if (slow || hurries)
     poll();
-    poll_sources();
-  }
+  for (const auto& what : std::exchange(unconfirmed_, {}))
+    conclude(what);
   if (slow)
     for (const auto& key : std::exchange(retry_, {}))
       mark(key);
-  if (ticks_ % (60 * slow_ticks) == 0)
+  if (ticks_ % (60 * keeper_ticks_a_second) == 0)
     forget_stories();
   pump();
 }
 
-void object_keeper::poll() {
-  if (std::exchange(polling_, true))
-    return;
-  // CONTROLLER itself gathers them from all nodes.
-  core_.self
-    ->request(controller_actor{core_.self}, report_patience, atom::subs_v)
-    .then(alive<const std::vector<subscription_status>&>(
-            [this](const std::vector<subscription_status>& reports) {
-              polling_ = false;
-              take(reports);
-            }),
-          alive<const caf::error&>(
-            [this](const caf::error&) { polling_ = false; }));
-}
-
-void object_keeper::take(const std::vector<subscription_status>& reports) {
-  for (const auto& report : reports) {
-    for (const auto& key :
-         keys_of(kind_role::subscription, report.namespace_name, report.name)) {
-      const auto* row = core_.table.find(key);
-      // A uid has 36 characters that stand nowhere else in a document.
-      if (!row || row->object->document().find(report.uid) == std::string::npos)
-        continue;
-      auto news = reports_.take(report);
-      if (!news.text.empty())
-        core_.note("subscription " + report.namespace_name + "/" + report.name
-                   + ": " + news.text);
-      // A pause on request is no news to whoever asked for it.
-      if (news.is_bad || news.reason == "DeliveryResumed")
-        tell(key, {news.is_bad, news.reason, news.text});
-      if (report.ready)
-        starting_.erase(key);
-      if (news.changes_conditions)
-        mark(key);
-    }
-  }
-  pump();
-}
-
 void object_keeper::fail(const std::string& key, const failure& why) {
-  work_[key].problem
-    = why.detail.empty() ? std::string{name_of(why.code)} : why.detail;
+  auto& problem = work_[key].problem.emplace(why);
+  if (problem.detail.empty())
+    problem.detail = name_of(why.code);
   retry_.insert(key);
 }
 
 // -- completing ---------------------------------------------------------------
 
 void object_keeper::complete(const std::string& key, next_step then) {
+  work_[key].problem.reset();
   const auto* row = core_.table.find(key);
   if (!row || !row->object->kind || row->implied) {
     then();
@@ -205,117 +160,16 @@ void object_keeper::open_log(const std::string& key, const log_part& log,
       then();
       return;
     }
-    work_[key].problem.clear();
     auto& status = (*document)["status"].get_object();
     status["eventd"].get_object()["opened"] = true;
     status
       = status_now(*row->object->kind, *document, generation_of(*document));
     write(key, *document, [this, key, then](result<void> written) {
       if (!written)
-        retry_.insert(key);
+        fail(key, written.error());
       then();
     });
   });
-}
-
-/// Whoever made a log can publish as soon as he is answered: the node that
-/// leads its shard runs it by then.
-void object_keeper::run_log(const std::string& key, next_step then) {
-  const auto* row = core_.table.find_live(key);
-  const auto* log = row && row->log ? core_.table.find_log(
-                      row->object->namespace_name(), row->log->info.name)
-                                    : nullptr;
-  if (!log || !log->opened
-      || log->info.shard.value >= core_.supervisors.size()) {
-    then();
-    return;
-  }
-  core_.self
-    ->request(core_.supervisors[log->info.shard.value], run_patience,
-              atom::open_v, log->info, log->settings)
-    .then(alive<const channel_actor&>([then](const channel_actor&) { then(); }),
-          alive<const caf::error&>([then](const caf::error&) { then(); }));
-}
-
-/// A changed subscription stays Ready. So the change is answered only when its
-/// actor knows of it: else the next event could meet the old filter.
-void object_keeper::await_runner(const std::string& key, next_step then) {
-  const auto* row = core_.table.find_live(key);
-  if (!row)
-    return then();
-  auto document = parse_document(row->object->document());
-  auto manifest = document ? row->object->kind->read_subscription(*document)
-                           : document.error();
-  const auto* log = manifest ? core_.table.find_log(
-                      row->object->namespace_name(), manifest->spec.channel)
-                             : nullptr;
-  if (!log || log->info.shard.value >= core_.supervisors.size())
-    return then();
-  auto trail = alive<raft_index>([this, then, shard = log->info.shard,
-                                  name = manifest->spec.namespace_name + '/'
-                                         + manifest->spec.name](raft_index) {
-    trail_change(shard, name, then);
-  });
-  const auto& w = core_.wiring;
-  call_address to;
-  to.node = w.forwarding.link ? w.map->owner(log->info.shard) : 0;
-  to.kind = call_target::controller;
-  to.repeatable = true;
-  if (to.node == 0 || to.node == w.map->self())
-    return trail({});
-  if (w.members.version_of(to.node) < filters_protocol)
-    return then();
-  core_.self
-    ->request(w.forwarding.link, report_patience, atom::call_v, to,
-              caf::make_message(atom::confirm_v))
-    .then(trail,
-          alive<const caf::error&>([then](const caf::error&) { then(); }));
-}
-
-/// A change passes SUPERVISOR on its way to SUBSCRIPTION. Each of them answers
-/// a question only after it has handled the change.
-void object_keeper::trail_change(shard_id shard, const std::string& name,
-                                 next_step then) {
-  auto give_up
-    = alive<const caf::error&>([then](const caf::error&) { then(); });
-  auto ask = alive<const subscription_actor&>(
-    [this, then, give_up](const subscription_actor& x) {
-      core_.self->request(x, report_patience, atom::status_v)
-        .then(alive<const subscription_status&>(
-                [then](const subscription_status&) { then(); }),
-              give_up);
-    });
-  // A handle from another node is empty; CONTROLLER has one that forwards.
-  auto find = alive<const subscription_actor&>(
-    [this, name, ask, give_up](const subscription_actor&) {
-      core_.self
-        ->request(controller_actor{core_.self}, report_patience, atom::lookup_v,
-                  name)
-        .then(ask, give_up);
-    });
-  core_.self
-    ->request(core_.supervisors[shard.value], report_patience, atom::lookup_v,
-              name)
-    .then(find, give_up);
-}
-
-/// Tells a SUBSCRIPTION its spec again, which ends a pause of its own.
-void object_keeper::follow_again(const std::string& key) {
-  const auto* row = core_.table.find_live(key);
-  auto document = row ? parse_document(row->object->document())
-                      : result<json::object>{json::object{}};
-  if (!row || !document)
-    return;
-  auto found = resolve(core_, *row->object->kind, *document);
-  const auto* log = found ? core_.table.find_log(found->spec.namespace_name,
-                                                 found->spec.channel)
-                          : nullptr;
-  if (!log || !found->ok())
-    return;
-  core_.self
-    ->request(core_.supervisors.at(log->info.shard.value), run_patience,
-              atom::follow_v, found->spec)
-    .then([](const subscription_actor&) {}, [](const caf::error&) {});
 }
 
 /// Writes the status, if it is not what is stored.

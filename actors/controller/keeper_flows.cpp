@@ -17,9 +17,7 @@ void object_keeper::build_flow(const std::string& key, json::object document,
   const auto* kind = core_.table.find(key)->object->kind;
   auto flow = std::make_shared<const json::object>(std::move(document));
   auto end = [this, key, then](const result<void>& done) {
-    if (done)
-      work_[key].problem.clear();
-    else
+    if (!done)
       fail(key, done.error());
     settle(key, then);
   };

@@ -51,13 +51,6 @@ bool can_own(const stored_object& owner, const stored_object& x) {
              || owner.namespace_name() == x.namespace_name());
 }
 
-/// Whether something is in the namespace: it may wait for its finalizers.
-bool is_used(const object_table& table, std::string_view space) {
-  return std::ranges::any_of(table.rows(), [&](const auto& x) {
-    return x.second.object->kind && x.second.object->namespace_name() == space;
-  });
-}
-
 /// The object without one of its owners.
 result<edit> without_owner(const stored_document& current,
                            std::string_view uid) {
@@ -94,7 +87,7 @@ void object_keeper::tear_down(const std::string& key, next_step then) {
     return;
   }
   if (row->object->kind->role == kind_role::space
-      && is_used(core_.table, row->object->name()))
+      && core_.table.is_used(row->object->name()))
     then(); // It ends with the last object in it.
   else if (row->log)
     close_log(key, channel_info{row->log->info}, std::move(then));
@@ -250,7 +243,6 @@ void object_keeper::close_log(const std::string& key, const channel_info& info,
 /// Ends the SUBSCRIPTION, and removes its cursor.
 void object_keeper::end_subscription(const std::string& key, next_step then) {
   const auto& x = *core_.table.find(key)->object;
-  starting_.erase(key);
   auto document = parse_document(x.document());
   auto manifest = document ? x.kind->read_subscription(*document)
                            : result<subscription_manifest>{document.error()};
@@ -262,7 +254,6 @@ void object_keeper::end_subscription(const std::string& key, next_step then) {
     return;
   }
   auto uid = manifest->spec.uid;
-  reports_.forget(uid);
   auto info = log->info;
   auto remove_cursor = [this, key, uid, info, then] {
     propose(info.shard, storage::put_cursors{{{uid, info.id, ""}}},
@@ -302,12 +293,8 @@ void object_keeper::end_group(const std::string& key, next_step then) {
 void object_keeper::forget(const std::string& key, next_step then) {
   propose(shard_id{0}, storage::remove_resource{key},
           [this, key, then](result<void> done) {
-            if (done) {
-              retry_.erase(key);
-              work_[key].problem.clear();
-            } else {
+            if (!done)
               fail(key, done.error());
-            }
             then();
           });
 }

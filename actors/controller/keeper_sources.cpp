@@ -5,7 +5,6 @@
 // and ends them for good.
 
 #include <chrono>
-#include <set>
 #include <utility>
 
 #include <caf/actor_cast.hpp>
@@ -19,77 +18,10 @@ namespace eventd::actors {
 
 namespace {
 
-constexpr std::chrono::seconds poll_patience{2};
-
 /// Longer than its node takes to end it and to take its leave outside.
 constexpr std::chrono::seconds end_patience_of_source{15};
 
-/// Polls, of which each takes a second. A node that is busy may miss one.
-constexpr int missed_reports_max = 5;
-
-bool changes_conditions(const source_report& x, const source_report& y) {
-  return x.standing != y.standing || x.reason != y.reason
-         || x.message != y.message || x.status != y.status;
-}
-
 } // namespace
-
-void object_keeper::poll_sources() {
-  if (polling_sources_ || !core_.has_sources())
-    return;
-  polling_sources_ = true;
-  core_.self
-    ->request(controller_actor{core_.self}, poll_patience, atom::sources_v,
-              true)
-    .then(alive<const std::vector<std::string>&>(
-            [this](const std::vector<std::string>& reports) {
-              polling_sources_ = false;
-              take_sources(reports);
-            }),
-          alive<const caf::error&>(
-            [this](const caf::error&) { polling_sources_ = false; }));
-}
-
-void object_keeper::take_sources(const std::vector<std::string>& reports) {
-  std::set<std::string> told;
-  for (const auto& text : reports) {
-    auto now = decode_source_report(text);
-    if (!now)
-      continue;
-    told.insert(now->uid);
-    auto& known = source_reports_[now->uid];
-    known.missed = 0;
-    if (known.last.uid == now->uid && !changes_conditions(known.last, *now))
-      continue;
-    known.last = std::move(*now);
-    mark_source(known.last);
-  }
-  // Its node is away, or runs it no more.
-  for (auto i = source_reports_.begin(); i != source_reports_.end();) {
-    if (told.contains(i->first) || ++i->second.missed < missed_reports_max) {
-      ++i;
-      continue;
-    }
-    auto gone = std::move(i->second.last);
-    i = source_reports_.erase(i);
-    mark_source(gone);
-  }
-  pump();
-}
-
-/// Its conditions may be others now.
-void object_keeper::mark_source(const source_report& x) {
-  for (const auto* kind : kinds()) {
-    if (kind->role != kind_role::source || kind->name != x.kind)
-      continue;
-    auto key = kind->key_prefix() + x.name;
-    if (!core_.table.find(key))
-      continue;
-    if (x.standing != source_standing::starting)
-      starting_.erase(key);
-    mark(key);
-  }
-}
 
 source_facts object_keeper::facts_of_source(const std::string& key,
                                             const json::object& document) {
@@ -103,7 +35,9 @@ source_facts object_keeper::facts_of_source(const std::string& key,
   made.sink = resolve(manifest->sink, core_.finder());
   made.node = manifest->node;
   auto uid = string_at(document, "metadata.uid");
-  if (auto found = source_reports_.find(uid); found != source_reports_.end())
+  if (auto found = source_reports_.find(uid);
+      found != source_reports_.end()
+      && may_run_on(document, found->second.node))
     made.report = found->second.last;
   if (made.sink.ok()
       && (!made.report || made.report->standing == source_standing::starting))

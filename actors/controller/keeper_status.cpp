@@ -88,7 +88,9 @@ json::object object_keeper::status_now(const resource_kind& kind,
   auto name = string_at(document, "metadata.name");
   auto key = kind.key(space, name);
   auto work = work_.find(key);
-  auto problem = work == work_.end() ? std::string{} : work->second.problem;
+  auto problem = work == work_.end() || !work->second.problem
+                   ? std::string{}
+                   : work->second.problem->detail;
   if (kind.role == kind_role::log) {
     auto facts = facts_of_log(core_, kind, document);
     if (!problem.empty())

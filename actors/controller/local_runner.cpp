@@ -36,13 +36,22 @@ uint64_t mark_of(const subscription_spec& x) {
   return stable_hash({bytes.data(), bytes.size()}) | 1;
 }
 
+std::string uid_of(const stored_object& x) {
+  auto document = parse_document(x.document());
+  return std::string{document ? string_at(*document, "metadata.uid") : ""};
+}
+
 /// Of one that is told to wait for what it refers to.
 constexpr uint64_t held = 0;
 
 } // namespace
 
-void local_runner::take_over(shard_id shard) {
+void local_runner::take_over(shard_id shard, bool is_behind) {
   own_.insert(shard.value);
+  if (is_behind)
+    behind_.insert(shard);
+  else
+    behind_.erase(shard);
   // Logs first: a subscription is refused as long as its log does not run.
   std::vector<std::string> subscriptions;
   for (const auto& [key, row] : core_.table.rows()) {
@@ -69,12 +78,16 @@ void local_runner::let_go(shard_id shard) {
   std::erase_if(told_, [&](const auto& x) { return x.second.shard == shard; });
 }
 
-void local_runner::changed(const stored_object& x, const log_part* before) {
+void local_runner::changed(const stored_object& x, const table_row& before) {
   if (!x.kind)
     return;
+  // After a snapshot, another object may have taken the name.
+  if (core_.table.is_reloading() && x.kind->role == kind_role::subscription
+      && before.object && uid_of(*before.object) != uid_of(x))
+    end(*before.object);
   if (x.kind->role == kind_role::log)
     run_log(std::string{x.namespace_name()}, x.kind->run_name(x.name()),
-            before);
+            before.log.get());
   else if (x.kind->role == kind_role::subscription && core_.table.find(x.key))
     follow(x.key);
   else if (x.kind->role == kind_role::subscription)
@@ -110,13 +123,16 @@ void local_runner::run_log(const std::string& namespace_name,
 void local_runner::open(const log_part& log) {
   if (!log.opened || !leads(log.info.shard))
     return;
-  auto [known, fresh] = open_.try_emplace(log.info.id, log.settings);
-  if (!fresh && same(known->second, log.settings))
+  auto settings = log.settings;
+  if (behind_.contains(log.info.shard))
+    settings = {0, 0, 0, settings.dedup_window_ms};
+  auto [known, fresh] = open_.try_emplace(log.info.id, settings);
+  if (!fresh && same(known->second, settings))
     return;
-  known->second = log.settings;
+  known->second = settings;
   core_.self
     ->request(core_.wiring.supervisor, caf::infinite, atom::open_v, log.info,
-              log.settings)
+              settings)
     .then([](const channel_actor&) {}, [](const caf::error&) {});
 }
 
@@ -131,10 +147,7 @@ void local_runner::follow_users(const std::string& namespace_name,
 /// Usually it has ended already. It has not if this node took its shard over
 /// before it heard of the removal.
 void local_runner::end(const stored_object& x) {
-  auto document = parse_document(x.document());
-  if (!document)
-    return;
-  std::string uid{string_at(*document, "metadata.uid")};
+  auto uid = uid_of(x);
   if (told_.erase(uid) == 0)
     return;
   core_.self
@@ -156,8 +169,8 @@ void local_runner::follow(const std::string& key) {
     return;
   const auto& spec = found->spec;
   const auto* log = core_.table.find_log(spec.namespace_name, spec.channel);
-  if (!found->channel_exists || !log || !log->opened
-      || !leads(log->info.shard)) {
+  if (!found->channel_exists || !log || !log->opened || !leads(log->info.shard)
+      || behind_.contains(log->info.shard)) {
     told_.erase(spec.uid);
     return;
   }

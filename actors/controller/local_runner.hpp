@@ -20,12 +20,15 @@ public:
   explicit local_runner(controller_core& core) : core_(core) {}
 
   bool leads(shard_id shard) const { return own_.contains(shard.value); }
-  void take_over(shard_id shard);
+  /// @param is_behind this node has missed changes that concern the shard. Its
+  ///   logs then take events but remove none, and no subscription runs, until
+  ///   this is called again.
+  void take_over(shard_id shard, bool is_behind);
   void let_go(shard_id shard);
 
   /// An object has changed in the table.
-  /// @param before what it said of its log; null: nothing
-  void changed(const stored_object& x, const log_part* before);
+  /// @param before its previous row
+  void changed(const stored_object& x, const table_row& before);
 
 private:
   void run_log(const std::string& namespace_name, const std::string& name,
@@ -36,7 +39,8 @@ private:
   void follow_users(const std::string& namespace_name, const std::string& name);
 
   controller_core& core_;
-  std::set<uint64_t> own_;                      ///< Shards led here.
+  std::set<uint64_t> own_; ///< Shards led here.
+  std::set<shard_id> behind_;
   std::map<channel_id, channel_settings> open_; ///< What runs here, and how.
   struct told {
     uint64_t mark = 0; ///< A hash of its spec.

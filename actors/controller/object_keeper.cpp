@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // How objects are changed. keeper_complete.cpp makes true what they ask for,
-// and keeper_remove.cpp ends it.
+// keeper_effect.cpp waits for the other nodes, and keeper_remove.cpp ends it.
 
 #include "actors/controller/object_keeper.hpp"
 
@@ -87,6 +87,7 @@ void object_keeper::change(object_request request, answer then) {
   what->request = std::move(*wanted);
   what->key = (*kind)->key(what->request.namespace_name, what->request.name);
   what->then = std::move(then);
+  what->scope.emplace();
   what->plan = [this, x = what.get()](const stored_document& current) {
     return plan(*x->kind, x->request, current, x->uid, core_.now());
   };
@@ -108,6 +109,7 @@ void object_keeper::pause(const std::string& namespace_name,
   // Resuming ends a pause that SUBSCRIPTION began by itself, too.
   what->again = !paused;
   what->then = std::move(then);
+  what->scope.emplace();
   what->plan = [namespace_name, name, paused](const stored_document& current) {
     return plan_pause(namespace_name, name, paused, current);
   };
@@ -116,6 +118,7 @@ void object_keeper::pause(const std::string& namespace_name,
 
 /// Starts a change, or lets it wait for the one before it.
 void object_keeper::submit(step_ptr what) {
+  what->end_tick = ticks_ + effect_ticks;
   auto& x = work_[what->key];
   if (!x.busy) {
     open_.insert(what);
@@ -171,7 +174,7 @@ void object_keeper::start(const step_ptr& what) {
   }
   auto planned = what->plan(current);
   if (!planned)
-    return close(what, planned.error());
+    return refuse(what, planned.error());
   if (planned->action == edit_action::remove
       && what->kind->role == kind_role::space
       && what->request.name == "default")
@@ -185,8 +188,12 @@ void object_keeper::start(const step_ptr& what) {
     what->made.body = json::serialize(planned->document);
     return close(what, {});
   }
+  what->is_new = planned->created;
+  if (what->scope)
+    what->scope->add(core_.table, core_.replicas.size(), what->key, !row);
+  // It may repeat a change that was stored, but was not in effect yet.
   if (planned->action == edit_action::none)
-    return close(what, {});
+    return what->scope ? conclude(what) : close(what, {});
   if (what->request.verb == object_verb::remove && row && !row->deleting
       && what->request.dependents == propagation::orphan)
     return orphan(string_at(*document, "metadata.uid"),
@@ -198,7 +205,7 @@ void object_keeper::start(const step_ptr& what) {
   // It is marked already, and was not ended before.
   if (planned->action == edit_action::remove && row && row->deleting
       && !has_finalizers(*document))
-    return complete(what->key, [this, what] { close(what, {}); });
+    return conclude(what);
   carry_out(what, std::move(*planned));
 }
 
@@ -226,13 +233,8 @@ void object_keeper::carry_out(const step_ptr& what, edit planned) {
             return close(what, done.error());
           }
           tell_readiness(what->key, before, now);
-          complete(what->key, [this, what] {
-            auto answer = [this, what] { close(what, {}); };
-            if (what->kind->read_subscription && !what->made.created)
-              await_runner(what->key, answer);
-            else
-              run_log(what->key, answer);
-          });
+          note_stored(*what);
+          conclude(what);
         });
 }
 
@@ -325,6 +327,16 @@ result<void> object_keeper::fit_members(json::object& document) const {
   return {};
 }
 
+/// An object that is gone is answered as it was stored last.
+void object_keeper::note_stored(step& what) const {
+  const auto* row = core_.table.find(what.key);
+  what.made.gone = !row || row->implied;
+  if (what.made.gone)
+    return;
+  what.made.body = row->object->document();
+  what.made.version = row->object->version;
+}
+
 /// Answers a change, and goes on with the next one of the same object.
 void object_keeper::close(const step_ptr& what, result<void> done) {
   if (!done) {
@@ -333,16 +345,8 @@ void object_keeper::close(const step_ptr& what, result<void> done) {
     finish(what->key);
     return;
   }
-  if (what->again)
-    follow_again(what->key);
-  if (!what->request.dry_run) {
-    const auto* row = core_.table.find(what->key);
-    what->made.gone = !row || row->implied;
-    if (!what->made.gone) {
-      what->made.body = row->object->document();
-      what->made.version = row->object->version;
-    }
-  }
+  if (!what->request.dry_run)
+    note_stored(*what);
   if (open_.erase(what) != 0)
     what->then(std::move(what->made));
   finish(what->key);
@@ -362,7 +366,7 @@ void object_keeper::finish(const std::string& key) {
   x.busy = false;
   if (std::exchange(x.stale, false))
     dirty_.insert(key);
-  if (x.problem.empty())
+  if (!x.problem)
     work_.erase(place);
   pump();
 }

@@ -8,6 +8,7 @@
 #include <list>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -15,6 +16,7 @@
 #include <vector>
 
 #include "actors/controller/core.hpp"
+#include "actors/controller/effect_scope.hpp"
 #include "actors/controller/report_book.hpp"
 #include "actors/controller/source_status.hpp"
 #include "actors/controller/story_book.hpp"
@@ -41,6 +43,8 @@ public:
   /// Answers all that wait: nobody knows what becomes of their changes.
   void end();
 
+  /// Answers when the change is stored and in effect.
+  /// @errors `ec::timeout` if it is stored, but a node has not confirmed it
   void change(object_request request, answer then);
 
   /// Sets `eventd.dev/paused` of a subscription, or takes it away.
@@ -64,6 +68,11 @@ private:
     answer then;
     object_response made;
     bool again = false; ///< Tell its SUBSCRIPTION, even if nothing changes.
+    /// None: it is a part of another change, which waits for all its parts.
+    std::optional<effect_scope> scope;
+    bool is_new = false;   ///< It creates the object, or has tried to.
+    uint64_t end_tick = 0; ///< From then on, a failure is answered.
+    result<void> outcome;  ///< The answer once it is in effect.
   };
   using step_ptr = std::shared_ptr<step>;
 
@@ -72,8 +81,19 @@ private:
     bool busy = false;
     bool stale = false; ///< Look at it again after that.
     std::list<step_ptr> waiting;
-    std::string problem; ///< Why the last step failed; empty: it did not.
+    std::optional<failure> problem; ///< Why the last step failed.
   };
+
+  /// How far the reports of one node have been read.
+  struct report_feed {
+    uint64_t after = 0; ///< The number to ask with; 0 asks for all.
+    uint64_t next = 0;
+    uint64_t heard_tick = 0;
+    bool wants_all = false;
+    bool is_asking = false;
+  };
+  using report_feeds = std::map<uint64_t, report_feed>; ///< By node.
+  using done_handler = std::function<void(result<void>)>;
 
   template <class... Ts, class F>
   auto alive(F f);
@@ -91,18 +111,28 @@ private:
   result<void> prepare_new(const resource_kind& kind, json::object& document);
   result<void> give_log(const resource_kind& kind, json::object& document);
   result<void> fit_members(json::object& document) const;
+  void note_stored(step& what) const;
   void close(const step_ptr& what, result<void> done);
   void finish(const std::string& key);
 
   // -- completing: each ends by calling `then`, whatever happened
   void complete(const std::string& key, next_step then);
   void open_log(const std::string& key, const log_part& log, next_step then);
-  void run_log(const std::string& key, next_step then);
-  void await_runner(const std::string& key, next_step then);
-  void trail_change(shard_id shard, const std::string& name, next_step then);
   void settle(const std::string& key, next_step then);
-  void follow_again(const std::string& key);
   void fail(const std::string& key, const failure& why);
+
+  // -- until a change is in effect
+  void refuse(const step_ptr& what, const failure& why);
+  void conclude(const step_ptr& what);
+  void conclude_later(const step_ptr& what, const failure& why);
+  void confirm(const step& what, const done_handler& then);
+  void fence(shard_id shard, const done_handler& then);
+  void reach(uint64_t node, const std::optional<std::string>& uid,
+             const done_handler& then);
+  void check_is_down(uint64_t node, uint64_t witness, const done_handler& then);
+  bool removes_a_part(const std::string& key) const;
+  std::optional<subscription_spec> running_spec(const std::string& key) const;
+  void follow_again(const std::string& key);
 
   // -- flows
   void build_flow(const std::string& key, json::object document,
@@ -128,11 +158,17 @@ private:
   // -- when
   void mark(const std::string& key);
   void pump();
+  void forget_reports(const stored_object& x);
+
+  // -- what runs
   void poll();
+  template <class T, class Atom, class Take>
+  void poll_node(report_feeds& feeds, uint64_t node, Atom what, Take take);
   void take(const std::vector<subscription_status>& reports);
-  void poll_sources();
-  void take_sources(const std::vector<std::string>& reports);
-  void mark_source(const source_report& x);
+  void take_sources(uint64_t node, const std::vector<std::string>& reports,
+                    bool is_complete);
+  void take_source(uint64_t node, source_report now);
+  bool may_run_on(const json::object& source, uint64_t node) const;
 
   // -- Events
   void tell(const std::string& key, const story& what);
@@ -155,7 +191,8 @@ private:
   /// What SOURCEs told last, by uid.
   struct known_source {
     source_report last;
-    int missed = 0; ///< Polls since then.
+    uint64_t node = 0; ///< That has sent it.
+    std::string key;
   };
   std::map<std::string, known_source, std::less<>> source_reports_;
   story_book stories_;
@@ -165,13 +202,23 @@ private:
   size_t completing_ = 0; ///< Bounded.
   bool pumping_ = false;  ///< `pump` is on the stack already.
   bool ended_ = false;    ///< Nothing may be written any more.
-  bool polling_ = false;
-  bool polling_sources_ = false;
+  report_feeds subscription_feeds_;
+  report_feeds source_feeds_;
+  std::vector<uint64_t> owners_;      ///< Of the shards, at the last poll.
+  std::vector<step_ptr> unconfirmed_; ///< To be concluded at the next tick.
+  /// The version of the objects that this keeper has last written to a shard.
+  std::map<shard_id, uint64_t> fences_;
   uint64_t ticks_ = 0;
 };
 
 /// Between two ticks. Unit: ms.
 inline constexpr int64_t keeper_tick_ms = 200;
+
+inline constexpr uint64_t keeper_ticks_a_second = 1'000 / keeper_tick_ms;
+
+/// Ticks for which a change is confirmed again before it is answered with an
+/// error. That is long enough for the election of a leader.
+inline constexpr uint64_t effect_ticks = 4 * keeper_ticks_a_second;
 
 /// Ticks that a start may take before the stored status says that it is
 /// starting: two seconds, so that a restart of the node writes nothing.

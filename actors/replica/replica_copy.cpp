@@ -315,6 +315,7 @@ void replica_state::load_state() {
         copy_.reset();
         if (shard_ == shard_id{0})
           tell_all_resources();
+        answer_indexes();
         advance();
       },
       [this](const caf::error& why) { fail(from_caf(why)); });

@@ -159,7 +159,9 @@ table_row object_table::put(const std::string& key,
 /// Puts a row in place of the one that is there; null: takes that away.
 table_row object_table::set(const std::string& key, table_row row,
                             uint64_t version) {
-  version_ = std::max(version_, version);
+  newest_ = std::max(newest_, version);
+  if (!reloading_)
+    version_ = newest_;
   table_row before;
   if (auto place = rows_.find(key); place != rows_.end()) {
     before = std::move(place->second);
@@ -252,8 +254,9 @@ void object_table::begin_reload() {
 std::vector<table_row> object_table::end_reload() {
   std::vector<table_row> gone;
   for (const auto& key : std::exchange(stale_, {}))
-    gone.push_back(remove(key, version_));
+    gone.push_back(remove(key, newest_));
   reloading_ = false;
+  version_ = newest_;
   changes_.clear();
   changes_bytes_ = 0;
   forgotten_ = version_;

@@ -64,7 +64,8 @@ public:
   table_row remove(const std::string& key, uint64_t version);
 
   /// Around all objects being told again. What is not told in between is gone.
-  /// No change before it is remembered.
+  /// No change before it is remembered. The version stands still in between, so
+  /// whoever lists or watches meanwhile has to list again afterwards.
   /// @returns what is gone
   void begin_reload();
   std::vector<table_row> end_reload();
@@ -98,6 +99,11 @@ public:
   /// Keys of the objects that this one owns.
   std::vector<std::string> owned_by(std::string_view uid) const;
 
+  /// Whether there is any object in this namespace.
+  bool is_used(std::string_view space) const {
+    return spaces_used_.contains(space);
+  }
+
   /// Raft index of the last change: the resourceVersion of a list.
   uint64_t version() const { return version_; }
   size_t size() const { return rows_.size(); }
@@ -123,6 +129,7 @@ private:
   size_t changes_bytes_ = 0;
   uint64_t forgotten_ = 0; ///< Changes up to here are not remembered.
   uint64_t version_ = 0;
+  uint64_t newest_ = 0; ///< Ahead of `version_` during a reload.
   bool reloading_ = false;
   std::set<std::string, std::less<>> stale_; ///< Not told again yet.
 };

@@ -32,6 +32,7 @@ std::string label_of(const subscription_spec& x) {
 void supervisor_state::init(pointer self, supervisor_wiring wiring) {
   self_ = self;
   wiring_ = std::move(wiring);
+  subscription_reports_.start_at(wiring_.wall_ms());
   self_->set_down_handler(
     [this](caf::down_msg& x) { end(x.source, x.reason); });
   for (const auto& x : wiring_.vital)
@@ -70,11 +71,19 @@ void supervisor_state::start(channel_child& x) {
 void supervisor_state::leave(const channel_child& x) {
   if (wiring_.locals)
     wiring_.locals->erase_channel(x.info.id);
+  channel_reports_.erase(report_key(x.info));
 }
 
-void supervisor_state::leave(const subscription_child& x) {
+void supervisor_state::leave(subscription_child& x) {
   if (wiring_.locals)
     wiring_.locals->erase_subscription(label_of(x.spec));
+  subscription_reports_.erase(report_key(x.spec));
+  if (x.awaited.pending())
+    x.awaited.deliver(false);
+  if (!x.actor)
+    return;
+  uids_.erase(x.actor.address());
+  self_->send_exit(x.actor, caf::exit_reason::user_shutdown);
 }
 
 void supervisor_state::start(subscription_child& x) {
@@ -98,6 +107,7 @@ void supervisor_state::start(subscription_child& x) {
   wiring.warn = wiring_.warn;
   x.actor = self_->spawn(subscription, std::move(wiring), x.spec);
   self_->monitor(x.actor);
+  uids_[x.actor.address()] = x.spec.uid;
   if (wiring_.locals)
     wiring_.locals->set_subscription(label_of(x.spec),
                                      caf::actor_cast<caf::actor>(x.actor));
@@ -129,32 +139,45 @@ void supervisor_state::end(const caf::actor_addr& address,
   for (const auto& x : wiring_.vital)
     if (x.address == address && why != caf::exit_reason::user_shutdown)
       wiring_.fatal(x.name, from_caf(why));
-  if (auto left = leaving_.extract(address))
+  auto left = leaving_.extract(address);
+  if (left)
     forget_cursor(std::move(left.mapped()));
-  if (std::erase(ending_, address) > 0) {
+  if (ending_.erase(address) > 0) {
     if (ending_.empty())
       stopped_.deliver(caf::unit);
-    return;
+  } else if (auto uid = uids_.extract(address)) {
+    restart(subscriptions_.at(uid.mapped()), why);
+  } else if (!left) {
+    for (auto& [id, x] : channels_)
+      if (x.actor && x.actor.address() == address)
+        return restart(x, why);
   }
-  for (auto& [id, x] : channels_) {
-    if (!x.actor || x.actor.address() != address)
-      continue;
-    x.actor = nullptr;
-    auto delay = x.policy.died(now_ms());
-    x.due_ms = now_ms() + delay;
-    tell_restart("channel " + label_of(x.info), why, delay);
-    return arm(delay);
-  }
-  for (auto& [uid, x] : subscriptions_) {
-    if (!x.actor || x.actor.address() != address)
-      continue;
-    x.actor = nullptr;
-    x.status.ready = false;
-    auto delay = x.policy.died(now_ms());
-    x.due_ms = now_ms() + delay;
-    tell_restart("subscription " + label_of(x.spec), why, delay);
-    return arm(delay);
-  }
+}
+
+void supervisor_state::restart(channel_child& x, const caf::error& why) {
+  x.actor = nullptr;
+  auto delay = x.policy.died(now_ms());
+  x.due_ms = now_ms() + delay;
+  tell_restart("channel " + label_of(x.info), why, delay);
+  arm(delay);
+  // They do not monitor it themselves, because CAF keeps the monitor of an
+  // actor that has ended.
+  auto reason
+    = to_caf(failure{ec::actor_died, "its channel " + x.info.name + " ended"});
+  for (const auto& uid : x.subscriptions)
+    if (const auto& actor = subscriptions_.at(uid).actor)
+      self_->send_exit(actor, reason);
+}
+
+void supervisor_state::restart(subscription_child& x, const caf::error& why) {
+  x.actor = nullptr;
+  auto status = subscription_reports_.at(report_key(x.spec));
+  status.ready = false;
+  subscription_reports_.put(report_key(x.spec), std::move(status));
+  auto delay = x.policy.died(now_ms());
+  x.due_ms = now_ms() + delay;
+  tell_restart("subscription " + label_of(x.spec), why, delay);
+  arm(delay);
 }
 
 void supervisor_state::tell_restart(const std::string& what,
@@ -188,6 +211,9 @@ supervisor_state::open(const channel_info& info,
   if (fresh) {
     x.info = info;
     by_name_[label_of(info)] = info.id;
+    channel_status status;
+    status.info = info;
+    channel_reports_.put(report_key(info), std::move(status));
     start(x);
   } else if (x.actor) {
     self_->send(x.actor, atom::configure_v, settings);
@@ -203,16 +229,9 @@ void supervisor_state::shut(channel_id id) {
   self_->send(wiring_.directory, atom::unroute_v, label_of(found->second.info));
   by_name_.erase(label_of(found->second.info));
   leave(found->second);
+  for (const auto& uid : found->second.subscriptions)
+    leave(subscriptions_.extract(uid).mapped());
   channels_.erase(found);
-  std::erase_if(subscriptions_, [&](auto& entry) {
-    auto& x = entry.second;
-    if (x.channel != id)
-      return false;
-    leave(x);
-    if (x.actor)
-      self_->send_exit(x.actor, caf::exit_reason::user_shutdown);
-    return true;
-  });
   if (actor)
     self_->send_exit(actor, caf::exit_reason::user_shutdown);
 }
@@ -257,10 +276,13 @@ supervisor_state::follow(const subscription_spec& spec) {
   x.spec = spec;
   // Known before it runs, so that it ends with its channel all the same.
   x.channel = owner->info.id;
-  x.status.uid = spec.uid;
-  x.status.namespace_name = spec.namespace_name;
-  x.status.name = spec.name;
-  x.status.channel = spec.channel;
+  owner->subscriptions.insert(spec.uid);
+  subscription_status status;
+  status.uid = spec.uid;
+  status.namespace_name = spec.namespace_name;
+  status.name = spec.name;
+  status.channel = spec.channel;
+  subscription_reports_.put(report_key(spec), std::move(status));
   start(x);
   return x.actor;
 }
@@ -283,14 +305,11 @@ caf::result<caf::unit_t> supervisor_state::unfollow(const std::string& uid) {
   leave(x);
   subscriptions_.erase(found);
   auto address = x.actor ? x.actor.address() : caf::actor_addr{};
-  if (x.actor)
-    self_->send_exit(x.actor, caf::exit_reason::user_shutdown);
-  auto owner = channels_.find(x.channel);
-  if (owner == channels_.end())
-    return caf::unit;
+  auto& owner = channels_.at(x.channel);
+  owner.subscriptions.erase(uid);
   auto promise = self_->make_response_promise<caf::unit_t>();
-  leaving_child left{
-    uid, x.channel, wiring_.shards.at(owner->second.info.shard.value), promise};
+  leaving_child left{uid, x.channel, wiring_.shards.at(owner.info.shard.value),
+                     promise};
   // It may be in the middle of a commit, which would put its cursor back:
   // once it is down, all that it sent lies before the cursor's removal.
   if (address)
@@ -312,51 +331,10 @@ void supervisor_state::forget_cursor(leaving_child x) {
           [promise](const caf::error& why) mutable { promise.deliver(why); });
 }
 
-caf::result<subscription_actor>
-supervisor_state::lookup(const std::string& name) const {
-  for (const auto& [uid, x] : subscriptions_)
-    if (label_of(x.spec) == name) {
-      if (x.actor)
-        return x.actor;
-      return to_caf(failure{ec::actor_died, "subscription " + name
-                                              + " is being started again"});
-    }
-  return to_caf(failure{ec::not_found, "no running subscription " + name});
-}
-
-void supervisor_state::report(subscription_status x) {
-  if (auto found = subscriptions_.find(x.uid); found != subscriptions_.end())
-    found->second.status = std::move(x);
-}
-
-void supervisor_state::report(channel_status x) {
-  if (auto found = channels_.find(x.info.id); found != channels_.end()) {
-    // An in-memory channel has a new epoch in each life.
-    found->second.info.epoch = x.info.epoch;
-    found->second.status = std::move(x);
-  }
-}
-
-std::vector<subscription_status> supervisor_state::subscriptions() const {
-  std::vector<subscription_status> xs;
-  xs.reserve(subscriptions_.size());
-  for (const auto& [uid, x] : subscriptions_)
-    xs.push_back(x.status);
-  return xs;
-}
-
-std::vector<channel_status> supervisor_state::channels() const {
-  std::vector<channel_status> xs;
-  xs.reserve(channels_.size());
-  for (const auto& [id, x] : channels_)
-    xs.push_back(x.status);
-  return xs;
-}
-
 // -- the actor
 // -----------------------------------------------------------------
 
-supervisor_self_actor::behavior_type supervisor(supervisor_state::pointer self,
+supervisor_node_actor::behavior_type supervisor(supervisor_state::pointer self,
                                                 supervisor_wiring wiring) {
   self->state.init(self, std::move(wiring));
   return {
@@ -386,8 +364,22 @@ supervisor_self_actor::behavior_type supervisor(supervisor_state::pointer self,
     [self](atom::report, channel_status& x) {
       self->state.report(std::move(x));
     },
-    [self](atom::subs) { return self->state.subscriptions(); },
-    [self](atom::chans) { return self->state.channels(); },
+    [self](atom::subs) { return self->state.subscriptions().with_prefix(""); },
+    [self](atom::chans) { return self->state.channels().with_prefix(""); },
+    [self](atom::subs, const std::string& prefix) {
+      return self->state.subscriptions().with_prefix(prefix);
+    },
+    [self](atom::chans, const std::string& prefix) {
+      return self->state.channels().with_prefix(prefix);
+    },
+    [self](atom::subs, uint64_t after)
+      -> caf::result<uint64_t, std::vector<subscription_status>> {
+      const auto& all = self->state.subscriptions();
+      return {all.last(), all.after(after)};
+    },
+    [self](atom::await, const std::string& uid) {
+      return self->state.await(uid);
+    },
     [self](atom::stop) { return self->state.stop(); },
     [self](atom::tick) { self->state.tick(); },
   };

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -20,11 +21,27 @@
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
+#include "actors/supervisor/report_table.hpp"
 #include "actors/supervisor/restart_policy.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/disk_reserve.hpp"
 
 namespace eventd::actors {
+
+/// SUPERVISOR with the messages that came with version 4 of the protocol. Only
+/// CONTROLLERs send them.
+using supervisor_node_actor = supervisor_self_actor::extend<
+  // The newest reports whose keys begin with this `report_prefix`.
+  caf::replies_to<atom::subs,
+                  std::string>::with<std::vector<subscription_status>>,
+  caf::replies_to<atom::chans, std::string>::with<std::vector<channel_status>>,
+  // The number of the newest report, and the reports after the given number.
+  caf::replies_to<atom::subs, uint64_t>::with<uint64_t,
+                                              std::vector<subscription_status>>,
+  // Answers once the subscription with this uid has its newest spec and a
+  // durable place; false if it does not run here. With an empty uid, it answers
+  // once all that was sent before has been passed on.
+  caf::replies_to<atom::await, std::string>::with<bool>>;
 
 /// Actors whose death the node does not survive.
 struct vital_actor {
@@ -55,7 +72,7 @@ struct supervisor_wiring {
 class supervisor_state {
 public:
   static constexpr const char* name = "eventd.supervisor";
-  using pointer = supervisor_self_actor::stateful_pointer<supervisor_state>;
+  using pointer = supervisor_node_actor::stateful_pointer<supervisor_state>;
 
   supervisor_state() = default;
 
@@ -72,8 +89,13 @@ public:
   caf::result<subscription_actor> lookup(const std::string& name) const;
   void report(subscription_status x);
   void report(channel_status x);
-  std::vector<subscription_status> subscriptions() const;
-  std::vector<channel_status> channels() const;
+  caf::result<bool> await(const std::string& uid);
+  const report_table<subscription_status>& subscriptions() const {
+    return subscription_reports_;
+  }
+  const report_table<channel_status>& channels() const {
+    return channel_reports_;
+  }
   caf::result<caf::unit_t> stop();
 
   /// Starts what is due.
@@ -86,7 +108,7 @@ private:
     channel_actor actor;
     restart_policy policy;
     int64_t due_ms = 0; ///< When to start again, while there is no actor.
-    channel_status status;
+    std::set<std::string> subscriptions; ///< Their uids.
   };
   struct subscription_child {
     subscription_spec spec;
@@ -94,7 +116,7 @@ private:
     subscription_actor actor;
     restart_policy policy;
     int64_t due_ms = 0;
-    subscription_status status;
+    caf::typed_response_promise<bool> awaited; ///< Until it is ready.
   };
 
   /// A subscription that was told to end for good.
@@ -105,6 +127,9 @@ private:
     caf::typed_response_promise<caf::unit_t> promise;
   };
 
+  static std::string report_key(const channel_info& x);
+  static std::string report_key(const subscription_spec& x);
+
   bool leads(shard_id shard) const {
     return !wiring_.map || wiring_.map->is_own(shard);
   }
@@ -113,10 +138,12 @@ private:
                 std::function<void()> then);
   void end_children();
   void leave(const channel_child& x);
-  void leave(const subscription_child& x);
+  void leave(subscription_child& x);
   void start(channel_child& x);
   void start(subscription_child& x);
   void end(const caf::actor_addr& address, const caf::error& why);
+  void restart(channel_child& x, const caf::error& why);
+  void restart(subscription_child& x, const caf::error& why);
   void forget_cursor(leaving_child x);
   void arm(int64_t delay_ms);
   void tell_restart(const std::string& what, const caf::error& why,
@@ -129,17 +156,20 @@ private:
   std::map<channel_id, channel_child> channels_;
   std::unordered_map<std::string, channel_id> by_name_;     ///< "ns/name".
   std::map<std::string, subscription_child> subscriptions_; ///< By uid.
+  std::map<caf::actor_addr, std::string> uids_; ///< Of those that run.
+  report_table<channel_status> channel_reports_;
+  report_table<subscription_status> subscription_reports_;
   /// Not down yet. At most as many as there were subscriptions.
   std::map<caf::actor_addr, leaving_child> leaving_;
   size_t next_reader_ = 0;
   uint64_t next_seed_ = 1;
   bool stopping_ = false;
-  std::vector<caf::actor_addr> ending_; ///< Told to end, not down yet.
+  std::set<caf::actor_addr> ending_; ///< Told to end, not down yet.
   caf::typed_response_promise<caf::unit_t> stopped_;
 };
 
 /// Never blocks.
-supervisor_self_actor::behavior_type supervisor(supervisor_state::pointer self,
+supervisor_node_actor::behavior_type supervisor(supervisor_state::pointer self,
                                                 supervisor_wiring wiring);
 
 } // namespace eventd::actors

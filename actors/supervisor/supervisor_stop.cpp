@@ -68,7 +68,7 @@ void supervisor_state::end_children() {
   auto end_child = [this](const auto& actor) {
     if (!actor)
       return;
-    ending_.push_back(actor.address());
+    ending_.insert(actor.address());
     self_->send_exit(actor, caf::exit_reason::user_shutdown);
   };
   for (auto& [uid, x] : subscriptions_)
@@ -76,7 +76,7 @@ void supervisor_state::end_children() {
   for (auto& [id, x] : channels_)
     end_child(x.actor);
   for (auto& [address, x] : leaving_)
-    ending_.push_back(address);
+    ending_.insert(address);
   if (ending_.empty())
     stopped_.deliver(caf::unit);
 }

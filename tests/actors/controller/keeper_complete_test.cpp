@@ -222,7 +222,7 @@ TEST_CASE_METHOD(resources_fixture,
                  "a Channel whose shard never heard of it is opened "
                  "after a crash",
                  "[resource][reconcile]") {
-  world->refusals = {{ec::none}, {ec::no_space, "the disk is full"}};
+  world->refusals = {{ec::none}, {ec::io_error, "the disk fails"}};
   auto answer = made(tests::channel());
   CHECK(condition_of(answer, "Ready") == "False/OpenFailed");
   REQUIRE(world->open_in_shard.empty());
@@ -239,13 +239,13 @@ TEST_CASE_METHOD(resources_fixture,
                  "[resource][reconcile]") {
   made(tests::channel());
   SECTION("before the shard closed it") {
-    world->refusals = {{ec::none}, {ec::no_space, "full"}};
+    world->refusals = {{ec::none}, {ec::io_error, "it fails"}};
     auto answer = removed("channels", "orders");
     REQUIRE(answer.has_value());
     CHECK(is_deleting(*answer));
   }
   SECTION("after the shard closed it") {
-    world->refusals = {{ec::none}, {ec::none}, {ec::no_space, "full"}};
+    world->refusals = {{ec::none}, {ec::none}, {ec::io_error, "it fails"}};
     REQUIRE(removed("channels", "orders").has_value());
   }
   REQUIRE(world->resources.contains(orders_key));

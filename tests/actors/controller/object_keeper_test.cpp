@@ -18,6 +18,7 @@ using tests::audit;
 using tests::audit_key;
 using tests::check_refused;
 using tests::condition_of;
+using tests::inquire;
 using tests::orders_key;
 using tests::resources_fixture;
 using enum resource_verb;

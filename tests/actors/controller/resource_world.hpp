@@ -52,6 +52,10 @@ struct resource_world {
   actors::channel_settings last_settings;
   bool reports_ready = true; ///< Each followed subscription is ready at once.
 
+  bool confirms
+    = true; ///< False: SUPERVISOR runs nothing that it is asked for.
+  std::map<std::string, std::string> cursors; ///< By name.
+
   std::vector<std::string> steps; ///< What was done, in order.
   std::vector<std::string> notes; ///< Lines for the operator.
   std::deque<failure> refusals;   ///< Of the next proposals; `none`: grant.
@@ -161,9 +165,12 @@ inline caf::behavior fake_shard(caf::event_based_actor* self, world_ptr world,
     [world](atom::commit, const cursor_commit& x) {
       if (x.cursor.empty())
         world->steps.push_back("cursor " + x.subscription_uid + " removed");
+      world->cursors[x.subscription_uid] = x.cursor;
       return caf::unit;
     },
-    [](atom::cursor, const std::string&) { return std::string{}; },
+    [world](atom::cursor, const std::string& name) {
+      return name == objects_cursor ? world->cursors[name] : std::string{};
+    },
     [self, world](atom::confirm) -> caf::result<raft_index> {
       if (!world->answers)
         return self->make_response_promise<raft_index>();
@@ -189,6 +196,16 @@ reports_of(const resource_world& world) {
                              [&](auto& x) { return x.uid == made.uid; });
     if (!given)
       all.push_back(std::move(made));
+  }
+  return all;
+}
+
+inline std::vector<actors::channel_status>
+channels_of(const resource_world& world) {
+  std::vector<actors::channel_status> all;
+  for (const auto& [id, info] : world.running) {
+    all.emplace_back().info = info;
+    all.back().end = log_offset{42};
   }
   return all;
 }
@@ -240,17 +257,14 @@ inline caf::behavior fake_supervisor(caf::event_based_actor*, world_ptr world) {
         found->second.paused = true;
     },
     [](atom::release, shard_id) {},
-    [world](atom::subs) { return reports_of(*world); },
-    [world](atom::chans) {
-      std::vector<channel_status> all;
-      for (auto& [id, info] : world->running) {
-        channel_status made;
-        made.info = info;
-        made.end = log_offset{42};
-        all.push_back(std::move(made));
-      }
-      return all;
+    [world](atom::await, const std::string&) { return world->confirms; },
+    [world](atom::subs, const std::string&) { return reports_of(*world); },
+    [world](atom::subs, uint64_t)
+      -> caf::result<uint64_t, std::vector<subscription_status>> {
+      return {uint64_t{0}, reports_of(*world)};
     },
+    [world](atom::chans) { return channels_of(*world); },
+    [world](atom::chans, const std::string&) { return channels_of(*world); },
   };
 }
 

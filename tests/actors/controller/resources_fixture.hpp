@@ -29,6 +29,7 @@
 #include "tests/actors/controller/resource_world.hpp"
 #include "tests/actors/kind/manifests.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
+#include "tests/fixtures/inquiry.hpp"
 
 /// A log and a SUPERVISOR for tests of CONTROLLER.
 namespace eventd::tests {
@@ -128,15 +129,12 @@ public:
   }
 
   result<boost::json::object> ask(actors::resource_request request) {
-    auto answer = self->request(resources, caf::infinite,
-                                actors::atom::resource_v, std::move(request));
-    return receive(answer);
+    return await_answer(actors::atom::resource_v, std::move(request));
   }
 
   result<boost::json::object> pause(const std::string& name, bool paused) {
-    auto answer = self->request(resources, caf::infinite, actors::atom::pause_v,
-                                std::string{"prod"}, name, paused);
-    return receive(answer);
+    return await_answer(actors::atom::pause_v, std::string{"prod"}, name,
+                        paused);
   }
 
   static actors::resource_request
@@ -178,16 +176,17 @@ public:
   }
 
 private:
-  template <class Answer>
-  result<boost::json::object> receive(Answer& answer) {
+  /// Time passes only while the answer is outstanding.
+  template <class... Ts>
+  result<boost::json::object> await_answer(Ts... xs) {
+    auto x = inquire<actors::resource_response>(system, resources, xs...);
     run();
-    result<boost::json::object> got{failure{ec::internal, "no answer"}};
-    answer.receive(
-      [&](const actors::resource_response& x) {
-        got = boost::json::parse(x.body).get_object();
-      },
-      [&](const caf::error& error) { got = from_caf(error); });
-    return got;
+    for (int ticks = 0; !x.answered() && ticks < 100; ++ticks)
+      advance(actors::keeper_tick_ms);
+    REQUIRE(x.answered());
+    if (x.code() != ec::none)
+      return x.answer().error();
+    return boost::json::parse(x.value().body).get_object();
   }
 
   std::vector<caf::actor> helpers_;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -36,6 +37,11 @@ struct runner_log {
   actors::channel_settings settings;       ///< Of the last channel opened.
   std::vector<caf::typed_response_promise<raft_index>> waiting;
   bool link_answers = true;
+  std::string fence;        ///< What shard 1 keeps as `objects_cursor`.
+  bool has_applied = false; ///< False: `await` waits for `flush`.
+  std::vector<actors::node_view> nodes;
+  std::set<uint64_t> cut; ///< Nodes that the link cannot reach.
+  bool others_reach_them = false;
 
   size_t count(const std::string& step) const {
     return static_cast<size_t>(std::count(steps.begin(), steps.end(), step));
@@ -59,8 +65,11 @@ inline caf::behavior run_fake_shard(caf::event_based_actor* self,
     },
     [](atom::resource) { return uint64_t{1}; },
     [](atom::confirm) { return raft_index{11}; },
+    [log](atom::cursor, const std::string&) { return log->fence; },
     [self, log](atom::await, raft_index index) -> caf::result<raft_index> {
       log->steps.push_back("await " + std::to_string(index.value));
+      if (log->has_applied)
+        return index;
       log->waiting.push_back(self->make_response_promise<raft_index>());
       return log->waiting.back();
     },
@@ -108,9 +117,14 @@ inline caf::behavior run_fake_supervisor(caf::event_based_actor*,
       log->steps.push_back("rest " + std::to_string(shard.value));
       return caf::unit;
     },
-    [](atom::subs) {
+    [](atom::subs, const std::string&) {
       return std::vector<subscription_status>{report_of("here")};
     },
+    [](atom::subs,
+       uint64_t) -> caf::result<uint64_t, std::vector<subscription_status>> {
+      return {uint64_t{0}, std::vector<subscription_status>{}};
+    },
+    [](atom::await, const std::string&) { return true; },
     [](atom::chans) { return std::vector<channel_status>{}; },
   };
 }
@@ -139,6 +153,12 @@ inline caf::behavior run_fake_link(caf::event_based_actor* self,
     if (!log->link_answers)
       return self->make_response_promise();
     auto verb = what.get_as<caf::atom_value>(0);
+    if (log->cut.contains(to.node))
+      return to_caf(failure{ec::not_leader, "no connection"});
+    if (verb == atom::await::value)
+      return caf::make_message(raft_index{42});
+    if (verb == atom::probe::value)
+      return caf::make_message(log->others_reach_them);
     if (verb == atom::confirm::value)
       return caf::make_message(raft_index{42});
     if (verb == atom::subs::value)
@@ -172,6 +192,7 @@ public:
     wiring.directory
       = caf::actor_cast<actors::directory_actor>(spawn(run_fake_directory));
     wiring.map = map;
+    wiring.members = actors::member_versions{[x = log] { return x->nodes; }};
     wiring.forwarding = {map, locals, spawn(run_fake_link)};
     wiring.wall_ms = [this] { return now_ms(); };
     wiring.new_uid = [] { return std::string{"uid"}; };

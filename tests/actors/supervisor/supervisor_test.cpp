@@ -132,6 +132,17 @@ TEST_CASE_METHOD(supervisor_world, "nobody follows a channel that is not there",
   CHECK(lookup("one").code() == ec::none);
 }
 
+TEST_CASE_METHOD(supervisor_world,
+                 "a subscription is confirmed once it has a durable place",
+                 "[actors][supervisor]") {
+  auto x = spec("one", start_kind::latest);
+  auto whom = caf::actor_cast<caf::actor>(supervisor);
+  CHECK_FALSE(ask<bool>(whom, atom::await_v, x.uid).value());
+  inquire<subscription_actor>(system, supervisor, atom::follow_v, x);
+  CHECK(ask<bool>(whom, atom::await_v, x.uid).value());
+  CHECK_FALSE(cursor_of(x.uid).empty());
+}
+
 TEST_CASE_METHOD(supervisor_world, "two subscriptions of a channel get it all",
                  "[actors][supervisor]") {
   publish(orders, {"a"});

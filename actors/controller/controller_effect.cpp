@@ -1,0 +1,151 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// What each node does so that a change is in effect once it has been answered.
+// keeper_effect.cpp has the part of the node that answers.
+
+#include <chrono>
+#include <string>
+#include <utility>
+
+#include <caf/actor_cast.hpp>
+
+#include "actors/controller/controller.hpp"
+#include "actors/protocol/error.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// How long a subscription may take to start, and new rights to be read.
+constexpr std::chrono::milliseconds uptake_patience{3'000};
+
+} // namespace
+
+// -- taking a shard over ------------------------------------------------------
+
+bool controller_state::still_leads(shard_id shard, uint64_t turn) const {
+  auto found = led_.find(shard);
+  return found != led_.end() && found->second.turn == turn;
+}
+
+void controller_state::begin_leading(shard_id shard) {
+  if (shard == shard_id{0}) {
+    take_over(shard, 0);
+    begin_keeping();
+    return;
+  }
+  core_.self
+    ->request(core_.wiring.shards.at(shard.value), caf::infinite,
+              atom::cursor_v, std::string{objects_cursor})
+    .then(
+      [this, shard, turn = led_.at(shard).turn](const std::string& text) {
+        if (!still_leads(shard, turn))
+          return;
+        auto needed = parse_number(text).value_or(0);
+        take_over(shard, needed > core_.table.version() ? needed : 0);
+        catch_up(shard);
+      },
+      [](const caf::error&) {}); // The node ends with its replica.
+}
+
+/// @param lacks the version of the objects to wait for; 0: none
+void controller_state::take_over(shard_id shard, uint64_t lacks) {
+  led_.at(shard).lacks = lacks;
+  runner_->take_over(shard, lacks != 0);
+  if (lacks == 0)
+    sources_->take_over(shard);
+  else if (core_.wiring.forwarding.link)
+    core_.note("shard " + std::to_string(shard.value)
+               + ": subscriptions and sources wait until this node knows the "
+                 "objects up to version "
+               + std::to_string(lacks));
+  settle(shard, core_.wiring.map->self());
+}
+
+/// The replica gives up after a while, so this is repeated every second.
+void controller_state::catch_up(shard_id shard) {
+  auto led = led_.at(shard);
+  if (led.lacks == 0)
+    return;
+  core_.self
+    ->request(core_.wiring.shards[0], caf::infinite, atom::await_v,
+              raft_index{led.lacks})
+    .then(
+      [this, shard, turn = led.turn](raft_index) {
+        if (still_leads(shard, turn) && led_.at(shard).lacks != 0)
+          take_over(shard, 0);
+      },
+      [](const caf::error&) {});
+}
+
+// -- confirming a change ------------------------------------------------------
+
+/// A change goes from the replica to this actor, to SUPERVISOR, and to its
+/// children. The question takes the same way, so it cannot overtake the change.
+caf::result<raft_index>
+controller_state::await_runners(raft_index version, const std::string& uid) {
+  auto promise = core_.self->make_response_promise<raft_index>();
+  auto fail
+    = [promise](const caf::error& why) mutable { promise.deliver(why); };
+  auto answer = [promise, version](bool runs) mutable {
+    if (runs)
+      promise.deliver(version);
+    else
+      promise.deliver(
+        to_caf(failure{ec::not_leader, "the subscription does not run yet"}));
+  };
+  core_.self
+    ->request(core_.wiring.shards[0], caf::infinite, atom::await_v, version)
+    .then(
+      [this, uid, answer, fail](raft_index) {
+        core_.self
+          ->request(caf::actor_cast<caf::actor>(core_.wiring.supervisor),
+                    uptake_patience, atom::await_v, uid)
+          .then(answer, fail);
+      },
+      fail);
+  return promise;
+}
+
+caf::result<raft_index> controller_state::await_rights(raft_index version) {
+  auto promise = core_.self->make_response_promise<raft_index>();
+  core_.self
+    ->request(core_.wiring.shards[0], caf::infinite, atom::await_v, version)
+    .then(
+      [this, promise, version](raft_index) mutable {
+        if (rights_version_ && *rights_version_ < version.value)
+          rights_askers_.push_back(
+            {version, core_.now() + uptake_patience.count(), promise});
+        else
+          promise.deliver(version);
+      },
+      [promise](const caf::error& why) mutable { promise.deliver(why); });
+  return promise;
+}
+
+/// The gateway reads rights and keys through a watch of all objects. When it
+/// comes back to wait for more, all that it was told before is in effect.
+/// @param waits there is nothing new for it
+void controller_state::note_rights(uint64_t version, bool waits) {
+  rights_version_ = waits ? std::nullopt : std::optional{version};
+  std::erase_if(rights_askers_, [&](rights_asker& x) {
+    if (!waits && version < x.version.value)
+      return false;
+    x.promise.deliver(x.version);
+    return true;
+  });
+}
+
+void controller_state::give_up_on_rights() {
+  std::erase_if(rights_askers_, [now = core_.now()](rights_asker& x) {
+    if (now < x.end_ms)
+      return false;
+    x.promise.deliver(
+      to_caf(failure{ec::timeout, "it has not read the new rights yet"}));
+    return true;
+  });
+}
+
+} // namespace eventd::actors
