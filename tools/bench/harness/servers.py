@@ -3,6 +3,7 @@
 """eventd and what it is compared with, each with a configuration of its own."""
 
 import contextlib
+import datetime
 import http.client
 import json
 import re
@@ -157,6 +158,17 @@ def trigger(name, event_type, uri):
                          "annotations": {"eventd.dev/start": "earliest"}},
             "spec": {"broker": "bench", "subscriber": {"uri": uri},
                      "filters": [{"exact": {"type": event_type}}]}}
+
+
+def far_schedule() -> str:
+    """Half a year away, so that no tick comes while it is measured."""
+    return f"0 0 1 {(datetime.date.today().month + 5) % 12 + 1} *"
+
+
+def is_ready(document: dict) -> bool:
+    conditions = document.get("status", {}).get("conditions", [])
+    return any(x["type"] == "Ready" and x["status"] == "True"
+               for x in conditions)
 
 
 def sink(stage, bin_dir):

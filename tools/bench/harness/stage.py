@@ -140,6 +140,16 @@ def written_bytes(pid):
     return _number_after(f"/proc/{pid}/io", "write_bytes:")
 
 
+def cpu_s(pid: int) -> float:
+    """Time on a processor, of all threads. Finer than the ticks of `stat`."""
+    total = 0
+    for thread in os.listdir(f"/proc/{pid}/task"):
+        path = f"/proc/{pid}/task/{thread}/schedstat"
+        with open(path, encoding="ascii") as file:
+            total += int(file.read().split()[0])
+    return total / 1e9
+
+
 def rss_bytes(pid):
     return _number_after(f"/proc/{pid}/status", "VmRSS:") * 1024
 
