@@ -69,15 +69,22 @@ void controller_state::catch_up(shard_id shard) {
   auto led = led_.at(shard);
   if (led.lacks == 0)
     return;
+  auto go_on = [this, shard, turn = led.turn] {
+    if (still_leads(shard, turn) && led_.at(shard).lacks != 0)
+      take_over(shard, 0);
+  };
   core_.self
     ->request(core_.wiring.shards[0], caf::infinite, atom::await_v,
               raft_index{led.lacks})
-    .then(
-      [this, shard, turn = led.turn](raft_index) {
-        if (still_leads(shard, turn) && led_.at(shard).lacks != 0)
-          take_over(shard, 0);
-      },
-      [](const caf::error&) {});
+    .then([go_on](raft_index) { go_on(); },
+          [this, go_on](const caf::error&) {
+            // After a restore from backups, that version may not exist. It is
+            // enough to know all that the leader of shard 0 knows.
+            confirmed([go_on](const result<void>& done) {
+              if (done)
+                go_on();
+            });
+          });
 }
 
 // -- confirming a change ------------------------------------------------------

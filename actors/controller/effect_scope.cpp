@@ -67,6 +67,12 @@ void effect_scope::add(const object_table& table, size_t shard_count,
   if (const auto* row = table.find(key))
     for (const auto& other : dependents_at_work(table, *row->object))
       add_runner(*this, table, shard_count, other);
+  // It may still run although its object is gone.
+  if (!is_new && !table.find(key)
+      && (kind->role == kind_role::source || kind->role == kind_role::group)) {
+    stored_object named{key, kind, nullptr};
+    shards.insert(home_of(named.namespace_name(), named.name(), shard_count));
+  }
   if (is_new)
     everywhere = kind->group == role_kind.group || kind == &service_account_kind
                  || kind == &secret_kind;

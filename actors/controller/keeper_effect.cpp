@@ -79,6 +79,8 @@ void object_keeper::refuse(const step_ptr& what, const failure& why) {
   if (!what->scope || what->request.dry_run || !(what->is_new || is_gone))
     return close(what, why);
   what->outcome = why;
+  // Nobody knows any more to which node it was bound.
+  what->scope->everywhere = is_gone && what->kind->role == kind_role::source;
   conclude(what);
 }
 

@@ -175,6 +175,9 @@ bool object_keeper::may_run_on(const json::object& source,
 void object_keeper::forget_reports(const stored_object& x) {
   starting_.erase(x.key);
   retry_.erase(x.key);
+  if (auto found = work_.find(x.key);
+      found != work_.end() && !found->second.busy)
+    work_.erase(found);
   if (auto document = parse_document(x.document())) {
     std::string uid{string_at(*document, "metadata.uid")};
     reports_.forget(uid);

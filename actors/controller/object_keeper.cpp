@@ -366,7 +366,10 @@ void object_keeper::finish(const std::string& key) {
   x.busy = false;
   if (std::exchange(x.stale, false))
     dirty_.insert(key);
-  if (!x.problem)
+  auto exists = core_.table.find(key) != nullptr;
+  if (!exists)
+    starting_.erase(key); // Its creation may have failed.
+  if (!x.problem || !exists)
     work_.erase(place);
   pump();
 }

@@ -132,7 +132,8 @@ void replica_state::note_garbage(std::string_view payload) {
     if (auto* row = state_.channel(close->id))
       hidden = row->bytes_end - row->bytes_below;
   }
-  garbage_bytes_ += hidden + payload.size();
+  // On a full disk any garbage starts a reclaim, which one cursor is not worth.
+  garbage_bytes_ += hidden + (is_disk_full() ? 0 : payload.size());
   live_bytes_ -= std::min(live_bytes_, hidden);
 }
 

@@ -157,7 +157,8 @@ task<result<uint64_t>> access_keeper::load_objects() {
 task<> access_keeper::follow_objects() {
   const actors::object_query all;
   result<uint64_t> version = failure{ec::offset_trimmed};
-  while (!worker_.shared().draining) {
+  // It goes on while the node drains, because changes of rights wait for it.
+  while (version || !worker_.shared().draining) {
     if (!version) {
       version = co_await load_objects();
       co_await sleep_ms(version ? 0 : policy_retry_ms);
@@ -173,7 +174,8 @@ task<> access_keeper::follow_objects() {
       for (const auto& x : found->changes)
         take(x.after ? *x.after : *x.before, x.after);
       hand_on();
-    } else if (found.error() == ec::offset_trimmed) {
+    } else if (found.error() == ec::offset_trimmed
+               || worker_.shared().draining) {
       version = found.error();
     } else {
       co_await sleep_ms(policy_retry_ms);

@@ -38,9 +38,9 @@ TEST_CASE_METHOD(resources_fixture,
   auto shard = number_at(*answer, "status.eventd.shard");
   // The node that leads its shard runs it, and whoever made it waits for that.
   CHECK(world->steps
-        == std::vector<std::string>{
-          "put " + orders_key, "open 1 in " + std::to_string(shard),
-          "put " + orders_key, "run prod/orders", "run prod/orders"});
+        == std::vector<std::string>{"put " + orders_key,
+                                    "open 1 in " + std::to_string(shard),
+                                    "put " + orders_key, "run prod/orders"});
   CHECK(world->channel_ids_end == 2);
   CHECK(world->running.at(1).epoch == incarnation{1});
   auto& stored = world->resources.at(orders_key);
@@ -95,8 +95,7 @@ TEST_CASE_METHOD(resources_fixture,
   CHECK(number_at(changed, "metadata.generation") == 2);
   CHECK(number_at(changed, "status.observedGeneration") == 2);
   CHECK(world->count("open ") == 1);
-  // By the node that leads it, and for whoever waits for it.
-  CHECK(world->count("run ") == 4);
+  CHECK(world->count("run ") == 2);
 }
 
 TEST_CASE_METHOD(resources_fixture, "a stale resourceVersion is a conflict",
