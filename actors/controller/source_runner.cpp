@@ -136,9 +136,7 @@ void source_runner::refresh(const std::string& key) {
   x.key = key;
   x.home = seen.home;
   x.node = seen.node;
-  // The shard may have been lost and won again.
-  if (std::exchange(x.gone, false))
-    on_report(key, x.report);
+  x.gone = false; // The shard may have been lost and won again.
   uids_[key] = uid;
   order(x, *row->object->kind, *document);
 }
@@ -202,7 +200,6 @@ void source_runner::order(child& x, const resource_kind& kind,
   x.order.reset();
   x.name = report.kind + ' ' + report.name;
   x.report = encode(report);
-  on_report(x.key, x.report);
   if (sink.ok() && plan) {
     made.sink_uri = sink.uri;
     made.ca = std::make_shared<const std::string>(manifest->sink.ca_certs);
@@ -246,10 +243,8 @@ void source_runner::remove(const std::string& uid) {
     return;
   auto& x = found->second;
   if (auto known = uids_.find(x.key);
-      known != uids_.end() && known->second == uid) {
+      known != uids_.end() && known->second == uid)
     uids_.erase(known);
-    on_report(x.key, {});
-  }
   x.gone = true;
   if (x.actor) {
     halt(x);
@@ -283,31 +278,21 @@ void source_runner::down(const caf::down_msg& dead) {
     return start(x);
   auto delay = x.policy.died(core_.now());
   x.due_ms = core_.now() + delay;
-  has_due_ = true;
   core_.note(x.name + " died (" + from_caf(dead.reason).detail
              + "), starts again in " + std::to_string(delay) + " ms");
 }
 
 void source_runner::tick() {
-  if (!std::exchange(has_due_, false))
-    return;
   auto now = core_.now();
-  for (auto& [uid, x] : children_) {
-    if (!x.actor && x.due_ms > now)
-      has_due_ = true;
-    else if (!x.actor && x.due_ms > 0)
+  for (auto& [uid, x] : children_)
+    if (!x.actor && x.due_ms > 0 && x.due_ms <= now)
       start(x);
-  }
 }
 
 void source_runner::take(const std::string& uid, std::string report) {
   auto found = children_.find(uid);
-  if (found == children_.end() || !found->second.order)
-    return;
-  auto& x = found->second;
-  x.report = std::move(report);
-  if (!x.gone)
-    on_report(x.key, x.report);
+  if (found != children_.end() && found->second.order)
+    found->second.report = std::move(report);
 }
 
 void source_runner::end(const std::string& uid, std::function<void()> then) {

@@ -59,11 +59,6 @@ public:
   /// Ends all, and starts none again.
   void end_all();
 
-  /// Is told each new report, with the key of its source. An empty report
-  /// means that the source does not run here any more.
-  std::function<void(const std::string& key, const std::string& report)>
-    on_report = [](const std::string&, const std::string&) {};
-
 private:
   struct child {
     std::string uid;
@@ -105,7 +100,6 @@ private:
   std::set<std::pair<std::string, std::string>> users_;
   std::map<caf::actor_addr, std::string> running_; ///< To uids.
   std::map<std::string, std::string> uids_;        ///< By key.
-  bool has_due_ = false; ///< A child waits for its restart.
 };
 
 } // namespace eventd::actors
