@@ -106,6 +106,10 @@ public:
   /// last lines of a program. At most `note_bytes_max`.
   virtual std::string note() const { return {}; }
 
+  /// Why it gets nothing from its origin although it goes on trying; empty: it
+  /// does. Meanwhile the source is not Ready, with the reason "Unreadable".
+  virtual std::string obstacle() const { return {}; }
+
   /// SOURCE calls this after each `next`.
   lane_warnings take_warnings() { return std::exchange(warnings_, {}); }
 

@@ -113,6 +113,10 @@ void source_state::go_on(size_t i) {
     return;
   auto step = x.lane->next(wall_ms());
   warn(x.lane->take_warnings());
+  if (auto note = x.lane->note() + x.lane->obstacle(); note != x.note) {
+    x.note = std::move(note);
+    report_soon();
+  }
   if (!std::holds_alternative<give_up>(step))
     forgive(x);
   std::visit(
@@ -175,8 +179,6 @@ void source_state::ask(size_t i, outside_request what) {
           return;
         lanes_[i].lane->take(std::move(answer));
         note_work(lanes_[i]);
-        if (!lanes_[i].lane->note().empty())
-          report_soon();
         go_on(i);
       },
       [this, i, life](const caf::error& why) {

@@ -100,6 +100,7 @@ private:
     bool works = false;
     uint32_t failures = 0; ///< In a row.
     give_up problem;       ///< Empty: there is none.
+    std::string note;      ///< Its note and its obstacle, as last reported.
   };
 
   /// Events on their way to the sink.

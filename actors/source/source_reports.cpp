@@ -81,6 +81,14 @@ source_report source_state::standing() const {
     made.message = x.problem.message;
     break;
   }
+  for (const auto& x : lanes_) {
+    auto why = x.lane ? x.lane->obstacle() : std::string{};
+    if (why.empty() || !made.message.empty())
+      continue;
+    made.standing = source_standing::failing;
+    made.reason = "Unreadable";
+    made.message = std::move(why);
+  }
   if (send_failures_ >= sink_failures_max) {
     made.standing = source_standing::failing;
     made.reason = "SinkFailed";
