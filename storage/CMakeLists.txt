@@ -48,6 +48,7 @@ eventd_module(NAME storage
     state/recover.hpp
     state/scrub.hpp
     state/shard_state.hpp
+    state/source_rows.hpp
   SOURCES
     codec/crc32c.cpp
     codec/entry.cpp
@@ -95,6 +96,7 @@ eventd_module(NAME storage
     state/scrub.cpp
     state/shard_state.cpp
     state/shard_state_load.cpp
+    state/source_rows.cpp
   PUBLIC Boost::headers Boost::system
   PRIVATE eventd::rocksdb Raft::raft
   PRECOMPILED std)

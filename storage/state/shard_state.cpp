@@ -8,6 +8,7 @@
 #include "storage/codec/bytes.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/state/source_rows.hpp"
 
 namespace eventd::storage {
 
@@ -181,6 +182,7 @@ result<void> shard_state::apply_events(raft_index index,
   row.bytes_end += payload.size();
   row.logged_at = std::max(row.logged_at, header->logged_at);
   row.stored_at = header->stored_at;
+  command_applier{*this, index, rows}(positions_in(payload));
   return {};
 }
 
