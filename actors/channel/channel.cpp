@@ -354,10 +354,10 @@ void channel_state::report(bool at_once) {
 
 // -- the actor ----------------------------------------------------------------
 
-channel_self_actor::behavior_type channel(channel_state::pointer self,
-                                          channel_info info,
-                                          channel_settings settings,
-                                          channel_wiring wiring) {
+channel_whole_actor::behavior_type channel(channel_state::pointer self,
+                                           channel_info info,
+                                           channel_settings settings,
+                                           channel_wiring wiring) {
   self->state.init(self, std::move(info), settings, std::move(wiring));
   return {
     [self](atom::append, event_batch& batch) {
@@ -376,6 +376,16 @@ channel_self_actor::behavior_type channel(channel_state::pointer self,
       self->state.configure(settings);
     },
     [self](atom::tick) { self->state.tick(); },
+    [self](atom::open, const std::string& uid) {
+      return self->state.claim(uid);
+    },
+    [self](atom::append, const std::string& uid, uint64_t token,
+           event_batch& batch) {
+      return self->state.append(uid, token, std::move(batch));
+    },
+    [self](atom::release, const std::string& uid, uint64_t token) {
+      self->state.release(uid, token);
+    },
   };
 }
 

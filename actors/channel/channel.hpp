@@ -23,6 +23,7 @@
 #include "actors/channel/dedup_window.hpp"
 #include "actors/channel/event_index.hpp"
 #include "actors/channel/memory_log.hpp"
+#include "actors/channel/source_claims.hpp"
 #include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
@@ -32,6 +33,9 @@
 #include "storage/rocks/disk_reserve.hpp"
 
 namespace eventd::actors {
+
+/// All that CHANNEL takes.
+using channel_whole_actor = channel_self_actor::extend_with<source_sink_actor>;
 
 struct channel_wiring {
   shard_actor shard; ///< Of the channel.
@@ -50,7 +54,7 @@ struct channel_wiring {
 class channel_state {
 public:
   static constexpr const char* name = "eventd.channel";
-  using pointer = channel_self_actor::stateful_pointer<channel_state>;
+  using pointer = channel_whole_actor::stateful_pointer<channel_state>;
 
   channel_state() = default;
 
@@ -66,6 +70,14 @@ public:
   void configure(const channel_settings& settings);
   /// What goes by time: waits that are over, retention, reports.
   void tick();
+
+  // -- as `source_sink_actor`: channel_sources.cpp
+  caf::result<uint64_t, std::string> claim(const std::string& uid);
+  caf::result<append_result> append(const std::string& uid, uint64_t token,
+                                    event_batch batch);
+  void release(const std::string& uid, uint64_t token) {
+    claims_.release(uid, token);
+  }
 
 private:
   /// Takes no memory until it is used, nor when it is empty at a tick, as most
@@ -86,8 +98,9 @@ private:
     std::vector<append_result> parts; ///< Their answers; one if it came alone.
     uint32_t stored = 0;              ///< Events of all parts.
     uint32_t duplicates = 0;
-    log_offset first;      ///< Of the first new event.
-    log_offset durable_at; ///< Answered when the end is here or beyond.
+    log_offset first;          ///< Of the first new event.
+    log_offset durable_at;     ///< Answered when the end is here or beyond.
+    bool has_position = false; ///< Of a source, in its last event.
     std::variant<caf::typed_response_promise<append_result>,
                  caf::typed_response_promise<std::vector<append_result>>>
       promise;
@@ -138,6 +151,8 @@ private:
   void end(const caf::error& why);
   void append_in_memory(request x);
   void trim_memory();
+  void answer_claim(const std::string& uid, uint64_t token,
+                    caf::typed_response_promise<uint64_t, std::string> promise);
   // -- reading
   bool is_of_this_term() const;
   bool surely_leads() const;
@@ -189,6 +204,7 @@ private:
   int64_t timed_ms_ = 0; ///< When that was, by the steady clock.
   storage::clock_steps clock_steps_;
   dedup_window window_;
+  source_claims claims_;
   queue<request> parked_;     ///< Came before the channel was ready.
   queue<request> queue_;      ///< Have offsets, not proposed.
   queue<request> in_flight_;  ///< Proposed; by offset.
@@ -221,9 +237,9 @@ private:
 };
 
 /// Never blocks. When it dies the SUPERVISOR starts it again.
-channel_self_actor::behavior_type channel(channel_state::pointer self,
-                                          channel_info info,
-                                          channel_settings settings,
-                                          channel_wiring wiring);
+channel_whole_actor::behavior_type channel(channel_state::pointer self,
+                                           channel_info info,
+                                           channel_settings settings,
+                                           channel_wiring wiring);
 
 } // namespace eventd::actors

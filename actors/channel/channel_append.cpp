@@ -8,6 +8,7 @@
 #include "storage/codec/entry.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/state/source_rows.hpp"
 
 namespace eventd::actors {
 
@@ -73,6 +74,8 @@ caf::result<Answer> channel_state::accept(request x) {
   return promise;
 }
 
+template caf::result<append_result> channel_state::accept(request);
+
 void channel_state::take(request x) {
   auto some_new = place_events(x);
   duplicates_ += x.duplicates;
@@ -132,7 +135,7 @@ bool channel_state::place_events(request& x) {
     x.parts.push_back(place_part(x, begin, begin + size, now));
     begin += size;
   }
-  if (x.stored > 0)
+  if (x.stored > 0 || x.batch.empty())
     x.durable_at = next_;
   return x.stored > 0;
 }
@@ -156,8 +159,11 @@ std::string channel_state::make_entry(uint32_t& count, size_t& n_requests) {
   std::string entry;
   entry.reserve(bytes);
   storage::put_events_header(entry, header);
-  for (size_t i = 0; i < n_requests; ++i)
+  for (size_t i = 0; i < n_requests; ++i) {
     entry.append(queue_[i].records());
+    if (queue_[i].has_position)
+      storage::flag_positions(entry);
+  }
   return entry;
 }
 
