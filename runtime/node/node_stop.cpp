@@ -86,6 +86,16 @@ void node::stop() {
   hand_over();
   {
     caf::scoped_actor self{*system_};
+    // Sources need their sinks and the shards to store their positions.
+    if (controller_)
+      self
+        ->request(controller_, stop_patience, actors::atom::stop_v,
+                  std::string{})
+        .receive([](bool) {},
+                 [](const caf::error& why) {
+                   spdlog::warn("the sources did not stop in time: {}",
+                                from_caf(why).detail);
+                 });
     if (supervisor_)
       if (auto done
           = tell_now(self, supervisor_, stop_patience, actors::atom::stop_v);
