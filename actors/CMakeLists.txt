@@ -5,6 +5,8 @@ eventd_module(NAME actors
     channel/event_index.hpp
     channel/lineage.hpp
     channel/memory_log.hpp
+    channel/rounds.hpp
+    channel/source_claims.hpp
     cluster/forwarder.hpp
     cluster/local_actors.hpp
     cluster/member_plan.hpp
@@ -144,6 +146,7 @@ eventd_module(NAME actors
     source/secret_value.hpp
     source/sink.hpp
     source/source.hpp
+    source/source_position.hpp
     store/edit.hpp
     store/edit_document.hpp
     store/edit_managers.hpp
@@ -167,11 +170,13 @@ eventd_module(NAME actors
     channel/channel.cpp
     channel/channel_append.cpp
     channel/channel_read.cpp
+    channel/channel_sources.cpp
     channel/channel_time.cpp
     channel/dedup_window.cpp
     channel/event_index.cpp
     channel/lineage.cpp
     channel/memory_log.cpp
+    channel/source_claims.cpp
     cluster/forwarder.cpp
     cluster/local_actors.cpp
     cluster/member_plan.cpp
@@ -199,6 +204,7 @@ eventd_module(NAME actors
     controller/old_calls.cpp
     controller/report_book.cpp
     controller/source_runner.cpp
+    controller/source_runner_stop.cpp
     controller/source_status.cpp
     controller/status.cpp
     controller/story_book.cpp
@@ -324,6 +330,7 @@ eventd_module(NAME actors
     source/sink.cpp
     source/source.cpp
     source/source_place.cpp
+    source/source_position.cpp
     source/source_reports.cpp
     source/source_send.cpp
     store/edit.cpp

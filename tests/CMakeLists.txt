@@ -148,6 +148,7 @@ eventd_test(NAME test_storage
     storage/state/scrub_test.cpp
     storage/state/shard_state_load_test.cpp
     storage/state/shard_state_test.cpp
+    storage/state/source_rows_test.cpp
     storage/torn_vote_test.cpp
   LINK eventd_fixtures eventd_simulation eventd::storage eventd::rocksdb)
 
@@ -281,6 +282,8 @@ eventd_test(NAME test_actors
     actors/source/report_test.cpp
     actors/source/sink_test.cpp
     actors/source/source_reports_test.cpp
+    actors/source/source_place_test.cpp
+    actors/source/source_position_test.cpp
     actors/source/source_test.cpp
     actors/source/ping/cron_test.cpp
     actors/source/ping/tick_plan_test.cpp
@@ -347,6 +350,7 @@ eventd_test(NAME test_actors
     actors/text/utf8_test.cpp
     actors/channel/fake_shard.hpp
     actors/channel/lineage_test.cpp
+    actors/channel/source_claims_test.cpp
     actors/source/apiserver/watch_world.hpp
     actors/source/container/container_world.hpp
     actors/controller/runner_world.hpp

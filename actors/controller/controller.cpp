@@ -187,8 +187,7 @@ controller_node_actor::behavior_type controller(controller_self self,
         raft_index index) { x->changed(key, document, index); },
     [x](atom::reload) { x->reload(); },
     [x](atom::rest, shard_id shard) -> caf::result<caf::unit_t> {
-      const auto& core = x->core();
-      return core.self->delegate(core.wiring.supervisor, atom::rest_v, shard);
+      return x->rest(shard);
     },
     [x](atom::resource, const resource_request& request) {
       return x->old_call(request);

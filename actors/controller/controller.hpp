@@ -66,7 +66,9 @@ public:
   caf::result<std::vector<std::string>> sources(bool of_all_nodes);
   caf::result<std::string> hook(const std::string& key,
                                 const std::string& request);
+  /// With an empty uid, it stops all sources because the node stops.
   caf::result<bool> end_source(const std::string& uid);
+  caf::result<caf::unit_t> rest(shard_id shard);
   void source_told(const std::string& uid, std::string report) {
     sources_->take(uid, std::move(report));
   }

@@ -27,6 +27,7 @@ source_facts object_keeper::facts_of_source(const std::string& key,
                                             const json::object& document) {
   source_facts made;
   made.deleting = is_deleting(document);
+  made.generation = generation_of(document);
   auto manifest = read_sink(document);
   if (!manifest) {
     made.sink = {{}, "BadSink", manifest.error().detail};
@@ -59,6 +60,7 @@ void object_keeper::end_source(const std::string& key, next_step then) {
     = home_of(string_at(*document, "metadata.namespace"),
               string_at(*document, "metadata.name"), core_.replicas.size());
   auto remove_place = [this, key, uid, home, then] {
+    remove_source_changes(core_, uid, home);
     // The same way as the SOURCE stored it: what waits there is replaced. An
     // answer without a value needs an untyped request in CAF 0.17.
     core_.self

@@ -5,26 +5,37 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
 #include <caf/actor_cast.hpp>
-#include <caf/exit_reason.hpp>
+#include <caf/send.hpp>
 
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/source/sink.hpp"
+#include "actors/store/edit.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// For a server outside. The object is gone soon after.
-constexpr std::chrono::seconds farewell_patience{5};
+/// If the wall clock jumps by more, sources look at their schedules again.
+constexpr int64_t clock_jump_ms = 500;
 
 void mix(uint64_t& mark, std::string_view text) {
   mark = mark * 1'099'511'628'211U ^ stable_hash(text);
+}
+
+source_report first_report(const source_order& order) {
+  source_report made;
+  made.uid = order.uid;
+  made.name = order.namespace_name + '/' + order.name;
+  made.kind = order.kind;
+  made.status["observedGeneration"] = order.generation;
+  return made;
 }
 
 source_context context_for(const source_order& order,
@@ -136,7 +147,9 @@ void source_runner::refresh(const std::string& key) {
   x.key = key;
   x.home = seen.home;
   x.node = seen.node;
-  x.gone = false; // The shard may have been lost and won again.
+  // The shard may have been lost and won again.
+  if (std::exchange(x.gone, false))
+    on_report(key, x.report);
   uids_[key] = uid;
   order(x, *row->object->kind, *document);
 }
@@ -150,27 +163,30 @@ source_runner::look_up(child& x, const reference& to, uint64_t& mark) {
     x.asked.insert(std::move(key));
   }
   const auto* found = core_.table.find_live(to);
-  mix(mark, found ? found->object->document() : std::string_view{"none"});
   auto read = found ? parse_document(found->object->document())
                     : result<json::object>{failure{ec::not_found}};
-  return read ? std::optional{std::move(*read)} : std::nullopt;
+  mix(mark, read ? "found" : "none");
+  if (!read)
+    return {};
+  // A new label on a Secret is no reason to restart its users.
+  for (const auto& field : *read)
+    if (field.key() != "metadata" && field.key() != "status")
+      mix(mark, std::string{field.key()} + json::serialize(field.value()));
+  return std::move(*read);
 }
 
 /// Makes an order of the object, and starts the SOURCE if it is a new one.
 void source_runner::order(child& x, const resource_kind& kind,
                           const json::object& document) {
-  uint64_t mark = 1;
-  mix(mark, json::serialize(object_at(document, "spec")));
-  mix(mark, json::serialize(object_at(document, "metadata.annotations")));
   source_order made;
+  // It grows with each change of the spec or of an annotation `eventd.dev/…`.
+  made.generation = generation_of(document);
+  uint64_t mark = made.generation + 1;
   made.uid = string_at(document, "metadata.uid");
   made.namespace_name = string_at(document, "metadata.namespace");
   made.name = string_at(document, "metadata.name");
   made.kind = kind.name;
-  source_report report;
-  report.uid = made.uid;
-  report.name = made.namespace_name + '/' + made.name;
-  report.kind = made.kind;
+  auto report = first_report(made);
   auto refuse = [&](const std::string& reason, const std::string& message) {
     report.standing = source_standing::broken;
     report.reason = reason;
@@ -199,7 +215,7 @@ void source_runner::order(child& x, const resource_kind& kind,
   x.mark = mark;
   x.order.reset();
   x.name = report.kind + ' ' + report.name;
-  x.report = encode(report);
+  set_report(x, encode(report));
   if (sink.ok() && plan) {
     made.sink_uri = sink.uri;
     made.ca = std::make_shared<const std::string>(manifest->sink.ca_certs);
@@ -214,11 +230,21 @@ void source_runner::order(child& x, const resource_kind& kind,
 }
 
 void source_runner::start(child& x) {
-  if (!x.order || x.actor)
+  if (!x.order || x.actor || is_stopped_)
     return;
+  if (x.due_ms > steady_ms()) {
+    due_.emplace(x.due_ms, x.uid);
+    return;
+  }
   source_wiring wiring;
   wiring.directory = core_.wiring.directory;
-  wiring.home = core_.replicas.at(x.home.value);
+  // With the replica of this node, a deposed leader cannot write a position.
+  wiring.home
+    = x.node.empty()
+        ? caf::actor_cast<replica_actor>(core_.wiring.shards.at(x.home.value))
+        : core_.replicas.at(x.home.value);
+  wiring.shards = core_.replicas;
+  wiring.members = core_.wiring.members;
   wiring.dispatcher = core_.wiring.outlets.dispatcher;
   wiring.outside = core_.wiring.outlets.outside;
   wiring.watcher = watcher_;
@@ -228,13 +254,7 @@ void source_runner::start(child& x) {
   core_.self->monitor(x.actor);
   running_[x.actor.address()] = x.order->uid;
   x.ending = false;
-  x.due_ms = 0;
-  x.policy.started(core_.now());
-}
-
-void source_runner::halt(child& x) {
-  if (!std::exchange(x.ending, true))
-    core_.self->send_exit(x.actor, caf::exit_reason::user_shutdown);
+  x.policy.started(steady_ms());
 }
 
 void source_runner::remove(const std::string& uid) {
@@ -243,8 +263,10 @@ void source_runner::remove(const std::string& uid) {
     return;
   auto& x = found->second;
   if (auto known = uids_.find(x.key);
-      known != uids_.end() && known->second == uid)
+      known != uids_.end() && known->second == uid) {
     uids_.erase(known);
+    on_report(x.key, {});
+  }
   x.gone = true;
   if (x.actor) {
     halt(x);
@@ -266,6 +288,8 @@ void source_runner::down(const caf::down_msg& dead) {
     return;
   auto& x = found->second;
   x.actor = nullptr;
+  for (const auto& then : std::exchange(x.when_down, {}))
+    then();
   if (x.gone) {
     forget_asked(x, found->first);
     auto ended = std::move(x);
@@ -274,73 +298,54 @@ void source_runner::down(const caf::down_msg& dead) {
       take_leave(std::move(ended), std::move(then));
     return;
   }
-  if (x.ending)
-    return start(x);
-  auto delay = x.policy.died(core_.now());
-  x.due_ms = core_.now() + delay;
-  core_.note(x.name + " died (" + from_caf(dead.reason).detail
-             + "), starts again in " + std::to_string(delay) + " ms");
+  if (!x.ending && x.order) {
+    auto delay = x.policy.died(steady_ms());
+    x.due_ms = steady_ms() + delay;
+    auto report = first_report(*x.order);
+    report.standing = source_standing::failing;
+    report.reason = "Died";
+    report.message = from_caf(dead.reason).detail;
+    set_report(x, encode(report));
+    core_.note(x.name + " died (" + report.message + "), starts again in "
+               + std::to_string(delay) + " ms");
+  }
+  start(x);
+}
+
+int64_t source_runner::steady_ms() const {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(
+           core_.self->clock().now().time_since_epoch())
+    .count();
 }
 
 void source_runner::tick() {
-  auto now = core_.now();
-  for (auto& [uid, x] : children_)
-    if (!x.actor && x.due_ms > 0 && x.due_ms <= now)
-      start(x);
+  auto now = steady_ms();
+  while (!due_.empty() && due_.begin()->first <= now) {
+    auto found = children_.find(due_.extract(due_.begin()).value().second);
+    if (found != children_.end() && !found->second.gone)
+      start(found->second);
+  }
+  // One look at the clock here spares each sleeping source a timer for it.
+  auto offset = core_.now() - now;
+  if (std::abs(offset - clock_offset_ms_) <= clock_jump_ms)
+    return;
+  clock_offset_ms_ = offset;
+  for (const auto& [uid, x] : children_)
+    if (x.actor)
+      caf::anon_send(x.actor, atom::tick_v);
 }
 
 void source_runner::take(const std::string& uid, std::string report) {
   auto found = children_.find(uid);
-  if (found != children_.end() && found->second.order)
-    found->second.report = std::move(report);
+  // An actor that is ending may still report on the order before.
+  if (found != children_.end() && !found->second.ending)
+    set_report(found->second, std::move(report));
 }
 
-void source_runner::end(const std::string& uid, std::function<void()> then) {
-  auto found = children_.find(uid);
-  if (found == children_.end()) {
-    then();
-    return;
-  }
-  if (found->second.actor) {
-    found->second.when_ended = std::move(then);
-    remove(uid);
-    return;
-  }
-  auto ended = found->second;
-  remove(uid);
-  take_leave(std::move(ended), std::move(then));
-}
-
-/// Its marks may name what it has made outside.
-void source_runner::take_leave(child x, std::function<void()> then) {
-  const auto& outside = core_.wiring.outlets.outside;
-  if (!x.plan || !outside) {
-    then();
-    return;
-  }
-  auto skip = [then](const caf::error&) { then(); };
-  core_.self
-    ->request(core_.replicas.at(x.home.value), farewell_patience,
-              atom::cursor_v, x.uid)
-    .then(
-      [this, x, then, skip, outside](const std::string& place) {
-        auto call = x.plan->farewell(marks_in_place(place), core_.now());
-        if (!call)
-          return then();
-        core_.self
-          ->request(outside, farewell_patience, atom::call_v,
-                    x.uid + "/farewell", outside_request{std::move(*call)})
-          .then([then](const outside_answer&) { then(); }, skip);
-      },
-      skip);
-}
-
-void source_runner::end_all() {
-  for (auto& [uid, x] : children_) {
-    x.gone = true;
-    if (x.actor)
-      halt(x);
-  }
+void source_runner::set_report(child& x, std::string report) {
+  x.report = std::move(report);
+  if (!x.gone)
+    on_report(x.key, x.report);
 }
 
 source_actor source_runner::find(const std::string& key) const {

@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <caf/system_messages.hpp>
@@ -28,12 +29,27 @@ shard_id home_of(std::string_view namespace_name, std::string_view name,
 uint64_t node_of_source(const controller_core& core,
                         const json::object& document);
 
+/// Removes the rows with changes of the position of a deleted source. Any shard
+/// may have had its sink. It does not wait: a row that stays harms nobody.
+void remove_source_changes(const controller_core& core, const std::string& uid,
+                           shard_id home);
+
 /// Runs the SOURCEs of this node: those whose home shard it leads, and those
 /// that are bound to it. Starts them again when they die.
 class source_runner {
 public:
   source_runner(controller_core& core, source_watcher_actor watcher)
     : core_(core), watcher_(std::move(watcher)) {}
+  /// Ends all SOURCEs at once.
+  ~source_runner() { end_all(); }
+
+  source_runner(const source_runner&) = delete;
+  source_runner& operator=(const source_runner&) = delete;
+
+  /// Is told each new report, with the key of its source. An empty report
+  /// means that the source does not run here any more.
+  std::function<void(const std::string& key, const std::string& report)>
+    on_report = [](const std::string&, const std::string&) {};
 
   void take_over(shard_id shard);
   void let_go(shard_id shard);
@@ -52,11 +68,18 @@ public:
   /// removal of a webhook; then calls `then`.
   void end(const std::string& uid, std::function<void()> then);
 
+  /// Another node is about to lead the shard. Stops its sources, and calls
+  /// `then` when they have stored their positions. They start again soon if the
+  /// shard stays here.
+  void rest(shard_id shard, std::function<void()> then);
+  /// The node stops. The same for all sources, and none starts again.
+  void stop_all(std::function<void()> then);
+
   /// The actor of a source; null: it does not run here.
   source_actor find(const std::string& key) const;
   /// The newest report of each, as text.
   std::vector<std::string> reports() const;
-  /// Ends all, and starts none again.
+  /// Ends all at once, and starts none again.
   void end_all();
 
 private:
@@ -75,8 +98,9 @@ private:
     bool ending = false;              ///< The actor was told to end.
     bool gone = false;                ///< It is not to start again.
     std::function<void()> when_ended; ///< Set: it ends for good.
+    std::vector<std::function<void()>> when_down;
     restart_policy policy;
-    int64_t due_ms = 0;
+    int64_t due_ms = 0; ///< It does not start before. By the steady clock.
     std::string name;   ///< "PingSource default/tick", for the log.
     std::string report; ///< As SOURCE encodes it.
   };
@@ -90,6 +114,10 @@ private:
   void forget_asked(const child& x, const std::string& uid);
   void start(child& x);
   void halt(child& x);
+  void halt_all(const std::function<bool(const child&)>& is_meant,
+                std::function<void()> then);
+  void set_report(child& x, std::string report);
+  int64_t steady_ms() const;
   void order(child& x, const resource_kind& kind, const json::object& document);
 
   controller_core& core_;
@@ -100,6 +128,9 @@ private:
   std::set<std::pair<std::string, std::string>> users_;
   std::map<caf::actor_addr, std::string> running_; ///< To uids.
   std::map<std::string, std::string> uids_;        ///< By key.
+  std::set<std::pair<int64_t, std::string>> due_;  ///< When to start which uid.
+  int64_t clock_offset_ms_ = 0; ///< Of the wall clock from the steady one.
+  bool is_stopped_ = false;
 };
 
 } // namespace eventd::actors

@@ -7,6 +7,13 @@ namespace eventd::actors {
 
 namespace {
 
+/// Does the report speak of the source as it was before an edit? Older nodes do
+/// not say which generation they run.
+bool is_outdated(const source_report& x, uint64_t generation) {
+  auto runs = number_at(x.status, "observedGeneration");
+  return runs != 0 && runs < generation;
+}
+
 condition runs(const source_facts& facts) {
   condition made;
   made.type = "Deployed";
@@ -23,7 +30,8 @@ condition runs(const source_facts& facts) {
     return set(condition_status::no, "SinkNotReady",
                "the source waits for its sink");
   const auto& report = facts.report;
-  if (!report || report->standing == source_standing::starting)
+  if (!report || report->standing == source_standing::starting
+      || is_outdated(*report, facts.generation))
     return set(condition_status::unknown, "Starting",
                facts.node.empty() ? "the source is being started"
                                   : "the source waits for node " + facts.node
@@ -44,6 +52,7 @@ standing standing_of(const source_facts& facts) {
   made.conditions = {sink, runs(facts)};
   if (facts.report)
     made.status = facts.report->status;
+  made.status.erase("observedGeneration");
   if (facts.sink.ok())
     made.status["sinkUri"] = facts.sink.uri;
   return made;

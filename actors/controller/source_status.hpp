@@ -17,6 +17,7 @@ struct source_facts {
   std::string node; ///< It is bound to it; empty: to none.
   bool deleting = false;
   std::optional<source_report> report; ///< The newest one.
+  uint64_t generation = 0;             ///< Of the object.
 };
 
 /// Its conditions, and what else its status has. Pure.

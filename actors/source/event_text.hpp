@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "actors/source/plan.hpp"
+#include "storage/state/source_rows.hpp"
 
 /// The events of a source as records, and its position among them. Pure.
 namespace eventd::actors {
 
-/// Holds a position. Only for the channel that it is stored in.
-inline constexpr std::string_view position_header = "eventd-source";
+using storage::position_header;
 
 /// Makes records of the events, as a channel stores them.
 /// @param overrides extensions that each event gets

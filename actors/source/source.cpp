@@ -7,8 +7,8 @@
 #include <chrono>
 #include <type_traits>
 
-#include <caf/actor_cast.hpp>
-#include <caf/exit_reason.hpp>
+#include <caf/behavior.hpp>
+#include <caf/duration.hpp>
 #include <caf/system_messages.hpp>
 
 #include "actors/protocol/error.hpp"
@@ -27,7 +27,8 @@ constexpr int64_t pause_ms_max = 60'000;
 constexpr int64_t healthy_ms = 60'000;
 constexpr int64_t trial_ms = 10'000;
 
-constexpr int64_t sleep_ms_max = 60'000;
+/// A longer sleep is cut into pieces, so that no time overflows.
+constexpr int64_t sleep_ms_max = 24 * 3'600'000LL;
 
 give_up as_problem(const failure& why) {
   auto name = std::string{name_of(why.code)};
@@ -49,27 +50,8 @@ void source_state::init(pointer self, source_wiring wiring,
   self_ = self;
   wiring_ = std::move(wiring);
   order_ = std::move(order);
-  self_->set_exit_handler([this](caf::exit_msg& x) {
-    end_lanes();
-    auto is_placed = placed_;
-    drop_parcels("the source is being ended");
-    if (is_placed && keep_again_) {
-      keeping_ = false;
-      keep_after_ms_ = 0;
-      keep_place(false);
-    }
-    self_->quit(std::move(x.reason));
-  });
-  // Nobody would end it any more.
-  if (wiring_.watcher) {
-    self_->monitor(wiring_.watcher);
-    self_->set_down_handler([this](caf::down_msg&) {
-      end_lanes();
-      drop_parcels("the node stops");
-      self_->quit();
-    });
-  }
-  find_place();
+  self_->set_exit_handler([this](caf::exit_msg&) { end_now(); });
+  take_turn();
 }
 
 int64_t source_state::now() const {
@@ -78,10 +60,59 @@ int64_t source_state::now() const {
     .count();
 }
 
+// -- stopping -----------------------------------------------------------------
+
+void source_state::stop() {
+  if (stop_due_ms_)
+    return;
+  stop_due_ms_ = now() + limits::source_stop_ms;
+  wake_at(*stop_due_ms_);
+  end_lanes();
+  // Nothing that has failed is tried again.
+  if (!is_busy_ || send_due_ms_ || (keep_due_ms_ && when_kept_))
+    finish();
+}
+
+/// Nothing is on its way to the sink any more. Stores the position, and ends.
+void source_state::finish() {
+  is_busy_ = true;
+  drop_lane_parcels();
+  if (has_unkept_place())
+    keep_then([this] { quit(); });
+  else
+    quit();
+}
+
+/// Sends the position to its shard, but does not wait for the answer.
+void source_state::end_now() {
+  stop_due_ms_ = now();
+  end_lanes();
+  drop_lane_parcels();
+  if (has_unkept_place())
+    keep_then([] {});
+  quit();
+}
+
+/// After a lost claim, it could overwrite the position of its successor.
+bool source_state::has_unkept_place() const {
+  return !must_find_ && (keeping_ || keep_due_ms_ || position_.needs_whole());
+}
+
+void source_state::quit() {
+  for (auto& x : std::exchange(parcels_, {}))
+    if (!x.lane)
+      x.promise.deliver(
+        to_caf(failure{ec::not_leader, "the source is being ended"}));
+  // The claim to a channel without a disk holds the position.
+  if (!must_find_ && !keeping_ && keep_failures_ == 0)
+    release_claim();
+  self_->quit();
+}
+
 // -- lanes --------------------------------------------------------------------
 
 void source_state::begin_lanes() {
-  auto fresh = order_.plan->begin(marks_, wall_ms());
+  auto fresh = order_.plan->begin(position_.marks(), wall_ms());
   lanes_.clear();
   for (size_t i = 0; i < fresh.size(); ++i) {
     auto& x = lanes_.emplace_back();
@@ -152,7 +183,6 @@ void source_state::forgive(lane_run& x) {
   report_soon();
 }
 
-/// The wall clock can be set, so a long sleep is looked at again now and then.
 void source_state::sleep(lane_run& x, int64_t until_ms) {
   x.sleeps_until_ms = until_ms;
   x.due_ms = now() + std::clamp<int64_t>(until_ms - wall_ms(), 0, sleep_ms_max);
@@ -194,19 +224,16 @@ void source_state::ask(size_t i, outside_request what) {
 /// Shows why the lane cannot go on, and begins it again after a pause.
 void source_state::fail(size_t i, give_up why) {
   auto& x = lanes_[i];
-  ++failures_;
   x.life = ++lives_;
   if (std::exchange(x.works, false) && now() > x.begun_ms + healthy_ms)
     x.failures = 0;
-  last_error_ = why.message;
-  last_error_ms_ = wall_ms();
   if (x.problem.message != why.message)
     log(why.message);
   x.problem = std::move(why);
   x.sleeps_until_ms = 0;
   if (wiring_.outside)
     self_->send(wiring_.outside, atom::stop_v, x.name);
-  report_soon();
+  note_failure(x.problem.message);
   if (x.problem.is_final)
     return;
   auto pause = std::min(
@@ -222,7 +249,7 @@ void source_state::begin_again(size_t i) {
   auto& x = lanes_[i];
   x.begins_again = false;
   x.begun_ms = now();
-  auto fresh = order_.plan->begin(marks_, wall_ms());
+  auto fresh = order_.plan->begin(position_.marks(), wall_ms());
   if (i < fresh.size()) {
     x.lane = std::move(fresh[i]);
     go_on(i);
@@ -232,9 +259,9 @@ void source_state::begin_again(size_t i) {
 // -- requests -----------------------------------------------------------------
 
 caf::result<hook_answer> source_state::hook(const hook_request& request) {
-  if (!placed_)
+  if (!placed_ || stop_due_ms_)
     return to_caf(failure{ec::not_leader, "the source is being started"});
-  auto answer = order_.plan->receive(request, marks_, wall_ms());
+  auto answer = order_.plan->receive(request, position_.marks(), wall_ms());
   if (answer.status >= 400)
     warn({1, "a request was refused: " + answer.message});
   else if (!answer.warning.empty())
@@ -259,31 +286,43 @@ caf::result<hook_answer> source_state::hook(const hook_request& request) {
 
 // -- time ---------------------------------------------------------------------
 
+void source_state::clock_was_set() {
+  for (auto& x : lanes_)
+    if (x.due_ms && x.sleeps_until_ms > 0)
+      sleep(x, x.sleeps_until_ms);
+}
+
+/// The timer is the timeout of a request that is never sent. CAF cancels it
+/// when the actor ends, whereas a delayed message would keep the actor in
+/// memory until it is due.
 void source_state::wake_at(int64_t at_ms) {
-  auto at = std::min(at_ms, now() + sleep_ms_max);
-  if (!ticks_.empty() && *ticks_.begin() <= at)
+  if (!ticks_.empty() && *ticks_.begin() <= at_ms)
     return;
-  ticks_.insert(at);
-  self_->delayed_send(
-    self_, std::chrono::milliseconds(std::max<int64_t>(at - now(), 0)),
-    atom::tick_v);
+  ticks_.insert(at_ms);
+  auto id = self_->new_request_id(caf::message_priority::normal);
+  self_->add_multiplexed_response_handler(
+    id.response_id(), caf::behavior{[this, at_ms](caf::error&) {
+      ticks_.erase(at_ms);
+      tick();
+    }});
+  std::chrono::milliseconds wait{std::max<int64_t>(at_ms - now(), 0)};
+  self_->request_response_timeout(caf::duration{wait}, id);
 }
 
 void source_state::tick() {
   auto time = now();
-  if (!ticks_.empty())
-    ticks_.erase(ticks_.begin());
-  if (place_due_ms_ && *place_due_ms_ <= time)
-    find_place();
+  if (stop_due_ms_) {
+    if (*stop_due_ms_ <= time)
+      return end_now();
+    return wake_at(*stop_due_ms_);
+  }
   if (send_due_ms_ && *send_due_ms_ <= time) {
     send_due_ms_.reset();
-    send_next();
+    take_turn();
   }
-  if (placed_ && keep_again_ && !keeping_)
-    keep_place(false);
-  if (placed_ && channel_ && look_due_ms_ <= time)
-    look_at_channel();
-  for (size_t i = 0; placed_ && i < lanes_.size(); ++i)
+  if (keep_due_ms_ && *keep_due_ms_ <= time)
+    keep_place();
+  for (size_t i = 0; i < lanes_.size(); ++i)
     if (lanes_[i].due_ms && *lanes_[i].due_ms <= time) {
       if (lanes_[i].sleeps_until_ms > wall_ms())
         sleep(lanes_[i], lanes_[i].sleeps_until_ms);
@@ -299,7 +338,7 @@ void source_state::tick() {
     if (x)
       next = next ? std::min(*next, *x) : *x;
   };
-  also(place_due_ms_);
+  also(keep_due_ms_);
   also(send_due_ms_);
   for (auto& x : lanes_) {
     forgive(x);
@@ -307,10 +346,6 @@ void source_state::tick() {
   }
   if (has_news_)
     also(report_due_ms_);
-  if (placed_ && keep_again_ && !keeping_)
-    also(keep_after_ms_);
-  if (placed_ && channel_)
-    also(look_due_ms_);
   if (next)
     wake_at(*next);
 }
@@ -320,8 +355,8 @@ source_actor::behavior_type source(source_state::pointer self,
   self->state.init(self, std::move(wiring), std::move(order));
   return {
     [self](atom::hook, const hook_request& x) { return self->state.hook(x); },
-
-    [self](atom::tick) { self->state.tick(); },
+    [self](atom::stop) { self->state.stop(); },
+    [self](atom::tick) { self->state.clock_was_set(); },
   };
 }
 

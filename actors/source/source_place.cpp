@@ -1,21 +1,19 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How SOURCE finds out how far it has come. Its position is stored now and
-// then, with the offset up to which it counts; events that were stored later
-// bring their own.
+// How SOURCE finds its position, and stores it. It looks for it when it starts,
+// and whenever it does not know whether the channel has stored a batch.
 
 #include <algorithm>
 #include <utility>
 
 #include <caf/actor_cast.hpp>
 
+#include "actors/channel/source_claims.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/source/event_text.hpp"
 #include "actors/source/source.hpp"
-#include "actors/subscription/retry_policy.hpp"
-#include "storage/codec/bytes.hpp"
-#include "storage/state/command.hpp"
+#include "storage/state/source_rows.hpp"
 
 namespace eventd::actors {
 
@@ -24,242 +22,262 @@ namespace {
 constexpr uint32_t place_events_max = 1'000;
 constexpr uint64_t place_bytes_max = uint64_t{1} << 20;
 
-/// A long text is stored less often.
-constexpr size_t short_place_bytes = 16 * 1024;
-constexpr int64_t long_place_pause_ms = 30'000;
-
-/// At a restart, a source reads about so many events of others at most, but for
-/// those of the last minute.
-constexpr uint64_t old_events_max = 10'000;
-constexpr int64_t look_pause_ms = 60'000;
-
 constexpr int64_t keep_pause_ms = 1'000; ///< After a failure.
 
 } // namespace
 
-source_marks marks_in_place(const std::string& text) {
-  storage::byte_reader in{text};
-  in.string();
-  in.varint();
-  in.varint();
-  return marks_of(in.rest());
-}
+// -- finding it ---------------------------------------------------------------
 
-std::string source_state::place_text() const {
-  std::string out;
-  storage::put_string(out, old_channel_);
-  storage::put_varint(out, epoch_.value);
-  storage::put_varint(out, at_.value);
-  return out + to_text(marks_);
-}
-
-/// Reads the stored position, then the events behind it.
+/// Reads the rows at home. Then it asks the channel that they name, and the
+/// present sink, for what was stored with events since.
 void source_state::find_place() {
-  placed_ = false;
-  has_read_on_ = false;
-  place_due_ms_.reset();
-  auto life = ++place_life_;
-  self_->request(wiring_.home, caf::infinite, atom::cursor_v, order_.uid)
-    .then(
-      [this, life](const std::string& text) {
-        if (life != place_life_)
-          return;
-        place_is_new_ = text.empty();
-        storage::byte_reader in{text};
-        old_channel_ = in.string();
-        epoch_ = incarnation{in.varint()};
-        at_ = log_offset{in.varint()};
-        marks_ = marks_of(in.rest());
-        if (old_channel_.empty())
-          return settle();
-        with_channel(old_channel_, [this](const channel_status* x) {
-          if (x && x->info.epoch == epoch_ && at_ < x->end)
-            read_old_events(std::max(at_, x->earliest), x->end);
-          else
-            settle();
-        });
-      },
-      [this, life](const caf::error& why) {
-        if (life == place_life_)
-          start_again(from_caf(why).detail);
-      });
+  is_claiming_ = wiring_.members.all_speak(claims_protocol).has_value();
+  read_row(wiring_.home, order_.uid, [this](const std::string& whole) {
+    found_ = source_position{whole};
+    if (found_.generation() > order_.generation)
+      return not_placed("the source was changed, and this node has not yet "
+                        "heard of it");
+    read_row(wiring_.home, changes_row(order_.uid),
+             [this](const std::string& changes) {
+               found_.catch_up(changes);
+               const auto& old = found_.sink().channel;
+               visit(old.empty() ? order_.channel : old);
+             });
+  });
 }
 
-/// Calls `then` with where the channel stands, or null: there is none.
-void source_state::with_channel(
-  const std::string& name, std::function<void(const channel_status*)> then) {
-  auto life = place_life_;
-  auto fail = [this, life, then](const caf::error& error) {
-    if (life != place_life_)
-      return;
-    auto why = from_caf(error);
-    if (why == ec::not_found)
-      then(nullptr);
-    else
-      start_again(why.detail);
+/// Any replica would answer, but only the leader surely has the newest row.
+void source_state::read_row(const replica_actor& shard, const std::string& row,
+                            std::function<void(const std::string&)> then) {
+  auto fail = [this](const caf::error& x) { not_placed(from_caf(x).detail); };
+  self_->request(shard, caf::infinite, atom::confirm_v)
+    .then(
+      [this, shard, row, then, fail](raft_index) {
+        self_->request(shard, caf::infinite, atom::cursor_v, row)
+          .then([then](const std::string& text) { then(text); }, fail);
+      },
+      fail);
+}
+
+/// Claims the channel, and learns what it has of the position.
+void source_state::visit(const std::string& name) {
+  if (name.empty())
+    return take_place({});
+  auto fail = [this, name](const caf::error& x) { cannot_visit(name, x); };
+  auto look = [this, name, fail] {
+    self_->request(channel_, caf::infinite, atom::status_v)
+      .then([this, name](const channel_status& x) { look_into(name, x); },
+            fail);
   };
   self_
     ->request(wiring_.directory, caf::infinite, atom::lookup_v,
               order_.namespace_name + "/" + name)
     .then(
-      [this, life, then, fail](const channel_actor& found) {
-        if (life != place_life_)
-          return;
+      [this, look, fail](const channel_actor& found) {
         channel_ = found;
-        self_->request(found, caf::infinite, atom::status_v)
+        token_ = 0;
+        if (!is_claiming_)
+          return look();
+        self_
+          ->request(caf::actor_cast<source_sink_actor>(channel_), caf::infinite,
+                    atom::open_v, order_.uid)
           .then(
-            [this, life, then](const channel_status& x) {
-              if (life == place_life_)
-                then(&x);
+            [this, look](uint64_t token, const std::string& changes) {
+              token_ = token;
+              found_.catch_up(changes);
+              look();
             },
             fail);
       },
       fail);
 }
 
-void source_state::read_old_events(log_offset from, log_offset end) {
-  auto life = place_life_;
+void source_state::cannot_visit(const std::string& name,
+                                const caf::error& error) {
+  auto why = from_caf(error);
+  if (why != ec::not_found)
+    return not_placed(why.detail);
+  if (name == order_.channel)
+    return not_placed("the Channel '" + name + "' does not run");
+  // The former sink is deleted, or does not run yet. Its shard has the row.
+  const auto& old = found_.sink();
+  if (!old.is_claimed || old.shard.value >= wiring_.shards.size())
+    return visit(order_.channel);
+  read_row(wiring_.shards[old.shard.value], storage::position_row(order_.uid),
+           [this](const std::string& changes) {
+             found_.catch_up(changes);
+             visit(order_.channel);
+           });
+}
+
+void source_state::look_into(const std::string& name, const channel_status& x) {
+  sink_place here{name, x.info.epoch, x.info.shard, x.end, is_claiming_};
+  const auto& old = found_.sink();
+  auto is_in_events = old.channel == name && old.epoch == here.epoch
+                      && !(old.is_claimed && is_claiming_);
+  read_old_events(is_in_events ? std::max(old.at, x.earliest) : x.end, here);
+}
+
+/// Without a claim, the newest changes are only in the events.
+void source_state::read_old_events(log_offset from, const sink_place& here) {
+  if (from >= here.at) {
+    if (here.channel == order_.channel)
+      return take_place(here);
+    release_claim();
+    return visit(order_.channel);
+  }
   self_
     ->request(channel_, caf::infinite, atom::read_v,
               read_request{from, place_events_max, place_bytes_max})
     .then(
-      [this, life, end](const read_result& x) {
-        if (life != place_life_)
-          return;
+      [this, here](const read_result& x) {
         for (const auto& batch : x.batches)
           for (size_t i = 0; i < batch.size(); ++i)
-            if (auto news = position_in(batch[i], order_.uid))
-              update(marks_, marks_of(*news));
-        at_ = x.next;
-        if (x.next < end && !x.batches.empty())
-          return read_old_events(x.next, end);
-        has_read_on_ = true;
-        settle();
+            if (auto changes = position_in(batch[i], order_.uid))
+              found_.catch_up(*changes);
+        read_old_events(x.batches.empty() ? here.at : x.next, here);
       },
-      [this, life](const caf::error& error) {
-        if (life != place_life_)
-          return;
+      [this, here](const caf::error& error) {
         auto why = from_caf(error);
-        // The disk is damaged there: what was stored with those events is
-        // lost. The ids of its next events are the same as before.
-        has_read_on_ = true;
-        if (why == ec::corrupt_record || why == ec::offset_out_of_range)
-          settle();
-        else
-          start_again(why.detail);
+        if (why != ec::corrupt_record && why != ec::offset_out_of_range)
+          return not_placed(why.detail);
+        warn({1, "a part of the position cannot be read, so events may be "
+                 "sent again: "
+                   + why.detail});
+        read_old_events(here.at, here);
       });
 }
 
-/// Goes over to the sink that it has now.
-void source_state::settle() {
-  if (order_.channel.empty()) {
-    place_is_new_ = place_is_new_ || !old_channel_.empty();
-    old_channel_.clear();
-    epoch_ = {};
-    at_ = {};
-    begin_at_place();
-    return;
-  }
-  with_channel(order_.channel, [this](const channel_status* x) {
-    if (!x)
-      return start_again("the Channel '" + order_.channel + "' does not run");
-    auto is_known = old_channel_ == order_.channel && epoch_ == x->info.epoch;
-    // It did not run yet when it was asked for the first time.
-    if (is_known && !has_read_on_ && at_ < x->end)
-      return read_old_events(std::max(at_, x->earliest), x->end);
-    if (!is_known) {
-      place_is_new_ = true;
-      old_channel_ = order_.channel;
-      epoch_ = x->info.epoch;
-      at_ = x->end;
-    }
-    begin_at_place();
-  });
+void source_state::release_claim() {
+  if (auto token = std::exchange(token_, 0); token != 0)
+    self_
+      ->request(caf::actor_cast<caf::actor>(channel_), caf::infinite,
+                atom::release_v, order_.uid, token)
+      .then([] {}, [](const caf::error&) {});
 }
 
-/// A new place is stored first: without it the marks of the first events would
-/// not be found again.
-void source_state::begin_at_place() {
-  if (std::exchange(place_is_new_, false)) {
-    keep_place(true);
-    return;
-  }
-  placed_ = true;
-  place_failures_ = 0;
-  if (has_read_on_)
-    keep_place(false);
-  look_due_ms_ = now() + look_pause_ms;
-  missing_sink_.clear();
-  begin_lanes();
-}
-
-void source_state::start_again(const std::string& why) {
-  drop_parcels(why);
-  end_lanes();
+void source_state::not_placed(const std::string& why) {
+  found_ = source_position{};
   missing_sink_ = why;
-  place_due_ms_ = now() + default_delay_ms(++place_failures_);
-  wake_at(*place_due_ms_);
-  report_soon();
+  retry(why, 0);
 }
 
-/// Others write into the channel, too. Their events need not be read again
-/// after a restart.
-void source_state::look_at_channel() {
-  look_due_ms_ = now() + look_pause_ms;
+/// Goes on from what was found. Lanes and requests notice nothing of the
+/// search, unless another SOURCE has come further in the meantime.
+void source_state::take_place(const sink_place& sink) {
+  // An earlier SOURCE was still at work while its rows were read.
+  if (found_.has_gap() && !std::exchange(has_read_twice_, true))
+    return find_place();
+  auto found = std::exchange(found_, source_position{});
+  auto is_further = found.step() > position_.step();
+  auto was_stored = is_further && ends_first_parcel(found);
+  auto begins = !placed_ || (is_further && !was_stored);
+  if (!placed_ || is_further)
+    position_ = std::move(found);
+  position_.move_to(sink, order_.generation);
   if (!parcels_.empty())
-    return;
-  auto life = place_life_;
-  auto before = at_;
-  self_->request(channel_, caf::infinite, atom::status_v)
-    .then(
-      [this, life, before](const channel_status& x) {
-        // Nothing of ours may be on its way, or have come in between.
-        if (life != place_life_ || !parcels_.empty() || at_ != before
-            || x.info.epoch != epoch_ || x.end < at_ + old_events_max)
-          return;
-        at_ = x.end;
-        keep_place(false);
-      },
-      [](const caf::error&) {});
+    parcels_.front().batch = {};
+  if (was_stored) {
+    events_ += parcels_.front().events.size();
+    close_parcel();
+  } else if (begins) {
+    end_lanes();
+    drop_lane_parcels();
+  }
+  auto go_on_sending = [this, begins] {
+    if (!std::exchange(missing_sink_, {}).empty() || begins) {
+      send_failures_ = 0;
+      report_soon();
+    }
+    must_find_ = has_read_twice_ = false;
+    placed_ = true;
+    if (begins && !stop_due_ms_)
+      begin_lanes();
+    take_turn();
+  };
+  // The changes that go with the next events refer to this position.
+  if (placed_ || position_.needs_whole())
+    keep_then(go_on_sending);
+  else
+    go_on_sending();
 }
 
-/// Stores the position, unless it is being stored already or was just now.
-void source_state::keep_place(bool is_first) {
-  if (!is_first && (keeping_ || now() < keep_after_ms_)) {
-    if (!std::exchange(keep_again_, true) && !keeping_)
-      wake_at(keep_after_ms_);
-    return;
-  }
+/// Is this the position that follows the batch whose answer is missing?
+bool source_state::ends_first_parcel(const source_position& found) const {
+  if (parcels_.empty() || parcels_.front().batch.empty()
+      || found.step() != position_.step() + 1)
+    return false;
+  auto expected = position_.marks();
+  update(expected, parcels_.front().marks);
+  return expected == found.marks();
+}
+
+// -- storing it at home -------------------------------------------------------
+
+void source_state::keep_soon() {
+  if (keeping_ || keep_due_ms_)
+    keep_again_ = true;
+  else
+    keep_place();
+}
+
+/// Calls `then` once the position is durable, however many tries that takes.
+void source_state::keep_then(std::function<void()> then) {
+  when_kept_ = std::move(then);
+  keep_place();
+}
+
+void source_state::keep_place() {
   keeping_ = true;
   keep_again_ = false;
-  auto text = place_text();
-  keep_after_ms_
-    = text.size() > short_place_bytes ? now() + long_place_pause_ms : 0;
-  auto life = place_life_;
+  keep_due_ms_.reset();
+  auto serial = ++keep_serial_;
+  auto write = position_.next_write(is_claiming_);
+  if (write.text.size() > limits::position_bytes_max)
+    return not_kept("it has more than "
+                    + std::to_string(limits::position_bytes_max >> 20)
+                    + " MiB");
+  cursor_commit row{write.is_whole ? order_.uid : changes_row(order_.uid),
+                    storage::no_channel, std::move(write.text),
+                    static_cast<bool>(when_kept_)};
   // An answer of `unit_t` is an empty message, which a typed request's
   // continuation refuses in CAF 0.17; the untyped one takes it.
   self_
-    ->request(
-      caf::actor_cast<caf::actor>(wiring_.home), caf::infinite, atom::commit_v,
-      cursor_commit{order_.uid, storage::no_channel, std::move(text), is_first})
+    ->request(caf::actor_cast<caf::actor>(wiring_.home), caf::infinite,
+              atom::commit_v, std::move(row))
     .then(
-      [this, life, is_first] {
-        keeping_ = false;
-        if (life == place_life_ && is_first)
-          begin_at_place();
-        if (keep_again_)
-          keep_place(false);
-      },
-      [this, life, is_first](const caf::error& why) {
-        keeping_ = false;
-        if (life != place_life_)
+      [this, serial, is_whole = write.is_whole, step = write.step] {
+        if (serial != keep_serial_)
           return;
-        if (is_first)
-          return start_again(from_caf(why).detail);
-        keep_after_ms_ = now() + keep_pause_ms;
-        keep_again_ = true;
-        wake_at(keep_after_ms_);
+        if (is_whole)
+          position_.stored(step);
+        kept();
+      },
+      [this, serial](const caf::error& why) {
+        if (serial == keep_serial_)
+          not_kept(from_caf(why).detail);
       });
+}
+
+void source_state::kept() {
+  keeping_ = false;
+  if (std::exchange(keep_failures_, 0) > 0)
+    report_soon();
+  if (auto then = std::exchange(when_kept_, {}))
+    then();
+  else if (keep_again_)
+    keep_place();
+}
+
+void source_state::not_kept(const std::string& why) {
+  keeping_ = false;
+  if (stop_due_ms_)
+    return quit();
+  ++keep_failures_;
+  keep_problem_ = "the position cannot be stored: " + why;
+  note_failure(keep_problem_);
+  keep_due_ms_ = now() + keep_pause_ms;
+  wake_at(*keep_due_ms_);
 }
 
 } // namespace eventd::actors

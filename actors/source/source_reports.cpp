@@ -12,13 +12,16 @@ namespace eventd::actors {
 
 namespace {
 
-/// Refusals in a row, after which the sink counts as failed.
+/// Failures in a row, after which the sink or the shard counts as failed.
 constexpr uint32_t sink_failures_max = 3;
 
+/// Between two reports. Somebody may wait for a source that is starting.
 constexpr int64_t report_pause_ms = 1'000;
+constexpr int64_t starting_report_pause_ms = 50;
 
-/// Marks that `status.eventd.position` shows.
+/// What `status.eventd.position` shows: so many marks, and so much of each.
 constexpr size_t shown_marks_max = 20;
+constexpr size_t shown_mark_bytes_max = 512;
 
 /// Anybody can cause a warning with a bad request, so few of them are logged.
 constexpr int64_t warning_log_pause_ms = 60'000;
@@ -40,25 +43,33 @@ void source_state::warn(lane_warnings what) {
     log_due_ms_ = now() + warning_log_pause_ms;
     log(what.newest);
   }
-  // While the sink fails, the condition quotes the last error.
-  if (send_failures_ < sink_failures_max) {
-    last_error_ = std::move(what.newest);
-    last_error_ms_ = wall_ms();
-  }
+  last_error_ = std::move(what.newest);
+  last_error_ms_ = wall_ms();
+  report_soon();
+}
+
+void source_state::note_failure(std::string sentence) {
+  ++failures_;
+  last_error_ = std::move(sentence);
+  last_error_ms_ = wall_ms();
   report_soon();
 }
 
 void source_state::report_soon() {
-  has_news_ = true;
-  if (!wiring_.watcher)
+  if (!wiring_.watcher || stop_due_ms_)
     return;
+  has_news_ = true;
   if (now() < report_due_ms_) {
     wake_at(report_due_ms_);
     return;
   }
   has_news_ = false;
-  report_due_ms_ = now() + report_pause_ms;
-  self_->send(wiring_.watcher, atom::report_v, order_.uid, encode(standing()));
+  auto report = standing();
+  report_due_ms_
+    = now()
+      + (report.standing == source_standing::starting ? starting_report_pause_ms
+                                                      : report_pause_ms);
+  self_->send(wiring_.watcher, atom::report_v, order_.uid, encode(report));
 }
 
 source_report source_state::standing() const {
@@ -89,17 +100,21 @@ source_report source_state::standing() const {
     made.reason = "Unreadable";
     made.message = std::move(why);
   }
-  if (send_failures_ >= sink_failures_max) {
+  auto fails = [&made](const char* reason, const std::string& message) {
     made.standing = source_standing::failing;
-    made.reason = "SinkFailed";
-    made.message = last_error_;
-  }
-  if (!placed_ && !missing_sink_.empty()) {
-    made.standing = source_standing::failing;
-    made.reason = "SinkNotReady";
-    made.message = missing_sink_;
-  }
+    made.reason = reason;
+    made.message = message;
+  };
+  if (!missing_sink_.empty())
+    fails("SinkNotReady", missing_sink_);
+  else if (send_failures_ >= sink_failures_max)
+    fails("SinkFailed", sink_problem_);
+  else if (keep_failures_ >= sink_failures_max)
+    fails("PositionNotStored", keep_problem_);
+  else if (refusals_ >= sink_failures_max)
+    fails("SinkRefuses", sink_problem_);
   made.status = order_.plan->status();
+  made.status["observedGeneration"] = order_.generation;
   json::array attributes;
   for (const auto& [type, source] : order_.plan->attributes())
     attributes.push_back(json::object{{"type", type}, {"source", source}});
@@ -123,9 +138,14 @@ json::object source_state::figures() const {
     made["lastErrorTime"] = format_time(last_error_ms_);
   }
   json::object position;
-  for (const auto& [key, value] : marks_)
-    if (position.size() < shown_marks_max)
-      position[key.empty() ? "reached" : key] = value;
+  for (const auto& [key, value] : position_.marks()) {
+    if (position.size() == shown_marks_max)
+      break;
+    position[key.empty() ? "reached" : key]
+      = value.size() <= shown_mark_bytes_max
+          ? value
+          : value.substr(0, shown_mark_bytes_max) + "...";
+  }
   if (!position.empty())
     made["position"] = std::move(position);
   std::string output;

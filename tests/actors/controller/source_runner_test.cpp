@@ -49,6 +49,8 @@ TEST_CASE_METHOD(sources_fixture,
   REQUIRE(call(resource_verb::remove).has_value());
   advance(1'000);
   CHECK(world->count("cursor uid-1 removed") == 1);
+  CHECK(world->count("cursor changes/uid-1 removed") == 1);
+  CHECK(world->count("cursor position/uid-1 removed") == 2);
   CHECK(call(resource_verb::get).error() == ec::not_found);
 }
 

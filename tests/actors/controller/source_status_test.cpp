@@ -18,6 +18,8 @@ TEST_CASE("the conditions of a source say who has to do something",
   failing.standing = source_standing::failing;
   failing.reason = "Unauthorized";
   failing.message = "the API refuses the token";
+  auto first = running;
+  first.status["observedGeneration"] = 1;
   const resolution good{"http://a/", {}, {}};
   const resolution bad{{}, "RefNotFound", "v1 Service a does not exist"};
   struct row {
@@ -33,6 +35,8 @@ TEST_CASE("the conditions of a source say who has to do something",
   for (const auto& x : {
          row{"works", {good, {}, false, running}, yes, yes, ""},
          row{"begins", {good, {}, false, {}}, yes, unknown, "Starting"},
+         row{"same", {good, {}, false, first, 1}, yes, yes, ""},
+         row{"edited", {good, {}, false, first, 2}, yes, unknown, "Starting"},
          row{"fails", {good, {}, false, failing}, yes, no, "Unauthorized"},
          row{"no sink", {bad, {}, false, running}, no, no, "SinkNotReady"},
          row{"ends", {good, {}, true, running}, yes, no, "Deleting"},

@@ -27,7 +27,8 @@ struct source_world {
   log_offset end;
   std::vector<ec> refusals;      ///< Of the next appends.
   bool store_and_forget = false; ///< The next append is stored, and unanswered.
-  std::string cursor;
+  std::map<std::string, std::string> cursors;
+  bool refuses_cursors = false;
   std::vector<std::string> asked;     ///< URLs that were called.
   std::vector<delivery_request> sent; ///< To a URL.
   std::vector<int32_t> statuses;      ///< Of the next deliveries; then 202.
@@ -95,11 +96,13 @@ directory_actor::behavior_type fake_directory(directory_actor::pointer,
 replica_actor::behavior_type fake_home(replica_actor::pointer, world_ptr w) {
   return {
     [](atom::propose, const shared_bytes&) { return proposed{}; },
-    [w](atom::commit, const cursor_commit& x) {
-      w->cursor = x.cursor;
+    [w](atom::commit, const cursor_commit& x) -> caf::result<caf::unit_t> {
+      if (w->refuses_cursors)
+        return to_caf(failure{ec::overloaded, "as the test wants it"});
+      w->cursors[x.subscription_uid] = x.cursor;
       return caf::unit;
     },
-    [w](atom::cursor, const std::string&) { return w->cursor; },
+    [w](atom::cursor, const std::string& row) { return w->cursors[row]; },
     [](atom::confirm) { return raft_index{}; },
   };
 }
@@ -206,6 +209,13 @@ public:
     wiring.outside = system.spawn(fake_outside, world);
     wiring.watcher = system.spawn(fake_watcher, world);
     wiring.wall_ms = [this] { return world->now_ms + now_ms(); };
+    // As during an upgrade. source_place_test.cpp has channels with claims.
+    wiring.members = member_versions{[] {
+      node_view old;
+      old.member = true;
+      old.protocol = 3;
+      return std::vector{old};
+    }};
     order.uid = "11111111-2222-3333-4444-555555555555";
     order.namespace_name = "default";
     order.name = "count";
@@ -252,7 +262,8 @@ TEST_CASE_METHOD(source_fixture,
   end(first);
   // As it was before the first event: a crash came before the next write.
   constexpr size_t name_and_epoch = 8; // A length, "orders", and a 7.
-  world->cursor = world->cursor.substr(0, name_and_epoch) + '\0';
+  auto& cursor = world->cursors.at(order.uid);
+  cursor = cursor.substr(0, name_and_epoch) + '\0';
   auto second = start(std::make_shared<counter_plan>(5));
   CHECK(ids() == strings{"1", "2", "3", "4", "5"});
   end(second);
@@ -339,6 +350,40 @@ TEST_CASE_METHOD(source_fixture,
   CHECK(world->report.figures.at("refused").to_number<int>() == 1);
   CHECK(world->report.figures.at("events").to_number<int>() == 2);
   end(x);
+}
+
+TEST_CASE_METHOD(source_fixture,
+                 "a source is not Ready while its sink refuses all events",
+                 "[actors][source]") {
+  order.channel.clear();
+  world->statuses = {401, 401, 401};
+  auto x = start(std::make_shared<counter_plan>(3));
+  advance(2'000);
+  CHECK(world->report.reason == "SinkRefuses");
+  CHECK(world->report.message == "the sink refused an event: HTTP status 401");
+  auto y = self->request(x, caf::infinite, atom::hook_v, hook_request{{}, "x"});
+  advance(2'000);
+  y.receive([](const hook_answer&) {}, [](const caf::error&) { FAIL(); });
+  CHECK(world->report.standing == source_standing::running);
+  end(x);
+}
+
+TEST_CASE_METHOD(source_fixture,
+                 "a source says so if it cannot store its position, and waits",
+                 "[actors][source]") {
+  world->refuses_cursors = true;
+  auto x = start(std::make_shared<counter_plan>(1));
+  advance(4'000);
+  CHECK(world->report.reason == "PositionNotStored");
+  CHECK(ids().empty());
+  world->refuses_cursors = false;
+  advance(3'000);
+  CHECK(world->report.standing == source_standing::running);
+  CHECK(ids() == strings{"1"});
+  // An idle source does not wake, and one that has ended leaves no timer.
+  CHECK(advance(3'600'000) == 0);
+  end(x);
+  CHECK(sched.clock().schedule().empty());
 }
 
 } // namespace eventd::tests

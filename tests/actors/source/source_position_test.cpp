@@ -1,0 +1,82 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/source_position.hpp"
+
+#include <string>
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "actors/source/event_text.hpp"
+
+namespace eventd::tests {
+
+using actors::source_marks;
+using actors::source_position;
+using namespace std::string_literals;
+
+TEST_CASE("a position has fixed bytes, and older versions can read its marks",
+          "[actors][source][position]") {
+  source_position x;
+  x.move_to({"c", incarnation{7}, shard_id{2}, log_offset{9}, true}, 3);
+  auto changes = x.changes_with({{"n", "1"}});
+  CHECK(changes == "\1n\0011\2\1\0"s);
+  CHECK(actors::marks_of(changes) == source_marks{{"n", "1"}});
+  x.advance({{"n", "1"}});
+  x.remember({5});
+  auto whole = x.next_write(true).text;
+  CHECK(whole == "\1c\7\11\1n\0011\15\1\3\2\1\10\5\0\0\0\0\0\0\0"s);
+  source_position read{whole};
+  CHECK(read.remembers(5));
+  CHECK_FALSE(read.needs_whole());
+  CHECK(read.next_write(true).text == whole);
+}
+
+TEST_CASE("the position of an older version is read, without outdated changes",
+          "[actors][source][position]") {
+  source_position x{"\1c\7\11\1n\0015"s};
+  CHECK(x.sink().channel == "c");
+  CHECK(x.sink().at == log_offset{9});
+  CHECK_FALSE(x.sink().is_claimed);
+  x.catch_up(source_position{}.changes_with({{"n", "1"}}));
+  CHECK(x.marks() == source_marks{{"n", "5"}});
+  CHECK(x.step() == 1);
+  x.catch_up(actors::to_text({{"n", "6"}}));
+  CHECK(x.marks() == source_marks{{"n", "6"}});
+}
+
+TEST_CASE("the newest changes and the stored whole are the position",
+          "[actors][source][position]") {
+  source_position x;
+  x.advance({{"large", std::string(100'000, 'x')}, {"0", "there"}});
+  auto write = x.next_write(true);
+  auto first = write.text;
+  auto whole = first;
+  x.stored(write.step);
+  std::string older;
+  size_t wholes = 0;
+  for (int i = 1; i <= 300; ++i) {
+    source_marks news{{std::to_string(i), "there"},
+                      {std::to_string(i - 1), ""}};
+    auto changes = x.changes_with(news);
+    x.advance(news);
+    source_position read{whole};
+    read.catch_up(changes);
+    read.catch_up(older);
+    REQUIRE(read.marks() == x.marks());
+    REQUIRE_FALSE(read.has_gap());
+    older = changes;
+    if (write = x.next_write(true); write.is_whole) {
+      ++wholes;
+      whole = write.text;
+      x.stored(write.step);
+    }
+  }
+  CHECK(wholes == 1);
+  source_position outdated{first};
+  outdated.catch_up(older);
+  CHECK(outdated.has_gap());
+  CHECK(x.next_write(false).is_whole);
+}
+
+} // namespace eventd::tests
