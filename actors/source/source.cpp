@@ -70,7 +70,13 @@ void source_state::stop() {
   end_lanes();
   // Nothing that has failed is tried again.
   if (!is_busy_ || send_due_ms_ || (keep_due_ms_ && when_kept_))
-    finish();
+    return finish();
+  // A change of leader may not wait for the last answers of a slow sink.
+  if (!parcels_.empty() && parcels_.front().lane
+      && parcels_.front().on_wire > 0) {
+    position_.remember(parcels_.front().done);
+    keep_then([] {});
+  }
 }
 
 /// Nothing is on its way to the sink any more. Stores the position, and ends.

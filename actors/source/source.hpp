@@ -125,6 +125,7 @@ private:
     caf::typed_response_promise<hook_answer> promise;
     hook_answer answer;
     event_batch batch; ///< The events as records.
+    uint64_t hash = 0; ///< Of its last event, once there is a `batch`.
     // To a URL:
     std::deque<size_t> open;   ///< Not delivered, and not on the wire.
     std::vector<size_t> again; ///< To be delivered once more, later.
@@ -138,6 +139,7 @@ private:
   void find_place();
   void read_row(const replica_actor& shard, const std::string& row,
                 std::function<void(const std::string&)> then);
+  void read_sink_row(const std::string& then_visit);
   void visit(const std::string& name);
   void cannot_visit(const std::string& name, const caf::error& error);
   void look_into(const std::string& name, const channel_status& x);

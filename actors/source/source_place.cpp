@@ -24,6 +24,9 @@ constexpr uint64_t place_bytes_max = uint64_t{1} << 20;
 
 constexpr int64_t keep_pause_ms = 1'000; ///< After a failure.
 
+/// During an upgrade, a large position can only be written whole.
+constexpr int64_t large_keep_pause_ms = 5'000;
+
 } // namespace
 
 // -- finding it ---------------------------------------------------------------
@@ -41,7 +44,12 @@ void source_state::find_place() {
              [this](const std::string& changes) {
                found_.catch_up(changes);
                const auto& old = found_.sink().channel;
-               visit(old.empty() ? order_.channel : old);
+               if (old.empty())
+                 visit(order_.channel);
+               else if (is_claiming_)
+                 visit(old);
+               else
+                 read_sink_row(old);
              });
   });
 }
@@ -99,14 +107,19 @@ void source_state::cannot_visit(const std::string& name,
     return not_placed(why.detail);
   if (name == order_.channel)
     return not_placed("the Channel '" + name + "' does not run");
-  // The former sink is deleted, or does not run yet. Its shard has the row.
+  // The former sink is deleted, or does not run yet.
+  read_sink_row(order_.channel);
+}
+
+/// Gets from the shard of the former sink what a claim would have answered.
+void source_state::read_sink_row(const std::string& then_visit) {
   const auto& old = found_.sink();
   if (!old.is_claimed || old.shard.value >= wiring_.shards.size())
-    return visit(order_.channel);
+    return visit(then_visit);
   read_row(wiring_.shards[old.shard.value], storage::position_row(order_.uid),
-           [this](const std::string& changes) {
+           [this, then_visit](const std::string& changes) {
              found_.catch_up(changes);
-             visit(order_.channel);
+             visit(then_visit);
            });
 }
 
@@ -175,7 +188,8 @@ void source_state::take_place(const sink_place& sink) {
   if (!placed_ || is_further)
     position_ = std::move(found);
   position_.move_to(sink, order_.generation);
-  if (!parcels_.empty())
+  // Its changes refer to the position as it was.
+  if (!parcels_.empty() && !order_.channel.empty())
     parcels_.front().batch = {};
   if (was_stored) {
     events_ += parcels_.front().events.size();
@@ -205,7 +219,8 @@ void source_state::take_place(const sink_place& sink) {
 /// Is this the position that follows the batch whose answer is missing?
 bool source_state::ends_first_parcel(const source_position& found) const {
   if (parcels_.empty() || parcels_.front().batch.empty()
-      || found.step() != position_.step() + 1)
+      || found.step() != position_.step() + 1
+      || found.last_batch() != parcels_.front().hash)
     return false;
   auto expected = position_.marks();
   update(expected, parcels_.front().marks);
@@ -215,10 +230,14 @@ bool source_state::ends_first_parcel(const source_position& found) const {
 // -- storing it at home -------------------------------------------------------
 
 void source_state::keep_soon() {
-  if (keeping_ || keep_due_ms_)
+  if (keeping_ || keep_due_ms_) {
     keep_again_ = true;
-  else
+  } else if (!is_claiming_ && position_.is_large()) {
+    keep_due_ms_ = now() + large_keep_pause_ms;
+    wake_at(*keep_due_ms_);
+  } else {
     keep_place();
+  }
 }
 
 /// Calls `then` once the position is durable, however many tries that takes.
@@ -266,7 +285,7 @@ void source_state::kept() {
   if (auto then = std::exchange(when_kept_, {}))
     then();
   else if (keep_again_)
-    keep_place();
+    keep_soon();
 }
 
 void source_state::not_kept(const std::string& why) {

@@ -84,6 +84,7 @@ void source_position::catch_up(std::string_view changes) {
     auto known = std::exchange(step_, step);
     if (has_old_form_)
       return; // They are from before a downgrade. Only count on from there.
+    last_batch_ = in.varint();
     has_gap_ = has_gap_ || since > known;
   }
   update(marks_, marks_of(changes));
@@ -99,11 +100,13 @@ void source_position::move_to(sink_place sink, uint64_t generation) {
   generation_ = generation;
 }
 
-std::string source_position::changes_with(const source_marks& news) {
-  return changes(news, step_ + 1);
+std::string source_position::changes_with(const source_marks& news,
+                                          uint64_t batch) {
+  return changes(news, step_ + 1, batch);
 }
 
-std::string source_position::changes(source_marks all, uint64_t step) {
+std::string source_position::changes(source_marks all, uint64_t step,
+                                     uint64_t batch) {
   for (const auto& entry : changed_) {
     auto now = marks_.find(entry.first);
     all.try_emplace(entry.first, now == marks_.end() ? "" : now->second);
@@ -111,6 +114,7 @@ std::string source_position::changes(source_marks all, uint64_t step) {
   std::string trailer;
   storage::put_varint(trailer, step);
   storage::put_varint(trailer, whole_step_);
+  storage::put_varint(trailer, batch);
   auto out = to_text(all);
   storage::put_string(out, trailer);
   changes_bytes_ += out.size();
@@ -143,9 +147,9 @@ void source_position::forget(const std::vector<uint64_t>& events) {
 }
 
 source_position::write source_position::next_write(bool allows_changes) {
-  if (allows_changes && !needs_whole_ && whole_bytes_ > small_bytes_max
+  if (allows_changes && !needs_whole_ && is_large()
       && changes_bytes_ < whole_bytes_)
-    return {false, step_, changes({}, step_)};
+    return {false, step_, changes({}, step_, 0)};
   write made{true, step_, whole()};
   whole_bytes_ = made.text.size();
   return made;

@@ -59,7 +59,10 @@ public:
   void move_to(sink_place sink, uint64_t generation);
 
   /// Returns the changes to store with events whose marks are `news`.
-  std::string changes_with(const source_marks& news);
+  /// @param batch a hash that tells these events from others with such marks
+  std::string changes_with(const source_marks& news, uint64_t batch = 0);
+  /// That hash, of the newest changes that `catch_up` has taken over.
+  uint64_t last_batch() const { return last_batch_; }
   /// Takes the next step.
   void advance(const source_marks& news);
   void reach(log_offset at) { sink_.at = at; }
@@ -80,12 +83,13 @@ public:
   write next_write(bool allows_changes);
   /// The newest whole one, which had this step, is durable.
   void stored(uint64_t step);
+  bool is_large() const { return whole_bytes_ > small_bytes_max; }
   /// Has something changed that only the whole form can hold?
   bool needs_whole() const { return needs_whole_; }
 
 private:
   std::string whole() const;
-  std::string changes(source_marks all, uint64_t step);
+  std::string changes(source_marks all, uint64_t step, uint64_t batch);
 
   source_marks marks_;
   sink_place sink_;
@@ -95,6 +99,7 @@ private:
   /// An older eventd has written it, which did not keep the changes up to date.
   bool has_old_form_ = false;
   bool has_gap_ = false;
+  uint64_t last_batch_ = 0;
 
   bool needs_whole_ = false;
   uint64_t whole_step_ = 0; ///< Of the whole one that is surely stored.

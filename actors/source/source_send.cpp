@@ -80,9 +80,11 @@ void source_state::pack(parcel& x) {
     });
   if (x.events.empty())
     return;
-  auto position = order_.channel.empty()
-                    ? std::string{}
-                    : order_.uid + " " + position_.changes_with(x.marks);
+  x.hash = hash_of_event(x.events.back());
+  auto position
+    = order_.channel.empty()
+        ? std::string{}
+        : order_.uid + " " + position_.changes_with(x.marks, x.hash);
   x.batch = to_batch(x.events, order_.overrides, position);
   x.open.resize(x.events.size());
   std::iota(x.open.begin(), x.open.end(), size_t{0});

@@ -194,6 +194,18 @@ TEST_CASE_METHOD(place_fixture,
 }
 
 TEST_CASE_METHOD(place_fixture,
+                 "a source does not take the request of its double for its own",
+                 "[actors][source][position]") {
+  plan->last = 0;
+  spawn(one);
+  spawn(one);
+  ask<hook_answer>(sources[1], atom::hook_v, hook_request{{}, "a"});
+  ask<hook_answer>(sources[0], atom::hook_v, hook_request{{}, "b"});
+  advance(3'000);
+  CHECK(ids(one) == id_list{"a", "b"});
+}
+
+TEST_CASE_METHOD(place_fixture,
                  "a channel in memory has the position as long as the events",
                  "[actors][source][position]") {
   auto memory = open("memory", settings, true);

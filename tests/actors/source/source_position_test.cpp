@@ -19,8 +19,8 @@ TEST_CASE("a position has fixed bytes, and older versions can read its marks",
           "[actors][source][position]") {
   source_position x;
   x.move_to({"c", incarnation{7}, shard_id{2}, log_offset{9}, true}, 3);
-  auto changes = x.changes_with({{"n", "1"}});
-  CHECK(changes == "\1n\0011\2\1\0"s);
+  auto changes = x.changes_with({{"n", "1"}}, 4);
+  CHECK(changes == "\1n\0011\3\1\0\4"s);
   CHECK(actors::marks_of(changes) == source_marks{{"n", "1"}});
   x.advance({{"n", "1"}});
   x.remember({5});
