@@ -376,8 +376,8 @@ channel_whole_actor::behavior_type channel(channel_state::pointer self,
       self->state.configure(settings);
     },
     [self](atom::tick) { self->state.tick(); },
-    [self](atom::open, const std::string& uid) {
-      return self->state.claim(uid);
+    [self](atom::open, const std::string& uid, uint64_t generation) {
+      return self->state.claim(uid, generation);
     },
     [self](atom::append, const std::string& uid, uint64_t token,
            event_batch& batch) {

@@ -72,7 +72,8 @@ public:
   void tick();
 
   // -- as `source_sink_actor`: channel_sources.cpp
-  caf::result<uint64_t, std::string> claim(const std::string& uid);
+  caf::result<uint64_t, std::string> claim(const std::string& uid,
+                                           uint64_t generation);
   caf::result<append_result> append(const std::string& uid, uint64_t token,
                                     event_batch batch);
   void release(const std::string& uid, uint64_t token) {

@@ -21,9 +21,11 @@ caf::error lost_claim() {
 
 } // namespace
 
-caf::result<uint64_t, std::string>
-channel_state::claim(const std::string& uid) {
-  auto token = claims_.grant(uid, wiring_.wall_ms());
+caf::result<uint64_t, std::string> channel_state::claim(const std::string& uid,
+                                                        uint64_t generation) {
+  auto token = claims_.grant(uid, generation, wiring_.wall_ms());
+  if (token == 0)
+    return to_caf(failure{ec::fenced, "a newer version of the source runs"});
   auto promise = self_->make_response_promise<uint64_t, std::string>();
   // An empty append is answered after all that came before it.
   self_

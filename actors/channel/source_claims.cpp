@@ -9,14 +9,19 @@
 
 namespace eventd::actors {
 
-uint64_t source_claims::grant(const std::string& uid, int64_t wall_ms) {
+uint64_t source_claims::grant(const std::string& uid, uint64_t generation,
+                              int64_t wall_ms) {
   constexpr uint64_t tokens_per_ms = 100'000;
   // A source whose node has crashed cannot release its claim.
   if (claims_.size() > limits::resources_max)
     claims_.clear();
+  auto& x = claims_[uid];
+  if (x.generation > generation)
+    return 0;
   last_token_
     = std::max(last_token_ + 1, static_cast<uint64_t>(wall_ms) * tokens_per_ms);
-  claims_[uid].token = last_token_;
+  x.token = last_token_;
+  x.generation = generation;
   return last_token_;
 }
 

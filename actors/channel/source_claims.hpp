@@ -23,8 +23,10 @@ using source_sink_actor = caf::typed_actor<
   // Claims the right to append for this source, and ends all earlier claims.
   // Answers once their appends are stored or refused: a token, and the position
   // that came with the last stored one, or an empty text.
-  // Fails: as `append` does.
-  caf::replies_to<atom::open, std::string>::with<uint64_t, std::string>,
+  // Fails: fenced (a later generation than the given one has a claim), and as
+  // `append` does.
+  caf::replies_to<atom::open, std::string, uint64_t>::with<uint64_t,
+                                                           std::string>,
   // Appends events of which the last has a position.
   // Fails: fenced (nothing is stored; claim again), and as `append` does.
   caf::replies_to<atom::append, std::string, uint64_t,
@@ -38,12 +40,14 @@ class source_claims {
 public:
   struct claim {
     uint64_t token = 0;
+    uint64_t generation = 0;
     std::string position; ///< Only of a channel that has no disk.
   };
 
-  /// Returns a new token. The time keeps it apart from those of an earlier
-  /// CHANNEL. Past `limits::resources_max` claims, it ends all the others.
-  uint64_t grant(const std::string& uid, int64_t wall_ms);
+  /// Returns a new token, or 0 if a later generation of the source has a claim.
+  /// The time keeps it apart from the tokens of an earlier CHANNEL. Past
+  /// `limits::resources_max` claims, it ends all the others.
+  uint64_t grant(const std::string& uid, uint64_t generation, int64_t wall_ms);
 
   /// Returns null unless this is the newest token of the source.
   claim* find(const std::string& uid, uint64_t token);

@@ -111,7 +111,7 @@ void source_state::quit() {
         to_caf(failure{ec::not_leader, "the source is being ended"}));
   // The claim to a channel without a disk holds the position.
   if (!must_find_ && !keeping_ && keep_failures_ == 0)
-    release_claim();
+    release_claims();
   self_->quit();
 }
 

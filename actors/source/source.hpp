@@ -144,7 +144,7 @@ private:
   void cannot_visit(const std::string& name, const caf::error& error);
   void look_into(const std::string& name, const channel_status& x);
   void read_old_events(log_offset from, const sink_place& here);
-  void release_claim();
+  void release_claims();
   void not_placed(const std::string& why);
   void take_place(const sink_place& sink);
   bool ends_first_parcel(const source_position& found) const;
@@ -209,6 +209,8 @@ private:
   bool is_claiming_ = false; ///< All nodes speak `claims_protocol`.
   channel_actor channel_;    ///< The sink, if it is a channel.
   uint64_t token_ = 0;       ///< Of the claim to it; 0: there is none.
+  /// The claim to the former sink keeps older generations away from it.
+  std::pair<channel_actor, uint64_t> former_claim_;
 
   bool keeping_ = false;
   bool keep_again_ = false;  ///< The position has changed since that began.

@@ -88,7 +88,7 @@ void source_state::visit(const std::string& name) {
           return look();
         self_
           ->request(caf::actor_cast<source_sink_actor>(channel_), caf::infinite,
-                    atom::open_v, order_.uid)
+                    atom::open_v, order_.uid, order_.generation)
           .then(
             [this, look](uint64_t token, const std::string& changes) {
               token_ = token;
@@ -136,7 +136,7 @@ void source_state::read_old_events(log_offset from, const sink_place& here) {
   if (from >= here.at) {
     if (here.channel == order_.channel)
       return take_place(here);
-    release_claim();
+    former_claim_ = {channel_, std::exchange(token_, 0)};
     return visit(order_.channel);
   }
   self_
@@ -161,12 +161,13 @@ void source_state::read_old_events(log_offset from, const sink_place& here) {
       });
 }
 
-void source_state::release_claim() {
-  if (auto token = std::exchange(token_, 0); token != 0)
-    self_
-      ->request(caf::actor_cast<caf::actor>(channel_), caf::infinite,
-                atom::release_v, order_.uid, token)
-      .then([] {}, [](const caf::error&) {});
+void source_state::release_claims() {
+  for (const auto& x : {former_claim_, std::pair{channel_, token_}})
+    if (x.second != 0)
+      self_
+        ->request(caf::actor_cast<caf::actor>(x.first), caf::infinite,
+                  atom::release_v, order_.uid, x.second)
+        .then([] {}, [](const caf::error&) {});
 }
 
 void source_state::not_placed(const std::string& why) {

@@ -9,9 +9,10 @@ namespace eventd::tests {
 
 TEST_CASE("only the newest claim of a source counts", "[actors][channel]") {
   actors::source_claims claims;
-  auto first = claims.grant("a", 1'000);
-  auto other = claims.grant("b", 1'000);
-  auto second = claims.grant("a", 900);
+  auto first = claims.grant("a", 1, 1'000);
+  auto other = claims.grant("b", 1, 1'000);
+  auto second = claims.grant("a", 2, 900);
+  CHECK(claims.grant("a", 1, 1'000) == 0);
   CHECK(claims.find("a", first) == nullptr);
   CHECK(claims.find("a", other) == nullptr);
   CHECK(claims.find("b", other) != nullptr);
@@ -19,7 +20,7 @@ TEST_CASE("only the newest claim of a source counts", "[actors][channel]") {
   CHECK(claims.find("a", second) != nullptr);
   claims.release("a", second);
   CHECK(claims.find("a", second) == nullptr);
-  CHECK(actors::source_claims{}.grant("a", 1'001) > second);
+  CHECK(actors::source_claims{}.grant("a", 1, 1'001) > second);
 }
 
 } // namespace eventd::tests

@@ -257,13 +257,13 @@ TEST_CASE_METHOD(source_fixture,
                  "a source goes on behind its last stored event, even if its "
                  "position was not stored since",
                  "[actors][source]") {
+  end(start(std::make_shared<counter_plan>(0)));
+  auto before = world->cursors;
   auto first = start(std::make_shared<counter_plan>(3));
   CHECK(ids() == strings{"1", "2", "3"});
   end(first);
   // As it was before the first event: a crash came before the next write.
-  constexpr size_t name_and_epoch = 8; // A length, "orders", and a 7.
-  auto& cursor = world->cursors.at(order.uid);
-  cursor = cursor.substr(0, name_and_epoch) + '\0';
+  world->cursors = before;
   auto second = start(std::make_shared<counter_plan>(5));
   CHECK(ids() == strings{"1", "2", "3", "4", "5"});
   end(second);
