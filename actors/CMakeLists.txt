@@ -118,7 +118,9 @@ eventd_module(NAME actors
     source/file/file_spec.hpp
     source/file/line_lane.hpp
     source/file/line_text.hpp
+    source/file/log_copies.hpp
     source/file/log_files.hpp
+    source/file/log_position.hpp
     source/file/problem_list.hpp
     source/github/event_attributes.hpp
     source/github/github.hpp
@@ -305,7 +307,9 @@ eventd_module(NAME actors
     source/file/file_source.cpp
     source/file/line_lane.cpp
     source/file/line_text.cpp
+    source/file/log_copies.cpp
     source/file/log_files.cpp
+    source/file/log_position.cpp
     source/file/problem_list.cpp
     source/github/event_attributes.cpp
     source/github/github_source.cpp

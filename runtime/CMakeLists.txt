@@ -156,6 +156,8 @@ eventd_module(NAME runtime
     source/program_text.hpp
     source/file_access.hpp
     source/file_door.hpp
+    source/file_holder.hpp
+    source/file_reader.hpp
     source/folder_watch.hpp
     source/slow_work.hpp
     text/unicode.hpp
@@ -323,6 +325,8 @@ eventd_module(NAME runtime
     source/program_text.cpp
     source/file_access.cpp
     source/file_door.cpp
+    source/file_holder.cpp
+    source/file_reader.cpp
     source/folder_watch.cpp
     text/unicode.cpp
   PUBLIC eventd::actors OpenSSL::SSL Boost::headers Boost::json Boost::url spdlog::spdlog Threads::Threads

@@ -360,6 +360,8 @@ eventd_test(NAME test_actors
     actors/replica/replica_group.hpp
     actors/kind/admission.hpp
     actors/source/file/fake_folder.hpp
+    actors/source/file/log_copies_test.cpp
+    actors/source/file/log_position_test.cpp
     actors/kind/manifests.hpp
     actors/object/patch/shape.hpp
     actors/store/stored_world.hpp
@@ -506,6 +508,8 @@ eventd_test(NAME test_runtime
     runtime/source/program_text_test.cpp
     runtime/source/file_access_test.cpp
     runtime/source/file_door_test.cpp
+    runtime/source/file_holder_test.cpp
+    runtime/source/file_reader_test.cpp
     runtime/source/folder_watch_test.cpp
     runtime/text/unicode_test.cpp
     runtime/cloudevents/messages.hpp

@@ -6,27 +6,27 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <climits>
+#include <csignal>
+#include <cstdint>
 #include <filesystem>
-#include <map>
+#include <memory>
 #include <string_view>
 #include <system_error>
 #include <utility>
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
-
-#include <openssl/evp.h>
 
 namespace eventd::runtime {
 
 namespace {
 
-/// What one step of a digest reads at most.
-constexpr uint64_t digest_step_bytes = uint64_t{16} << 20;
-constexpr size_t digest_block_bytes = size_t{256} << 10;
+constexpr uint32_t zfs_magic = 0x2fc12fc1;
 
 /// In a folder that never stops changing, the last of these counts.
 constexpr int scans_max = 5;
@@ -59,11 +59,12 @@ int64_t ms_of(const struct statx_timestamp& x) {
   return std::max<int64_t>(x.tv_sec * 1'000 + x.tv_nsec / 1'000'000, 0);
 }
 
-actors::folder_entry entry_of(std::string name, const struct statx& x) {
+actors::folder_entry named_entry(std::string name, const struct statx& x) {
   actors::folder_entry made{std::move(name), x.stx_ino, x.stx_size,
                             ms_of(x.stx_mtime)};
   if ((x.stx_mask & STATX_BTIME) != 0)
     made.born_ms = ms_of(x.stx_btime);
+  made.device = makedev(x.stx_dev_major, x.stx_dev_minor);
   return made;
 }
 
@@ -79,6 +80,9 @@ struct folder_scan {
   DIR* names;
   const std::string& path;
   std::map<std::pair<std::string, ino_t>, actors::folder_entry> files = {};
+  std::map<std::string, std::string> refused = {};
+  /// The target of each link. Only of allowed ones, which may be missing.
+  std::map<std::string, std::filesystem::path> targets = {};
   bool is_confirmed = false;
 
   /// Reads all names, and looks only at the files that are new.
@@ -92,7 +96,8 @@ struct folder_scan {
         files.insert(std::move(known));
       else
         add(name, *x);
-      if (files.size() > actors::folder_files_max)
+      if (std::max(files.size(), targets.size()) + refused.size()
+          > actors::folder_files_max)
         return failure{ec::overloaded,
                        "'" + path + "' has more than "
                          + std::to_string(actors::folder_files_max)
@@ -108,18 +113,42 @@ struct folder_scan {
     struct statx facts {};
     auto is_known = false;
     if (x.d_type == DT_LNK) {
-      auto target = rules.find(path + '/' + name);
-      is_known = target && look_at(target->fd(), facts);
+      is_known = follow(name, facts);
     } else if (x.d_type == DT_REG || x.d_type == DT_UNKNOWN) {
       is_known = ::statx(::dirfd(names), name.c_str(), AT_SYMLINK_NOFOLLOW,
                          wanted_facts, &facts)
                  == 0;
-      is_confirmed = is_confirmed && is_known;
+      if (!is_known && errno != ENOENT)
+        refused[name] = system_words(errno);
+      else if (!is_known)
+        is_confirmed = false;
+      else if (S_ISLNK(facts.stx_mode))
+        is_known = follow(name, facts);
     }
     if (is_known && S_ISREG(facts.stx_mode)) {
-      files[{name, x.d_ino}] = entry_of(name, facts);
+      files[{name, x.d_ino}] = named_entry(name, facts);
       is_confirmed = false;
     }
+  }
+
+  /// Looks at the target of a link. Returns false if there is none.
+  bool follow(const std::string& name, struct statx& facts) {
+    namespace fs = std::filesystem;
+    auto link = path + '/' + name;
+    auto target = rules.find(link);
+    std::error_code ignored;
+    if (target) {
+      if (!look_at(target->fd(), facts) || !S_ISREG(facts.stx_mode))
+        return false;
+      targets[name] = fs::read_symlink(own_path(target->fd()), ignored);
+      return true;
+    }
+    if (target.error() == ec::not_found) // As in the middle of a rotation.
+      targets[name]
+        = fs::weakly_canonical(path / fs::read_symlink(link, ignored), ignored);
+    else
+      refused[name] = target.error().detail;
+    return false;
   }
 };
 
@@ -172,7 +201,8 @@ result<open_file> open_folder(const file_rules& rules,
 
 result<actors::folder_listing> list(const file_rules& rules,
                                     const open_file& folder,
-                                    const std::string& path) {
+                                    const std::string& path,
+                                    link_targets* links) {
   std::unique_ptr<DIR, int (*)(DIR*)> names{
     ::fdopendir(::fcntl(folder.fd(), F_DUPFD_CLOEXEC, 0)), &::closedir};
   if (!names)
@@ -184,115 +214,63 @@ result<actors::folder_listing> list(const file_rules& rules,
   actors::folder_listing made;
   for (auto& [key, file] : scan.files)
     made.files.push_back(std::move(file));
+  made.refused = std::move(scan.refused);
+  if (!links || scan.targets.empty())
+    return made;
+  std::error_code ignored;
+  auto own = std::filesystem::read_symlink(own_path(folder.fd()), ignored);
+  for (const auto& [name, target] : scan.targets)
+    if (target.parent_path() != own)
+      (*links)[target.parent_path().string()].emplace(
+        target.filename().string(), name);
   return made;
 }
 
-struct file_reader::digest {
-  using context_ptr = std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)>;
-
-  digest() { ::EVP_DigestInit_ex(context.get(), ::EVP_sha256(), nullptr); }
-
-  std::string text() {
-    std::array<unsigned char, EVP_MAX_MD_SIZE> bytes{};
-    unsigned size = 0;
-    ::EVP_DigestFinal_ex(context.get(), bytes.data(), &size);
-    constexpr std::string_view digits = "0123456789abcdef";
-    std::string out;
-    for (size_t i = 0; i < size; ++i) {
-      out += digits[bytes.at(i) >> 4U];
-      out += digits[bytes.at(i) & 15U];
-    }
-    return out;
-  }
-
-  context_ptr context{::EVP_MD_CTX_new(), &::EVP_MD_CTX_free};
-  std::string block = std::string(digest_block_bytes, '\0');
-};
-
-file_reader::file_reader(actors::read_file what,
-                         std::shared_ptr<const file_rules> rules)
-  : what_(std::move(what)), rules_(std::move(rules)) {}
-
-file_reader::~file_reader() = default;
-
-bool file_reader::fail(std::string problem) {
-  piece_ = {};
-  piece_.problem = std::move(problem);
-  return true;
-}
-
-bool file_reader::begin() {
-  auto found = rules_->find(what_.path);
+result<open_file> open_regular(const file_rules& rules,
+                               const std::string& path) {
+  auto found = rules.find(path);
   if (!found)
-    return fail(found.error().detail);
+    return found.error();
   struct statx facts {};
   if (!look_at(found->fd(), facts))
-    return fail(system_words(errno));
+    return failure{ec::io_error, system_words(errno)};
   if (!S_ISREG(facts.stx_mode))
-    return fail("it is not a regular file");
-  file_ = open_file{
+    return failure{ec::invalid_request, "it is not a regular file"};
+  open_file made{
     ::open(own_path(found->fd()).c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY)};
-  if (file_.fd() < 0)
-    return fail(system_words(errno));
-  piece_.inode = facts.stx_ino;
-  piece_.size = facts.stx_size;
-  piece_.changed_ms = ms_of(facts.stx_mtime);
-  return false;
+  if (made.fd() < 0)
+    return failure{ec::io_error, system_words(errno)};
+  return made;
 }
 
-bool file_reader::step() {
-  if (digest_)
-    return digest_on();
-  if (begin() || read_piece())
-    return true;
-  if (!what_.digest)
-    return true;
-  digest_ = std::make_unique<digest>();
-  return digest_on();
+result<actors::folder_entry> entry_of(const open_file& file) {
+  struct statx facts {};
+  if (!look_at(file.fd(), facts))
+    return failure{ec::io_error, system_words(errno)};
+  auto made = named_entry({}, facts);
+  if (facts.stx_nlink == 0)
+    made.place = actors::file_place::deleted;
+  return made;
 }
 
-/// True: it failed.
-bool file_reader::read_piece() {
-  if (what_.bytes_max == 0 || what_.offset >= piece_.size)
-    return false;
-  auto& bytes = piece_.bytes;
-  bytes.resize(std::min(what_.bytes_max, piece_.size - what_.offset));
-  size_t size = 0;
-  while (size < bytes.size()) {
-    auto n = ::pread(file_.fd(), bytes.data() + size, bytes.size() - size,
-                     static_cast<off_t>(what_.offset + size));
-    if (n < 0 && errno == EINTR)
-      continue;
-    if (n < 0)
-      return fail(system_words(errno));
-    if (n == 0)
-      break; // It has become shorter.
-    size += static_cast<size_t>(n);
-  }
-  bytes.resize(size);
-  return false;
-}
-
-bool file_reader::digest_on() {
-  auto& block = digest_->block;
-  for (auto end = at_ + digest_step_bytes; at_ < end;) {
-    auto n = ::pread(file_.fd(), block.data(), block.size(),
-                     static_cast<off_t>(at_));
-    if (n < 0 && errno == EINTR)
-      continue;
-    if (n < 0)
-      return fail(system_words(errno));
-    if (n == 0) {
-      // The source compares the size, and sees that it has changed.
-      piece_.size = at_;
-      piece_.sha256 = digest_->text();
-      return true;
-    }
-    ::EVP_DigestUpdate(digest_->context.get(), block.data(),
-                       static_cast<size_t>(n));
-    at_ += static_cast<uint64_t>(n);
-  }
-  return false;
+actors::file_writers writers_of(const open_file& file) {
+  // Network file systems refuse a lease for other reasons, too.
+  constexpr auto local_types = std::to_array<uint32_t>(
+    {EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC, BTRFS_SUPER_MAGIC, F2FS_SUPER_MAGIC,
+     TMPFS_MAGIC, OVERLAYFS_SUPER_MAGIC, zfs_magic});
+  struct statfs facts {};
+  // If a writer comes while we have the lease, the system sends a signal.
+  // SIGURG is ignored by default, while the usual SIGIO ends the process.
+  if (::fstatfs(file.fd(), &facts) != 0
+      || std::ranges::count(local_types, static_cast<uint32_t>(facts.f_type))
+           == 0
+      || ::fcntl(file.fd(), F_SETSIG, SIGURG) != 0)
+    return actors::file_writers::unknown;
+  if (::fcntl(file.fd(), F_SETLEASE, F_RDLCK) != 0)
+    return errno == EAGAIN ? actors::file_writers::some
+                           : actors::file_writers::unknown;
+  ::fcntl(file.fd(), F_SETLEASE, F_UNLCK);
+  return actors::file_writers::none;
 }
 
 } // namespace eventd::runtime

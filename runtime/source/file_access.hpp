@@ -3,8 +3,7 @@
 
 #pragma once
 
-#include <cstdint>
-#include <memory>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -50,39 +49,31 @@ struct file_rules {
 /// @errors as `file_rules::find`
 result<open_file> open_folder(const file_rules& rules, const std::string& path);
 
+/// Opens a regular file for reading.
+/// @errors as `file_rules::find`
+result<open_file> open_regular(const file_rules& rules,
+                               const std::string& path);
+
+/// The facts of an open file, without a name. Its place is `deleted` if it has
+/// no name any more.
+/// @errors `ec::io_error`
+result<actors::folder_entry> entry_of(const open_file& file);
+
+/// Asks the system whether a program has the file open for writing. It tells
+/// that only of local files, and only to their owner or with CAP_LEASE.
+actors::file_writers writers_of(const open_file& file);
+
+/// Where the symbolic links of a folder lead, if that is another folder: for
+/// each such folder, the name of the link by the name of its target.
+using link_targets = std::map<std::string, std::map<std::string, std::string>>;
+
 /// The regular files in it, by name.
+/// @param links gets its links, also those whose target is missing; may be null
 /// @errors `ec::overloaded`: more than `actors::folder_files_max`;
 ///   `ec::io_error`
-result<actors::folder_listing>
-list(const file_rules& rules, const open_file& folder, const std::string& path);
-
-/// Reads a file in steps, because a large one takes a while.
-class file_reader {
-public:
-  file_reader(actors::read_file what, std::shared_ptr<const file_rules> rules);
-  ~file_reader();
-  file_reader(const file_reader&) = delete;
-  file_reader& operator=(const file_reader&) = delete;
-
-  /// Reads on. True: that was all.
-  bool step();
-
-  actors::file_piece take() { return std::move(piece_); }
-
-private:
-  struct digest;
-
-  bool begin();
-  bool fail(std::string problem);
-  bool read_piece();
-  bool digest_on();
-
-  const actors::read_file what_;
-  const std::shared_ptr<const file_rules> rules_;
-  open_file file_;
-  std::unique_ptr<digest> digest_;
-  uint64_t at_ = 0; ///< Bytes in the digest.
-  actors::file_piece piece_;
-};
+result<actors::folder_listing> list(const file_rules& rules,
+                                    const open_file& folder,
+                                    const std::string& path,
+                                    link_targets* links = nullptr);
 
 } // namespace eventd::runtime

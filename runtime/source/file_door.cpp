@@ -4,69 +4,252 @@
 #include "runtime/source/file_door.hpp"
 
 #include <chrono>
+#include <exception>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <system_error>
 #include <utility>
+
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+#include <boost/asio/co_spawn.hpp>
+
+#include "actors/source/file/file_name.hpp"
+#include "actors/source/file/file_spec.hpp"
+#include "runtime/source/file_reader.hpp"
 
 namespace eventd::runtime {
 
 namespace {
+
+/// How long the files of a lane stay open after its end: if all were read, and
+/// if not. The second is more than the longest pause before it begins again.
+constexpr std::chrono::seconds idle_linger{2};
+constexpr std::chrono::seconds unread_linger{120};
+
+/// Folders that the links of one folder lead to. Past it, the targets of links
+/// are only polled, and rotated files are not looked for beside them.
+constexpr size_t link_folders_max = 1'000;
 
 std::string real_path(const std::string& path) {
   std::error_code ignored;
   return std::filesystem::weakly_canonical(path, ignored).string();
 }
 
+/// Adds the files of `beside` that are rotated targets of these links.
+void add_rotated(actors::folder_listing& to, actors::folder_listing beside,
+                 const link_targets::value_type& links) {
+  for (auto& file : beside.files)
+    for (const auto& name : actors::names_before_rotation(file.name)) {
+      auto link = links.second.find(name);
+      if (link == links.second.end() || !file.name.starts_with(name)
+          || to.files.size() >= 2 * actors::folder_files_max)
+        continue;
+      file.path = links.first + '/' + file.name;
+      file.link = link->second;
+      file.name = file.link + file.name.substr(name.size());
+      to.files.push_back(std::move(file));
+      break;
+    }
+}
+
+/// Lists a folder, and watches it and the folders that its links lead to.
+result<actors::folder_listing> watch_and_list(const file_rules& rules,
+                                              const actors::await_change& what,
+                                              int inotify,
+                                              std::vector<int>& watches) {
+  auto folder = open_folder(rules, what.path);
+  if (!folder)
+    return folder.error();
+  auto is_followed = !what.followed.empty();
+  // Before it is listed, so that no change is missed between the two.
+  watches.push_back(folder_watch::add(inotify, folder->fd(), !is_followed));
+  link_targets links;
+  auto made = list(rules, *folder, what.path, &links);
+  for (const auto& x : links) {
+    if (watches.size() > link_folders_max)
+      break;
+    auto other = open_folder(rules, x.first);
+    if (!other)
+      continue;
+    watches.push_back(folder_watch::add(inotify, other->fd()));
+    if (made && is_followed)
+      if (auto beside = list(rules, *other, x.first))
+        add_rotated(*made, std::move(*beside), x);
+  }
+  return made;
+}
+
 } // namespace
+
+/// Keeps the logs of one lane open, also while the lane waits for its sink.
+struct file_door::follower {
+  std::string path;
+  std::string pattern;
+  std::shared_ptr<file_holder> files;
+  uint64_t seen = 0; ///< The version of the last listing.
+  folder_watch::clock::time_point listed;
+  bool is_awaited = false; ///< The lane itself lists at the next change.
+  std::optional<folder_watch::clock::time_point> ended; ///< Of the lane.
+  std::vector<actors::finished_file> finished; ///< For the next listing.
+  bool is_over = false;
+  net::cancellation_signal cut;
+
+  void stop() {
+    is_over = true;
+    cut.emit(net::cancellation_type::terminal);
+  }
+};
 
 file_door::file_door(net::io_context& context, std::vector<std::string> folders,
                      const std::string& data_dir)
-  : rules_(std::make_shared<const file_rules>(
-    file_rules{std::move(folders), real_path(data_dir)})),
-    watch_(context), work_(context) {}
+  : context_(context), rules_(std::make_shared<const file_rules>(
+                         file_rules{std::move(folders), real_path(data_dir)})),
+    open_logs_(std::make_shared<open_logs>(open_logs_max())), watch_(context),
+    work_(context) {}
 
 task<result<actors::folder_listing>> file_door::list(actors::list_folder what) {
+  actors::await_change folder;
+  folder.path = std::move(what.path);
+  return scan(std::move(folder), nullptr);
+}
+
+task<result<actors::folder_listing>> file_door::scan(actors::await_change what,
+                                                     follower_ptr by) {
   struct listed {
     result<actors::folder_listing> files;
-    int watch = -1;
+    std::vector<int> watches;
     folder_watch::clock::duration took{};
   };
   auto version = watch_.version();
-  auto work = [rules = rules_, inotify = watch_.descriptor(),
-               path = what.path]() -> listed {
-    auto begin = folder_watch::clock::now();
-    auto folder = open_folder(*rules, path);
-    if (!folder)
-      return {folder.error()};
-    // Before it is listed, so that no change is missed between the two.
-    auto watch = folder_watch::add(inotify, folder->fd());
-    auto files = runtime::list(*rules, *folder, path);
-    return {std::move(files), watch, folder_watch::clock::now() - begin};
+  auto path = what.path;
+  std::shared_ptr<file_holder> holder;
+  if (by) {
+    by->seen = version;
+    by->listed = folder_watch::clock::now();
+    holder = by->files;
+    what.finished = std::exchange(by->finished, {});
+  }
+  auto work = [rules = rules_, inotify = watch_.descriptor(), holder,
+               what = std::move(what)]() -> listed {
+    listed made;
+    auto look = [&] {
+      auto begin = folder_watch::clock::now();
+      auto files = watch_and_list(*rules, what, inotify, made.watches);
+      made.took = folder_watch::clock::now() - begin;
+      return files;
+    };
+    made.files = holder ? holder->list(what, look) : look();
+    return made;
   };
-  auto made = co_await work_.run(what.path, std::move(work));
+  auto made = co_await work_.run(path, std::move(work));
   if (!made)
     co_return made.error();
-  watch_.listed(what.path, made->watch, made->took);
+  watch_.listed(path, std::move(made->watches), made->took);
   if (made->files)
     made->files->version = version;
   co_return std::move(made->files);
 }
 
-task<result<actors::folder_listing>>
-file_door::await(actors::await_change what) {
+task<result<actors::folder_listing>> file_door::await(actors::await_change what,
+                                                      std::string lane) {
+  follower_ptr by;
+  if (!what.followed.empty()) {
+    by = follower_for(lane, what.path);
+    by->pattern = what.followed;
+    by->finished = std::move(what.finished); // Also if the wait is cut.
+    by->ended.reset();
+    by->is_awaited = true;
+  }
+  std::chrono::milliseconds wait{what.wait_ms};
   if (what.seen > 0)
-    co_await watch_.wait(what.path, what.seen,
-                         std::chrono::milliseconds{what.wait_ms});
-  actors::list_folder folder{std::move(what.path)};
-  co_return co_await list(std::move(folder));
+    co_await watch_.wait(what.path, what.seen, wait);
+  if (by)
+    by->is_awaited = false;
+  co_return co_await scan(std::move(what), by);
 }
 
-task<result<actors::file_piece>> file_door::read(actors::read_file what) {
-  auto folder = what.path.substr(0, what.path.rfind('/'));
-  auto reader = std::make_shared<file_reader>(std::move(what), rules_);
-  for (;;) {
-    auto step = [reader] { return reader->step(); };
+file_door::follower_ptr file_door::follower_for(const std::string& lane,
+                                                const std::string& path) {
+  auto& x = followers_[lane];
+  if (x && x->path == path)
+    return x;
+  if (x)
+    x->stop();
+  x = std::make_shared<follower>();
+  x->path = path;
+  x->files = std::make_shared<file_holder>(rules_, open_logs_);
+  // The handler keeps the signal alive for as long as its slot is used.
+  net::co_spawn(context_, follow(lane, x),
+                net::bind_cancellation_slot(
+                  x->cut.slot(), [kept = x](const std::exception_ptr&) {}));
+  return x;
+}
+
+task<> file_door::follow(std::string lane, follower_ptr x) {
+  constexpr std::chrono::milliseconds poll{actors::folder_wait_ms};
+  for (auto seen = watch_.version(); !x->is_over;) {
+    co_await watch_.wait(x->path, seen, poll);
+    seen = watch_.version();
+    auto now = folder_watch::clock::now();
+    if (!x->is_awaited
+        && (watch_.changed(x->path) > x->seen || now - x->listed >= poll)) {
+      actors::await_change what;
+      what.path = x->path;
+      what.followed = x->pattern;
+      co_await scan(std::move(what), x); // The lane will see what is wrong.
+    }
+    auto linger = x->files->has_unread() ? unread_linger : idle_linger;
+    if (x->ended && now - *x->ended >= linger)
+      break;
+  }
+  if (auto found = followers_.find(lane);
+      found != followers_.end() && found->second == x)
+    followers_.erase(found);
+  // To close a large file that was deleted takes a while.
+  auto close_all = [files = x->files] {
+    files->close_all();
+    return true;
+  };
+  co_await work_.run(x->path, std::move(close_all));
+}
+
+void file_door::end(const std::string& lane) {
+  auto found = followers_.find(lane);
+  if (found == followers_.end())
+    return;
+  found->second->is_awaited = false;
+  if (!found->second->ended)
+    found->second->ended = folder_watch::clock::now();
+}
+
+void file_door::close() {
+  for (auto& [lane, x] : std::exchange(followers_, {}))
+    x->stop();
+}
+
+task<result<actors::file_piece>> file_door::read(actors::read_file what,
+                                                 std::string lane) {
+  auto slash = what.path.rfind('/');
+  auto folder = what.path.substr(0, slash);
+  auto writers
+    = what.digest
+          && watch_.is_being_written(folder, what.path.substr(slash + 1))
+        ? actors::file_writers::some
+        : actors::file_writers::unknown;
+  std::shared_ptr<file_holder> holder;
+  if (auto found = followers_.find(lane); found != followers_.end())
+    holder = found->second->files;
+  auto device = what.device;
+  auto inode = what.inode;
+  auto reader = std::make_shared<file_reader>(std::move(what), rules_, writers);
+  for (;; holder = nullptr) {
+    auto step = [reader, holder, device, inode] {
+      if (holder)
+        reader->use(holder->find(device, inode));
+      return reader->step();
+    };
     auto is_done = co_await work_.run(folder, std::move(step));
     if (!is_done)
       co_return is_done.error();

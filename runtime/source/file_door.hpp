@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "actors/source/outside_files.hpp"
 #include "runtime/net/net.hpp"
 #include "runtime/source/file_access.hpp"
+#include "runtime/source/file_holder.hpp"
 #include "runtime/source/folder_watch.hpp"
 #include "runtime/source/slow_work.hpp"
 #include "storage/model/error.hpp"
@@ -33,14 +35,35 @@ public:
   task<result<actors::folder_listing>> list(actors::list_folder what);
 
   /// The same, once something has changed, or after the wait.
-  task<result<actors::folder_listing>> await(actors::await_change what);
+  /// @param lane for whom files are kept open, if the folder is followed
+  task<result<actors::folder_listing>> await(actors::await_change what,
+                                             std::string lane = {});
 
   /// What is wrong with the file is no error: see `file_piece::problem`.
   /// @errors `ec::overloaded`, `ec::timeout`
-  task<result<actors::file_piece>> read(actors::read_file what);
+  task<result<actors::file_piece>> read(actors::read_file what,
+                                        std::string lane = {});
+
+  /// The lane has ended. Its folder is still followed for a while, because it
+  /// begins again if its source was edited or its sink was away.
+  void end(const std::string& lane);
+
+  /// Follows no folder any more.
+  void close();
 
 private:
+  struct follower;
+  using follower_ptr = std::shared_ptr<follower>;
+
+  task<result<actors::folder_listing>> scan(actors::await_change what,
+                                            follower_ptr by);
+  follower_ptr follower_for(const std::string& lane, const std::string& path);
+  task<> follow(std::string lane, follower_ptr x);
+
+  net::io_context& context_;
   const std::shared_ptr<const file_rules> rules_;
+  const std::shared_ptr<open_logs> open_logs_;
+  std::map<std::string, follower_ptr> followers_; ///< By lane.
   folder_watch watch_;
   slow_work work_;
 };

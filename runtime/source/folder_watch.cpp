@@ -8,6 +8,7 @@
 #include <cstring>
 #include <map>
 #include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -26,6 +27,8 @@ using namespace std::chrono_literals;
 
 /// Changes that come closer together than this are told as one.
 constexpr auto change_pause = 10ms;
+/// Opens and closes wake nobody, but must not keep the thread busy either.
+constexpr auto use_pause = 1ms;
 
 /// After a folder was listed, it is left alone for this many times as long: so
 /// a folder with 10 000 files costs at most 5 % of a core. But not for longer
@@ -38,17 +41,75 @@ constexpr auto unused_max = 10min;
 
 constexpr uint32_t watched_changes
   = IN_CREATE | IN_MODIFY | IN_CLOSE_WRITE | IN_MOVED_FROM | IN_MOVED_TO
-    | IN_DELETE | IN_DELETE_SELF | IN_MOVE_SELF | IN_ONLYDIR;
+    | IN_DELETE | IN_DELETE_SELF | IN_MOVE_SELF | IN_ONLYDIR | IN_MASK_ADD;
+
+/// These are no changes. They tell which files are open.
+constexpr uint32_t watched_uses = IN_OPEN | IN_CLOSE_NOWRITE;
 
 } // namespace
 
+/// Knows which files of a folder are being written. The system merges equal
+/// events, so in doubt a file is forgotten.
+class open_uploads {
+public:
+  void take(const inotify_event& event, const std::string& name) {
+    if ((event.mask & IN_ISDIR) != 0 || name.empty())
+      return;
+    upload x;
+    if (auto known = files_.extract(name))
+      x = known.mapped();
+    if ((event.mask & IN_CREATE) != 0) {
+      x = {0, true};
+    } else if ((event.mask & IN_OPEN) != 0) {
+      ++x.opens;
+    } else if ((event.mask & IN_MODIFY) != 0) {
+      x.is_written = x.opens > 0; // Otherwise, only its time may have been set.
+    } else if ((event.mask & IN_CLOSE_NOWRITE) != 0 && x.opens > 1) {
+      --x.opens;
+    } else if ((event.mask & IN_MOVED_FROM) != 0) {
+      moved_ = std::exchange(x, {});
+      moved_cookie_ = event.cookie;
+    } else if ((event.mask & IN_MOVED_TO) != 0
+               && moved_cookie_ == event.cookie) {
+      x = moved_;
+    } else {
+      x = {};
+    }
+    if ((x.opens > 0 || x.is_written) && files_.size() < uploads_max)
+      files_[name] = x;
+  }
+
+  bool contains(const std::string& name) const {
+    auto found = files_.find(name);
+    return found != files_.end() && found->second.opens > 0
+           && found->second.is_written;
+  }
+
+private:
+  static constexpr size_t uploads_max = 10'000;
+
+  struct upload {
+    uint32_t opens = 0;
+    bool is_written = false;
+  };
+
+  std::map<std::string, upload> files_;
+  upload moved_; ///< Of the last rename.
+  uint32_t moved_cookie_ = 0;
+};
+
 struct folder_watch::state {
   struct folder {
-    int watch = -1;
+    std::vector<int> watches;
     uint64_t changed = 0; ///< The version of its last change.
     clock::time_point rest_end;
     clock::time_point used;
     std::vector<steady_timer*> waiting;
+  };
+
+  struct watch {
+    size_t users = 0; ///< Among `folders`.
+    open_uploads uploads;
   };
 
   explicit state(net::io_context& context) : inotify(context.get_executor()) {
@@ -57,32 +118,49 @@ struct folder_watch::state {
       inotify.assign(fd);
   }
 
-  /// Takes over what the system has told.
-  void take(size_t size) {
+  /// Takes over what the system has told. Returns true if something has
+  /// changed.
+  bool take(size_t size) {
     std::set<int> changed;
     auto is_all = false;
     for (size_t at = 0; at + sizeof(inotify_event) <= size;) {
       inotify_event event{};
       std::memcpy(&event, bytes.data() + at, sizeof event);
+      std::string_view name{bytes.data() + at + sizeof event, event.len};
       at += sizeof event + event.len;
       is_all = is_all || (event.mask & IN_Q_OVERFLOW) != 0;
-      changed.insert(event.wd);
+      if ((event.mask & watched_uses) == 0)
+        changed.insert(event.wd);
+      if (auto known = watches.find(event.wd); known != watches.end())
+        known->second.uploads.take(
+          event, std::string{name.substr(0, name.find('\0'))});
     }
+    if (changed.empty())
+      return false;
+    if (is_all) // Some closes were lost.
+      for (auto& [number, x] : watches)
+        x.uploads = {};
     ++version;
-    for (auto& [path, folder] : folders) {
-      if (!is_all && !changed.contains(folder.watch))
-        continue;
-      folder.changed = version;
-      for (auto* timer : folder.waiting)
-        timer->cancel();
-    }
+    auto has_changed = [&](int x) { return changed.contains(x); };
+    for (auto& [path, folder] : folders)
+      if (is_all || std::ranges::any_of(folder.watches, has_changed))
+        wake(folder);
+    return true;
   }
 
-  void drop(int watch) {
-    auto is_used = std::ranges::any_of(
-      folders, [&](const auto& x) { return x.second.watch == watch; });
-    if (watch >= 0 && !is_used)
-      ::inotify_rm_watch(inotify.native_handle(), watch);
+  void wake(folder& x) const {
+    x.changed = version;
+    for (auto* timer : x.waiting)
+      timer->cancel();
+  }
+
+  void drop(const std::vector<int>& numbers) {
+    for (auto number : numbers)
+      if (--watches[number].users == 0) {
+        watches.erase(number);
+        if (number >= 0)
+          ::inotify_rm_watch(inotify.native_handle(), number);
+      }
   }
 
   void drop_unused(clock::time_point now) {
@@ -94,15 +172,15 @@ struct folder_watch::state {
         ++x;
         continue;
       }
-      auto watch = x->second.watch;
+      drop(x->second.watches);
       x = folders.erase(x);
-      drop(watch);
     }
   }
 
   net::posix::basic_stream_descriptor<io_executor> inotify;
   alignas(inotify_event) std::array<char, 64 * 1024> bytes{};
   std::map<std::string, folder> folders; ///< By path.
+  std::map<int, watch> watches;
   uint64_t version = 1;
   size_t n_waiting = 0;
   bool is_reading = false;
@@ -116,26 +194,46 @@ int folder_watch::descriptor() const {
   return state_->inotify.native_handle();
 }
 
-int folder_watch::add(int descriptor, int folder) {
+int folder_watch::add(int descriptor, int folder, bool sees_writers) {
   // Not by its name, which may stand for another folder by now.
   auto path = "/proc/self/fd/" + std::to_string(folder);
-  return ::inotify_add_watch(descriptor, path.c_str(), watched_changes);
+  return ::inotify_add_watch(descriptor, path.c_str(),
+                             watched_changes
+                               | (sees_writers ? watched_uses : 0));
 }
 
 uint64_t folder_watch::version() const {
   return state_->version;
 }
 
-void folder_watch::listed(const std::string& path, int watch,
+uint64_t folder_watch::changed(const std::string& path) const {
+  auto found = state_->folders.find(path);
+  return found == state_->folders.end() ? 0 : found->second.changed;
+}
+
+bool folder_watch::is_being_written(const std::string& path,
+                                    const std::string& name) const {
+  auto found = state_->folders.find(path);
+  return found != state_->folders.end() && !found->second.watches.empty()
+         && state_->watches.at(found->second.watches.front())
+              .uploads.contains(name);
+}
+
+void folder_watch::listed(const std::string& path, std::vector<int> watches,
                           clock::duration took) {
   auto now = clock::now();
   auto& folder = state_->folders[path];
-  auto before = std::exchange(folder.watch, watch);
+  for (auto number : watches)
+    ++state_->watches[number].users;
+  // The target of a link may have changed before its folder was watched.
+  if (watches.size() > 1 && watches != folder.watches) {
+    ++state_->version;
+    state_->wake(folder);
+  }
+  state_->drop(std::exchange(folder.watches, std::move(watches)));
   folder.used = now;
   folder.rest_end
     = now + std::min<clock::duration>(took * rest_factor, rest_max);
-  if (before != watch)
-    state_->drop(before);
   state_->drop_unused(now);
 }
 
@@ -193,8 +291,8 @@ task<> folder_watch::read(std::shared_ptr<state> x) {
       break;
     if (problem)
       continue;
-    x->take(size);
-    steady_timer pause{x->inotify.get_executor(), change_pause};
+    steady_timer pause{x->inotify.get_executor(),
+                       x->take(size) ? change_pause : use_pause};
     co_await pause.async_wait(no_throw);
   }
   x->is_reading = false;

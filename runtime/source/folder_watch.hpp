@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "runtime/net/net.hpp"
 
@@ -25,17 +26,27 @@ public:
   int descriptor() const;
 
   /// Has the system tell of changes in the folder that is open as `folder`.
+  /// @param sees_writers also of opens and closes, for `is_being_written`
   /// @returns what `listed` wants; -1: the system cannot tell. Threads: any
-  static int add(int descriptor, int folder);
+  static int add(int descriptor, int folder, bool sees_writers = false);
 
   /// Grows with each change in any folder. At least 1.
   uint64_t version() const;
 
+  /// The version of the last change in this folder; 0: there was none.
+  uint64_t changed(const std::string& path) const;
+
+  /// True if a program has opened and written the file since the folder is
+  /// watched, and has not closed it.
+  bool is_being_written(const std::string& path, const std::string& name) const;
+
   /// Call it when the folder at `path` was listed.
-  /// @param watch what `add` has answered
+  /// @param watches what `add` has returned for it, and then for the folders
+  ///   that its links lead to
   /// @param took how long that took. A folder is not listed again at once if
   ///   that would keep the machine busy
-  void listed(const std::string& path, int watch, clock::duration took);
+  void listed(const std::string& path, std::vector<int> watches,
+              clock::duration took);
 
   /// Returns when something has changed in the folder after the version `seen`,
   /// or after the wait.

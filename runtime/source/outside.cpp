@@ -182,6 +182,7 @@ void outside_desk::close() {
       lane->cut(node_stops());
     programs_->close();
     http_.close();
+    files_.close();
     timer_.cancel();
     work_.reset();
     context_.stop();
@@ -240,10 +241,10 @@ outside_desk::carry_out(std::string name, lane_ptr lane, outside_request what) {
     co_return to_answer(std::move(files));
   }
   if (auto* change = std::get_if<actors::await_change>(&what)) {
-    auto files = co_await files_.await(std::move(*change));
+    auto files = co_await files_.await(std::move(*change), name);
     co_return to_answer(std::move(files));
   }
-  auto piece = co_await files_.read(std::get<actors::read_file>(what));
+  auto piece = co_await files_.read(std::get<actors::read_file>(what), name);
   co_return to_answer(std::move(piece));
 }
 
@@ -274,6 +275,7 @@ void outside_desk::finish(const std::string& name, outside_lane& lane,
 }
 
 void outside_desk::end(const std::string& name) {
+  files_.end(name);
   auto found = lanes_.find(name);
   if (found == lanes_.end())
     return;

@@ -43,6 +43,9 @@ struct new_file {
 
 constexpr size_t digest_digits = 16;
 
+/// How often to ask whether an upload is still open for writing.
+constexpr int64_t upload_retry_ms = 1'000;
+
 /// "5120 1767323045678 131 0f3a5c7e9b1d2f40"
 std::string mark_text(const sent_file& x) {
   return std::to_string(x.state.size) + ' ' + std::to_string(x.state.changed_ms)
@@ -108,12 +111,18 @@ public:
       piece_ = std::move(*piece);
   }
 
-  std::string note() const override { return problems_.text(); }
+  std::string note() const override {
+    auto text = problems_.text();
+    return text + uploads_.text(note_bytes_max - text.size());
+  }
+
+  std::string obstacle() const override { return problems_.obstacle(); }
 
 private:
   void update(const folder_listing& listing, int64_t now_ms) {
     seen_ = listing.version;
-    problems_.keep(listing.files);
+    problems_.update(listing, spec_->pattern);
+    uploads_.forget_missing(listing);
     auto old_new = std::exchange(new_, {});
     auto old_sent = std::exchange(sent_, {});
     for (const auto& file : listing.files) {
@@ -163,8 +172,10 @@ private:
     due_.pop_back();
     auto& file = new_.at(name);
     problems_.set(name, piece.problem);
-    if (!piece.problem.empty()) {
-      file.due_ms = now_ms + file_retry_ms;
+    auto is_open = piece.writers == file_writers::some;
+    uploads_.set(name, is_open ? "it is still open for writing" : "");
+    if (!piece.problem.empty() || is_open) {
+      file.due_ms = now_ms + (is_open ? upload_retry_ms : problems_.retry_ms());
       return;
     }
     file_state state{piece.size, piece.changed_ms, piece.inode};
@@ -214,6 +225,7 @@ private:
   std::map<std::string, new_file> new_;
   std::vector<std::string> due_; ///< Names among `new_`; the last is next.
   problem_list problems_;
+  problem_list uploads_; ///< Files that wait for their writers.
   uint64_t seen_ = 0;
   std::optional<folder_listing> listing_;
   std::optional<file_piece> piece_;

@@ -3,7 +3,9 @@
 
 #include "actors/source/file/file_name.hpp"
 
+#include <algorithm>
 #include <array>
+#include <utility>
 
 #include <fnmatch.h>
 
@@ -22,10 +24,37 @@ namespace {
 
 namespace urls = boost::urls;
 
+constexpr std::string_view rotation_separators = ".-_~";
+
+/// True for ".1" and "-2026-01-02T03".
+bool is_rotation_number(std::string_view x) {
+  return x.find_first_of(rotation_separators) == 0
+         && x.find_first_not_of("0123456789.-_~:T") == x.npos
+         && x.find_first_of("0123456789") != x.npos;
+}
+
 } // namespace
 
 bool matches(const std::string& pattern, const std::string& name) {
   return ::fnmatch(pattern.c_str(), name.c_str(), FNM_PERIOD) == 0;
+}
+
+std::vector<std::string> names_before_rotation(std::string_view name) {
+  std::vector<std::string> made;
+  auto dot = std::min(name.rfind('.'), name.size());
+  for (auto i = name.find_first_of(rotation_separators, 1); i != name.npos;
+       i = name.find_first_of(rotation_separators, i + 1)) {
+    std::string stem{name.substr(0, i)};
+    if (i < dot && dot < name.size()
+        && is_rotation_number(name.substr(i, dot - i)))
+      made.push_back(stem + std::string{name.substr(dot)});
+    made.push_back(std::move(stem));
+  }
+  return made;
+}
+
+bool is_numbered(std::string_view name, std::string_view log) {
+  return name.starts_with(log) && is_rotation_number(name.substr(log.size()));
 }
 
 std::string to_url_part(std::string_view name) {

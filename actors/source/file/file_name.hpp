@@ -6,6 +6,7 @@
 #include <initializer_list>
 #include <string>
 #include <string_view>
+#include <vector>
 
 /// Names of files. They are any bytes but a slash and a zero, so they have to
 /// be turned into text. Pure.
@@ -14,6 +15,15 @@ namespace eventd::actors {
 /// Matches as a shell does: `*`, `?`, `[a-z]`. A name that begins with a dot
 /// matches only a pattern that does, too.
 bool matches(const std::string& pattern, const std::string& name);
+
+/// The names that a log may have had before rotation gave it, or its copy, this
+/// name. "app.log" is among those of "app.log.1", "app.log-20260102",
+/// "app.log~" and "app.1.log". "job1.log" is not among those of "job10.log".
+std::vector<std::string> names_before_rotation(std::string_view name);
+
+/// True if `name` is `log` with a number or a date behind it, as "app.log.1" is
+/// for "app.log".
+bool is_numbered(std::string_view name, std::string_view log);
 
 /// The name as a part of a URL: "a b.txt" is "a%20b.txt".
 std::string to_url_part(std::string_view name);

@@ -26,7 +26,7 @@ struct file_spec {
 /// network file systems. Unit: ms.
 inline constexpr int64_t folder_wait_ms = 5'000;
 
-/// When a file that could not be read is tried again. Unit: ms.
+/// When a file that could not be read is tried again at the latest. Unit: ms.
 inline constexpr int64_t file_retry_ms = 30'000;
 
 } // namespace eventd::actors

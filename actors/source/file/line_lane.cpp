@@ -7,9 +7,11 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "actors/source/file/file_name.hpp"
 #include "actors/source/file/line_text.hpp"
+#include "actors/source/file/log_copies.hpp"
 #include "actors/source/file/log_files.hpp"
 #include "actors/source/file/problem_list.hpp"
 #include "storage/codec/crc32c.hpp"
@@ -18,192 +20,362 @@ namespace eventd::actors {
 
 namespace {
 
+/// All that was read of a log is compared at each read up to the first size.
+/// Up to the second, it is compared if there is a reason for doubt.
+constexpr uint64_t always_compared_bytes = uint64_t{64} << 10;
+constexpr uint64_t doubt_compared_bytes = uint64_t{64} << 20;
+
+/// A lane that is behind lists its folder so often, to release files.
+constexpr int64_t busy_listing_ms = 1'000;
+
+/// How often a file is looked at that may be an incomplete copy.
+constexpr int64_t copy_retry_ms = 500;
+
+/// So many marks of other files may be stored with the events of a log.
+constexpr size_t marks_with_events_max = 100;
+
 class line_lane final : public source_lane {
 public:
   line_lane(std::shared_ptr<const file_spec> spec, const source_marks& marks)
-    : spec_(std::move(spec)), logs_(spec_, marks) {
-    if (!spec_->encoding.empty())
-      form_ = form_of_encoding(spec_->encoding).value_or(form_);
-  }
+    : spec_(std::move(spec)), logs_(spec_, marks) {}
 
   source_step next(int64_t now_ms) override {
-    if (auto listing = std::exchange(listing_, {})) {
-      seen_ = listing->version;
-      problems_.keep(listing->files);
-      logs_.update(listing->files, now_ms);
-    }
-    if (auto piece = std::exchange(piece_, {}))
+    if (auto listing = std::exchange(listing_, {}))
+      update(*listing, now_ms);
+    if (auto piece = std::exchange(answer_, {}))
       open(std::move(*piece), now_ms);
-    if (log_)
+    if (piece_)
       if (auto made = take_lines(); !made.events.empty())
         return made;
-    if (seen_ > 0) // Before, nobody knows which file is which.
-      log_ = logs_.next(now_ms);
-    if (log_) {
-      const auto& [name, log] = *log_;
-      return read_file{spec_->directory + '/' + name,
-                       log.offset - log.tail_bytes(), log_piece_bytes};
-    }
-    if (auto marks = logs_.take_marks(); !marks.empty())
-      return emit_events{{}, std::move(marks)};
-    return await_change{spec_->directory,
-                        std::max<int64_t>(logs_.next_ms(now_ms) - now_ms, 0),
-                        seen_};
+    if (log_)
+      return read();
+    for (auto& loss : logs_.forget_lost(now_ms))
+      warn(std::move(loss));
+    if (logs_.needs_listing())
+      return list(true, now_ms);
+    auto* due = logs_.next(now_ms);
+    if (logs_.changed_marks() > (due ? marks_with_events_max : 0))
+      return emit_events{{}, logs_.take_marks()};
+    if (!due || now_ms - listed_ms_ >= busy_listing_ms)
+      return list(due != nullptr, now_ms);
+    log_ = due;
+    if (due->at.offset == 0)
+      trials_ = copies_.trials(*due, logs_.originals_of(*due), now_ms);
+    return read();
   }
 
   void take(outside_answer answer) override {
     if (auto* listing = std::get_if<folder_listing>(&answer))
       listing_ = std::move(*listing);
     else if (auto* piece = std::get_if<file_piece>(&answer))
-      piece_ = std::move(*piece);
+      answer_ = std::move(*piece);
   }
 
-  std::string note() const override { return problems_.text(); }
+  std::string note() const override {
+    auto text = not_open_ == 0 ? std::string{}
+                               : std::to_string(not_open_)
+                                   + " logs are not kept open, because the "
+                                     "limit of open files is too low\n";
+    text += problems_.text(note_bytes_max - text.size());
+    return text + skipped_.text(note_bytes_max - text.size());
+  }
+
+  std::string obstacle() const override {
+    return logs_.is_partial()
+             ? "'" + spec_->directory
+                 + "' cannot be listed; only the files that are open are read"
+             : problems_.obstacle();
+  }
 
 private:
-  /// Checks that the piece goes on where the log was left.
+  await_change list(bool is_urgent, int64_t now_ms) {
+    return {spec_->directory,
+            is_urgent ? 0
+                      : std::max<int64_t>(logs_.next_ms(now_ms) - now_ms, 0),
+            is_urgent ? 0 : seen_, spec_->pattern, logs_.finished(now_ms)};
+  }
+
+  void update(const folder_listing& listing, int64_t now_ms) {
+    seen_ = listing.version;
+    listed_ms_ = now_ms;
+    not_open_ = listing.not_open;
+    problems_.update(listing, spec_->pattern);
+    skipped_.forget_missing(listing);
+    logs_.update(listing, now_ms);
+  }
+
+  /// Asks for the next piece of the log, and for what shows that the file still
+  /// begins with what was read: of itself, or of the log that it may copy.
+  read_file read() {
+    const auto& file = log_->file;
+    const auto& at = trials_.empty() ? log_->at : trials_.back().at;
+    read_file made;
+    made.path
+      = file.path.empty() ? spec_->directory + '/' + file.name : file.path;
+    made.device = file.device;
+    made.inode = file.inode;
+    if (!trials_.empty() && !trials_.back().is_head_compared) {
+      made.prefixes = {trials_.back().original->at.head_bytes()};
+      return made;
+    }
+    made.prefixes = {at.head_bytes()};
+    made.offset = at.offset - at.tail_bytes();
+    made.bytes_max = log_piece_bytes;
+    auto has_doubt = !log_->is_checked || log_->version.first == at.offset;
+    if (!trials_.empty() || !at.has_sums
+        || at.offset
+             <= (has_doubt ? doubt_compared_bytes : always_compared_bytes))
+      made.prefixes.push_back(at.offset);
+    return made;
+  }
+
+  /// True if the file of this piece begins with what `at` counts.
+  static bool fits(const log_position& at, const file_piece& piece) {
+    auto tail = std::string_view{piece.bytes}.substr(0, at.tail_bytes());
+    return tail.size() == at.tail_bytes() && storage::crc32c(tail) == at.tail
+           && (!at.has_sums
+               || (piece.sums.front() == at.head
+                   && (piece.sums.size() < 2 || piece.sums[1] == at.whole)));
+  }
+
   void open(file_piece piece, int64_t now_ms) {
-    auto& [name, log] = *log_;
-    problems_.set(name, piece.problem);
-    auto tail = std::string_view{piece.bytes}.substr(0, log.tail_bytes());
-    if (!piece.problem.empty() || piece.inode != log.inode) {
-      // Or until it is found under another name.
-      log.retry_ms = now_ms + file_retry_ms;
-      log_ = nullptr;
-    } else if (tail.size() < log.tail_bytes()
-               || storage::crc32c(tail) != log.tail) {
-      logs_.start_over(*log_);
-      log_ = nullptr;
-    } else {
-      begin(std::move(piece), now_ms);
+    auto& log = *log_;
+    read_ms_ = now_ms;
+    if (log.is_wanted)
+      problems_.set(log.file.name, piece.problem);
+    // The name may stand for another file by now. A listing will tell.
+    if (!piece.problem.empty() || piece.inode != log.file.inode)
+      return leave(now_ms + problems_.retry_ms());
+    if (file_version now{piece.size, piece.changed_ms}; now != log.version) {
+      log.version = now;
+      log.grown_ms = now_ms;
+      if (!trials_.empty() && trials_.back().needs_quiet)
+        return leave(0);
+    }
+    if (!trials_.empty())
+      return trials_.back().is_head_compared ? compare(std::move(piece))
+                                             : compare_head(piece, now_ms);
+    if (!fits(log.at, piece)) {
+      logs_.start_over(log, now_ms);
+      return leave(0);
+    }
+    if (log.at.offset == 0 && (!log.is_wanted || is_compressed(piece.bytes)))
+      return skip();
+    begin(std::move(piece));
+  }
+
+  /// Ends the work on this file for now.
+  void leave(int64_t retry_ms) {
+    log_->retry_ms = retry_ms;
+    log_ = nullptr;
+    trials_.clear();
+    piece_.reset();
+  }
+
+  void skip() {
+    if (log_->is_wanted)
+      skipped_.set(log_->file.name, "it is compressed, and is not read");
+    log_->looked = log_->version;
+    log_->is_done = true;
+    leave(0);
+  }
+
+  /// Begins the next trial. Unless the file waits, `log_` is read again.
+  void compare_head(const file_piece& piece, int64_t now_ms) {
+    auto& trial = trials_.back();
+    trial.is_head_compared = true;
+    if (!may_begin_as(*log_, piece.sums.front(), trial, now_ms)) {
+      trials_.pop_back();
+    } else if (trial.is_early) {
+      auto* original = trial.original;
+      leave(now_ms + copy_retry_ms);
+      // If it was emptied, its copy need not wait, and stays in its order.
+      if (original->looked != original->version && now_ms >= original->retry_ms)
+        log_ = original;
     }
   }
 
-  void begin(file_piece piece, int64_t now_ms) {
-    auto& [name, log] = *log_;
-    if (log.is == log_file::role::copy) {
-      log.is = log_file::role::log;
+  /// Ends the trial. If it fails, `log_` is read again.
+  void compare(file_piece piece) {
+    auto trial = std::move(trials_.back());
+    trials_.pop_back();
+    auto& at = trial.at;
+    if (trial.is_short ? !fits_short(at, piece) : !fits(at, piece))
+      return;
+    trials_.clear();
+    auto rest = std::string_view{piece.bytes};
+    at.tail = storage::crc32c(rest.substr(0, at.tail_bytes()));
+    at.has_sums = false; // `begin` takes them from the piece.
+    adopt(*trial.original, std::move(at));
+    begin(std::move(piece));
+    // Its half line was sent as a whole line of the original.
+    if (trial.is_short && has_rest())
+      move_on(piece_->bytes.size(), "");
+  }
+
+  bool fits_short(const log_position& at, const file_piece& piece) const {
+    return piece.bytes.size() >= at.tail_bytes() && piece.sums[1] == at.whole
+           && split_lines(text_of(piece, at, at.tail_bytes())).lines.empty();
+  }
+
+  /// The file goes on where the original was left.
+  void adopt(log_file& original, log_position at) {
+    auto& log = *log_;
+    // Two files that both can grow must not make the same ids.
+    if (!original.is_lost || original.is_copied)
+      at.stamp = stamp_of(at.stamp);
+    log.at = std::move(at);
+    log.is_wanted = true;
+    log.is_older = log.file.name != original.file.name;
+    original.is_copied = true;
+    if (!original.is_listed())
+      original.is_done = true; // Its half line is in the copy.
+  }
+
+  std::string stamp_of(std::string_view first) const {
+    return short_digest({spec_->uid, std::to_string(log_->file.inode),
+                         std::to_string(log_->file.born_ms), log_->past,
+                         first});
+  }
+
+  void begin(file_piece piece) {
+    auto& at = log_->at;
+    log_->is_checked = true;
+    log_->found_in = 0; // From now on, it replaces no other log.
+    if (!std::exchange(at.has_sums, true)) {
+      at.head = piece.sums.front();
+      at.whole = piece.sums.back();
       logs_.note(*log_);
     }
-    if (piece.size != log.size)
-      log.grown_ms = now_ms;
-    log.size = piece.size;
-    log.changed_ms = piece.changed_ms;
-    at_ = log.tail_bytes();
-    begin_ = log.offset - at_;
-    bytes_ = std::move(piece.bytes);
-    has_rest_ = begin_ + bytes_.size() >= log.size;
-    is_last_ = has_rest_ && logs_.is_settled(log, now_ms);
-    if (log.offset == 0) {
-      log.mark = text_mark_of(bytes_);
-      at_ = size_of(log.mark);
-    }
-    set_encoding(log.mark);
-    event_ = {};
-    event_.source = spec_->source;
-    event_.type = line_event_type;
-    event_.attributes
-      = {{"subject", shown_name(name)},
-         {"datacontenttype",
-          spec_->content_type.empty() ? "text/plain" : spec_->content_type}};
+    const auto& file = log_->file;
+    subject_ = shown_name(file.link.empty() ? file.name : file.link);
+    at_ = at.tail_bytes();
+    begin_ = at.offset - at_;
+    piece_ = std::move(piece);
   }
 
-  void set_encoding(text_mark mark) {
-    log_form_ = mark == text_mark::none ? form_ : line_form::one_byte;
-    encoding_ = mark == text_mark::none ? spec_->encoding : "";
-    if (mark == text_mark::utf16_le) {
-      log_form_ = line_form::utf16_le;
-      encoding_ = "UTF-16LE";
-    } else if (mark == text_mark::utf16_be) {
-      log_form_ = line_form::utf16_be;
-      encoding_ = "UTF-16BE";
-    }
+  bool has_rest() const { return piece_->hole_end >= piece_->size; }
+
+  /// @param used the bytes of the piece up to `at`
+  text_piece text_of(const file_piece& piece, const log_position& at,
+                     size_t used) const {
+    text_piece made;
+    made.bytes = piece.bytes;
+    made.at = used;
+    made.is_file_begin = at.offset == used;
+    made.has_rest = piece.hole_end >= piece.size;
+    made.mark = at.mark;
+    made.encoding = spec_->encoding;
+    made.is_json = is_json_type(spec_->content_type);
+    made.lines_max = emitted_events_max;
+    made.bytes_max = emitted_bytes_max;
+    return made;
   }
 
   /// The next events of the piece. None: it has no more.
   emit_events take_lines() {
-    auto& log = log_->second;
+    auto& log = *log_;
+    auto text = text_of(*piece_, log.at, at_);
+    // The sink may have been slow, so it counts when the piece was read.
+    text.is_last = has_rest() && logs_.is_settled(log, read_ms_);
+    auto found = split_lines(text);
+    log.at.mark = found.mark;
     emit_events made;
-    size_t size = 0;
-    std::string_view all{bytes_};
-    while (made.events.size() < emitted_events_max) {
-      auto line = find_line(all.substr(at_), log_form_, is_last_);
-      if (!line || (size > 0 && size + line->text > emitted_bytes_max))
-        break;
-      // What follows a line that was cut, or had no end yet, may be only its
-      // end.
-      if (line->text > 0 || begin_ + at_ == size_of(log.mark)
-          || is_line_begin(all.substr(0, at_), log_form_)) {
-        made.events.push_back(event_of(log, all.substr(at_, line->text)));
-        size += made.events.back().data.size();
-        if (line->goes_on)
-          made.events.back().attributes.emplace_back("continued", "true");
-      }
-      at_ += line->whole;
+    for (auto& line : found.lines) {
+      move_on(line.end, line.data);
+      copies_.remember(log.key, log.at.offset, log.at.whole);
+      made.events.push_back(event_of(std::move(line)));
     }
-    set_place(log);
+    // A byte-order mark alone makes no stamp: the first line does.
+    if (log.at.offset > 0 || found.end > size_of(found.mark))
+      move_on(found.end, "");
     if (made.events.empty())
-      finish(log);
+      finish(found.has_half, text.is_last);
     else
-      made.marks = logs_.take_marks();
+      made.marks = take_marks();
     return made;
   }
 
-  source_event event_of(log_file& log, std::string_view line) {
-    if (log.offset == 0 && begin_ + at_ == size_of(log.mark))
-      log.stamp = short_digest({spec_->uid, std::to_string(log.inode),
-                                std::to_string(log.born_ms), log.past, line});
-    auto made = event_;
-    made.id = log.stamp + '-' + std::to_string(begin_ + at_);
-    auto text = decoder_.decode(line, encoding_);
-    made.kind = text && spec_->content_type.empty() ? data_kind::text
-                                                    : data_kind::binary;
-    if (text)
-      made.data = std::move(*text);
-    else
-      made.data = line;
-    return made;
-  }
-
-  void set_place(log_file& log) {
-    if (begin_ + at_ == log.offset || log.stamp.empty())
+  /// Moves the position to this index of the piece.
+  void move_on(size_t end, std::string_view line) {
+    if (end == at_)
       return;
-    log.offset = begin_ + at_;
-    auto tail = log.tail_bytes();
-    log.tail
-      = storage::crc32c(std::string_view{bytes_}.substr(at_ - tail, tail));
+    auto& at = log_->at;
+    if (at.offset == 0)
+      at.stamp = stamp_of(line);
+    at.advance(std::string_view{piece_->bytes}.substr(0, end), end - at_);
+    at_ = end;
+    has_moved_ = true;
+  }
+
+  void note_position() {
+    if (!std::exchange(has_moved_, false))
+      return;
+    log_->is_copied = false;
     logs_.note(*log_);
   }
 
-  void finish(log_file& log) {
-    if (has_rest_) {
-      log.looked = log.size;
-      if (is_last_)
-        log.done = log.size;
+  source_marks take_marks() {
+    note_position();
+    return logs_.take_marks();
+  }
+
+  source_event event_of(text_line line) const {
+    const auto& type = spec_->content_type;
+    source_event made;
+    made.id = log_->at.stamp + '-' + std::to_string(begin_ + line.begin);
+    made.source = spec_->source;
+    made.type = line_event_type;
+    made.attributes = {{"subject", subject_},
+                       {"datacontenttype", type.empty() ? "text/plain" : type}};
+    if (line.goes_on)
+      made.attributes.emplace_back("continued", "true");
+    made.kind
+      = line.is_text && type.empty() ? data_kind::text : data_kind::binary;
+    made.data = std::move(line.data);
+    return made;
+  }
+
+  /// The piece has no more lines.
+  void finish(bool has_half, bool is_last) {
+    auto& log = *log_;
+    if (has_rest()) {
+      log.looked = log.version;
+      log.has_half = has_half;
+      log.is_done = !has_half || is_last;
+    } else if (at_ == piece_->bytes.size() && at_ >= log_tail_bytes
+               && piece_->bytes.find_first_not_of('\0', at_ - log_tail_bytes)
+                    == std::string::npos) {
+      // More NUL bytes change no sum. The offset stays even, for UTF-16.
+      log.at.offset += (piece_->hole_end - log.at.offset) / 2 * 2;
     }
-    bytes_ = {};
-    log_ = nullptr;
+    skipped_.set(log.file.name, has_half && is_last
+                                  ? "its last line is not complete yet"
+                                  : "");
+    note_position();
+    leave(0);
   }
 
   std::shared_ptr<const file_spec> spec_;
-  line_form form_ = line_form::one_byte; ///< Of files without a mark.
   log_files logs_;
+  log_copies copies_;
   problem_list problems_;
-  text_decoder decoder_;
+  problem_list skipped_; ///< What is not sent although it can be read.
+  size_t not_open_ = 0;
   uint64_t seen_ = 0;
+  int64_t listed_ms_ = 0;
   std::optional<folder_listing> listing_;
-  std::optional<file_piece> piece_;
+  std::optional<file_piece> answer_;
 
   // What is being read:
-  log_files::row* log_ = nullptr; ///< Null: nothing.
-  std::string bytes_;             ///< Of the file, from `begin_` on.
-  uint64_t begin_ = 0;
-  size_t at_ = 0;         ///< Where the next line begins in `bytes_`.
-  bool has_rest_ = false; ///< `bytes_` reaches to the end of the file.
-  bool is_last_ = false;  ///< Nothing was added to it for long enough.
-  line_form log_form_ = line_form::one_byte;
-  std::string encoding_;
-  source_event event_; ///< What all events of the file have in common.
+  log_file* log_ = nullptr;        ///< Null: nothing.
+  std::vector<copy_trial> trials_; ///< If it is new. The last is next.
+  std::optional<file_piece> piece_;
+  int64_t read_ms_ = 0;
+  std::string subject_;
+  uint64_t begin_ = 0;     ///< The offset of the piece in the file.
+  size_t at_ = 0;          ///< Where the next line begins in the piece.
+  bool has_moved_ = false; ///< The marks do not have the position yet.
 };
 
 } // namespace

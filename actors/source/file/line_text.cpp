@@ -6,8 +6,11 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <utility>
 
 #include <iconv.h>
+
+#include <boost/json/parse.hpp>
 
 #include "actors/text/utf8.hpp"
 
@@ -92,10 +95,6 @@ std::optional<found_line> find_line(std::string_view bytes, line_form form,
   return found_line{text, has_end ? end + width : end};
 }
 
-bool is_line_begin(std::string_view before, line_form form) {
-  return before.empty() || ends_with(before, '\n', form);
-}
-
 namespace {
 
 /// What `iconv_open` answers for an encoding that it does not know.
@@ -161,6 +160,152 @@ std::optional<std::string> text_decoder::decode(std::string_view text,
   if (!is_utf8(made))
     return {};
   return made;
+}
+
+bool is_json_type(std::string_view content_type) {
+  std::string type;
+  for (auto c : content_type.substr(0, content_type.find_first_of("; \t")))
+    type += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  return type.ends_with("json") || type.ends_with("jsonl")
+         || type.ends_with("jsonlines");
+}
+
+bool is_compressed(std::string_view begin) {
+  using namespace std::string_view_literals;
+  constexpr std::array magics{"\x1f\x8b\x08"sv, "\xfd\x37zXZ\0"sv,
+                              "\x28\xb5\x2f\xfd"sv, "\x04\x22\x4d\x18"sv,
+                              "PK\x03\x04"sv};
+  auto fits = [&](std::string_view x) { return begin.starts_with(x); };
+  return std::ranges::any_of(magics, fits)
+         || (fits("BZh") && begin.size() >= 10
+             && begin.substr(4, 6) == "1AY&SY");
+}
+
+namespace {
+
+constexpr std::string_view json_spaces = " \t\r\n";
+
+/// A number at the end may still get more digits.
+bool is_complete_json(std::string_view x) {
+  auto last = x.find_last_not_of(json_spaces);
+  if (last == x.npos || (x[last] >= '0' && x[last] <= '9'))
+    return false;
+  boost::json::parse_options options;
+  options.max_depth = 256;
+  boost::system::error_code problem;
+  boost::json::parse(x, problem, {}, options);
+  return !problem;
+}
+
+class line_splitter {
+public:
+  explicit line_splitter(const text_piece& piece)
+    : piece_(piece), bytes_(piece.bytes), encoding_(piece.encoding) {
+    made_.end = std::min(piece.at, bytes_.size());
+    read_mark();
+    if (piece.has_rest) {
+      auto data = bytes_.find_last_not_of('\0') + 1; // 0 if there is none.
+      auto width = width_of(form_);
+      bytes_ = bytes_.substr(
+        0, std::max((data + width - 1) / width * width, made_.end));
+    }
+  }
+
+  text_lines run() {
+    while (made_.lines.size() < piece_.lines_max && take_line()) {
+    }
+    made_.has_half = made_.end < bytes_.size();
+    return std::move(made_);
+  }
+
+private:
+  void read_mark() {
+    made_.mark = piece_.mark;
+    // Behind a hole, the program writes on in the encoding that it had.
+    if (piece_.is_file_begin && made_.end == 0 && !bytes_.empty()
+        && !bytes_.starts_with(std::string_view{"\0\0", 2})) {
+      made_.mark = text_mark_of(bytes_);
+      made_.end = size_of(made_.mark);
+    }
+    if (made_.mark == text_mark::utf16_le) {
+      form_ = line_form::utf16_le;
+      encoding_ = "UTF-16LE";
+    } else if (made_.mark == text_mark::utf16_be) {
+      form_ = line_form::utf16_be;
+      encoding_ = "UTF-16BE";
+    } else if (made_.mark == text_mark::utf8) {
+      encoding_.clear();
+    } else if (!encoding_.empty()) {
+      form_ = form_of_encoding(encoding_).value_or(form_);
+    }
+  }
+
+  /// Returns false if the piece has no more, or the batch is full.
+  bool take_line() {
+    auto width = width_of(form_);
+    auto rest = bytes_.substr(made_.end);
+    auto zeros = std::min(rest.find_first_not_of('\0'), rest.size());
+    if (zeros >= width) {
+      made_.end += zeros / width * width;
+      return true;
+    }
+    auto line = find_line(rest, form_, piece_.is_last);
+    auto hole = find_hole(rest.substr(0, line ? line->whole : rest.size()));
+    if (hole != rest.npos)
+      line = find_line(rest.substr(0, hole), form_, true);
+    if (!line)
+      return false;
+    auto raw = rest.substr(0, line->text);
+    auto text = decoder_.decode(raw, encoding_);
+    auto has_end = line->goes_on || hole != rest.npos
+                   || ends_with(rest.substr(0, line->whole), '\n', form_);
+    if (piece_.is_json && !has_end && !is_blank(text)
+        && !(text && is_complete_json(*text)))
+      return false;
+    auto end = made_.end + line->whole;
+    if (piece_.is_json ? !is_blank(text) : !raw.empty() || is_line_begin()) {
+      auto is_text = text.has_value();
+      auto data = is_text ? std::move(*text) : std::string{raw};
+      if (!made_.lines.empty() && size_ + data.size() > piece_.bytes_max)
+        return false;
+      size_ += data.size();
+      made_.lines.push_back(
+        {made_.end, end, std::move(data), is_text, line->goes_on});
+    }
+    made_.end = end;
+    return true;
+  }
+
+  /// Where the first hole begins, at the border of a character.
+  size_t find_hole(std::string_view x) const {
+    static constexpr std::array<char, hole_bytes_min> zeros{};
+    auto at = x.find(std::string_view{zeros.data(), zeros.size()});
+    return at == x.npos ? at : at + at % width_of(form_);
+  }
+
+  static bool is_blank(const std::optional<std::string>& text) {
+    return text && text->find_first_not_of(json_spaces) == text->npos;
+  }
+
+  /// If not, an empty line here is only the late end of the line before it.
+  bool is_line_begin() const {
+    return (piece_.is_file_begin && made_.end == size_of(made_.mark))
+           || ends_with(bytes_.substr(0, made_.end), '\n', form_);
+  }
+
+  const text_piece& piece_;
+  std::string_view bytes_;
+  std::string encoding_;
+  line_form form_ = line_form::one_byte;
+  text_decoder decoder_;
+  text_lines made_;
+  size_t size_ = 0; ///< Of all data in `made_`.
+};
+
+} // namespace
+
+text_lines split_lines(const text_piece& piece) {
+  return line_splitter{piece}.run();
 }
 
 } // namespace eventd::actors

@@ -4,58 +4,47 @@
 #include "actors/source/file/log_files.hpp"
 
 #include <algorithm>
-#include <charconv>
-#include <optional>
+#include <limits>
+#include <set>
 #include <tuple>
-#include <unordered_map>
-#include <unordered_set>
-#include <utility>
 
 #include "actors/source/file/file_name.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// "5120 0f3a5c7e9b1d2f40 2899104311 131 0": see `log_of`.
-std::string text_of(const log_file& x) {
-  return std::to_string(x.offset) + ' ' + x.stamp + ' ' + std::to_string(x.tail)
-         + ' ' + std::to_string(x.inode) + ' '
-         + std::to_string(static_cast<int>(x.mark));
+/// A long mark is named by this and the key of its log. No file has such a
+/// name, and it sorts behind the names of files, which the status shows. A node
+/// of protocol version 3 removes these marks, and goes on from the short ones.
+constexpr std::string_view long_mark_prefix = "~/";
+
+std::string long_mark_name(const log_file& x) {
+  return std::string{long_mark_prefix} + std::to_string(x.key);
 }
 
-/// Takes a word off the text.
-std::string_view word_of(std::string_view& text) {
-  auto word = text.substr(0, text.find(' '));
-  text.remove_prefix(std::min(text.size(), word.size() + 1));
-  return word;
+/// A file system gives the inode of a deleted file to the next new one.
+bool is_same_file(const folder_entry& known, const folder_entry& file) {
+  return known.inode == file.inode
+         && (known.device == 0 || known.device == file.device)
+         && (known.born_ms == 0 || file.born_ms == 0
+             || known.born_ms == file.born_ms);
 }
 
-template <class Number>
-bool read_number(std::string_view& text, Number& to) {
-  auto word = word_of(text);
-  auto [end, problem]
-    = std::from_chars(word.data(), word.data() + word.size(), to);
-  return problem == std::errc{} && end == word.data() + word.size();
-}
-
-/// None: the mark is of another mode.
-std::optional<log_file> log_of(std::string_view mark) {
-  log_file made;
-  auto has_offset = read_number(mark, made.offset);
-  made.stamp = word_of(mark);
-  auto code = 0U;
-  if (!has_offset || made.offset == 0 || !read_number(mark, made.tail)
-      || !read_number(mark, made.inode) || !read_number(mark, code) || code > 3
-      || !mark.empty())
+/// What may be missing of a lost log; empty: nothing.
+std::string loss_of(const log_file& x) {
+  if (!x.is_wanted || x.is_copied)
     return {};
-  made.mark = static_cast<text_mark>(code);
-  return made;
-}
-
-size_t common_begin(std::string_view a, std::string_view b) {
-  auto end = std::ranges::mismatch(a, b).in1;
-  return static_cast<size_t>(end - a.begin());
+  auto name = "'" + shown_name(x.file.name) + "'";
+  auto offset = std::to_string(x.at.offset);
+  if (x.has_half && x.looked == x.version)
+    return name + " ended in the middle of a line, which was not sent";
+  if (x.is_released || (x.at.offset == 0 && x.looked == x.version))
+    return {};
+  return name + " was emptied or removed after " + offset
+         + " bytes had been read, and there is no copy to go on with: any "
+           "lines behind them were not sent";
 }
 
 } // namespace
@@ -63,186 +52,286 @@ size_t common_begin(std::string_view a, std::string_view b) {
 log_files::log_files(std::shared_ptr<const file_spec> spec,
                      const source_marks& marks)
   : spec_(std::move(spec)) {
+  auto has_long_marks = std::ranges::any_of(
+    marks, [](const auto& x) { return x.first.starts_with(long_mark_prefix); });
   for (const auto& [name, mark] : marks) {
-    if (auto log = log_of(mark))
-      files_.emplace(from_url_part(name), std::move(*log));
-    else
-      marks_[name] = "";
-  }
-}
-
-void log_files::update(const std::vector<folder_entry>& files, int64_t now_ms) {
-  auto old = std::exchange(files_, {});
-  std::vector<const folder_entry*> left;
-  std::unordered_set<uint64_t> placed; // Inodes: a file can have two names.
-  for (const auto& file : files) {
-    auto known = old.find(file.name);
-    if (known == old.end() || known->second.inode != file.inode) {
-      left.push_back(&file);
+    auto record = log_record_of(mark);
+    auto key = name.starts_with(long_mark_prefix)
+                 ? parse_number(name.substr(long_mark_prefix.size()))
+                 : std::nullopt;
+    if (!record || (has_long_marks && !key)) {
+      marks_.try_emplace(name); // Removes it, unless a log has noted it.
       continue;
     }
-    placed.insert(file.inode);
-    place(old.extract(known), file, now_ms);
-  }
-  std::unordered_map<uint64_t, table::iterator> moved;
-  for (auto x = old.begin(); x != old.end(); ++x)
-    moved.emplace(x->second.inode, x);
-  std::erase_if(left, [&](const folder_entry* file) {
-    if (placed.contains(file->inode))
-      return true;
-    auto known = moved.find(file->inode);
-    if (known == moved.end())
-      return false;
-    placed.insert(file->inode);
-    auto x = old.extract(known->second);
-    forget(x.key(), x.mapped());
-    x.mapped().is_older = x.mapped().is != log_file::role::other;
-    place(std::move(x), *file, now_ms);
-    return true;
-  });
-  std::erase_if(left, [&](const folder_entry* file) {
-    auto known = old.find(file->name);
-    if (known == old.end())
-      return false;
-    place(old.extract(known), *file, now_ms);
-    return true;
-  });
-  for (const auto& [name, log] : old)
-    forget(name, log);
-  for (const auto* file : left) {
-    if (!placed.insert(file->inode).second)
-      continue;
     log_file made;
-    made.inode = file->inode;
-    made.born_ms = file->born_ms;
-    made.size = file->size;
-    made.changed_ms = file->changed_ms;
-    made.grown_ms = now_ms;
-    start_over(*files_.emplace(file->name, std::move(made)).first,
-               left.size() <= new_copies_max);
+    static_cast<log_record&>(made) = std::move(*record);
+    made.key = key.value_or(0);
+    made.is_wanted = true;
+    made.found_in = made.left_in = 1;
+    if (!key)
+      made.file.name = from_url_part(name);
+    // If the file still has this version, there is nothing to read.
+    if (made.at.has_sums)
+      made.looked = file_version{made.at.offset, made.file.changed_ms};
+    made.is_done = true;
+    has_lost_ = has_lost_ || made.is_lost;
+    note(add(std::move(made)));
   }
+  std::erase_if(marks_, [&](const auto& x) {
+    auto stored = marks.find(x.first);
+    return stored != marks.end() && stored->second == x.second;
+  });
+  index();
 }
 
-void log_files::place(table::node_type x, const folder_entry& file,
-                      int64_t now_ms) {
-  auto& log = x.mapped();
-  auto is_moved = x.key() != file.name || log.inode != file.inode;
-  x.key() = file.name;
-  log.inode = file.inode;
-  log.born_ms = file.born_ms;
-  log.changed_ms = file.changed_ms;
-  if (log.size != file.size) {
-    log.size = file.size;
-    log.grown_ms = now_ms;
-  }
-  if (is_moved)
-    log.retry_ms = 0;
-  auto& row = *files_.insert(std::move(x)).position;
-  if (log.is == log_file::role::other) {
-    if (is_moved && matches(spec_->pattern, row.first))
-      log.is = log_file::role::log;
-  } else if (is_moved) {
-    note(row);
-  }
+log_file& log_files::add(log_file x) {
+  auto key = x.key = x.key == 0 ? next_key_ : x.key;
+  next_key_ = std::max(next_key_, key + 1);
+  return files_.insert_or_assign(key, std::move(x)).first->second;
 }
 
-/// The log that a new file could be a copy of, such as app.log of app.log.1 or
-/// of app-20260102.log; null: none.
-const log_file* log_files::original_of(std::string_view name) const {
-  const log_file* best = nullptr;
-  size_t most = 0;
-  for (const auto& [other, log] : files_) {
-    if (log.is != log_file::role::log || log.offset == 0 || log.is_older
-        || other.size() >= name.size())
-      continue;
-    auto same = common_begin(name, other);
-    if (same == 0 || same < std::min(other.find('.'), other.size()))
-      continue;
-    std::string name_end{name.rbegin(), name.rend()};
-    std::string other_end{other.rbegin(), other.rend()};
-    same += common_begin(name_end, other_end);
-    if (same > most) {
-      most = same;
-      best = &log;
+void log_files::update(const folder_listing& listing, int64_t now_ms) {
+  ++listings_;
+  needs_listing_ = false;
+  is_partial_ = listing.is_partial;
+  std::multimap<uint64_t, log_file*> missing; // By inode.
+  for (auto& [key, x] : files_)
+    if (!x.is_lost)
+      missing.emplace(x.file.inode, &x);
+  // A file can have several names. A log keeps the one that it has, and any
+  // other file gets one that fits the pattern.
+  std::set<std::pair<uint64_t, uint64_t>> placed;
+  auto find = [&](const folder_entry& file, bool by_name) {
+    auto [x, end] = missing.equal_range(file.inode);
+    for (; x != end; ++x)
+      if (is_same_file(x->second->file, file)
+          && (!by_name
+              || (x->second->is_wanted && x->second->file.name == file.name))) {
+        placed.emplace(file.device, file.inode);
+        place(*x->second, file, now_ms);
+        missing.erase(x);
+        return true;
+      }
+    return false;
+  };
+  std::vector<const folder_entry*> left;
+  for (const auto& file : listing.files)
+    if (placed.contains({file.device, file.inode}) || !find(file, true))
+      left.push_back(&file);
+  std::ranges::stable_partition(left, &folder_entry::is_match);
+  for (const auto* file : left)
+    if (placed.emplace(file->device, file->inode).second && !find(*file, false))
+      add(*file, now_ms);
+  for (auto [inode, x] : missing)
+    if (!is_partial_)
+      lose(*x);
+  index();
+  for (auto& [key, x] : files_)
+    if (!x.is_wanted && x.looked != x.version && originals_of(x).empty()) {
+      x.looked = x.version;
+      x.is_done = true;
     }
+}
+
+void log_files::add(const folder_entry& file, int64_t now_ms) {
+  log_file made;
+  made.file = file;
+  made.is_wanted = file.is_match || is_missed_rotation(file);
+  made.version = {file.size, file.changed_ms};
+  made.found_ms = made.grown_ms = now_ms;
+  made.found_in = made.left_in = listings_;
+  made.is_older = !made.is_listed() || !originals_of(made).empty();
+  note(add(std::move(made)));
+}
+
+/// True if a log has got a new file and was rotated again before anybody
+/// looked, so that this file has lines of it which were never seen.
+bool log_files::is_missed_rotation(const folder_entry& file) const {
+  for (const auto& name : names_before_rotation(file.name))
+    for (auto [x, end] = by_name_.equal_range(name); x != end; ++x) {
+      auto since_ms = x->second.changed_ms;
+      // In the first listing, the files that were ignored before are new, too.
+      if (is_numbered(file.name, name) && since_ms > 0
+          && file.changed_ms >= since_ms
+          && (listings_ > 1 || file.born_ms > since_ms))
+        return true;
+    }
+  return false;
+}
+
+void log_files::place(log_file& x, const folder_entry& file, int64_t now_ms) {
+  auto is_moved = x.file.name != file.name || x.file.place != file.place;
+  auto is_new = x.file.born_ms != file.born_ms;
+  if (x.is_listed() && file.place != file_place::listed)
+    x.left_in = listings_;
+  // rsync writes under another name, and renames the file.
+  if (x.file.name != file.name)
+    x.found_in = listings_;
+  x.file = file;
+  x.is_released = false;
+  if (file_version now{file.size, file.changed_ms}; now != x.version) {
+    x.version = now;
+    x.grown_ms = now_ms;
   }
-  return best;
+  if (x.found_ms == 0)
+    x.found_ms = now_ms;
+  if (is_moved) {
+    x.is_older = true;
+    x.retry_ms = 0;
+  }
+  if (file.is_match && !std::exchange(x.is_wanted, true)) {
+    x.is_older = false;
+    x.looked.reset();
+    is_new = true;
+  }
+  if (is_moved || is_new)
+    note(x);
+}
+
+void log_files::lose(log_file& x) {
+  if (x.is_listed())
+    x.left_in = listings_;
+  x.is_lost = has_lost_ = true;
+  note(x);
+}
+
+void log_files::index() {
+  by_name_.clear();
+  for (const auto& [key, x] : files_)
+    if (x.is_wanted)
+      by_name_.emplace(x.file.name, named_log{key, x.file.changed_ms});
+}
+
+std::vector<log_file*> log_files::originals_of(const log_file& x) {
+  std::vector<log_file*> made;
+  auto names = names_before_rotation(x.file.name);
+  names.push_back(x.file.name);
+  for (const auto& name : names)
+    for (auto [at, end] = by_name_.equal_range(name); at != end; ++at) {
+      auto found = files_.find(at->second.key);
+      if (found == files_.end() || found->second.at.offset == 0)
+        continue;
+      auto& log = found->second;
+      auto is_replaced = (log.is_lost || log.file.place == file_place::deleted)
+                         && log.left_in == x.found_in
+                         && !is_same_file(log.file, x.file);
+      if (name != x.file.name || is_replaced)
+        made.push_back(&log);
+    }
+  return made;
+}
+
+void log_files::start_over(log_file& x, int64_t now_ms) {
+  log_file made;
+  made.file = x.file;
+  made.past = x.at.stamp;
+  made.at.mark = x.at.mark;
+  made.is_wanted = x.file.is_match || is_missed_rotation(x.file);
+  made.version = x.version;
+  made.found_ms = made.grown_ms = now_ms;
+  lose(x);
+  note(add(std::move(made)));
+  // Its copy may wait for this, or may be newer than the last listing.
+  for (auto& [key, other] : files_)
+    if (other.at.offset == 0)
+      other.retry_ms = 0;
+  needs_listing_ = true;
 }
 
 bool log_files::is_due(const log_file& x, int64_t now_ms) const {
-  if (x.is == log_file::role::other || now_ms < x.retry_ms)
-    return false;
-  if (x.is == log_file::role::copy)
-    return x.size >= x.offset || is_settled(x, now_ms);
-  if (x.size < x.offset)
-    return true; // Emptied.
-  return x.size > x.offset
-         && (x.size != x.looked || (x.size != x.done && is_settled(x, now_ms)));
+  return !x.is_lost && now_ms >= x.retry_ms
+         && (x.looked != x.version || (!x.is_done && is_settled(x, now_ms)));
 }
 
-log_files::row* log_files::next(int64_t now_ms) {
+log_file* log_files::next(int64_t now_ms) {
   auto age = [](const log_file& x) {
-    return std::tuple{x.changed_ms, !x.is_older, x.born_ms};
+    return std::tuple{x.version.second, !x.is_older, x.file.born_ms};
   };
-  row* first = nullptr;
-  for (auto& x : files_)
-    if (is_due(x.second, now_ms)
-        && (!first || age(x.second) < age(first->second)))
+  log_file* first = nullptr;
+  for (auto& [key, x] : files_)
+    if (is_due(x, now_ms) && (!first || age(x) < age(*first)))
       first = &x;
   return first;
 }
 
+/// When a log that was read to its end may be closed.
+int64_t log_files::release_ms(const log_file& x) const {
+  if (x.is_listed() || is_partial_ || x.file.writers == file_writers::some)
+    return std::numeric_limits<int64_t>::max();
+  auto quiet_ms = x.file.writers == file_writers::none ? 0 : departed_quiet_ms;
+  return x.grown_ms + std::max(quiet_ms, spec_->settle_ms);
+}
+
 int64_t log_files::next_ms(int64_t now_ms) const {
   auto next = now_ms + folder_wait_ms;
-  for (const auto& [name, x] : files_) {
+  for (const auto& [key, x] : files_) {
+    if (x.is_lost)
+      continue;
     if (now_ms < x.retry_ms)
       next = std::min(next, x.retry_ms);
-    else if (x.is == log_file::role::copy
-             || (x.is == log_file::role::log && x.size > x.offset
-                 && x.size != x.done))
+    else if (!x.is_done)
       next = std::min(next, x.grown_ms + spec_->settle_ms);
+    else
+      next = std::min(next, release_ms(x));
   }
   return next;
 }
 
-void log_files::start_over(row& x, bool may_be_copy) {
-  auto& [name, log] = x;
-  auto was_copy = log.is == log_file::role::copy;
-  auto past = was_copy || log.stamp.empty() ? log.past : log.stamp;
-  log_file made;
-  const auto* original = may_be_copy && !was_copy ? original_of(name) : nullptr;
-  if (original) {
-    made = *original;
-    made.is = log_file::role::copy;
-    made.is_older = true;
-    made.looked = made.done = 0;
-  } else if (!matches(spec_->pattern, name)) {
-    made.is = log_file::role::other;
-    forget(name, log);
-    past.clear();
+std::vector<finished_file> log_files::finished(int64_t now_ms) {
+  std::vector<finished_file> made;
+  for (auto& [key, x] : files_) {
+    if (x.is_lost || x.looked != x.version || !x.is_done)
+      continue;
+    x.is_released = !x.is_wanted || release_ms(x) <= now_ms;
+    made.push_back({x.file.device, x.file.inode, x.version.first,
+                    x.version.second, x.is_released});
   }
-  made.inode = log.inode;
-  made.born_ms = log.born_ms;
-  made.size = log.size;
-  made.changed_ms = log.changed_ms;
-  made.grown_ms = log.grown_ms;
-  made.past = std::move(past);
-  log = std::move(made);
+  return made;
 }
 
-void log_files::note(const row& x) {
-  if (x.second.is == log_file::role::log && x.second.offset > 0)
-    marks_[to_url_part(x.first)] = text_of(x.second);
+std::vector<std::string> log_files::forget_lost(int64_t now_ms) {
+  auto may_be_copy = [&](const auto& x) {
+    const auto& file = x.second;
+    return !file.is_lost && file.at.offset == 0 && file.looked != file.version
+           && (now_ms >= file.retry_ms
+               || now_ms - file.found_ms < copy_wait_ms_max);
+  };
+  if (!has_lost_ || needs_listing_ || std::ranges::any_of(files_, may_be_copy))
+    return {};
+  has_lost_ = false;
+  std::vector<std::string> losses;
+  std::erase_if(files_, [&](const auto& row) {
+    const auto& x = row.second;
+    if (!x.is_lost)
+      return false;
+    if (x.is_wanted)
+      marks_[long_mark_name(x)] = "";
+    if (auto loss = loss_of(x); !loss.empty())
+      losses.push_back(std::move(loss));
+    return true;
+  });
+  return losses;
 }
 
-/// Removes the mark of a file, unless another one has its name by now.
-void log_files::forget(const std::string& name, const log_file& x) {
-  auto has_mark
-    = !x.past.empty() || (x.is == log_file::role::log && !x.stamp.empty());
-  auto now = files_.find(name);
-  if (has_mark
-      && (now == files_.end() || &now->second == &x || now->second.offset == 0))
-    marks_[to_url_part(name)] = "";
+void log_files::note(log_file& x) {
+  if (!x.is_wanted)
+    return;
+  marks_[long_mark_name(x)] = long_mark_of(x);
+  hide(x);
+  if (!x.is_listed() || x.at.offset == 0)
+    return;
+  x.shown = to_url_part(x.file.name);
+  shown_[x.shown] = x.key;
+  marks_[x.shown] = short_mark_of(x);
+}
+
+/// Removes its short mark, unless another log has that name by now.
+void log_files::hide(log_file& x) {
+  auto found = shown_.find(std::exchange(x.shown, {}));
+  if (found == shown_.end() || found->second != x.key)
+    return;
+  marks_[found->first] = "";
+  shown_.erase(found);
 }
 
 } // namespace eventd::actors

@@ -3,11 +3,12 @@
 
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <vector>
 
-#include "actors/source/outside_files.hpp"
+#include "actors/source/plan.hpp"
 
 namespace eventd::actors {
 
@@ -19,14 +20,24 @@ public:
   void set(const std::string& name, const std::string& problem);
 
   /// Forgets files that are not in the folder any more.
-  void keep(const std::vector<folder_entry>& files);
+  void forget_missing(const folder_listing& listing);
 
-  /// "a.log: Permission denied", a line for each file. At most
-  /// `note_bytes_max`.
-  std::string text() const;
+  /// The same, and adds the refused names that fit the pattern.
+  void update(const folder_listing& listing, const std::string& pattern);
+
+  /// When to try a file again. The more files fail, the longer the pause.
+  int64_t retry_ms() const;
+
+  /// The first problem, if every name that fits the pattern has one; else
+  /// empty.
+  std::string obstacle() const;
+
+  /// "a.log: Permission denied", a line for each file.
+  std::string text(size_t bytes_max = note_bytes_max) const;
 
 private:
   std::map<std::string, std::string> problems_;
+  std::vector<std::string> matching_; ///< Names of the last listing.
 };
 
 } // namespace eventd::actors

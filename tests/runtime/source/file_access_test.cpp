@@ -14,6 +14,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "runtime/source/file_reader.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
 using namespace eventd;
@@ -126,6 +127,23 @@ TEST_CASE("a listing has the facts of each file", "[runtime][files]") {
   CHECK(a.inode == facts.st_ino);
   CHECK(a.changed_ms / 1'000 == facts.st_mtim.tv_sec);
   CHECK(a.born_ms <= a.changed_ms);
+}
+
+TEST_CASE("a link that is not allowed is reported, the others are located",
+          "[runtime][files]") {
+  tree x;
+  write_file(x.temp / "allowed/0.log", "");
+  fs::create_symlink("../0.log", x.in + "/good");
+  fs::create_symlink("../1.log", x.in + "/broken");
+  fs::create_symlink(x.temp / "secret/s", x.in + "/out");
+  link_targets links;
+  auto found = list(x.rules, *open_folder(x.rules, x.in), x.in, &links);
+  REQUIRE(found.has_value());
+  CHECK(found->refused.size() == 1);
+  CHECK(found->refused["out"].ends_with("see --file-dir"));
+  CHECK(links.size() == 1);
+  CHECK(links[x.rules.allowed[0]]
+        == link_targets::mapped_type{{"0.log", "good"}, {"1.log", "broken"}});
 }
 
 TEST_CASE("a folder with too many files is refused with words for it",

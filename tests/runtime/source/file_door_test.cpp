@@ -8,6 +8,7 @@
 #include <fstream>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include <boost/asio/bind_cancellation_slot.hpp>
@@ -123,6 +124,50 @@ TEST_CASE("a folder may go away and come back", "[runtime][files]") {
   x.run_for(20ms);
   x.write("b", "1");
   CHECK(x.end_wait(waiting)->files.size() == 2);
+}
+
+TEST_CASE("a log behind a link is kept open while its lane asks nothing",
+          "[runtime][files]") {
+  door_world x;
+  fs::create_directory(x.temp / "pod");
+  x.write("pod/0.log", "1");
+  x.write("pod/0.log.1", "0");
+  fs::create_symlink("pod/0.log", x.temp / "a.log");
+  auto list = [&] {
+    auto out = std::make_shared<std::optional<door_world::listing>>();
+    net::co_spawn(x.context,
+                  x.door.await({x.temp.path(), 0, 0, "*.log"}, "lane"),
+                  [out](const std::exception_ptr&, door_world::listing made) {
+                    *out = std::move(made);
+                  });
+    auto found = x.end_wait(out);
+    REQUIRE(found.has_value());
+    std::multiset<std::string> files;
+    for (const auto& file : found->files)
+      files.insert(file.name + ' ' + std::to_string(file.size));
+    return files;
+  };
+  CHECK(list() == std::multiset<std::string>{"a.log 1", "a.log.1 1"});
+  fs::remove(x.temp / "pod/0.log");
+  x.write("pod/0.log", "22");
+  auto is_open = [&] {
+    std::error_code ignored;
+    for (const auto& fd : fs::directory_iterator{"/proc/self/fd"})
+      if (fs::equivalent(fd.path(), x.temp / "pod/0.log", ignored)
+          // A descriptor that only names the file has no right to read it.
+          && fs::symlink_status(fd.path(), ignored).permissions()
+               == (fs::perms::owner_read | fs::perms::owner_exec))
+        return true;
+    return false;
+  };
+  for (int i = 0; i < 1'000 && !is_open(); ++i)
+    x.run_for(10ms);
+  fs::remove(x.temp / "pod/0.log");
+  CHECK(list()
+        == std::multiset<std::string>{"a.log 1", "a.log 2", "a.log.1 1"});
+  x.door.close();
+  x.run_for(10s);
+  CHECK(x.context.stopped());
 }
 
 TEST_CASE("a file is read on another thread", "[runtime][files]") {

@@ -4,6 +4,7 @@
 #include "runtime/source/folder_watch.hpp"
 
 #include <chrono>
+#include <filesystem>
 #include <fstream>
 #include <string>
 
@@ -23,7 +24,7 @@ namespace {
 struct watch_world {
   void list(const tests::temp_dir& x, folder_watch::clock::duration took = {}) {
     auto fd = ::open(x.path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    watch.listed(x.path(), watch.add(watch.descriptor(), fd), took);
+    watch.listed(x.path(), {watch.add(watch.descriptor(), fd, true)}, took);
     ::close(fd);
   }
 
@@ -74,6 +75,30 @@ TEST_CASE("only those who wait for the changed folder are told",
   x.change(x.two);
   x.run_until(over[2]);
   CHECK(over[2]);
+}
+
+TEST_CASE("a file is being written from its first write until it is closed",
+          "[runtime][files]") {
+  watch_world x;
+  x.list(x.one);
+  auto is_written_after = [&](auto change, const char* name) {
+    auto is_over = false;
+    x.begin_wait(x.one, is_over);
+    change();
+    x.run_until(is_over);
+    return x.watch.is_being_written(x.one.path(), name);
+  };
+  std::ofstream upload;
+  CHECK(is_written_after([&] { upload.open(x.one / "a"); }, "a"));
+  CHECK(is_written_after(
+    [&] {
+      std::ifstream{x.one / "a"}.close();
+      std::filesystem::rename(x.one / "a", x.one / "b");
+    },
+    "b"));
+  CHECK_FALSE(is_written_after([&] { upload.close(); }, "b"));
+  CHECK_FALSE(is_written_after(
+    [&] { std::filesystem::last_write_time(x.one / "b", {}); }, "b"));
 }
 
 TEST_CASE("a folder that takes long to list is given a rest",

@@ -145,9 +145,26 @@ TEST_CASE("a file that cannot be read holds up no other", "[source][files]") {
   in.files["a"].problem = "Permission denied";
   in.look();
   CHECK(names_of(in.look_after(2'000)) == "b ");
+  CHECK(in.note() == "a: Permission denied\n");
+  CHECK(in.obstacle() == "");
   in.files["a"].problem = "";
-  CHECK(in.look_after(file_retry_ms - 1).empty());
+  CHECK(in.look_after(folder_wait_ms - 1).empty());
   CHECK(names_of(in.look_after(1)) == "a ");
+}
+
+TEST_CASE("an upload arrives only when it is not open for writing any more",
+          "[source][files]") {
+  fake_folder in{make_arrival_lane};
+  in.write("a", "half");
+  in.files["a"].writers = file_writers::some;
+  in.write("b", "1");
+  in.files["b"].writers = file_writers::unknown;
+  in.look();
+  CHECK(names_of(in.look_after(60'000)) == "b ");
+  CHECK(in.note() == "a: it is still open for writing\n");
+  in.files["a"].writers = file_writers::none;
+  CHECK(names_of(in.look_after(1'000)) == "a ");
+  CHECK(in.note() == "");
 }
 
 TEST_CASE("many files arrive in batches, and their marks go with them",

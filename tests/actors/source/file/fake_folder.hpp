@@ -15,7 +15,9 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/source/event_text.hpp"
+#include "actors/source/file/file_name.hpp"
 #include "actors/source/file/file_spec.hpp"
+#include "actors/source/file/log_position.hpp"
 #include "actors/source/plan.hpp"
 
 namespace eventd::tests {
@@ -29,6 +31,12 @@ public:
     int64_t changed_ms = 0;
     int64_t born_ms = 0;
     std::string problem;
+    actors::file_writers writers = actors::file_writers::none;
+  };
+  /// A file that OUTSIDE has open.
+  struct held_file {
+    file last;
+    std::string name;
   };
   using make_lane = std::function<std::unique_ptr<actors::source_lane>(
     std::shared_ptr<const actors::file_spec>, const actors::source_marks&)>;
@@ -59,8 +67,22 @@ public:
     files.insert(std::move(x));
   }
 
-  /// The lane ends, and another goes on from the marks.
-  void restart() { lane_.reset(); }
+  /// The node ends, and another goes on from the marks.
+  void restart() {
+    lane_.reset();
+    held.clear();
+  }
+
+  /// OUTSIDE looks at the folder, while the lane waits for its sink.
+  void follow() {
+    for (const auto& [name, x] : files) {
+      if (actors::matches(spec.pattern, name) || held.contains(x.inode))
+        held[x.inode] = {x, name};
+    }
+  }
+
+  std::string note() const { return lane_->note(); }
+  std::string obstacle() const { return lane_->obstacle(); }
 
   /// Runs the lane until it waits for a change, and says what came.
   std::vector<actors::source_event> look() {
@@ -70,11 +92,13 @@ public:
     auto has_listed = false;
     for (auto steps = 0; steps < 100'000; ++steps) {
       auto step = lane_->next(now_ms);
+      if (auto warned = lane_->take_warnings(); warned.count > 0)
+        warnings += warned.newest + '\n';
       if (auto* wait = std::get_if<actors::await_change>(request_of(step))) {
         wait_ms = wait->wait_ms;
-        if (std::exchange(has_listed, true))
+        if (std::exchange(has_listed, true) && wait_ms > 0)
           return all;
-        lane_->take(list());
+        lane_->take(list(*wait));
       } else if (auto* read
                  = std::get_if<actors::read_file>(request_of(step))) {
         lane_->take(piece_of(*read));
@@ -113,7 +137,9 @@ public:
 
   actors::file_spec spec;
   std::map<std::string, file> files;
+  std::map<uint64_t, held_file> held; ///< By inode.
   actors::source_marks marks;
+  std::string warnings;
   int64_t now_ms = 1'767'323'045'678;
   int64_t wait_ms = 0; ///< How long the lane waits for a change.
   uint64_t next_inode = 100;
@@ -130,25 +156,52 @@ private:
     return found ? found : &none;
   }
 
-  actors::folder_listing list() const {
+  actors::folder_listing list(const actors::await_change& wanted) {
+    if (!wanted.followed.empty())
+      follow();
+    for (const auto& x : wanted.finished)
+      if (x.is_released && held.contains(x.inode)
+          && held[x.inode].last.bytes.size() == x.size)
+        held.erase(x.inode);
     actors::folder_listing made;
-    for (const auto& [name, x] : files)
+    auto add = [&](const std::string& name, const file& x) -> auto& {
       made.files.push_back(
         {name, x.inode, x.bytes.size(), x.changed_ms, x.born_ms});
+      made.files.back().is_match = held.contains(x.inode);
+      made.files.back().writers = x.writers;
+      return made.files.back();
+    };
+    auto departed = held;
+    for (const auto& [name, x] : files) {
+      add(name, x);
+      departed.erase(x.inode);
+    }
+    for (const auto& [inode, x] : departed)
+      add(x.name, x.last).place = actors::file_place::deleted;
+    std::ranges::stable_sort(made.files, {}, &actors::folder_entry::name);
     made.version = 1;
     return made;
+  }
+
+  const file* find(const actors::read_file& wanted) {
+    if (held.contains(wanted.inode)) {
+      follow();
+      return &held[wanted.inode].last;
+    }
+    auto found = files.find(wanted.path.substr(spec.directory.size() + 1));
+    return found == files.end() ? nullptr : &found->second;
   }
 
   actors::file_piece piece_of(const actors::read_file& wanted) {
     if (auto happen = std::exchange(before_read, {}))
       happen();
     actors::file_piece made;
-    auto found = files.find(wanted.path.substr(spec.directory.size() + 1));
-    if (found == files.end()) {
+    const auto* found = find(wanted);
+    if (!found) {
       made.problem = "No such file or directory";
       return made;
     }
-    const auto& x = found->second;
+    const auto& x = *found;
     made.problem = x.problem;
     if (!x.problem.empty())
       return made;
@@ -157,6 +210,14 @@ private:
       = x.bytes.substr(std::min(wanted.offset, made.size), wanted.bytes_max);
     made.inode = x.inode;
     made.changed_ms = x.changed_ms;
+    made.hole_end = wanted.offset + made.bytes.size();
+    if (made.bytes.ends_with('\0'))
+      made.hole_end = std::min<uint64_t>(
+        x.bytes.find_first_not_of('\0', made.hole_end), made.size);
+    for (auto size : wanted.prefixes)
+      made.sums.push_back(
+        actors::content_sum(std::string_view{x.bytes}.substr(0, size)));
+    made.writers = x.writers;
     if (wanted.digest)
       made.sha256 = "digest-of-" + x.bytes.substr(0, 8);
     return made;

@@ -3,6 +3,8 @@
 
 #include "actors/source/file/file_name.hpp"
 
+#include <algorithm>
+
 #include <catch2/catch_test_macros.hpp>
 
 using namespace eventd::actors;
@@ -29,6 +31,20 @@ TEST_CASE("any name becomes text, and comes back", "[source][files]") {
   CHECK(shown_name("a\nb") == "a%0Ab");
   CHECK(shown_name("caf\xe9") == "caf%E9");
   CHECK(file_url("/in/a b") == "file:///in/a%20b");
+}
+
+TEST_CASE("a rotated name tells the name of its log", "[source][files]") {
+  auto is_of = [](const char* name, const char* log) {
+    return std::ranges::count(names_before_rotation(name), log) > 0;
+  };
+  for (const auto* name : {"app.log.1", "app.log-20260102", "app.log~",
+                           "app.1.log", "app-2026-01-02.log"})
+    CHECK(is_of(name, "app.log"));
+  for (const auto* name : {"app.log", "app1.log", "app-error.log", "app.logs"})
+    CHECK_FALSE(is_of(name, "app.log"));
+  CHECK(is_numbered("app.log.20260102-030405", "app.log"));
+  for (const auto* name : {"app.log", "app.log.1.gz", "app.log~", "app.1.log"})
+    CHECK_FALSE(is_numbered(name, "app.log"));
 }
 
 TEST_CASE("a digest tells texts and their borders apart", "[source][files]") {

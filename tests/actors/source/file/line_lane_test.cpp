@@ -9,6 +9,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/source/file/line_text.hpp"
+#include "storage/codec/crc32c.hpp"
 #include "tests/actors/source/file/fake_folder.hpp"
 
 using namespace eventd;
@@ -120,10 +121,9 @@ TEST_CASE("a log that is renamed just before it is read keeps its place",
   }
 }
 
-TEST_CASE("a log that no node has seen is read if its rotated name fits",
+TEST_CASE("a log that was begun and rotated while no node ran is read",
           "[source][files]") {
-  for (auto [pattern, lines] :
-       {std::pair{"app.log*", "2|3|4|"}, {"app.log", "2|4|"}}) {
+  for (const auto* pattern : {"app.log*", "app.log"}) {
     fake_folder in{make_line_lane};
     in.spec.pattern = pattern;
     in.write("app.log", "1\n");
@@ -131,26 +131,128 @@ TEST_CASE("a log that no node has seen is read if its rotated name fits",
     in.restart();
     in.append("app.log", "2\n");
     in.rename("app.log", "app.log.2");
+    ++in.now_ms;
     in.write("app.log.1", "3\n");
     ++in.now_ms;
     in.write("app.log", "4\n");
-    CHECK(in.lines() == lines);
+    CHECK(in.lines() == "2|3|4|");
   }
 }
 
-TEST_CASE("a copy that is still being written is not taken for a new log",
+TEST_CASE("what was rotated before the source began is not read",
           "[source][files]") {
   fake_folder in{make_line_lane};
-  in.write("app.log", "1\n2\n3\n");
+  in.spec.pattern = "app.log";
+  in.write("app.log.1", "old\n");
+  in.write("app.log", "1\n");
+  CHECK(in.lines() == "1|");
+  in.restart();
+  in.write("app.log.notes", "no log\n");
+  CHECK(in.lines() + in.lines_after(60'000) == "");
+}
+
+TEST_CASE("logs that are rotated and deleted while the sink is slow are read",
+          "[source][files]") {
+  fake_folder in{make_line_lane};
+  in.spec.pattern = "app.log*";
+  in.write("app.log", "0\n");
+  CHECK(in.lines() == "0|");
+  for (auto n : {"1"s, "2"s, "3"s}) {
+    in.append("app.log", n + '\n');
+    in.rename("app.log", "app.log.1");
+    in.follow();
+    in.files.erase("app.log.1");
+    in.write("app.log." + n + ".gz", "\x1f\x8b\x08 and\nso on");
+    ++in.now_ms;
+    in.write("app.log", "");
+    in.follow();
+  }
   CHECK(in.lines() == "1|2|3|");
-  in.write("app.log.1", "1\n2");
-  CHECK(in.lines_after(100) == "");
-  in.write("app.log.1", "1\n2\n3\n4\n");
-  CHECK(in.lines_after(100) == "4|");
-  // What only has a similar name is read after a while.
-  in.write("app.log.new", "a\n");
-  CHECK(in.lines_after(100) == "");
-  CHECK(in.lines_after(2'000) == "a|");
+  CHECK(in.lines_after(2'000) + in.lines_after(2'000) == "");
+  CHECK(in.note().starts_with("app.log.1.gz: it is compressed"));
+  CHECK(in.held.size() == in.files.size());
+  CHECK(in.warnings == "");
+}
+
+TEST_CASE("a deleted log stays open as long as it may be written to",
+          "[source][files]") {
+  for (auto [writers, open_ms] : {std::pair{file_writers::none, 2'000},
+                                  {file_writers::unknown, 60'000},
+                                  {file_writers::some, 3'600'000}}) {
+    fake_folder in{make_line_lane};
+    in.write("a", "1\n");
+    CHECK(in.lines() == "1|");
+    in.files.clear();
+    auto& file = in.held.begin()->second.last;
+    file.writers = writers;
+    file.bytes += "2\n";
+    CHECK(in.lines() == "2|");
+    in.look_after(open_ms - 1);
+    REQUIRE(in.held.size() == 1);
+    if (writers == file_writers::some)
+      file.writers = file_writers::none;
+    in.look_after(1);
+    CHECK(in.held.empty());
+    CHECK(in.marks.empty());
+  }
+}
+
+TEST_CASE("a log that went away while no node ran is reported",
+          "[source][files]") {
+  fake_folder in{make_line_lane};
+  in.write("a", "1\n");
+  in.look();
+  in.restart();
+  in.files.clear();
+  in.look();
+  CHECK(in.warnings.starts_with("'a' was emptied or removed after 2 bytes"));
+  CHECK(in.marks.empty());
+}
+
+TEST_CASE("a hole is skipped, and NUL bytes at the end may still be filled",
+          "[source][files]") {
+  for (auto size : {size_t{5}, 3 * log_piece_bytes + 1}) {
+    fake_folder in{make_line_lane};
+    std::string hole(size, '\0');
+    in.write("a", "1\n");
+    CHECK(in.lines() == "1|");
+    in.write("a", hole + "2\n" + hole);
+    CHECK(in.lines() + in.lines_after(9'000) == "2|");
+    in.restart();
+    in.write("a", hole + "2\n3\n" + hole.substr(2));
+    CHECK(in.lines() == "3|");
+  }
+}
+
+TEST_CASE("half a line of JSON waits for its end, and its loss is reported",
+          "[source][files]") {
+  fake_folder in{make_line_lane};
+  in.spec.content_type = "application/json";
+  in.write("a", "\n[1]\n\n[2");
+  CHECK(in.lines() + in.lines_after(60'000) == "[1]|");
+  CHECK(in.note() == "a: its last line is not complete yet\n");
+  in.append("a", "]\n[3");
+  CHECK(in.lines() == "[2]|");
+  in.files.clear();
+  CHECK(in.lines() + in.lines_after(2'000) == "");
+  CHECK(in.warnings.starts_with("'a' ended in the middle of a line"));
+}
+
+TEST_CASE("a log goes on from the mark of protocol version 3",
+          "[source][files]") {
+  for (const auto* name : {"app.log", "app.log.1"}) { // Itself, or a copy.
+    fake_folder in{make_line_lane};
+    in.write("app.log", "");
+    in.write(name, "12345678\n2\n");
+    in.marks["app.log"]
+      = "9 stamp " + std::to_string(storage::crc32c("12345678\n")) + " 100 0";
+    auto events = in.look();
+    REQUIRE(in.text_of(events) == "2|");
+    CHECK(events[0].id == "stamp-9");
+    in.restart();
+    in.append(name, "3\n");
+    CHECK(in.lines() == "3|");
+  }
 }
 
 TEST_CASE("the same line has the same id after a crash, a new one has its own",
@@ -173,7 +275,7 @@ TEST_CASE("the same line has the same id after a crash, a new one has its own",
   in.write("a", "x\n"); // Emptied, and the same once more.
   crash();
   in.files.erase("a");
-  CHECK(in.lines_after(1'000) == "");
+  CHECK(in.lines_after(2'000) == "");
   CHECK(in.marks.empty());
   --in.next_inode;
   in.write("a", "x\n");
@@ -237,7 +339,7 @@ TEST_CASE("long logs come in batches, each with its place", "[source][files]") {
   in.write("b", "b\n");
   CHECK(in.look().size() == 30'001);
   CHECK(in.batches >= 31);
-  CHECK(in.marks.size() == 2);
+  CHECK(in.marks.contains("b"));
   CHECK(in.marks["a"].starts_with("3000000 "));
 }
 
@@ -247,6 +349,11 @@ TEST_CASE("a log that cannot be read holds up no other", "[source][files]") {
   in.write("b", "b\n");
   in.files["a"].problem = "Permission denied";
   CHECK(in.lines() == "b|");
+  CHECK(in.obstacle() == "");
+  in.files.erase("b");
+  in.look_after(2'000);
+  CHECK(in.obstacle() == "no file can be read; a: Permission denied");
   in.files["a"].problem = "";
-  CHECK(in.lines_after(file_retry_ms) == "a|");
+  CHECK(in.lines_after(folder_wait_ms) == "a|");
+  CHECK(in.obstacle() + in.note() == "");
 }

@@ -67,6 +67,45 @@ TEST_CASE("a line that is too long is cut between characters",
   CHECK_FALSE(find_line(std::string(max, 'a'), line_form::one_byte, false));
 }
 
+TEST_CASE("holes are no text, and only a whole value is a line of JSON",
+          "[source][files]") {
+  struct row {
+    bool is_json;
+    std::string bytes;
+    std::string lines;
+    size_t left;
+  };
+  const std::string hole(hole_bytes_min, '\0');
+  for (const auto& x : std::initializer_list<row>{
+         {false, "\0\0a\n"s + hole + "b\n", "a|b|", 0},
+         {false, "a\0b\n"s, "a\0b|"s, 0},
+         {false, "torn" + hole + "b\n", "torn|b|", 0},
+         {false, "a\n" + hole, "a|", hole.size()},
+         {false, "\xff\xfex\0"s + hole + "y\0\n\0"s, "x|y|", 0},
+         {false, "\xfe\xff\0x"s + hole + "\0y\0\n"s, "x|y|", 0},
+         {false, "a\rb\n \n", "a\rb| |", 0},
+         {true, "\xef\xbb\xbf\n{}\r\n\r\n \t\n[]", "{}|[]|", 0},
+         {true, "{}\n{\"a\":", "{}|", 5},
+         {true, "1\n12", "1|", 2},
+         {true, "no JSON\n", "no JSON|", 0},
+       }) {
+    INFO(x.lines);
+    text_piece piece;
+    piece.bytes = x.bytes;
+    piece.is_file_begin = piece.has_rest = piece.is_last = true;
+    piece.is_json = x.is_json;
+    auto found = split_lines(piece);
+    std::string lines;
+    for (const auto& line : found.lines)
+      lines += line.data + '|';
+    CHECK(lines == x.lines);
+    CHECK(x.bytes.size() - found.end == x.left);
+  }
+  CHECK(is_json_type("Application/JSON; charset=utf-8"));
+  CHECK(is_json_type("application/x-ndjson"));
+  CHECK_FALSE(is_json_type("text/plain; like=json"));
+}
+
 TEST_CASE("each encoding becomes UTF-8, and no other bytes do",
           "[source][files]") {
   text_decoder x;

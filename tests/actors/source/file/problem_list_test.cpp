@@ -18,8 +18,25 @@ TEST_CASE("problems of files are told until they are over", "[source][files]") {
   CHECK(x.text() == "a%0A: Input/output error\nb: Permission denied\n");
   x.set("b", "");
   CHECK(x.text() == "a%0A: Input/output error\n");
-  x.keep({{"b"}});
+  folder_listing listing;
+  listing.files.push_back({"b"});
+  x.forget_missing(listing);
   CHECK(x.text() == "");
+}
+
+TEST_CASE("a source is blind only if none of its files can be read",
+          "[source][files]") {
+  problem_list x;
+  folder_listing listing;
+  x.update(listing, "*.log");
+  CHECK(x.obstacle() == "");
+  listing.refused = {{"a.log", "not allowed"}, {"a.txt", "not allowed"}};
+  x.update(listing, "*.log");
+  CHECK(x.text() == "a.log: not allowed\n");
+  CHECK(x.obstacle() == "no file can be read; a.log: not allowed");
+  listing.files.push_back({"b.log"});
+  x.update(listing, "*.log");
+  CHECK(x.obstacle() == "");
 }
 
 TEST_CASE("as many problems are told as there is room for", "[source][files]") {
