@@ -14,6 +14,7 @@
 #include <caf/mailbox_element.hpp>
 #include <caf/make_actor.hpp>
 
+#include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "storage/codec/bytes.hpp"
 #include "storage/model/limits.hpp"
@@ -113,9 +114,11 @@ int64_t patience_of(call_target whom, const caf::message& what) {
   auto kind = atom_of(what);
   if (kind == atom::await::value)
     return limits::wait_ms_max + 5 * second;
-  // A member of a group has as long as its Subscription says.
+  // A member of a group has as long as its Subscription says, and progress
+  // extends that.
   if (what.match_elements<atom::deliver, delivery_request>())
-    return what.get_as<delivery_request>(1).timeout_ms + 10 * second;
+    return what.get_as<delivery_request>(1).timeout_ms * job_extensions_max
+           + 10 * second;
   // A change of the servers copies a shard; one of an object is a moment.
   if (kind == atom::promote::value
       || (kind == atom::change::value && whom != call_target::store))

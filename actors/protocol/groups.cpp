@@ -4,6 +4,7 @@
 #include "actors/protocol/groups.hpp"
 
 #include "actors/protocol/named_fields.hpp"
+#include "actors/text/token.hpp"
 
 namespace eventd::actors {
 
@@ -20,6 +21,7 @@ void each_field(auto& f, group_job& x) {
   f("timeout", x.timeout_ms);
   f("body", x.body);
   f("kept", x.is_kept);
+  f("number", x.kept);
   f("event", x.event);
   f("subscription", x.origin.subscription);
   f("epoch", x.origin.epoch.value);
@@ -49,6 +51,7 @@ void each_field(auto& f, call_view& x) {
   f("rule", x.rule);
   f("revision", x.revision);
   f("roster", x.roster_revision);
+  f("kept", x.kept);
   f("progress", x.progress);
   f("row", x.rows);
 }
@@ -73,6 +76,8 @@ void each_field(auto& f, group_request& x) {
   f("reply", x.reply);
   f("retry", x.retry_after_ms);
   f("receipt", x.wants_receipt);
+  f("stopping", x.is_stopping);
+  f("ownwindow", x.has_own_window);
 }
 
 void each_field(auto& f, group_answer& x) {
@@ -87,6 +92,12 @@ void each_field(auto& f, group_answer& x) {
   f("job", x.jobs);
   f("call", x.call);
   f("kept", x.kept);
+  f("number", x.kept_number);
+}
+
+const std::string& this_run() {
+  static const auto run = new_token().substr(0, 12);
+  return run;
 }
 
 failure nobody_takes(const group_request& call) {

@@ -36,8 +36,23 @@ struct group_member {
   uint32_t calls = 0;  ///< The same for calls.
   bool is_session = false;
   last_will will;
-  uint64_t kept = 0;    ///< Number of the last kept call that it has answered.
+  uint64_t kept = 0;    ///< Number of the kept call that it has applied.
   std::string replaced; ///< Lease of the member whose place it took.
+  uint64_t place = 0;   ///< A member that has joined later has a higher one.
+  /// For so long, a lost connection is no leave. Only its own node knows it.
+  int64_t grace_ms = 0;
+  std::string kept_error; ///< Why it has not applied the kept call. Not stored.
+
+  // Only the sockets of Rancher's clients have these:
+  /// Patterns of the names that it takes, with spaces between them. Such a
+  /// member also gets only one job at a time for each resource.
+  std::string names;
+  /// Replaces `credit` for a Subscription that has no window of its own.
+  uint32_t share = 0;
+  /// The node that has its connection, and `this_run` there. The member ends
+  /// with that process, because its client never joins with the same id again.
+  uint64_t node = 0;
+  std::string run;
 };
 
 /// Where a group stands.
@@ -74,7 +89,8 @@ struct group_job {
   int64_t timeout_ms = 0; ///< What is left.
   // Of a call:
   call_body body;
-  bool is_kept = false;
+  bool is_kept = false; ///< It is the kept call, and no caller waits for it.
+  uint64_t kept = 0;    ///< Its number, if the group keeps it.
   // Of an event:
   event_batch event;
   delivery_origin origin;
@@ -110,6 +126,7 @@ struct call_view {
   call_rule rule = call_rule::one;
   uint64_t revision = 0; ///< Grows with each change.
   uint64_t roster_revision = 0;
+  uint64_t kept = 0; ///< Its number, if the group keeps it.
   std::vector<call_row> progress;
   std::vector<call_row> rows; ///< Empty until it has ended.
 
@@ -124,7 +141,8 @@ enum class group_verb : uint8_t {
   join,  ///< `member`; `token` is a session's previous lease.
   renew, ///< `member.id`, and a session's `member.lease`.
   leave, ///< The same, and `reason`.
-  /// The same, `life` and `fence` as last answered. Waits for a session's jobs.
+  /// The same, `life` and `fence` as last answered, and `is_stopping`. Waits
+  /// for a session's jobs.
   take,
   /// `token`, `status`, `body`, `reply`, `retry_after_ms`, `wants_receipt`; and
   /// `member.lease`, if only that member may say so.
@@ -139,6 +157,15 @@ enum class group_verb : uint8_t {
   kept,   ///< Answers the kept call.
   forget, ///< Removes the kept call.
   end,    ///< The Group is being deleted: removes members and kept call.
+  // Nodes before protocol version 4 refuse these, and their askers go on:
+  /// As `renew`. The session's node hears nothing of the client. With
+  /// `timeout_ms`, it has lost the connection, and that is the member's grace.
+  miss,
+  /// `token` names a Subscription whose window is full; `has_own_window`. Waits
+  /// until a member could take more. Answers in `after` how many open attempts
+  /// should not count towards the window.
+  room,
+  rest, ///< Takes no calls for a while. Waits until the open ones have ended.
 };
 
 struct group_request {
@@ -161,6 +188,8 @@ struct group_request {
   event_batch reply = {};
   int64_t retry_after_ms = 0;
   bool wants_receipt = false;
+  bool is_stopping = false;
+  bool has_own_window = false;
 };
 
 struct group_answer {
@@ -175,6 +204,7 @@ struct group_answer {
   std::vector<group_job> jobs;
   call_view call;
   call_body kept;
+  uint64_t kept_number = 0; ///< Of the kept call; 0: there is none.
 };
 
 /// GROUP: members with leases, and their work. It also plays DISPATCHER, and
@@ -191,6 +221,15 @@ constexpr bool is_repeatable(group_verb x) {
 
 /// Why a call fails that finds no member.
 failure nobody_takes(const group_request& call);
+
+/// A random text that differs with each start of the process.
+const std::string& this_run();
+
+/// Progress extends a call or an event up to so many times its first deadline.
+inline constexpr int64_t job_extensions_max = 10;
+
+/// How long a planned stop or change of leader waits for open calls.
+inline constexpr int64_t call_rest_ms_max = 500;
 
 /// No request waits longer for news; its asker then asks again.
 inline constexpr int64_t group_wait_ms_max = 10'000;
@@ -251,6 +290,12 @@ void each_field(auto& f, group_member& x) {
   f("will", x.will);
   f("kept", x.kept);
   f("replaced", x.replaced);
+  f("place", x.place);
+  f("kepterror", x.kept_error);
+  f("names", x.names);
+  f("share", x.share);
+  f("node", x.node);
+  f("run", x.run);
 }
 
 void each_field(auto& f, group_mark& x) {

@@ -149,6 +149,16 @@ bool gateway::wait_until_quiet(std::chrono::milliseconds patience) {
                                   [this] { return shared_.is_quiet(); });
 }
 
+void gateway::rest() {
+  using std::chrono::milliseconds, std::chrono::steady_clock;
+  shared_.resting = true;
+  auto end = steady_clock::now() + milliseconds(actors::call_rest_ms_max);
+  while (steady_clock::now() < end
+         && (shared_.open_calls > 0
+             || shared_.options.mono_us() / 1'000 < shared_.jobs_end_ms))
+    std::this_thread::sleep_for(milliseconds(5));
+}
+
 bool gateway::drain(std::chrono::milliseconds patience) {
   shared_.draining = true;
   close_doors();

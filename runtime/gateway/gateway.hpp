@@ -24,7 +24,8 @@ class io_worker;
 class listener;
 
 /// The node's HTTP side: what comes in and what goes out.
-/// Order: `start`, `serve`, `drain`, `stop`. The actor system must live longer.
+/// Order: `start`, `serve`, `rest`, `drain`, `stop`. The actor system must live
+/// longer.
 /// Threads: one owner calls; it works on threads of its own.
 class gateway {
 public:
@@ -55,6 +56,10 @@ public:
   const access::authority& authority() const { return shared_.authority; }
   /// What sources show at that port; null: they need nothing.
   std::shared_ptr<const actors::local_tokens> tokens() const;
+
+  /// Refuses new calls to groups, and lets the open ones finish while members
+  /// are still connected. Blocking: up to `actors::call_rest_ms_max`.
+  void rest();
 
   /// Stops to accept, turns `/readyz` to 503, closes idle connections, ends
   /// long polls and streams, refuses new deliveries, and waits until the rest

@@ -123,6 +123,10 @@ struct gateway_shared {
   byte_budget session_bytes{session_bytes_max};
   std::atomic<size_t> websockets{0};
   std::atomic<size_t> group_asks{0}; ///< Requests that wait at groups.
+  std::atomic<size_t> open_calls{0}; ///< Of callers on this node.
+  /// Until when members on this node may work on the jobs that they have got.
+  std::atomic<int64_t> jobs_end_ms{0};
+  std::atomic<bool> resting{false}; ///< It will stop, and begins no more calls.
   std::atomic<bool> serving{false};
   std::atomic<bool> was_ready{false};
   std::atomic<bool> draining{false};

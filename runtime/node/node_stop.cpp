@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <string>
 #include <thread>
 
 #include <caf/scoped_actor.hpp>
@@ -79,6 +80,8 @@ void node::stop() {
   stopped_ = true;
   if (cluster_)
     cluster_->leave();
+  if (gateway_ && supervisor_)
+    gateway_->rest();
   hand_over();
   if (gateway_ && supervisor_)
     gateway_->drain(drain_patience);
