@@ -119,6 +119,18 @@ test('a holder that is cut off steps back, and returns', limit, async (t) => {
   assert.deepEqual(far.states, [true]);
 });
 
+test('a member moves on from a node that stands still', limit, async (t) => {
+  const { node, proxy, near } = await setUp(t);
+  const client = startClient(t, [proxy.url, node.url]);
+  const member = client.join('g', { leaseMs: 2000, graceMs: 2000, onCall: () => 1 });
+  await becomes(() => member.fence, 1);
+  proxy.freeze();
+  await becomes(() => client.states.slice(0, 3), [true, false, true]);
+  proxy.cut();
+  await becomes(() => member.fence, 1);
+  assert.equal((await near.call('g')).data, 1);
+});
+
 test('a member that was replaced stays out', limit, async (t) => {
   const { proxy, near, far } = await setUp(t);
   await far.join('g', { member: 'a', onCall: () => 'old' }).ready;

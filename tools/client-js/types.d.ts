@@ -133,6 +133,8 @@ export interface JoinOptions extends StreamOptions {
   member?: string;
   meta?: object;
   leaseMs?: number;
+  /** For so long, at most its lease, a lost connection is no leave. */
+  graceMs?: number;
   will?: { channel: string; event: NewEvent };
   /** How many events, and how many calls, it takes at a time; 64 by default. */
   credit?: number;
@@ -180,6 +182,8 @@ export interface Call extends Body {
   progress(data?: unknown): void;
   timeoutMs: number;
   kept?: boolean;
+  /** Of a call that the group keeps. A newer one has a higher number. */
+  keptNumber?: number;
 }
 
 export interface RequestOptions {

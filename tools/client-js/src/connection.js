@@ -50,6 +50,8 @@ export class Connection {
   #turn = 0;
   #failures = 0;
   #timer = 0;
+  /** Closes the socket that `move` has left. */
+  #retire = () => {};
 
   /**
    * @param {string[]} urls
@@ -107,6 +109,8 @@ export class Connection {
   close(code = 1000) {
     const socket = this.#socket;
     this.#socket = this.#hello = undefined;
+    if (code === 1000)
+      this.#retire();
     ++this.#turn;
     clearTimeout(this.#timer);
     return new Promise((resolve) => {
@@ -117,6 +121,27 @@ export class Connection {
       socket.onclose = socket.onerror = () => resolve(clearTimeout(timer));
       socket.close(code);
     });
+  }
+
+  /**
+   * Leaves a node that does not answer, if there is another. The socket stays
+   * open for so long: if only the group has no leader, the members must not be
+   * seen to leave before they have joined again.
+   * @param {number} lingerMs
+   */
+  move(lingerMs) {
+    if (this.#urls.length < 2)
+      return;
+    const socket = /** @type {any} */ (this.#socket);
+    this.#socket = undefined;
+    socket.onmessage = null;
+    this.#retire();
+    const timer = setTimeout(this.#retire = () => {
+      clearTimeout(timer);
+      socket.close(4008);
+      socket.terminate?.();
+    }, lingerMs);
+    socket.onclose();
   }
 
   #dial() {

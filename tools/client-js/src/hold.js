@@ -3,7 +3,8 @@
 
 // Decides whether a member can be sure that it is the holder. Silence proves
 // nothing, and neither do the pings of a node that has lost its cluster. So the
-// holder asks the group to confirm its lease.
+// member asks the group to confirm its lease, and moves to another node if it
+// gets no answer while there is still time.
 
 import { now } from './connection.js';
 import { Request } from './request.js';
@@ -27,12 +28,14 @@ export function trackHold(session, onHold) {
     const grant = grants;
     // The rest of the lease is the holder's time to stop its work.
     const until = now() + leaseMs * 3 / 4;
-    const isConfirmed = await new Request(session, { op: 'beat', sid }).answer
-      .catch(() => false);
+    const { status } = await new Request(session, { op: 'beat', sid },
+      { timeoutMs: Math.min(leaseMs / 2, 30_000) }).answer.catch((x) => x);
     if (grant !== grants)
       return;
     beatTimer = setTimeout(beat, leaseMs / 4, fence, sid, leaseMs);
-    if (isConfirmed && now() < until) {
+    if (status > 502)
+      session.link.move(leaseMs);
+    if (!status && now() < until) {
       sureUntil = until;
       clearTimeout(doubtTimer);
       doubtTimer = setTimeout(tell, until - now());
@@ -42,12 +45,12 @@ export function trackHold(session, onHold) {
   return {
     // After a pause of the process, a timer would tell it too late.
     fence: () => now() < sureUntil ? told : 0,
-    /** Takes the fence that eventd has granted, or 0. */
+    /** Takes the fence that eventd has granted, or 0; no sid: it is away. */
     grant(fence = 0, sid = 0, leaseMs = 0) {
       ++grants;
       clearTimeout(beatTimer);
       clearTimeout(doubtTimer);
-      if (fence)
+      if (sid)
         beat(fence, sid, leaseMs);
       tell();
     },
