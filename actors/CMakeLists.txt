@@ -40,10 +40,14 @@ eventd_module(NAME actors
     group/group.hpp
     group/group_core.hpp
     group/group_kind.hpp
+    group/hints.hpp
     group/job_board.hpp
     group/job_desk.hpp
+    group/job_names.hpp
+    group/kept_desk.hpp
     group/presence.hpp
     group/roster.hpp
+    group/roster_rows.hpp
     group/switchboard.hpp
     group/target.hpp
     group/world.hpp
@@ -227,8 +231,12 @@ eventd_module(NAME actors
     group/group_kind.cpp
     group/job_board.cpp
     group/job_desk.cpp
+    group/job_names.cpp
+    group/kept_desk.cpp
     group/presence.cpp
+    group/presence_log.cpp
     group/roster.cpp
+    group/roster_rows.cpp
     group/switchboard.cpp
     group/target.cpp
     kind/annotations.cpp
@@ -346,6 +354,7 @@ eventd_module(NAME actors
     subscription/dead_letter.cpp
     subscription/delivery_window.cpp
     subscription/delivery_window_cursor.cpp
+    subscription/delivery_window_group.cpp
     subscription/event_buffer.cpp
     subscription/event_sieve.cpp
     subscription/inheritance.cpp

@@ -216,9 +216,13 @@ eventd_test(NAME test_actors
     actors/group/delivery_desk_test.cpp
     actors/group/group_core_test.cpp
     actors/group/group_stage.hpp
+    actors/group/hints_test.cpp
     actors/group/job_board_test.cpp
     actors/group/job_desk_test.cpp
+    actors/group/job_names_test.cpp
+    actors/group/kept_desk_test.cpp
     actors/group/presence_test.cpp
+    actors/group/roster_rows_test.cpp
     actors/group/roster_test.cpp
     actors/group/target_test.cpp
     actors/link/link_bytes_test.cpp
@@ -333,6 +337,7 @@ eventd_test(NAME test_actors
     actors/subscription/cursor_test.cpp
     actors/subscription/dead_letter_test.cpp
     actors/subscription/delivery_window_cursor_test.cpp
+    actors/subscription/delivery_window_group_test.cpp
     actors/subscription/delivery_window_outage_test.cpp
     actors/subscription/delivery_window_test.cpp
     actors/subscription/event_buffer_test.cpp

@@ -3,6 +3,9 @@
 
 #include "actors/controller/group_runner.hpp"
 
+#include <chrono>
+#include <memory>
+
 #include "actors/controller/source_runner.hpp"
 #include "actors/group/group.hpp"
 #include "actors/group/group_kind.hpp"
@@ -49,10 +52,11 @@ void group_runner::refresh(const std::string& name) {
   made.outside = w.outlets.outside;
   made.wall_ms = w.wall_ms;
   made.warn = w.note;
+  made.members = w.members;
   auto actor
     = caf::actor_cast<caf::actor>(spawn_group(core_.self->system(), made));
   core_.self->monitor(actor);
-  children_[name] = {uid, actor};
+  children_[name] = {uid, actor, made.home};
   names_[actor.address()] = name;
   w.forwarding.locals->set_group(name, actor);
 }
@@ -71,6 +75,27 @@ void group_runner::down(const caf::down_msg& x) {
     stop(name.mapped());
     ended_.insert(name.mapped());
   }
+}
+
+void group_runner::rest(shard_id shard, const std::function<void()>& then) {
+  // An actor that ends while it rests never answers.
+  constexpr std::chrono::milliseconds patience{call_rest_ms_max + 250};
+  auto open = std::make_shared<size_t>(1);
+  auto rested = [open, then] {
+    if (--*open == 0)
+      then();
+  };
+  auto failed = [rested](const caf::error&) { rested(); };
+  for (const auto& [name, x] : children_) {
+    if (x.home != shard)
+      continue;
+    ++*open;
+    core_.self
+      ->request(x.actor, patience, atom::call_v,
+                group_request{group_verb::rest})
+      .then([rested](const group_answer&) { rested(); }, failed);
+  }
+  rested();
 }
 
 void group_runner::restart() {

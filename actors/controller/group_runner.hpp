@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -26,6 +27,10 @@ public:
   /// An actor has ended: it may be a GROUP.
   void down(const caf::down_msg& x);
 
+  /// Lets the calls of a shard finish before another node leads it. Calls
+  /// `then` when they have, or when that takes too long.
+  void rest(shard_id shard, const std::function<void()>& then);
+
   /// Call it once a second.
   void restart();
 
@@ -36,6 +41,7 @@ private:
   struct child {
     std::string uid;
     caf::actor actor;
+    shard_id home;
   };
 
   void refresh(const std::string& name);

@@ -9,8 +9,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// For a member that gets the kept call by itself.
-constexpr int64_t kept_call_timeout_ms = 30'000;
+/// By then another node leads the shard, or the hand-over has failed.
+constexpr int64_t calls_rest_ms = 2 * call_rest_ms_max;
 
 call_state state_of(call_rule rule, const std::vector<call_row>& rows) {
   if (rule == call_rule::one && rows.front().state == row_state::timeout)
@@ -41,6 +41,8 @@ group_answer answer_with(call_view x) {
 // -- the begin ----------------------------------------------------------------
 
 void call_desk::call(group_request x, group_reply reply) {
+  if (world_.now_ms() < rests_until_ms_)
+    return reply(failure{ec::not_leader, "the group moves to another node"});
   auto body = std::make_shared<const call_body>(std::exchange(x.body, {}));
   if (!x.keeps)
     return begin(std::move(x), std::move(body), 0, std::move(reply));
@@ -52,17 +54,20 @@ void call_desk::call(group_request x, group_reply reply) {
   });
 }
 
-/// Null stands for any member.
+/// Null stands for any member. A name that nobody takes is removed from the
+/// label, so that the caller gets a member's refusal.
 result<std::vector<const group_member*>>
-call_desk::callees(const group_request& x) {
+call_desk::callees(const group_request& x, job_label& label) {
+  if (!jobs_.board().takes(job_kind::call, label.name))
+    label = {};
   std::vector<const group_member*> found;
   const auto& all = members_.stored();
   if (x.rule != call_rule::one) {
-    for (const auto& member : all.members)
-      if (member.calls > 0)
+    for (const auto& [place, member] : all.members())
+      if (member.calls > 0 && takes_name(member, label.name))
         found.push_back(&member);
   } else if (x.member.id.empty()) {
-    if (jobs_.has_takers(job_kind::call))
+    if (jobs_.board().has_takers(job_kind::call))
       found.push_back(nullptr);
   } else if (const auto* one = all.find(x.member.id); one && one->calls > 0) {
     found.push_back(one);
@@ -74,7 +79,8 @@ call_desk::callees(const group_request& x) {
 
 void call_desk::begin(group_request x, body_ptr body, uint64_t kept,
                       group_reply reply) {
-  auto all = callees(x);
+  auto label = jobs_.board().has_names() ? label_of(*body) : job_label{};
+  auto all = callees(x, label);
   if (!all)
     return reply(all.error());
   if (auto ok = jobs_.check_room(all->size(), body->bytes.size()); !ok)
@@ -86,7 +92,10 @@ void call_desk::begin(group_request x, body_ptr body, uint64_t kept,
   auto* made = &entry->second;
   if (!is_new)
     return follow(x, std::move(reply));
+  ++open_;
   made->view.id = x.token;
+  made->view.kept = kept;
+  made->timeout_ms = x.timeout_ms;
   made->view.rule = x.rule;
   made->view.revision = x.after = 1;
   made->view.roster_revision = members_.stored().mark.revision;
@@ -98,45 +107,43 @@ void call_desk::begin(group_request x, body_ptr body, uint64_t kept,
     order.timeout_ms = x.timeout_ms;
     order.bytes = body->bytes.size() / all->size(); // They share it.
     order.call = body;
-    order.tell = [this, made, row = made->rows.size()](job_news news) {
-      take(*made, row, std::move(news));
+    order.tell = [this, id = x.token, row = made->rows.size()](job_news news) {
+      hear(id, row, std::move(news));
     };
     made->rows.emplace_back().member = member ? member->id : std::string{};
-    made->jobs.push_back(send(std::move(order), member, kept));
+    order.wish.kind = job_kind::call;
+    if (member)
+      order.wish.lease = member->lease;
+    if (x.rule == call_rule::one)
+      order.wish.label = label;
+    if (kept != 0 && member) {
+      world_.wake_at(
+        made->row_ends_ms.emplace_back(made->began_ms + x.timeout_ms));
+      kept_.send(std::move(order), *member, kept);
+    } else {
+      made->jobs.push_back(jobs_.add(std::move(order)));
+    }
   }
   bytes_ += made->bytes = made->rows.size() * sizeof(call_row);
   follow(x, std::move(reply));
 }
 
-/// @param kept the number of the call, if it is a kept one
-job_id call_desk::send(job_order order, const group_member* to, uint64_t kept) {
-  order.wish.kind = job_kind::call;
-  if (to)
-    order.wish.lease = to->lease;
-  if (kept == 0 || !to)
-    return jobs_.add(std::move(order));
-  order.tell = [this, member = *to, kept, tell = order.tell](job_news news) {
-    if (news.outcome.status != 0)
-      members_.has_answered(member, kept);
-    tell(std::move(news));
-  };
-  return kept_jobs_[to->lease] = jobs_.add(std::move(order));
-}
-
-void call_desk::offer_kept(const group_member& x) {
-  auto newest = members_.stored().kept;
-  if (!members_.kept() || x.calls == 0 || x.kept == newest
-      || jobs_.is_open(kept_jobs_[x.lease]) || !jobs_.check_room(1, 0))
-    return;
-  job_order order;
-  order.timeout_ms = kept_call_timeout_ms;
-  order.call = members_.kept();
-  order.is_kept = true;
-  order.tell = [](const job_news&) {};
-  send(std::move(order), &x, newest);
-}
-
 // -- what members say ---------------------------------------------------------
+
+void call_desk::hear(const std::string& id, size_t row, job_news news) {
+  auto found = calls_.find(id);
+  if (found == calls_.end())
+    return;
+  auto& x = found->second;
+  if (x.view.has_ended() || row >= x.rows.size()
+      || x.rows[row].state != row_state::open)
+    return;
+  if (news.what == job_news::kind::progress && !x.row_ends_ms.empty())
+    x.row_ends_ms[row]
+      = std::min(world_.now_ms() + x.timeout_ms,
+                 x.began_ms + x.timeout_ms * job_extensions_max);
+  take(x, row, std::move(news));
+}
 
 void call_desk::take(record& x, size_t row, job_news news) {
   auto& view = x.view;
@@ -196,12 +203,15 @@ bool call_desk::hold(record& x, size_t bytes) {
 void call_desk::end(record& x, call_state state) {
   for (auto id : std::exchange(x.jobs, {}))
     jobs_.drop(id);
+  x.row_ends_ms.clear();
   x.view.state = state;
   ++x.view.revision;
   if (x.rows_open == 0)
     x.view.rows = std::move(x.rows);
   auto is_needed = x.is_operation || x.followers.empty();
   tell(x);
+  if (--open_ == 0)
+    end_rest();
   if (!is_needed)
     return forget(x.view.id);
   while (!ended_.empty()
@@ -255,16 +265,38 @@ void call_desk::cancel(const group_request& x, group_reply reply) {
   follow(x, std::move(reply));
 }
 
+void call_desk::rest(group_reply reply) {
+  auto now = world_.now_ms();
+  rests_until_ms_ = now + calls_rest_ms;
+  resters_.push_back({now + call_rest_ms_max, std::move(reply)});
+  world_.wake_at(resters_.front().until_ms);
+  if (open_ == 0)
+    end_rest();
+}
+
+void call_desk::end_rest() {
+  for (const auto& x : std::exchange(resters_, {}))
+    x.reply(group_answer{});
+}
+
 void call_desk::tick() {
   auto now = world_.now_ms();
-  for (auto& [id, x] : calls_)
+  std::vector<std::pair<std::string, size_t>> late;
+  for (auto& [id, x] : calls_) {
     if (!x.followers.empty()
         && world_.is_due(x.followers.front().until_ms, now))
       tell(x);
+    for (size_t row = 0; row < x.row_ends_ms.size(); ++row)
+      if (x.rows[row].state == row_state::open
+          && world_.is_due(x.row_ends_ms[row], now))
+        late.emplace_back(id, row);
+  }
+  for (const auto& [id, row] : late)
+    hear(id, row, {job_news::kind::timeout});
+  if (!resters_.empty() && world_.is_due(resters_.front().until_ms, now))
+    end_rest();
   while (!ended_.empty() && world_.is_due(ended_.front().first, now))
     forget_oldest();
-  std::erase_if(kept_jobs_,
-                [&](const auto& x) { return !jobs_.is_open(x.second); });
 }
 
 void call_desk::close() {

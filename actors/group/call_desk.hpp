@@ -4,10 +4,9 @@
 #pragma once
 
 #include <deque>
-#include <set>
 #include <unordered_map>
 
-#include "actors/group/job_desk.hpp"
+#include "actors/group/kept_desk.hpp"
 
 namespace eventd::limits {
 
@@ -36,16 +35,15 @@ namespace eventd::actors {
 class call_desk {
 public:
   call_desk(group_world& world, presence& members, job_desk& jobs,
-            std::string life)
-    : world_(world), members_(members), jobs_(jobs), life_(std::move(life)) {}
+            kept_desk& kept, std::string life)
+    : world_(world), members_(members), jobs_(jobs), kept_(kept),
+      life_(std::move(life)) {}
 
   // As `group_verb` describes them.
   void call(group_request x, group_reply reply);
   void follow(const group_request& x, group_reply reply);
   void cancel(const group_request& x, group_reply reply);
-
-  /// Sends the kept call to a member that has not answered it.
-  void offer_kept(const group_member& x);
+  void rest(group_reply reply);
 
   void tick();
 
@@ -64,6 +62,10 @@ private:
     call_view view;
     std::vector<call_row> rows;
     std::vector<job_id> jobs;
+    /// The jobs of a kept call outlive it, so its rows have their own
+    /// deadlines.
+    std::vector<int64_t> row_ends_ms;
+    int64_t timeout_ms = 0;
     size_t rows_open = 0;
     size_t bytes = 0; ///< Of rows and progress.
     int64_t began_ms = 0;
@@ -71,24 +73,28 @@ private:
     std::vector<follower> followers;
   };
 
-  result<std::vector<const group_member*>> callees(const group_request& x);
+  result<std::vector<const group_member*>> callees(const group_request& x,
+                                                   job_label& label);
   void begin(group_request x, body_ptr body, uint64_t kept, group_reply reply);
-  job_id send(job_order order, const group_member* to, uint64_t kept);
+  void hear(const std::string& id, size_t row, job_news news);
   void take(record& x, size_t row, job_news news);
   bool hold(record& x, size_t bytes);
   void end(record& x, call_state state);
   void tell(record& x);
   void forget(const std::string& id);
   void forget_oldest();
+  void end_rest();
 
   group_world& world_;
   presence& members_;
   job_desk& jobs_;
+  kept_desk& kept_;
   const std::string life_;
   std::unordered_map<std::string, record> calls_;
   std::deque<std::pair<int64_t, std::string>> ended_; ///< Time and id.
-  /// By lease: the newest job that brings a kept call to this member.
-  std::unordered_map<std::string, job_id> kept_jobs_;
+  std::vector<follower> resters_; ///< They wait until no call is open.
+  int64_t rests_until_ms_ = 0;
+  size_t open_ = 0; ///< Calls.
   size_t bytes_ = 0;
 };
 

@@ -19,6 +19,8 @@ http_call request_of(const posted_call& x, int64_t now) {
     call.headers.emplace_back("Content-Type", x.body->type);
   if (x.is_kept)
     call.headers.emplace_back("Eventd-Kept", "true");
+  if (x.kept != 0)
+    call.headers.emplace_back("Eventd-Kept-Number", std::to_string(x.kept));
   call.body = x.body->bytes;
   call.timeout_ms = x.cap_ms - now + 1'000; // The group's deadline comes first.
   call.is_once = true;
@@ -41,24 +43,37 @@ void call_poster::stop(const std::string& token) {
 }
 
 void call_poster::post_next() {
+  auto has_room = [](const load& x, size_t parts) {
+    return x.calls < limits::posted_calls_max / parts
+           && x.bytes < limits::posted_call_bytes_max / parts;
+  };
   auto now = world_.now_ms();
-  for (; !waiting_.empty() && posted_ < limits::posted_calls_max
-         && bytes_ < limits::posted_call_bytes_max;
-       waiting_.pop_front()) {
-    const auto& x = waiting_.front();
-    if (x.deadline_ms <= now)
+  for (auto x = waiting_.begin(); x != waiting_.end() && has_room(all_, 1);) {
+    if (auto own = by_url_.find(x->url);
+        own != by_url_.end() && !has_room(own->second, 2)) {
+      ++x;
       continue;
-    auto bytes = x.body->bytes.size();
-    ++posted_;
-    bytes_ += bytes;
-    world_.post_call(x.token, request_of(x, now),
-                     [this, bytes, then = x.then](result<http_reply> reply) {
-                       --posted_;
-                       bytes_ -= bytes;
-                       then(std::move(reply));
-                       post_next();
-                     });
+    }
+    if (x->deadline_ms > now)
+      begin(*x, now);
+    x = waiting_.erase(x);
   }
+}
+
+void call_poster::begin(const posted_call& x, int64_t now) {
+  auto bytes = x.body->bytes.size();
+  auto own = by_url_.try_emplace(x.url).first;
+  for (auto* sum : {&all_, &own->second})
+    *sum = {sum->calls + 1, sum->bytes + bytes};
+  world_.post_call(x.token, request_of(x, now),
+                   [this, own, bytes, then = x.then](result<http_reply> reply) {
+                     for (auto* sum : {&all_, &own->second})
+                       *sum = {sum->calls - 1, sum->bytes - bytes};
+                     if (own->second.calls == 0)
+                       by_url_.erase(own);
+                     then(std::move(reply));
+                     post_next();
+                   });
 }
 
 } // namespace eventd::actors

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <list>
+#include <map>
 #include <memory>
 
 #include "actors/group/world.hpp"
@@ -11,7 +12,8 @@
 namespace eventd::limits {
 
 /// Calls of one group that are on their way to endpoints. Each has a connection
-/// and a copy of its body. Others wait; one always fits.
+/// and a copy of its body. Others wait; one always fits. One URL gets at most
+/// half of each, so that an endpoint that is stuck leaves room for the others.
 inline constexpr size_t posted_calls_max = 1'024;
 inline constexpr size_t posted_call_bytes_max = size_t{16} << 20;
 
@@ -27,6 +29,7 @@ struct posted_call {
   int64_t deadline_ms = 0;
   int64_t cap_ms = 0; ///< Progress can move the deadline up to here.
   answer_to_group<http_reply> then;
+  uint64_t kept = 0; ///< As in `group_job`.
 };
 
 /// Posts calls to HTTP endpoints, a limited number at a time.
@@ -41,12 +44,18 @@ public:
   void stop(const std::string& token);
 
 private:
+  struct load {
+    size_t calls = 0;
+    size_t bytes = 0;
+  };
+
   void post_next();
+  void begin(const posted_call& x, int64_t now);
 
   group_world& world_;
   std::list<posted_call> waiting_; ///< Bounded by the jobs of the group.
-  size_t posted_ = 0;
-  size_t bytes_ = 0;
+  load all_;
+  std::map<std::string, load> by_url_;
 };
 
 } // namespace eventd::actors

@@ -21,6 +21,9 @@ constexpr int64_t group_tick_ms = 20;
 /// A timer keeps the memory of an actor that has ended.
 constexpr int64_t group_timer_ms_max = 60'000;
 
+/// The version of the protocol between nodes that has brought `roster_rows`.
+constexpr uint32_t slots_protocol = 4;
+
 /// Translates between messages and `group_core`.
 class running_group final : public caf::event_based_actor, group_world {
 public:
@@ -51,25 +54,37 @@ private:
   std::string key() const {
     return "group/" + wiring_.namespace_name + '/' + wiring_.name;
   }
-  std::string kept_key() const { return key() + "/kept"; }
 
-  /// Requests wait in the mailbox meanwhile.
+  /// Requests wait in `unsure_` meanwhile.
   void load() {
-    auto fail = [this](const caf::error&) { end(); };
-    request(wiring_.replica, caf::infinite, atom::cursor_v, key())
-      .await(
-        [this, fail](const std::string& members) {
-          request(wiring_.replica, caf::infinite, atom::cursor_v, kept_key())
-            .await(
-              [this, members](const std::string& kept) {
-                if (core_.load(members, kept))
-                  return;
-                warn("its stored members cannot be read");
-                end();
-              },
-              fail);
+    auto rows = std::make_shared<group_rows>();
+    load_row(rows, "");
+    load_row(rows, kept_row);
+  }
+
+  void load_row(const std::shared_ptr<group_rows>& rows,
+                const std::string& name) {
+    ++unloaded_;
+    request(wiring_.replica, caf::infinite, atom::cursor_v, key() + name)
+      .then(
+        [this, rows, name](const std::string& text) {
+          (*rows)[name] = text;
+          if (name.empty())
+            for (const auto& slot : roster_rows::slots_of(text))
+              load_row(rows, slot);
+          if (--unloaded_ == 0)
+            begin(*rows);
         },
-        fail);
+        [this](const caf::error&) { end(); });
+  }
+
+  void begin(const group_rows& rows) {
+    if (!core_.load(rows)) {
+      warn("its stored members cannot be read");
+      end();
+    } else if (!unsure_.empty()) {
+      confirm();
+    }
   }
 
   void end() {
@@ -115,7 +130,7 @@ private:
                  Request& x) {
     auto reply = make_reply<T>();
     auto lease_end_ms = wiring_.map->lease_end_us(wiring_.home, term_) / 1'000;
-    if (unsure_.empty() && now_ms() < lease_end_ms) {
+    if (unloaded_ == 0 && unsure_.empty() && now_ms() < lease_end_ms) {
       (core_.*take)(std::move(x), std::move(reply));
       core_.flush();
     } else if (unsure_.size() >= limits::group_waiters_max) {
@@ -128,7 +143,7 @@ private:
           else
             reply(failure{ec::not_leader, "the group moves to another node"});
         });
-      if (unsure_.size() == 1)
+      if (unloaded_ == 0 && unsure_.size() == 1)
         confirm();
     }
   }
@@ -166,15 +181,19 @@ private:
     delayed_send(this, std::chrono::milliseconds(at_ms - now), atom::tick_v);
   }
 
-  void store(std::string members, std::optional<std::string> kept,
-             answer_to_group<void> then) override {
+  uint64_t node() override { return wiring_.map->self(); }
+
+  bool may_use_slots() override {
+    return wiring_.members.all_speak(slots_protocol).has_value();
+  }
+
+  void store(group_rows changes, answer_to_group<void> then) override {
     // Another leader may have stored newer members in between.
     if (!is_of_this_term())
       return send_exit(this, caf::exit_reason::user_shutdown);
-    storage::put_cursors rows{
-      {{key(), storage::no_channel, std::move(members)}}};
-    if (kept)
-      rows.rows.push_back({kept_key(), storage::no_channel, std::move(*kept)});
+    storage::put_cursors rows;
+    for (auto& [name, text] : changes)
+      rows.rows.push_back({key() + name, storage::no_channel, std::move(text)});
     relay<proposed>(
       [then](result<proposed> x) { then(x ? result<void>{} : x.error()); },
       wiring_.replica, atom::propose_v,
@@ -213,6 +232,7 @@ private:
   const raft_term term_;
   group_core core_;
   std::deque<std::function<void(bool leads)>> unsure_;
+  size_t unloaded_ = 0;     ///< Rows that it has asked for.
   std::set<int64_t> ticks_; ///< When timers fire.
 };
 

@@ -9,6 +9,7 @@
 
 #include <caf/actor_system.hpp>
 
+#include "actors/cluster/member_versions.hpp"
 #include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/source/outside_actor.hpp"
@@ -26,6 +27,7 @@ struct group_wiring {
   outside_actor outside;       ///< Posts calls to endpoints.
   std::function<int64_t()> wall_ms;
   std::function<void(const std::string&)> warn; ///< May be empty.
+  member_versions members = {};
 };
 
 /// Starts a GROUP for the term in which this node leads its shard now. It ends

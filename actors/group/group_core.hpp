@@ -17,9 +17,7 @@ public:
   group_core& operator=(const group_core&) = delete;
 
   /// As `presence::load`. Call it first.
-  bool load(std::string_view roster_text, std::string_view kept_text) {
-    return members_.load(roster_text, kept_text);
-  }
+  bool load(const group_rows& rows) { return members_.load(rows); }
 
   void ask(group_request x, group_reply reply);
 
@@ -30,17 +28,22 @@ public:
   void tick();
 
   /// Call it after each of the above, and after each answer of the world.
-  void flush() { jobs_.flush(); }
+  void flush() {
+    jobs_.flush();
+    deliveries_.flush();
+  }
 
   /// Answers all that wait: the group goes on elsewhere.
   void close();
 
 private:
+  void progress(group_request x, group_reply reply);
   void show_kept(const group_request& x, const group_reply& reply) const;
 
   const std::string life_; ///< Random: tells this run from others.
   presence members_;
   job_desk jobs_;
+  kept_desk kept_;
   call_desk calls_;
   delivery_desk deliveries_;
 };

@@ -4,13 +4,15 @@
 #include "actors/group/job_board.hpp"
 
 #include <algorithm>
-#include <unordered_set>
 
 #include "actors/object/metadata.hpp"
 
 namespace eventd::actors {
 
 namespace {
+
+/// Fewer failures in a row are usual if single events are bad.
+constexpr uint32_t member_failures_max = 5;
 
 /// Rendezvous hashing: a key goes to the member with the highest score, so only
 /// a member's own keys move when it leaves. The mix is that of SplitMix64.
@@ -23,28 +25,73 @@ uint64_t score_of(uint64_t member, uint64_t key) {
 
 } // namespace
 
-std::vector<job_id> job_board::set_members(const roster& all) {
+// -- members ------------------------------------------------------------------
+
+bool job_board::seat::has_room(size_t kind) const {
+  return running[kind] < room_max(kind)
+         && (kind != 0 || (!runs_alone && running[kind] < allowed));
+}
+
+bool job_board::seat::keeps_failing() const {
+  return failures >= member_failures_max;
+}
+
+/// With 1 it adds the member to the figures of a lane, with -1 it removes it.
+void job_board::count(seat& x, size_t kind, int sign) {
+  auto& all = lanes_[kind];
+  auto add
+    = [sign](size_t& sum, size_t n) { sum = sign > 0 ? sum + n : sum - n; };
+  add(all.running, x.running[kind]);
+  if (x.room_max(kind) == 0)
+    return;
+  add(all.takers, 1);
+  add(all.silent_takers, x.is_silent);
+  add(all.failing_takers, x.keeps_failing());
+  standing place{x.is_silent || (kind == 0 && x.is_paused), x.running[kind],
+                 x.turn[kind]};
+  if (sign < 0)
+    all.open.erase(place);
+  else if (x.has_room(kind))
+    all.open[place] = &x;
+}
+
+template <class Change>
+void job_board::change(seat& x, Change apply) {
+  count(x, 0, -1);
+  count(x, 1, -1);
+  named_ -= !x.member.names.empty();
+  apply();
+  named_ += !x.member.names.empty();
+  count(x, 0, 1);
+  count(x, 1, 1);
+}
+
+std::vector<job_id> job_board::update(const roster& all,
+                                      const roster_update& news) {
   auto has_changed
     = std::exchange(revision_, all.mark.revision) != all.mark.revision;
-  order_.clear();
-  holder_ = nullptr;
-  for (const auto& member : all.members) {
-    auto& x = seats_[member.lease];
-    if (x.member.lease.empty())
-      x.is_silent = member.is_session;
-    x.member = member;
-    x.hash = stable_hash(member.id);
-    order_.push_back(&x);
-    if (member.id == all.mark.holder)
-      holder_ = &x;
+  for (const auto& member : news.gone) {
+    auto& x = seats_.at(member.lease);
+    change(x, [&] { x.member = {}; });
   }
-  recount();
-  std::unordered_set<const seat*> present{order_.begin(), order_.end()};
+  for (const auto* member : news.present) {
+    auto& x = seats_[member->lease];
+    change(x, [&] {
+      if (x.member.lease.empty()) {
+        x.is_silent = member->is_session;
+        x.hash = stable_hash(member->id);
+        x.turn.fill(++turns_);
+      }
+      x.member = *member;
+    });
+  }
+  const auto* holder = all.find(all.mark.holder);
+  holder_ = holder ? &seats_.at(holder->lease) : nullptr;
   auto is_lost = [&](const entry& x) {
-    if (x.where && !present.contains(x.where))
+    if (x.where && x.where->member.lease.empty())
       return true;
     if (x.wish.kind == job_kind::call)
-      return !x.where && !has_takers(job_kind::call);
+      return !x.where && !takes(job_kind::call, x.wish.label.name);
     if (!x.is_running)
       return has_changed;
     return x.wish.mode == group_mode::exclusive && x.where != holder_;
@@ -58,32 +105,76 @@ std::vector<job_id> job_board::set_members(const roster& all) {
   });
   for (auto id : lost)
     forget(id);
-  std::erase_if(seats_, [&](auto& x) { return !present.contains(&x.second); });
-  deal(0);
-  deal(1);
+  for (const auto& member : news.gone)
+    seats_.erase(member.lease);
+  for (size_t kind = 0; kind < lanes_.size(); ++kind) {
+    deal(kind);
+    for (const auto* member : news.present)
+      deal_own(seats_.at(member->lease), kind);
+  }
   return lost;
 }
 
-void job_board::recount() {
-  for (size_t kind = 0; kind < lanes_.size(); ++kind) {
-    auto& all = lanes_[kind];
-    all.takers = all.silent_takers = 0;
-    for (const auto* x : order_) {
-      all.takers += x->room_max(kind) > 0;
-      all.silent_takers += x->room_max(kind) > 0 && x->is_silent;
-    }
-  }
+bool job_board::takes(job_kind kind, std::string_view name) const {
+  if (name.empty())
+    return has_takers(kind);
+  return std::ranges::any_of(seats_, [&](const auto& x) {
+    return x.second.room_max(index(kind)) > 0
+           && takes_name(x.second.member, name);
+  });
+}
+
+bool job_board::wants_events(bool has_waiting, bool has_own_window) const {
+  const auto& all = lanes_[0];
+  if (all.open.empty() || alone_waiting_ > 0)
+    return false;
+  const auto& x = *all.open.begin()->second;
+  if (x.is_silent || x.is_paused || !x.waiting[0].empty())
+    return false;
+  if (has_own_window)
+    return has_waiting;
+  if (x.member.share > 0)
+    return x.running[0] < x.member.share;
+  // It has less than half of the average.
+  return has_waiting || 2 * all.takers * x.running[0] < all.running;
+}
+
+bool job_board::judge(const std::string& lease, bool has_failed) {
+  auto found = seats_.find(lease);
+  if (found == seats_.end())
+    return false;
+  auto& x = found->second;
+  if (has_failed || x.failures > 0 || x.allowed < x.member.credit)
+    change(x, [&] {
+      x.failures
+        = has_failed ? std::min(x.failures + 1, member_failures_max) : 0;
+      x.is_paused = x.keeps_failing();
+      if (x.is_paused)
+        x.allowed = 1;
+      else if (!has_failed && x.allowed < x.member.credit)
+        x.allowed *= 2;
+    });
+  const auto& all = lanes_[0];
+  return all.takers > all.failing_takers + (x.keeps_failing() ? 0 : 1);
+}
+
+void job_board::end_pauses() {
+  for (auto& entry : seats_)
+    if (auto& x = entry.second; x.is_paused)
+      change(x, [&] { x.is_paused = false; });
+  deal(0);
 }
 
 void job_board::set_silent(const std::string& lease, bool is_silent) {
   auto found = seats_.find(lease);
   if (found == seats_.end() || found->second.is_silent == is_silent)
     return;
-  found->second.is_silent = is_silent;
-  recount();
+  change(found->second, [&] { found->second.is_silent = is_silent; });
   deal(0);
   deal(1);
 }
+
+// -- jobs ---------------------------------------------------------------------
 
 /// Null: any member, or there is none yet.
 job_board::seat* job_board::seat_for(const job_wish& wish) {
@@ -93,66 +184,121 @@ job_board::seat* job_board::seat_for(const job_wish& wish) {
     return holder_;
   seat* best = nullptr;
   if (wish.mode == group_mode::by_key)
-    for (auto* x : order_)
-      if (x->member.credit > 0
+    for (auto& [lease, x] : seats_)
+      if (x.member.credit > 0 && takes_name(x.member, wish.label.name)
           && (!best
-              || score_of(x->hash, wish.key) > score_of(best->hash, wish.key)))
-        best = x;
+              || score_of(x.hash, wish.key) > score_of(best->hash, wish.key)))
+        best = &x;
   return best;
 }
 
 void job_board::add(job_id id, job_wish wish) {
   auto kind = index(wish.kind);
   auto* where = seat_for(wish);
-  auto& shared = lanes_[kind];
-  (where ? where->waiting[kind] : shared.waiting).emplace(wish.rank, id);
+  (where ? where->waiting[kind] : lanes_[kind].waiting[wish.label.name])
+    .emplace(wish.rank, id);
+  alone_waiting_ += !where && wish.is_alone;
   jobs_[id] = {std::move(wish), where};
-  if (where) {
-    start_one(*where, kind);
-    return;
-  }
-  // If others wait already, nobody has room.
-  for (size_t i = 0; i < order_.size() && shared.waiting.size() == 1; ++i)
-    start_one(*order_[shared.turn++ % order_.size()], kind);
+  if (where)
+    deal_own(*where, kind);
+  else
+    deal(kind);
+}
+
+bool job_board::may_run(const seat& x, const job_wish& wish) const {
+  if (wish.uses_share && x.member.share > 0 && x.running[0] >= x.member.share)
+    return false;
+  if (wish.sender_max > 0 && lanes_[0].takers > 1)
+    if (auto own = x.by_sender.find(wish.sender);
+        own != x.by_sender.end() && own->second >= wish.sender_max)
+      return false;
+  return !busy_.contains(wish.label.resource);
+}
+
+/// The first job that waits, and that this member may do.
+std::optional<job_id> job_board::next_for(const seat& x, size_t kind) const {
+  const queue::value_type* best = nullptr;
+  auto look_at = [&](const queue& jobs) {
+    for (auto at = jobs.begin(); at != jobs.end() && (!best || *at < *best);
+         ++at)
+      if (may_run(x, jobs_.at(at->second).wish))
+        best = &*at;
+  };
+  look_at(x.waiting[kind]);
+  const auto& all = lanes_[kind];
+  auto is_last_resort
+    = all.silent_takers == all.takers && (kind != 0 || !x.member.is_session);
+  auto is_paused = kind == 0 && x.is_paused && all.failing_takers < all.takers;
+  if ((!x.is_silent || is_last_resort) && !is_paused)
+    for (const auto& [name, jobs] : all.waiting)
+      if ((!best || *jobs.begin() < *best) && takes_name(x.member, name))
+        look_at(jobs);
+  return best ? std::optional{best->second} : std::nullopt;
 }
 
 bool job_board::start_one(seat& x, size_t kind) {
-  auto& shared = lanes_[kind];
-  auto* from = &x.waiting[kind];
-  auto may_share = !x.is_silent || shared.silent_takers == shared.takers;
-  if (may_share && !shared.waiting.empty()
-      && (from->empty() || *shared.waiting.begin() < *from->begin()))
-    from = &shared.waiting;
-  if (from->empty() || x.running[kind] >= x.room_max(kind))
+  auto id = x.has_room(kind) ? next_for(x, kind) : std::nullopt;
+  if (!id)
     return false;
-  auto id = from->begin()->second;
-  from->erase(from->begin());
-  auto& job = jobs_.at(id);
+  auto& job = jobs_.at(*id);
+  // The member takes no later job meanwhile, or it might never be free.
+  if (job.wish.is_alone && x.running[kind] > 0)
+    return false;
+  unqueue(*id, job);
   job.where = &x;
   job.is_running = true;
+  if (!job.wish.label.resource.empty())
+    busy_.insert(job.wish.label.resource);
+  if (job.wish.sender_max > 0)
+    ++x.by_sender[job.wish.sender];
+  count(x, kind, -1);
   ++x.running[kind];
-  started_.push_back(id);
+  x.turn[kind] = ++turns_;
+  x.runs_alone = x.runs_alone || job.wish.is_alone;
+  count(x, kind, 1);
+  started_.push_back(*id);
   return true;
 }
 
-/// Goes round, one job for each member, until nobody can take another.
+/// Starts the jobs that any member may do, for as long as one can take them.
 void job_board::deal(size_t kind) {
-  for (size_t idle = 0; idle < order_.size();) {
-    auto& next = *order_[lanes_[kind].turn++ % order_.size()];
-    idle = start_one(next, kind) ? 0 : idle + 1;
+  auto& all = lanes_[kind];
+  for (auto at = all.open.begin();
+       at != all.open.end() && !all.waiting.empty();)
+    at = start_one(*at->second, kind) ? all.open.begin() : std::next(at);
+}
+
+void job_board::deal_own(seat& x, size_t kind) {
+  while (!x.waiting[kind].empty() && start_one(x, kind)) {
   }
+}
+
+void job_board::unqueue(job_id id, const entry& x) {
+  auto kind = index(x.wish.kind);
+  if (x.where) {
+    x.where->waiting[kind].erase({x.wish.rank, id});
+    return;
+  }
+  alone_waiting_ -= x.wish.is_alone;
+  auto jobs = lanes_[kind].waiting.find(x.wish.label.name);
+  jobs->second.erase({x.wish.rank, id});
+  if (jobs->second.empty())
+    lanes_[kind].waiting.erase(jobs);
 }
 
 void job_board::forget(job_id id) {
   auto x = std::move(jobs_.extract(id).mapped());
+  if (!x.is_running)
+    return unqueue(id, x);
   auto kind = index(x.wish.kind);
-  if (x.is_running) {
-    --x.where->running[kind];
-    std::erase(started_, id);
-    return;
-  }
-  auto& from = x.where ? x.where->waiting[kind] : lanes_[kind].waiting;
-  from.erase({x.wish.rank, id});
+  busy_.erase(x.wish.label.resource);
+  if (x.wish.sender_max > 0 && --x.where->by_sender[x.wish.sender] == 0)
+    x.where->by_sender.erase(x.wish.sender);
+  count(*x.where, kind, -1);
+  --x.where->running[kind];
+  x.where->runs_alone = x.where->runs_alone && !x.wish.is_alone;
+  count(*x.where, kind, 1);
+  std::erase(started_, id);
 }
 
 void job_board::remove(job_id id) {
@@ -161,9 +307,19 @@ void job_board::remove(job_id id) {
     return;
   auto* where = found->second.where;
   auto kind = index(found->second.wish.kind);
+  auto frees_resource
+    = found->second.is_running && !found->second.wish.label.resource.empty();
   forget(id);
+  deal(kind);
   if (where)
-    start_one(*where, kind);
+    deal_own(*where, kind);
+  if (!frees_resource)
+    return;
+  deal(1 - kind);
+  for (auto& [lease, x] : seats_) {
+    deal_own(x, 0);
+    deal_own(x, 1);
+  }
 }
 
 const group_member& job_board::member_of(job_id id) const {

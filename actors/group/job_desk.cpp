@@ -5,7 +5,9 @@
 
 #include <algorithm>
 
+#include "actors/group/hints.hpp"
 #include "actors/text/token.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
@@ -16,6 +18,9 @@ constexpr size_t taken_bytes_max = size_t{256} << 10;
 
 /// A session that lives asks again at once, unless its connection is full.
 constexpr int64_t session_silence_ms = 250;
+
+/// A member that keeps failing is tried this often.
+constexpr int64_t member_pause_ms = 1'000;
 
 job_news news_of(result<http_reply> reply) {
   job_news news{job_news::kind::answered};
@@ -33,6 +38,12 @@ job_news news_of(result<http_reply> reply) {
 
 } // namespace
 
+uint64_t kept_number_of(std::string_view token) {
+  auto dash = token.find('-');
+  return dash == token.npos ? 0
+                            : parse_number(token.substr(dash + 1)).value_or(0);
+}
+
 result<void> job_desk::check_room(size_t jobs, size_t bytes) const {
   if (jobs_.size() + receipts_.size() + jobs > limits::group_jobs_max
       || bytes_ + bytes > limits::group_job_bytes_max)
@@ -46,7 +57,7 @@ job_id job_desk::add(job_order order) {
   auto& x = jobs_[++last_id_];
   x.deadline_ms
     = now + (order.event ? limits::event_wait_ms_max : order.timeout_ms);
-  x.cap_ms = now + order.timeout_ms * limits::call_extensions_max;
+  x.cap_ms = now + order.timeout_ms * job_extensions_max;
   x.order = std::move(order);
   bytes_ += x.order.bytes;
   world_.wake_at(x.deadline_ms);
@@ -54,23 +65,49 @@ job_id job_desk::add(job_order order) {
   return last_id_;
 }
 
-void job_desk::members_changed() {
-  const auto& all = members_.stored();
-  auto before = std::exchange(outboxes_, {});
-  for (const auto& x : all.members) {
-    if (auto known = before.extract(x.lease))
-      outboxes_.insert(std::move(known));
-    else if (x.is_session)
-      outboxes_[x.lease].member = x;
+void job_desk::members_changed(const roster_update& news) {
+  // By lease: the last place in the outbox that may have reached the member.
+  std::unordered_map<std::string, uint64_t> lost;
+  for (const auto& x : news.gone) {
+    auto box = outboxes_.extract(x.lease);
+    if (box && box.mapped().taker)
+      box.mapped().taker(members_.farewell(x));
+    // If a session expires that nobody has missed, its node was lost.
+    auto reason = members_.end_of(x.lease);
+    if (box ? box.mapped().is_missed && reason != leave_reason::left
+            : reason == leave_reason::expired)
+      lost[x.lease] = box ? box.mapped().sent : 0;
   }
-  for (const auto& [lease, box] : before)
-    if (box.taker)
-      box.taker(members_.farewell(box.member));
-  for (auto id : board_.set_members(all))
-    finish(id, {job_news::kind::gone});
-  for (auto& [lease, box] : outboxes_)
-    if (box.fence != all.mark.fence)
+  for (const auto* x : news.present)
+    if (x->is_session)
+      outboxes_.try_emplace(x->lease);
+  const auto& all = members_.stored();
+  for (auto id : board_.update(all, news)) {
+    auto x = jobs_.find(id);
+    if (x == jobs_.end())
+      continue;
+    auto sent = lost.find(x->second.lease);
+    auto had_it = sent != lost.end() && x->second.place <= sent->second;
+    finish(id, {had_it ? job_news::kind::lost : job_news::kind::gone});
+  }
+  if (std::exchange(fence_, all.mark.fence) != all.mark.fence)
+    for (auto& [lease, box] : outboxes_)
       hand_out(box);
+}
+
+void job_desk::heard_of(const group_member& x) {
+  auto box = outboxes_.find(x.lease);
+  if (box == outboxes_.end())
+    board_.set_silent(x.lease, false);
+  else if (std::exchange(box->second.is_missed, false))
+    board_.set_silent(x.lease, box->second.is_stopping);
+}
+
+void job_desk::miss(const group_member& x) {
+  if (auto box = outboxes_.find(x.lease); box != outboxes_.end()) {
+    box->second.is_missed = true;
+    board_.set_silent(x.lease, true);
+  }
 }
 
 // -- to the member ------------------------------------------------------------
@@ -92,11 +129,15 @@ void job_desk::start(job_id id) {
     return finish(id, {job_news::kind::timeout});
   const auto& member = board_.member_of(id);
   x.token = new_token();
+  if (x.order.kept != 0)
+    x.token.append("-").append(std::to_string(x.order.kept));
   x.member = member.id;
   x.lease = member.lease;
   tokens_[x.token] = id;
-  if (x.order.event)
+  if (x.order.event) {
     world_.wake_at(x.deadline_ms = now + x.order.timeout_ms);
+    x.cap_ms = now + x.order.timeout_ms * job_extensions_max;
+  }
   if (x.order.wish.mode == group_mode::exclusive)
     x.order.event->origin.fence = members_.stored().mark.fence;
   if (member.is_session) {
@@ -123,12 +164,15 @@ void job_desk::post(job_id id, const job& x, const std::string& url) {
   }
   poster_.post(
     {x.token, url, x.order.call, x.order.is_kept, x.deadline_ms, x.cap_ms,
-     [this, id](auto reply) { posted(id, news_of(std::move(reply))); }});
+     [this, id](auto reply) { posted(id, news_of(std::move(reply))); },
+     x.order.kept});
 }
 
 void job_desk::posted(job_id id, job_news news) {
-  if (auto x = jobs_.find(id); x != jobs_.end() && news.outcome.status == 0)
+  if (auto x = jobs_.find(id); x != jobs_.end() && news.outcome.status == 0) {
     board_.set_silent(x->second.lease, true);
+    add_hint(news.outcome.headers, hint::broken);
+  }
   finish(id, std::move(news));
 }
 
@@ -145,7 +189,8 @@ void job_desk::take(const group_request& x, group_reply reply) {
   box.fence = x.fence;
   box.asked_ms = world_.now_ms();
   world_.wake_at(box.until_ms = box.asked_ms + x.wait_ms);
-  board_.set_silent(x.member.lease, false);
+  box.is_stopping = x.is_stopping;
+  board_.set_silent(x.member.lease, box.is_avoided());
   if (!box.tokens.empty() || box.fence != members_.stored().mark.fence)
     hand_out(box);
 }
@@ -161,6 +206,7 @@ group_job job_desk::shown(const std::string& token, int64_t now) const {
   made.kind = x.order.wish.kind;
   made.timeout_ms = std::max<int64_t>(x.deadline_ms - now, 0);
   made.is_kept = x.order.is_kept;
+  made.kept = x.order.kept;
   if (const auto* request = x.order.event.get()) {
     made.event = request->event;
     made.origin = request->origin;
@@ -239,8 +285,6 @@ void job_desk::progress(group_request x, group_reply reply) {
   if (!id)
     return reply(id.error());
   auto& open = jobs_.at(*id);
-  if (open.order.event)
-    return reply(failure{ec::invalid_request, "only a call has progress"});
   open.deadline_ms
     = std::min(world_.now_ms() + open.order.timeout_ms, open.cap_ms);
   job_news news{job_news::kind::progress, {}, x.body.type, open.member};
@@ -277,7 +321,25 @@ std::optional<job_desk::job> job_desk::extract(job_id id, bool cancels) {
   return std::move(x);
 }
 
+/// Notes how a member has done, before it gets its next event.
+void job_desk::judge(const job& x, job_news& news) {
+  auto is_late = news.what == job_news::kind::timeout;
+  if (!x.order.event || (!is_late && news.what != job_news::kind::answered))
+    return;
+  auto status = news.outcome.status;
+  auto has_failed
+    = status == 0 || status == 404 || status == 429 || status >= 500;
+  auto has_others = board_.judge(x.lease, has_failed);
+  if (has_failed && pauses_end_ms_ == 0)
+    world_.wake_at(pauses_end_ms_ = world_.now_ms() + member_pause_ms);
+  if (status / 100 != 2 && (has_others || is_late)
+      && x.order.wish.mode != group_mode::exclusive)
+    add_hint(news.outcome.headers, hint::one_member);
+}
+
 void job_desk::finish(job_id id, job_news news) {
+  if (auto found = jobs_.find(id); found != jobs_.end())
+    judge(found->second, news);
   if (auto x = extract(id, news.what != job_news::kind::answered)) {
     news.member = std::move(x->member);
     x->order.tell(std::move(news));
@@ -297,6 +359,10 @@ void job_desk::expire(job_id id) {
 
 void job_desk::tick() {
   auto now = world_.now_ms();
+  if (pauses_end_ms_ != 0 && world_.is_due(pauses_end_ms_, now)) {
+    pauses_end_ms_ = 0;
+    board_.end_pauses();
+  }
   std::vector<job_id> late;
   for (const auto& [id, x] : jobs_)
     if (world_.is_due(x.deadline_ms, now))
@@ -306,7 +372,7 @@ void job_desk::tick() {
   for (auto& [lease, box] : outboxes_) {
     if (!world_.is_due(box.until_ms, now))
       continue;
-    board_.set_silent(lease, !box.taker);
+    board_.set_silent(lease, !box.taker || box.is_avoided());
     hand_out(box);
   }
   std::erase_if(receipts_, [&](const auto& x) {

@@ -21,9 +21,6 @@ inline constexpr size_t group_job_bytes_max = size_t{64} << 20;
 /// which must hear of it before it takes the attempt for a failure.
 inline constexpr int64_t event_wait_ms_max = 3'000;
 
-/// Progress extends a call up to so many times its first deadline.
-inline constexpr int64_t call_extensions_max = 10;
-
 } // namespace eventd::limits
 
 namespace eventd::actors {
@@ -37,6 +34,7 @@ struct job_news {
     answered, ///< With status 0 if its endpoint could not be reached.
     timeout,
     gone, ///< Its member has left, or never got it.
+    lost, ///< Its member has died or was cut off while it had the job.
   };
   kind what = kind::started;
   delivery_outcome outcome = {}; ///< `body` is whole.
@@ -51,9 +49,13 @@ struct job_order {
   size_t bytes = 0; ///< What it adds to the memory that is held.
   std::unique_ptr<delivery_request> event; ///< One of these two is set.
   std::shared_ptr<const call_body> call;
-  bool is_kept = false;
+  bool is_kept = false; ///< As in `group_job`.
+  uint64_t kept = 0;
   std::function<void(job_news)> tell;
 };
+
+/// The number of the kept call that had this token; 0: it was another job.
+uint64_t kept_number_of(std::string_view token);
 
 /// Brings jobs to members, and their answers back. It posts to an endpoint; a
 /// session fetches its jobs, so a slow one is sent nothing.
@@ -63,12 +65,13 @@ public:
     : world_(world), members_(members), life_(std::move(life)) {}
 
   /// Follows `presence::stored`.
-  void members_changed();
-  void heard_of(const group_member& x) {
-    if (!x.is_session)
-      board_.set_silent(x.lease, false);
-  }
-  bool has_takers(job_kind kind) const { return board_.has_takers(kind); }
+  void members_changed(const roster_update& news);
+  void heard_of(const group_member& x);
+  /// A session's node has lost the client, or hears nothing of it. If the
+  /// member goes before it is heard again, its jobs are `lost`.
+  void miss(const group_member& x);
+
+  const job_board& board() const { return board_; }
 
   /// @errors `ec::overloaded`
   result<void> check_room(size_t jobs, size_t bytes) const;
@@ -76,7 +79,9 @@ public:
   /// Nothing happens to it before `flush`.
   job_id add(job_order order);
   job_id next_id() const { return last_id_ + 1; }
-  bool is_open(job_id id) const { return jobs_.contains(id); }
+  bool is_open(const std::string& token) const {
+    return tokens_.contains(token);
+  }
 
   /// Nobody waits for it any more. Does nothing if it has ended.
   void drop(job_id id) { extract(id, true); }
@@ -113,7 +118,6 @@ private:
   /// What a session has not confirmed yet. An answer to `take` can be lost
   /// between two nodes, so the next `take` says what has arrived.
   struct outbox {
-    group_member member;
     /// Tokens by place. If its job has ended, the token cancels it.
     std::map<uint64_t, std::string> tokens;
     uint64_t sent = 0;  ///< The last place that was answered.
@@ -121,6 +125,10 @@ private:
     uint64_t fence = 0; ///< As the taker knows it.
     int64_t asked_ms = 0;
     int64_t until_ms = 0; ///< Without a taker: when it counts as silent.
+    bool is_missed = false;
+    bool is_stopping = false; ///< Its node is.
+
+    bool is_avoided() const { return is_missed || is_stopping; }
   };
 
   struct open_receipt {
@@ -132,6 +140,7 @@ private:
   void post(job_id id, const job& x, const std::string& url);
   void posted(job_id id, job_news news);
   std::optional<job> extract(job_id id, bool cancels);
+  void judge(const job& x, job_news& news);
   void expire(job_id id);
   result<job_id> find(const group_request& x);
   group_job shown(const std::string& token, int64_t now) const;
@@ -147,6 +156,8 @@ private:
   std::unordered_map<std::string, outbox> outboxes_; ///< By lease.
   std::vector<std::string> filled_; ///< Leases of outboxes with news.
   std::unordered_map<std::string, open_receipt> receipts_; ///< By token.
+  int64_t pauses_end_ms_ = 0; ///< Of members that keep failing; 0: none.
+  uint64_t fence_ = 0;
   size_t bytes_ = 0;
   job_id last_id_ = 0;
   uint64_t last_place_ = 0;

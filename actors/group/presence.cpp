@@ -5,19 +5,19 @@
 
 #include <algorithm>
 
-#include "actors/kind/destination.hpp"
 #include "actors/protocol/named_fields.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// After a write or a will has failed.
-constexpr int64_t presence_pause_ms = 500;
-
 /// A lease that has been over for so long was not watched: this node stood
 /// still, and the renewal may wait in a socket.
 constexpr int64_t stall_ms = 500;
+
+/// A member that ends with its node has so long after a failover to show that
+/// its node is still there.
+constexpr int64_t doubted_lease_ms = 3'000;
 
 /// In one answer to a watcher, which then asks for more.
 constexpr uint64_t answered_changes_max = 32;
@@ -26,46 +26,72 @@ failure too_many_waiters() {
   return {ec::overloaded, "too many requests wait for the group"};
 }
 
-/// Why a lease has ended; empty: that is not known.
-std::string_view end_of(const std::deque<roster_change>& history,
-                        std::string_view lease) {
-  for (const auto& x : history)
-    if (x.kind == change_kind::leave && x.member.lease == lease)
-      return x.reason;
-  return {};
-}
-
-/// Never empty, although the body may be.
-std::string kept_text(const call_body& x) {
-  return 'k' + to_fields(x);
-}
-
 } // namespace
 
-bool presence::load(std::string_view roster_text, std::string_view kept_text) {
-  call_body body;
-  if (!from_fields(roster_text, wanted_)
-      || (!kept_text.empty() && !from_fields(kept_text.substr(1), body)))
+bool presence::load(const group_rows& rows) {
+  if (!rows_.load(rows, wanted_))
     return false;
-  if (!kept_text.empty())
+  if (auto row = rows.find(kept_row);
+      row != rows.end() && !row->second.empty()) {
+    call_body body;
+    if (!from_fields(std::string_view{row->second}.substr(1), body))
+      return false;
     kept_ = wanted_kept_ = std::make_shared<call_body>(std::move(body));
-  for (const auto& x : wanted_.members)
+  }
+  for (const auto& [place, x] : wanted_.members()) {
     extend(x);
-  take_over(wanted_);
+    if (x.run.empty())
+      continue;
+    doubted_.insert(x.id);
+    world_.wake_at(lease_ends_[x.id] = world_.now_ms() + doubted_lease_ms);
+  }
+  take_over(take_touched());
+  remove_earlier_runs(world_.node(), this_run());
+  write();
   return true;
 }
 
 // -- members ------------------------------------------------------------------
 
 /// Without a lease, the id is enough.
-group_member* presence::find(const group_member& x) {
-  auto* found = wanted_.find(x.id);
+const group_member* presence::find(const group_member& x) const {
+  const auto* found = wanted_.find(x.id);
   return found && (x.lease.empty() || x.lease == found->lease) ? found
                                                                : nullptr;
 }
 
+std::string_view presence::end_of(std::string_view lease) const {
+  for (const auto& x : history_)
+    if (x.kind == change_kind::leave && x.member.lease == lease)
+      return x.reason;
+  return {};
+}
+
+void presence::is_connected(const group_member& x) {
+  if (const auto* member = doubted_.erase(x.id) > 0 ? find(x) : nullptr)
+    extend(*member);
+}
+
+void presence::leave_in(const group_member& x, int64_t grace_ms) {
+  if (const auto* member = find(x)) {
+    auto& end_ms = lease_ends_.at(x.id);
+    world_.wake_at(end_ms = std::min(end_ms, world_.now_ms() + grace_ms));
+    cut_off_.insert(member->lease);
+  }
+}
+
+void presence::remove_earlier_runs(uint64_t node, const std::string& run) {
+  std::vector<std::string> ids;
+  for (const auto& [place, x] : wanted_.members())
+    if (!x.run.empty() && x.node == node && x.run != run)
+      ids.push_back(x.id);
+  for (const auto& id : ids)
+    remove(id, leave_reason::disconnected);
+}
+
 void presence::extend(const group_member& x) {
-  world_.wake_at(lease_ends_[x.id] = world_.now_ms() + x.lease_ms);
+  if (!cut_off_.contains(x.lease))
+    world_.wake_at(lease_ends_[x.id] = world_.now_ms() + x.lease_ms);
 }
 
 void presence::remove(std::string id, const std::string& reason) {
@@ -78,16 +104,18 @@ void presence::join(const group_request& x, group_reply reply) {
   if (wanted_.changes.size() >= limits::group_waiters_max)
     return reply(too_many_waiters());
   // The roster knows only the last lease that was replaced.
-  if (wanted_.find(x.member.id)
-      && end_of(history_, x.token) == leave_reason::replaced)
+  if (wanted_.find(x.member.id) && end_of(x.token) == leave_reason::replaced)
     return reply(
       failure{ec::fenced, "another session has joined as " + x.member.id});
+  if (!x.member.run.empty())
+    remove_earlier_runs(x.member.node, x.member.run);
   auto member = x.member;
   member.since_ms = world_.wall_ms();
   auto changed = wanted_.join(std::move(member), x.token);
   if (!changed)
     return reply(changed.error());
   is_dirty_ = is_dirty_ || *changed;
+  cut_off_.erase(x.member.lease);
   extend(x.member);
   answer_member(*wanted_.find(x.member.id), std::move(reply));
 }
@@ -118,7 +146,7 @@ void presence::answer_member(group_member x, group_reply reply) {
     answer.mark = stored_.mark;
     answer.members = {*member};
     reply(std::move(answer));
-    if (const auto* newest = find(x)) {
+    if (const auto* newest = find(x); newest && !cut_off_.contains(x.lease)) {
       extend(*newest);
       on_heard(*newest);
     }
@@ -131,7 +159,7 @@ group_answer presence::farewell(const group_member& x) const {
   answer.reason = has_ended_           ? leave_reason::deleted
                   : stored_.find(x.id) ? leave_reason::replaced
                                        : leave_reason::expired;
-  if (auto known = end_of(history_, x.lease); !known.empty())
+  if (auto known = end_of(x.lease); !known.empty())
     answer.reason = known;
   return answer;
 }
@@ -139,9 +167,11 @@ group_answer presence::farewell(const group_member& x) const {
 void presence::end(group_reply reply) {
   has_ended_ = is_dirty_ = true;
   // If the name is used again, no revision and no fence may come twice.
-  group_mark last{wanted_.mark.revision + 1, {}, wanted_.mark.fence};
-  wanted_ = {};
-  wanted_.mark = last;
+  wanted_.mark = {wanted_.mark.revision + 1, {}, wanted_.mark.fence};
+  for (const auto& x : wanted_.list())
+    wanted_.erase(x.id);
+  wanted_.wills.clear();
+  wanted_.changes.clear();
   for (const auto& x : std::exchange(watchers_, {}))
     x.reply(failure{ec::not_leader, "the group is being deleted"});
   wanted_kept_ = nullptr;
@@ -170,7 +200,12 @@ group_answer presence::news_after(std::optional<uint64_t> revision) const {
   answer.is_snapshot
     = !revision || *revision > newest || newest - *revision > history_.size();
   if (answer.is_snapshot) {
-    answer.members = stored_.members;
+    answer.members = stored_.list();
+    answer.kept_number = kept_ ? stored_.kept : 0;
+    for (auto& x : answer.members)
+      if (auto why = kept_errors_.find(x.id);
+          kept_ && why != kept_errors_.end())
+        x.kept_error = why->second;
     return answer;
   }
   auto first = history_.end() - (newest - *revision);
@@ -191,6 +226,7 @@ void presence::keep(std::shared_ptr<const call_body> x,
                           + std::to_string(limits::kept_call_bytes_max >> 10)
                           + " KiB"});
   wanted_kept_ = std::move(x);
+  kept_errors_.clear();
   is_dirty_ = true;
   // It goes first: a renewal in the same write would get the call twice.
   wait_for_next_.insert(wait_for_next_.begin() + keeps_waiting_++,
@@ -200,15 +236,28 @@ void presence::keep(std::shared_ptr<const call_body> x,
   write();
 }
 
-void presence::has_answered(const group_member& x, uint64_t number) {
-  if (auto* member = find(x)) {
-    member->kept = number;
-    is_dirty_ = true;
-    write();
-  }
+uint64_t presence::kept_by(const std::string& id) const {
+  const auto* member = wanted_.find(id);
+  return member ? member->kept : 0;
 }
 
-// -- the log ------------------------------------------------------------------
+void presence::set_kept(const group_member& x, uint64_t number) {
+  const auto* member = find(x);
+  if (!member || member->kept == number)
+    return;
+  if (number == wanted_.kept)
+    kept_errors_.erase(x.id);
+  auto changed = *member;
+  changed.kept = number;
+  wanted_.put(std::move(changed));
+  is_dirty_ = true;
+  write();
+}
+
+void presence::set_kept_error(const group_member& x, std::string text) {
+  if (find(x))
+    kept_errors_[x.id] = std::move(text);
+}
 
 void presence::when_stored(answer_to_group<void> then) {
   auto& waiting = is_dirty_ ? wait_for_next_ : wait_for_this_;
@@ -221,101 +270,24 @@ void presence::when_stored(answer_to_group<void> then) {
   write();
 }
 
-void presence::write() {
-  if (!is_dirty_ || is_writing_
-      || !world_.is_due(write_after_ms_, world_.now_ms()))
-    return;
-  is_dirty_ = false;
-  is_writing_ = true;
-  wait_for_this_ = std::exchange(wait_for_next_, {});
-  keeps_waiting_ = 0;
-  std::optional<std::string> kept;
-  if (wanted_.kept != stored_.kept || has_ended_)
-    kept = wanted_kept_ ? kept_text(*wanted_kept_) : std::string{};
-  auto written = std::make_shared<roster>(wanted_);
-  auto then = [this, written, body = wanted_kept_](result<void> done) {
-    auto waiting = std::exchange(wait_for_this_, {});
-    if (done) {
-      kept_ = body;
-      take_over(std::move(*written));
-    } else {
-      is_dirty_ = true;
-      write_after_ms_ = world_.now_ms() + presence_pause_ms;
-    }
-    is_writing_ = false;
-    for (const auto& tell : waiting)
-      tell(done);
-    write();
-  };
-  world_.store(to_fields(wanted_), std::move(kept), std::move(then));
-}
-
-void presence::take_over(roster written) {
-  stored_ = std::move(written);
-  std::erase_if(wanted_.changes, [&](const roster_change& x) {
-    return x.mark.revision <= stored_.mark.revision;
-  });
-  for (auto& x : std::exchange(stored_.changes, {}))
-    history_.push_back(std::move(x));
-  while (history_.size() > limits::member_changes_max)
-    history_.pop_front();
-  on_stored();
-  std::erase_if(watchers_, [&](const watcher& x) {
-    if (x.after != stored_.mark.revision)
-      x.reply(news_after(x.after));
-    return x.after != stored_.mark.revision;
-  });
-  publish_will();
-}
-
-/// One at a time. If it is published twice, the channel knows it by its id.
-void presence::publish_will() {
-  if (wanted_.wills.empty() || is_publishing_
-      || !world_.is_due(will_after_ms_, world_.now_ms()))
-    return;
-  const auto& will = wanted_.wills.front();
-  auto is_it = [&](const last_will& x) {
-    return x.event.records() == will.event.records();
-  };
-  if (std::ranges::none_of(stored_.wills, is_it))
-    return; // The member's end is not stored yet.
-  is_publishing_ = true;
-  delivery_request request;
-  request.namespace_name = namespace_name_;
-  request.target = channel_url(namespace_name_, will.channel);
-  request.event = will.event;
-  world_.post_event(std::move(request), [this](result<delivery_outcome> x) {
-    is_publishing_ = false;
-    if (!x || x->status == 429 || x->status >= 500) {
-      world_.wake_at(will_after_ms_ = world_.now_ms() + presence_pause_ms);
-      return;
-    }
-    if (x->status / 100 != 2)
-      world_.warn("a last will was not published: " + x->error);
-    if (has_ended_)
-      return;
-    wanted_.wills.erase(wanted_.wills.begin());
-    is_dirty_ = true;
-    write();
-    publish_will();
-  });
-}
-
 // -- time ---------------------------------------------------------------------
 
 void presence::tick() {
   auto now = world_.now_ms();
-  std::vector<std::string> expired;
-  for (const auto& x : wanted_.members) {
+  std::vector<std::pair<std::string, const char*>> ended;
+  for (const auto& [place, x] : wanted_.members()) {
     auto end_ms = lease_ends_.at(x.id);
-    if (end_ms + stall_ms < now
-        || (end_ms <= now && unanswered_.contains(x.id)))
+    auto is_cut_off = cut_off_.contains(x.lease);
+    if (!is_cut_off
+        && (end_ms + stall_ms < now
+            || (end_ms <= now && unanswered_.contains(x.id))))
       extend(x);
     else if (world_.is_due(end_ms, now))
-      expired.push_back(x.id);
+      ended.emplace_back(x.id, is_cut_off ? leave_reason::disconnected
+                                          : leave_reason::expired);
   }
-  for (auto& id : expired)
-    remove(std::move(id), leave_reason::expired);
+  for (const auto& [id, reason] : ended)
+    remove(id, reason);
   std::erase_if(watchers_, [&](const watcher& x) {
     if (!world_.is_due(x.until_ms, now))
       return false;

@@ -26,6 +26,9 @@ inline constexpr size_t kept_call_bytes_max = size_t{256} << 10;
 
 namespace eventd::actors {
 
+/// The key of the kept call among the `group_rows`.
+inline constexpr const char* kept_row = "/kept";
+
 /// The members of a group: their leases, their way into the log, their wills,
 /// and those who watch them. Nobody learns of a change before it is stored. One
 /// write is under way at a time, and takes all changes that came before it.
@@ -35,13 +38,13 @@ public:
     : world_(world), namespace_name_(std::move(namespace_name)) {}
 
   /// Called when `stored()` has changed, before anybody is answered.
-  std::function<void()> on_stored = [] {};
+  std::function<void(const roster_update&)> on_stored = [](const auto&) {};
   /// Called when a member has joined or renewed its lease.
   std::function<void(const group_member&)> on_heard = [](const auto&) {};
 
   /// Goes on from what `group_world::store` was given; all get a full lease.
   /// @returns false if it cannot be read
-  bool load(std::string_view roster_text, std::string_view kept_text);
+  bool load(const group_rows& rows);
 
   const roster& stored() const { return stored_; }
 
@@ -51,6 +54,17 @@ public:
   void leave(const group_request& x, group_reply reply);
   void members(const group_request& x, group_reply reply);
   void end(group_reply reply);
+
+  /// The member's node asks for its jobs, so it still has the connection.
+  void is_connected(const group_member& x);
+
+  /// A session has lost its connection. It leaves after so long, or when its
+  /// lease ends, unless it has joined again.
+  void leave_in(const group_member& x, int64_t grace_ms);
+
+  /// Why a lease has ended; empty: that is not known, or its member goes on
+  /// with a new one.
+  std::string_view end_of(std::string_view lease) const;
 
   /// Whether `end` was called.
   bool has_ended() const { return has_ended_; }
@@ -62,8 +76,12 @@ public:
   const std::shared_ptr<const call_body>& kept() const { return kept_; }
   /// Stores another, or with null none. Answers its number.
   void keep(std::shared_ptr<const call_body> x, answer_to_group<uint64_t> then);
-  /// A member has answered the kept call with this number.
-  void has_answered(const group_member& x, uint64_t number);
+  /// The number of the kept call that a member has, stored or not.
+  uint64_t kept_by(const std::string& id) const;
+  /// Changes it. Without a lease in `x`, the id is enough.
+  void set_kept(const group_member& x, uint64_t number);
+  /// Snapshots show this text until the member applies the call or leaves.
+  void set_kept_error(const group_member& x, std::string text);
 
   void tick();
 
@@ -77,23 +95,40 @@ private:
     group_reply reply;
   };
 
-  group_member* find(const group_member& x);
+  /// One write. The members that it lacks among its ids have left.
+  struct written {
+    group_mark mark;
+    std::vector<last_will> wills;
+    uint64_t kept = 0;
+    std::vector<roster_change> changes;
+    std::set<std::string> ids;
+    std::vector<group_member> members;
+  };
+
+  const group_member* find(const group_member& x) const;
+  void remove_earlier_runs(uint64_t node, const std::string& run);
   void extend(const group_member& x);
   void remove(std::string id, const std::string& reason);
   void answer_member(group_member x, group_reply reply);
   group_answer news_after(std::optional<uint64_t> revision) const;
   void when_stored(answer_to_group<void> then);
   void write();
-  void take_over(roster written);
+  written take_touched();
+  void take_over(written what);
   void publish_will();
 
   group_world& world_;
   const std::string namespace_name_;
   roster wanted_;
   roster stored_;
+  roster_rows rows_;
   std::shared_ptr<const call_body> wanted_kept_;
   std::shared_ptr<const call_body> kept_;
-  std::unordered_map<std::string, int64_t> lease_ends_; ///< By member id.
+  std::unordered_map<std::string, int64_t> lease_ends_;      ///< By member id.
+  std::unordered_map<std::string, std::string> kept_errors_; ///< The same.
+  std::set<std::string> cut_off_; ///< Leases that `leave_in` has shortened.
+  /// Ids of members that may have ended with their node before `load`.
+  std::set<std::string> doubted_;
   /// Members whose answer waits for the disk. They cannot renew meanwhile.
   std::multiset<std::string> unanswered_;
   std::deque<roster_change> history_;

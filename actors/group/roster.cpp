@@ -3,8 +3,8 @@
 
 #include "actors/group/roster.hpp"
 
-#include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "storage/model/assert.hpp"
 
@@ -13,44 +13,8 @@ namespace eventd::actors {
 namespace {
 
 size_t bytes_of(const group_member& x) {
-  return x.id.size() + x.url.size() + x.meta.size()
+  return x.id.size() + x.url.size() + x.meta.size() + x.names.size()
          + x.will.event.records().size();
-}
-
-/// Whether there is room for `x`, in place of `old` if that is not null.
-result<void> check_room(const roster& all, const group_member& x,
-                        const group_member* old) {
-  if (!old && all.members.size() >= limits::group_members_max)
-    return failure{ec::overloaded, "the group has "
-                                     + std::to_string(limits::group_members_max)
-                                     + " members, which is as many as it may"};
-  if (old && bytes_of(x) <= bytes_of(*old))
-    return {};
-  auto bytes = bytes_of(x);
-  for (const auto& other : all.members)
-    bytes += &other == old ? 0 : bytes_of(other);
-  for (const auto& will : all.wills)
-    bytes += will.event.records().size();
-  if (bytes > limits::roster_bytes_max)
-    return failure{ec::overloaded,
-                   "the group's members would have more than "
-                     + std::to_string(limits::roster_bytes_max >> 10)
-                     + " KiB of ids, URLs, metadata and wills"};
-  return {};
-}
-
-void record(roster& all, change_kind kind, group_member x,
-            const std::string& reason = {}) {
-  auto first = std::ranges::find_if(all.members, &group_member::credit);
-  if (first == all.members.end())
-    first = all.members.begin();
-  auto holder = all.members.empty() ? std::string{} : first->id;
-  if (holder != all.mark.holder && !holder.empty())
-    ++all.mark.fence;
-  all.mark.holder = std::move(holder);
-  ++all.mark.revision;
-  x.will = {};
-  all.changes.push_back({kind, std::move(x), reason, all.mark});
 }
 
 auto settings_of(const group_member& x) {
@@ -69,21 +33,78 @@ bool is_same_will(const last_will& x, const last_will& y) {
 
 } // namespace
 
-const group_member* roster::find(std::string_view id) const {
-  auto found = std::ranges::find(members, id, &group_member::id);
-  return found == members.end() ? nullptr : &*found;
+std::vector<group_member> roster::list() const {
+  std::vector<group_member> all;
+  all.reserve(members_.size());
+  for (const auto& [place, x] : members_)
+    all.push_back(x);
+  return all;
 }
 
-group_member* roster::find(std::string_view id) {
-  return const_cast<group_member*>(std::as_const(*this).find(id));
+const group_member* roster::find(std::string_view id) const {
+  auto found = places_.find(id);
+  return found == places_.end() ? nullptr : &members_.at(found->second);
+}
+
+void roster::put(group_member x) {
+  erase(x.id);
+  if (x.place == 0)
+    x.place = members_.empty() ? 1 : members_.rbegin()->first + 1;
+  auto place = places_[x.id] = x.place;
+  if (x.credit > 0)
+    takers_.insert(place);
+  bytes_ += bytes_of(x);
+  members_[place] = std::move(x);
+}
+
+void roster::erase(const std::string& id) {
+  touched.insert(id);
+  if (auto found = places_.extract(id)) {
+    takers_.erase(found.mapped());
+    bytes_ -= bytes_of(members_.extract(found.mapped()).mapped());
+  }
+}
+
+/// Whether there is room for `x`, in place of `old` if that is not null.
+result<void> roster::check_room(const group_member& x,
+                                const group_member* old) const {
+  if (!old && members_.size() >= limits::group_members_max)
+    return failure{ec::overloaded, "the group has "
+                                     + std::to_string(limits::group_members_max)
+                                     + " members, which is as many as it may"};
+  auto freed = old ? bytes_of(*old) : 0;
+  if (bytes_of(x) <= freed)
+    return {};
+  auto bytes = bytes_ - freed + bytes_of(x);
+  for (const auto& will : wills)
+    bytes += will.event.records().size();
+  if (bytes > limits::roster_bytes_max)
+    return failure{ec::overloaded,
+                   "the group's members would have more than "
+                     + std::to_string(limits::roster_bytes_max >> 10)
+                     + " KiB of ids, URLs, metadata and wills"};
+  return {};
+}
+
+void roster::record(change_kind kind, group_member x,
+                    const std::string& reason) {
+  auto first
+    = takers_.empty() ? members_.begin() : members_.find(*takers_.begin());
+  auto holder = members_.empty() ? std::string{} : first->second.id;
+  if (holder != mark.holder && !holder.empty())
+    ++mark.fence;
+  mark.holder = std::move(holder);
+  ++mark.revision;
+  x.will = {};
+  changes.push_back({kind, std::move(x), reason, mark});
 }
 
 result<bool> roster::join(group_member x, std::string_view previous_lease) {
-  auto* old = find(x.id);
+  const auto* old = find(x.id);
   // It was cut off when its successor came, and must not throw that one out.
   if (old && !previous_lease.empty() && old->replaced == previous_lease)
     return failure{ec::fenced, "another session has joined as " + x.id};
-  if (auto ok = check_room(*this, x, old); !ok)
+  if (auto ok = check_room(x, old); !ok)
     return ok.error();
   auto is_same = old && old->is_session == x.is_session && old->url == x.url
                  && (!x.is_session || old->lease == previous_lease
@@ -93,11 +114,12 @@ result<bool> roster::join(group_member x, std::string_view previous_lease) {
       x.replaced = old->lease;
       leave(x.id, leave_reason::replaced);
     }
-    members.push_back(x);
-    record(*this, change_kind::join, std::move(x));
+    put(x);
+    record(change_kind::join, std::move(x));
     return true;
   }
   x.since_ms = old->since_ms;
+  x.place = old->place;
   x.kept = old->kept;
   x.replaced = old->replaced;
   if (!x.is_session)
@@ -105,22 +127,22 @@ result<bool> roster::join(group_member x, std::string_view previous_lease) {
   auto is_news = settings_of(x) != settings_of(*old);
   if (!is_news && x.lease == old->lease && is_same_will(x.will, old->will))
     return false;
-  *old = x;
+  put(x);
   if (is_news)
-    record(*this, change_kind::update, std::move(x));
+    record(change_kind::update, std::move(x));
   return true;
 }
 
-void roster::leave(std::string_view id, const std::string& reason) {
-  auto found = std::ranges::find(members, id, &group_member::id);
-  EVENTD_ASSERT(found != members.end());
-  auto gone = std::move(*found);
-  members.erase(found);
+void roster::leave(const std::string& id, const std::string& reason) {
+  const auto* found = find(id);
+  EVENTD_ASSERT(found != nullptr);
+  auto gone = *found;
+  erase(gone.id);
   auto is_lost
     = reason == leave_reason::expired || reason == leave_reason::disconnected;
   if (is_lost && !gone.will.channel.empty())
     wills.push_back(gone.will);
-  record(*this, change_kind::leave, std::move(gone), reason);
+  record(change_kind::leave, std::move(gone), reason);
 }
 
 } // namespace eventd::actors

@@ -3,15 +3,18 @@
 
 #pragma once
 
+#include <map>
+#include <set>
 #include <string>
-#include <utility>
+#include <string_view>
 #include <vector>
 
 #include "actors/protocol/groups.hpp"
 
 namespace eventd::limits {
 
-/// The whole roster is one entry of the log. Past these: `ec::overloaded`.
+/// The whole roster must fit into one answer, and into one entry of the log.
+/// Past these: `ec::overloaded`.
 inline constexpr size_t group_members_max = 4'096;
 inline constexpr size_t roster_bytes_max = size_t{512} << 10;
 
@@ -19,19 +22,35 @@ inline constexpr size_t roster_bytes_max = size_t{512} << 10;
 
 namespace eventd::actors {
 
-/// Who is in a group: all that a new leader has to know. Pure.
-struct roster {
-  group_mark mark;
-  std::vector<group_member> members; ///< The oldest first.
-  std::vector<last_will> wills;      ///< Due, and not yet published.
-  uint64_t kept = 0;                 ///< Number of the newest kept call.
+/// How one write has changed the stored members.
+struct roster_update {
+  std::vector<group_member> gone = {};           ///< Their leases have ended.
+  std::vector<const group_member*> present = {}; ///< They are new, or changed.
+};
 
-  /// What has happened since its owner last cleared it. Not stored.
+/// Who is in a group: all that a new leader has to know. A change of one member
+/// never looks at all the others. Pure.
+class roster {
+public:
+  group_mark mark;
+  std::vector<last_will> wills; ///< Due, and not yet published.
+  uint64_t kept = 0;            ///< Number of the newest kept call.
+
+  // What has happened since its owner last cleared these:
   std::vector<roster_change> changes;
+  std::set<std::string> touched; ///< Ids of members that have to be stored.
+
+  /// By `group_member::place`, so the oldest is the first.
+  const std::map<uint64_t, group_member>& members() const { return members_; }
+  std::vector<group_member> list() const;
 
   /// Null: there is no such member.
-  group_member* find(std::string_view id);
   const group_member* find(std::string_view id) const;
+
+  // These two change only the members, and `touched`.
+  /// Adds a member or overwrites it. One without a place becomes the last.
+  void put(group_member x);
+  void erase(const std::string& id);
 
   /// Takes a member in. If its id is there already, it keeps its place if it is
   /// the same one: an endpoint with the same URL, or a session that knows the
@@ -41,14 +60,16 @@ struct roster {
   result<bool> join(group_member x, std::string_view previous_lease);
 
   /// @pre there is such a member
-  void leave(std::string_view id, const std::string& reason);
-};
+  void leave(const std::string& id, const std::string& reason);
 
-void each_field(auto& f, roster& x) {
-  f("mark", x.mark);
-  f("member", x.members);
-  f("will", x.wills);
-  f("kept", x.kept);
-}
+private:
+  result<void> check_room(const group_member& x, const group_member* old) const;
+  void record(change_kind kind, group_member x, const std::string& reason = {});
+
+  std::map<uint64_t, group_member> members_;
+  std::map<std::string, uint64_t, std::less<>> places_; ///< By id.
+  std::set<uint64_t> takers_; ///< Places of those that take events.
+  size_t bytes_ = 0;
+};
 
 } // namespace eventd::actors

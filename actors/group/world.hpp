@@ -4,9 +4,9 @@
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 
+#include "actors/group/roster_rows.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/source/outside.hpp"
 
@@ -31,11 +31,13 @@ public:
   /// asks again for what it still needs.
   virtual void wake_at(int64_t at_ms) = 0;
 
-  /// Writes both texts in one entry of the log; an empty one is removed.
-  /// @param kept none: it stays as it is
-  virtual void store(std::string roster, std::optional<std::string> kept,
-                     answer_to_group<void> then)
-    = 0;
+  virtual uint64_t node() = 0; ///< The number of this node.
+
+  /// Whether all nodes can read the slots of `roster_rows`.
+  virtual bool may_use_slots() = 0;
+
+  /// Writes the rows in one entry of the log.
+  virtual void store(group_rows rows, answer_to_group<void> then) = 0;
 
   virtual void post_event(delivery_request what,
                           answer_to_group<delivery_outcome> then)

@@ -114,8 +114,7 @@ int64_t patience_of(call_target whom, const caf::message& what) {
   auto kind = atom_of(what);
   if (kind == atom::await::value)
     return limits::wait_ms_max + 5 * second;
-  // A member of a group has as long as its Subscription says, and progress
-  // extends that.
+  // A member of a group has the Subscription's timeout, which progress extends.
   if (what.match_elements<atom::deliver, delivery_request>())
     return what.get_as<delivery_request>(1).timeout_ms * job_extensions_max
            + 10 * second;

@@ -39,7 +39,7 @@ struct group_member {
   uint64_t kept = 0;    ///< Number of the kept call that it has applied.
   std::string replaced; ///< Lease of the member whose place it took.
   uint64_t place = 0;   ///< A member that has joined later has a higher one.
-  /// For so long, a lost connection is no leave. Only its own node knows it.
+  /// For so long, a lost connection is no leave.
   int64_t grace_ms = 0;
   std::string kept_error; ///< Why it has not applied the kept call. Not stored.
 
@@ -291,6 +291,7 @@ void each_field(auto& f, group_member& x) {
   f("kept", x.kept);
   f("replaced", x.replaced);
   f("place", x.place);
+  f("grace", x.grace_ms);
   f("kepterror", x.kept_error);
   f("names", x.names);
   f("share", x.share);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "actors/group/hints.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/retry_policy.hpp"
 #include "storage/model/assert.hpp"
@@ -35,9 +36,7 @@ size_t index_of(delivery_leg leg) {
 
 delivery_step delivery_window::next(int64_t now_ms) {
   delivery_step step;
-  auto in_flight_limit
-    = spec_.ordering == delivery_ordering::ordered ? 1 : in_flight_max();
-  if (spec_.paused || in_flight() >= in_flight_limit)
+  if (spec_.paused || in_flight() >= in_flight_limit())
     return step;
   if (!bucket_.ready(now_ms)) {
     step.what = delivery_step::kind::wait;
@@ -119,7 +118,8 @@ bool delivery_window::leg_is_open(delivery_leg leg) const {
   if (leg == delivery_leg::subscriber
       && (gone_ || replies_held_bytes_ >= limits::replies_held_bytes_max))
     return false;
-  return leg_in_flight_[index_of(leg)] < health(leg).window();
+  return leg_in_flight_[index_of(leg)]
+         < health(leg).window() + (health(leg).probing() ? 0 : excused_);
 }
 
 delivery_step delivery_window::begin_attempt(log_offset offset) {
@@ -156,7 +156,8 @@ event_fate delivery_window::on_outcome(const delivery_step& sent,
   auto event = end_attempt(sent);
   if (event == tracked_.end())
     return event_fate::forgotten;
-  judge_target(sent.leg, outcome, now_ms);
+  if (!has_hint(outcome.headers, hint::one_member))
+    judge_target(sent.leg, outcome, now_ms);
   if (classify(outcome.status) == verdict::delivered
       && !has_bad_reply(sent.leg, outcome))
     return on_delivered(event, sent.leg, outcome, now_ms);
@@ -182,6 +183,7 @@ delivery_window::end_attempt(const delivery_step& sent) {
   EVENTD_ASSERT(event != tracked_.end() && event->second.in_flight);
   event->second.in_flight = false;
   --in_flight_;
+  excused_ -= excused_ > 0 ? 1 : 0;
   --leg_in_flight_[index_of(sent.leg)];
   return event;
 }
@@ -373,13 +375,9 @@ const std::string& delivery_window::url_of(delivery_leg leg) const {
                                           : spec_.subscriber_uri;
 }
 
-uint32_t delivery_window::in_flight_max() const {
-  return std::clamp(spec_.max_in_flight, 1u, limits::in_flight_max);
-}
-
 void delivery_window::check_invariants() const {
   EVENTD_ASSERT(in_flight_ <= tracked_.size());
-  EVENTD_ASSERT(in_flight_ <= in_flight_max());
+  EVENTD_ASSERT(in_flight_ <= in_flight_max() + excused_);
   EVENTD_ASSERT(waiting()
                 <= limits::waiting_events_max + limits::in_flight_max);
   size_t waiting_somewhere = uncommitted_.size();

@@ -61,7 +61,8 @@ public:
   struct tracked_event {
     delivery_leg leg = delivery_leg::subscriber;
     bool in_flight = false;
-    uint32_t attempts = 0; ///< That failed, on this leg.
+    bool is_suspect = false; ///< A member of a group was lost while it had it.
+    uint32_t attempts = 0;   ///< That failed, on this leg.
     int64_t due_ms = 0;
     int32_t last_status = 0;
     uint64_t key = 0;
@@ -147,9 +148,23 @@ public:
   /// The attempt could not be made; it does not count, and is due again then.
   void put_back(const delivery_step& sent, int64_t due_ms);
 
-  /// The same if the target takes no event at all now. Nothing goes to it until
-  /// then, and the event stays ahead of the newer ones.
+  // -- groups ----------------------------------------------------------------
+
+  /// As `put_back`, if the target takes no event at all now. Nothing goes to it
+  /// until then, and the event stays ahead of the newer ones.
   void hold(const delivery_step& sent, int64_t until_ms);
+
+  /// A member was lost while it had this event. If losses can lead to a dead
+  /// letter, the event is a suspect from now on, which a member gets alone.
+  /// @returns whether it was one before, so that this attempt has failed
+  bool suspect(const delivery_step& sent);
+
+  /// Whether events wait only because the window is full, and it could grow.
+  bool is_full() const;
+
+  /// So many open attempts no longer count towards the window. Each attempt
+  /// that ends takes one of them back.
+  void excuse(uint64_t attempts);
 
   // -- the cursor ------------------------------------------------------------
 
@@ -238,6 +253,7 @@ private:
     return health_[static_cast<size_t>(leg)];
   }
   uint32_t in_flight_max() const;
+  uint32_t in_flight_limit() const;
 
   subscription_spec spec_;
   incarnation epoch_;
@@ -261,6 +277,7 @@ private:
   /// (`Retry-After`).
   std::array<int64_t, 3> rest_until_ms_{};
   uint32_t in_flight_ = 0;
+  uint32_t excused_ = 0;
   uint32_t orphans_ = 0; ///< On the wire since before a `reset`.
   uint64_t generation_ = 1;
   token_bucket bucket_;

@@ -82,7 +82,7 @@ void delivery_window::configure(subscription_spec spec, int64_t now_ms) {
 
 void delivery_window::reset(incarnation epoch, log_offset low) {
   orphans_ += in_flight_;
-  in_flight_ = 0;
+  in_flight_ = excused_ = 0;
   leg_in_flight_.fill(0);
   ++generation_;
   tracked_.clear();
@@ -159,12 +159,6 @@ uint64_t delivery_window::key_of(const event_view& event) const {
     if (auto subject = event.find("subject"))
       return hash_of(subject->value);
   return hash_of(event.id());
-}
-
-void delivery_window::hold(const delivery_step& sent, int64_t until_ms) {
-  put_back(sent, 0);
-  auto& rest_until_ms = rest_until_ms_[static_cast<size_t>(sent.leg)];
-  rest_until_ms = std::max(rest_until_ms, until_ms);
 }
 
 uint64_t delivery_window::on_trimmed(log_offset earliest) {

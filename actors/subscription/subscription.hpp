@@ -118,6 +118,8 @@ struct subscription_state {
   void make_attempt(const delivery_step& step);
   void fetch(const delivery_step& step);
   void dispatch(const delivery_step& step, event_batch event);
+  void tell_group_about(const delivery_step& step, delivery_request& request);
+  void ask_for_room(int64_t now_ms);
   void on_answer(uint64_t attempt_id, delivery_outcome outcome);
   void warn_of_reply();
   void on_no_answer(uint64_t attempt_id, const caf::error& why);
@@ -170,6 +172,8 @@ struct subscription_state {
 
   std::map<uint64_t, attempt> attempts; ///< On the wire. Bounded by the window.
   uint64_t next_attempt_id = 0;
+  bool asks_for_room = false;
+  int64_t ask_again_ms = 0; ///< For room, after an answer that brought none.
   bool reading = false;
   /// Grows when reading goes on elsewhere; older answers are not taken.
   uint64_t read_turn = 0;

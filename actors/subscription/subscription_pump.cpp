@@ -3,6 +3,7 @@
 
 // How SUBSCRIPTION carries out the steps of its window.
 
+#include "actors/group/hints.hpp"
 #include "actors/group/target.hpp"
 #include "actors/subscription/subscription.hpp"
 
@@ -26,6 +27,11 @@ constexpr int64_t put_back_ms = 500;
 /// A group gives back several events at once; they go out again in their order.
 constexpr int64_t regroup_ms = 10;
 
+/// How long a group may keep a request for room, and the pause after an answer
+/// that has brought none.
+constexpr int64_t room_wait_ms = 5'000;
+constexpr int64_t room_pause_ms = 20;
+
 /// Who signs the certificate of the server that a leg leads to; null: that is
 /// not known.
 std::shared_ptr<const std::string> ca_for(const subscription_spec& spec,
@@ -46,6 +52,7 @@ header_list inherited_by_reply(const subscription_spec& spec,
     return {};
   auto made = headers_for_reply(request.event[0]);
   made.insert(made.end(), request.headers.begin(), request.headers.end());
+  remove_hints(made);
   return made;
 }
 
@@ -72,6 +79,7 @@ void subscription_state::pump() {
     if (step.what == delivery_step::kind::wait)
       wake_at(step.until_ms);
     read_on(now);
+    ask_for_room(now);
   }
   if (!attempts.empty())
     wake_at(attempts.begin()->second.deadline_ms);
@@ -150,11 +158,10 @@ void subscription_state::dispatch(const delivery_step& step,
     request.target = spec.dead_letter_uri;
     request.error = tracked.error;
   }
+  auto patience_ms = request.timeout_ms;
   if (group_target_of(request.target)) {
-    request.origin
-      = {spec.name, window.epoch(), step.offset, step.attempt, tracked.key};
-    request.origin.shard = wiring.info.shard;
-    request.origin.term = wiring.map->lead_term(wiring.info.shard);
+    tell_group_about(step, request);
+    patience_ms *= job_extensions_max;
   }
   if (step.leg == delivery_leg::subscriber && !spec.secrets.empty()) {
     request.secrets = spec.secrets;
@@ -163,9 +170,9 @@ void subscription_state::dispatch(const delivery_step& step,
   }
   request.ca = ca_for(spec, step.leg);
   auto id = next_attempt_id++;
-  attempts[id] = {step, request.target, now_us(),
-                  now_ms() + request.timeout_ms + answer_grace_ms,
-                  inherited_by_reply(spec, request)};
+  attempts[id]
+    = {step, request.target, now_us(), now_ms() + patience_ms + answer_grace_ms,
+       inherited_by_reply(spec, request)};
   ++wiring.stats->deliveries;
   if (request.target.empty()) {
     // The leg's URL was taken away while the event was on it.
@@ -188,6 +195,49 @@ void subscription_state::dispatch(const delivery_step& step,
       });
 }
 
+void subscription_state::tell_group_about(const delivery_step& step,
+                                          delivery_request& request) {
+  const auto& tracked = window.at(step);
+  request.origin
+    = {spec.name, window.epoch(), step.offset, step.attempt, tracked.key};
+  request.origin.shard = wiring.info.shard;
+  request.origin.term = wiring.map->lead_term(wiring.info.shard);
+  if (tracked.is_suspect && step.leg != delivery_leg::dead_letter)
+    add_hint(request.headers, hint::alone);
+  add_hint(request.headers,
+           std::string{hint::window} + std::to_string(spec.max_in_flight));
+}
+
+/// The events of one member can fill the window while another has none.
+void subscription_state::ask_for_room(int64_t now) {
+  if (asks_for_room || !wiring.groups || !window.is_full())
+    return;
+  auto to = group_target_of(spec.subscriber_uri);
+  if (!to || to->mode == group_mode::exclusive)
+    return;
+  if (now < ask_again_ms)
+    return wake_at(ask_again_ms);
+  group_request x{group_verb::room, std::string{to->group}, spec.name};
+  x.has_own_window = spec.max_in_flight != window_of_members;
+  x.wait_ms = room_wait_ms;
+  asks_for_room = true;
+  self->request(wiring.groups, caf::infinite, atom::call_v, std::move(x))
+    .then(
+      [this](const group_answer& answer) {
+        asks_for_room = false;
+        window.excuse(answer.after);
+        if (window.is_full())
+          ask_again_ms = now_ms() + room_pause_ms;
+        pump();
+      },
+      [this](const caf::error&) {
+        // The attempts tell of the same error, unless the node is an older one.
+        asks_for_room = false;
+        ask_again_ms = now_ms() + put_back_ms;
+        pump();
+      });
+}
+
 void subscription_state::on_answer(uint64_t attempt_id,
                                    delivery_outcome outcome) {
   auto entry = attempts.find(attempt_id);
@@ -199,6 +249,8 @@ void subscription_state::on_answer(uint64_t attempt_id,
     static_cast<uint64_t>(std::max<int64_t>(now_us() - sent.began_us, 0)));
   if (!sent.inherited.empty() && !outcome.reply.empty())
     replies.mark(spec.uid, sent.inherited, outcome);
+  if (has_hint(outcome.headers, hint::broken))
+    window.suspect(sent.step);
   auto failed_before = window.totals().attempts_failed;
   auto was_probing = window.probing();
   auto fate = window.on_outcome(sent.step, outcome, now_ms(),
@@ -234,8 +286,15 @@ void subscription_state::on_no_answer(uint64_t attempt_id,
   auto entry = attempts.find(attempt_id);
   if (entry == attempts.end())
     return;
-  // Overloaded or draining: no request was made, so nothing is counted.
   const auto& sent = entry->second;
+  if (auto lost = from_caf(why);
+      is_loss_of_member(lost) && window.suspect(sent.step)) {
+    delivery_outcome none;
+    none.error = lost.detail;
+    add_hint(none.headers, hint::one_member);
+    return on_answer(attempt_id, std::move(none));
+  }
+  // Otherwise the event is not to blame, so nothing is counted.
   if (why != ec::no_responders)
     last_error = from_caf(why).detail;
   if (group_target_of(sent.url))

@@ -3,6 +3,8 @@
 
 #include "runtime/group/ask_group.hpp"
 
+#include <atomic>
+
 #include <boost/json/serialize.hpp>
 
 #include "actors/group/group_kind.hpp"
@@ -65,6 +67,20 @@ task<> ask_and_forget(io_worker& worker, group_request request) {
   co_await ask_group(worker, std::move(request));
 }
 
+/// A node that stops waits for the calls that are counted.
+class counted_call {
+public:
+  explicit counted_call(std::atomic<size_t>& count) : count_(count) {
+    ++count_;
+  }
+  counted_call(const counted_call&) = delete;
+  counted_call& operator=(const counted_call&) = delete;
+  ~counted_call() { --count_; }
+
+private:
+  std::atomic<size_t>& count_;
+};
+
 /// Whether a request that failed so may have been carried out.
 bool is_unknown(const failure& why) {
   return why == ec::unreachable || why == ec::timeout
@@ -101,6 +117,20 @@ void tell_group(io_worker& worker, group_request request) {
   spawn(worker.context(), ask_and_forget(worker, std::move(request)));
 }
 
+task<> wait_for_object(io_worker& worker, actors::object_query what) {
+  const auto& store = worker.shared().wiring.store;
+  what.fresh = false;
+  auto found = co_await worker.asks().ask(store, actors::atom::find_v, what);
+  if (found && found->objects.empty()) {
+    auto changes = co_await worker.asks().wait_for(
+      limits::ask_timeout_s, store, actors::atom::watch_v, what, found->version,
+      uint64_t{actors::group_wait_ms_max});
+    if (changes)
+      co_return;
+  }
+  co_await sleep_ms(limits::stream_retry_ms);
+}
+
 // -- calls --------------------------------------------------------------------
 
 open_call::open_call(io_worker& worker, group_request request)
@@ -112,6 +142,9 @@ open_call::open_call(io_worker& worker, group_request request)
 
 task<result<actors::call_view>>
 open_call::run(std::function<void(const actors::call_row&)> on_progress) {
+  if (worker_.shared().resting)
+    co_return node_stops();
+  counted_call counted{worker_.shared().open_calls};
   auto body = std::exchange(request_.body, {});
   auto first = request_;
   first.body = std::move(body);
@@ -155,8 +188,9 @@ task<result<std::vector<presence_note>>> member_watch::next() {
   auto answer = co_await ask_group(worker_, request_);
   if (!answer && answer.error() == ec::not_found) {
     answer.emplace().is_snapshot = !request_.has_after || request_.after != 0;
+    auto what = query_of(request_.group);
     if (!is_first && !answer->is_snapshot)
-      co_await wait_for_group();
+      co_await wait_for_object(worker_, what);
   }
   if (worker_.shared().draining)
     co_return node_stops();
@@ -171,21 +205,6 @@ task<result<std::vector<presence_note>>> member_watch::next() {
 
   request_.wait_ms = actors::group_wait_ms_max;
   co_return notes_of(*answer);
-}
-
-task<> member_watch::wait_for_group() {
-  const auto& store = worker_.shared().wiring.store;
-  auto what = query_of(request_.group);
-  what.fresh = false;
-  auto found = co_await worker_.asks().ask(store, actors::atom::find_v, what);
-  if (found && found->objects.empty()) {
-    auto changes = co_await worker_.asks().wait_for(
-      limits::ask_timeout_s, store, actors::atom::watch_v, what, found->version,
-      uint64_t{actors::group_wait_ms_max});
-    if (changes)
-      co_return;
-  }
-  co_await sleep_ms(limits::stream_retry_ms);
 }
 
 } // namespace eventd::runtime

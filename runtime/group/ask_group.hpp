@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/protocol/groups.hpp"
+#include "actors/protocol/objects.hpp"
 #include "runtime/group/member_text.hpp"
 #include "runtime/net/net.hpp"
 
@@ -36,6 +37,10 @@ task<result<actors::group_answer>> ask_group(io_worker& worker,
 /// The same if a failure needs no handling, because a lease or deadline has the
 /// same effect later.
 void tell_group(io_worker& worker, actors::group_request request);
+
+/// Returns when an object that does not exist may have been created, or after
+/// some seconds. It always takes a moment, so it can be called in a loop.
+task<> wait_for_object(io_worker& worker, actors::object_query what);
 
 /// One call, from its request to its end.
 class open_call {
@@ -68,8 +73,6 @@ public:
   task<result<std::vector<presence_note>>> next();
 
 private:
-  task<> wait_for_group();
-
   io_worker& worker_;
   actors::group_request request_;
 };

@@ -96,6 +96,8 @@ call_outcome rows_of(const call_view& x) {
   json_object_writer out{made.body.bytes};
   out.string("outcome", holds ? "ok" : "failed");
   out.number("rosterRevision", x.roster_revision);
+  if (x.kept != 0)
+    out.number("keptNumber", x.kept);
   out.string("require", word_for(rule_words, x.rule));
   auto counts = out.object("counts");
   for (auto state :

@@ -115,13 +115,15 @@ task<result<void>> answer_json(http_session& session, std::string text) {
   co_return result<void>{};
 }
 
-task<result<void>> answer_outcome(http_session& session,
-                                  const call_outcome& x) {
+task<result<void>> answer_outcome(http_session& session, const call_outcome& x,
+                                  uint64_t kept_number = 0) {
   auto& out = session.begin(x.status);
   if (!x.body.type.empty())
     add_header(out, "Content-Type", x.body.type);
   if (!x.member.empty())
     add_header(out, "Eventd-Member", x.member);
+  if (kept_number != 0)
+    add_header(out, "Eventd-Kept-Number", std::to_string(kept_number));
   // The body is somebody else's: a browser must not run it as a page of ours.
   add_header(out, "Content-Security-Policy", "sandbox");
   add_header(out, "X-Content-Type-Options", "nosniff");
@@ -239,8 +241,10 @@ task<result<void>> call_group(group_question& x) {
   }
   auto& out = session.begin(202);
   add_header(out, "Location",
-             "/v1/namespaces/" + std::string{session.request().namespace_name}
-               + "/operations/" + operation_id(group, *view));
+             session.worker().shared().options.web.public_url
+               + "/v1/namespaces/"
+               + std::string{session.request().namespace_name} + "/operations/"
+               + operation_id(group, *view));
   add_header(out, "Preference-Applied", "respond-async");
   add_header(out, "Content-Type", "application/json");
   auto text = operation_json(group, *view);
@@ -267,7 +271,7 @@ task<result<void>> show_kept(group_question& x) {
   if (!answer)
     co_return answer.error();
   call_outcome kept{200, std::move(answer->kept)};
-  co_return co_await answer_outcome(x.session, kept);
+  co_return co_await answer_outcome(x.session, kept, answer->kept_number);
 }
 
 task<result<void>> show_operation(group_question& x) {

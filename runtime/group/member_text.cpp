@@ -23,7 +23,7 @@ constexpr uint64_t lease_ms_max = 3'600'000;
 constexpr uint64_t member_credit_default = 64;
 constexpr size_t member_id_bytes_max = 128;
 
-/// Of the URL, the metadata, and the will: all are stored with each change.
+/// Of the URL, the metadata, and the will.
 constexpr size_t member_part_bytes_max = size_t{4} << 10;
 
 /// The text of a member that is an object; empty: there is none.
@@ -86,12 +86,18 @@ void write_member(json_object_writer& out, const actors::group_member& x) {
   // Enough to tell sessions apart, and too little to act as one.
   if (x.is_session)
     out.string("session", x.lease.substr(0, 8));
+  if (x.kept != 0)
+    out.number("keptNumber", x.kept);
+  if (!x.kept_error.empty())
+    out.string("keptError", x.kept_error);
 }
 
 std::string snapshot_json(const actors::group_answer& x) {
   std::string text;
   json_object_writer out{text};
   write_mark(out, x.mark);
+  if (x.kept_number != 0)
+    out.number("keptNumber", x.kept_number);
   out.objects("members", x.members, write_member);
   out.close();
   return text;
@@ -141,6 +147,8 @@ actors::group_member read_member(json_fields& in, const std::string& group,
   }
   x.lease_ms = in.number("leaseMs", lease_ms_min, lease_ms_max)
                  .value_or(lease_ms_default);
+  if (is_session)
+    x.grace_ms = in.number("graceMs", 0, lease_ms_max).value_or(0);
   x.meta = small_object(in, "meta");
   auto room = [&](std::string_view name) {
     auto given = in.number(name, 0, limits::in_flight_max);

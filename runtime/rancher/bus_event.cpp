@@ -162,6 +162,9 @@ std::string cloud_event_of(const bus_event& x, std::string_view type) {
     out.string("type", type);
     out.string("time", to_rfc3339(x.time_ms));
     write_if_set(out, "subject", subject);
+    // A type alone names no resource, so such events need no order.
+    if (!subject.empty() && x.resource_id.empty())
+      out.string("partitionkey", x.id);
     write_if_set(out, "causationid", x.previous_id);
     if (extras != "{}")
       out.string("rancher", extras);

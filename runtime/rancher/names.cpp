@@ -4,8 +4,8 @@
 #include "runtime/rancher/names.hpp"
 
 #include <algorithm>
-#include <cstring>
 
+#include "actors/group/job_names.hpp"
 #include "actors/object/metadata.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/net/url.hpp"
@@ -52,25 +52,6 @@ std::string agent_number(const std::string& id) {
   return id.starts_with("1a") && last == 1 ? id.substr(2) : id;
 }
 
-/// `fnmatch` goes back after each mismatch, and takes seconds for a long text.
-bool fits_pattern(std::string_view text, std::string_view pattern) {
-  if (pattern.find('*') == pattern.npos)
-    return text == pattern;
-  auto first = take_until(pattern, '*');
-  if (!text.starts_with(first))
-    return false;
-  text.remove_prefix(first.size());
-  while (pattern.find('*') != pattern.npos) {
-    auto piece = take_until(pattern, '*');
-    const auto* found = static_cast<const char*>(
-      ::memmem(text.data(), text.size(), piece.data(), piece.size()));
-    if (!found)
-      return false;
-    text.remove_prefix(found - text.data() + piece.size());
-  }
-  return text.ends_with(pattern);
-}
-
 } // namespace
 
 result<event_name> read_name(std::string_view text) {
@@ -104,7 +85,7 @@ std::string channel_for(std::string_view group) {
 std::optional<std::string> name_among(const std::vector<event_name>& names,
                                       const std::string& type) {
   for (const auto& x : names)
-    if (fits_pattern(type, x.type))
+    if (actors::fits_pattern(type, x.type))
       return type + x.suffix;
   return {};
 }

@@ -31,9 +31,11 @@ std::vector<actors::object_request> objects_for(const std::string& space,
   auto last = request_for(actors::channel_kind, space, std::move(channel));
   if (group.empty())
     return {last};
+  // Clients drop an event for a resource that they are working on. Without a
+  // window, each socket gets as many events as `group_member::share` says.
   json::object annotations{{"eventd.dev/start", "earliest"},
                            {"eventd.dev/mode", "shared"},
-                           {"eventd.dev/max-in-flight", "256"}};
+                           {"eventd.dev/ordering", "by-key"}};
   // Busy clients drop requests, so they are repeated; but not for ever, because
   // nothing makes a handler reply. The timeout is Rancher's.
   json::object spec{

@@ -4,7 +4,11 @@
 // The WebSocket at `subscribe`. Its clients have no way to hear of an error,
 // but they all connect again. So whatever goes wrong closes the connection.
 
+#include <deque>
+#include <set>
+
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/messaging/channel.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/text/token.hpp"
 #include "runtime/gateway/object_answers.hpp"
@@ -14,7 +18,6 @@
 #include "runtime/session/channel_follower.hpp"
 #include "runtime/session/group_seat.hpp"
 #include "storage/model/words.hpp"
-#include <deque>
 
 namespace eventd::runtime::rancher {
 
@@ -25,6 +28,9 @@ constexpr uint64_t ping_s = 5;
 
 /// A busy Go client answers no ping, but sends its own every 5 s.
 constexpr std::string_view seat_settings = R"({"leaseMs":15000,"credit":256})";
+
+/// The Go client has ten workers by default, and drops what none is free for.
+constexpr uint32_t events_per_socket = 10;
 
 /// A connection that has closed still waits at the STORE for at most so long.
 constexpr uint64_t change_wait_ms = 10'000;
@@ -44,6 +50,7 @@ private:
   result<void> hold_rights(bool fans_out);
   task<result<void>> open_channel(std::string group, std::string last_id);
   task<result<void>> open_changes(std::string version);
+  task<result<void>> wait_for_channel(std::string group);
   task<> follow(std::string group);
   task<> tell_changes();
   task<> join(std::string group);
@@ -65,6 +72,7 @@ private:
   names_by_group wanted_;
   websocket_ptr socket_;
   std::map<std::string, channel_follower> followers_; ///< By group.
+  std::set<std::string> missing_; ///< Groups whose channel does not exist yet.
   std::vector<std::shared_ptr<group_seat>> seats_;
   std::optional<uint64_t> version_; ///< Changes of objects after it are due.
 };
@@ -176,14 +184,34 @@ task<result<void>> subscriber::open_channel(std::string group,
     co_return failure{ec::invalid_request, "lastEventId must be EPOCH:OFFSET",
                       "lastEventId"};
   }
-  auto channel = co_await provide_channel(worker_, space_, group);
-  if (!channel)
-    co_return channel.error();
-  auto& x = followers_.try_emplace(group, worker_, *channel).first->second;
+  auto key = space_ + '/' + channel_for(group);
+  // A publish would create the channel, too. Reading gives no such right.
+  auto may_create = caller_->may(access::on_events("create", key));
+  if (may_create)
+    if (auto made = co_await provide_channel(worker_, space_, group); !made)
+      co_return made.error();
+  auto& x = followers_.try_emplace(group, worker_, key).first->second;
   auto ok = co_await x.open(from, epoch);
-  if (ok && !x.gap().empty())
+  auto is_missing = !ok && ok.error() == ec::not_found && !may_create;
+  if (is_missing ? epoch.has_value() : ok && !x.gap().empty())
     co_return gap_in(x);
-  co_return ok;
+  if (!is_missing)
+    co_return ok;
+  missing_.insert(group);
+  co_return result<void>{};
+}
+
+/// All events of the new channel are younger than the connection.
+task<result<void>> subscriber::wait_for_channel(std::string group) {
+  actors::object_query what{&actors::channel_kind, space_, channel_for(group)};
+  position first{position::kind::earliest};
+  while (socket_->is_open()) {
+    auto ok = co_await followers_.at(group).open(first, std::nullopt);
+    if (ok || (ok.error() != ec::not_found && !is_retryable(ok.error())))
+      co_return ok;
+    co_await wait_for_object(worker_, what);
+  }
+  co_return result<void>{};
 }
 
 task<> subscriber::follow(std::string group) {
@@ -201,7 +229,12 @@ task<> subscriber::follow(std::string group) {
     send(std::move(x));
   };
   follower.on_gap = [&] { close_for(gap_in(follower)); };
-  if (auto ok = co_await follower.run(*socket_); !ok)
+  result<void> ok;
+  if (missing_.contains(group))
+    ok = co_await wait_for_channel(group);
+  if (ok)
+    ok = co_await follower.run(*socket_);
+  if (!ok)
     close_for(ok.error());
 }
 
@@ -246,9 +279,14 @@ task<> subscriber::tell_changes() {
 task<> subscriber::join(std::string group) {
   auto key = space_ + '/' + group;
   cloudevents::json_fields settings{seat_settings};
-  auto seat = std::make_shared<group_seat>(
-    worker_, socket_, key,
-    read_member(settings, key, actors::new_token(), true));
+  auto member = read_member(settings, key, actors::new_token(), true);
+  for (const auto& x : wanted_.at(group))
+    member.names.append(member.names.empty() ? "" : " ").append(x.type);
+  member.share = events_per_socket;
+  member.node = worker_.shared().options.node_id;
+  member.run = actors::this_run();
+  auto seat
+    = std::make_shared<group_seat>(worker_, socket_, key, std::move(member));
   seat->on_job = [this, own = seat.get(), group](const actors::group_job& job) {
     take_job(*own, group, job);
   };

@@ -51,6 +51,7 @@ task<result<actors::group_mark>> group_seat::join(std::string previous_lease) {
   if (!answer)
     co_return answer.error();
   is_member_ = true;
+  renewed_ms_ = now_ms();
   if (!leaving_.empty())
     tell_group(worker_, request(group_verb::leave));
   co_return answer->mark;
@@ -74,11 +75,20 @@ void group_seat::leave(const std::string& reason) {
 }
 
 void group_seat::end() {
-  // If the node stops or a token ends, the member has its lease to come back.
-  if (socket_->was_left)
-    leave(actors::leave_reason::left);
-  else if (!worker_.shared().draining && !socket_->was_locked_out)
-    leave(actors::leave_reason::disconnected);
+  if (std::exchange(has_ended_, true))
+    return;
+  // If the node stops or a token ends, the member has its lease to come back,
+  // unless it is one that never does.
+  auto was_sent_away = worker_.shared().draining || socket_->was_locked_out;
+  if (socket_->was_left || (was_sent_away && !member_.run.empty()))
+    return leave(actors::leave_reason::left);
+  if (was_sent_away)
+    return;
+  if (member_.grace_ms == 0 || !is_member_)
+    return leave(actors::leave_reason::disconnected);
+  auto missed = request(group_verb::miss);
+  missed.timeout_ms = member_.grace_ms;
+  tell_group(worker_, std::move(missed));
 }
 
 task<std::string> group_seat::run() {
@@ -93,8 +103,21 @@ task<std::string> group_seat::run() {
 
 task<> group_seat::send_pings() {
   while (is_member_) {
+    // A client that answers its pings is never silent for so long. The group
+    // can then tell that it was the member that died, and not this node.
+    if (socket_->is_open() && now_ms() - renewed_ms_ > member_.lease_ms * 3 / 5)
+      tell_group(worker_, request(group_verb::miss));
     socket_->ping();
     co_await pause_.wait_ms(member_.lease_ms / 3);
+  }
+}
+
+/// The answer may go through another node, so only the deadline is known here.
+void group_seat::note_deadline(const actors::group_job& job) {
+  auto& latest = worker_.shared().jobs_end_ms;
+  auto end_ms = now_ms() + job.timeout_ms * actors::job_extensions_max;
+  for (auto known = latest.load();
+       known < end_ms && !latest.compare_exchange_weak(known, end_ms);) {
   }
 }
 
@@ -104,6 +127,7 @@ task<std::string> group_seat::take_jobs() {
   std::optional<uint64_t> role;
   bool asks_again = false;
   while (socket_->is_open()) {
+    take.is_stopping = worker_.shared().resting;
     auto asked_ms = now_ms();
     auto answer = co_await ask_group(worker_, take);
     if (!answer && answer.error() == ec::not_found)
@@ -127,9 +151,11 @@ task<std::string> group_seat::take_jobs() {
     auto fence = answer->mark.holder == member_.id ? take.fence : 0;
     if (std::exchange(role, fence) != fence)
       on_role(fence);
-    for (const auto& job : answer->jobs)
+    for (const auto& job : answer->jobs) {
+      note_deadline(job);
       if (leaving_.empty())
         on_job(job);
+    }
     co_await socket_->wait_for_room();
   }
   co_return actors::leave_reason::disconnected;

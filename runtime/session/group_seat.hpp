@@ -47,6 +47,7 @@ public:
 private:
   task<> send_pings();
   task<std::string> take_jobs();
+  void note_deadline(const actors::group_job& job);
   int64_t now_ms() const;
 
   io_worker& worker_;
@@ -57,6 +58,7 @@ private:
   std::string leaving_; ///< The reason, once it wants to leave.
   int64_t renewed_ms_ = 0;
   bool is_member_ = false;
+  bool has_ended_ = false; ///< The socket has.
 };
 
 } // namespace eventd::runtime

@@ -95,6 +95,8 @@ std::string job_message(const message_tag& tag, const actors::group_job& x,
     .number("deadline", wall_ms + x.timeout_ms);
   if (x.is_kept)
     out.raw("kept", "true");
+  if (x.kept != 0)
+    out.number("keptNumber", x.kept);
   return out.data(x.body).end();
 }
 

@@ -3,8 +3,10 @@
 
 // Calls to all members of a group, and the configuration that a group keeps.
 
+import test from 'node:test';
+
 import { has, pluck, range, until } from './inbox.mjs';
-import { onOneNode } from './scene.mjs';
+import { Scene, launchAlone, onOneNode } from './scene.mjs';
 
 const it = onOneNode('calls to all');
 
@@ -89,7 +91,7 @@ it('members that join later get the newest kept call, until it is forgotten', as
   has(early.all('call').slice(1), [{ data: [2], kept: undefined }, { data: [3] }]);
 });
 
-it('a member gets the kept call after each renewal, until it answers', async (at) => {
+it('a member gets the kept call again, until it has applied it', async (at) => {
   const member = await at.endpoint('a');
   const result = at.call('call-all?keep=1', [1]);
   (await member.next()).hangUp();
@@ -97,7 +99,9 @@ it('a member gets the kept call after each renewal, until it answers', async (at
   await member.none();
   await at.put('a');
   has(await member.next(), { text: '[1]', headers: { 'eventd-kept': 'true' } }).reply(500, error);
-  await member.none();
+  await until(() => at.members(), { keptNumber: 1, members: [{ keptError: /^status 500/ }] });
+  has(await member.next(), { headers: { 'eventd-kept-number': '1' } }).reply(200);
+  await until(() => at.members(), { members: [{ keptNumber: 1, keptError: undefined }] });
   await at.put('a');
   await member.none();
 });
@@ -109,4 +113,18 @@ it('a kept call has at most 256 KiB, and ends with its group', async (at) => {
   await at.object('groups/g', 'DELETE');
   await until(() => at.object('groups/g'), { status: 404 });
   await (await at.join('a')).none('call');
+});
+
+test('a node that stops refuses new calls, and lets the open ones finish', async (t) => {
+  const node = await launchAlone(t);
+  const at = new Scene(t, node);
+  const member = await at.join('a');
+  const result = at.call('call-all');
+  const call = await member.next('call');
+  node.child.kill('SIGTERM');
+  let refusal;
+  while (!/shutting down/.test(refusal?.detail))
+    refusal = await member.ask({ op: 'call', group: at.group, member: 'nobody' });
+  member.answer(call);
+  has(await result, { status: 200 });
 });

@@ -63,7 +63,7 @@ function inModes(modes, claim, { spec, ...settings }, body) {
 const always = (...rest) => inModes(['shared', 'by-key', 'exclusive'], ...rest);
 
 always('events wait for a member and outlive it, which counts as no attempt',
-  { spec: retries(0) }, async (at, jobs, join) => {
+  { spec: { delivery: { deadLetterSink: out } } }, async (at, jobs, join) => {
     await at.publish(events(5));
     await jobs.none();
     const kill = await join('a');
@@ -76,6 +76,63 @@ always('events wait for a member and outlive it, which counts as no attempt',
     await finished(at);
     await at.holds('out', []);
   });
+
+it('a job that kills its workers becomes a dead letter, and only that one', async (at) => {
+  await prepare(at, {}, retries(1));
+  await at.publish(events(5));
+  // The first loss is nobody's fault. Then come two attempts.
+  for (const attempt of [1, 1, 2]) {
+    const worker = await at.join('a');
+    if (attempt > 1)
+      worker.each({ op: 'event', offset: (x) => x > 0 }, (x) => worker.ack(x));
+    has(await worker.next({ op: 'event', offset: 0 }), { attempt });
+    worker.socket.terminate();
+    await until(() => at.members(), { members: [] });
+  }
+  (await at.join('a')).acksAll();
+  await finished(at);
+  await at.holds('out', [event(0)]);
+});
+
+inModes(['shared', 'by-key'], 'a member that is stuck holds up nobody', {},
+  async (at, jobs, join) => {
+    await join('stuck');
+    await at.publish(events(300));
+    await jobs.take(32);
+    jobs.each({ member: 'quick' }, (x) => x.end());
+    await join('quick');
+    await jobs.take(100, { member: 'quick' });
+  });
+
+inModes(['by-key'], 'a member that is stuck takes only half of a given window',
+  { 'max-in-flight': 8 }, async (at, jobs, join) => {
+    await Promise.all([join('stuck'), join('quick')]);
+    jobs.each({ member: 'quick' }, (x) => x.end());
+    await at.publish(events(300));
+    await jobs.take(100, { member: 'quick' });
+    has(jobs.all({ member: 'stuck' }).length, 4);
+  });
+
+it('a member that fails at once does not use up the attempts', async (at) => {
+  await prepare(at, {}, retries(3));
+  const good = await at.join('good', { credit: 2 });
+  const bad = await at.join('bad', { credit: 2 });
+  bad.each('event', (x) => bad.ack(x, { status: 500 }));
+  await at.publish(events(30));
+  await bad.take(5, 'event');
+  await good.acksAll().take(30, 'event');
+  await at.holds('out', []);
+});
+
+it('a member with a grace keeps its place through a short break', async (at) => {
+  const first = await at.join('a', { leaseMs: 60_000, graceMs: 60_000 });
+  const other = await at.join('b', { leaseMs: 60_000, graceMs: 1 });
+  first.socket.terminate();
+  other.socket.terminate();
+  await until(() => at.members(), { revision: 3 });
+  await at.join('a', { leaseMs: 60_000, lease: first.first.lease });
+  has(await at.members(), { revision: 3, holder: 'a', fence: 1 });
+});
 
 always('a failed event is retried, and then becomes a dead letter',
   { spec: retries(2) }, async (at, jobs, join) => {

@@ -188,6 +188,18 @@ claims.set('what a busy worker drops comes again', async (t, { go }) => {
   assert.ok(second.timeoutMillis <= 1000);
 });
 
+claims.set('a socket gets its own names, ten at a time, and one for each resource', async (t, { go }) => {
+  const [h, other] = [await go.listen(t, [job]), await go.listen(t, ['other;handler=h'])];
+  for (const id of upTo(14))
+    await go.publish(job, { id, resourceType: 'host', resourceId: id < 3 ? '1h1' : undefined });
+  await go.publish('other;handler=h', { id: 'last' });
+  assert.deepEqual(ids(await other.wait(1)), ['last']);
+  assert.deepEqual(ids(await h.wait(10)), ['0', ...upTo(12).slice(3)]);
+  for (let i = 0; i < 14; ++i)
+    await go.reply((await h.wait(i + 1))[i]);
+  assert.deepEqual(ids(h.events).filter((id) => id < 3), upTo(3));
+});
+
 claims.set('a reply counts once, and only with the right name and id', async (t, { go, call }) => {
   const h = await go.listen(t, [job]);
   const answer = call(200);

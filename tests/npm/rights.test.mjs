@@ -245,6 +245,16 @@ it('a delivery to another namespace needs a right of the account default', async
   await far.holds('c', [{ id: '2' }]);
 });
 
+it("a reader's subscribe creates nothing, and gets the first event", async (admin) => {
+  const reader = await admin.account('reader', ['watch channels/events rancher']);
+  const api = `/v3/projects/${admin.namespace}`;
+  const socket = await reader.connect(`${api}/subscribe?eventNames=a`);
+  await socket.next({ name: 'ping' });
+  has(await admin.object('channels/rancher'), { status: 404 });
+  has(await admin.http('POST', `${api}/publish`, { name: 'a', id: 'first' }), created);
+  has(await socket.next({ name: 'a' }), { id: 'first' });
+});
+
 it("Rancher's clients send the token as their secret key", async (admin) => {
   const user = await admin.account('h', ['create groups/members h', 'watch channels/events rancher', 'watch configmaps']);
   const other = await admin.account('other', ['create channels/events rancher']);

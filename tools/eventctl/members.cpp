@@ -25,9 +25,21 @@ struct members_options {
   bool watch = false;
 };
 
+/// "3/4 (status 503)": it has the third kept call, and the newest has failed.
+std::string kept_cell(std::string_view member, const std::string& newest) {
+  auto has = raw_at(member, "keptNumber").empty()
+               ? "0"
+               : cell_at(member, "keptNumber");
+  auto error = cell_at(member, "keptError");
+  return has + '/' + newest + (error.empty() ? "" : " (" + error + ')');
+}
+
 std::string members_table(std::string_view snapshot) {
   std::vector<table_row> rows{
     {"MEMBER", "HOLDER", "AGE", "LEASE", "ADDRESS", "META"}};
+  auto keeps = !raw_at(snapshot, "keptNumber").empty();
+  if (keeps)
+    rows[0].emplace_back("KEPT");
   auto holder = cell_at(snapshot, "holder");
   for (auto x : elements_at(snapshot, "members")) {
     auto id = cell_at(x, "id");
@@ -38,6 +50,8 @@ std::string members_table(std::string_view snapshot) {
                     since ? short_age(now_ms() - *since) : "<unknown>",
                     cell_at(x, "leaseMs") + "ms",
                     address.empty() ? "-" : address, cell_at(x, "meta")});
+    if (keeps)
+      rows.back().push_back(kept_cell(x, cell_at(snapshot, "keptNumber")));
   }
   return to_text(rows, false);
 }

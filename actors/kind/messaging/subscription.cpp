@@ -10,6 +10,7 @@
 #include <string>
 
 #include "actors/filter/filter.hpp"
+#include "actors/group/hints.hpp"
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/shapes.hpp"
@@ -87,10 +88,11 @@ void read_ordering(annotation_reader& own, const json::object& document,
     made.delivery.ordering = knative_ordering(document);
 }
 
-void read_own(annotation_reader& own, subscription_spec& made) {
+void read_own(annotation_reader& own, bool is_for_group,
+              subscription_spec& made) {
   made.max_in_flight = static_cast<uint32_t>(
     own.number("max-in-flight", 1, limits::in_flight_max)
-      .value_or(limits::in_flight_default));
+      .value_or(is_for_group ? window_of_members : limits::in_flight_default));
   made.rate = static_cast<uint32_t>(
     own.number("rate", 0, std::numeric_limits<uint32_t>::max()).value_or(0));
   made.paused = own.choice("paused", {"false", "true"}) == size_t{1};
@@ -185,7 +187,7 @@ void read_options(const json::object& document, std::optional<failure>& problem,
   annotation_reader own{object_at(document, "metadata.annotations"), problem};
   read_start(own, made.spec);
   read_ordering(own, document, made);
-  read_own(own, made.spec);
+  read_own(own, is_group(made.subscriber), made.spec);
   read_secrets(own, made);
   read_filter(own, made.spec);
   read_mode(own, made);

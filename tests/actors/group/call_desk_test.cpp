@@ -26,7 +26,7 @@ TEST_CASE_METHOD(group_stage, "progress extends a call up to its cap",
   auto progress = of("a", group_verb::progress, jobs_of("a").at(0).token);
   for (; now < 60'000 && ask(progress)->has_value(); pass(100))
     ask(of("a", group_verb::renew));
-  CHECK(now == 1'000 * limits::call_extensions_max);
+  CHECK(now == 1'000 * job_extensions_max);
   auto view = ask(of("", group_verb::follow, "1"))->value().call;
   CHECK(view.state == call_state::timeout);
   CHECK(view.progress.size() == limits::call_progress_max);
@@ -50,6 +50,24 @@ TEST_CASE_METHOD(group_stage,
   fail_over();
   ask(of("a", group_verb::renew));
   CHECK(jobs_of("a").empty());
+}
+
+TEST_CASE_METHOD(group_stage,
+                 "a group that rests lets its calls finish, but not for long",
+                 "[group]") {
+  ask(of("a", group_verb::join));
+  ask(of("a", group_verb::call, "1"));
+  auto rested = ask({group_verb::rest});
+  CHECK(ask(of("a", group_verb::call, "2"))->error() == ec::not_leader);
+  pass(call_rest_ms_max - 1);
+  CHECK(rested->error() == ec::none);
+  SECTION("they finish") {
+    ask(of("a", group_verb::answer, jobs_of("a").at(0).token));
+  }
+  SECTION("they take too long") {
+    pass(1);
+  }
+  CHECK(rested->has_value());
 }
 
 } // namespace eventd::actors

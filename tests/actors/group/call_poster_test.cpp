@@ -23,4 +23,17 @@ TEST_CASE_METHOD(
   CHECK(called.contains("4"));
 }
 
+TEST_CASE_METHOD(group_stage,
+                 "an endpoint that is stuck leaves room for others",
+                 "[group]") {
+  call_poster poster{*this};
+  auto body = std::make_shared<call_body>();
+  body->bytes.resize(limits::posted_call_bytes_max / 2);
+  for (const std::string token : {"a1", "a2", "b1"})
+    poster.post(
+      {token, token.substr(0, 1), body, false, 9, 9, [](const auto&) {}});
+  CHECK(called.contains("b1"));
+  CHECK_FALSE(called.contains("a2"));
+}
+
 } // namespace eventd::actors

@@ -1,6 +1,9 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <catch2/generators/catch_generators.hpp>
+
+#include "actors/group/hints.hpp"
 #include "tests/actors/group/group_stage.hpp"
 
 namespace eventd::actors {
@@ -44,6 +47,72 @@ TEST_CASE_METHOD(
   ask(of("", group_verb::call, "2"));
   ask(of("b", group_verb::answer, jobs_of("b").at(0).token));
   CHECK(jobs_of("b").size() == 1);
+}
+
+TEST_CASE_METHOD(group_stage, "only the member's own end is a loss",
+                 "[group]") {
+  join(session_named("a"));
+  auto outcome = deliver();
+  jobs_of("a");
+  auto miss = of("a", group_verb::miss);
+  miss.timeout_ms = 0;
+  auto is_loss = true;
+  SECTION("it is disconnected") {
+    leave("a", leave_reason::disconnected);
+  }
+  SECTION("it falls silent") {
+    ask(miss);
+  }
+  SECTION("it leaves in order") {
+    ask(miss);
+    leave("a", leave_reason::left);
+    is_loss = false;
+  }
+  SECTION("its node is lost") {
+    ask(miss);
+    ask(of("a", group_verb::renew));
+    is_loss = false;
+  }
+  SECTION("the group moves") {
+    fail_over();
+    is_loss = false;
+  }
+  pass(6'000);
+  CHECK(outcome->error() == ec::no_responders);
+  CHECK(is_loss_of_member(outcome->error()) == is_loss);
+}
+
+TEST_CASE_METHOD(group_stage,
+                 "what waits for one member leaves room for another",
+                 "[group]") {
+  join(session_named("stuck", 1));
+  auto room = of("", group_verb::room, "s");
+  room.has_own_window = GENERATE(false, true);
+  for (uint64_t offset = 0; offset < 3; ++offset)
+    deliver(offset);
+  auto answer = ask(room);
+  CHECK(answer->error() == ec::none);
+  join(session_named("idle"));
+  deliver(1);
+  CHECK(answer->value().after == 1);
+}
+
+TEST_CASE_METHOD(group_stage, "progress extends the deadline of an event",
+                 "[group]") {
+  join(session_named("a"));
+  auto event = request_for(group_mode::shared);
+  event.timeout_ms = 100;
+  auto outcome = deliver(event);
+  auto take = of("a", group_verb::take);
+  auto taken = ask(take)->value();
+  take.life = taken.life;
+  take.after = taken.after;
+  ask(take);
+  auto progress = of("a", group_verb::progress, taken.jobs.at(0).token);
+  while (now < 5'000 && ask(progress)->has_value())
+    pass(50);
+  CHECK(now == 100 * job_extensions_max);
+  CHECK(has_hint(outcome->value().headers, hint::one_member));
 }
 
 } // namespace eventd::actors

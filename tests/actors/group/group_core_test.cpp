@@ -3,6 +3,7 @@
 
 #include <random>
 
+#include "actors/group/hints.hpp"
 #include "tests/actors/group/group_stage.hpp"
 
 namespace eventd::actors {
@@ -13,10 +14,10 @@ TEST_CASE_METHOD(group_stage, "a deleted group leaves only its numbers behind",
   auto call = of("", group_verb::call, "1");
   call.keeps = true;
   ask(call);
-  CHECK(kept_text != "");
+  CHECK(rows.contains(kept_row));
   CHECK(ask({group_verb::end})->has_value());
   CHECK_FALSE(ask(of("b", group_verb::join))->has_value());
-  CHECK(kept_text == "");
+  CHECK(rows.size() == 1);
   fail_over();
   CHECK(size() == 0);
   CHECK(ask(of("b", group_verb::join))->value().mark.fence == 2);
@@ -37,9 +38,13 @@ TEST_CASE_METHOD(
     auto id = std::to_string(dice() % 4);
     auto verb
       = static_cast<group_verb>(dice() % static_cast<int>(group_verb::end));
+    if (dice() % 20 == 0)
+      verb = dice() % 2 == 0 ? group_verb::miss : group_verb::room;
     auto x
       = of(id, verb, verb < group_verb::call ? tokens[id] : std::to_string(i));
-    if (verb > group_verb::call)
+    if (verb == group_verb::room)
+      x.token = "s";
+    else if (verb > group_verb::call)
       x.token = std::to_string(i - dice() % 16);
     x.member.credit = dice() % 3;
     x.rule = static_cast<call_rule>(dice() % 4);
@@ -51,8 +56,12 @@ TEST_CASE_METHOD(
     core->flush();
     if (answer && !answer->jobs.empty())
       tokens[id] = answer->jobs.back().token;
-    if (dice() % 8 == 0)
-      outcomes.push_back(deliver());
+    if (dice() % 8 == 0) {
+      auto event = request_for(static_cast<group_mode>(dice() % 3));
+      if (dice() % 4 == 0)
+        add_hint(event.headers, hint::alone);
+      outcomes.push_back(deliver(event));
+    }
     if (dice() % 500 == 0)
       fail_over();
     pass(dice() % 50);

@@ -29,8 +29,9 @@ struct group_stage : group_world {
 
   int64_t now = 0;
   int64_t wake_ms = INT64_MAX;
-  std::string roster_text;
-  std::string kept_text;
+  bool has_slots = true;
+  group_rows rows;
+  size_t written_bytes = 0; ///< By the last write.
   std::function<void(result<void>)> writing;
   std::vector<answer_to_group<delivery_outcome>> posted;
   std::map<std::string, answer_to_group<http_reply>> called;
@@ -41,7 +42,8 @@ struct group_stage : group_world {
   void fail_over() {
     core->close();
     writing = {};
-    REQUIRE(core.emplace(*this, "shop").load(roster_text, kept_text));
+    REQUIRE(core.emplace(*this, "shop").load(rows));
+    sync();
   }
 
   void sync() {
@@ -85,16 +87,40 @@ struct group_stage : group_world {
     return ask(of(id, group_verb::take))->value().jobs;
   }
 
+  /// Joins a session that asks for its jobs.
+  void join(const group_member& member) {
+    auto x = of(member.id, group_verb::join);
+    x.member = member;
+    ask(x);
+    ask(of(member.id, group_verb::take));
+  }
+
+  void leave(const std::string& id, const char* reason) {
+    auto x = of(id, group_verb::leave);
+    x.reason = reason;
+    ask(x);
+  }
+
   size_t size() { return ask({})->value().members.size(); }
 
   later<delivery_outcome> deliver(uint64_t offset = 0, uint64_t term = 1) {
-    auto out = std::make_shared<result<delivery_outcome>>(failure{ec::none});
+    auto x = request_for(group_mode::exclusive, offset);
+    x.origin.term.value = term;
+    return deliver(x);
+  }
+
+  static delivery_request request_for(group_mode mode, uint64_t offset = 0) {
     delivery_request x;
-    x.target = to_uri({"shop/g", group_mode::exclusive});
+    x.target = to_uri({"shop/g", mode});
     x.event = tests::one_event("e");
     x.origin.subscription = "s";
     x.origin.offset.value = offset;
-    x.origin.term.value = term;
+    x.origin.term.value = 1;
+    return x;
+  }
+
+  later<delivery_outcome> deliver(const delivery_request& x) {
+    auto out = std::make_shared<result<delivery_outcome>>(failure{ec::none});
     core->deliver(x, [out](auto outcome) { *out = std::move(outcome); });
     sync();
     return out;
@@ -103,13 +129,16 @@ struct group_stage : group_world {
   int64_t now_ms() override { return now; }
   int64_t wall_ms() override { return now; }
   void wake_at(int64_t at_ms) override { wake_ms = std::min(wake_ms, at_ms); }
-  void store(std::string members, std::optional<std::string> kept,
-             answer_to_group<void> then) override {
+  uint64_t node() override { return 1; }
+  bool may_use_slots() override { return has_slots; }
+  void store(group_rows changes, answer_to_group<void> then) override {
     REQUIRE_FALSE(writing);
     writing = [=, this](result<void> done) {
       if (done) {
-        roster_text = members;
-        kept_text = kept.value_or(kept_text);
+        written_bytes = 0;
+        for (const auto& [key, text] : changes)
+          written_bytes += key.size() + (rows[key] = text).size();
+        std::erase_if(rows, [](const auto& x) { return x.second.empty(); });
       }
       then(done);
     };

@@ -16,7 +16,15 @@ struct three_members {
   explicit three_members(uint32_t room) {
     for (const char* id : {"a", "b", "c"})
       REQUIRE(all.join(session_named(id, room), ""));
-    board.set_members(all);
+    roster_update news;
+    for (const auto& entry : all.members())
+      news.present.push_back(&entry.second);
+    board.update(all, news);
+  }
+
+  void wake_all() {
+    for (const char* id : {"a", "b", "c"})
+      board.set_silent(id, false);
   }
 
   std::string starters() {
@@ -43,6 +51,57 @@ TEST_CASE("shared jobs go round as far as credit reaches, and past the silent",
   CHECK(x.starters() == "bb");
 }
 
+TEST_CASE("a shared job goes to the member with the least", "[group]") {
+  three_members x{8};
+  x.wake_all();
+  for (job_id id = 0; id < 6; ++id)
+    x.board.add(id, {});
+  CHECK(x.starters() == "abcabc");
+  CHECK_FALSE(x.board.wants_events(false, false));
+  x.board.remove(1);
+  x.board.remove(4);
+  CHECK(x.board.wants_events(false, false));
+  CHECK_FALSE(x.board.wants_events(false, true));
+  x.board.add(6, {});
+  x.board.add(7, {});
+  CHECK(x.starters() == "bb");
+}
+
+TEST_CASE("a suspect gets a member to itself", "[group]") {
+  three_members x{8};
+  x.board.set_silent("a", false);
+  job_wish alone;
+  alone.is_alone = true;
+  x.board.add(0, {});
+  x.board.add(1, alone);
+  x.board.add(2, {});
+  x.board.add(3, {});
+  CHECK(x.starters() == "a");
+  x.board.remove(0);
+  CHECK(x.board.take_started() == std::vector<job_id>{1});
+  x.board.remove(1);
+  CHECK(x.starters() == "aa");
+}
+
+TEST_CASE("a member that keeps failing gets one event at a time", "[group]") {
+  three_members x{8};
+  x.board.set_silent("a", false);
+  for (int i = 0; i < 5; ++i)
+    CHECK(x.board.judge("a", true));
+  for (job_id id = 0; id < 8; ++id)
+    x.board.add(id, {});
+  CHECK(x.starters().empty());
+  x.board.end_pauses();
+  CHECK(x.starters() == "a");
+  x.board.judge("a", false);
+  x.board.remove(0);
+  CHECK(x.starters() == "aa");
+  for (int i = 0; i < 5; ++i)
+    for (const char* id : {"b", "c"})
+      x.board.judge(id, true);
+  CHECK_FALSE(x.board.judge("a", true));
+}
+
 TEST_CASE("only the keys of a member that leaves move to others", "[group]") {
   three_members x{1'000};
   auto spread = [&](job_id first) {
@@ -52,7 +111,7 @@ TEST_CASE("only the keys of a member that leaves move to others", "[group]") {
   };
   auto before = spread(0);
   x.all.leave("b", leave_reason::left);
-  auto lost = x.board.set_members(x.all).size();
+  auto lost = x.board.update(x.all, {{session_named("b")}}).size();
   CHECK((lost > 70 && lost < 130));
   auto after = spread(1'000);
   for (size_t i = 0; i < before.size(); ++i)

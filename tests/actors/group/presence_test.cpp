@@ -1,6 +1,8 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <catch2/generators/catch_generators.hpp>
+
 #include "tests/actors/group/group_stage.hpp"
 
 namespace eventd::actors {
@@ -89,6 +91,50 @@ TEST_CASE_METHOD(group_stage,
   join.member.lease = "back";
   join.token = "a";
   CHECK(ask(join)->error() == ec::fenced);
+}
+
+TEST_CASE_METHOD(group_stage,
+                 "a lost connection is a leave only after the grace",
+                 "[group]") {
+  auto back = of("a", group_verb::join);
+  ask(back);
+  auto cut = of("a", group_verb::miss);
+  cut.timeout_ms = GENERATE(2'000, 60'000);
+  ask(cut);
+  ask(of("a", group_verb::renew));
+  pass(std::min<int64_t>(cut.timeout_ms, 6'000) - 1);
+  CHECK(size() == 1);
+  SECTION("it stays away") {
+    pass(1);
+    CHECK(ask(of("a", group_verb::renew))->value().reason == "disconnected");
+  }
+  SECTION("it comes back") {
+    back.token = std::exchange(back.member.lease, "next");
+    ask(back);
+    pass(5'999);
+    CHECK(ask({})->value().mark.revision == 1);
+  }
+}
+
+TEST_CASE_METHOD(group_stage, "a socket of Rancher ends with its process",
+                 "[group]") {
+  auto add = [this](const char* id, uint64_t node, const std::string& run) {
+    auto x = session_named(id);
+    x.node = node;
+    x.run = run;
+    join(x);
+  };
+  add("here", 1, "earlier");
+  add("there", 2, "first");
+  add("there-again", 2, "second");
+  add("unheard", 3, "first");
+  CHECK(size() == 3);
+  fail_over();
+  CHECK(size() == 2);
+  ask(of("there-again", group_verb::take));
+  pass(3'000);
+  REQUIRE(size() == 1);
+  CHECK(ask({})->value().mark.holder == "there-again");
 }
 
 } // namespace eventd::actors

@@ -3,7 +3,6 @@
 
 #include "actors/group/roster.hpp"
 
-#include "actors/protocol/named_fields.hpp"
 #include "tests/actors/group/group_stage.hpp"
 
 namespace eventd::actors {
@@ -32,20 +31,6 @@ TEST_CASE("a full roster takes renewals, and no new member", "[group]") {
   CHECK(all.join(large, "").value());
   CHECK_FALSE(all.join(large, "").value());
   CHECK(all.join(session_named("b"), "").error() == ec::overloaded);
-}
-
-TEST_CASE("a roster is stored as these bytes", "[group]") {
-  roster all;
-  REQUIRE(all.join(session_named("a"), ""));
-  const std::string bytes
-    = "\004mark\034\010revision\0011\006holder\001a\005fence\0011"
-      "\006member\060\002id\001a\005lease\001a\002ms\0046000"
-      "\006credit\0018\005calls\0018\007session\0011";
-  CHECK(to_fields(all) == bytes);
-  roster read;
-  CHECK(from_fields(bytes + "\005newer\001x", read));
-  CHECK(to_fields(read) == bytes);
-  CHECK_FALSE(from_fields(bytes.substr(0, 50), read));
 }
 
 } // namespace eventd::actors
