@@ -84,6 +84,21 @@ void controller_state::tick() {
 
 // -- who leads ----------------------------------------------------------------
 
+caf::result<caf::unit_t> controller_state::rest(shard_id shard) {
+  auto promise = core_.self->make_response_promise<caf::unit_t>();
+  auto rested = [promise, open = std::make_shared<int>(2)]() mutable {
+    if (--*open == 0)
+      promise.deliver(caf::unit);
+  };
+  groups_.rest(shard, rested);
+  // An answer without a value needs an untyped request in CAF 0.17.
+  core_.self
+    ->request(caf::actor_cast<caf::actor>(core_.wiring.supervisor),
+              caf::infinite, atom::rest_v, shard)
+    .then(rested, [rested](const caf::error&) mutable { rested(); });
+  return promise;
+}
+
 void controller_state::lead(shard_id shard, uint64_t node) {
   auto here = node == core_.wiring.map->self();
   auto was_here = led_.erase(shard) > 0;
