@@ -5,7 +5,6 @@ eventd_module(NAME actors
     channel/event_index.hpp
     channel/lineage.hpp
     channel/memory_log.hpp
-    channel/rounds.hpp
     channel/source_claims.hpp
     cluster/forwarder.hpp
     cluster/local_actors.hpp

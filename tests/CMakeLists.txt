@@ -586,7 +586,7 @@ eventd_test(NAME test_tools
 # These take longer to compile than to run. The simulations, and the clients
 # that put load on a cluster, need their speed.
 foreach(target test_actors test_runtime test_tools)
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Dev>:-Og>)
+  target_compile_options(${target} PRIVATE $<$<CONFIG:Dev>:-O0>)
 endforeach()
 
 # What tools/bench/compare measures beside eventd. It stands here because only

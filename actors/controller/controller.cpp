@@ -84,12 +84,14 @@ void controller_state::tick() {
 
 // -- who leads ----------------------------------------------------------------
 
+/// Sources, groups and subscriptions come to rest side by side.
 caf::result<caf::unit_t> controller_state::rest(shard_id shard) {
   auto promise = core_.self->make_response_promise<caf::unit_t>();
-  auto rested = [promise, open = std::make_shared<int>(2)]() mutable {
+  auto rested = [promise, open = std::make_shared<int>(3)]() mutable {
     if (--*open == 0)
       promise.deliver(caf::unit);
   };
+  sources_->rest(shard, rested);
   groups_.rest(shard, rested);
   // An answer without a value needs an untyped request in CAF 0.17.
   core_.self

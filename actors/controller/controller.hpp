@@ -90,7 +90,6 @@ public:
   void tick();
 
   controller_core& core() { return core_; }
-  caf::result<caf::unit_t> rest(shard_id shard);
 
 private:
   struct waiting_watch {

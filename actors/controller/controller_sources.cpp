@@ -115,20 +115,4 @@ caf::result<bool> controller_state::end_source(const std::string& uid) {
   return promise;
 }
 
-/// Sources and subscriptions come to rest side by side.
-caf::result<caf::unit_t> controller_state::rest(shard_id shard) {
-  auto promise = core_.self->make_response_promise<caf::unit_t>();
-  auto rested = [promise, open = std::make_shared<int>(2)]() mutable {
-    if (--*open == 0)
-      promise.deliver(caf::unit);
-  };
-  sources_->rest(shard, rested);
-  // An answer without a value needs an untyped request in CAF 0.17.
-  core_.self
-    ->request(caf::actor_cast<caf::actor>(core_.wiring.supervisor),
-              caf::infinite, atom::rest_v, shard)
-    .then(rested, [rested](const caf::error&) mutable { rested(); });
-  return promise;
-}
-
 } // namespace eventd::actors

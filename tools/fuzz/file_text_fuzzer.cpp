@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "actors/source/file/line_text.hpp"
+#include "actors/source/file/log_position.hpp"
 #include "actors/text/utf8.hpp"
 #include "runtime/text/unicode.hpp"
 
@@ -16,31 +16,31 @@ using namespace eventd::actors;
 
 namespace {
 
-/// The lines cover the whole file, and each is UTF-8 or is refused.
-void check_lines(std::string_view bytes, line_form form,
-                 const std::string& encoding) {
-  static text_decoder decoder;
-  while (!bytes.empty()) {
-    auto line = find_line(bytes, form, true);
-    if (!line || line->whole == 0 || line->whole > bytes.size()
-        || line->text > line->whole)
+/// Lines follow each other inside the piece, and what is called text is UTF-8.
+void check_lines(const text_piece& piece) {
+  auto found = split_lines(piece);
+  size_t end = 0;
+  for (const auto& x : found.lines) {
+    if (x.begin < end || x.end <= x.begin || (x.is_text && !is_utf8(x.data)))
       std::abort();
-    auto text = decoder.decode(bytes.substr(0, line->text), encoding);
-    if (text && !is_utf8(*text))
-      std::abort();
-    bytes.remove_prefix(line->whole);
+    end = x.end;
   }
+  if (found.end < end || found.end > piece.bytes.size())
+    std::abort();
 }
 
 } // namespace
 
-/// Called by libFuzzer with each input: a log that a FileSource follows, or a
-/// file that eventd reads whole.
+/// Called by libFuzzer with each input: a log that a FileSource follows, its
+/// stored position, or a file that eventd reads whole.
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   std::string_view bytes{reinterpret_cast<const char*>(data), size};
-  check_lines(bytes, line_form::one_byte, "");
-  check_lines(bytes, line_form::utf16_le, "UTF-16LE");
-  check_lines(bytes, line_form::utf16_be, "UTF-16BE");
+  for (const auto* encoding : {"", "UTF-16LE"})
+    for (auto is_json : {false, true})
+      for (auto is_last : {false, true})
+        check_lines({bytes, 0, true, is_last, is_last, text_mark::none,
+                     encoding, is_json});
+  log_record_of(bytes);
   std::string memory;
   if (auto text = runtime::decoded(bytes, memory); text && !is_utf8(*text))
     std::abort();

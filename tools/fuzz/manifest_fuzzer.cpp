@@ -224,8 +224,7 @@ void check_subscription(const json::object& document,
   auto read = read_subscription(document);
   require(read.has_value());
   const auto& spec = read->spec;
-  require(spec.max_in_flight >= 1
-          && spec.max_in_flight <= limits::in_flight_max);
+  require(spec.max_in_flight <= limits::in_flight_max);
   require(spec.start_value >= 0 && !spec.channel.empty());
   check_policy(read->delivery.policy);
   std::optional<channel_manifest> its_channel;
