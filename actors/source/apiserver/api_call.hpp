@@ -32,6 +32,9 @@ struct watch_order {
   std::string namespace_labels;
   /// Are there events of the objects that exist when the watch begins?
   bool tells_existing = false;
+  /// The API is that of this eventd. A restore takes the source's position
+  /// back with it, so a lower version only comes from another node.
+  bool is_own_api = false;
 };
 
 /// How the API names a kind of objects.

@@ -53,7 +53,7 @@ bool change_tracker::meets_namespace(const json::object& object) {
 void change_tracker::begin_list(const std::string& version) {
   list_version_ = version;
   has_nameless_ = false;
-  if (is_later_version(position_.version(), version)) {
+  if (!order_->is_own_api && is_later_version(position_.version(), version)) {
     warn_(order_->access.api.url + " went back from version "
           + position_.version() + " to " + version
           + ", so it was restored or replaced: all objects of the kind "

@@ -152,6 +152,7 @@ make_watch_plan(std::vector<watch_order> orders, const json::object& document,
   std::vector<std::shared_ptr<const watch_order>> made;
   for (auto& x : orders) {
     x.access = *access;
+    x.is_own_api = in.cluster.url.empty();
     x.pattern.source = source;
     x.pattern.is_selective = !x.labels.empty();
     x.lane = x.pattern.api_version + '/' + x.pattern.kind + ' '
