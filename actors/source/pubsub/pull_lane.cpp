@@ -252,6 +252,9 @@ void pull_lane::take_subscribed(const http_reply& reply) {
          + " was gone and is made again; messages may be missing");
   has_subscription_ = true;
   must_inspect_ = exists;
+  // What an earlier lane has pulled and not acknowledged comes again by then.
+  if (exists)
+    redelivered_ms_ = now_ms_ + acknowledge_s * 1'000;
   inspected_ms_ = now_ms_;
   is_orphan_ = false;
   is_drained_ = false;

@@ -202,6 +202,8 @@ TEST_CASE("the subscription of a deleted topic is emptied, then replaced",
              {reply(200, orphan), pull},
              {reply(200, messages({"1"})), "emit 1"},
              {reply(200), pull}};
+    // Messages that the last lane has pulled are held back for a minute.
+    story.insert(story.end(), 2, {reply(200, "{}"), pull});
     story.emplace_back(reply(200, "{}"), "DELETE subscriptions/eventd-1");
   }
   story.emplace_back(reply(200), subscribe);
