@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
+#include <cstdio>
 #include <cstring>
 #include <fstream>
 #include <sstream>
@@ -77,7 +78,13 @@ void add_options(CLI::App& app, config& x) {
   add_access_options(app, x.access);
 }
 
-/// Returns the one document of the file; null: it has none.
+/// Such a file has always started a node, so it still does. The log is not
+/// open yet.
+void warn_of_ignored(const std::string& what) {
+  std::fprintf(stderr, "eventd: warning: %s\n", what.c_str());
+}
+
+/// Returns the first document of the file; null: it has none.
 /// @throws YAML::Exception
 result<YAML::Node> load_settings(const std::string& path) {
   std::ifstream in{path, std::ios::binary};
@@ -95,8 +102,7 @@ result<YAML::Node> load_settings(const std::string& path) {
     if (!x.IsNull())
       documents.push_back(x);
   if (documents.size() > 1)
-    return bad_setting(path + ": has several documents; remove the '---'",
-                       path);
+    warn_of_ignored(path + ": everything after the '---' is ignored");
   return documents.empty() ? YAML::Node{} : documents.front();
 }
 
@@ -123,8 +129,8 @@ result<void> read_file(CLI::App& app, const std::string& path) {
       if (option == nullptr)
         return bad_setting(where + ": unknown option '" + key + "'", key);
       if (YAML::Dump(root[key]) != YAML::Dump(entry.second))
-        return bad_setting(
-          where + ": '" + key + "' has another value in an earlier line", key);
+        warn_of_ignored(where + ": '" + key
+                        + "' is ignored, because an earlier line sets it");
       auto is_list
         = entry.second.IsSequence() && option->get_items_expected_max() > 1;
       if (!is_list && !entry.second.IsScalar())

@@ -77,7 +77,7 @@ TEST_CASE("a flag beats the environment, which beats the file",
   CHECK(x->settings.shards == 4);
 }
 
-TEST_CASE("no setting of the file is ignored", "[runtime][config]") {
+TEST_CASE("any line end will do, and the first value counts", "[runtime][config]") {
   tests::temp_dir dir;
   auto shards_in = [&](const char* text) {
     auto path = write_file(dir, text);
@@ -88,10 +88,8 @@ TEST_CASE("no setting of the file is ignored", "[runtime][config]") {
   CHECK(shards_in("# note\rlog-level: warn\rshards: 4\r") == "4");
   CHECK(shards_in("---\nshards: 4\nshards: 4\n---\n") == "4");
   CHECK(shards_in("") == "0");
-  CHECK(shards_in("shards: 4\nshards: 5\n")
-        == ":2:1: 'shards' has another value in an earlier line");
-  CHECK(shards_in("tls: true\n---\nshards: 4\n")
-        == ": has several documents; remove the '---'");
+  CHECK(shards_in("shards: 4\nshards: 5\n") == "4");
+  CHECK(shards_in("shards: 3\n---\nshards: 4\n") == "3");
   CHECK(parse({"--config", std::string{dir.path()}.c_str()}).has_error());
 }
 
