@@ -1,6 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <ctime>
@@ -49,6 +50,18 @@ bool took(const sigset_t& signals) {
   return sigtimedwait(&signals, nullptr, &moment) > 0;
 }
 
+/// Waits for a signal while the node cannot serve. That may last for ever, and
+/// neither the boot nor an upgrade of the package should: so after a while,
+/// systemd is told that the start is over.
+bool took_while_waiting(const sigset_t& signals) {
+  constexpr auto patience = std::chrono::seconds{30};
+  static const auto end = std::chrono::steady_clock::now() + patience;
+  static auto has_told = false;
+  if (std::chrono::steady_clock::now() >= end && !std::exchange(has_told, true))
+    notify("READY=1");
+  return took(signals);
+}
+
 /// In a cluster the others may not be there yet; requests wait for them.
 /// @returns false if a signal came first
 bool await_ready(const node& which, const sigset_t& signals) {
@@ -56,7 +69,7 @@ bool await_ready(const node& which, const sigset_t& signals) {
   for (auto ready = which.is_ready(); !ready; ready = which.is_ready()) {
     if (std::exchange(told, ready.error().detail) != ready.error().detail)
       notify("STATUS=not ready: " + told);
-    if (took(signals))
+    if (took_while_waiting(signals))
       return false;
   }
   return true;
@@ -87,7 +100,8 @@ int main(int argc, char** argv) {
   warn_of_sandbox(settings);
   notify(settings.cluster ? "STATUS=opening the data, and joining the cluster"
                           : "STATUS=opening the data");
-  auto node = node::start(settings, [&] { return took(signals); });
+  auto node
+    = node::start(settings, [&] { return took_while_waiting(signals); });
   if (!node && node.error() == eventd::ec::shutting_down)
     return 0;
   if (!node)
