@@ -53,6 +53,13 @@ access::action reading_secret(const http_session& session,
   return {"get", "", "secrets", "", session.request().namespace_name, name};
 }
 
+access::action creating_token(const http_session& session,
+                              std::string_view account) {
+  return {
+    "create", "", "serviceaccounts", "token", session.request().namespace_name,
+    account};
+}
+
 bool needs_preview(http_session& session, const actors::object_request& x) {
   const auto& caller = *session.caller();
   const auto& kind = *session.request().kind;
@@ -60,6 +67,8 @@ bool needs_preview(http_session& session, const actors::object_request& x) {
       || x.verb == actors::object_verb::remove)
     return false;
   return kind.group == actors::role_kind.group
+         || (&kind == &actors::secret_kind
+             && !caller.may(creating_token(session, "")))
          || (actors::has_manifest(x) && !caller.may(creation_by(session)))
          || (kind.read_subscription && x.subresource.empty()
              && !caller.may(reading_secret(session, "")));
@@ -93,11 +102,56 @@ result<void> check_preview(http_session& session,
   return {};
 }
 
+/// Returns an object of the request's namespace; null: there is none.
+task<result<actors::object_ptr>> find_beside(http_session& session,
+                                             const actors::resource_kind& kind,
+                                             std::string name) {
+  if (name.empty())
+    co_return actors::object_ptr{};
+  actors::object_query what{
+    &kind, std::string{session.request().namespace_name}, std::move(name)};
+  auto found = co_await ask_store<actors::object_list>(
+    session.worker(), actors::atom::find_v, what);
+  if (!found)
+    co_return found.error();
+  co_return found->objects.empty() ? actors::object_ptr{} : found->objects[0];
+}
+
+/// A token is valid while a Secret holds it. So whoever puts it into another
+/// Secret could undo its revocation, and needs the right to create it.
+task<result<void>> check_copied_token(http_session& session,
+                                      std::string preview,
+                                      actors::object_ptr current) {
+  auto uid_in = [](const std::string& text) {
+    auto secret = actors::parse_document(text);
+    return secret ? access::uid_in_secret(*secret) : std::string{};
+  };
+  auto uid = uid_in(preview);
+  if (uid.empty() || (current && uid == uid_in(current->document())))
+    co_return result<void>{};
+  auto secret = actors::parse_document(preview).value();
+  secret.erase("data");
+  auto name = access::account_to_fill(secret);
+  auto account
+    = co_await find_beside(session, actors::service_account_kind, name);
+  if (!account)
+    co_return account.error();
+  // The right for the account that the Secret names counts for its own tokens.
+  if (!*account
+      || uid.substr(0, uid.find('/'))
+           != actors::string_at(
+             actors::parse_document((*account)->document()).value(),
+             "metadata.uid"))
+    name.clear();
+  co_return session.caller()->check(creating_token(session, name));
+}
+
 /// Checks a dry run, and then changes the very version that this has seen.
 /// Otherwise two patches could together make what neither may.
 task<result<actors::object_response>>
 change_after_preview(http_session& session, actors::object_request change) {
   auto& worker = session.worker();
+  actors::object_ptr current;
   if (change.verb != actors::object_verb::create) {
     actors::object_query what{session.request().kind, change.namespace_name,
                               change.name};
@@ -105,8 +159,9 @@ change_after_preview(http_session& session, actors::object_request change) {
       worker, actors::atom::find_v, what);
     if (!found)
       co_return found.error();
-    change.version_wanted
-      = std::to_string(found->objects.empty() ? 0 : found->objects[0]->version);
+    if (!found->objects.empty())
+      current = found->objects[0];
+    change.version_wanted = std::to_string(current ? current->version : 0);
   }
   auto is_dry = std::exchange(change.dry_run, true);
   auto preview = co_await ask_store<actors::object_response>(
@@ -114,6 +169,11 @@ change_after_preview(http_session& session, actors::object_request change) {
   if (auto ok = preview ? check_preview(session, *preview) : preview.error();
       !ok)
     co_return ok.error();
+  if (session.request().kind == &actors::secret_kind) {
+    auto ok = co_await check_copied_token(session, preview->body, current);
+    if (!ok)
+      co_return ok.error();
+  }
   if (is_dry)
     co_return preview;
   change.dry_run = false;
@@ -131,21 +191,6 @@ change_checked(http_session& session, const actors::object_request& change) {
     if (done || done.error() != ec::conflict || tries == guarded_tries_max)
       co_return done;
   }
-}
-
-/// Returns an object of the request's namespace; null: there is none.
-task<result<actors::object_ptr>> find_beside(http_session& session,
-                                             const actors::resource_kind& kind,
-                                             std::string name) {
-  if (name.empty())
-    co_return actors::object_ptr{};
-  actors::object_query what{
-    &kind, std::string{session.request().namespace_name}, std::move(name)};
-  auto found = co_await ask_store<actors::object_list>(
-    session.worker(), actors::atom::find_v, what);
-  if (!found)
-    co_return found.error();
-  co_return found->objects.empty() ? actors::object_ptr{} : found->objects[0];
 }
 
 /// Puts a token into the manifest of a Secret.
@@ -192,9 +237,7 @@ change_secret(http_session& session, actors::object_request change) {
   auto account = secret ? access::account_to_fill(*secret) : "";
   if (account.empty())
     co_return co_await change_checked(session, change);
-  access::action what{
-    "create", "", "serviceaccounts", "token", session.request().namespace_name,
-    account};
+  auto what = creating_token(session, account);
   auto problem = co_await add_token_to(*secret, session, what);
   if (!problem)
     co_return problem.error();

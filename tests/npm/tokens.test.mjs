@@ -182,6 +182,7 @@ test('a token Secret is filled for an author who may, and its token ends with it
   await admin.in('other').create('Secret', 'copy', { type: made.type, data: made.data });
   await admin.remove('Secret', 's');
   await until(() => user.whoami(), refused);
+  has(await shop.post('Secret', 'revived', { ...secretOf('shop'), data: made.data }), { status: 403 });
   const second = admin.as(tokenIn(await admin.create('Secret', 's', secretOf('shop'))));
   await until(() => second.whoami(), accepted);
   has(await user.whoami(), refused);
