@@ -24,8 +24,9 @@ namespace {
 /// Election time-outs that an heir may be silent.
 constexpr int64_t heir_patience_elections = 5;
 
-/// Longer than any subscription takes to come to rest.
-constexpr std::chrono::milliseconds rest_patience{1'000};
+/// Longer than any subscription or group takes to come to rest, and so short
+/// that they still rest when the heir takes over, even if a source is slow.
+constexpr std::chrono::milliseconds rest_patience{700};
 
 } // namespace
 
