@@ -96,6 +96,7 @@ void source_state::end_now() {
   drop_lane_parcels();
   if (has_unkept_place())
     keep_then([] {});
+  token_ = 0; // The claim stays, for the position of an append on its way.
   quit();
 }
 

@@ -291,9 +291,9 @@ void source_state::kept() {
 
 void source_state::not_kept(const std::string& why) {
   keeping_ = false;
+  ++keep_failures_;
   if (stop_due_ms_)
     return quit();
-  ++keep_failures_;
   keep_problem_ = "the position cannot be stored: " + why;
   note_failure(keep_problem_);
   keep_due_ms_ = now() + keep_pause_ms;
