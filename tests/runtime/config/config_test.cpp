@@ -77,7 +77,8 @@ TEST_CASE("a flag beats the environment, which beats the file",
   CHECK(x->settings.shards == 4);
 }
 
-TEST_CASE("any line end will do, and the first value counts", "[runtime][config]") {
+TEST_CASE("any line end will do, and the first value counts",
+          "[runtime][config]") {
   tests::temp_dir dir;
   auto shards_in = [&](const char* text) {
     auto path = write_file(dir, text);
