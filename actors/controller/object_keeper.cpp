@@ -28,7 +28,7 @@ std::string place_of(const json::object& document) {
 void object_keeper::end() {
   ended_ = true;
   work_.clear(); // Nothing that waits is begun by the answers.
-  for (const auto& what : std::exchange(open_, {}))
+  for (const auto& [number, what] : std::exchange(open_, {}))
     what->then(failure{ec::timeout, "another node leads the resources now; the "
                                     "outcome is unknown"});
 }
@@ -121,7 +121,7 @@ void object_keeper::submit(step_ptr what) {
   what->end_tick = ticks_ + effect_ticks;
   auto& x = work_[what->key];
   if (!x.busy) {
-    open_.insert(what);
+    open_[what->number = ++steps_] = what;
     x.busy = true;
     start(what);
     return;
@@ -131,7 +131,7 @@ void object_keeper::submit(step_ptr what) {
                        "too many changes of '" + what->key + "' are waiting"});
     return;
   }
-  open_.insert(what);
+  open_[what->number = ++steps_] = what;
   x.waiting.push_back(std::move(what));
 }
 
@@ -340,14 +340,14 @@ void object_keeper::note_stored(step& what) const {
 /// Answers a change, and goes on with the next one of the same object.
 void object_keeper::close(const step_ptr& what, result<void> done) {
   if (!done) {
-    if (open_.erase(what) != 0)
+    if (open_.erase(what->number) != 0)
       what->then(done.error());
     finish(what->key);
     return;
   }
   if (!what->request.dry_run)
     note_stored(*what);
-  if (open_.erase(what) != 0)
+  if (open_.erase(what->number) != 0)
     what->then(std::move(what->made));
   finish(what->key);
 }

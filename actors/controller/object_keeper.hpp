@@ -72,6 +72,7 @@ private:
     std::optional<effect_scope> scope;
     bool is_new = false;   ///< It creates the object, or has tried to.
     uint64_t end_tick = 0; ///< From then on, a failure is answered.
+    uint64_t number = 0;   ///< Its place among the steps that are open.
     result<void> outcome;  ///< The answer once it is in effect.
   };
   using step_ptr = std::shared_ptr<step>;
@@ -184,7 +185,8 @@ private:
   controller_core& core_;
   uint64_t channel_ids_end_;
   std::map<std::string, work, std::less<>> work_;
-  std::set<step_ptr> open_;     ///< Not answered yet.
+  std::map<uint64_t, step_ptr> open_; ///< Not answered yet; by number.
+  uint64_t steps_ = 0;
   std::set<std::string> dirty_; ///< To be completed soon.
   std::set<std::string> retry_; ///< To be completed at the next second.
   report_book reports_;
