@@ -4,6 +4,7 @@
 // A namespace of its own for each test, so that many can share a node, and the
 // clients of sessions, groups and calls. All of them end with their test.
 
+import { randomUUID } from 'node:crypto';
 import { once, setMaxListeners } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 import test from 'node:test';
@@ -275,7 +276,11 @@ export class Scene {
   /** An HTTP server that has joined the group. The test answers its requests. */
   async endpoint(member, more) {
     const inbox = new Inbox();
+    // The member of a test that has ended may have had the same port.
+    const path = `/${randomUUID()}`;
     const server = patientServer(async (request, response) => {
+      if (request.url !== path)
+        return void response.writeHead(410).end();
       const bytes = await buffer(request).catch(() => undefined);
       const reply = (status, body, headers) => response
         .writeHead(status, { 'content-type': 'application/json', ...headers })
@@ -290,7 +295,7 @@ export class Scene {
       server.close();
       server.closeAllConnections();
     });
-    inbox.url = `http://127.0.0.1:${server.address().port}/`;
+    inbox.url = `http://127.0.0.1:${server.address().port}${path}`;
     has(await this.put(member, { url: inbox.url, leaseMs: 600_000, ...more }), { status: 200 });
     return inbox;
   }
