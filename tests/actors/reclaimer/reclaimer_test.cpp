@@ -137,7 +137,8 @@ TEST_CASE_METHOD(full_disk_world,
   auto before = disk();
   trim(orders);
   CHECK(disk() == before);
-  CHECK(reserve->describe().find("giving space back waits for 34 MiB")
+  // The smallest step is that for the commands of the other shard.
+  CHECK(reserve->describe().find("giving space back waits for 32 MiB")
         != std::string::npos);
   free = limits::disk_reserve_bytes - 1;
   advance(6'000);
