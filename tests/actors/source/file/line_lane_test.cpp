@@ -116,7 +116,8 @@ TEST_CASE("a log that is renamed just before it is read keeps its place",
       if (has_next)
         in.write("app.log", "4\n");
     };
-    auto lines = in.lines() + in.lines();
+    auto lines = in.lines();
+    lines += in.lines();
     CHECK(lines == (has_next ? "3|4|" : "3|"));
   }
 }
@@ -148,7 +149,8 @@ TEST_CASE("what was rotated before the source began is not read",
   CHECK(in.lines() == "1|");
   in.restart();
   in.write("app.log.notes", "no log\n");
-  CHECK(in.lines() + in.lines_after(60'000) == "");
+  CHECK(in.lines() == "");
+  CHECK(in.lines_after(60'000) == "");
 }
 
 TEST_CASE("logs that are rotated and deleted while the sink is slow are read",
@@ -168,7 +170,8 @@ TEST_CASE("logs that are rotated and deleted while the sink is slow are read",
     in.follow();
   }
   CHECK(in.lines() == "1|2|3|");
-  CHECK(in.lines_after(2'000) + in.lines_after(2'000) == "");
+  CHECK(in.lines_after(2'000) == "");
+  CHECK(in.lines_after(2'000) == "");
   CHECK(in.note().starts_with("app.log.1.gz: it is compressed"));
   CHECK(in.held.size() == in.files.size());
   CHECK(in.warnings == "");
@@ -217,7 +220,8 @@ TEST_CASE("a hole is skipped, and NUL bytes at the end may still be filled",
     in.write("a", "1\n");
     CHECK(in.lines() == "1|");
     in.write("a", hole + "2\n" + hole);
-    CHECK(in.lines() + in.lines_after(9'000) == "2|");
+    CHECK(in.lines() == "2|");
+    CHECK(in.lines_after(9'000) == "");
     in.restart();
     in.write("a", hole + "2\n3\n" + hole.substr(2));
     CHECK(in.lines() == "3|");
@@ -229,12 +233,14 @@ TEST_CASE("half a line of JSON waits for its end, and its loss is reported",
   fake_folder in{make_line_lane};
   in.spec.content_type = "application/json";
   in.write("a", "\n[1]\n\n[2");
-  CHECK(in.lines() + in.lines_after(60'000) == "[1]|");
+  CHECK(in.lines() == "[1]|");
+  CHECK(in.lines_after(60'000) == "");
   CHECK(in.note() == "a: its last line is not complete yet\n");
   in.append("a", "]\n[3");
   CHECK(in.lines() == "[2]|");
   in.files.clear();
-  CHECK(in.lines() + in.lines_after(2'000) == "");
+  CHECK(in.lines() == "");
+  CHECK(in.lines_after(2'000) == "");
   CHECK(in.warnings.starts_with("'a' ended in the middle of a line"));
 }
 
@@ -355,5 +361,6 @@ TEST_CASE("a log that cannot be read holds up no other", "[source][files]") {
   CHECK(in.obstacle() == "no file can be read; a: Permission denied");
   in.files["a"].problem = "";
   CHECK(in.lines_after(folder_wait_ms) == "a|");
-  CHECK(in.obstacle() + in.note() == "");
+  CHECK(in.obstacle() == "");
+  CHECK(in.note() == "");
 }
