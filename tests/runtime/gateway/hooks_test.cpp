@@ -42,9 +42,17 @@ TEST_CASE_METHOD(gateway_fixture, "a source that does not exist gets nothing",
   hooks->key = "githubsources.sources.knative.dev/prod/octo";
   CHECK(post("/prod/githubsources/other", "", "{}").status == 404);
   CHECK(post("/prod/pingsources/octo", "", "{}").status == 404);
+  CHECK(hooks->requests.empty());
+}
+
+TEST_CASE_METHOD(gateway_fixture,
+                 "a source hears of a webhook that is too large",
+                 "[gateway][hooks]") {
+  hooks->key = "githubsources.sources.knative.dev/prod/octo";
   std::string large(limits::body_bytes_default + 1, 'a');
   CHECK(post("/prod/githubsources/octo", "", large).status == 413);
-  CHECK(hooks->requests.empty());
+  REQUIRE(hooks->requests.size() == 1);
+  CHECK(hooks->requests.front().body == "");
 }
 
 TEST_CASE_METHOD(gateway_fixture, "a webhook waits for a node that lags",
