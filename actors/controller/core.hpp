@@ -99,10 +99,12 @@ struct controller_core {
   /// Whether there is any source. Without one, no node is asked about them.
   bool has_sources() const;
 
-  /// Whether a node knows the messages of this version of the protocol.
+  /// Whether the link to a node carries the messages of this version.
   bool speaks(uint64_t node, uint32_t version) const {
-    return node == wiring.map->self()
-           || wiring.members.version_of(node) >= version;
+    auto own = wiring.map->self();
+    return node == own
+           || (wiring.members.version_of(node) >= version
+               && wiring.members.version_of(own) >= version);
   }
   /// This node, and those that lead a shard.
   std::set<uint64_t> leaders() const;
