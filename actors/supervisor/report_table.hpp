@@ -72,7 +72,7 @@ public:
 
 private:
   struct row {
-    T report;
+    T report{};
     uint64_t number = 0;
   };
 

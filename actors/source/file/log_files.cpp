@@ -4,6 +4,7 @@
 #include "actors/source/file/log_files.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <limits>
 #include <set>
 #include <tuple>
@@ -118,7 +119,8 @@ void log_files::update(const folder_listing& listing, int64_t now_ms) {
   for (const auto& file : listing.files)
     if (placed.contains({file.device, file.inode}) || !find(file, true))
       left.push_back(&file);
-  std::ranges::stable_partition(left, &folder_entry::is_match);
+  std::stable_partition(left.begin(), left.end(),
+                        std::mem_fn(&folder_entry::is_match));
   for (const auto* file : left)
     if (placed.emplace(file->device, file->inode).second && !find(*file, false))
       add(*file, now_ms);

@@ -44,22 +44,22 @@ TEST_CASE("a change concerns the nodes that run or use its object",
   const std::string config = kind_of_manifest("v1", "ConfigMap")->key("a", "b");
   struct row {
     std::string key;
-    bool is_new;
     std::set<shard_id> shards;
+    bool is_new;
     bool everywhere;
   };
   const row rows[]{
-    {orders, false, {shard_id{3}}, false},
-    {audit, true, {shard_id{3}}, false},
-    {answers, false, {shard_id{3}, shard_id{5}}, false},
-    {ping, false, {home_of("prod", "free", shards)}, false},
-    {pings + "gone", false, {home_of("prod", "gone", shards)}, false},
-    {bound, false, {}, true},
-    {bound, true, {}, false},
-    {binding, true, {}, true},
-    {binding, false, {}, true},
-    {config, true, {}, false},
-    {config, false, {}, true},
+    {orders, {shard_id{3}}, false, false},
+    {audit, {shard_id{3}}, true, false},
+    {answers, {shard_id{3}, shard_id{5}}, false, false},
+    {ping, {home_of("prod", "free", shards)}, false, false},
+    {pings + "gone", {home_of("prod", "gone", shards)}, false, false},
+    {bound, {}, false, true},
+    {bound, {}, true, false},
+    {binding, {}, true, true},
+    {binding, {}, false, true},
+    {config, {}, true, false},
+    {config, {}, false, true},
   };
   for (const auto& x : rows) {
     INFO(x.key << (x.is_new ? ", new" : ""));

@@ -107,7 +107,7 @@ public:
     order.uid = "1";
     order.sink_uri = "http://sink.example/";
     order.plan = std::make_shared<scripted_plan>(world);
-    actor_ = system.spawn(source, wiring, order);
+    actor_ = system.spawn(actors::source, wiring, order);
   }
 
   script_ptr world = std::make_shared<script>();

@@ -16,7 +16,7 @@ TEST_CASE("a directory is made with its parents, but not through a file",
           "[runtime][config]") {
   using std::filesystem::perms;
   tests::temp_dir dir;
-  std::string top{dir.path()};
+  const auto& top = dir.path();
   for (const auto* path : {"/a/b/", "/a/b", "/c/../d/."}) {
     CHECK(!make_directories(top + path, perms::owner_all));
     CHECK(!sync_directory(top + path));

@@ -159,7 +159,7 @@ TEST_CASE("logs that are rotated and deleted while the sink is slow are read",
   in.spec.pattern = "app.log*";
   in.write("app.log", "0\n");
   CHECK(in.lines() == "0|");
-  for (auto n : {"1"s, "2"s, "3"s}) {
+  for (const auto& n : {"1"s, "2"s, "3"s}) {
     in.append("app.log", n + '\n');
     in.rename("app.log", "app.log.1");
     in.follow();
