@@ -265,7 +265,7 @@ struct subscription_spec {
   start_kind start = start_kind::latest;
   int64_t start_value = 0; ///< Offset, or time in ms since 1970.
   delivery_ordering ordering = delivery_ordering::unordered;
-  uint32_t max_in_flight = 32; ///< 1 to `limits::in_flight_max`.
+  uint32_t max_in_flight = 32; ///< 0: a Group decides, for each member.
   uint32_t rate = 0;           ///< Requests a second; 0: no limit.
   bool paused = false;
   // These are never sent to another node, which finds them in its own table.
