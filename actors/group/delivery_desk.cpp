@@ -32,6 +32,12 @@ delivery_outcome nobody_subscribed() {
   return x;
 }
 
+delivery_outcome member_is_busy(uint64_t member) {
+  delivery_outcome x;
+  add_hint(x.headers, hint::busy, member);
+  return x;
+}
+
 } // namespace
 
 void delivery_desk::deliver(delivery_request x,
@@ -66,11 +72,14 @@ void delivery_desk::deliver(delivery_request x,
   wish.mode = group_target_of(x.target).value_or(group_target{}).mode;
   wish.key = x.origin.key;
   wish.is_alone = has_hint(x.headers, hint::alone);
-  auto window = hinted_window(x.headers);
+  auto window = hinted_number(x.headers, hint::window);
   wish.uses_share = window == uint64_t{window_of_members};
   if (wish.mode == group_mode::by_key) {
     wish.sender = x.origin.subscription;
     wish.sender_max = (window.value_or(0) + 1) / 2;
+    if (auto backlog = hinted_number(x.headers, hint::backlog))
+      if (auto member = jobs_.board().busy_member(wish, *backlog))
+        return reply(member_is_busy(*member));
   }
   remove_hints(x.headers);
   order.timeout_ms = x.timeout_ms;

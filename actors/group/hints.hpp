@@ -28,12 +28,18 @@ namespace hint {
 inline constexpr std::string_view alone = "alone";
 /// A number follows: the Subscription's `max_in_flight`.
 inline constexpr std::string_view window = "window=";
+/// A number follows: if so many events already wait for the member of this key,
+/// and another member is short of work, the group may answer with `busy`.
+inline constexpr std::string_view backlog = "backlog=";
 
 // In an outcome:
 /// This failure says nothing about the other members.
 inline constexpr std::string_view one_member = "one-member";
 /// The connection to the endpoint has failed, so the event may have killed it.
 inline constexpr std::string_view broken = "broken";
+/// No attempt was made, see `backlog`. A number follows, which is the same for
+/// all events of one member until keys move to other members.
+inline constexpr std::string_view busy = "busy=";
 
 inline constexpr std::string_view header = "eventd-group-hint";
 
@@ -49,11 +55,17 @@ inline bool has_hint(const header_list& headers, std::string_view x) {
   });
 }
 
-/// None: the sender has not said it.
-inline std::optional<uint64_t> hinted_window(const header_list& headers) {
+inline void add_hint(header_list& headers, std::string_view x,
+                     uint64_t number) {
+  add_hint(headers, std::string{x} + std::to_string(number));
+}
+
+/// The number that follows the hint `x`. None: the sender has not said it.
+inline std::optional<uint64_t> hinted_number(const header_list& headers,
+                                             std::string_view x) {
   for (const auto& [name, value] : headers)
-    if (name == hint::header && value.starts_with(hint::window))
-      return parse_number(std::string_view{value}.substr(hint::window.size()));
+    if (name == hint::header && value.starts_with(x))
+      return parse_number(std::string_view{value}.substr(x.size()));
   return {};
 }
 

@@ -45,6 +45,7 @@ void job_board::count(seat& x, size_t kind, int sign) {
   if (x.room_max(kind) == 0)
     return;
   add(all.takers, 1);
+  all.takers_hash ^= x.hash;
   add(all.silent_takers, x.is_silent);
   add(all.failing_takers, x.keeps_failing());
   standing place{x.is_silent || (kind == 0 && x.is_paused), x.running[kind],
@@ -139,6 +140,15 @@ bool job_board::wants_events(bool has_waiting, bool has_own_window) const {
   return has_waiting || 2 * all.takers * x.running[0] < all.running;
 }
 
+std::optional<uint64_t> job_board::busy_member(const job_wish& wish,
+                                               uint64_t backlog) const {
+  const auto* x = lanes_[0].takers > 1 ? seat_for_key(wish) : nullptr;
+  // Another member may be busy just now, and need the window a moment later.
+  if (!x || x->waiting[0].size() / (wants_events(true, true) ? 1 : 4) < backlog)
+    return {};
+  return score_of(x->hash, 0) ^ score_of(lanes_[0].takers_hash, 1);
+}
+
 bool job_board::judge(const std::string& lease, bool has_failed) {
   auto found = seats_.find(lease);
   if (found == seats_.end())
@@ -176,20 +186,25 @@ void job_board::set_silent(const std::string& lease, bool is_silent) {
 
 // -- jobs ---------------------------------------------------------------------
 
+const job_board::seat* job_board::seat_for_key(const job_wish& wish) const {
+  const seat* best = nullptr;
+  for (const auto& [lease, x] : seats_)
+    if (x.member.credit > 0 && takes_name(x.member, wish.label.name)
+        && (!best
+            || score_of(x.hash, wish.key) > score_of(best->hash, wish.key)))
+      best = &x;
+  return best;
+}
+
 /// Null: any member, or there is none yet.
 job_board::seat* job_board::seat_for(const job_wish& wish) {
   if (!wish.lease.empty())
     return &seats_.at(wish.lease);
   if (wish.mode == group_mode::exclusive)
     return holder_;
-  seat* best = nullptr;
-  if (wish.mode == group_mode::by_key)
-    for (auto& [lease, x] : seats_)
-      if (x.member.credit > 0 && takes_name(x.member, wish.label.name)
-          && (!best
-              || score_of(x.hash, wish.key) > score_of(best->hash, wish.key)))
-        best = &x;
-  return best;
+  const auto* x
+    = wish.mode == group_mode::by_key ? seat_for_key(wish) : nullptr;
+  return x ? &seats_.at(x->member.lease) : nullptr;
 }
 
 void job_board::add(job_id id, job_wish wish) {

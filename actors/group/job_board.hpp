@@ -62,6 +62,12 @@ public:
   /// @param has_waiting some of its events wait here for other members
   bool wants_events(bool has_waiting, bool has_own_window) const;
 
+  /// If at least `backlog` events wait for the member of this key while another
+  /// member is short of work, or four times as many in any case, returns a
+  /// number for the busy one. All numbers change when keys move.
+  std::optional<uint64_t> busy_member(const job_wish& wish,
+                                      uint64_t backlog) const;
+
   /// Takes how a member has ended an event. One that keeps failing gets only
   /// one at a time, and twice as many with each success. After each failure it
   /// gets no shared event until `end_pauses`, unless all members keep failing:
@@ -123,6 +129,7 @@ private:
     std::map<std::string, queue> waiting; ///< By name.
     std::map<standing, seat*> open; ///< Those with room. The first is next.
     size_t takers = 0;
+    uint64_t takers_hash = 0; ///< Tells one set of them from another.
     size_t silent_takers = 0;
     size_t failing_takers = 0;
     size_t running = 0;
@@ -132,6 +139,7 @@ private:
   void count(seat& x, size_t kind, int sign);
   template <class Change>
   void change(seat& x, Change apply);
+  const seat* seat_for_key(const job_wish& wish) const;
   seat* seat_for(const job_wish& wish);
   bool may_run(const seat& x, const job_wish& wish) const;
   std::optional<job_id> next_for(const seat& x, size_t kind) const;

@@ -7,6 +7,7 @@
 #include <limits>
 
 #include "actors/group/hints.hpp"
+#include "actors/group/target.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/retry_policy.hpp"
 #include "storage/model/assert.hpp"
@@ -57,6 +58,8 @@ delivery_step delivery_window::next(int64_t now_ms) {
 
 std::optional<log_offset> delivery_window::pick(int64_t now_ms,
                                                 int64_t& wake_ms) {
+  look_ahead(now_ms, wake_ms);
+  sample_parked(now_ms, wake_ms);
   auto crowded = probing() && tracked_.size() >= in_flight_max();
   if (crowded && now_ms >= trickle_ms_)
     if (auto offset = take_fresh(now_ms))
@@ -95,6 +98,8 @@ std::optional<log_offset> delivery_window::take_fresh(int64_t now_ms) {
     tracked_event event;
     event.key = key;
     event.due_ms = now_ms;
+    if (queues_.contains(key) && group_target_of(spec_.subscriber_uri))
+      set_queued(event, true);
     track(offset, std::move(event));
     // An event behind another of its key waits for it; look at the next.
     if (ready_[index_of(delivery_leg::subscriber)].contains({now_ms, offset}))
@@ -106,12 +111,23 @@ std::optional<log_offset> delivery_window::take_fresh(int64_t now_ms) {
 bool delivery_window::may_take_fresh(int64_t now_ms) const {
   if (!leg_is_open(delivery_leg::subscriber)
       || now_ms < rest_until_ms_[index_of(delivery_leg::subscriber)]
-      || waiting() >= limits::waiting_events_max)
+      || !may_read_on())
     return false;
   if (spec_.ordering == delivery_ordering::ordered)
     return tracked_.empty();
   return !probing() || tracked_.size() < in_flight_max()
          || now_ms >= trickle_ms_;
+}
+
+/// Whether one more event could fail. A cursor has room for only so many.
+bool delivery_window::may_wait() const {
+  return waiting() - queued_ < limits::waiting_events_max;
+}
+
+bool delivery_window::may_read_on() const {
+  return may_wait()
+         && queued_ < (looks_far_ ? limits::queued_events_max
+                                  : limits::waiting_events_max);
 }
 
 bool delivery_window::leg_is_open(delivery_leg leg) const {
@@ -156,6 +172,7 @@ event_fate delivery_window::on_outcome(const delivery_step& sent,
   auto event = end_attempt(sent);
   if (event == tracked_.end())
     return event_fate::forgotten;
+  unpark(std::exchange(event->second.parked_for, {}), 2);
   if (!has_hint(outcome.headers, hint::one_member))
     judge_target(sent.leg, outcome, now_ms);
   if (classify(outcome.status) == verdict::delivered
@@ -321,8 +338,13 @@ void delivery_window::finish(tracked_map::iterator event) {
   ready_[index_of(wire_leg(x))].erase({x.due_ms, offset});
   uncommitted_.erase(x.version);
   release_reply(x);
+  forget_parked(offset, x);
   auto key = x.key;
+  set_queued(x, false);
   tracked_.erase(event);
+  // It came from a cursor, and reading has not got so far.
+  if (offset >= frontier())
+    done_ahead_.insert(range_reaching(offset), {offset, offset + 1});
   ++version_;
   auto queue = queues_.find(key);
   if (queue == queues_.end())
@@ -336,13 +358,13 @@ void delivery_window::finish(tracked_map::iterator event) {
   make_ready(head, tracked_.at(head));
 }
 
-void delivery_window::make_ready(log_offset offset,
-                                 const tracked_event& event) {
-  if (event.in_flight || event.version != 0)
+void delivery_window::make_ready(log_offset offset, tracked_event& event) {
+  if (event.in_flight || event.version != 0 || is_parked(offset, event))
     return;
   auto queue = queues_.find(event.key);
   if (queue != queues_.end() && *queue->second.begin() != offset)
     return;
+  set_queued(event, false);
   ready_[index_of(wire_leg(event))].emplace(event.due_ms, offset);
 }
 
@@ -378,8 +400,9 @@ const std::string& delivery_window::url_of(delivery_leg leg) const {
 void delivery_window::check_invariants() const {
   EVENTD_ASSERT(in_flight_ <= tracked_.size());
   EVENTD_ASSERT(in_flight_ <= in_flight_max() + excused_);
-  EVENTD_ASSERT(waiting()
-                <= limits::waiting_events_max + limits::in_flight_max);
+  EVENTD_ASSERT(queued_ <= waiting());
+  EVENTD_ASSERT(waiting() <= limits::waiting_events_max + limits::in_flight_max
+                               + (has_keys() ? limits::queued_events_max : 0));
   size_t waiting_somewhere = uncommitted_.size();
   for (const auto& ready : ready_)
     waiting_somewhere += ready.size();

@@ -19,6 +19,14 @@
 #include "actors/subscription/cursor.hpp"
 #include "actors/subscription/pace.hpp"
 
+namespace eventd::limits {
+
+/// Events that a subscription to a group has read and not tried, because their
+/// key or their member is busy. Past it: the log is not read on.
+inline constexpr size_t queued_events_max = 20'000;
+
+} // namespace eventd::limits
+
 namespace eventd::actors {
 
 /// What to do next for a subscriber.
@@ -62,10 +70,12 @@ public:
     delivery_leg leg = delivery_leg::subscriber;
     bool in_flight = false;
     bool is_suspect = false; ///< A member of a group was lost while it had it.
+    bool is_queued = false;  ///< Counts towards `limits::queued_events_max`.
     uint32_t attempts = 0;   ///< That failed, on this leg.
     int64_t due_ms = 0;
     int32_t last_status = 0;
     uint64_t key = 0;
+    std::optional<uint64_t> parked_for; ///< The member, if it ever was.
     uint64_t version = 0; ///< Of the change that must be durable; 0: none.
     event_batch reply;    ///< Reply leg; empty: the subscriber is asked again.
     header_list reply_headers;
@@ -117,7 +127,7 @@ public:
   bool offer_after(log_offset first, log_offset wanted, uint64_t key);
 
   /// Forgets the events that were offered and not tried; they are read again.
-  void drop_fresh();
+  void drop_untried();
 
   bool has_keys() const { return spec_.ordering == delivery_ordering::by_key; }
 
@@ -158,6 +168,15 @@ public:
   /// letter, the event is a suspect from now on, which a member gets alone.
   /// @returns whether it was one before, so that this attempt has failed
   bool suspect(const delivery_step& sent);
+
+  /// How many events may wait for a member before the group sends this one
+  /// back as `hint::busy`. None: it must not come back like that.
+  std::optional<uint64_t> backlog_for(const delivery_step& sent) const;
+
+  /// The event has come back because its member is busy. It waits here, outside
+  /// the window. A few times a second the oldest event of each such member is
+  /// sent again, and two more follow each one that the member takes.
+  void park(const delivery_step& sent, uint64_t member);
 
   /// Whether events wait only because the window is full, and it could grow.
   bool is_full() const;
@@ -202,6 +221,7 @@ public:
 
 private:
   using tracked_map = std::map<log_offset, tracked_event>;
+  using range_list = boost::container::deque<offset_range>;
 
   struct fresh_event {
     log_offset offset;
@@ -214,8 +234,19 @@ private:
   std::optional<log_offset> pick_due(int64_t now_ms, int64_t& wake_ms) const;
   std::optional<log_offset> take_fresh(int64_t now_ms);
   bool may_take_fresh(int64_t now_ms) const;
+  bool may_wait() const;
+  bool may_read_on() const;
   bool leg_is_open(delivery_leg leg) const;
   delivery_step begin_attempt(log_offset offset);
+
+  // -- busy members ----------------------------------------------------------
+
+  void look_ahead(int64_t now_ms, int64_t& wake_ms);
+  void set_queued(tracked_event& event, bool is_queued);
+  bool is_parked(log_offset offset, const tracked_event& event) const;
+  void unpark(std::optional<uint64_t> member, size_t events);
+  void sample_parked(int64_t now_ms, int64_t& wake_ms);
+  void forget_parked(log_offset offset, const tracked_event& event);
 
   // -- what becomes of an event ----------------------------------------------
 
@@ -234,15 +265,17 @@ private:
   void release_reply(tracked_event& event);
   void track(log_offset offset, tracked_event event);
   void finish(tracked_map::iterator event);
-  void make_ready(log_offset offset, const tracked_event& event);
+  void make_ready(log_offset offset, tracked_event& event);
   void must_commit(log_offset offset, tracked_event& event);
   const std::string& url_of(delivery_leg leg) const;
 
   // -- where it reads --------------------------------------------------------
 
   log_offset frontier() const;
+  range_list::const_iterator range_reaching(log_offset from) const;
   log_offset skip_known(log_offset from) const;
   log_offset next_known(log_offset from) const;
+  void drop_fresh();
   void forget_passed_ranges();
 
   static delivery_leg wire_leg(const tracked_event& event);
@@ -262,7 +295,8 @@ private:
     fresh_;             ///< Offered, ascending, no attempt yet.
   log_offset read_end_; ///< Where reading goes on.
   /// Done already, at or above the frontier: from the cursor, or trimmed.
-  std::vector<offset_range> done_ahead_;
+  /// Ascending.
+  range_list done_ahead_;
 
   /// Due time and offset of what may be sent, for each leg.
   std::array<std::set<std::pair<int64_t, log_offset>>, 3> ready_;
@@ -270,6 +304,11 @@ private:
   std::map<uint64_t, log_offset> uncommitted_;
   /// Where order counts: the tracked events of each key; the first may go.
   std::unordered_map<uint64_t, std::set<log_offset>> queues_;
+  /// What has come back from a group, by the member that is busy.
+  std::map<uint64_t, std::set<log_offset>> parked_;
+  int64_t sample_ms_ = 0; ///< When parked events are next sent again.
+  size_t queued_ = 0;
+  bool looks_far_ = false; ///< `limits::queued_events_max` applies.
 
   std::array<leg_health, 3> health_;
   std::array<uint32_t, 3> leg_in_flight_{};

@@ -30,9 +30,10 @@ uint64_t hash_of(std::string_view text) {
 
 delivery_window::delivery_window(subscription_spec spec, const cursor& from,
                                  int64_t now_ms)
-  : spec_(std::move(spec)), epoch_(from.epoch), done_ahead_(from.done),
-    given_up_(from.given_up), skipped_(from.skipped),
-    last_given_up_(from.last_given_up), gone_(from.gone) {
+  : spec_(std::move(spec)), epoch_(from.epoch),
+    done_ahead_(from.done.begin(), from.done.end()), given_up_(from.given_up),
+    skipped_(from.skipped), last_given_up_(from.last_given_up),
+    gone_(from.gone) {
   health_.fill(leg_health{in_flight_max()});
   bucket_.configure(spec_.rate);
   auto ordering = spec_.ordering;
@@ -87,6 +88,8 @@ void delivery_window::reset(incarnation epoch, log_offset low) {
   ++generation_;
   tracked_.clear();
   queues_.clear();
+  parked_.clear();
+  queued_ = 0;
   uncommitted_.clear();
   for (auto& ready : ready_)
     ready.clear();
@@ -107,8 +110,7 @@ delivery_window::wants_more(int64_t now_ms) const {
   // while these are delivered.
   auto enough = std::min<size_t>(size_t{2} * in_flight_max(),
                                  limits::read_ahead_events_max / 2);
-  if (spec_.paused || gone_ || fresh_.size() >= enough
-      || waiting() >= limits::waiting_events_max)
+  if (spec_.paused || gone_ || fresh_.size() >= enough || !may_read_on())
     return {};
   if (probing() && (!fresh_.empty() || !may_take_fresh(now_ms)))
     return {};
@@ -180,18 +182,31 @@ uint64_t delivery_window::on_trimmed(log_offset earliest) {
   }
   if (read_end_ > jumped_from && !fresh_.empty()) {
     // The frontier is still behind: remember that the gap is no hole.
-    std::erase_if(done_ahead_, [this, jumped_from](const offset_range& x) {
-      return x.first >= jumped_from && x.end <= read_end_;
-    });
-    auto after = std::find_if(
-      done_ahead_.begin(), done_ahead_.end(),
-      [jumped_from](const offset_range& x) { return x.first >= jumped_from; });
+    auto after = done_ahead_.erase(range_reaching(jumped_from),
+                                   range_reaching(read_end_));
     done_ahead_.insert(after, {jumped_from, read_end_});
   }
   forget_passed_ranges();
   if (skipped_ != before)
     ++version_;
   return skipped_ - before;
+}
+
+void delivery_window::drop_untried() {
+  drop_fresh();
+  if (queued_ == 0)
+    return;
+  auto here = to_cursor(0);
+  std::vector<log_offset> queued;
+  for (const auto& [offset, event] : tracked_)
+    if (event.is_queued)
+      queued.push_back(offset);
+  // The last one first, so that none becomes the next of its key.
+  for (; !queued.empty(); queued.pop_back())
+    finish(tracked_.find(queued.back()));
+  done_ahead_.assign(here.done.begin(), here.done.end());
+  read_end_ = skip_known(here.low);
+  forget_passed_ranges();
 }
 
 void delivery_window::drop_fresh() {
@@ -208,13 +223,21 @@ log_offset delivery_window::low() const {
                           : std::min(frontier(), tracked_.begin()->first);
 }
 
+/// The first range that holds `from`, or lies beyond it.
+delivery_window::range_list::const_iterator
+delivery_window::range_reaching(log_offset from) const {
+  return std::partition_point(
+    done_ahead_.begin(), done_ahead_.end(),
+    [from](const offset_range& x) { return x.end <= from; });
+}
+
 /// The first offset from `from` on that is neither done nor tracked.
 log_offset delivery_window::skip_known(log_offset from) const {
   auto event = tracked_.lower_bound(from);
   for (auto before = from;; before = from) {
-    for (const auto& range : done_ahead_)
-      if (range.first <= from && from < range.end)
-        from = range.end;
+    if (auto range = range_reaching(from);
+        range != done_ahead_.end() && range->first <= from)
+      from = range->end;
     while (event != tracked_.end() && event->first <= from) {
       if (event->first == from)
         ++from;
@@ -226,21 +249,19 @@ log_offset delivery_window::skip_known(log_offset from) const {
 }
 
 /// The first offset beyond `from` that is done or tracked.
+/// @pre `from` itself is not done
 log_offset delivery_window::next_known(log_offset from) const {
   log_offset known{std::numeric_limits<uint64_t>::max()};
-  for (const auto& range : done_ahead_)
-    if (range.first > from)
-      known = std::min(known, range.first);
+  if (auto range = range_reaching(from); range != done_ahead_.end())
+    known = range->first;
   if (auto event = tracked_.upper_bound(from); event != tracked_.end())
     known = std::min(known, event->first);
   return known;
 }
 
 void delivery_window::forget_passed_ranges() {
-  auto passed
-    = [end = frontier()](const offset_range& x) { return x.end <= end; };
-  if (!done_ahead_.empty())
-    std::erase_if(done_ahead_, passed);
+  while (!done_ahead_.empty() && done_ahead_.front().end <= frontier())
+    done_ahead_.pop_front();
 }
 
 // -- the cursor ---------------------------------------------------------------
@@ -266,6 +287,8 @@ cursor delivery_window::to_cursor(int64_t now_ms) const {
     }
     if (event.attempts == 0 && event.leg == delivery_leg::subscriber)
       continue; // Not tried yet: it is read and tried again.
+    if (x.waiting.size() == limits::waiting_events_max + limits::in_flight_max)
+      continue; // No cursor with more can be read. Its attempts begin anew.
     waiting_event y;
     y.offset = offset;
     y.leg = event.leg;

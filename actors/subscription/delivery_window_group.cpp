@@ -12,6 +12,20 @@
 
 namespace eventd::actors {
 
+namespace {
+
+/// So many events wait in the group for a member, so that it has the next one
+/// at hand. Parked events may fill twice as many places, or new ones would
+/// always get there first.
+constexpr uint64_t member_backlog = 32;
+
+constexpr int64_t sample_interval_ms = 250;
+
+/// If the oldest event has waited so long, its member counts as slow.
+constexpr int64_t slow_member_ms = 500;
+
+} // namespace
+
 uint32_t delivery_window::in_flight_max() const {
   return spec_.max_in_flight == window_of_members
            ? limits::in_flight_default
@@ -26,9 +40,7 @@ uint32_t delivery_window::in_flight_limit() const {
 
 bool delivery_window::is_full() const {
   const auto& due = ready_[static_cast<size_t>(delivery_leg::subscriber)];
-  auto has_more
-    = !due.empty()
-      || (!fresh_.empty() && waiting() < limits::waiting_events_max);
+  auto has_more = !due.empty() || (!fresh_.empty() && may_read_on());
   return has_more && spec_.ordering != delivery_ordering::ordered
          && !spec_.paused && !gone_ && !probing()
          && in_flight() >= in_flight_limit()
@@ -51,6 +63,88 @@ bool delivery_window::suspect(const delivery_step& sent) {
       || !spec_.delivery.retry || spec_.dead_letter_uri.empty())
     return false;
   return std::exchange(tracked_.at(sent.offset).is_suspect, true);
+}
+
+// -- busy members -------------------------------------------------------------
+
+std::optional<uint64_t>
+delivery_window::backlog_for(const delivery_step& sent) const {
+  const auto& event = at(sent);
+  if (!has_keys() || event.leg != delivery_leg::subscriber
+      || event.attempts > 0)
+    return {};
+  return event.parked_for ? 2 * member_backlog : member_backlog;
+}
+
+void delivery_window::park(const delivery_step& sent, uint64_t member) {
+  bucket_.give_back();
+  auto event = end_attempt(sent);
+  if (event == tracked_.end())
+    return;
+  auto before = std::exchange(event->second.parked_for, member);
+  parked_[member].insert(sent.offset);
+  set_queued(event->second, true);
+  // The members have changed, so its old neighbours may have moved, too.
+  if (before != member)
+    unpark(before, 2);
+}
+
+/// What is read far ahead leaves the buffer and has to be read again. That is
+/// only worth it to get past a slow member.
+void delivery_window::look_ahead(int64_t now_ms, int64_t& wake_ms) {
+  if (queued_ < limits::waiting_events_max) {
+    looks_far_ = false;
+  } else if (!looks_far_) {
+    const auto& oldest = tracked_.begin()->second;
+    auto slow_ms = oldest.due_ms + slow_member_ms;
+    looks_far_ = oldest.attempts > 0 || now_ms >= slow_ms;
+    if (!looks_far_)
+      wake_ms = std::min(wake_ms, slow_ms);
+  }
+}
+
+void delivery_window::set_queued(tracked_event& event, bool is_queued) {
+  if (std::exchange(event.is_queued, is_queued) != is_queued)
+    queued_ = is_queued ? queued_ + 1 : queued_ - 1;
+}
+
+bool delivery_window::is_parked(log_offset offset,
+                                const tracked_event& event) const {
+  auto own = event.parked_for ? parked_.find(*event.parked_for) : parked_.end();
+  return own != parked_.end() && own->second.contains(offset);
+}
+
+void delivery_window::unpark(std::optional<uint64_t> member, size_t events) {
+  for (; member && events > 0 && may_wait(); --events) {
+    auto own = parked_.find(*member);
+    if (own == parked_.end())
+      return;
+    auto offset = *own->second.begin();
+    auto& event = tracked_.at(offset);
+    forget_parked(offset, event);
+    make_ready(offset, event);
+  }
+}
+
+void delivery_window::sample_parked(int64_t now_ms, int64_t& wake_ms) {
+  if (parked_.empty())
+    return;
+  if (now_ms >= sample_ms_) {
+    sample_ms_ = now_ms + sample_interval_ms;
+    for (auto own = parked_.begin(); own != parked_.end();)
+      unpark((own++)->first, 1);
+  }
+  wake_ms = std::min(wake_ms, sample_ms_);
+}
+
+void delivery_window::forget_parked(log_offset offset,
+                                    const tracked_event& event) {
+  if (!event.parked_for || !is_parked(offset, event))
+    return;
+  auto own = parked_.find(*event.parked_for);
+  own->second.erase(offset);
+  if (own->second.empty())
+    parked_.erase(own);
 }
 
 } // namespace eventd::actors

@@ -33,6 +33,9 @@ public:
       tokens_ -= one;
   }
 
+  /// The request that `take` has counted was not made.
+  void give_back() { tokens_ = std::min(full_, tokens_ + one); }
+
   /// When the next request may pass. @pre `ready(now_ms)` said no
   int64_t ready_at_ms(int64_t now_ms) const {
     return now_ms + static_cast<int64_t>((one - tokens_ + rate_ - 1) / rate_);

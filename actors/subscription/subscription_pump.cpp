@@ -173,7 +173,6 @@ void subscription_state::dispatch(const delivery_step& step,
   attempts[id]
     = {step, request.target, now_us(), now_ms() + patience_ms + answer_grace_ms,
        inherited_by_reply(spec, request)};
-  ++wiring.stats->deliveries;
   if (request.target.empty()) {
     // The leg's URL was taken away while the event was on it.
     delivery_outcome none;
@@ -204,8 +203,9 @@ void subscription_state::tell_group_about(const delivery_step& step,
   request.origin.term = wiring.map->lead_term(wiring.info.shard);
   if (tracked.is_suspect && step.leg != delivery_leg::dead_letter)
     add_hint(request.headers, hint::alone);
-  add_hint(request.headers,
-           std::string{hint::window} + std::to_string(spec.max_in_flight));
+  add_hint(request.headers, hint::window, spec.max_in_flight);
+  if (auto backlog = window.backlog_for(step))
+    add_hint(request.headers, hint::backlog, *backlog);
 }
 
 /// The events of one member can fill the window while another has none.
@@ -245,6 +245,9 @@ void subscription_state::on_answer(uint64_t attempt_id,
     return; // It was not waited for any more.
   auto sent = std::move(entry->second);
   attempts.erase(entry);
+  if (auto member = hinted_number(outcome.headers, hint::busy))
+    return window.park(sent.step, *member);
+  ++wiring.stats->deliveries;
   wiring.stats->delivery_duration.record(
     static_cast<uint64_t>(std::max<int64_t>(now_us() - sent.began_us, 0)));
   if (!sent.inherited.empty() && !outcome.reply.empty())

@@ -72,7 +72,7 @@ void subscription_state::read_on(int64_t now) {
 /// The new filter judges all events that have not been tried. But while the
 /// subscription slept, the index has applied the old filter on its behalf.
 void subscription_state::change_filter(bool was_paused) {
-  window.drop_fresh();
+  window.drop_untried();
   if (!awaiting || !awaited)
     return;
   awaiting = false;

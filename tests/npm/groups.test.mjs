@@ -104,6 +104,28 @@ inModes(['shared', 'by-key'], 'a member that is stuck holds up nobody', {},
     await jobs.take(100, { member: 'quick' });
   });
 
+for (const keys of [20, 4_000]) {
+  it(`by-key: with ${keys} keys, thousands of events pass a stuck member`, async (at) => {
+    await prepare(at, { mode: 'by-key' });
+    const [stuck, quick] = await Promise.all([at.join('stuck'), at.join('quick')]);
+    const seen = [];
+    const work = (member) => member.each('event', (x) => {
+      seen.push(Number(x.event.id));
+      member.ack(x);
+    });
+    work(quick);
+    const all = range(4_000).map((id) => event(id, { partitionkey: `k${id % keys}` }));
+    for (let id = 0; id < all.length; id += 500)
+      await at.publish(all.slice(id, id + 500));
+    await until(() => seen.some((id) => id >= 3_980), true);
+    assert(seen.length < 3_000);
+    work(stuck);
+    await finished(at);
+    const byKey = (a, b) => a % keys - b % keys;
+    assert.deepEqual(seen.sort(byKey), range(4_000).sort(byKey));
+  });
+}
+
 inModes(['by-key'], 'a member that is stuck takes only half of a given window',
   { 'max-in-flight': 8 }, async (at, jobs, join) => {
     await Promise.all([join('stuck'), join('quick')]);

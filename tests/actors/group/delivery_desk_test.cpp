@@ -115,4 +115,34 @@ TEST_CASE_METHOD(group_stage, "progress extends the deadline of an event",
   CHECK(has_hint(outcome->value().headers, hint::one_member));
 }
 
+TEST_CASE_METHOD(group_stage,
+                 "an event comes back if its member is busy and another is not",
+                 "[group]") {
+  join(session_named("a", 1));
+  auto event = request_for(group_mode::by_key);
+  add_hint(event.headers, hint::backlog, 2);
+  auto busy = [&] {
+    ++event.origin.offset;
+    auto outcome = deliver(event);
+    return *outcome ? hinted_number(outcome->value().headers, hint::busy)
+                    : std::nullopt;
+  };
+  for (int i = 0; i < 5; ++i)
+    CHECK_FALSE(busy());
+  join(session_named("b", 1));
+  jobs_of("a");
+  // Whoever has the key runs one event, and two wait for it.
+  auto fill = [&] {
+    for (int i = 0; i < 3; ++i)
+      busy();
+    return busy();
+  };
+  auto member = fill();
+  CHECK(member);
+  join(session_named("takes-only-calls", 0));
+  CHECK(fill() == member);
+  remove_hints(event.headers);
+  CHECK_FALSE(busy());
+}
+
 } // namespace eventd::actors

@@ -12,11 +12,11 @@ namespace eventd::actors {
 TEST_CASE("hints leave other headers alone, and a loss survives as an error",
           "[group]") {
   header_list headers{{"x-request-id", "alone"}};
-  CHECK_FALSE(hinted_window(headers));
+  CHECK_FALSE(hinted_number(headers, hint::window));
   add_hint(headers, hint::broken);
-  add_hint(headers, "window=8");
+  add_hint(headers, hint::window, 8);
   CHECK(has_hint(headers, hint::broken));
-  CHECK(hinted_window(headers).value() == 8);
+  CHECK(hinted_number(headers, hint::window).value() == 8);
   CHECK_FALSE(has_hint(headers, hint::alone));
   remove_hints(headers);
   CHECK(headers.size() == 1);
