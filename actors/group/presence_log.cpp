@@ -16,6 +16,8 @@ namespace {
 /// After a write or a will has failed.
 constexpr int64_t presence_pause_ms = 500;
 
+constexpr size_t wills_per_write = 64;
+
 /// Never empty, although the body may be.
 std::string kept_text(const call_body& x) {
   return 'k' + to_fields(x);
@@ -134,7 +136,9 @@ void presence::publish_will() {
     if (has_ended_)
       return;
     wanted_.wills.erase(wanted_.wills.begin());
-    is_dirty_ = true;
+    // Each write has all wills that are left.
+    if (wanted_.wills.size() % wills_per_write == 0)
+      is_dirty_ = true;
     write();
     publish_will();
   });
