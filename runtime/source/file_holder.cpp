@@ -49,6 +49,10 @@ file_holder::listing file_holder::list(const actors::await_change& what,
       x.is_match = x.is_match || held->second.entry.is_match;
       held->second.entry = x;
     }
+    // It was released under a name that did not fit, and is a log now.
+    if (const auto* state = finished(x);
+        state && state->is_released && x.is_match)
+      finished_.erase({x.device, x.inode});
     if (held != held_.end() || may_be_log(x, what.followed))
       logs.push_back(&x);
   }

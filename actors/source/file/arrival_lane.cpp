@@ -141,8 +141,12 @@ private:
       else
         new_[file.name] = {state, now_ms + spec_->settle_ms};
     }
-    for (const auto& [name, file] : old_sent)
-      made_.marks[to_url_part(name)] = "";
+    for (const auto& [name, file] : old_sent) {
+      if (listing.refused.contains(name))
+        sent_.emplace(name, file); // It may only be out of reach for now.
+      else
+        made_.marks[to_url_part(name)] = "";
+    }
   }
 
   /// Lists what is complete, the oldest last.

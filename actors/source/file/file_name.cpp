@@ -54,7 +54,20 @@ std::vector<std::string> names_before_rotation(std::string_view name) {
 }
 
 bool is_numbered(std::string_view name, std::string_view log) {
-  return name.starts_with(log) && is_rotation_number(name.substr(log.size()));
+  if (name.starts_with(log) && is_rotation_number(name.substr(log.size())))
+    return true;
+  auto dot = log.rfind('.');
+  return dot != log.npos && name.size() > log.size()
+         && name.starts_with(log.substr(0, dot))
+         && name.ends_with(log.substr(dot))
+         && is_rotation_number(name.substr(dot, name.size() - log.size()));
+}
+
+std::string_view without_compression(std::string_view name) {
+  for (std::string_view end : {".gz", ".bz2", ".xz", ".zst", ".lz4", ".zip"})
+    if (name.ends_with(end))
+      return name.substr(0, name.size() - end.size());
+  return name;
 }
 
 std::string to_url_part(std::string_view name) {

@@ -21,9 +21,12 @@ bool matches(const std::string& pattern, const std::string& name);
 /// "app.log~" and "app.1.log". "job1.log" is not among those of "job10.log".
 std::vector<std::string> names_before_rotation(std::string_view name);
 
-/// True if `name` is `log` with a number or a date behind it, as "app.log.1" is
-/// for "app.log".
+/// True if `name` is `log` with a number or a date behind it or before its
+/// extension, as "app.log.1" and "app.1.log" are for "app.log".
 bool is_numbered(std::string_view name, std::string_view log);
+
+/// "app.log.1" for "app.log.1.gz". Other names stay as they are.
+std::string_view without_compression(std::string_view name);
 
 /// The name as a part of a URL: "a b.txt" is "a%20b.txt".
 std::string to_url_part(std::string_view name);

@@ -203,6 +203,14 @@ private:
     if (trial.is_short ? !fits_short(at, piece) : !fits(at, piece))
       return;
     trials_.clear();
+    // A backup may be written again and again. It is only needed once its
+    // original is emptied.
+    if (auto& original = *trial.original;
+        !log_->is_wanted && original.is_listed()
+        && log_->version.first <= original.version.first) {
+      original.is_copied = true;
+      return skip();
+    }
     auto rest = std::string_view{piece.bytes};
     at.tail = storage::crc32c(rest.substr(0, at.tail_bytes()));
     at.has_sums = false; // `begin` takes them from the piece.

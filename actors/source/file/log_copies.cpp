@@ -45,6 +45,8 @@ log_copies::trials(const log_file& file,
   std::vector<copy_trial> made;
   auto size = file.version.first;
   for (auto* log : originals) {
+    if (!file.is_wanted && file.version.second < log->file.born_ms)
+      continue; // It is older than the log.
     copy_trial trial{log, log->at};
     auto may_wait = !log->is_lost && now_ms - file.found_ms < copy_wait_ms_max;
     trial.is_early = may_wait && is_too_early(file, *log, now_ms);

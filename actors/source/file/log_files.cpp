@@ -60,7 +60,9 @@ log_files::log_files(std::shared_ptr<const file_spec> spec,
     auto key = name.starts_with(long_mark_prefix)
                  ? parse_number(name.substr(long_mark_prefix.size()))
                  : std::nullopt;
-    if (!record || (has_long_marks && !key)) {
+    auto is_excluded = record && record->has_fitting_name
+                       && !matches(spec_->pattern, record->file.name);
+    if (!record || is_excluded || (has_long_marks && !key)) {
       marks_.try_emplace(name); // Removes it, unless a log has noted it.
       continue;
     }
@@ -125,7 +127,7 @@ void log_files::update(const folder_listing& listing, int64_t now_ms) {
     if (placed.emplace(file->device, file->inode).second && !find(*file, false))
       add(*file, now_ms);
   for (auto [inode, x] : missing)
-    if (!is_partial_)
+    if (!is_partial_ && !listing.refused.contains(x->file.name))
       lose(*x);
   index();
   for (auto& [key, x] : files_)
@@ -143,6 +145,10 @@ void log_files::add(const folder_entry& file, int64_t now_ms) {
   made.found_ms = made.grown_ms = now_ms;
   made.found_in = made.left_in = listings_;
   made.is_older = !made.is_listed() || !originals_of(made).empty();
+  if (listings_ == 1 && is_missed_archive(file))
+    losses_.push_back("'" + shown_name(file.name)
+                      + "' was written and compressed while eventd was not "
+                        "looking: its lines were not sent");
   note(add(std::move(made)));
 }
 
@@ -158,6 +164,21 @@ bool log_files::is_missed_rotation(const folder_entry& file) const {
           && (listings_ > 1 || file.born_ms > since_ms))
         return true;
     }
+  return false;
+}
+
+/// True if a log that was empty has been filled, rotated and compressed since.
+/// The log itself does not show that, because nothing of it was read.
+bool log_files::is_missed_archive(const folder_entry& file) const {
+  auto plain = without_compression(file.name);
+  if (plain == file.name)
+    return false;
+  for (const auto& name : names_before_rotation(plain))
+    for (auto [x, end] = by_name_.equal_range(name); x != end; ++x)
+      if (auto since_ms = x->second.changed_ms;
+          is_numbered(plain, name) && since_ms > 0 && file.changed_ms > since_ms
+          && files_.at(x->second.key).at.offset == 0)
+        return true;
   return false;
 }
 
@@ -234,9 +255,12 @@ void log_files::start_over(log_file& x, int64_t now_ms) {
   lose(x);
   note(add(std::move(made)));
   // Its copy may wait for this, or may be newer than the last listing.
-  for (auto& [key, other] : files_)
+  for (auto& [key, other] : files_) {
     if (other.at.offset == 0)
       other.retry_ms = 0;
+    if (!other.is_wanted)
+      other.looked.reset();
+  }
   needs_listing_ = true;
 }
 
@@ -298,10 +322,10 @@ std::vector<std::string> log_files::forget_lost(int64_t now_ms) {
            && (now_ms >= file.retry_ms
                || now_ms - file.found_ms < copy_wait_ms_max);
   };
+  auto losses = std::exchange(losses_, {});
   if (!has_lost_ || needs_listing_ || std::ranges::any_of(files_, may_be_copy))
-    return {};
+    return losses;
   has_lost_ = false;
-  std::vector<std::string> losses;
   std::erase_if(files_, [&](const auto& row) {
     const auto& x = row.second;
     if (!x.is_lost)
@@ -318,6 +342,7 @@ std::vector<std::string> log_files::forget_lost(int64_t now_ms) {
 void log_files::note(log_file& x) {
   if (!x.is_wanted)
     return;
+  x.has_fitting_name = matches(spec_->pattern, x.file.name);
   marks_[long_mark_name(x)] = long_mark_of(x);
   hide(x);
   if (!x.is_listed() || x.at.offset == 0)

@@ -110,6 +110,7 @@ private:
   void hide(log_file& x);
   void index();
   bool is_missed_rotation(const folder_entry& file) const;
+  bool is_missed_archive(const folder_entry& file) const;
   bool is_due(const log_file& x, int64_t now_ms) const;
   int64_t release_ms(const log_file& x) const;
 
@@ -124,6 +125,7 @@ private:
   std::multimap<std::string, named_log> by_name_; ///< Only the wanted ones.
   std::map<std::string, uint64_t> shown_;         ///< Whose each short mark is.
   source_marks marks_;
+  std::vector<std::string> losses_; ///< For `forget_lost` to return.
   uint64_t next_key_ = 1;
   uint64_t listings_ = 0;
   bool needs_listing_ = true;

@@ -16,6 +16,7 @@ namespace {
 
 constexpr unsigned has_sums_flag = 1;
 constexpr unsigned is_lost_flag = 2;
+constexpr unsigned has_fitting_name_flag = 4;
 
 /// Takes a word off the text.
 std::string_view word_of(std::string_view& text) {
@@ -67,8 +68,9 @@ std::string short_mark_of(const log_record& x) {
 }
 
 std::string long_mark_of(const log_record& x) {
-  auto flags
-    = (x.at.has_sums ? has_sums_flag : 0U) | (x.is_lost ? is_lost_flag : 0U);
+  auto flags = (x.at.has_sums ? has_sums_flag : 0U)
+               | (x.is_lost ? is_lost_flag : 0U)
+               | (x.has_fitting_name ? has_fitting_name_flag : 0U);
   return short_mark_of(x) + ' ' + std::to_string(x.at.head) + ' '
          + std::to_string(x.at.whole) + ' ' + std::to_string(x.file.born_ms)
          + ' ' + std::to_string(x.file.changed_ms) + ' ' + std::to_string(flags)
@@ -95,6 +97,7 @@ std::optional<log_record> log_record_of(std::string_view mark) {
     return {};
   made.at.has_sums = (flags & has_sums_flag) != 0;
   made.is_lost = (flags & is_lost_flag) != 0;
+  made.has_fitting_name = (flags & has_fitting_name_flag) != 0;
   made.past = word_of(mark);
   made.file.name = from_url_part(word_of(mark));
   return made;

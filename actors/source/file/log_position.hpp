@@ -49,6 +49,8 @@ struct log_record {
   log_position at;
   std::string past;     ///< The stamp of the text that the file held before.
   bool is_lost = false; ///< No file holds its text, unless a copy turns up.
+  /// The pattern fitted its name. If it no longer does, it was changed.
+  bool has_fitting_name = false;
 };
 
 /// "5120 0f3a5c7e9b1d2f40 2899104311 131 0": offset, stamp, tail, inode and

@@ -70,6 +70,17 @@ TEST_CASE("a log is listed wherever it goes, until all of it is released",
   CHECK(x.all->count == 0);
 }
 
+TEST_CASE("a file that was released is opened when it gets a name that fits",
+          "[runtime][files]") {
+  holder_world x;
+  x.write("a.tmp");
+  x.finish(x.look().value().files.at(0), true);
+  x.look();
+  std::filesystem::rename(x.in + "/a.tmp", x.in + "/a.log");
+  x.look();
+  CHECK(x.all->count == 1);
+}
+
 TEST_CASE("a missing folder is an error once its logs are read",
           "[runtime][files]") {
   holder_world x;

@@ -32,6 +32,7 @@ public:
     int64_t born_ms = 0;
     std::string problem;
     actors::file_writers writers = actors::file_writers::none;
+    bool is_refused = false; ///< A listing cannot look at it.
   };
   /// A file that OUTSIDE has open.
   struct held_file {
@@ -173,7 +174,10 @@ private:
     };
     auto departed = held;
     for (const auto& [name, x] : files) {
-      add(name, x);
+      if (x.is_refused)
+        made.refused[name] = "Stale file handle";
+      else
+        add(name, x);
       departed.erase(x.inode);
     }
     for (const auto& [inode, x] : departed)

@@ -42,8 +42,9 @@ TEST_CASE("a rotated name tells the name of its log", "[source][files]") {
     CHECK(is_of(name, "app.log"));
   for (const auto* name : {"app.log", "app1.log", "app-error.log", "app.logs"})
     CHECK_FALSE(is_of(name, "app.log"));
-  CHECK(is_numbered("app.log.20260102-030405", "app.log"));
-  for (const auto* name : {"app.log", "app.log.1.gz", "app.log~", "app.1.log"})
+  for (const auto* name : {"app.log.20260102-030405", "app-2026-01-02.log"})
+    CHECK(is_numbered(name, "app.log"));
+  for (const auto* name : {"app.log", "app.log.1.gz", "app.log~", "app1.log"})
     CHECK_FALSE(is_numbered(name, "app.log"));
 }
 

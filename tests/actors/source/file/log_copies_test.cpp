@@ -122,3 +122,37 @@ TEST_CASE("several copies that were made while the sink was slow are read",
   in.write("app.log", "4\n");
   CHECK(in.lines() == "2|3|4|");
 }
+
+TEST_CASE("a backup that is written again repeats nothing, and stands in for "
+          "a log that is emptied",
+          "[source][files]") {
+  fake_folder in{make_line_lane};
+  in.spec.pattern = "app.log";
+  std::string sent;
+  for (const auto* line : {"1\n", "2\n", "3\n"}) {
+    in.append("app.log", line);
+    sent += in.lines_after(1);
+    in.write("app.log.bak", in.files["app.log"].bytes);
+    sent += in.lines_after(1);
+    sent += in.lines_after(copy_quiet_ms);
+  }
+  CHECK(sent == "1|2|3|");
+  in.write("app.log.bak", "1\n2\n3\n4\n");
+  ++in.now_ms;
+  in.write("app.log", "5\n");
+  sent = in.lines_after(1);
+  CHECK(sent + in.lines_after(copy_quiet_ms) == "4|5|");
+  CHECK(in.warnings == "");
+}
+
+TEST_CASE("a file from before a log is no copy of it", "[source][files]") {
+  fake_folder in{make_line_lane};
+  in.spec.pattern = "app.log";
+  in.write("app.log.1", "banner\nold\n");
+  ++in.now_ms;
+  in.write("app.log", "banner\n");
+  CHECK(in.lines() == "banner|");
+  in.restart();
+  CHECK(in.lines() == "");
+  CHECK(in.lines_after(9'000) == "");
+}
