@@ -96,10 +96,15 @@ result<caf::message> read_message(caf::actor_system& system,
                                   std::string_view bytes) {
   caf::message x;
   caf::binary_deserializer source{system, bytes.data(), bytes.size()};
-  // `source(x)` swallows all errors in CAF 0.17.6.
-  if (auto why = x.load(source))
+  // `source(x)` swallows all errors in CAF 0.17.6, and some of CAF's own types
+  // throw instead of returning one.
+  try {
+    if (!x.load(source))
+      return x;
+  } catch (const std::exception&) {
     return damaged("its content");
-  return x;
+  }
+  return damaged("its content");
 }
 
 caf::atom_value atom_of(const caf::message& what) {

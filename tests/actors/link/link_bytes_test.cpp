@@ -130,6 +130,14 @@ TEST_CASE_METHOD(bytes_world, "garbage between nodes is refused",
   CHECK(appended.empty());
 }
 
+TEST_CASE_METHOD(bytes_world, "a type of CAF that throws when read is refused",
+                 "[actors][link]") {
+  using namespace std::string_literals;
+  auto call = "\1:\0\xbf\7\11Js/odrers\0\0\21@<>+@config_value\x7f"s;
+  CHECK(two.link->receive(1, peer_message::call, call).error()
+        == ec::corrupt_record);
+}
+
 TEST_CASE_METHOD(bytes_world, "an answer to no call of ours is passed over",
                  "[actors][link]") {
   std::string body;
