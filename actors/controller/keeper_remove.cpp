@@ -37,7 +37,11 @@ bool has_other_owner(const object_table& table, const json::object& document,
                  std::string{string_at(owner, "kind")},
                  std::string{string_at(document, "metadata.namespace")},
                  std::string{string_at(owner, "name")}};
-    if (table.find_live(to))
+    // Another object may have taken the owner's name.
+    const auto* row = table.find_live(to);
+    auto found = parse_document(row ? row->object->document() : "{}");
+    if (row && found
+        && string_at(*found, "metadata.uid") == string_at(owner, "uid"))
       return true;
   }
   return false;
@@ -182,12 +186,13 @@ void object_keeper::remove_for(const std::string& key,
 }
 
 /// Lets what an object owns live on without it.
-void object_keeper::orphan(std::string_view uid,
+void object_keeper::orphan(const std::string& owner_key, std::string_view uid,
                            std::function<void(result<void>)> then) {
   std::vector<step_ptr> all;
   for (const auto& key : core_.table.owned_by(uid)) {
     const auto* row = core_.table.find_live(key);
-    if (!row || !row->object->kind)
+    // An owner that is among its own dependents would wait for itself.
+    if (!row || !row->object->kind || key == owner_key)
       continue;
     auto what = std::make_shared<step>();
     what->key = key;

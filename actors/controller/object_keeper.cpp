@@ -196,7 +196,7 @@ void object_keeper::start(const step_ptr& what) {
     return what->scope ? conclude(what) : close(what, {});
   if (what->request.verb == object_verb::remove && row && !row->deleting
       && what->request.dependents == propagation::orphan)
-    return orphan(string_at(*document, "metadata.uid"),
+    return orphan(what->key, string_at(*document, "metadata.uid"),
                   [this, what, next = *planned](result<void> done) {
                     if (!done)
                       return close(what, done.error());

@@ -154,7 +154,8 @@ private:
   void end_source(const std::string& key, next_step then);
   void forget(const std::string& key, next_step then);
   std::vector<std::string> dependents_of(const table_row& row) const;
-  void orphan(std::string_view uid, std::function<void(result<void>)> then);
+  void orphan(const std::string& owner_key, std::string_view uid,
+              std::function<void(result<void>)> then);
 
   // -- when
   void mark(const std::string& key);

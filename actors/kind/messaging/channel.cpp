@@ -125,7 +125,9 @@ result<void> admit_log(const json::object& given, const json::object* current) {
 
 void drop_exported(json::object& given) {
   auto* spec = given.if_contains("spec");
-  if (spec && spec->is_object() && find_path(given, "metadata.uid"))
+  // An empty list stays, or sending an object back would change it.
+  const auto* list = find_path(given, "spec.subscribers");
+  if (list && *list != json::array{} && find_path(given, "metadata.uid"))
     spec->get_object().erase("subscribers");
 }
 
