@@ -60,6 +60,20 @@ TEST_CASE("a restored cluster is noticed, and compared with what was known",
   CHECK(x.asked.find("Bookmarks=true&resourceVersion=21&") != x.asked.npos);
 }
 
+TEST_CASE("an older version on another node of eventd is no restore",
+          "[source][apiserver][tracker]") {
+  auto order = pods_in_shop();
+  order.is_own_api = true;
+  watch_world x{order};
+  x.begin_watch(1'000, {pod("a", 5), pod("b", 900)});
+  x.answer("");
+  x.answer(page(990, {}));
+  x.answer(page(990, {pod("a", 5), pod("b", 900)}));
+  CHECK(x.warned == "");
+  CHECK(x.take_told() == "");
+  CHECK(x.asked.find("Bookmarks=true&resourceVersion=990&") != x.asked.npos);
+}
+
 TEST_CASE("an object that only leaves the selection is not deleted",
           "[source][apiserver][tracker]") {
   watch_world x{blue_pods()};
