@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include <sys/resource.h>
 
@@ -38,6 +39,12 @@ file_holder::listing file_holder::list(const actors::await_change& what,
   std::lock_guard lock{mutex_};
   for (const auto& x : what.finished)
     finished_[{x.device, x.inode}] = x;
+  // The source was edited. What only the old pattern fitted is no log any more.
+  if (auto before = std::exchange(pattern_, what.followed); before != pattern_)
+    std::erase_if(held_, [&](const auto& x) {
+      const auto& name = x.second.entry.name;
+      return actors::matches(before, name) && !actors::matches(pattern_, name);
+    });
   auto found = scan();
   auto made = found ? std::move(*found) : actors::folder_listing{};
   made.is_partial = !found;

@@ -76,6 +76,7 @@ private:
   const std::shared_ptr<const file_rules> rules_;
   const std::shared_ptr<open_logs> all_;
   std::mutex mutex_;
+  std::string pattern_; ///< Of the last listing.
   std::map<file_id, held_file> held_;
   std::map<file_id, actors::finished_file> finished_; ///< Of listed files.
   std::atomic<bool> has_unread_ = false;

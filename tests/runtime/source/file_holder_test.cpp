@@ -81,6 +81,16 @@ TEST_CASE("a file that was released is opened when it gets a name that fits",
   CHECK(x.all->count == 1);
 }
 
+TEST_CASE("a log that a new pattern leaves out is no match any more",
+          "[runtime][files]") {
+  holder_world x;
+  x.write("a.log");
+  CHECK(x.look().value().files.at(0).is_match);
+  x.what.followed = "b.log";
+  CHECK_FALSE(x.look().value().files.at(0).is_match);
+  CHECK(x.all->count == 0);
+}
+
 TEST_CASE("a missing folder is an error once its logs are read",
           "[runtime][files]") {
   holder_world x;

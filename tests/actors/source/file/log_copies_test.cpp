@@ -7,6 +7,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/source/file/arrival_lane.hpp"
 #include "actors/source/file/line_lane.hpp"
 #include "tests/actors/source/file/fake_folder.hpp"
 
@@ -155,4 +156,38 @@ TEST_CASE("a file from before a log is no copy of it", "[source][files]") {
   in.restart();
   CHECK(in.lines() == "");
   CHECK(in.lines_after(9'000) == "");
+}
+
+TEST_CASE("what an empty log got while eventd was down is sent or reported",
+          "[source][files]") {
+  fake_folder in{make_line_lane};
+  in.spec.pattern = "app.log";
+  in.write("app.log.3.gz", "\x1f\x8b");
+  in.write("app.log", "");
+  in.look();
+  in.restart();
+  in.look();
+  CHECK(in.warnings == "");
+  in.restart();
+  in.now_ms += 1'000;
+  in.write("app.log.2.gz", "\x1f\x8b");
+  in.write("app-2026-01-02.log", "a\n");
+  CHECK(in.lines() == "a|");
+  CHECK(in.warnings.starts_with("'app.log.2.gz' was written and compressed"));
+}
+
+TEST_CASE("a file that is out of reach for a moment is not sent again",
+          "[source][files]") {
+  for (auto make : {make_line_lane, make_arrival_lane}) {
+    fake_folder in{make};
+    in.write("a", "line\n");
+    auto events = in.look().size();
+    CHECK(events + in.look_after(9'000).size() == 1);
+    for (auto is_refused : {true, false}) {
+      in.restart();
+      in.files["a"].is_refused = is_refused;
+      CHECK(in.look().empty());
+      CHECK(in.look_after(9'000).empty());
+    }
+  }
 }
