@@ -397,22 +397,4 @@ const std::string& delivery_window::url_of(delivery_leg leg) const {
                                           : spec_.subscriber_uri;
 }
 
-void delivery_window::check_invariants() const {
-  EVENTD_ASSERT(in_flight_ <= tracked_.size());
-  EVENTD_ASSERT(in_flight_ <= in_flight_max() + excused_);
-  EVENTD_ASSERT(queued_ <= waiting());
-  EVENTD_ASSERT(waiting() <= limits::waiting_events_max + limits::in_flight_max
-                               + (has_keys() ? limits::queued_events_max : 0));
-  size_t waiting_somewhere = uncommitted_.size();
-  for (const auto& ready : ready_)
-    waiting_somewhere += ready.size();
-  EVENTD_ASSERT(spec_.ordering != delivery_ordering::unordered
-                || waiting_somewhere == waiting());
-  size_t replies = 0;
-  for (const auto& [offset, event] : tracked_)
-    replies += event.reply.records().size();
-  EVENTD_ASSERT(replies == replies_held_bytes_);
-  EVENTD_ASSERT(version_ >= urgent_version_ && low() <= frontier());
-}
-
 } // namespace eventd::actors

@@ -308,4 +308,22 @@ cursor delivery_window::to_cursor(int64_t now_ms) const {
   return x;
 }
 
+void delivery_window::check_invariants() const {
+  EVENTD_ASSERT(in_flight_ <= tracked_.size());
+  EVENTD_ASSERT(in_flight_ <= in_flight_max() + excused_);
+  EVENTD_ASSERT(queued_ <= waiting());
+  EVENTD_ASSERT(waiting() <= limits::waiting_events_max + limits::in_flight_max
+                               + (has_keys() ? limits::queued_events_max : 0));
+  size_t waiting_somewhere = uncommitted_.size();
+  for (const auto& ready : ready_)
+    waiting_somewhere += ready.size();
+  EVENTD_ASSERT(spec_.ordering != delivery_ordering::unordered
+                || waiting_somewhere == waiting());
+  size_t replies = 0;
+  for (const auto& [offset, event] : tracked_)
+    replies += event.reply.records().size();
+  EVENTD_ASSERT(replies == replies_held_bytes_);
+  EVENTD_ASSERT(version_ >= urgent_version_ && low() <= frontier());
+}
+
 } // namespace eventd::actors
