@@ -69,6 +69,7 @@ eventd_module(NAME actors
     kind/serving/serving.hpp
     kind/shapes.hpp
     link/link.hpp
+    link/link_bytes.hpp
     log_writer/log_writer.hpp
     mender/line_budget.hpp
     mender/mender.hpp
@@ -266,6 +267,7 @@ eventd_module(NAME actors
     kind/service_address.cpp
     kind/serving/service.cpp
     link/link.cpp
+    link/link_bytes.cpp
     log_writer/log_writer.cpp
     mender/mender.cpp
     object/document.cpp

@@ -8,12 +8,11 @@
 #include <vector>
 
 #include <caf/actor_config.hpp>
-#include <caf/binary_deserializer.hpp>
-#include <caf/binary_serializer.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/mailbox_element.hpp>
 #include <caf/make_actor.hpp>
 
+#include "actors/link/link_bytes.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "storage/codec/bytes.hpp"
@@ -27,12 +26,6 @@ using storage::byte_reader, storage::put_string, storage::put_varint;
 
 /// An actor's handle means nothing on another node: that there is one does.
 enum class answer_kind : uint8_t { message = 0, failure = 1, handle = 2 };
-
-failure damaged(const char* what) {
-  return {ec::corrupt_record,
-          std::string{"a message of another node can not be understood: "}
-            + what};
-}
 
 failure closing() {
   return {ec::not_leader, "the node is shutting down"};
@@ -80,31 +73,6 @@ failure read_failure(byte_reader& in) {
   if (has_offset)
     x.offset = offset;
   return x;
-}
-
-bool put_message(caf::actor_system& system, std::string& out,
-                 const caf::message& x) {
-  std::vector<char> bytes;
-  caf::binary_serializer sink{system, bytes};
-  if (auto why = x.save(sink))
-    return false;
-  out.append(bytes.data(), bytes.size());
-  return true;
-}
-
-result<caf::message> read_message(caf::actor_system& system,
-                                  std::string_view bytes) {
-  caf::message x;
-  caf::binary_deserializer source{system, bytes.data(), bytes.size()};
-  // `source(x)` swallows all errors in CAF 0.17.6, and some of CAF's own types
-  // throw instead of returning one.
-  try {
-    if (!x.load(source))
-      return x;
-  } catch (const std::exception&) {
-    return damaged("its content");
-  }
-  return damaged("its content");
 }
 
 caf::atom_value atom_of(const caf::message& what) {
@@ -209,7 +177,7 @@ result<void> link_actor::take_answer(uint64_t node, std::string_view bytes) {
   auto id = in.varint();
   auto kind = static_cast<answer_kind>(in.fixed<uint8_t>());
   if (!in.ok())
-    return damaged("an answer's head");
+    return unreadable_message("an answer's head");
   pending to;
   {
     std::lock_guard guard{mutex_};
@@ -237,7 +205,7 @@ result<void> link_actor::take_answer(uint64_t node, std::string_view bytes) {
   }
   auto why = read_failure(in);
   if (kind != answer_kind::failure || !in.at_end()) {
-    why = damaged("an answer");
+    why = unreadable_message("an answer");
     fail(std::move(to), why);
     return why;
   }
@@ -308,7 +276,7 @@ result<void> link_actor::serve(uint64_t node, std::string_view bytes) {
   auto call = in.varint();
   auto to = read_address(in);
   if (!in.ok())
-    return damaged("a call's head");
+    return unreadable_message("a call's head");
   auto content = read_message(home_system(), in.rest());
   if (!content) {
     refuse(node, call, content.error());

@@ -1,6 +1,8 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include "actors/link/link_bytes.hpp"
+
 #include <catch2/catch_test_macros.hpp>
 
 #include "storage/codec/bytes.hpp"
@@ -130,12 +132,12 @@ TEST_CASE_METHOD(bytes_world, "garbage between nodes is refused",
   CHECK(appended.empty());
 }
 
-TEST_CASE_METHOD(bytes_world, "a type of CAF that throws when read is refused",
+TEST_CASE_METHOD(bytes_world, "types that CAF reads without care are refused",
                  "[actors][link]") {
   using namespace std::string_literals;
-  auto call = "\1:\0\xbf\7\11Js/odrers\0\0\21@<>+@config_value\x7f"s;
-  CHECK(two.link->receive(1, peer_message::call, call).error()
-        == ec::corrupt_record);
+  for (const auto& bytes : {"\0\0\21@<>+@config_value\x7f"s,
+                            "\0\0\14@<>+@charbuf\xff\xff\xff\xff\17"s})
+    CHECK(read_message(system, bytes).error() == ec::corrupt_record);
 }
 
 TEST_CASE_METHOD(bytes_world, "an answer to no call of ours is passed over",

@@ -1,0 +1,68 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/link/link_bytes.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <vector>
+
+#include <caf/binary_deserializer.hpp>
+#include <caf/binary_serializer.hpp>
+
+namespace eventd::actors {
+
+namespace {
+
+/// The names of CAF's own types begin with '@', and nodes send only these. CAF
+/// 0.17.6 reads others without care: it throws, or allocates whatever size the
+/// bytes ask for.
+constexpr auto plain_types = std::to_array<std::string_view>(
+  {"@<>", "@atom", "@str", "@strvec", "@unit", "@timespan", "@i8", "@i16",
+   "@i32", "@i64", "@u8", "@u16", "@u32", "@u64"});
+
+bool has_plain_types(caf::actor_system& system, std::string_view bytes) {
+  caf::binary_deserializer source{system, bytes.data(), bytes.size()};
+  uint16_t number = 0;
+  std::string all; // Such as "@<>+@atom+@str".
+  if (source.begin_object(number, all))
+    return false;
+  for (std::string_view rest = all; !rest.empty();) {
+    auto name = rest.substr(0, rest.find('+'));
+    if (name.starts_with('@') && std::ranges::count(plain_types, name) == 0)
+      return false;
+    rest.remove_prefix(std::min(name.size() + 1, rest.size()));
+  }
+  return true;
+}
+
+} // namespace
+
+failure unreadable_message(const char* what) {
+  return {ec::corrupt_record,
+          std::string{"a message of another node cannot be understood: "}
+            + what};
+}
+
+bool put_message(caf::actor_system& system, std::string& out,
+                 const caf::message& x) {
+  std::vector<char> bytes;
+  caf::binary_serializer sink{system, bytes};
+  if (auto why = x.save(sink))
+    return false;
+  out.append(bytes.data(), bytes.size());
+  return true;
+}
+
+result<caf::message> read_message(caf::actor_system& system,
+                                  std::string_view bytes) {
+  caf::message x;
+  caf::binary_deserializer source{system, bytes.data(), bytes.size()};
+  // `source(x)` swallows all errors in CAF 0.17.6.
+  if (!has_plain_types(system, bytes) || x.load(source))
+    return unreadable_message("its content");
+  return x;
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,28 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include <caf/fwd.hpp>
+#include <caf/message.hpp>
+
+#include "storage/model/error.hpp"
+
+/// The messages of actors as they travel between nodes. Any thread.
+namespace eventd::actors {
+
+/// The error for bytes of another node that make no sense.
+failure unreadable_message(const char* what);
+
+/// Appends the message. Returns false if it has a type that CAF cannot write.
+bool put_message(caf::actor_system& system, std::string& out,
+                 const caf::message& x);
+
+/// @errors `ec::corrupt_record`
+result<caf::message> read_message(caf::actor_system& system,
+                                  std::string_view bytes);
+
+} // namespace eventd::actors
