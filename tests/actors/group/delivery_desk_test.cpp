@@ -130,7 +130,7 @@ TEST_CASE_METHOD(group_stage,
   for (int i = 0; i < 5; ++i)
     CHECK_FALSE(busy());
   join(session_named("b", 1));
-  jobs_of("a");
+  ask(of("a", group_verb::answer, jobs_of("a").at(0).token));
   // Whoever has the key runs one event, and two wait for it.
   auto fill = [&] {
     for (int i = 0; i < 3; ++i)
