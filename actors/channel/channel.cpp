@@ -69,8 +69,9 @@ void channel_state::init(pointer self, channel_info info,
 /// Nothing that waits stays without an answer. What is not proposed was not
 /// carried out for sure.
 void channel_state::end(const caf::error& why) {
-  auto refused = to_caf(
-    failure{ec::not_leader, "the channel ends here: " + from_caf(why).detail});
+  auto refused
+    = to_caf(failure{ec::not_leader, "the channel has stopped on this node: "
+                                       + from_caf(why).detail});
   for (auto& x : std::exchange(parked_, {}))
     x.refuse(refused);
   for (auto& x : std::exchange(queue_, {}))
@@ -99,7 +100,8 @@ void channel_state::begin_at(const channel_place& place) {
   }
   // What another leader stored in between, the window would not know.
   if (begun_ && place.term != term_) {
-    end(to_caf(failure{ec::not_leader, "another node led the shard"}));
+    end(to_caf(failure{ec::not_leader,
+                       "another node has led the shard in the meantime"}));
     return;
   }
   term_ = place.term;

@@ -50,8 +50,9 @@ channel_state::append(joined_append what) {
   for (auto size : what.sizes)
     events += size > 0 ? size : ~uint32_t{0};
   if (what.sizes.empty() || events != what.events.size())
-    return to_caf(failure{ec::invalid_request,
-                          "the requests are not as large as their events"});
+    return to_caf(failure{
+      ec::invalid_request,
+      "the sizes of the requests do not add up to the number of events"});
   request x;
   x.batch = std::move(what.events);
   x.sizes = std::move(what.sizes);
@@ -246,7 +247,8 @@ caf::error channel_state::unless_repeatable(const caf::error& why) const {
   auto x = from_caf(why);
   if (x != ec::timeout && x != ec::shutting_down)
     return why;
-  return to_caf(failure{ec::not_leader, "the channel moves to another node"});
+  return to_caf(
+    failure{ec::not_leader, "the channel is moving to another node"});
 }
 
 /// An entry was refused: all that has offsets from its first on is refused

@@ -16,8 +16,8 @@ caf::result<T> channel_state::when_begun(F answer) {
   if (begun_)
     answer(promise);
   else if (early_.size() >= limits::channel_waiters_max)
-    promise.deliver(
-      to_caf(failure{ec::overloaded, "too many readers wait for the channel"}));
+    promise.deliver(to_caf(
+      failure{ec::overloaded, "too many readers are waiting for the channel"}));
   else
     early_.push_back(
       {[answer, promise]() mutable { answer(promise); },
@@ -65,8 +65,8 @@ void channel_state::when_sure(caf::typed_response_promise<T> promise,
   if (surely_leads())
     return answer();
   if (unsure_reads_ >= limits::channel_waiters_max) {
-    promise.deliver(
-      to_caf(failure{ec::overloaded, "too many readers wait for the channel"}));
+    promise.deliver(to_caf(
+      failure{ec::overloaded, "too many readers are waiting for the channel"}));
     return;
   }
   ++unsure_reads_;
@@ -76,8 +76,8 @@ void channel_state::when_sure(caf::typed_response_promise<T> promise,
         --unsure_reads_;
         if (is_of_this_term())
           return answer();
-        auto why
-          = to_caf(failure{ec::not_leader, "another node led the shard"});
+        auto why = to_caf(failure{
+          ec::not_leader, "another node has led the shard in the meantime"});
         promise.deliver(why);
         // Where this node does not lead any more, the channel is let go anyway.
         if (wiring_.map->lead_term(info_.shard).value != 0)
@@ -98,8 +98,8 @@ void channel_state::answer_read(
     x.events_max = index_.span(*x.wanted, x.from, x.events_max);
   }
   if (x.from < start_) {
-    promise.deliver(to_caf(
-      failure{ec::offset_trimmed, "the offset left retention", start_.value}));
+    promise.deliver(to_caf(failure{
+      ec::offset_trimmed, "retention has removed this offset", start_.value}));
     return;
   }
   if (x.from > end_) {
@@ -194,7 +194,8 @@ void channel_state::answer_await(
     return;
   }
   if (waiters_.size() + sleepers_.size() >= limits::channel_waiters_max) {
-    promise.deliver(to_caf(failure{ec::overloaded, "too many readers wait"}));
+    promise.deliver(
+      to_caf(failure{ec::overloaded, "too many readers are waiting"}));
     return;
   }
   auto wait = std::min(x.wait_ms, limits::wait_ms_max);

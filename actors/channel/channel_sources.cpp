@@ -1,8 +1,8 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How CHANNEL makes sure that only one SOURCE at a time appends for a source,
-// and that this one knows what the others have stored.
+// The CHANNEL makes sure that only one SOURCE at a time appends for a source,
+// and that this SOURCE knows what the earlier ones have stored.
 
 #include <string>
 #include <utility>
@@ -15,8 +15,9 @@ namespace eventd::actors {
 namespace {
 
 caf::error lost_claim() {
-  return to_caf(failure{ec::fenced, "the channel has started again, or the "
-                                    "source runs somewhere else, too"});
+  return to_caf(failure{
+    ec::fenced,
+    "the channel has restarted, or the source also runs somewhere else"});
 }
 
 } // namespace
@@ -25,9 +26,10 @@ caf::result<uint64_t, std::string> channel_state::claim(const std::string& uid,
                                                         uint64_t generation) {
   auto token = claims_.grant(uid, generation, wiring_.wall_ms());
   if (token == 0)
-    return to_caf(failure{ec::fenced, "a newer version of the source runs"});
+    return to_caf(
+      failure{ec::fenced, "a newer version of the source is running"});
   auto promise = self_->make_response_promise<uint64_t, std::string>();
-  // An empty append is answered after all that came before it.
+  // An empty append is answered only after all earlier appends.
   self_
     ->request(source_sink_actor{self_}, caf::infinite, atom::append_v, uid,
               token, event_batch{})
@@ -52,7 +54,7 @@ void channel_state::answer_claim(
   auto answer = [token, promise](const std::string& position) mutable {
     promise.deliver(token, position);
   };
-  // A leader that was deposed would answer an old position.
+  // Confirm the leadership first: a deposed leader may have an old position.
   self_->request(wiring_.shard, caf::infinite, atom::confirm_v)
     .then(
       [this, uid, answer, fail](raft_index) {

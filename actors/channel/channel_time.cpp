@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Which time an event gets, and which event a time means.
+// Gives each event its time, and finds the event for a given time.
 
 #include <algorithm>
 #include <utility>
@@ -15,8 +15,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// The wall clock may go back by this much without its being set: events then
-/// keep the older time.
+/// If the wall clock goes back by no more than this, that does not count as
+/// being set back. New events then get the time of the previous one.
 constexpr uint64_t clock_slack_ms = 1'000;
 
 } // namespace
@@ -35,12 +35,13 @@ void channel_state::begin_clocks(const channel_place& place) {
   clock_ = storage::log_clock{place.logged_at, wiring_.wall_ms(), steady_ms()};
   stored_at_ = place.stored_at;
   timed_ms_ = steady_ms();
-  // Without them a time may mean an event that is too old, and none is missed.
+  // Without the steps, a search by time may start too early, but misses no
+  // event.
   if (auto steps = storage::clock_steps::decode(place.clock_steps); steps)
     clock_steps_ = std::move(*steps);
 }
 
-/// Wall time for the next entry, which begins at `first`.
+/// Returns the wall time for the next entry, which begins at `first`.
 log_time channel_state::wall_now(log_offset first) {
   log_time now{static_cast<uint64_t>(wiring_.wall_ms())};
   auto steady = steady_ms();
@@ -62,7 +63,8 @@ log_time channel_state::wall_now(log_offset first) {
 void channel_state::keep_clock_steps() {
   if (memory_)
     return;
-  // Where it fails another node leads, or the node stops: see `begin_clocks`.
+  // This fails only if another node leads, or this one stops. `begin_clocks`
+  // copes with missing steps.
   self_
     ->request(wiring_.shard, caf::infinite, atom::commit_v,
               cursor_commit{storage::clock_steps::row_of(info_.id), info_.id,
@@ -70,7 +72,7 @@ void channel_state::keep_clock_steps() {
     .then([](caf::unit_t) {}, [](const caf::error&) {});
 }
 
-/// None: the event is not in the tail.
+/// Returns none if the event is not in the tail cache.
 std::optional<log_time> channel_state::time_in_tail(log_offset at) const {
   std::vector<event_batch> found;
   wiring_.tail->read(info_.id, at, 1, 1, found);
@@ -79,8 +81,8 @@ std::optional<log_time> channel_state::time_in_tail(log_offset at) const {
   return found.front().stored_at;
 }
 
-/// The newest events may not have their rows on the disk yet, so the tail is
-/// bisected first, and the disk is asked for what is older.
+/// The newest events may not have their rows on the disk yet. So this searches
+/// the tail cache first, and asks the disk only about older events.
 void channel_state::answer_locate(
   log_time when, caf::typed_response_promise<log_offset> promise) {
   auto among = clock_steps_.around(when);

@@ -14,12 +14,13 @@ namespace eventd::actors {
 
 namespace {
 
-/// Attributes of one interest. The filter itself checks the others.
+/// The most attributes in one interest. The filter itself checks the others.
 constexpr size_t interest_names_max = 4;
-/// Combinations of their values. An attribute that would make more is left out.
+/// The most combinations of their values. An attribute that would add more is
+/// left out.
 constexpr size_t interest_keys_max = 32;
 
-/// A collision only makes a filter look at an event that it does not want.
+/// A collision only makes a filter check an event that it does not want.
 uint64_t with_attribute(uint64_t key, std::string_view name,
                         std::string_view value) {
   constexpr uint64_t prime = 1'099'511'628'211;
@@ -27,8 +28,8 @@ uint64_t with_attribute(uint64_t key, std::string_view name,
   return (key * prime + hash(name)) * prime + hash(value);
 }
 
-/// Whether an event may lack the attribute, and the filter may fail for that.
-/// It has to look at such an event, so that the error is counted.
+/// Whether the filter may fail on an event that lacks this attribute. The
+/// filter must then see such events, so that the error is counted.
 bool may_fail_without(const event_filter& filter, const std::string& name) {
   return name != "id" && name != "source" && name != "type"
          && filter.text().find("EXISTS " + name + ' ')
@@ -106,7 +107,7 @@ void event_index::add(const event_batch& events, std::vector<uint64_t>& hits) {
   }
 }
 
-/// Null: some candidates from `from` on may be missing.
+/// Returns null if some candidates from `from` on may be missing.
 const std::vector<log_offset>* event_index::known(uint64_t key,
                                                   log_offset from) const {
   auto found = places_.find(key);

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-/// What eventd stores with an event that a subscription puts into a channel, to
-/// tell duplicates and to end loops. Publishers cannot set these headers, and
-/// subscribers do not see them.
+/// When a subscription puts an event into a channel, eventd stores these
+/// headers with it, to detect duplicates and to end loops. Publishers cannot
+/// set them, and subscribers do not see them.
 namespace eventd::actors {
 
 /// Counts the channels that an event has entered since it was published, or
@@ -33,7 +33,7 @@ inline constexpr std::string_view lineage_header = "eventd-lineage";
 /// refuses the next reply.
 inline constexpr uint64_t replies_max = 1'000;
 
-/// How the error of a delivery begins that was refused to end a loop.
+/// The beginning of the error when a delivery is refused to end a loop.
 inline constexpr std::string_view loop_error = "a loop was ended: ";
 
 /// How an event descends from one that was published.
@@ -43,7 +43,7 @@ struct lineage {
   uint64_t path = 0;
   uint64_t origin = 0;   ///< Identifies the published event.
   uint64_t repliers = 0; ///< A Bloom filter of the subscriptions that replied.
-  uint64_t replies = 0;  ///< How many replies lie on the way.
+  uint64_t replies = 0;  ///< The number of replies on the way.
   /// The `visit_mark` of each channel that the event was in since the last
   /// reply. `hops_header` bounds their number.
   std::vector<uint64_t> visits;
@@ -60,8 +60,8 @@ struct lineage {
 uint64_t lineage_hash(uint64_t seed,
                       std::initializer_list<std::string_view> texts);
 
-/// Identifies the stay of an event in a channel. An event may return to a
-/// channel as a dead letter, so that stay has another mark.
+/// Identifies an event's visit to a channel. An event may return to a channel
+/// as a dead letter, so that visit has a different mark.
 uint64_t visit_mark(std::string_view namespace_name, std::string_view channel,
                     bool is_dead_letter);
 

@@ -54,7 +54,7 @@ void hand_on(forwarder_state& state, caf::response_promise promise,
   if (auto local = state.wiring.locals->find(to))
     promise.delegate(local, std::move(what));
   else
-    refuse(promise, "this node begins to lead the shard");
+    refuse(promise, "this node is just becoming the leader of the shard");
 }
 
 } // namespace

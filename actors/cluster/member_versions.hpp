@@ -14,43 +14,43 @@
 
 namespace eventd::actors {
 
-/// Which version of the protocol between nodes the members of the cluster
-/// speak. It tells what they know: a kind, a field, a command in the log or a
-/// message that came with a version is unknown to a node of an older one.
+/// Tells which version of the protocol between nodes each member of the cluster
+/// speaks. A node does not know the kinds, fields, log commands and messages
+/// that a later version has added.
 ///
-/// A member that is away counts with the version that it spoke last, and with 1
-/// if this node has never seen it. A node that is being added counts once it
-/// has said its version, a removed one does not. Threads: any. Blocking: a
-/// mutex that is held for a copy.
+/// A member that is not connected counts with the version that it spoke last,
+/// or with 1 if this node has never seen it. A node that is being added counts
+/// once it has sent its version. A removed node does not count.
+/// Threads: any. Blocking: holds a mutex while it copies the list.
 class member_versions {
 public:
-  /// Of a node that is alone: nobody else has to know anything.
+  /// For a single node, which need not consider any other.
   member_versions() = default;
 
-  /// `nodes` may be called by any thread, for as long as this is used.
+  /// Any thread may call `nodes` for as long as this object is used.
   explicit member_versions(std::function<std::vector<node_view>()> nodes)
     : nodes_(std::move(nodes)) {}
 
-  /// Whether all members speak `version` or a later one. `what` is new in it:
-  /// the failure says "node 3 at 10.0.0.3:7400 runs eventd 0.1.0, which does
-  /// not know this kind; upgrade it first".
-  /// @errors `ec::invalid_request`, which no client repeats by itself;
+  /// Checks that all members speak `version` or a later one. `what` names the
+  /// new feature for the error: "node 3 at 10.0.0.3:7400 runs eventd 0.1.0,
+  /// which does not know this kind; upgrade it first".
+  /// @errors `ec::invalid_request`, which clients do not retry;
   ///   `ec::unreachable` if the version of a member is not known yet
   result<void> all_speak(uint32_t version,
                          std::string_view what = "this kind") const;
 
-  /// The connected members, without `except`, that speak `version` or a later
-  /// one.
+  /// Returns the connected members, other than `except`, that speak `version`
+  /// or a later one.
   std::vector<uint64_t> that_speak(uint32_t version, uint64_t except) const;
 
-  /// The members to which this node has no connection.
+  /// Returns the members to which this node has no connection.
   std::vector<uint64_t> away() const;
 
-  /// Of one node; 1 if it is not known.
+  /// Returns the version of one node, or 1 if it is not known.
   uint32_t version_of(uint64_t node) const;
 
 private:
-  std::function<std::vector<node_view>()> nodes_; ///< Empty: it is alone.
+  std::function<std::vector<node_view>()> nodes_; ///< Empty on a single node.
 };
 
 } // namespace eventd::actors

@@ -165,8 +165,8 @@ void membership_state::tick() {
   self_->delayed_send(self_, milliseconds(tick_ms), atom::tick_v);
   if (asked_ && now_ms() > asked_->deadline_ms) {
     asked_->answer(failure{ec::timeout,
-                           "the change was not finished in time; look at the "
-                           "cluster, it may go on"});
+                           "the change was not finished in time, but may still "
+                           "be in progress; check with eventctl cluster"});
     asked_.reset();
   }
   if (looking_)
@@ -356,11 +356,11 @@ bool membership_state::carry_out(const shard_status& shard,
     return false;
   }
   if (step.what == member_step::kind::change) {
-    wiring_.note(label + ": the servers change");
+    wiring_.note(label + ": changing the servers");
     call(id, end, atom::change_v, std::move(*encoded));
     return true;
   }
-  wiring_.note(label + ": is brought up to date");
+  wiring_.note(label + ": catching up");
   call(
     id,
     [this, id, end, label,

@@ -51,7 +51,7 @@ failure busy_with(const member_change& x) {
     why += "; to cancel it, remove " + node_label(x.node);
   if (x.what == member_change::kind::replace)
     why += "; it ends when " + node_label(x.node)
-           + " is connected, or is given up 10 min after it was asked for";
+           + " is connected, or is given up 10 minutes after it was requested";
   return {ec::conflict, why};
 }
 
@@ -107,7 +107,7 @@ result<void> membership_state::admit(const member_change& x) const {
       });
   auto label = node_label(x.node);
   if (x.what == member_change::kind::add && votes)
-    return failure{ec::already_exists, label + " is in the cluster"};
+    return failure{ec::already_exists, label + " is already in the cluster"};
   if (x.what == member_change::kind::add)
     return admit_address(x);
   auto removes = x.what == member_change::kind::remove;
@@ -117,7 +117,8 @@ result<void> membership_state::admit(const member_change& x) const {
              ? result<void>{}
              : failure{ec::not_found, label + " is not in the cluster"};
   if (removes && is_member(x.node) && servers_.size() <= 1)
-    return failure{ec::invalid_request, label + " is the last one"};
+    return failure{ec::invalid_request,
+                   label + " is the last one in the cluster"};
   return {};
 }
 

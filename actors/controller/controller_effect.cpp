@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // What each node does so that a change is in effect once it has been answered.
-// keeper_effect.cpp has the part of the node that answers.
+// reconciler_effect.cpp has the part of the node that answers.
 
 #include <chrono>
 #include <string>
@@ -18,7 +18,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// How long a subscription may take to start, and new rights to be read.
+/// How long a subscription may take to start, or the node to read new rights.
 constexpr std::chrono::milliseconds uptake_patience{3'000};
 
 } // namespace
@@ -33,38 +33,36 @@ bool controller_state::still_leads(shard_id shard, uint64_t turn) const {
 void controller_state::begin_leading(shard_id shard) {
   if (shard == shard_id{0}) {
     take_over(shard, 0);
-    begin_keeping();
+    begin_reconciling();
     return;
   }
-  core_.self
-    ->request(core_.wiring.shards.at(shard.value), caf::infinite,
-              atom::cursor_v, std::string{objects_cursor})
+  core.self
+    ->request(core.wiring.shards.at(shard.value), caf::infinite, atom::cursor_v,
+              std::string{objects_cursor})
     .then(
       [this, shard, turn = led_.at(shard).turn](const std::string& text) {
         if (!still_leads(shard, turn))
           return;
         auto needed = parse_number(text).value_or(0);
-        take_over(shard, needed > core_.table.version() ? needed : 0);
+        take_over(shard, needed > core.table.version() ? needed : 0);
         catch_up(shard);
       },
       [](const caf::error&) {}); // The node ends with its replica.
 }
 
-/// @param lacks the version of the objects to wait for; 0: none
+/// @param lacks the version of the objects to wait for, or 0
 void controller_state::take_over(shard_id shard, uint64_t lacks) {
   led_.at(shard).lacks = lacks;
-  runner_->take_over(shard, lacks != 0);
-  if (lacks == 0)
-    sources_->take_over(shard);
-  else if (core_.wiring.forwarding.link)
-    core_.note("shard " + std::to_string(shard.value)
-               + ": subscriptions and sources wait until this node knows the "
-                 "objects up to version "
-               + std::to_string(lacks));
-  settle(shard, core_.wiring.map->self());
+  set_stage(shard, lacks == 0 ? lead_stage::current : lead_stage::behind);
+  if (lacks != 0 && core.wiring.forwarding.link)
+    core.note("shard " + std::to_string(shard.value)
+              + ": subscriptions and sources wait until this node knows the "
+                "objects up to version "
+              + std::to_string(lacks));
+  settle(shard, core.wiring.map->self());
 }
 
-/// The replica gives up after a while, so this is repeated every second.
+/// The replica stops waiting after a while, so `tick` repeats this each second.
 void controller_state::catch_up(shard_id shard) {
   auto led = led_.at(shard);
   if (led.lacks == 0)
@@ -73,8 +71,8 @@ void controller_state::catch_up(shard_id shard) {
     if (still_leads(shard, turn) && led_.at(shard).lacks != 0)
       take_over(shard, 0);
   };
-  core_.self
-    ->request(core_.wiring.shards[0], caf::infinite, atom::await_v,
+  core.self
+    ->request(core.wiring.shards[0], caf::infinite, atom::await_v,
               raft_index{led.lacks})
     .then([go_on](raft_index) { go_on(); },
           [this, go_on](const caf::error&) {
@@ -93,7 +91,7 @@ void controller_state::catch_up(shard_id shard) {
 /// children. The question takes the same way, so it cannot overtake the change.
 caf::result<raft_index>
 controller_state::await_runners(raft_index version, const std::string& uid) {
-  auto promise = core_.self->make_response_promise<raft_index>();
+  auto promise = core.self->make_response_promise<raft_index>();
   auto fail
     = [promise](const caf::error& why) mutable { promise.deliver(why); };
   auto answer = [promise, version](bool runs) mutable {
@@ -103,12 +101,12 @@ controller_state::await_runners(raft_index version, const std::string& uid) {
       promise.deliver(
         to_caf(failure{ec::not_leader, "the subscription does not run yet"}));
   };
-  core_.self
-    ->request(core_.wiring.shards[0], caf::infinite, atom::await_v, version)
+  core.self
+    ->request(core.wiring.shards[0], caf::infinite, atom::await_v, version)
     .then(
       [this, uid, answer, fail](raft_index) {
-        core_.self
-          ->request(caf::actor_cast<caf::actor>(core_.wiring.supervisor),
+        core.self
+          ->request(caf::actor_cast<caf::actor>(core.wiring.supervisor),
                     uptake_patience, atom::await_v, uid)
           .then(answer, fail);
       },
@@ -117,14 +115,14 @@ controller_state::await_runners(raft_index version, const std::string& uid) {
 }
 
 caf::result<raft_index> controller_state::await_rights(raft_index version) {
-  auto promise = core_.self->make_response_promise<raft_index>();
-  core_.self
-    ->request(core_.wiring.shards[0], caf::infinite, atom::await_v, version)
+  auto promise = core.self->make_response_promise<raft_index>();
+  core.self
+    ->request(core.wiring.shards[0], caf::infinite, atom::await_v, version)
     .then(
       [this, promise, version](raft_index) mutable {
         if (rights_version_ && *rights_version_ < version.value)
           rights_askers_.push_back(
-            {version, core_.now() + uptake_patience.count(), promise});
+            {version, core.now() + uptake_patience.count(), promise});
         else
           promise.deliver(version);
       },
@@ -133,8 +131,8 @@ caf::result<raft_index> controller_state::await_rights(raft_index version) {
 }
 
 /// The gateway reads rights and keys through a watch of all objects. When it
-/// comes back to wait for more, all that it was told before is in effect.
-/// @param waits there is nothing new for it
+/// asks again, all changes that it got before are in effect.
+/// @param waits whether the gateway has seen all changes
 void controller_state::note_rights(uint64_t version, bool waits) {
   rights_version_ = waits ? std::nullopt : std::optional{version};
   std::erase_if(rights_askers_, [&](rights_asker& x) {
@@ -146,7 +144,7 @@ void controller_state::note_rights(uint64_t version, bool waits) {
 }
 
 void controller_state::give_up_on_rights() {
-  std::erase_if(rights_askers_, [now = core_.now()](rights_asker& x) {
+  std::erase_if(rights_askers_, [now = core.now()](rights_asker& x) {
     if (now < x.end_ms)
       return false;
     x.promise.deliver(

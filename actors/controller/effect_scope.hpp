@@ -3,11 +3,10 @@
 
 #pragma once
 
-#include <cstddef>
 #include <set>
 #include <string>
 
-#include "actors/store/object_table.hpp"
+#include "actors/runner/core.hpp"
 
 namespace eventd::actors {
 
@@ -16,12 +15,11 @@ struct effect_scope {
   std::set<shard_id> shards; ///< Their leaders run something that it affects.
   bool everywhere = false;   ///< Any node may use the object.
 
-  /// Adds what depends on the object with this key, as the table has it now.
-  /// Call it before and after the change; the object need not exist. Nothing
-  /// can act on an old version of an object that `is_new`, so that is needed
-  /// everywhere only if it may grant rights.
-  void add(const object_table& table, size_t shard_count,
-           const std::string& key, bool is_new);
+  /// Adds the nodes that depend on the object with this key, which need not
+  /// exist. Call it before and after the change. No node can act on an old
+  /// version of an object that `is_new`, so all nodes need that object only if
+  /// it may grant rights.
+  void add(const controller_core& core, const std::string& key, bool is_new);
 };
 
 } // namespace eventd::actors

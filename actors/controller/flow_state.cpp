@@ -25,8 +25,9 @@ std::string title_of(const flow_part& part) {
   return std::string{part.kind->name} + " '" + part.name + "'";
 }
 
-/// Notes of users stay, and so does a pause. Other options go: one that names
-/// a Secret would follow whatever address somebody writes into the flow.
+/// Keeps the annotations of users, a pause and the start. Other options are
+/// removed: one that names a Secret would send it to whatever address somebody
+/// writes into the flow.
 json::object annotations_for(const flow_part& part, const json::object& old) {
   auto made = part.options;
   for (const auto& x : object_at(old, "metadata.annotations")) {
@@ -72,7 +73,7 @@ condition stored_readiness(const json::object& document) {
           std::string{string_at(x, "message")}};
 }
 
-/// The object in a slot, which is made if it is missing.
+/// Returns the object in a slot, and creates it if it is missing.
 json::object& slot_in(json::object& status, const status_slot& slot) {
   auto as_object = [](json::value& x) {
     return x.is_object() ? &x.get_object() : &x.emplace_object();
@@ -121,9 +122,7 @@ part_state state_of_part(const object_table& table, const json::object& flow,
   auto space = string_at(flow, "metadata.namespace");
   const auto* row = table.find(part.kind->key(space, part.name));
   // A Channel would share the log of an InMemoryChannel of its name.
-  if (!row
-      && (part.kind->role != kind_role::log
-          || !table.find_log(space, part.name)))
+  if (!row && (!part.kind->read_log || !table.find_log(space, part.name)))
     return waits(part_phase::due, "Creating", "it does not exist yet");
   if (row && row->deleting)
     return waits(part_phase::leaving, "Deleting", "it is being deleted");
@@ -148,7 +147,7 @@ result<edit> plan_part(const json::object& flow, const flow_part& part,
     return failure{ec::conflict, title_of(part) + " belongs to somebody else"};
   auto made = old ? *old : controlled_by(flow);
   auto annotations = annotations_for(part, made);
-  if (!old && part.kind->role == kind_role::subscription)
+  if (!old && part.kind->read_subscription)
     annotations[start_key] = start_of_part(flow, part);
   made["metadata"].get_object()["annotations"] = std::move(annotations);
   made["spec"] = part.spec;
@@ -201,9 +200,9 @@ json::object flow_status(const status_frame& in, const object_table& table,
     slot_in(made.status, part.slot)
       = part_status(part, space, ready, slot_in(old, part.slot), in.now_ms);
     ready.message = part.field + ": " + title_of(part) + ": " + ready.message;
-    auto is_log = part.kind->role == kind_role::log;
+    auto is_log = part.kind->read_log != nullptr;
     (is_log ? channels : subscriptions).push_back(ready);
-    // It goes on taking events while its options are changed.
+    // The Channel still takes events while its options are being changed.
     if (is_updating)
       ready.status = condition_status::yes;
     if (is_log && part.name == entry)

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/controller/status.hpp"
 #include "actors/kind/flows/flow.hpp"
+#include "actors/kind/status.hpp"
 #include "actors/store/edit.hpp"
 #include "actors/store/object_table.hpp"
 
@@ -30,17 +30,17 @@ part_state state_of_part(const object_table& table, const json::object& flow,
                          const flow_part& part);
 
 /// Creates the part, or makes `current` what the flow needs.
-/// @errors `ec::conflict`: `current` is not the flow's; else as `plan`
+/// @errors `ec::conflict` if the flow does not own `current`; those of `plan`
 result<edit> plan_part(const json::object& flow, const flow_part& part,
                        const stored_document& current, std::string_view uid,
                        int64_t now_ms);
 
-/// Keys of the parts of steps or branches that the flow no longer has.
+/// Returns the keys of the parts whose steps or branches were removed.
 std::vector<std::string> spare_parts(const object_table& table,
                                      const resource_kind& kind,
                                      const json::object& flow);
 
-/// @param problem why a part could not be written; empty: all could
+/// @param problem why a part could not be written, or empty
 json::object flow_status(const status_frame& in, const object_table& table,
                          const json::object& flow, const std::string& problem);
 

@@ -8,7 +8,8 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/controller/status.hpp"
+#include "actors/kind/status.hpp"
+#include "actors/registry/registry.hpp"
 #include "actors/store/edit.hpp"
 #include "storage/model/words.hpp"
 
@@ -42,7 +43,7 @@ json::object with_figures(const stored_object& x,
   return made;
 }
 
-/// Kubernetes' answer to a removal that is complete.
+/// Returns what Kubernetes answers when a removal is complete.
 json::object removed_status(const json::object& document) {
   const auto* kind = kind_of_manifest(string_at(document, "apiVersion"),
                                       string_at(document, "kind"));
@@ -65,7 +66,7 @@ std::optional<resource_request> as_old_call(const object_request& x) {
   if (!kind || kind->since > first_protocol || !x.subresource.empty()
       || !x.uid.empty() || !x.version_wanted.empty())
     return {};
-  // It would drop finalizers and owners without a word.
+  // An old node would silently drop finalizers and owners.
   if (auto given = parse_document(x.body);
       given && !is_old_protocol_safe(*given))
     return {};
@@ -81,7 +82,7 @@ std::optional<resource_request> as_old_call(const object_request& x) {
     made.verb = resource_verb::remove;
     break;
   case object_verb::patch:
-    // It takes both for a whole manifest.
+    // An old node treats both as a whole manifest.
     if (x.patch != patch_kind::manifest && x.patch != patch_kind::apply)
       return {};
     made.verb = resource_verb::apply;

@@ -7,15 +7,15 @@
 
 #include "actors/store/object_table.hpp"
 
-/// The resource API between nodes as main 5d0f273 speaks it. It goes when no
-/// such node needs to be upgraded any more. Pure.
+/// The resource API as nodes of `first_protocol` speak it among themselves. It
+/// can go when no such node needs an upgrade any more. Pure.
 namespace eventd::actors {
 
-/// None: such a node does not know this.
+/// Returns nothing if an old node does not know this request.
 std::optional<resource_request> as_old_call(const object_request& x);
 result<object_response> from_old_answer(const resource_response& x);
 
-/// None: it only reads.
+/// Returns nothing if the request only reads.
 std::optional<object_request> as_change(const resource_request& x);
 result<resource_response> as_old_answer(const result<object_response>& x);
 

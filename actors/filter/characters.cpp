@@ -12,7 +12,7 @@ namespace eventd::actors::cesql {
 
 namespace {
 
-/// Stands for `_` in a piece. UTF-8 does not have this byte.
+/// Stands for `_` in a piece. This byte never occurs in UTF-8.
 constexpr char any_character = '\xff';
 
 bool begins_character(char c) {
@@ -45,8 +45,8 @@ bool is_white_space(std::string_view character) {
   return (code >= 0x2000 && code <= 0x200a) || spaces.find(code) != spaces.npos;
 }
 
-/// Removes as much of the piece from the front of the text as is there.
-/// @returns whether that was all of it
+/// Removes from the front of the text as much as matches the piece.
+/// @returns whether the whole piece has matched
 bool take_piece(std::string_view& text, std::string_view piece) {
   for (auto c : piece) {
     if (text.empty() || (c != any_character && c != text.front()))
@@ -57,7 +57,7 @@ bool take_piece(std::string_view& text, std::string_view piece) {
   return true;
 }
 
-/// Removes the first occurrence of the piece, and all before it.
+/// Removes the text up to the end of the first occurrence of the piece.
 bool skip_piece(std::string_view& text, std::string_view piece,
                 size_t& steps_left) {
   if (text.empty())

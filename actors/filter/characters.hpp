@@ -7,27 +7,31 @@
 #include <string_view>
 #include <vector>
 
-/// Texts as sequences of characters. All texts are UTF-8; other bytes give a
-/// useless result, but do no harm. Pure.
+/// Treats texts as sequences of characters. All texts should be UTF-8. Other
+/// bytes give a useless result, but do no harm. Pure.
 namespace eventd::actors::cesql {
 
 size_t count_characters(std::string_view text);
 
-/// The first or the last `n` characters, or all if there are fewer.
+/// These return the first or the last `n` characters, or all if there are
+/// fewer.
 std::string_view first_characters(std::string_view text, size_t n);
 std::string_view last_characters(std::string_view text, size_t n);
 
-/// Without what Unicode calls white space at both ends.
+/// Removes Unicode white space from both ends.
 std::string_view trim_spaces(std::string_view text);
 
-/// One character in upper or lower case. It is too short to allocate.
+/// Returns one character in upper or lower case. The result is so short that it
+/// needs no allocation.
 std::string change_case(std::string_view character, bool to_upper);
 
-/// Prepares a pattern of LIKE: the pieces between its `%`.
+/// Splits a pattern of LIKE at each `%`.
 std::vector<std::string> pieces_of(std::string_view pattern);
 
-/// Its time is linear in the text, unless there is a `_` between two `%`.
-/// @param steps_left pays for such a piece. At 0 the result means nothing.
+/// Whether the text matches the pattern. This takes linear time, unless a piece
+/// between two `%` contains a `_`.
+/// @param steps_left is reduced by the work for such a piece. If it reaches 0,
+///   the result means nothing.
 bool is_like(std::string_view text, const std::vector<std::string>& pieces,
              size_t& steps_left);
 

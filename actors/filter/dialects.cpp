@@ -15,25 +15,29 @@ namespace {
 
 constexpr schema nested_filters{value_type::list, {}, &schemas::open_object};
 constexpr auto dialect_fields = std::to_array<field>({
-  {"exact", &schemas::text_map, "Attributes, and the values they must have."},
-  {"prefix", &schemas::text_map, "Attributes, and how they must begin."},
-  {"suffix", &schemas::text_map, "Attributes, and how they must end."},
-  {"all", &nested_filters, "Filters that must all match."},
-  {"any", &nested_filters, "Filters of which at least one must match."},
-  {"not", &schemas::open_object, "A filter that must not match."},
+  {"exact", &schemas::text_map,
+   "Matches if each of these attributes has exactly the given value."},
+  {"prefix", &schemas::text_map,
+   "Matches if each of these attributes begins with the given text."},
+  {"suffix", &schemas::text_map,
+   "Matches if each of these attributes ends with the given text."},
+  {"all", &nested_filters, "Matches if all of these filters match."},
+  {"any", &nested_filters, "Matches if at least one of these filters matches."},
+  {"not", &schemas::open_object, "Matches if this filter does not match."},
   {"cesql", &schemas::text, "A condition in CloudEvents SQL."},
   {"sql", &schemas::text, "Another name for cesql."},
 });
 constexpr auto attribute_filter_fields = std::to_array<field>({
   {"attributes", &schemas::text_map,
-   "Attributes, and the values they must have. An empty value stands for any."},
+   "The attributes that an event must have, with their values. An empty value "
+   "matches any value."},
 });
-// Filters are open, so that a misspelt field is refused here. If it were
-// dropped, the filter would let more events through.
+// The schema is open, so that a misspelt field reaches this file and is
+// refused. If it were dropped, the filter would let more events through.
 constexpr schema one_dialect{
   .type = value_type::object, .fields = dialect_fields, .is_open = true};
 
-/// An expression whose value is exactly this text.
+/// Returns an expression whose value is exactly this text.
 std::string text_expression(std::string_view text) {
   std::string out = "'";
   bool is_split = false;
@@ -50,7 +54,7 @@ std::string text_expression(std::string_view text) {
   return is_split ? "CONCAT(" + out + "')" : out + '\'';
 }
 
-/// A missing attribute makes it false, and is not an error.
+/// If the attribute is missing, the condition is false and raises no error.
 std::string attribute_condition(std::string_view dialect, std::string_view name,
                                 std::string_view wanted) {
   auto attribute = cesql::spell_attribute(name);
@@ -82,8 +86,9 @@ event_filter parse_member(strict_reader& in, std::string_view key,
   return {};
 }
 
-// The functions below return CESQL that can stand beside AND and OR, or an
-// empty text if the member is empty. Their depth is that of the document.
+// The functions below return CESQL that can be an operand of AND and OR, or an
+// empty text if the member is empty. They recurse as deep as the document is
+// nested.
 
 std::string translate_map(strict_reader& in, std::string_view dialect) {
   auto members = in.object(dialect);
@@ -96,8 +101,9 @@ std::string translate_map(strict_reader& in, std::string_view dialect) {
     if (name.empty()
         || name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789")
              != name.npos)
-      members.refuse(name, "the name of an attribute has only lower-case "
-                           "letters and digits");
+      members.refuse(
+        name,
+        "the name of an attribute may have only lower-case letters and digits");
     else if (!wanted || (wanted->empty() && dialect != "attributes"))
       members.refuse(name, "must not be empty");
     else if (wanted->size() > filter_bytes_max)
@@ -105,7 +111,7 @@ std::string translate_map(strict_reader& in, std::string_view dialect) {
     else
       parts.push_back(attribute_condition(dialect, name, *wanted));
   }
-  // The order of members must not make it another filter.
+  // Sorted, so that the order of the members does not change the filter.
   std::ranges::sort(parts);
   return chain_of(parts, " AND ");
 }
@@ -141,7 +147,7 @@ std::string translate_dialect(strict_reader& in, std::string_view dialect,
   return (is_required ? "(" : "TRY(") + std::string{filter.text()} + ')';
 }
 
-/// @param is_required whether no event can match unless this filter does
+/// @param is_required true if an event must match this filter to match at all
 std::string translate_filter(strict_reader in, bool is_required) {
   std::string dialect;
   for (const auto& x : dialect_fields) {
@@ -149,7 +155,8 @@ std::string translate_filter(strict_reader in, bool is_required) {
       continue;
     if (!dialect.empty())
       in.refuse("multiple dialects found: " + dialect + " and "
-                + std::string{x.name} + "; give each its own item of a list");
+                + std::string{x.name}
+                + "; put each into its own item of a list");
     dialect = x.name;
   }
   in.done();

@@ -7,7 +7,7 @@
 #include "actors/object/document.hpp"
 #include "actors/object/schema.hpp"
 
-/// Filters as Knative's objects state them. Pure; never blocks.
+/// Translates the filter dialects of Knative's objects. Pure; never blocks.
 namespace eventd::actors {
 
 /// Reads the members `filter` and `filters` of a spec. Both are checked, and
@@ -17,8 +17,8 @@ result<event_filter> filter_of_spec(const json::object& spec);
 
 namespace schemas {
 
-extern const schema attribute_filter; ///< Of `spec.filter`.
-extern const schema filter_list;      ///< Of `spec.filters`.
+extern const schema attribute_filter; ///< The schema of `spec.filter`.
+extern const schema filter_list;      ///< The schema of `spec.filters`.
 
 } // namespace schemas
 

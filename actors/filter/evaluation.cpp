@@ -12,24 +12,22 @@
 #include <simdjson.h>
 
 #include "actors/text/utf8.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors::cesql {
 
 namespace {
 
-/// A thread gives up the buffers for larger data when smaller data comes.
+/// A thread frees parser buffers above this size when smaller data arrives.
 constexpr size_t kept_data_bytes_max = size_t{1} << 20;
-
-bool spells(std::string_view text, std::string_view lower_case_word) {
-  return std::ranges::equal(text, lower_case_word,
-                            [](char a, char b) { return (a | 0x20) == b; });
-}
 
 template <class Number>
 value written_number(evaluation& run, Number x) {
-  std::array<char, 32> room{};
-  auto* end = std::to_chars(room.data(), room.data() + room.size(), x).ptr;
-  return number_value(static_cast<double>(x), run.join({}, {room.data(), end}));
+  std::array<char, 32> buffer{};
+  auto* end
+    = std::to_chars(buffer.data(), buffer.data() + buffer.size(), x).ptr;
+  return number_value(static_cast<double>(x),
+                      run.join({}, {buffer.data(), end}));
 }
 
 value value_of_json(evaluation& run, simdjson::dom::element x) {
@@ -52,7 +50,7 @@ value value_of_json(evaluation& run, simdjson::dom::element x) {
   }
 }
 
-/// Moves `at` to its member or element, and pays for the search.
+/// Moves `at` to its member or element, and charges the steps for the search.
 bool descend(evaluation& run, simdjson::dom::element& at,
              const data_path::value_type& step) {
   if (const auto* name = std::get_if<std::string>(&step)) {
@@ -90,10 +88,10 @@ std::optional<value> read_number(std::string_view text) {
 
 std::string_view evaluation::join(std::string_view front,
                                   std::string_view back) {
-  thread_local const auto room
+  thread_local const auto buffer
     = std::make_unique_for_overwrite<char[]>(made_text_bytes_max);
   auto size = front.size() + back.size();
-  auto* end = room.get() + made_bytes_;
+  auto* end = buffer.get() + made_bytes_;
   // The text that was made last grows in place.
   if (made_bytes_ > 0 && front.data() + front.size() == end)
     front = {};
@@ -116,8 +114,8 @@ value evaluation::convert(const value& x, type to) {
   }
   if (to == type::boolean) {
     bool is_true
-      = x.is == type::string ? spells(x.text, "true") : x.number != 0;
-    if (x.is == type::string && !is_true && !spells(x.text, "false"))
+      = x.is == type::string ? ascii::iequals(x.text, "true") : x.number != 0;
+    if (x.is == type::string && !is_true && !ascii::iequals(x.text, "false"))
       return fail(error_kind::cast);
     return {to, is_true ? 1.0 : 0.0};
   }

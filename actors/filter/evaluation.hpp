@@ -8,13 +8,14 @@
 
 namespace eventd::actors::cesql {
 
-/// An evaluation may take so many steps, and so many more for each byte of the
-/// event. A step is about one byte of text that an operation reads or writes.
-/// So the time of every filter is linear in the size of the event.
+/// An evaluation may take `steps_base` steps, plus `steps_per_byte` for each
+/// byte of the event. A step is about one byte of text that an operation reads
+/// or writes. So every filter takes time linear in the size of the event.
 inline constexpr size_t steps_base = 16'384;
 inline constexpr size_t steps_per_byte = 64;
 
-/// All texts that one evaluation makes. Each thread keeps this much room.
+/// The most bytes of text that one evaluation may create. Each thread keeps a
+/// buffer of this size.
 inline constexpr size_t made_text_bytes_max = size_t{1} << 20;
 
 /// The specification's errors that depend on the event.
@@ -24,19 +25,22 @@ enum class error_kind : uint8_t {
   cast,
   missing_attribute,
   function_evaluation,
-  generic, ///< It went beyond one of the limits above.
+  generic, ///< The evaluation exceeded one of the limits above.
 };
 
-/// An integer if the number is whole and has 32 bits, else a decimal.
+/// Returns an integer if the number is whole and fits 32 bits, or else a
+/// decimal.
 value number_value(double x, std::string_view text = {});
 
 /// Reads digits with an optional sign and fraction.
 std::optional<value> read_number(std::string_view text);
 
-/// Evaluates nodes for one event, in the specification's "fail fast mode":
-/// the first error stays, and values mean nothing after it. It uses buffers of
-/// its thread, so a thread has one evaluation at a time, and texts hold until
-/// the next one. It allocates only to grow those buffers.
+/// Evaluates nodes for one event, in the specification's "fail fast mode": it
+/// keeps the first error, and values mean nothing after that.
+///
+/// It uses buffers of its thread, and allocates only to grow them. So a thread
+/// can have only one evaluation at a time, and texts are valid until the next
+/// one begins.
 class evaluation {
 public:
   explicit evaluation(const event_view& event)
@@ -59,16 +63,16 @@ public:
   int64_t integer(const node& x) {
     return static_cast<int64_t>(cast(of(x), type::integer).number);
   }
-  /// Also pays for reading the text.
+  /// Also charges the steps for reading the text.
   std::string_view string(const node& x) {
     auto text = cast(of(x), type::string).text;
     return spend(text.size()) ? text : "";
   }
 
-  /// Makes a text of both.
+  /// Returns the two texts joined.
   std::string_view join(std::string_view front, std::string_view back);
 
-  /// @returns false, and fails, if no step is left after these
+  /// Charges these steps. If none is left then, it fails and returns false.
   bool spend(size_t steps) {
     steps_left = steps < steps_left ? steps_left - steps : 0;
     if (steps_left == 0)

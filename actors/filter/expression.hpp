@@ -12,7 +12,8 @@
 
 #include "storage/model/error.hpp"
 
-/// CloudEvents SQL 1.0, with the additions that docs/filters.md describes.
+/// CloudEvents SQL 1.0, with the additions that docs/reference/filters.md
+/// describes.
 namespace eventd::actors::cesql {
 
 /// How deep brackets, operators and calls may nest. It bounds the stack of
@@ -23,17 +24,17 @@ enum class type : uint8_t {
   boolean,
   integer,
   string,
-  decimal, ///< An addition: any other number that JSON data may have.
+  decimal, ///< Our addition: any other number that JSON data may have.
 };
 
 struct value {
   type is = type::boolean;
   double number = 0; ///< Exact for an integer, and 0 or 1 for a boolean.
-  /// Of a string. Of another type, how it was written, or empty.
+  /// The value of a string. For another type, its original spelling, or empty.
   std::string_view text = {};
 };
 
-/// How an operation is written. A later one binds more tightly.
+/// The ways to write an operation. A later one binds more tightly.
 enum class syntax : uint8_t {
   logic,
   comparison,
@@ -53,7 +54,7 @@ struct operation {
   syntax form;
   type returns;
   value (*apply)(evaluation&, const node&);
-  size_t arguments_min = 1; ///< Of a call.
+  size_t arguments_min = 1; ///< Only for a call.
   size_t arguments_max = 1;
 };
 
@@ -61,22 +62,22 @@ struct operation {
 /// @returns null if there is none
 const operation* find_operation(std::string_view name, syntax form);
 
-/// Names of members, and indexes of arrays.
+/// A sequence of member names and array indexes.
 using data_path = std::vector<std::variant<std::string, size_t>>;
 
 struct node {
   enum class kind : uint8_t { literal, attribute, data, operation };
 
   kind what = kind::literal;
-  type is = type::boolean; ///< Of a literal or an operation.
+  type is = type::boolean; ///< The type of a literal or an operation.
   size_t height = 1;
   double number = 0;
-  std::string text = {};     ///< Of a literal, or the name of an attribute.
+  std::string text = {};     ///< A literal's value, or an attribute's name.
   std::string spelling = {}; ///< How to print it, unless it is an operation.
   const operation* op = nullptr;
   std::vector<node> operands = {};      ///< AND and OR may have many.
-  data_path path = {};                  ///< Of data.
-  std::vector<std::string> pieces = {}; ///< Of the pattern of LIKE.
+  data_path path = {};                  ///< Only for data.
+  std::vector<std::string> pieces = {}; ///< Only for the pattern of LIKE.
 
   bool applies(std::string_view name) const { return op && op->name == name; }
   bool reads_event() const {
@@ -94,10 +95,11 @@ struct expression {
 ///   are the specification's ParseError and MissingFunctionError.
 result<node> parse(std::string_view text);
 
-/// A text that `parse` turns into an equal node.
+/// Returns a text that `parse` turns into an equal node.
 std::string print(const node& x);
 
-/// How an expression names an attribute: in backticks, if it is a keyword.
+/// Returns the name as an expression must spell it: in backticks if it is a
+/// keyword or a number.
 std::string spell_attribute(std::string_view name);
 
 } // namespace eventd::actors::cesql

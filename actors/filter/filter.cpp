@@ -42,7 +42,7 @@ requirements required_by_comparison(const cesql::node& x) {
   return {made};
 }
 
-/// The attributes that both require, with the values of both.
+/// Returns the attributes that both require, each with the values of both.
 requirements required_by_either(requirements a, const requirements& b) {
   requirements made;
   for (auto& x : a) {

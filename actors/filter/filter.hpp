@@ -19,21 +19,22 @@ namespace cesql {
 struct expression;
 } // namespace cesql
 
-/// The longest text of a filter, both as it is given and as it is printed.
-/// That is room for a list of a hundred types. A longer one is refused.
+/// The longest text of a filter, both as it is given and as it is printed. A
+/// list of a hundred types fits. A longer filter is refused.
 inline constexpr size_t filter_bytes_max = 4'096;
 
-/// What a filter says about an event. An error is not a match.
+/// The result of a filter for one event. An error is not a match.
 enum class filter_verdict : uint8_t { no_match, match, error };
 
-/// An attribute, and the texts of which it must have one.
+/// An attribute that must have one of these values.
 struct required_attribute {
   std::string name;
   std::vector<std::string> values; ///< Sorted, distinct, and not empty.
 };
 
-/// Which events a reader wants, in CloudEvents SQL. By default: all. It never
-/// changes, is cheap to copy, and may be used by many threads at once.
+/// Selects events by an expression in CloudEvents SQL. The default filter takes
+/// all. A filter never changes, is cheap to copy, and may be used by many
+/// threads at once.
 class event_filter {
 public:
   /// An empty text is an error.
@@ -41,8 +42,8 @@ public:
   ///   with "filter: " and has the position
   static result<event_filter> parse(std::string_view text);
 
-  /// Matches the events that both match.
-  /// @errors `ec::invalid_request`: together they are beyond a limit
+  /// Returns a filter for the events that match both.
+  /// @errors `ec::invalid_request` if together they exceed a limit
   static result<event_filter> both(const event_filter& a,
                                    const event_filter& b);
 
@@ -54,11 +55,12 @@ public:
     return takes_all() || evaluate(event) == filter_verdict::match;
   }
 
-  /// What `parse` turns into the same filter; "TRUE" if it takes all.
+  /// Returns a text that `parse` turns into this filter; "TRUE" if it takes
+  /// all.
   std::string_view text() const;
 
-  /// For an index: every event that matches has all of these, as
-  /// `attribute_text` reads them. An event that has them need not match.
+  /// Returns attributes that every matching event has, as `attribute_text`
+  /// reads them. An index can use them. An event that has them need not match.
   std::vector<required_attribute> required_attributes() const;
 
   bool operator==(const event_filter& x) const { return text() == x.text(); }
@@ -67,8 +69,8 @@ private:
   std::shared_ptr<const cesql::expression> compiled_;
 };
 
-/// An attribute as a filter compares it with a text, `specversion` included.
-/// It lives as long as the buffer of the event.
+/// Returns an attribute, including `specversion`, as the text that a filter
+/// compares. The result lives as long as the buffer of the event.
 std::optional<std::string_view> attribute_text(const event_view& event,
                                                std::string_view name);
 

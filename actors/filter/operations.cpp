@@ -54,8 +54,8 @@ value either(evaluation& run, const node& x) {
   return truth(left != run.boolean(x.operands[1]));
 }
 
-/// Returns the error and forgets it, unless it is that of a limit.
-error_kind forgive(evaluation& run) {
+/// Returns the error and clears it. An exceeded limit is not cleared.
+error_kind take_error(evaluation& run) {
   if (run.error == error_kind::generic)
     return run.error;
   return std::exchange(run.error, error_kind::none);
@@ -63,12 +63,12 @@ error_kind forgive(evaluation& run) {
 
 value exists(evaluation& run, const node& x) {
   run.of(x.operands[0]);
-  return truth(forgive(run) != error_kind::missing_attribute);
+  return truth(take_error(run) != error_kind::missing_attribute);
 }
 
 value attempt(evaluation& run, const node& x) {
   auto made = run.of(x.operands[0]);
-  return truth(forgive(run) == error_kind::none && made.is == type::boolean
+  return truth(take_error(run) == error_kind::none && made.is == type::boolean
                && made.number != 0);
 }
 

@@ -8,6 +8,7 @@
 #include "actors/filter/characters.hpp"
 #include "actors/filter/evaluation.hpp"
 #include "actors/text/utf8.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors::cesql {
 
@@ -21,8 +22,8 @@ bool is_digits(std::string_view x) {
   return !x.empty() && x.find_first_not_of("0123456789") == x.npos;
 }
 
-/// Recursive descent. After the first mistake it sees only the end of the
-/// text, so every loop ends and nobody has to check.
+/// A recursive descent parser. After the first error it jumps to the end of the
+/// text, so every loop ends without checking for errors.
 class parser {
 public:
   explicit parser(std::string_view text) : text_(text) { advance(); }
@@ -48,9 +49,7 @@ private:
       auto two = text_.substr(end_, 2);
       end_ += find_operation(two, syntax::comparison) ? two.size() : 1;
     }
-    token_ = spelling();
-    for (auto& c : token_)
-      c = static_cast<char>(std::toupper(c & 0xff));
+    token_ = ascii::upper(spelling());
   }
 
   void skip_word() {
@@ -172,7 +171,7 @@ private:
       return read_digits("-");
     auto at = begin_;
     auto made = node_of(op);
-    // A bracket counts by itself.
+    // A bracket adds to the depth itself.
     add(made, token_ == "(" ? read_operand() : read_nested(syntax::prefix));
     if (made.applies("EXISTS") && !made.operands[0].reads_event())
       return refuse("expected the name of an attribute", at);
@@ -223,9 +222,7 @@ private:
 
   node read_attribute() {
     bool is_quoted = take("`");
-    node made{.what = node::kind::attribute, .text = token_};
-    for (auto& c : made.text)
-      c = static_cast<char>(std::tolower(c & 0xff));
+    node made{.what = node::kind::attribute, .text = ascii::lower(token_)};
     made.spelling = spell_attribute(made.text);
     if (!at_word() || (!is_quoted && made.spelling != made.text))
       return refuse("expected a value");
@@ -248,7 +245,7 @@ private:
     if (!x || text.ends_with('.'))
       return refuse("expected a number");
     if (!has_fraction && x->is != type::integer)
-      return refuse("an integer has 32 bits; add .0 to the larger number");
+      return refuse("an integer has 32 bits; add .0 to write a larger number");
     advance();
     return {.is = x->is,
             .number = x->number,
@@ -256,8 +253,8 @@ private:
             .spelling = text};
   }
 
-  /// A quote inside it is doubled, or has a backslash in front. Any other
-  /// backslash stays, together with the character after it.
+  /// A quote inside the string is doubled, or has a backslash in front. Any
+  /// other backslash stays, together with the character after it.
   node read_string() {
     if (!at_quote())
       return refuse("expected a text in quotes");
@@ -276,7 +273,7 @@ private:
       }
       made.text += c;
     }
-    return refuse("no quote closes the text");
+    return refuse("the text has no closing quote");
   }
 
   node read_path() {
@@ -307,7 +304,7 @@ private:
 
   std::string_view text_;
   std::string token_; ///< In upper case; empty at the end.
-  size_t begin_ = 0;  ///< Of the token.
+  size_t begin_ = 0;  ///< Where the token begins.
   size_t end_ = 0;
   size_t depth_ = 0;
   std::optional<failure> problem_;

@@ -22,7 +22,7 @@ std::string print_operand(const node& parent, size_t i) {
   const auto& x = parent.operands[i];
   auto outer = parent.op->form;
   auto inner = x.op ? x.op->form : syntax::call;
-  // Readers disagree on AND beside OR, so those always get brackets.
+  // Parsers disagree on whether AND or OR comes first, so both get brackets.
   bool is_loose
     = inner < outer || (inner == outer && (i > 0 || outer == syntax::logic));
   // A minus in front of digits would become a part of the literal.

@@ -11,9 +11,10 @@
 
 namespace eventd::limits {
 
-/// Calls of one group that are on their way to endpoints. Each has a connection
-/// and a copy of its body. Others wait; one always fits. One URL gets at most
-/// half of each, so that an endpoint that is stuck leaves room for the others.
+/// Limits the calls that one group posts to endpoints at a time, because each
+/// needs a connection and a copy of its body. Further calls wait, but a single
+/// call may have any size. One URL gets at most half of each, so that an
+/// endpoint that is stuck leaves room for the others.
 inline constexpr size_t posted_calls_max = 1'024;
 inline constexpr size_t posted_call_bytes_max = size_t{16} << 20;
 
@@ -37,7 +38,7 @@ class call_poster {
 public:
   explicit call_poster(group_world& world) : world_(world) {}
 
-  /// If its deadline passes while it waits, it is dropped without an answer.
+  /// Drops the call without an answer if its deadline passes while it waits.
   void post(posted_call x);
 
   /// Drops a call that waits, or closes its connection.

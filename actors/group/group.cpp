@@ -15,13 +15,13 @@ namespace eventd::actors {
 
 namespace {
 
-/// A tick looks at everything, so ticks keep this distance.
+/// The least time between two ticks, because each tick visits every job.
 constexpr int64_t group_tick_ms = 20;
 
-/// A timer keeps the memory of an actor that has ended.
+/// The longest timer. A pending timer keeps an ended actor in memory.
 constexpr int64_t group_timer_ms_max = 60'000;
 
-/// The version of the protocol between nodes that has brought `roster_rows`.
+/// The first version of the protocol between nodes that knows `roster_rows`.
 constexpr uint32_t slots_protocol = 4;
 
 /// Translates between messages and `group_core`.
@@ -55,7 +55,7 @@ private:
     return "group/" + wiring_.namespace_name + '/' + wiring_.name;
   }
 
-  /// Requests wait in `unsure_` meanwhile.
+  /// Reads the stored rows. Requests wait in `unsure_` until that is done.
   void load() {
     auto rows = std::make_shared<group_rows>();
     load_row(rows, "");
@@ -104,7 +104,7 @@ private:
     };
   }
 
-  /// Asks another actor, and lets the core go on with the answer.
+  /// Asks another actor, and passes the answer to the core.
   template <class T, class Handle, class... Ts>
   void relay(answer_to_group<T> then, const Handle& to, Ts&&... xs) {
     request(to, caf::infinite, std::forward<Ts>(xs)...)
@@ -124,7 +124,7 @@ private:
   }
 
   /// A leader that was cut off must not renew a lease that the next one lets
-  /// expire. So requests wait, in their order, until it surely leads.
+  /// expire. So requests wait in order until this node is sure that it leads.
   template <class Request, class T>
   void when_sure(void (group_core::*take)(Request, answer_to_group<T>),
                  Request& x) {
@@ -172,7 +172,7 @@ private:
 
   void wake_at(int64_t at_ms) override {
     at_ms += group_tick_ms - at_ms % group_tick_ms;
-    // CAF's timers cannot be taken back: one that fires earlier will do.
+    // CAF cannot cancel timers, so we use an earlier one if there is one.
     if (!ticks_.empty() && *ticks_.begin() <= at_ms)
       return;
     auto now = now_ms();
@@ -208,18 +208,18 @@ private:
 
   void post_call(const std::string& token, http_call what,
                  answer_to_group<http_reply> then) override {
-    relay<outside_answer>(
-      [then](result<outside_answer> x) {
+    relay<host_answer>(
+      [then](result<host_answer> x) {
         if (x)
           then(std::get<http_reply>(std::move(*x)));
         else
           then(x.error());
       },
-      wiring_.outside, atom::call_v, token, outside_request{std::move(what)});
+      wiring_.host, atom::call_v, token, host_request{std::move(what)});
   }
 
   void stop_call(const std::string& token) override {
-    send(wiring_.outside, atom::stop_v, token);
+    send(wiring_.host, atom::stop_v, token);
   }
 
   void warn(const std::string& line) override {

@@ -11,20 +11,20 @@
 
 #include "actors/cluster/member_versions.hpp"
 #include "actors/cluster/shard_map.hpp"
+#include "actors/host/host_actor.hpp"
 #include "actors/protocol/groups.hpp"
-#include "actors/source/outside_actor.hpp"
 
 namespace eventd::actors {
 
-/// Everyone a GROUP talks to.
+/// What a GROUP needs from the rest of the node.
 struct group_wiring {
   std::string namespace_name;
   std::string name;
   shard_id home;
-  replica_actor replica; ///< This node's, of that shard.
+  replica_actor replica; ///< This node's replica of the shard `home`.
   std::shared_ptr<const shard_map> map;
-  dispatcher_actor dispatcher; ///< Posts events to endpoints, and wills.
-  outside_actor outside;       ///< Posts calls to endpoints.
+  dispatcher_actor dispatcher; ///< Delivers events and last wills.
+  host_actor host;             ///< Posts calls to endpoints.
   std::function<int64_t()> wall_ms;
   std::function<void(const std::string&)> warn; ///< May be empty.
   member_versions members = {};

@@ -7,6 +7,18 @@
 
 namespace eventd::actors {
 
+namespace {
+
+template <class... Handlers>
+struct verb_handlers : Handlers... {
+  using Handlers::operator()...;
+};
+
+template <class... Handlers>
+verb_handlers(Handlers...) -> verb_handlers<Handlers...>;
+
+} // namespace
+
 group_core::group_core(group_world& world, std::string namespace_name)
   : life_(new_token().substr(0, 12)),
     members_(world, std::move(namespace_name)), jobs_(world, members_, life_),
@@ -20,73 +32,76 @@ group_core::group_core(group_world& world, std::string namespace_name)
   };
 }
 
-void group_core::ask(group_request x, group_reply reply) {
-  if (members_.has_ended() && x.verb != group_verb::end)
+void group_core::ask(group_request request, group_reply reply) {
+  namespace verb = group_verb;
+  if (members_.has_ended() && !request.is<verb::end>())
     return reply(failure{ec::not_leader, "the group is being deleted"});
-  switch (x.verb) {
-  case group_verb::members:
-    return members_.members(x, std::move(reply));
-  case group_verb::join:
-    return members_.join(x, std::move(reply));
-  case group_verb::renew:
-    return members_.renew(x, std::move(reply));
-  case group_verb::leave:
-    if (x.reason == leave_reason::disconnected)
+  verb_handlers handlers{
+    [&](verb::members& x) { members_.members(x, std::move(reply)); },
+    [&](verb::join& x) { members_.join(x, std::move(reply)); },
+    [&](verb::renew& x) { members_.renew(x, std::move(reply)); },
+    [&](verb::leave& x) {
+      if (x.reason == leave_reason::disconnected)
+        jobs_.miss(x.member);
+      members_.leave(x, std::move(reply));
+    },
+    [&](verb::take& x) {
+      members_.is_connected(x.member);
+      jobs_.take(x, std::move(reply));
+    },
+    [&](verb::answer& x) {
+      if (!jobs_.is_open(x.token))
+        kept_.on_late_answer(x);
+      jobs_.answer(std::move(x), std::move(reply));
+    },
+    [&](verb::progress& x) { progress(std::move(x), std::move(reply)); },
+    [&](verb::receipt& x) {
+      jobs_.receipt(x.token);
+      reply(group_answer{});
+    },
+    [&](verb::call& x) {
+      calls_.call(request.group, std::move(x), std::move(reply));
+    },
+    [&](verb::follow& x) { calls_.follow(x, std::move(reply)); },
+    [&](verb::cancel& x) { calls_.cancel(x, std::move(reply)); },
+    [&](verb::kept&) { show_kept(request.group, reply); },
+    [&](verb::forget&) {
+      members_.keep(nullptr, [reply](result<uint64_t> done) {
+        reply(done ? result<group_answer>{group_answer{}} : done.error());
+      });
+    },
+    [&](verb::end&) { members_.end(std::move(reply)); },
+    [&](verb::miss& x) {
       jobs_.miss(x.member);
-    return members_.leave(x, std::move(reply));
-  case group_verb::take:
-    members_.is_connected(x.member);
-    return jobs_.take(x, std::move(reply));
-  case group_verb::answer:
-    if (!jobs_.is_open(x.token))
-      kept_.on_late_answer(x);
-    return jobs_.answer(std::move(x), std::move(reply));
-  case group_verb::progress:
-    return progress(std::move(x), std::move(reply));
-  case group_verb::receipt:
-    jobs_.receipt(x.token);
-    return reply(group_answer{});
-  case group_verb::call:
-    return calls_.call(std::move(x), std::move(reply));
-  case group_verb::follow:
-    return calls_.follow(x, std::move(reply));
-  case group_verb::cancel:
-    return calls_.cancel(x, std::move(reply));
-  case group_verb::kept:
-    return show_kept(x, reply);
-  case group_verb::forget:
-    return members_.keep(nullptr, [reply](result<uint64_t> done) {
-      reply(done ? result<group_answer>{group_answer{}} : done.error());
-    });
-  case group_verb::end:
-    return members_.end(std::move(reply));
-  case group_verb::miss:
-    jobs_.miss(x.member);
-    if (x.timeout_ms > 0)
-      members_.leave_in(x.member, x.timeout_ms);
-    return reply(group_answer{});
-  case group_verb::room:
-    return deliveries_.room(x, std::move(reply));
-  case group_verb::rest:
-    return calls_.rest(std::move(reply));
-  }
-  reply(failure{ec::invalid_request, "the node that runs the group does not "
-                                     "know this request; upgrade it first"});
+      if (x.grace_ms > 0)
+        members_.leave_in(x.member, x.grace_ms);
+      reply(group_answer{});
+    },
+    [&](verb::room& x) { deliveries_.room(x, std::move(reply)); },
+    [&](verb::rest&) { calls_.rest(std::move(reply)); },
+    [&](verb::unknown&) {
+      reply(failure{ec::invalid_request,
+                    "the node that runs the group does not know this request; "
+                    "upgrade it first"});
+    },
+  };
+  std::visit(handlers, request.verb);
 }
 
-void group_core::progress(group_request x, group_reply reply) {
+void group_core::progress(group_verb::progress x, group_reply reply) {
   if (x.body.bytes.size() > limits::progress_bytes_max)
     return reply(failure{ec::payload_too_large,
-                         "a report of progress has at most "
+                         "a progress report may have at most "
                            + std::to_string(limits::progress_bytes_max)
                            + " bytes"});
   jobs_.progress(std::move(x), std::move(reply));
 }
 
-void group_core::show_kept(const group_request& x,
+void group_core::show_kept(const std::string& group,
                            const group_reply& reply) const {
   if (!members_.kept())
-    return reply(failure{ec::not_found, "group " + x.group + " keeps no call"});
+    return reply(
+      failure{ec::not_found, "group " + group + " has no kept call"});
   group_answer answer;
   answer.kept = *members_.kept();
   answer.kept_number = members_.stored().kept;

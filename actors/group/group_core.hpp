@@ -3,13 +3,13 @@
 
 #pragma once
 
-#include "actors/group/call_desk.hpp"
-#include "actors/group/delivery_desk.hpp"
+#include "actors/group/call_table.hpp"
+#include "actors/group/delivery_table.hpp"
 
 namespace eventd::actors {
 
-/// All that a GROUP decides, without the actor: its parts, and which of
-/// them answers which request.
+/// The logic of a GROUP, without the actor. It owns the parts of a group, and
+/// passes each request to the right one.
 class group_core {
 public:
   group_core(group_world& world, std::string namespace_name);
@@ -19,7 +19,7 @@ public:
   /// As `presence::load`. Call it first.
   bool load(const group_rows& rows) { return members_.load(rows); }
 
-  void ask(group_request x, group_reply reply);
+  void ask(group_request request, group_reply reply);
 
   void deliver(delivery_request x, answer_to_group<delivery_outcome> reply) {
     deliveries_.deliver(std::move(x), std::move(reply));
@@ -33,19 +33,19 @@ public:
     deliveries_.flush();
   }
 
-  /// Answers all that wait: the group goes on elsewhere.
+  /// Fails all waiting requests, because the group moves to another node.
   void close();
 
 private:
-  void progress(group_request x, group_reply reply);
-  void show_kept(const group_request& x, const group_reply& reply) const;
+  void progress(group_verb::progress x, group_reply reply);
+  void show_kept(const std::string& group, const group_reply& reply) const;
 
-  const std::string life_; ///< Random: tells this run from others.
+  const std::string life_; ///< A random id of this run of the actor.
   presence members_;
-  job_desk jobs_;
-  kept_desk kept_;
-  call_desk calls_;
-  delivery_desk deliveries_;
+  job_dispatcher jobs_;
+  kept_call_tracker kept_;
+  call_table calls_;
+  delivery_table deliveries_;
 };
 
 } // namespace eventd::actors

@@ -14,9 +14,10 @@ namespace group_parts {
 constexpr schema spec{value_type::object};
 
 constexpr auto status_fields = std::to_array<field>({
-  {"conditions", &shapes::conditions, "What is ready, and what is not."},
+  {"conditions", &shapes::conditions,
+   "Whether the Group is ready, and if not, why."},
   {"observedGeneration", &schemas::integer,
-   "The newest metadata.generation that was looked at."},
+   "The newest metadata.generation that eventd has handled."},
 });
 constexpr schema status{value_type::object, status_fields};
 

@@ -12,7 +12,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// Takes the text up to the next `mark`, and the mark, from the front.
+/// Returns the text before the next `mark`, and removes both from `text`.
 std::string_view take_until(std::string_view& text, char mark) {
   auto part = text.substr(0, text.find(mark));
   text.remove_prefix(std::min(part.size() + 1, text.size()));
@@ -44,7 +44,7 @@ job_label label_of(const call_body& body) {
   return label_for(string_at(*x, "name"), std::move(resource));
 }
 
-/// `fnmatch` goes back after each mismatch, and takes seconds for a long text.
+/// We avoid `fnmatch`, which backtracks and takes seconds for a long text.
 bool fits_pattern(std::string_view text, std::string_view pattern) {
   if (pattern.find('*') == pattern.npos)
     return text == pattern;

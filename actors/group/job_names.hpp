@@ -17,10 +17,10 @@ struct job_label {
   std::string resource = {}; ///< "host/1h1"; empty: it names none.
 };
 
-/// From the type and the subject.
+/// Returns the type as the name, and the subject as the resource.
 job_label label_of(const event_view& event);
 
-/// From `name`, `resourceType` and `resourceId`, if the body is a JSON object.
+/// Reads `name`, `resourceType` and `resourceId`, if the body is a JSON object.
 job_label label_of(const call_body& body);
 
 /// In the pattern, `*` stands for any text.

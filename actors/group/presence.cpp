@@ -11,15 +11,15 @@ namespace eventd::actors {
 
 namespace {
 
-/// A lease that has been over for so long was not watched: this node stood
-/// still, and the renewal may wait in a socket.
+/// If a lease ended this long ago without a tick, this node was paused. The
+/// renewal may still wait in a socket, so the member gets a new lease.
 constexpr int64_t stall_ms = 500;
 
-/// A member that ends with its node has so long after a failover to show that
-/// its node is still there.
+/// After a failover, a member that ends with its node has this long to show
+/// that its node is still there.
 constexpr int64_t doubted_lease_ms = 3'000;
 
-/// In one answer to a watcher, which then asks for more.
+/// Changes in one answer to a watcher, which then asks for more.
 constexpr uint64_t answered_changes_max = 32;
 
 failure too_many_waiters() {
@@ -53,8 +53,7 @@ bool presence::load(const group_rows& rows) {
 
 // -- members ------------------------------------------------------------------
 
-/// Without a lease, the id is enough.
-const group_member* presence::find(const group_member& x) const {
+const group_member* presence::find(const member_ref& x) const {
   const auto* found = wanted_.find(x.id);
   return found && (x.lease.empty() || x.lease == found->lease) ? found
                                                                : nullptr;
@@ -67,12 +66,12 @@ std::string_view presence::end_of(std::string_view lease) const {
   return {};
 }
 
-void presence::is_connected(const group_member& x) {
+void presence::is_connected(const member_ref& x) {
   if (const auto* member = doubted_.erase(x.id) > 0 ? find(x) : nullptr)
     extend(*member);
 }
 
-void presence::leave_in(const group_member& x, int64_t grace_ms) {
+void presence::leave_in(const member_ref& x, int64_t grace_ms) {
   if (const auto* member = find(x)) {
     auto& end_ms = lease_ends_.at(x.id);
     world_.wake_at(end_ms = std::min(end_ms, world_.now_ms() + grace_ms));
@@ -100,40 +99,41 @@ void presence::remove(std::string id, const std::string& reason) {
   is_dirty_ = true;
 }
 
-void presence::join(const group_request& x, group_reply reply) {
+void presence::join(const group_verb::join& x, group_reply reply) {
   if (wanted_.changes.size() >= limits::group_waiters_max)
     return reply(too_many_waiters());
   // The roster knows only the last lease that was replaced.
-  if (wanted_.find(x.member.id) && end_of(x.token) == leave_reason::replaced)
+  if (wanted_.find(x.member.id)
+      && end_of(x.previous_lease) == leave_reason::replaced)
     return reply(
       failure{ec::fenced, "another session has joined as " + x.member.id});
   if (!x.member.run.empty())
     remove_earlier_runs(x.member.node, x.member.run);
   auto member = x.member;
   member.since_ms = world_.wall_ms();
-  auto changed = wanted_.join(std::move(member), x.token);
+  auto changed = wanted_.join(std::move(member), x.previous_lease);
   if (!changed)
     return reply(changed.error());
   is_dirty_ = is_dirty_ || *changed;
   cut_off_.erase(x.member.lease);
   extend(x.member);
-  answer_member(*wanted_.find(x.member.id), std::move(reply));
+  answer_member(wanted_.find(x.member.id)->ref(), std::move(reply));
 }
 
-void presence::renew(const group_request& x, group_reply reply) {
+void presence::renew(const group_verb::renew& x, group_reply reply) {
   const auto* member = find(x.member);
   if (member)
     extend(*member);
-  answer_member(member ? *member : x.member, std::move(reply));
+  answer_member(member ? member->ref() : x.member, std::move(reply));
 }
 
-void presence::leave(const group_request& x, group_reply reply) {
+void presence::leave(const group_verb::leave& x, group_reply reply) {
   if (find(x.member))
     remove(x.member.id, x.reason);
   answer_member(x.member, std::move(reply));
 }
 
-void presence::answer_member(group_member x, group_reply reply) {
+void presence::answer_member(member_ref x, group_reply reply) {
   auto waits = unanswered_.insert(x.id);
   when_stored([this, waits, x = std::move(x), reply](result<void> done) {
     unanswered_.erase(waits);
@@ -153,7 +153,7 @@ void presence::answer_member(group_member x, group_reply reply) {
   });
 }
 
-group_answer presence::farewell(const group_member& x) const {
+group_answer presence::farewell(const member_ref& x) const {
   group_answer answer;
   answer.mark = stored_.mark;
   answer.reason = has_ended_           ? leave_reason::deleted
@@ -181,7 +181,7 @@ void presence::end(group_reply reply) {
 
 // -- watches ------------------------------------------------------------------
 
-void presence::members(const group_request& x, group_reply reply) {
+void presence::members(const group_verb::members& x, group_reply reply) {
   if (!x.has_after)
     return reply(news_after({}));
   if (x.after != stored_.mark.revision || x.wait_ms == 0)
@@ -222,13 +222,14 @@ void presence::keep(std::shared_ptr<const call_body> x,
                     answer_to_group<uint64_t> then) {
   if (x && x->bytes.size() > limits::kept_call_bytes_max)
     return then(failure{ec::payload_too_large,
-                        "a call that is kept has at most "
+                        "a kept call may have at most "
                           + std::to_string(limits::kept_call_bytes_max >> 10)
                           + " KiB"});
   wanted_kept_ = std::move(x);
   kept_errors_.clear();
   is_dirty_ = true;
-  // It goes first: a renewal in the same write would get the call twice.
+  // This callback must run first. Otherwise a member that renews during the
+  // same write would get the call twice.
   wait_for_next_.insert(wait_for_next_.begin() + keeps_waiting_++,
                         [number = ++wanted_.kept, then](result<void> done) {
                           then(done ? result<uint64_t>{number} : done.error());
@@ -241,7 +242,7 @@ uint64_t presence::kept_by(const std::string& id) const {
   return member ? member->kept : 0;
 }
 
-void presence::set_kept(const group_member& x, uint64_t number) {
+void presence::set_kept(const member_ref& x, uint64_t number) {
   const auto* member = find(x);
   if (!member || member->kept == number)
     return;
@@ -254,7 +255,7 @@ void presence::set_kept(const group_member& x, uint64_t number) {
   write();
 }
 
-void presence::set_kept_error(const group_member& x, std::string text) {
+void presence::set_kept_error(const member_ref& x, std::string text) {
   if (find(x))
     kept_errors_[x.id] = std::move(text);
 }

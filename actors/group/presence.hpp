@@ -16,10 +16,10 @@ namespace eventd::limits {
 /// Changes that a group remembers. A watcher further behind gets a snapshot.
 inline constexpr size_t member_changes_max = 1'024;
 
-/// Requests that wait for a change or for the log. Past it: `ec::overloaded`.
+/// Requests that wait for a change or for the log. More get `ec::overloaded`.
 inline constexpr size_t group_waiters_max = 32'768;
 
-/// Of the kept call, which is stored with the roster.
+/// The size of the kept call, which is stored with the roster.
 inline constexpr size_t kept_call_bytes_max = size_t{256} << 10;
 
 } // namespace eventd::limits
@@ -29,9 +29,9 @@ namespace eventd::actors {
 /// The key of the kept call among the `group_rows`.
 inline constexpr const char* kept_row = "/kept";
 
-/// The members of a group: their leases, their way into the log, their wills,
-/// and those who watch them. Nobody learns of a change before it is stored. One
-/// write is under way at a time, and takes all changes that came before it.
+/// Tracks the members of a group: it times their leases, stores them, publishes
+/// their wills, and answers watchers. Nobody learns of a change before it is
+/// stored. One write runs at a time, and includes all changes made before it.
 class presence {
 public:
   presence(group_world& world, std::string namespace_name)
@@ -42,50 +42,51 @@ public:
   /// Called when a member has joined or renewed its lease.
   std::function<void(const group_member&)> on_heard = [](const auto&) {};
 
-  /// Goes on from what `group_world::store` was given; all get a full lease.
+  /// Restores the rows from `group_world::store`. Members get a full lease.
   /// @returns false if it cannot be read
   bool load(const group_rows& rows);
 
   const roster& stored() const { return stored_; }
 
-  // As `group_verb` describes them.
-  void join(const group_request& x, group_reply reply);
-  void renew(const group_request& x, group_reply reply);
-  void leave(const group_request& x, group_reply reply);
-  void members(const group_request& x, group_reply reply);
+  void join(const group_verb::join& x, group_reply reply);
+  void renew(const group_verb::renew& x, group_reply reply);
+  void leave(const group_verb::leave& x, group_reply reply);
+  void members(const group_verb::members& x, group_reply reply);
   void end(group_reply reply);
 
   /// The member's node asks for its jobs, so it still has the connection.
-  void is_connected(const group_member& x);
+  void is_connected(const member_ref& x);
 
-  /// A session has lost its connection. It leaves after so long, or when its
-  /// lease ends, unless it has joined again.
-  void leave_in(const group_member& x, int64_t grace_ms);
+  /// A session has lost its connection. Unless it joins again, it leaves after
+  /// `grace_ms`, or earlier if its lease ends.
+  void leave_in(const member_ref& x, int64_t grace_ms);
 
-  /// Why a lease has ended; empty: that is not known, or its member goes on
-  /// with a new one.
+  /// Returns why a lease has ended. The result is empty if that is not known,
+  /// or if the member has a new lease.
   std::string_view end_of(std::string_view lease) const;
 
   /// Whether `end` was called.
   bool has_ended() const { return has_ended_; }
 
-  /// The answer to a member that is not there any more.
-  group_answer farewell(const group_member& x) const;
+  /// Returns the answer for a member that is gone.
+  group_answer farewell(const member_ref& x) const;
 
-  /// The kept call that is stored; null: there is none.
+  /// Returns the stored kept call, or null if there is none.
   const std::shared_ptr<const call_body>& kept() const { return kept_; }
-  /// Stores another, or with null none. Answers its number.
+  /// Replaces the kept call, or removes it if `x` is null. `then` gets the new
+  /// number.
   void keep(std::shared_ptr<const call_body> x, answer_to_group<uint64_t> then);
-  /// The number of the kept call that a member has, stored or not.
+  /// Returns the number of the kept call that a member has applied, even if
+  /// that is not stored yet.
   uint64_t kept_by(const std::string& id) const;
-  /// Changes it. Without a lease in `x`, the id is enough.
-  void set_kept(const group_member& x, uint64_t number);
+  /// Sets that number.
+  void set_kept(const member_ref& x, uint64_t number);
   /// Snapshots show this text until the member applies the call or leaves.
-  void set_kept_error(const group_member& x, std::string text);
+  void set_kept_error(const member_ref& x, std::string text);
 
   void tick();
 
-  /// Fails all that wait.
+  /// Fails all waiting requests.
   void close(const failure& why);
 
 private:
@@ -95,7 +96,7 @@ private:
     group_reply reply;
   };
 
-  /// One write. The members that it lacks among its ids have left.
+  /// One write. An id in `ids` without an entry in `members` has left.
   struct written {
     group_mark mark;
     std::vector<last_will> wills;
@@ -105,11 +106,11 @@ private:
     std::vector<group_member> members;
   };
 
-  const group_member* find(const group_member& x) const;
+  const group_member* find(const member_ref& x) const;
   void remove_earlier_runs(uint64_t node, const std::string& run);
   void extend(const group_member& x);
   void remove(std::string id, const std::string& reason);
-  void answer_member(group_member x, group_reply reply);
+  void answer_member(member_ref x, group_reply reply);
   group_answer news_after(std::optional<uint64_t> revision) const;
   void when_stored(answer_to_group<void> then);
   void write();
@@ -135,7 +136,7 @@ private:
   std::vector<watcher> watchers_;
   std::vector<answer_to_group<void>> wait_for_this_; ///< The write under way.
   std::vector<answer_to_group<void>> wait_for_next_;
-  size_t keeps_waiting_ = 0; ///< So many of them, at the front, are of `keep`.
+  size_t keeps_waiting_ = 0; ///< How many at its front come from `keep`.
   int64_t write_after_ms_ = 0;
   int64_t will_after_ms_ = 0;
   bool is_dirty_ = false;

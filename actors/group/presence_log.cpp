@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How the changes of a group's members reach the log, and what follows then.
+// Stores the changes of a group's members, and publishes their wills.
 
 #include <algorithm>
 
@@ -13,12 +13,12 @@ namespace eventd::actors {
 
 namespace {
 
-/// After a write or a will has failed.
+/// The pause after a failed write, or after a will was not published.
 constexpr int64_t presence_pause_ms = 500;
 
 constexpr size_t wills_per_write = 64;
 
-/// Never empty, although the body may be.
+/// The text is never empty, because an empty text would remove the row.
 std::string kept_text(const call_body& x) {
   return 'k' + to_fields(x);
 }
@@ -109,7 +109,7 @@ void presence::take_over(written what) {
   publish_will();
 }
 
-/// One at a time. If it is published twice, the channel knows it by its id.
+/// Publishes one will at a time. The channel drops a duplicate by its id.
 void presence::publish_will() {
   if (wanted_.wills.empty() || is_publishing_
       || !world_.is_due(will_after_ms_, world_.now_ms()))
@@ -136,7 +136,7 @@ void presence::publish_will() {
     if (has_ended_)
       return;
     wanted_.wills.erase(wanted_.wills.begin());
-    // Each write has all wills that are left.
+    // Each write stores all remaining wills, so we do not write after each one.
     if (wanted_.wills.size() % wills_per_write == 0)
       is_dirty_ = true;
     write();

@@ -21,7 +21,7 @@ auto settings_of(const group_member& x) {
   return std::tie(x.meta, x.lease_ms, x.credit, x.calls);
 }
 
-/// Each request to join fills in a new id, which is no reason to store it.
+/// Ignores the event's id, because each join makes a new one.
 bool is_same_will(const last_will& x, const last_will& y) {
   if (x.channel != y.channel || x.channel.empty())
     return x.channel == y.channel;
@@ -71,7 +71,7 @@ result<void> roster::check_room(const group_member& x,
   if (!old && members_.size() >= limits::group_members_max)
     return failure{ec::overloaded, "the group has "
                                      + std::to_string(limits::group_members_max)
-                                     + " members, which is as many as it may"};
+                                     + " members, which is the limit"};
   auto freed = old ? bytes_of(*old) : 0;
   if (bytes_of(x) <= freed)
     return {};
@@ -101,7 +101,7 @@ void roster::record(change_kind kind, group_member x,
 
 result<bool> roster::join(group_member x, std::string_view previous_lease) {
   const auto* old = find(x.id);
-  // It was cut off when its successor came, and must not throw that one out.
+  // This session was cut off and replaced. It must not replace its successor.
   if (old && !previous_lease.empty() && old->replaced == previous_lease)
     return failure{ec::fenced, "another session has joined as " + x.id};
   if (auto ok = check_room(x, old); !ok)

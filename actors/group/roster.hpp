@@ -14,7 +14,7 @@
 namespace eventd::limits {
 
 /// The whole roster must fit into one answer, and into one entry of the log.
-/// Past these: `ec::overloaded`.
+/// A join beyond these limits gets `ec::overloaded`.
 inline constexpr size_t group_members_max = 4'096;
 inline constexpr size_t roster_bytes_max = size_t{512} << 10;
 
@@ -28,8 +28,8 @@ struct roster_update {
   std::vector<const group_member*> present = {}; ///< They are new, or changed.
 };
 
-/// Who is in a group: all that a new leader has to know. A change of one member
-/// never looks at all the others. Pure.
+/// The members of a group, with all that a new leader has to know. Changing one
+/// member never visits all the others. Pure.
 class roster {
 public:
   group_mark mark;
@@ -44,7 +44,7 @@ public:
   const std::map<uint64_t, group_member>& members() const { return members_; }
   std::vector<group_member> list() const;
 
-  /// Null: there is no such member.
+  /// Returns null if there is no such member.
   const group_member* find(std::string_view id) const;
 
   // These two change only the members, and `touched`.
@@ -52,9 +52,9 @@ public:
   void put(group_member x);
   void erase(const std::string& id);
 
-  /// Takes a member in. If its id is there already, it keeps its place if it is
-  /// the same one: an endpoint with the same URL, or a session that knows the
-  /// lease. Otherwise it replaces the other.
+  /// Adds a member. If its id exists, it replaces that member. But an endpoint
+  /// with the same URL, or a session that knows the lease, counts as the same
+  /// member and keeps its place.
   /// @returns whether anything has changed
   /// @errors `ec::overloaded`; `ec::fenced`: that lease was replaced
   result<bool> join(group_member x, std::string_view previous_lease);
@@ -68,7 +68,7 @@ private:
 
   std::map<uint64_t, group_member> members_;
   std::map<std::string, uint64_t, std::less<>> places_; ///< By id.
-  std::set<uint64_t> takers_; ///< Places of those that take events.
+  std::set<uint64_t> takers_; ///< Places of the members that take events.
   size_t bytes_ = 0;
 };
 

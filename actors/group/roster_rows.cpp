@@ -93,7 +93,7 @@ void roster_rows::place(const roster& all, const std::string& id) {
 group_rows roster_rows::changes_of(const roster& all, bool may_use_slots) {
   roster_head head{all.mark, {}, all.wills, all.kept};
   if (!ids_.empty()) {
-    // Those that have left come first, so that their slots are used again.
+    // Members that have left come first, so that others can reuse their slots.
     for (auto is_there : {false, true})
       for (const auto& id : all.touched)
         if ((all.find(id) != nullptr) == is_there)

@@ -12,8 +12,8 @@
 
 namespace eventd::actors {
 
-/// What a group stores, by what follows its name in the key. An empty text
-/// removes its row.
+/// The rows that a group stores, by the part of the key after its name. An
+/// empty text removes the row.
 using group_rows = std::map<std::string, std::string>;
 
 /// Lays a roster out in rows, so that a change stores only the members that it
@@ -22,15 +22,15 @@ using group_rows = std::map<std::string, std::string>;
 /// need all members in the row "". Pure.
 class roster_rows {
 public:
-  /// The keys of the slots that belong to this row "".
+  /// Returns the keys of the slots that the row "" refers to.
   static std::vector<std::string> slots_of(std::string_view head);
 
   /// @returns false if the rows cannot be read
   bool load(const group_rows& rows, roster& all);
 
-  /// The rows that store what was touched, and all that an earlier call has
-  /// returned since `on_stored`.
-  /// @param may_use_slots once they are in use, this does not matter
+  /// Returns the rows of the touched members, and again all rows that it has
+  /// returned since the last `on_stored`.
+  /// @param may_use_slots ignored once slots are in use
   group_rows changes_of(const roster& all, bool may_use_slots);
 
   void on_stored() { changed_.clear(); }

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "actors/group/roster_rows.hpp"
+#include "actors/host/host_request.hpp"
 #include "actors/protocol/groups.hpp"
-#include "actors/source/outside.hpp"
 
 namespace eventd::actors {
 
@@ -18,8 +18,8 @@ using answer_to_group = std::function<void(result<T>)>;
 /// Answers one `group_request`. It is called once.
 using group_reply = answer_to_group<group_answer>;
 
-/// All that the parts of a GROUP need from outside, so that they can be tested
-/// without an actor. No function calls `then` before it has returned.
+/// What the parts of a GROUP need from the node. Tests implement it without an
+/// actor. No function calls `then` before it has returned.
 class group_world {
 public:
   virtual ~group_world() = default;
@@ -27,8 +27,8 @@ public:
   virtual int64_t now_ms() = 0; ///< Never goes back.
   virtual int64_t wall_ms() = 0;
 
-  /// Has `tick` of all parts called at this time or earlier. Each part then
-  /// asks again for what it still needs.
+  /// Asks for a `tick` of all parts at this time or earlier. After each tick, a
+  /// part must ask again for the ticks that it still needs.
   virtual void wake_at(int64_t at_ms) = 0;
 
   virtual uint64_t node() = 0; ///< The number of this node.
@@ -49,7 +49,8 @@ public:
 
   virtual void warn(const std::string& line) = 0;
 
-  /// Whether the time has come. If not, there is a tick when it comes.
+  /// Returns whether the time has come. If not, it asks for a tick at that
+  /// time.
   bool is_due(int64_t at_ms, int64_t now) {
     if (at_ms > now)
       wake_at(at_ms);

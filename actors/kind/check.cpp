@@ -28,15 +28,15 @@ const field* find_field(const schema& shape, std::string_view name) {
   return found == shape.fields.end() ? nullptr : &*found;
 }
 
-/// Whether it is base64 as Kubernetes reads it: lines may be broken.
+/// Whether it is base64. Like Kubernetes, it allows line breaks.
 bool is_base64(std::string_view text) {
   std::string line{text};
   std::erase_if(line, [](char c) { return c == '\n' || c == '\r'; });
-  std::string room(line.size(), '\0');
-  return decode_base64(line, room.data()).has_value();
+  std::string buffer(line.size(), '\0');
+  return decode_base64(line, buffer.data()).has_value();
 }
 
-/// "linear or exponential", "a, b or c".
+/// Returns "linear or exponential", or "a, b or c".
 std::string choice_of(std::span<const std::string_view> words) {
   std::string made;
   for (const auto& word : words) {
@@ -47,7 +47,7 @@ std::string choice_of(std::span<const std::string_view> words) {
   return made;
 }
 
-/// Looks for the first thing that is wrong.
+/// Finds the first wrong field of a document.
 class checker {
 public:
   void check_fields(const schema& shape, const json::object& members,
@@ -62,7 +62,7 @@ public:
         check_value(*x.type, *given, path_to(path, x.name));
       else if (path.empty() && !x.required
                && x.type->type == value_type::object)
-        // Who leaves out the spec learns what has to be in it.
+        // If the whole spec is missing, the error names its required field.
         check_fields(*x.type, {}, std::string{x.name});
       bool is_missing = !given || given->is_null()
                         || (given->is_string() && given->get_string().empty());
@@ -163,7 +163,7 @@ private:
   }
 };
 
-/// Collects unknown fields, and drops them if `Value` can be changed.
+/// Collects unknown fields. Unless `Value` is const, it also removes them.
 template <class Value>
 class unknown_finder {
 public:

@@ -16,7 +16,7 @@ struct condition {
   condition_status status = condition_status::unknown;
   std::string reason;  ///< CamelCase; empty if it is true.
   std::string message; ///< One sentence; empty if it is true.
-  bool info = false;   ///< Severity Info: does not touch `Ready`.
+  bool info = false;   ///< Severity Info: `Ready` does not depend on it.
 };
 
 } // namespace eventd::actors

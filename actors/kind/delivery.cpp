@@ -3,12 +3,11 @@
 
 #include "actors/kind/delivery.hpp"
 
-#include <algorithm>
-#include <cctype>
 #include <string>
 
 #include "actors/kind/shapes.hpp"
 #include "actors/object/duration.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -32,14 +31,10 @@ std::string order_annotation(const json::object& document,
                              std::string_view key) {
   const auto* x
     = object_at(document, "metadata.annotations").if_contains(std::string{key});
-  std::string text = x && x->is_string() ? x->get_string().c_str() : "";
-  std::transform(text.begin(), text.end(), text.begin(), [](unsigned char c) {
-    return static_cast<char>(std::tolower(c));
-  });
-  return text;
+  return ascii::lower(x && x->is_string() ? x->get_string().c_str() : "");
 }
 
-/// None if the annotation `key` cannot have this value.
+/// Returns none if the annotation `key` cannot have this value.
 std::optional<delivery_ordering> ordering_of(std::string_view key,
                                              std::string_view value) {
   auto is_kafka = key == kafka_order_key;
@@ -74,7 +69,7 @@ result<void> admit_knative_ordering(const json::object& given,
         && !(current && order_annotation(*current, key) == value))
       annotations.refuse(key, key == kafka_order_key
                                 ? "must be ordered or unordered"
-                                : "must be a whole number from 1");
+                                : "must be a whole number, at least 1");
   }
   if (problem)
     return *problem;

@@ -12,20 +12,20 @@
 
 namespace eventd::actors {
 
-/// A manifest's `delivery`, checked. events.md 1.3.
+/// The checked `delivery` of a manifest: Knative's DeliverySpec.
 struct delivery_fields {
   bool any = false; ///< At least one option is set.
   std::optional<destination> dead_letter;
   delivery_policy policy;
-  /// What the annotations of the object ask for. It does not count for `any`.
+  /// The order that the object's annotations ask for. It does not affect `any`.
   std::optional<delivery_ordering> ordering;
 };
 
-/// Reads Knative's DeliverySpec; nothing is set where it is absent.
+/// Reads Knative's DeliverySpec. If it is absent, no option is set.
 delivery_fields read_delivery(strict_reader fields,
                               std::string_view own_namespace);
 
-/// The annotations by which the Brokers of Knative are asked for order.
+/// The annotations that ask Knative's Brokers for ordered delivery.
 inline constexpr std::string_view kafka_order_key
   = "kafka.eventing.knative.dev/delivery.order";
 inline constexpr std::string_view rabbitmq_parallelism_key
@@ -40,9 +40,9 @@ std::optional<delivery_ordering> knative_ordering(const json::object& document);
 result<void> admit_knative_ordering(const json::object& given,
                                     const json::object* current);
 
-/// What holds for a Subscription: its own options if it sets any, else the
-/// Channel's; the dead letter sink of the Channel where it has none itself
-/// (events.md 1.4, row 5), and likewise its ordering.
+/// Returns the options that apply to a Subscription. These are its own if it
+/// sets any, and otherwise the Channel's. If it has no dead letter sink or no
+/// ordering of its own, it gets the Channel's in either case.
 delivery_fields inherit(const delivery_fields& subscription,
                         const delivery_fields& channel);
 

@@ -18,13 +18,13 @@ namespace {
 
 namespace urls = boost::urls;
 
-/// How each certificate in PEM form begins (RFC 7468 5.1).
+/// The first line of a certificate in PEM form (RFC 7468 section 5.1).
 constexpr std::string_view pem_begin = "-----BEGIN CERTIFICATE-----";
 
-/// Says what of a URI no request could carry to a subscriber; else is empty.
+/// Returns why a request cannot be sent to this URI, or an empty text.
 std::string problem_of_parts(const urls::url_view& uri) {
   if (uri.has_userinfo())
-    return "cannot hold a user name or password";
+    return "cannot contain a user name or password";
   if (uri.has_fragment())
     return "cannot have a fragment";
   if (uri.has_port() && !uri.port().empty() && uri.port_number() == 0)
@@ -32,7 +32,7 @@ std::string problem_of_parts(const urls::url_view& uri) {
   return {};
 }
 
-/// The same for a URI that stands beside a reference.
+/// The same for a URI that is given together with a reference.
 std::string problem_of_relative(const std::string& uri) {
   auto parsed = urls::parse_uri_reference(uri);
   if (!parsed)
@@ -62,9 +62,9 @@ reference read_reference(strict_reader fields, std::string_view own_namespace) {
   made.namespace_name = own_namespace;
   if (auto given = fields.string("namespace");
       given && !given->empty() && *given != own_namespace)
-    fields.refuse("namespace", "must be '" + std::string{own_namespace}
-                                 + "': a reference cannot leave its "
-                                   "namespace");
+    fields.refuse("namespace",
+                  "must be '" + std::string{own_namespace}
+                    + "': a reference cannot point to another namespace");
   return made;
 }
 
@@ -110,7 +110,8 @@ resolution resolve(const destination& to, const target_finder& find) {
   if (to.ref->is_channel() && !path.empty() && path != "/")
     return {{},
             "BadURI",
-            "'" + to.uri + "': a " + to.ref->kind + " takes events at / only"};
+            "'" + to.uri + "': a " + to.ref->kind
+              + " accepts events only at the path /"};
   return {std::string{target.buffer()}, {}, {}};
 }
 

@@ -11,7 +11,7 @@
 
 #include "actors/object/document.hpp"
 
-/// Where events go: Knative's Destination. events.md 2.3. Pure; never blocks.
+/// Where events go: Knative's Destination. Pure; never blocks.
 namespace eventd::actors {
 
 /// Knative's KReference.

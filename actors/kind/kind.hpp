@@ -15,24 +15,21 @@
 #include "actors/object/document.hpp"
 #include "actors/object/schema.hpp"
 
-/// The kinds of objects. A kind is one descriptor, in a folder of its own, and
-/// a place in the list in kind.cpp; nothing else names it.
+/// A kind of object is one descriptor, and a row in actors/registry.
 namespace eventd::actors {
 
-// Of actors/source/plan.hpp, which only sources need.
+// Defined in actors/source/plan.hpp, which only sources need.
 class source_plan;
 struct source_context;
-// Of actors/kind/flows/flow.hpp.
+// Defined in actors/kind/flows/flow.hpp.
 struct flow_part;
 
-/// What runs the objects of a kind.
+/// What runs the objects of a kind. Each role but `flow` has a runner.
 enum class kind_role : uint8_t {
-  nothing,      ///< They are looked up by others.
-  space,        ///< A namespace: one is there for each that is in use.
-  story,        ///< Tells what happened to another object. Removed in time.
+  nothing,      ///< They only store data.
   log,          ///< CHANNEL: all objects with one `run_key` share it.
   subscription, ///< SUBSCRIPTION: a cursor on a log, and a target.
-  source,       ///< SOURCE: something outside, a position, and a sink.
+  source,       ///< SOURCE: an origin, a position, and a sink.
   group,        ///< GROUP: members with leases, and their work.
   flow,         ///< The Channels and Subscriptions that they own.
 };
@@ -40,14 +37,14 @@ enum class kind_role : uint8_t {
 /// One column of `kubectl get`, in the order in which it prints them.
 struct column {
   std::string_view name; ///< "Ready".
-  /// Where its value stands: "status.address.url", "spec.ports[*].port", or of
-  /// the conditions "status.conditions[Ready].status".
+  /// The path of its value: "status.address.url", "spec.ports[*].port", or
+  /// "status.conditions[Ready].status" for a condition.
   std::string_view path;
   std::string_view about;
   bool wide = false;    ///< Only with `-o wide`.
   bool is_time = false; ///< A time that is shown as its age: "5m".
-  /// Makes the value if no single field has it, such as "2" for the number of
-  /// entries of a Secret. Null: it is the one at `path`.
+  /// Computes the value if no single field has it, such as "2" for the number
+  /// of entries of a Secret. If null, the column shows the value at `path`.
   std::string (*text)(const json::object& document) = nullptr;
 };
 
@@ -57,15 +54,15 @@ inline constexpr column name_column{"Name", "metadata.name",
 inline constexpr column age_column{"Age", "metadata.creationTimestamp",
                                    "How long ago it was created.", false, true};
 inline constexpr column ready_column{"Ready", "status.conditions[Ready].status",
-                                     "Whether it does what it is for."};
+                                     "Whether it is working."};
 inline constexpr column reason_column{
   "Reason", "status.conditions[Ready].reason", "Why it is not ready."};
 inline constexpr column url_column{"URL", "status.address.url",
                                    "Where events for it are sent."};
 
-/// What is known of an object that nothing runs.
+/// The conditions of an object, and the other members of its status.
 struct standing {
-  /// `Ready` is made from them. None: the object has no conditions at all.
+  /// `Ready` is computed from them. If empty, the object has no conditions.
   std::vector<condition> conditions;
   json::object status; ///< Further members of the status: {"phase": "Active"}.
 };
@@ -79,7 +76,7 @@ enum class name_form : uint8_t {
 
 /// Versions of the protocol between nodes. A node of version 1 stops when it
 /// meets an object of a kind that it does not know.
-inline constexpr uint32_t first_protocol = 1; ///< Of main 5d0f273.
+inline constexpr uint32_t first_protocol = 1; ///< The first release.
 inline constexpr uint32_t objects_protocol = 2;
 inline constexpr uint32_t sources_protocol = 3;
 inline constexpr uint32_t groups_protocol = 3;
@@ -101,7 +98,7 @@ struct resource_kind {
   std::span<const std::string_view> aliases = {};
   bool is_namespaced = true;
   name_form names = name_form::subdomain;
-  uint32_t since = objects_protocol; ///< Nodes that know the kind.
+  uint32_t since = objects_protocol; ///< The first protocol with this kind.
 
   /// An object's fields beside apiVersion, kind and metadata.
   const schema* fields = &schemas::any;
@@ -110,63 +107,65 @@ struct resource_kind {
   std::string_view secret_field = {};
 
   kind_role role = kind_role::nothing;
-  /// Of several objects on one log the one with the lowest rank has its
-  /// options used.
+  /// If several objects share a log, the options of the one with the lowest
+  /// rank apply.
   uint8_t rank = 0;
-  /// Its objects have nothing in common with those of other kinds of the same
-  /// role and name: a Broker does not share the log of a Channel.
+  /// Its objects share nothing with objects of another kind that have the same
+  /// role and name. A Broker does not share the log of a Channel.
   bool has_own_names = false;
-  /// A flow takes events in the Channel that has its name and this ending.
+  /// A flow takes its events in the Channel whose name is the flow's name plus
+  /// this suffix.
   std::string_view log_suffix = {};
 
-  /// Rules beyond the schema: may `given` be stored, in place of `current` if
-  /// that is not null? Null: there are none.
+  /// Checks the rules that the schema cannot express. `current` is the stored
+  /// object that `given` would replace, or null. Optional.
   result<void> (*admit)(const json::object& given, const json::object* current)
     = nullptr;
-  /// What the server fills in before an object is stored, such as a Secret's
-  /// `data` from its `stringData`. Null: nothing.
+  /// Fills in fields before the object is stored, such as a Secret's `data`
+  /// from its `stringData`. Optional.
   void (*complete)(json::object& given) = nullptr;
-  /// Reads what the role needs; null for the others.
+  /// These read what the runner needs. Each is set for one role only.
   result<channel_manifest> (*read_log)(const json::object& document) = nullptr;
   result<subscription_manifest> (*read_subscription)(
     const json::object& document)
     = nullptr;
-  /// Of a source: what it is to do. Where it sends to is read by `read_sink`.
-  /// @errors `ec::invalid_resource`: shown in its conditions. The failure's
-  ///   `field` is their reason, such as "SecretNotFound"
+  /// Returns what a source has to do. `read_sink` reads where its events go.
+  /// @errors `ec::invalid_resource`, which the source shows in its conditions.
+  ///   The failure's `field` is the reason, such as "SecretNotFound"
   result<std::shared_ptr<const source_plan>> (*read_source)(
     const json::object& document, const source_context& in)
     = nullptr;
-  /// Of a flow: the objects that it needs.
+  /// Returns the objects that a flow consists of.
   std::vector<flow_part> (*read_flow)(const json::object& document) = nullptr;
-  /// The objects that its status depends on. Without a role, it is ready if
-  /// they exist.
+  /// Returns the objects that its status depends on. If the kind has no role,
+  /// the object is ready when they all exist.
   std::vector<reference> (*refers_to)(const json::object& document) = nullptr;
-  /// Other names for the conditions of the role: {"BackingChannelReady",
-  /// "Provisioned"}. A second row with the same first name makes two of it; an
-  /// empty second name leaves the condition out.
+  /// Renames a condition of the role: {"BackingChannelReady", "Provisioned"}.
+  /// Two rows with the same `from` show the condition twice. An empty `to`
+  /// leaves it out.
   struct renamed {
     std::string_view from;
     std::string_view to;
   };
   std::span<const renamed> condition_names = {};
-  /// Judges an object that nothing runs. Null: it has no status.
+  /// Returns the status of an object that depends on nothing else. If null, the
+  /// object has no status.
   standing (*judge)(const json::object& document, const service_map& services)
     = nullptr;
-  /// Where events for this object go: "http://…", if others can refer to it.
-  /// Null: it has no address.
+  /// Returns the URL that takes events for this object. If null, others cannot
+  /// send to it.
   resolution (*address)(const json::object& document,
                         const service_map& services)
     = nullptr;
 
   /// "messaging.knative.dev/v1"; "v1" for the core group.
   std::string api_version() const;
-  /// What all keys of the kind begin with: "channels.messaging.knative.dev/".
+  /// Returns the start of all its keys: "channels.messaging.knative.dev/".
   std::string key_prefix() const;
-  /// Key of one object, as `storage::put_resource` has it.
+  /// Returns the key of one object, as in `storage::put_resource`.
   std::string key(std::string_view namespace_name, std::string_view name) const;
-  /// The name of what runs for an object: "orders" for a Channel, and
-  /// "brokers/orders" for a Broker.
+  /// Returns the name of the object's log or subscription: "orders" for a
+  /// Channel, and "brokers/orders" for a Broker.
   std::string run_name(std::string_view object_name) const;
   /// Whether events for its objects go to the log that `run_name` names.
   bool has_log() const {
@@ -174,60 +173,29 @@ struct resource_kind {
   }
 };
 
-/// All kinds, in the order in which discovery shows their groups.
-std::span<const resource_kind* const> kinds();
-
-/// The first kind of a role.
-const resource_kind& kind_of(kind_role role);
-
-/// The kind that a URL names.
-/// @errors `ec::not_found`; the detail lists what exists
-result<const resource_kind*> find_kind(std::string_view group,
-                                       std::string_view version,
-                                       std::string_view plural);
-
-/// The kind that a manifest or a reference names; null: there is none.
+/// Returns the kind that a manifest or a reference names, or null. The registry
+/// defines it. It is declared here because objects refer to those of any kind.
 const resource_kind* kind_of_manifest(std::string_view api_version,
                                       std::string_view name);
 
-/// The kind that a stored key belongs to; null: this version knows no such.
-const resource_kind* kind_of_key(std::string_view key);
-
-/// The key by which the log or the subscription of an object is found:
-/// "shop/orders" for a Channel, "shop/brokers/orders" for a Broker.
+/// Returns the key of the object's log or subscription: "shop/orders" for a
+/// Channel, "shop/brokers/orders" for a Broker.
 std::string run_key(const resource_kind& kind, std::string_view namespace_name,
                     std::string_view name);
 
-/// The views live as long as the key that they were taken from.
-struct named_object {
-  const resource_kind* kind = nullptr; ///< Null: no object has such a key.
-  std::string_view namespace_name;
-  std::string_view name;
-};
-
-/// The reverse of `run_key`. Of kinds that share their keys it answers the
-/// first. It neither allocates nor checks the characters of the names.
-named_object named_by(kind_role role, std::string_view key);
-
-/// The stored keys of all objects that would have this `run_name`.
-std::vector<std::string> keys_of(kind_role role,
-                                 std::string_view namespace_name,
-                                 std::string_view run_name);
-
-/// Where events for an object go: to its log, or where its kind says. If there
-/// is no such place, the message says what the user has to set.
+/// Returns where events for an object go: to its log, or to the address that
+/// its kind gives. If it has neither, the message says what the user must set.
 resolution address_of(const resource_kind& kind, const json::object& document,
                       const service_map& services);
 
-/// The same for a reference, as `target_finder` has to answer it.
-/// @param document the object that it names; null: there is none. Of a Channel
-///   only that matters. A Service that is in `services` needs no object.
+/// The same for a reference, as a `target_finder` returns it.
+/// @param document the object that it names, or null if that does not exist. A
+///   Service that is in `services` needs no object.
 resolution address_of(const reference& to, const json::object* document,
                       const service_map& services);
 
-/// Checks all of a manifest: apiVersion and kind against `kind`, metadata, the
-/// schema, then the kind's own rules. `given` has its namespace and name filled
-/// in.
+/// Checks a whole manifest: apiVersion and kind, the metadata, the schema, and
+/// then the kind's own rules. The namespace and name of `given` must be set.
 /// @errors `ec::invalid_resource`, `ec::immutable_field` with the field's path
 result<void> admit(const resource_kind& kind, const json::object& given,
                    const json::object* current);

@@ -5,12 +5,12 @@
 
 #include <optional>
 
-#include "actors/group/target.hpp"
 #include "actors/kind/delivery.hpp"
 #include "actors/kind/destination.hpp"
+#include "actors/protocol/group_target.hpp"
 #include "actors/protocol/messages.hpp"
 
-/// What CHANNEL and SUBSCRIPTION need of an object, whatever its kind.
+/// What CHANNEL and SUBSCRIPTION need to know about an object of any kind.
 namespace eventd::actors {
 
 /// An object that is a log.
@@ -18,20 +18,19 @@ struct channel_manifest {
   channel_settings settings; ///< `eventd.dev/retention-…`, `dedup-window`.
   bool in_memory = false;    ///< `eventd.dev/durability: memory`.
   delivery_fields delivery;  ///< Inherited by its Subscriptions.
-  /// Why there is no log for this object, in one sentence: it asks for a
-  /// backend that eventd does not have. It is never Ready, with the reason
-  /// BackendNotSupported. Empty: there is one.
+  /// If the object asks for a backend that eventd does not have, this sentence
+  /// says so. It then gets no log, and is never Ready (BackendNotSupported).
   std::string no_log;
 };
 
 /// An object that follows a log.
 struct subscription_manifest {
   reference channel;
-  /// None: each event is its own reply (only in the form of 2019).
+  /// Without one, each event is its own reply. Only the form of 2019 allows it.
   std::optional<destination> subscriber;
   std::optional<destination> reply;
   delivery_fields delivery;
-  /// Of a Trigger: it is not ready before this object is.
+  /// A Trigger is not ready until this object is ready.
   std::optional<reference> dependency;
   /// Start, ordering, window, rate, pause and names; no URIs yet.
   subscription_spec spec;

@@ -5,15 +5,17 @@
 
 #include "actors/kind/destination.hpp"
 
-/// Services are looked up, because eventd runs none. Pure; never blocks.
+/// Finds the address of a Service, which runs somewhere else. Pure; never
+/// blocks.
 namespace eventd::actors {
 
-/// Where a Service is: its annotation `eventd.dev/url` says it, or else
-/// `services`. If neither does, the message tells the user what to set.
+/// Returns the URL in the Service's annotation `eventd.dev/url`, or else the
+/// one in `services`. If neither has one, the message tells the user what to
+/// set.
 resolution service_address(const json::object& document,
                            const service_map& services);
 
-/// Rules of an object that `service_address` reads.
+/// Checks the annotations that `service_address` reads.
 /// @errors `ec::invalid_resource` with the path of a wrong annotation
 result<void> admit_service(const json::object& given,
                            const json::object* current);

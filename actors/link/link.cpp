@@ -15,7 +15,7 @@
 #include "actors/link/link_bytes.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -146,7 +146,7 @@ void link_actor::call(caf::mailbox_element& what) {
 result<void> link_actor::send_call(uint64_t id, const call_address& to,
                                    const caf::message& what) {
   failure away{ec::not_leader, "node " + std::to_string(to.node)
-                                 + " can not be reached at the moment"};
+                                 + " cannot be reached at the moment"};
   auto needed = version_for(to.kind);
   if (needed > 1 && wiring_.outlet->version(to.node) < needed) {
     if (wiring_.outlet->connected(to.node))
@@ -158,7 +158,7 @@ result<void> link_actor::send_call(uint64_t id, const call_address& to,
   auto out = begin(peer_message::call, id);
   put_address(out, to);
   if (!put_message(home_system(), out, what))
-    return failure{ec::internal, "a request can not be sent to another node"};
+    return failure{ec::internal, "a request cannot be sent to another node"};
   if (!wiring_.outlet->send(
         to.node, std::make_shared<const std::string>(std::move(out))))
     return away;
@@ -177,7 +177,7 @@ result<void> link_actor::take_answer(uint64_t node, std::string_view bytes) {
   auto id = in.varint();
   auto kind = static_cast<answer_kind>(in.fixed<uint8_t>());
   if (!in.ok())
-    return unreadable_message("an answer's head");
+    return unreadable_message("the head of an answer");
   pending to;
   {
     std::lock_guard guard{mutex_};
@@ -276,7 +276,7 @@ result<void> link_actor::serve(uint64_t node, std::string_view bytes) {
   auto call = in.varint();
   auto to = read_address(in);
   if (!in.ok())
-    return unreadable_message("a call's head");
+    return unreadable_message("the head of a call");
   auto content = read_message(home_system(), in.rest());
   if (!content) {
     refuse(node, call, content.error());
@@ -284,7 +284,7 @@ result<void> link_actor::serve(uint64_t node, std::string_view bytes) {
   }
   auto whom = wiring_.locals->find(to);
   if (!whom) {
-    refuse(node, call, {ec::not_leader, "it does not run on this node"});
+    refuse(node, call, {ec::not_leader, "its actor does not run on this node"});
     return {};
   }
   uint64_t id = 0;
@@ -299,7 +299,7 @@ result<void> link_actor::serve(uint64_t node, std::string_view bytes) {
   }
   if (id == 0) {
     refuse(node, call,
-           {ec::overloaded, "too many requests of other nodes wait here"});
+           {ec::overloaded, "too many requests from other nodes wait here"});
     return {};
   }
   caf::actor_cast<caf::abstract_actor*>(whom)->enqueue(
@@ -335,7 +335,7 @@ void link_actor::send_answer(caf::mailbox_element& what) {
     static_cast<char>(is_handle ? answer_kind::handle : answer_kind::message));
   if (!is_handle && !put_message(home_system(), out, content))
     return refuse(from.node, from.call,
-                  {ec::internal, "an answer can not be sent to another node"});
+                  {ec::internal, "an answer cannot be sent to another node"});
   wiring_.outlet->send(from.node,
                        std::make_shared<const std::string>(std::move(out)));
 }

@@ -41,8 +41,7 @@ bool has_plain_types(caf::actor_system& system, std::string_view bytes) {
 
 failure unreadable_message(const char* what) {
   return {ec::corrupt_record,
-          std::string{"a message of another node cannot be understood: "}
-            + what};
+          std::string{"cannot read a message from another node: "} + what};
 }
 
 bool put_message(caf::actor_system& system, std::string& out,

@@ -11,10 +11,10 @@
 
 #include "storage/model/error.hpp"
 
-/// The messages of actors as they travel between nodes. Any thread.
+/// Serialises the messages that actors send to other nodes. Threads: any.
 namespace eventd::actors {
 
-/// The error for bytes of another node that make no sense.
+/// Returns the error for bytes from another node that cannot be read.
 failure unreadable_message(const char* what);
 
 /// Appends the message. Returns false if it has a type that CAF cannot write.

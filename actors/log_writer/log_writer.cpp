@@ -33,9 +33,9 @@ void log_writer_state::spare_damaged_families() {
     return;
   stats->damaged_families.store(*n, std::memory_order_relaxed);
   if (note)
-    note("damage: a compaction met a damaged table; its family is not "
-         "compacted any more, and gives no space back. In a cluster, replace "
-         "this node's data when the others are well");
+    note("damage: a compaction found a damaged table, so its column family is "
+         "no longer compacted and frees no space. In a cluster, replace this "
+         "node's data once the other nodes are healthy");
 }
 
 log_writer_actor::behavior_type

@@ -51,7 +51,7 @@ void mender_state::say(const std::string& line) {
 void mender_state::say_left_out() {
   if (auto n = lines_.left_out(now_ms()); n && wiring_.note)
     wiring_.note("damage: " + std::to_string(*n)
-                 + " lines more were left out in a minute");
+                 + " lines were left out in the last minute");
 }
 
 /// "default/orders", or the number of a channel that is gone.
@@ -72,7 +72,7 @@ std::string mender_state::text_of(const damaged_place& x) const {
     return entry;
   auto place = "channel " + label_of(x.channel) + ", offset "
                + std::to_string(x.first.value);
-  return x.index.value == 0 ? "the place of " + place
+  return x.index.value == 0 ? "the index row of " + place
                             : entry + " (" + place + ")";
 }
 
@@ -118,7 +118,7 @@ void mender_state::ask_term(const key& k) {
   own.shard = works_.at(k).place.shard;
   auto replica = wiring_.locals->find(own);
   if (!replica) {
-    end(k, failure{ec::not_leader, "the shard is not there yet"}, {});
+    end(k, failure{ec::not_leader, "the shard has not started yet"}, {});
     return;
   }
   self_
@@ -153,9 +153,9 @@ void mender_state::ask_next(const key& k) {
     if (x.place.index.value == 0 && !x.may_change && !x.is_damaged
         && !x.why.empty())
       return end(k, uint64_t{0}, {});
-    end(k, failure{ec::corrupt_record, "no other node has it whole"},
+    end(k, failure{ec::corrupt_record, "no other node has an intact copy"},
         text_of(x.place)
-          + " is damaged, and no other node has it whole: " + x.why);
+          + " is damaged, and no other node has an intact copy: " + x.why);
     return;
   }
   call_address to;

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "storage/model/ascii.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::actors {
@@ -95,7 +96,7 @@ result<int64_t> parse_half(std::string_view text, std::string_view half,
       ++next;
     if (next == units.end())
       return refused(text, "the letter '" + std::string(1, part.unit)
-                             + "' can not stand here");
+                             + "' is not allowed here");
     if (part.whole > duration_max_ms / next->second)
       return refused(text, "it is longer than 36500 days");
     if (!part.fraction.empty() && !half.empty())
@@ -116,10 +117,10 @@ result<int64_t> parse_iso(std::string_view text) {
   if (date.find_first_of("YM") != date.npos)
     return refused(text, "years and months have no fixed length; use days");
   if (t != body.npos && time.empty())
-    return refused(text, "nothing stands after the T");
+    return refused(text, "the T must be followed by hours, minutes or seconds");
   if (date.find('W') != date.npos
       && (t != body.npos || date.find('D') != date.npos))
-    return refused(text, "weeks stand alone");
+    return refused(text, "weeks cannot be combined with other units");
   if (date.find_first_of(".,") != date.npos && t != body.npos)
     return refused(text, "only the last number can have a fraction");
   auto days = parse_half(text, date, date_units);
@@ -134,10 +135,8 @@ result<int64_t> parse_iso(std::string_view text) {
 }
 
 /// What to write for "7d", "90s" or "pt1s"; empty: that is not clear.
-std::string advice_for(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(), [](char c) {
-    return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-  });
+std::string advice_for(std::string_view given) {
+  auto text = ascii::upper(given);
   if (text.starts_with('P'))
     text.erase(0, 1);
   if (text.empty())
@@ -152,9 +151,9 @@ std::string advice_for(std::string text) {
 
 result<int64_t> parse_duration(std::string_view text) {
   if (text.find('-') != text.npos)
-    return refused(text, "it can not be negative");
+    return refused(text, "it cannot be negative");
   if (text.size() < 2 || text.front() != 'P')
-    return refused(text, "it begins with a P" + advice_for(std::string{text}));
+    return refused(text, "it must begin with P" + advice_for(text));
   return parse_iso(text);
 }
 

@@ -85,7 +85,8 @@ std::optional<json::array> read_list(strict_reader& fields,
     return {};
   }
   if (x->get_array().size() > list_max)
-    fields.refuse(key, "can have " + std::to_string(list_max) + " elements");
+    fields.refuse(key,
+                  "can have at most " + std::to_string(list_max) + " elements");
   return x->get_array();
 }
 

@@ -11,26 +11,26 @@
 
 #include "actors/object/document.hpp"
 
-/// Names and metadata of resources. Kubernetes API conventions. Pure.
+/// Names and metadata of objects, by the Kubernetes API conventions. Pure.
 namespace eventd::actors {
 
-/// Kubernetes' bound of all annotations of an object together. Past it:
-/// `ec::invalid_resource`.
+/// Kubernetes' limit for all annotations of an object together. More is refused
+/// with `ec::invalid_resource`.
 inline constexpr size_t annotations_bytes_max = size_t{256} << 10;
 
-/// What a manifest's `metadata` says. Fields that only a server writes are
-/// accepted and left out, so that an export can be applied, also one of a
-/// Kubernetes cluster.
+/// The `metadata` of a manifest. Fields that only a server writes are accepted
+/// and dropped, so that an export can be applied, even from a Kubernetes
+/// cluster.
 struct metadata {
   std::string name;
-  std::string generate_name;    ///< The server ends it, if `name` is empty.
-  std::string namespace_name;   ///< Empty: not said.
-  std::string uid;              ///< Empty: not said.
-  std::string resource_version; ///< Empty: not said.
+  std::string generate_name;  ///< The prefix of a new name, if `name` is empty.
+  std::string namespace_name; ///< Empty if not given.
+  std::string uid;            ///< Empty if not given.
+  std::string resource_version; ///< Empty if not given.
   json::object labels;
   json::object annotations;
-  std::optional<json::array> finalizers; ///< Strings. None: not said.
-  /// Without those that do not name an object completely. None: not said.
+  std::optional<json::array> finalizers; ///< Strings. None if not given.
+  /// None if not given. Incomplete references are left out.
   std::optional<json::array> owners;
 };
 
@@ -40,25 +40,26 @@ metadata read_metadata(strict_reader fields);
 /// Reads only `name`, `generateName` and `namespace`.
 metadata read_names(strict_reader& fields);
 
-/// First path segments that are routes of ours, and can never be namespaces.
-/// design.md section 8.
+/// Whether one of our routes begins with this path segment. Such a name can
+/// never be a namespace.
 bool is_reserved_namespace(std::string_view name);
 
-/// Takes the finalizers of Knative's controllers out of a document's metadata:
-/// "channels.messaging.knative.dev", but not "example.com/x". No such
-/// controller runs here, so nobody else would ever do it.
+/// Removes the finalizers of Knative's controllers from a document, such as
+/// "channels.messaging.knative.dev", but not "example.com/x". Those controllers
+/// do not run here, so nobody else would ever remove them.
 void drop_finalizers_of_knative(json::object& document);
 
-/// Can there be a namespace of this name?
+/// Checks that a namespace can have this name.
 /// @errors `ec::invalid_resource` at "metadata.namespace"
 result<void> check_namespace(std::string_view name);
 
-/// Ends a `generateName` with five characters that follow from `seed`.
+/// Appends five characters, derived from `seed`, to a `generateName`.
 std::string generated_name(std::string_view prefix, std::string_view seed);
 
-/// FNV-1a, 64 bits: offset basis 14695981039346656037, prime 1099511628211.
-/// The shard of a new channel is this of "namespace/name", modulo the shards;
-/// it is stored, so a later change here would move no channel.
+/// FNV-1a, 64 bits: offset basis 14695981039346656037, prime 1099511628211. A
+/// new channel goes to the shard that is the hash of "namespace/name" modulo
+/// the number of shards. That shard is stored, so a change here would move no
+/// channel.
 uint64_t stable_hash(std::string_view text);
 
 } // namespace eventd::actors

@@ -11,13 +11,16 @@
 namespace eventd::actors::schemas {
 
 inline constexpr auto owner_fields = std::to_array<field>({
-  {"apiVersion", &text, "Version of the owner, such as v1.", 5, true},
+  {"apiVersion", &text, "API group and version of the owner, such as v1.", 5,
+   true},
   {"kind", &text, "Kind of the owner.", 1, true},
   {"name", &text, "Name of the owner.", 3, true},
-  {"uid", &text, "The owner's metadata.uid.", 4, true},
-  {"controller", &boolean, "Whether the owner looks after this object.", 6},
+  {"uid", &text, "The metadata.uid of the owner.", 4, true},
+  {"controller", &boolean,
+   "Whether the owner is the controller that manages this object.", 6},
   {"blockOwnerDeletion", &boolean,
-   "Whether an owner that is deleted in the foreground waits for this object.",
+   "If true, a foreground deletion of the owner waits until this object is "
+   "gone.",
    7},
 });
 inline constexpr schema owner{value_type::object, owner_fields};
@@ -29,46 +32,61 @@ inline constexpr schema managers{value_type::list, {}, &open_object};
 inline constexpr schema long_integer{value_type::integer, {}, nullptr, "int64"};
 
 inline constexpr auto object_meta_fields = std::to_array<field>({
-  {"name", &text, "Name of the object, unique in its kind and namespace.", 1},
+  {"name", &text,
+   "The name of the object. It is unique among the objects of its kind in its "
+   "namespace.",
+   1},
   {"generateName", &text,
-   "What the name begins with, if the server shall find one that is free.", 2},
-  {"namespace", &text, "Namespace of the object; by default, default.", 3},
-  {"labels", &text_map, "Labels, by which objects are selected.", 11},
+   "A prefix from which the server generates a name, if name is not set.", 2},
+  {"namespace", &text,
+   "The namespace of the object. If it is not set, the namespace named default "
+   "is used.",
+   3},
+  {"labels", &text_map, "Keys and values by which selectors find the object.",
+   11},
   {"annotations", &text_map,
-   "Notes about the object. Those that begin with eventd.dev/ are options.",
+   "Keys and values with more information. Those that begin with eventd.dev/ "
+   "set options of eventd.",
    12},
   {"finalizers", &finalizers,
-   "Who has to agree before the object is removed. Each takes its name out.",
+   "A deleted object stays until this list is empty. Each controller removes "
+   "its own entry when it has cleaned up.",
    14},
   {"ownerReferences", &owners,
-   "Objects that this one belongs to. It is removed with the last of them.",
+   "The objects that own this one. It is deleted when all of them are gone.",
    13},
-  {"uid", &text, "Identifies this object among all of its name.", 5, false,
-   true},
+  {"uid", &text,
+   "A unique id, which tells this object from earlier and later ones of the "
+   "same name.",
+   5, false, true},
   {"resourceVersion", &text,
-   "Changes with each change of the object. A replacement that names an old "
-   "one is refused.",
+   "Changes whenever the object changes. The server refuses an update that "
+   "names an old version.",
    6, false, true},
-  {"generation", &long_integer, "Counts the changes of what is wanted.", 7,
-   false, true},
+  {"generation", &long_integer,
+   "Goes up with each change of the spec, or of an annotation that begins with "
+   "eventd.dev/.",
+   7, false, true},
   {"creationTimestamp", &time, "When the object was created.", 8, false, true},
   {"deletionTimestamp", &time,
-   "When its deletion was asked for. It is there until its finalizers are "
-   "gone.",
+   "When somebody asked to delete the object. It stays until its finalizers "
+   "are gone.",
    9, false, true},
-  {"deletionGracePeriodSeconds", &long_integer, "Kept, but without an effect.",
+  {"deletionGracePeriodSeconds", &long_integer, "Stored, but has no effect.",
    10, false, true},
-  {"selfLink", &text, "Not used any more.", 4, false, true},
-  {"managedFields", &managers, "Who has set which field.", 17, false, true},
+  {"selfLink", &text, "No longer used.", 4, false, true},
+  {"managedFields", &managers,
+   "Records which client has set which field, for server-side apply.", 17,
+   false, true},
 });
 inline constexpr schema object_meta{value_type::object, object_meta_fields};
 
 inline constexpr auto every_object_fields = std::to_array<field>({
-  {"apiVersion", &text, "Group and version of the kind, such as v1."},
-  {"kind", &text, "What the object is."},
+  {"apiVersion", &text, "API group and version of the kind, such as v1."},
+  {"kind", &text, "The kind of the object, such as Channel."},
   {"metadata", &object_meta, "Names, labels and annotations.", 1},
 });
-/// What each object has beside the fields of its kind.
+/// The fields that every object has, in addition to those of its kind.
 inline constexpr schema every_object{value_type::object, every_object_fields};
 
 } // namespace eventd::actors::schemas

@@ -5,13 +5,14 @@
 
 #include "actors/object/document.hpp"
 
-/// Objects that the server creates for another one, their controller. Pure.
+/// Links an object that the server creates to its owner, which Kubernetes calls
+/// its controller. Pure.
 namespace eventd::actors {
 
-/// The beginning of a manifest: only its `metadata.ownerReferences`.
+/// Returns a new manifest that has only `metadata.ownerReferences`.
 json::object controlled_by(const json::object& owner);
 
-/// The owner reference that says `controller: true`, or an empty object.
+/// Returns the owner reference with `controller: true`, or an empty object.
 const json::object& controller_of(const json::object& document);
 
 } // namespace eventd::actors

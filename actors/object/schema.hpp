@@ -7,13 +7,13 @@
 #include <span>
 #include <string_view>
 
-/// How the fields of an object are described. All of it is constant data:
-/// admission, OpenAPI, `kubectl explain`, patches, protobuf bodies and the
-/// reference page are made from it.
+/// Describes the fields of an object, as constant data. Admission, OpenAPI,
+/// `kubectl explain`, patches, protobuf bodies and the reference page all use
+/// it.
 namespace eventd::actors {
 
 enum class value_type : uint8_t {
-  any,     ///< Whatever JSON can hold.
+  any,     ///< Any JSON value.
   text,    ///< A string.
   integer, ///< A whole number.
   boolean,
@@ -31,22 +31,22 @@ struct field {
   const schema* type; ///< Not null.
   /// What the field does, for the user who sets it. One or two sentences.
   std::string_view about;
-  uint8_t number = 0; ///< In Kubernetes' protobuf form; 0: it has none there.
+  uint8_t number = 0; ///< Its number in Kubernetes' protobuf, or 0.
   bool required = false;
-  /// Only the server writes it. What a client sends there is not looked at.
+  /// Only the server writes it, and ignores what a client sends there.
   bool read_only = false;
 };
 
 struct schema {
   value_type type = value_type::any;
-  std::span<const field> fields = {}; ///< Of an object.
-  const schema* items = nullptr;      ///< Of a list or map.
-  /// OpenAPI's: "int32", "date-time", "byte" (base64), "duration", "uri".
+  std::span<const field> fields = {}; ///< Only for an object.
+  const schema* items = nullptr;      ///< Only for a list or map.
+  /// As in OpenAPI: "int32", "date-time", "byte" (base64), "duration", "uri".
   std::string_view format = {};
   std::span<const std::string_view> words = {}; ///< The only texts allowed.
-  /// A list of objects that is merged by this field of its elements, as
-  /// patches and server-side apply do it. Empty: the list is one value, or,
-  /// with `is_set`, a set of its elements.
+  /// For a list of objects: the field by which patches and server-side apply
+  /// match its elements. If it is empty, the list is a single value, or a set
+  /// if `is_set` is true.
   std::string_view merge_key = {};
   bool is_set = false;
   bool is_open = false; ///< An object may have other fields, which are kept.
@@ -65,7 +65,7 @@ inline constexpr schema bytes{value_type::text, {}, nullptr, "byte"};
 inline constexpr schema texts{value_type::list, {}, &text};
 inline constexpr schema text_map{value_type::map, {}, &text};
 inline constexpr schema bytes_map{value_type::map, {}, &bytes};
-/// An object that is kept as it is: its fields have no effect here.
+/// An object that eventd stores as it is, without checking its fields.
 inline constexpr schema open_object{value_type::map, {}, &any};
 
 } // namespace schemas

@@ -12,12 +12,13 @@ namespace eventd::actors {
 
 struct resource_kind;
 
-/// One object as the log has it. It never changes, so all threads can share it;
-/// a change of the object makes another one.
+/// One object as the log stores it. It never changes, so all threads can share
+/// it. A change to the object creates a new `stored_object`.
 struct stored_object {
-  std::string key;                     ///< "plural.group/namespace/name".
-  const resource_kind* kind = nullptr; ///< Null: this version knows no such.
-  /// JSON, without its resourceVersion. The replica of the log shares it.
+  std::string key; ///< "plural.group/namespace/name".
+  /// Null if this version does not know it.
+  const resource_kind* kind = nullptr;
+  /// Its JSON, without the resourceVersion. The REPLICA shares this string.
   std::shared_ptr<const std::string> text;
   uint64_t version = 0; ///< Its resourceVersion.
 

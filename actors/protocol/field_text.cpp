@@ -3,7 +3,7 @@
 
 #include "actors/protocol/field_text.hpp"
 
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
 
@@ -30,7 +30,8 @@ result<void> read_fields(std::string_view text, const field_setter& set) {
                        + std::string{value} + "'; it must be upgraded, too"};
   }
   if (!in.ok())
-    return failure{ec::invalid_request, "a call of another node is cut off"};
+    return failure{ec::invalid_request,
+                   "a request from another node is cut off"};
   return {};
 }
 

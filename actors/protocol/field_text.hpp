@@ -12,11 +12,11 @@
 #include "storage/model/error.hpp"
 
 /// Requests as text with named fields. They travel between nodes of different
-/// versions: a reader passes over a name that it does not know.
+/// versions, so a reader skips the names that it does not know.
 namespace eventd::actors {
 
-/// A field is [name][value], both with their length; one that has its default
-/// is left out.
+/// A field is [name][value], each with its length. A field that has its default
+/// value is left out.
 class field_writer {
 public:
   void text(std::string_view name, std::string_view value);
@@ -33,7 +33,7 @@ using field_setter
   = std::function<bool(std::string_view name, std::string_view value)>;
 
 /// Calls `set` with each field, in their order.
-/// @errors `ec::invalid_request`: not such a text, or `set` refused a value
+/// @errors `ec::invalid_request` if the text is malformed, or `set` refused
 result<void> read_fields(std::string_view text, const field_setter& set);
 
 } // namespace eventd::actors

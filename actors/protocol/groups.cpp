@@ -56,28 +56,107 @@ void each_field(auto& f, call_view& x) {
   f("row", x.rows);
 }
 
-void each_field(auto& f, group_request& x) {
-  f("verb", x.verb);
-  f("group", x.group);
-  f("token", x.token);
-  f("member", x.member);
-  f("reason", x.reason);
-  f("life", x.life);
+void each_field(auto& f, member_ref& x) {
+  f("id", x.id);
+  f("lease", x.lease);
+}
+
+void each_field(auto& f, group_verb::members& x) {
   f("after", x.after);
   f("hasafter", x.has_after);
+  f("wait", x.wait_ms);
+}
+
+void each_field(auto& f, group_verb::join& x) {
+  f("token", x.previous_lease);
+  f("member", x.member);
+}
+
+void each_field(auto& f, group_verb::renew& x) {
+  f("member", x.member);
+}
+
+void each_field(auto& f, group_verb::leave& x) {
+  f("member", x.member);
+  f("reason", x.reason);
+}
+
+void each_field(auto& f, group_verb::take& x) {
+  f("member", x.member);
+  f("life", x.life);
+  f("after", x.after);
   f("fence", x.fence);
+  f("wait", x.wait_ms);
+  f("stopping", x.is_stopping);
+}
+
+void each_field(auto& f, group_verb::answer& x) {
+  f("token", x.token);
+  f("member", x.member);
+  f("body", x.body);
+  f("status", x.status);
+  f("reply", x.reply);
+  f("retry", x.retry_after_ms);
+  f("receipt", x.wants_receipt);
+}
+
+void each_field(auto& f, group_verb::progress& x) {
+  f("token", x.token);
+  f("member", x.member);
+  f("body", x.body);
+}
+
+void each_field(auto& f, group_verb::receipt& x) {
+  f("token", x.token);
+}
+
+void each_field(auto& f, group_verb::call& x) {
+  f("token", x.id);
+  f("member", x.member);
   f("wait", x.wait_ms);
   f("body", x.body);
   f("rule", x.rule);
   f("timeout", x.timeout_ms);
   f("keeps", x.keeps);
   f("operation", x.is_operation);
-  f("status", x.status);
-  f("reply", x.reply);
-  f("retry", x.retry_after_ms);
-  f("receipt", x.wants_receipt);
-  f("stopping", x.is_stopping);
+}
+
+void each_field(auto& f, group_verb::follow& x) {
+  f("token", x.id);
+  f("after", x.after);
+  f("wait", x.wait_ms);
+  f("timeout", x.timeout_ms);
+}
+
+void each_field(auto& f, group_verb::cancel& x) {
+  f("token", x.id);
+}
+
+void each_field(auto& f, group_verb::miss& x) {
+  f("member", x.member);
+  f("timeout", x.grace_ms);
+}
+
+void each_field(auto& f, group_verb::room& x) {
+  f("token", x.subscription);
+  f("wait", x.wait_ms);
   f("ownwindow", x.has_own_window);
+}
+
+void each_field(auto&, group_verb::unknown&) {}
+
+/// The verb comes first on the wire. `decode` has read it before the others.
+void each_field(auto& f, group_request& x) {
+  const auto* unknown = std::get_if<group_verb::unknown>(&x.verb);
+  auto number = unknown ? unknown->number : x.verb.index();
+  f("verb", number);
+  f("group", x.group);
+  std::visit(
+    [&]<class Verb>(Verb& verb) {
+      if constexpr (!std::is_empty_v<Verb>)
+        each_field(f, verb);
+    },
+    x.verb);
 }
 
 void each_field(auto& f, group_answer& x) {
@@ -95,16 +174,40 @@ void each_field(auto& f, group_answer& x) {
   f("number", x.kept_number);
 }
 
+namespace {
+
+template <size_t I = 0>
+group_verb::any verb_numbered(uint8_t number) {
+  if constexpr (I + 1 == std::variant_size_v<group_verb::any>)
+    return group_verb::unknown{number};
+  else
+    return number == I ? group_verb::any{std::in_place_index<I>}
+                       : verb_numbered<I + 1>(number);
+}
+
+} // namespace
+
+int64_t group_request::wait_ms() const {
+  return std::visit(
+    [](const auto& x) -> int64_t {
+      if constexpr (requires { x.wait_ms; })
+        return x.wait_ms;
+      else
+        return 0;
+    },
+    verb);
+}
+
 const std::string& this_run() {
   static const auto run = new_token().substr(0, 12);
   return run;
 }
 
-failure nobody_takes(const group_request& call) {
-  auto who = call.member.id.empty() ? "member" : "member " + call.member.id;
-  return {call.rule == call_rule::one ? ec::no_responders : ec::no_members,
-          "the group " + call.group + " has no " + who + " that takes calls"
-            + (call.keeps ? "; the call is kept for those that join" : "")};
+failure nobody_takes(const std::string& group, const group_verb::call& x) {
+  auto who = x.member.id.empty() ? "member" : "member " + x.member.id;
+  return {x.rule == call_rule::one ? ec::no_responders : ec::no_members,
+          "the group " + group + " has no " + who + " that takes calls"
+            + (x.keeps ? "; the call is kept for those that join" : "")};
 }
 
 std::string encode(const group_request& x) {
@@ -116,6 +219,13 @@ std::string encode(const group_answer& x) {
 }
 
 bool decode(std::string_view text, group_request& x) {
+  uint8_t number = 0;
+  auto find_verb = [&](std::string_view name, std::string_view value) {
+    return name != "verb" || get_field(value, number);
+  };
+  if (!read_fields(text, find_verb))
+    return false;
+  x.verb = verb_numbered(number);
   return from_fields(text, x);
 }
 

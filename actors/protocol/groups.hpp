@@ -5,12 +5,13 @@
 
 #include <cstdint>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "actors/protocol/interfaces.hpp"
 
-/// What is asked of a GROUP, and what it answers. Between nodes both travel as
-/// text with named fields, so every default is zero or empty.
+/// The requests to a GROUP, and its answers. Nodes send both as text with named
+/// fields and leave out empty ones, so every default must be zero or empty.
 namespace eventd::actors {
 
 /// The body of a call, of its progress, or of its answer.
@@ -25,11 +26,17 @@ struct last_will {
   event_batch event;
 };
 
+/// Names a member. Without a lease, the id is enough.
+struct member_ref {
+  std::string id = {};
+  std::string lease = {};
+};
+
 struct group_member {
   std::string id;
-  std::string url;   ///< Empty: a session, or an endpoint that is only present.
+  std::string url;   ///< Empty for a session, or if it takes no jobs.
   std::string meta;  ///< A JSON object.
-  std::string lease; ///< Random. It tells apart those that had the same id.
+  std::string lease; ///< Random. It tells members with the same id apart.
   int64_t lease_ms = 0;
   int64_t since_ms = 0;
   uint32_t credit = 0; ///< Events that it works on at a time.
@@ -37,9 +44,9 @@ struct group_member {
   bool is_session = false;
   last_will will;
   uint64_t kept = 0;    ///< Number of the kept call that it has applied.
-  std::string replaced; ///< Lease of the member whose place it took.
+  std::string replaced; ///< Lease of the member that it has replaced.
   uint64_t place = 0;   ///< A member that has joined later has a higher one.
-  /// For so long, a lost connection is no leave.
+  /// How long it stays a member after it has lost its connection.
   int64_t grace_ms = 0;
   std::string kept_error; ///< Why it has not applied the kept call. Not stored.
 
@@ -53,9 +60,11 @@ struct group_member {
   /// with that process, because its client never joins with the same id again.
   uint64_t node = 0;
   std::string run;
+
+  member_ref ref() const { return {id, lease}; }
 };
 
-/// Where a group stands.
+/// The revision of a group's members, and its holder.
 struct group_mark {
   uint64_t revision = 0;
   std::string holder; ///< Id of a member; empty: there is none.
@@ -76,17 +85,17 @@ inline constexpr const char* deleted = "deleted";
 struct roster_change {
   change_kind kind = change_kind::join;
   group_member member;
-  std::string reason; ///< Of a leave.
-  group_mark mark;    ///< After it.
+  std::string reason; ///< Why the member has left.
+  group_mark mark;    ///< The mark after this change.
 };
 
 enum class job_kind : uint8_t { event, call, cancel };
 
-/// Something that one member is to do.
+/// An event, a call or a cancellation for one member.
 struct group_job {
   job_kind kind = job_kind::event;
   std::string token;      ///< Random. Only this member learns it.
-  int64_t timeout_ms = 0; ///< What is left.
+  int64_t timeout_ms = 0; ///< The time that is left.
   // Of a call:
   call_body body;
   bool is_kept = false; ///< It is the kept call, and no caller waits for it.
@@ -116,10 +125,10 @@ struct call_row {
   int32_t status = 0;
   int64_t took_ms = 0;
   call_body body;
-  uint64_t revision = 0; ///< Of the call, when this was said.
+  uint64_t revision = 0; ///< The call's revision at that moment.
 };
 
-/// Where a call stands.
+/// The state of a call, as its caller sees it.
 struct call_view {
   std::string id;
   call_state state = call_state::pending;
@@ -133,63 +142,140 @@ struct call_view {
   bool has_ended() const { return state > call_state::running; }
 };
 
-/// Each verb names the fields of `group_request` that it reads. "Waits" means:
-/// for news after `after`, at most `wait_ms`.
-enum class group_verb : uint8_t {
-  /// Waits if `has_after`. Answers the changes, or else all members.
-  members,
-  join,  ///< `member`; `token` is a session's previous lease.
-  renew, ///< `member.id`, and a session's `member.lease`.
-  leave, ///< The same, and `reason`.
-  /// The same, `life` and `fence` as last answered, and `is_stopping`. Waits
-  /// for a session's jobs.
-  take,
-  /// `token`, `status`, `body`, `reply`, `retry_after_ms`, `wants_receipt`; and
-  /// `member.lease`, if only that member may say so.
-  answer,
-  progress, ///< `token`, `body`, and `member.lease` as for `answer`.
-  receipt,  ///< `token`: a SUBSCRIPTION has stored that its event is finished.
-  /// `token` is the call's id; `member.id`, `body`, `rule`, `timeout_ms`,
-  /// `keeps`, `is_operation`. Waits.
-  call,
-  follow, ///< `token` is the call's id. Waits.
-  cancel, ///< `token` is the call's id.
-  kept,   ///< Answers the kept call.
-  forget, ///< Removes the kept call.
-  end,    ///< The Group is being deleted: removes members and kept call.
-  // Nodes before protocol version 4 refuse these, and their askers go on:
-  /// As `renew`. The session's node hears nothing of the client. With
-  /// `timeout_ms`, it has lost the connection, and that is the member's grace.
-  miss,
-  /// `token` names a Subscription whose window is full; `has_own_window`. Waits
-  /// until a member could take more. Answers in `after` how many open attempts
-  /// should not count towards the window.
-  room,
-  rest, ///< Takes no calls for a while. Waits until the open ones have ended.
-};
+/// What can be asked of a GROUP. With a `wait_ms`, it holds its answer back for
+/// at most so long, until it has news.
+namespace group_verb {
 
-struct group_request {
-  group_verb verb = group_verb::members;
-  std::string group = {}; ///< "namespace/name"
-  std::string token = {};
-  group_member member = {};
-  std::string reason = {};
-  std::string life = {};
+/// Answers the changes since the revision `after`, or else all members.
+struct members {
   uint64_t after = 0;
   bool has_after = false;
+  int64_t wait_ms = 0;
+};
+
+struct join {
+  group_member member = {};
+  std::string previous_lease = {}; ///< Lets a session keep its place.
+};
+
+struct renew {
+  member_ref member = {};
+};
+
+struct leave {
+  member_ref member = {};
+  std::string reason = {};
+};
+
+/// Fetches the jobs of a session. It repeats `life`, `after` and `fence` of the
+/// last answer, which tells the GROUP what has arrived.
+struct take {
+  member_ref member = {};
+  std::string life = {};
+  uint64_t after = 0;
   uint64_t fence = 0;
   int64_t wait_ms = 0;
+  bool is_stopping = false; ///< The session's node is about to stop.
+};
+
+/// Ends a job.
+struct answer {
+  std::string token = {};
+  member_ref member = {}; ///< With a lease, the job must be this member's.
   call_body body = {};
-  call_rule rule = call_rule::one;
-  int64_t timeout_ms = 0;
-  bool keeps = false;
-  bool is_operation = false;
   int32_t status = 0;
   event_batch reply = {};
   int64_t retry_after_ms = 0;
-  bool wants_receipt = false;
-  bool is_stopping = false;
+  bool wants_receipt = false; ///< The GROUP answers only after the `receipt`.
+};
+
+/// Reports on a job, and extends its deadline.
+struct progress {
+  std::string token = {};
+  member_ref member = {}; ///< As in `answer`.
+  call_body body = {};
+};
+
+/// A SUBSCRIPTION has stored that the event with this token is finished.
+struct receipt {
+  std::string token = {};
+};
+
+struct call {
+  std::string id = {};
+  member_ref member = {}; ///< Only an id. If it is empty, any member will do.
+  call_body body = {};
+  call_rule rule = call_rule::one;
+  int64_t timeout_ms = 0;
+  int64_t wait_ms = 0;
+  bool keeps = false;
+  bool is_operation = false;
+};
+
+/// Answers the state of a call when its revision is higher than `after`.
+struct follow {
+  std::string id = {};
+  uint64_t after = 0;
+  int64_t wait_ms = 0;
+  int64_t timeout_ms = 0; ///< If set, it limits the asker's retries.
+};
+
+struct cancel {
+  std::string id = {};
+};
+
+struct kept {};   ///< Answers the kept call.
+struct forget {}; ///< Removes the kept call.
+struct end {}; ///< The Group is being deleted: removes members and kept call.
+
+// Nodes before protocol version 4 refuse the next three, and the asker goes on.
+
+/// The node of a session hears nothing from the client.
+struct miss {
+  member_ref member = {};
+  /// If set, the connection is lost, and the member leaves after this time.
+  int64_t grace_ms = 0;
+};
+
+/// The window of a Subscription is full. Waits until a member can take more,
+/// and answers in `after` how many attempts should not count for the window.
+struct room {
+  std::string subscription = {};
+  int64_t wait_ms = 0;
   bool has_own_window = false;
+};
+
+/// Refuses new calls for a while, and waits until the open ones have ended.
+struct rest {};
+
+/// A verb of a newer node. The GROUP refuses it.
+struct unknown {
+  uint8_t number = UINT8_MAX;
+};
+
+/// Nodes send the position in this list. Add new verbs just before `unknown`.
+using any = std::variant<members, join, renew, leave, take, answer, progress,
+                         receipt, call, follow, cancel, kept, forget, end, miss,
+                         room, rest, unknown>;
+
+} // namespace group_verb
+
+struct group_request {
+  std::string group = {}; ///< "namespace/name"
+  group_verb::any verb = {};
+
+  template <class Verb>
+  bool is() const {
+    return std::holds_alternative<Verb>(verb);
+  }
+
+  /// Returns how long the GROUP may hold its answer back.
+  int64_t wait_ms() const;
+
+  /// Whether it does no harm to ask again if the first outcome is unknown.
+  bool is_repeatable() const {
+    return !is<group_verb::call>() && !is<group_verb::answer>();
+  }
 };
 
 struct group_answer {
@@ -197,14 +283,14 @@ struct group_answer {
   std::string life;    ///< The run of the actor in which `after` counts.
   uint64_t after = 0;  ///< For the next `take`.
   int64_t held_ms = 0; ///< How long a `take` has waited at the GROUP.
-  std::string reason;  ///< Set: the member that asked is gone.
+  std::string reason;  ///< If set, the member that asked is gone.
   bool is_snapshot = false;
   std::vector<group_member> members; ///< All, or the one that asked.
   std::vector<roster_change> changes;
   std::vector<group_job> jobs;
   call_view call;
   call_body kept;
-  uint64_t kept_number = 0; ///< Of the kept call; 0: there is none.
+  uint64_t kept_number = 0; ///< 0 if there is no kept call.
 };
 
 /// GROUP: members with leases, and their work. It also plays DISPATCHER, and
@@ -214,24 +300,19 @@ using group_actor = dispatcher_actor::extend<
   // no_responders, no_members, fenced, outcome_unknown, overloaded.
   caf::replies_to<atom::call, group_request>::with<group_answer>>;
 
-/// Whether it does no harm to ask again if the first outcome is unknown.
-constexpr bool is_repeatable(group_verb x) {
-  return x != group_verb::call && x != group_verb::answer;
-}
+/// Returns the error for a call that no member takes.
+failure nobody_takes(const std::string& group, const group_verb::call& x);
 
-/// Why a call fails that finds no member.
-failure nobody_takes(const group_request& call);
-
-/// A random text that differs with each start of the process.
+/// Returns a random text that differs with each start of the process.
 const std::string& this_run();
 
-/// Progress extends a call or an event up to so many times its first deadline.
+/// Progress can extend a call or an event to this multiple of its timeout.
 inline constexpr int64_t job_extensions_max = 10;
 
 /// How long a planned stop or change of leader waits for open calls.
 inline constexpr int64_t call_rest_ms_max = 500;
 
-/// No request waits longer for news; its asker then asks again.
+/// The longest time that a request waits for news. The asker then asks again.
 inline constexpr int64_t group_wait_ms_max = 10'000;
 
 // -- as text ------------------------------------------------------------------
@@ -265,7 +346,7 @@ typename Inspector::result_type inspect(Inspector& f, group_answer& x) {
   return inspect_as_text(f, x);
 }
 
-// These are stored, too: docs/storage-format.md.
+// These are stored, too: docs/internals/storage-format.md.
 
 void each_field(auto& f, call_body& x) {
   f("type", x.type);

@@ -120,7 +120,7 @@ using replica_actor = caf::typed_actor<
   // committed before then is applied. Fails: not_leader.
   caf::replies_to<atom::confirm>::with<raft_index>>;
 
-/// Role: CONTROLLER. Thread: scheduler.
+/// Follows the replicas. CONTROLLER implements it. Thread: scheduler.
 using shard_watcher_actor = caf::typed_actor<
   // The node that leads the shard and serves; 0: none that is known.
   caf::reacts_to<atom::lead, shard_id, uint64_t>,
@@ -186,7 +186,7 @@ using reclaimer_actor = caf::typed_actor<
   // To itself: does what was asked for.
   caf::reacts_to<atom::tick>>;
 
-/// ROLE: hands one event to one URL. Played by the gateway and by tests.
+/// Hands one event to one URL. The gateway and tests implement it.
 using dispatcher_actor = caf::typed_actor<
   // Answers how the attempt ended. Never fails but for shutting_down,
   // overloaded.
@@ -202,7 +202,7 @@ using subscription_actor = caf::typed_actor<
   // Where the subscription stands. Never fails.
   caf::replies_to<atom::status>::with<subscription_status>>;
 
-/// ROLE: is told which name belongs to which channel. Played by the gateway.
+/// Learns which name belongs to which channel. The gateway implements it.
 using route_watcher_actor = caf::typed_actor<
   // "namespace/name" leads to this channel from now on.
   caf::reacts_to<atom::route, std::string, channel_actor>,
@@ -222,7 +222,7 @@ using directory_actor = caf::typed_actor<
   caf::reacts_to<atom::shut, std::string>,
   // CONTROLLER, which knows whether a channel exists that is not known here.
   caf::reacts_to<atom::confirm, caf::actor>>
-  // Plays the route watcher's role towards SUPERVISOR.
+  // SUPERVISOR tells it about routes.
   ::extend_with<route_watcher_actor>;
 
 /// STORE: all objects of the cluster, as this node knows them.
@@ -286,7 +286,7 @@ using supervisor_self_actor = supervisor_actor::extend<
   // To itself: a restart may be due.
   caf::reacts_to<atom::tick>>;
 
-/// Role: hears of SOURCEs. Played by CONTROLLER, and by tests.
+/// Takes the reports of SOURCEs. CONTROLLER and tests implement it.
 using source_watcher_actor = caf::typed_actor<
   // What the SOURCE with this uid tells about itself, as `source_report` is
   // encoded: when there is news, and at most once a second.
@@ -319,7 +319,7 @@ using controller_actor = store_actor::extend_with<shard_watcher_actor>::
     // To itself.
     caf::reacts_to<atom::tick>>;
 
-/// Role: MEMBERSHIP. Thread: scheduler.
+/// The interface of MEMBERSHIP. Thread: scheduler.
 using cluster_actor = caf::typed_actor<
   // The cluster as this node sees it, as JSON. Never fails.
   caf::replies_to<atom::status>::with<std::string>,

@@ -136,7 +136,7 @@ enum class call_target : uint8_t {
 };
 
 /// The version of the protocol between nodes that a node must speak to be
-/// called so. docs/protocol-actors.md says how a message gains a version.
+/// called so. docs/internals/actors.md says how a message gains a version.
 constexpr uint32_t version_for(call_target x) {
   switch (x) {
   case call_target::controller:
@@ -226,7 +226,7 @@ enum class delivery_format : uint8_t { unchanged, binary, structured };
 enum class delivery_ordering : uint8_t { unordered, ordered, by_key };
 enum class start_kind : uint8_t { latest, earliest, offset, time };
 
-/// Knative DeliverySpec, checked and with numbers. events.md 1.3.
+/// Knative's DeliverySpec, checked and with numbers.
 struct delivery_policy {
   std::optional<uint32_t> retry;         ///< Attempts = retry + 1.
   std::optional<backoff_policy> backoff; ///< Counts only with a delay.
@@ -300,7 +300,7 @@ struct delivery_origin {
   raft_term term = {}; ///< In which the sender leads that shard.
 };
 
-/// One attempt to hand one event to one URL. events.md 1.2, 1.3.
+/// One attempt to hand one event to one URL.
 struct delivery_request {
   std::string namespace_name; ///< For header `Kn-Namespace`.
   std::string target;         ///< An http or https URL, or a `group_target`.

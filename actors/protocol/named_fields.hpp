@@ -23,7 +23,7 @@ namespace eventd::actors {
 template <class T>
 std::string to_fields(const T& x);
 
-/// @returns false if it is not such a text
+/// @returns false if the text is malformed
 template <class T>
 bool from_fields(std::string_view text, T& x);
 

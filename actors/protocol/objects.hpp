@@ -15,9 +15,8 @@
 #include "actors/protocol/messages.hpp"
 #include "storage/model/error.hpp"
 
-/// What is asked of the STORE. Reads and watches are answered by the node that
-/// is asked; changes go to the leader of shard 0, so they can cross the
-/// network.
+/// Requests to the STORE. Each node answers reads and watches itself. Changes
+/// go to the leader of shard 0, so they can cross the network.
 namespace eventd::actors {
 
 // -- changes ------------------------------------------------------------------
@@ -26,13 +25,12 @@ enum class object_verb : uint8_t {
   create,
   replace,
   patch,
-  remove, ///< One object; who removes a collection lists it first.
+  remove, ///< One object. To remove a collection, list it first.
 };
 
-/// How the body of a `patch` is meant.
+/// How to read the body of a `patch`.
 enum class patch_kind : uint8_t {
-  /// The whole manifest as its author has it, without a field manager: what
-  /// `eventctl apply` sends.
+  /// The whole manifest, without a field manager. `eventctl apply` sends this.
   manifest,
   apply,     ///< Server-side apply of `field_manager`.
   json,      ///< RFC 6902.
@@ -50,7 +48,7 @@ enum class propagation : uint8_t { background, foreground, orphan };
 struct object_request {
   object_verb verb = object_verb::create;
   std::string group;
-  std::string version; ///< In which the answer is shown.
+  std::string version; ///< The answer is shown in this version.
   std::string plural;
   std::string namespace_name;
   std::string name;
@@ -62,7 +60,7 @@ struct object_request {
   bool dry_run = false;
   field_validation validation = field_validation::strict;
   propagation dependents = propagation::background;
-  std::string uid; ///< Of the object to remove; empty: whichever.
+  std::string uid; ///< The object to remove must have it, unless it is empty.
   /// The resourceVersion that the object must have; "0": it must not exist.
   std::string version_wanted;
 
@@ -74,18 +72,18 @@ struct object_response {
   bool created = false;
   bool gone = false; ///< A removal is complete; `body` is what was there last.
   std::string body;  ///< JSON: the object as it is stored.
-  uint64_t version = 0;              ///< Its resourceVersion; 0: of a dry run.
+  uint64_t version = 0;              ///< Its resourceVersion; 0 in a dry run.
   std::vector<std::string> warnings; ///< For the user, one sentence each.
 
   friend bool operator==(const object_response&, const object_response&)
     = default;
 };
 
-/// As text for another node. What is unknown to the reader is passed over.
+/// Returns text for another node, which skips the fields that it does not know.
 std::string encode(const object_request& x);
 std::string encode(const object_response& x);
-/// @errors `ec::invalid_request`: not such a text, or a value that this version
-///   does not know
+/// @errors `ec::invalid_request` if the text is malformed, or has a value that
+///   this version does not know
 result<object_request> decode_object_request(std::string_view text);
 result<object_response> decode_object_response(std::string_view text);
 
@@ -93,10 +91,10 @@ result<object_response> decode_object_response(std::string_view text);
 
 /// Which objects are meant.
 struct object_query {
-  const resource_kind* kind = nullptr; ///< Null, in a watch only: all.
+  const resource_kind* kind = nullptr; ///< A watch takes null for all kinds.
   std::string namespace_name;          ///< Empty: all.
   std::string name;                    ///< Empty: all.
-  /// The newest state of the cluster; else what this node knows now.
+  /// Whether to read the newest state of the cluster, or what this node knows.
   bool fresh = true;
   bool figures = false; ///< Ask for live figures, too.
 };
@@ -114,7 +112,7 @@ struct object_list {
   std::shared_ptr<const object_figures> figures; ///< Null: none were asked for.
 };
 
-/// One change of one object. Both null never happens.
+/// One change of one object. At least one of the pointers is set.
 struct object_change {
   object_ptr before; ///< Null: it is new.
   object_ptr after;  ///< Null: it is gone.
@@ -123,7 +121,7 @@ struct object_change {
 
 struct object_changes {
   std::vector<object_change> changes; ///< In their order.
-  uint64_t version = 0; ///< All changes up to here that match are told.
+  uint64_t version = 0; ///< The list has all matching changes up to here.
 };
 
 } // namespace eventd::actors

@@ -5,8 +5,9 @@
 
 #include <chrono>
 
-#include "storage/log/channel_reader.hpp"
+#include "storage/log/records.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/read/channel_reader.hpp"
 #include "storage/state/mend.hpp"
 
 namespace eventd::actors {
@@ -138,7 +139,8 @@ result<void> reader_state::make_room() {
     bytes += x.state.bytes.size();
   if (copies.size() >= limits::state_copies_max
       || bytes > limits::state_copies_bytes_max)
-    return failure{ec::overloaded, "other nodes copy too much from this one"};
+    return failure{ec::overloaded,
+                   "other nodes are copying too much from this one"};
   return {};
 }
 
@@ -159,14 +161,15 @@ result<state_chunk> reader_state::fetch_state(shard_id shard, uint64_t token,
     x->read_at = self->clock().now();
     const auto& state = x->state;
     if (offset > state.bytes.size())
-      return failure{ec::offset_out_of_range, "beyond the end of the state"};
+      return failure{ec::offset_out_of_range,
+                     "the offset is beyond the end of the state"};
     state_chunk part{token, state.applied, state.bytes.size(),
                      state.bytes.substr(offset, limits::copy_chunk_bytes)};
     if (offset + part.bytes.size() == part.total)
       copies.erase(x);
     return part;
   }
-  return failure{ec::not_found, "this copy of the state is given up"};
+  return failure{ec::not_found, "this copy of the state is no longer kept"};
 }
 
 reader_actor::behavior_type

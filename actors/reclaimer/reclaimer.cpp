@@ -125,7 +125,7 @@ void reclaimer_state::write_memory() {
         done = database.flush(storage::log_family(shard));
   }
   if (!done)
-    report("what is in memory can not be written: " + done.error().detail);
+    report("cannot write RocksDB's memtables to disk: " + done.error().detail);
 }
 
 void reclaimer_state::give_back() {

@@ -85,7 +85,7 @@ result<void> replica_state::admit(std::string_view payload) {
   if (!ready_)
     return failure{ec::not_leader, "the shard has no leader yet"};
   if (queue_bytes_ + payload.size() > limits::shard_queue_bytes_max)
-    return failure{ec::overloaded, "too much waits for the disk"};
+    return failure{ec::overloaded, "too many writes are waiting for the disk"};
   // Commands may use the reserve: trims and cursors free what is short.
   if (!is_events(payload))
     return {};

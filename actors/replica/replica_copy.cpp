@@ -90,7 +90,7 @@ void replica_state::continue_copy() {
     // and the snapshot do: with them what is deleted goes.
     auto is_full = reserve_ && reserve_->spent(now_ms());
     if (is_full && !std::exchange(x.is_held_up, true))
-      note_copy("waits for room on the disk before it copies more");
+      note_copy("waits for free disk space before it copies more");
     x.is_held_up = is_full;
     return is_full ? retry_copy() : fetch_entries();
   }

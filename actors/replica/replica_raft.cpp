@@ -51,7 +51,7 @@ void replica_state::take(storage::raft_driver::jobs jobs) {
 /// Another leader's entries take the place of these.
 void replica_state::drop_from(raft_index first) {
   if (first <= below_)
-    return fail({ec::raft_failed, "a leader takes back entry "
+    return fail({ec::raft_failed, "a leader tries to remove entry "
                                     + std::to_string(first.value) + " of shard "
                                     + std::to_string(shard_.value)
                                     + ", which is committed"});
@@ -354,7 +354,8 @@ caf::result<raft_index> replica_state::confirm() {
 
 caf::result<raft_index> replica_state::await(raft_index index) {
   if (awaited_.size() >= limits::link_calls_max)
-    return to_caf(failure{ec::overloaded, "too many wait for this replica"});
+    return to_caf(failure{ec::overloaded,
+                          "too many requests are waiting for this replica"});
   auto promise = self_->make_response_promise<raft_index>();
   awaited_.push_back({index, promise, now_ms() + limits::owner_patience_ms});
   answer_indexes();

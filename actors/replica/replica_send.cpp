@@ -210,7 +210,8 @@ caf::result<raft_index> replica_state::promote(uint64_t server) {
   std::erase_if(promotions_, [server](promotion& x) {
     if (x.server != server)
       return false;
-    x.promise.deliver(to_caf(failure{ec::timeout, "asked again"}));
+    x.promise.deliver(
+      to_caf(failure{ec::timeout, "a newer request has replaced this one"}));
     return true;
   });
   auto promise = self_->make_response_promise<raft_index>();

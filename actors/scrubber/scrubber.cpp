@@ -69,7 +69,7 @@ void scrubber_state::next_shard() {
 void scrubber_state::end_pass() {
   if (damages_ > 0)
     wiring_.note("damage: " + std::to_string(damages_)
-                 + " places were found in one pass through all logs");
+                 + " damaged places were found in one pass through all logs");
   damages_ = 0;
   shard_ = {};
   tried_.reset();

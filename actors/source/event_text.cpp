@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
 

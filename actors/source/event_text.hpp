@@ -13,29 +13,30 @@
 #include "actors/source/plan.hpp"
 #include "storage/state/source_rows.hpp"
 
-/// The events of a source as records, and its position among them. Pure.
+/// Encodes the events and the position of a source as records. Pure.
 namespace eventd::actors {
 
 using storage::position_header;
 
-/// Makes records of the events, as a channel stores them.
+/// Encodes the events as a channel stores them.
 /// @param overrides extensions that each event gets
-/// @param position written into the last event, where only `position_in` finds
-///   it: it is no attribute, and no subscriber gets it. Empty: none.
+/// @param position goes into the last event, unless it is empty. It is not an
+///   attribute, so no subscriber gets it. `position_in` reads it.
 event_batch
 to_batch(std::span<const source_event> events,
          std::span<const std::pair<std::string, std::string>> overrides,
          std::string_view position);
 
-/// The position that the source with this uid has written into an event.
+/// Returns the position that the source with this uid has written into an
+/// event.
 std::optional<std::string_view> position_in(const event_view& event,
                                             std::string_view uid);
 
-/// Marks as text, and back; what cannot be read is left out.
+/// Encode and decode marks. `marks_of` leaves out what it cannot read.
 std::string to_text(const source_marks& marks);
 source_marks marks_of(std::string_view text);
 
-/// Takes over what is new; an empty mark removes its name.
+/// Applies the new marks. An empty value removes the mark.
 void update(source_marks& marks, const source_marks& news);
 
 } // namespace eventd::actors

@@ -8,15 +8,15 @@
 
 #include "actors/source/plan.hpp"
 
-/// A webhook's request and its answer as text: the gateway that gets the
-/// request and the source can be on different nodes.
+/// Encodes a webhook's request and its answer as text, because the node that
+/// gets the request may not be the one that runs the source.
 namespace eventd::actors {
 
 std::string encode(const hook_request& x);
-/// Without its events: the source's own node stores them.
+/// Leaves out the events, because the source's own node stores them.
 std::string encode(const hook_answer& x);
 
-/// @errors `ec::invalid_request`: not such a text
+/// @errors `ec::invalid_request`: the text is malformed
 result<hook_request> decode_hook_request(std::string_view text);
 result<hook_answer> decode_hook_answer(std::string_view text);
 

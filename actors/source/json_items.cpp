@@ -87,7 +87,7 @@ void json_items::scan_string(char c) {
   write(c);
 }
 
-/// Text that is cut at its bound fails when it is parsed.
+/// Text beyond the limit is dropped, so that parsing fails later.
 void json_items::write(char c) {
   auto& text = is_in_item_ ? outline_ : frame_;
   if (skipped_depth_ == 0

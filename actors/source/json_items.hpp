@@ -17,9 +17,9 @@ namespace eventd::actors {
 
 /// One object or message in the answer of an origin.
 struct json_item {
-  /// If there is a problem, it has only the key members, or none at all.
+  /// If there is a problem, this has at most the key members.
   json::object value;
-  /// Why it cannot be read, such as "it is too large". Empty: it is whole.
+  /// Why the item cannot be read, such as "it is too large". Empty if it can.
   std::string problem = {};
 };
 
@@ -33,10 +33,10 @@ public:
 
   /// @param item_depth the objects at this depth are the items: 2 for
   ///   {"object": {}}, 3 for {"items": [{}]}
-  /// @param keys names of the key members at any depth, including those that
-  ///   lead to the items; they outlive the reader
-  /// @param bytes_max what the whole items may take together; an item that does
-  ///   not fit is too large
+  /// @param keys the names of the key members at any depth, including those
+  ///   that lead to the items. They must outlive the reader.
+  /// @param bytes_max the limit for all items together. An item that does not
+  ///   fit counts as too large.
   json_items(size_t item_depth, std::span<const std::string_view> keys,
              size_t bytes_max)
     : item_depth_(item_depth), keys_(keys), bytes_max_(bytes_max) {}
@@ -47,8 +47,8 @@ public:
   size_t bytes() const { return bytes_; }
 
   /// Returns the key members of the document, with null in place of each item.
-  /// @errors `ec::invalid_request`: it is no complete JSON object, or even the
-  ///   key members of its items take too much room
+  /// @errors `ec::invalid_request`: it is not a complete JSON object, or even
+  ///   the key members of its items take too much room
   result<json::object> frame() const;
 
   const std::vector<json_item>& items() const { return items_; }
@@ -67,16 +67,16 @@ private:
 
   size_t bytes_ = 0;
   size_t depth_ = 0;
-  /// The depth of the member that is being passed over; 0: none.
+  /// The depth of the member that is being skipped, or 0.
   size_t skipped_depth_ = 0;
   bool is_in_string_ = false;
   bool is_escaped_ = false;
   std::string key_; ///< The beginning of the last string.
   std::string frame_;
   std::vector<json_item> items_;
-  size_t kept_bytes_ = 0; ///< What `items_` takes, roughly.
+  size_t kept_bytes_ = 0; ///< The approximate size of `items_`.
 
-  // The item that is being read:
+  // These describe the item that is being read.
   bool is_in_item_ = false;
   bool is_too_large_ = false;
   size_t deepest_ = 0;

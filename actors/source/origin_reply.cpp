@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/object/document.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
 
@@ -61,16 +62,17 @@ std::string as_short_line(std::string_view text, size_t bytes_max) {
 
 } // namespace
 
-std::string_view header_in(const http_reply& reply, std::string_view name) {
-  for (const auto& [given, value] : reply.headers)
-    if (given == name)
+std::string_view header_in(const header_list& headers, std::string_view name) {
+  for (const auto& [given, value] : headers)
+    if (ascii::iequals(given, name))
       return value;
   return {};
 }
 
 int64_t retry_after_in(const http_reply& reply) {
   constexpr uint64_t seconds_max = limits::retry_after_ms_max / 1'000;
-  auto seconds = parse_number(header_in(reply, "retry-after")).value_or(0);
+  auto seconds
+    = parse_number(header_in(reply.headers, "retry-after")).value_or(0);
   return static_cast<int64_t>(std::min(seconds, seconds_max)) * 1'000;
 }
 
@@ -83,6 +85,11 @@ std::string quoted_reason(std::string_view body) {
   else
     line = as_short_line(body, unknown_reason_bytes_max);
   return line.empty() ? line : ": " + line;
+}
+
+std::string quoted_answer(std::string_view server, const http_reply& reply) {
+  return " (" + std::string{server} + " answered "
+         + std::to_string(reply.status) + quoted_reason(reply.body) + ")";
 }
 
 } // namespace eventd::actors

@@ -7,21 +7,27 @@
 #include <string>
 #include <string_view>
 
-#include "actors/source/outside.hpp"
+#include "actors/host/host_request.hpp"
 
-/// What an origin says when it refuses a call. Pure; never blocks.
+/// Reads the replies of the servers that sources call. Pure.
 namespace eventd::actors {
 
-/// Returns the value of a header, or nothing if the reply does not have it.
-/// @param name in lower case
-std::string_view header_in(const http_reply& reply, std::string_view name);
+inline bool is_success(const http_reply& reply) {
+  return reply.status / 100 == 2;
+}
+
+/// Returns the value of a header, or an empty text if there is no such header.
+std::string_view header_in(const header_list& headers, std::string_view name);
 
 /// Returns the pause that `Retry-After` asks for, or 0.
 int64_t retry_after_in(const http_reply& reply);
 
-/// Returns ": " and the reason that the body gives, as one short line, or
-/// nothing if it gives none. It knows the errors of Kubernetes, GitHub, Google
-/// and OAuth, and the plain text or HTML of a proxy.
+/// Returns ": " and the reason that the body gives, as one short line, or an
+/// empty text if it gives none. It knows the errors of Kubernetes, GitHub,
+/// Google and OAuth, and the plain text or HTML of a proxy.
 std::string quoted_reason(std::string_view body);
+
+/// Returns the end of an error message: " (GitHub answered 404: Not Found)".
+std::string quoted_answer(std::string_view server, const http_reply& reply);
 
 } // namespace eventd::actors

@@ -14,20 +14,20 @@
 #include <variant>
 #include <vector>
 
+#include "actors/host/host_request.hpp"
 #include "actors/kind/destination.hpp"
-#include "actors/source/outside.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
 
-/// What makes a kind of source: it says what to do next, and SOURCE does it.
-/// Everything here is a value that is tested without an actor, a clock or a
-/// socket.
+/// The interface for a kind of source. The kind says what to do next, and
+/// SOURCE does it. So a kind is a plain value, and its tests need no actor,
+/// clock or socket.
 namespace eventd::actors {
 
-/// One event, before it has the extensions that the user wants.
+/// One event, before `ceOverrides` are applied.
 struct source_event {
-  /// The same for the same thing that happened, also after a restart: then a
-  /// channel stores it once.
+  /// The same occurrence must get the same id, also after a restart. A channel
+  /// then stores it only once.
   std::string id;
   std::string source; ///< A URI reference.
   std::string type;
@@ -37,86 +37,94 @@ struct source_event {
   std::string data = {};
 };
 
-/// How far a source has come: a few short notes of its own making, by name.
-/// They are stored together with the events that they count.
+/// The position of a source, as a few short named values that the source
+/// chooses. SOURCE stores them together with the events that they describe.
 using source_marks = std::map<std::string, std::string, std::less<>>;
+
+/// Returns the value of a mark, or an empty text if there is no such mark.
+inline std::string_view mark_value(const source_marks& marks,
+                                   std::string_view name) {
+  auto found = marks.find(name);
+  return found == marks.end() ? std::string_view{} : found->second;
+}
 
 // -- what a lane can do next --------------------------------------------------
 
-/// Nothing before this time. Unit: ms since 1970.
+/// The lane has nothing to do before this time, in ms since 1970.
 struct sleep_until {
   int64_t at_ms = 0;
 };
 
-/// Sends events to the sink; the lane is asked again when it has them all.
+/// Sends events to the sink. SOURCE calls `next` again when the sink has all.
 struct emit_events {
   std::vector<source_event> events; ///< At most `emitted_events_max`.
-  /// The marks that are new or different then; an empty one is removed.
+  /// The marks that change with these events. An empty value removes a mark.
   source_marks marks;
 };
 
-/// It cannot go on like this. SOURCE shows the reason in its conditions, and
-/// begins the lane again later, from its marks.
+/// The lane cannot continue. SOURCE shows the reason in its conditions, and
+/// later restarts the lane from its marks.
 struct give_up {
   std::string reason;  ///< CamelCase: "Unauthorized".
-  std::string message; ///< One sentence in the user's words.
-  /// Only a change of the object can help, so it is not tried again before.
+  std::string message; ///< One sentence for the user.
+  /// Only a change of the object can help, so SOURCE does not restart the lane.
   bool is_final = false;
-  /// The least pause, if the origin has asked for one. SOURCE waits
-  /// `limits::retry_after_ms_max` at most.
+  /// The pause that the origin has asked for, if any. SOURCE waits at least
+  /// this long, but at most `limits::retry_after_ms_max`.
   int64_t pause_ms = 0;
 };
 
 using source_step
-  = std::variant<sleep_until, emit_events, give_up, outside_request>;
+  = std::variant<sleep_until, emit_events, give_up, host_request>;
 
 inline constexpr size_t emitted_events_max = 1'000;
-inline constexpr size_t emitted_bytes_max = 1024 * 1024; ///< But for one event.
+/// The limit for one `emit_events`. A single event may be larger.
+inline constexpr size_t emitted_bytes_max = 1024 * 1024;
 
 /// What a lane has skipped or lost since SOURCE last asked.
 struct lane_warnings {
   uint64_t count = 0;
-  std::string newest; ///< One sentence in the user's words.
+  std::string newest; ///< One sentence for the user.
 };
 
-/// One line of work of a source: it does one thing after the other. Most
-/// sources have one; a source that watches ten things has ten.
+/// A lane is a sequence of steps, which SOURCE carries out one at a time. Most
+/// sources have one lane. A source that watches ten things has ten.
 class source_lane {
 public:
   virtual ~source_lane() = default;
 
-  /// What to do now. Asked when the step before is complete.
+  /// Returns the next step. SOURCE calls this when the last one is complete.
   /// @param now_ms ms since 1970
   virtual source_step next(int64_t now_ms) = 0;
 
-  /// What came of the last step, if it was an `outside_request`.
-  virtual void take(outside_answer answer) = 0;
+  /// Gets the answer if the last step was a `host_request`.
+  virtual void take(host_answer answer) = 0;
 
-  /// Called instead of `take` if OUTSIDE fails (no connection, no such folder).
-  /// Returns true if the lane can go on: SOURCE then calls `next` at once.
-  /// Otherwise SOURCE shows the failure, and later begins the lane again from
-  /// its marks.
+  /// Called instead of `take` if HOST fails (no connection, no such folder). If
+  /// it returns true, SOURCE calls `next` at once. Otherwise SOURCE shows the
+  /// failure, and later restarts the lane from its marks.
   virtual bool recover(const failure&, int64_t /*now_ms*/) { return false; }
 
-  /// Does it notice what happens outside? A source is Ready when all its lanes
-  /// do. Asked when a step is complete.
+  /// Whether the lane is in contact with its origin. A source is Ready when all
+  /// its lanes are. SOURCE calls this when a step is complete.
   virtual bool is_at_work() const { return true; }
 
-  /// What the user may want to see of it in `status.eventd.output`, such as the
-  /// last lines of a program. At most `note_bytes_max`.
+  /// Returns a text for `status.eventd.output`, such as the last lines of a
+  /// program. It may have at most `note_bytes_max` bytes.
   virtual std::string note() const { return {}; }
 
-  /// Why it gets nothing from its origin although it goes on trying; empty: it
-  /// does. Meanwhile the source is not Ready, with the reason "Unreadable".
+  /// Returns why the lane gets nothing from its origin although it keeps
+  /// trying, or an empty text. While there is an obstacle, the source is not
+  /// Ready, with the reason "Unreadable".
   virtual std::string obstacle() const { return {}; }
 
   /// SOURCE calls this after each `next`.
   lane_warnings take_warnings() { return std::exchange(warnings_, {}); }
 
 protected:
-  /// Reports that something was skipped or lost, while the lane goes on. The
-  /// source stays Ready. `status.eventd` counts it in `warnings`, and shows the
-  /// sentence as `lastError`.
+  /// Reports that the lane has skipped or lost something, but continues. The
+  /// source stays Ready. `status.eventd` counts this in `warnings`, and shows
+  /// the sentence as `lastError`.
   void warn(std::string sentence) {
     ++warnings_.count;
     warnings_.newest = std::move(sentence);
@@ -128,7 +136,7 @@ private:
 
 inline constexpr size_t note_bytes_max = 4 * 1024;
 
-// -- requests from outside ----------------------------------------------------
+// -- webhooks -----------------------------------------------------------------
 
 /// A request to the address of a source: a webhook.
 struct hook_request {
@@ -136,47 +144,49 @@ struct hook_request {
   std::string body;
 };
 
-/// What to do about it: the events are stored before it is answered. With none,
-/// it is answered at once. SOURCE reports each error status as a warning.
+/// The answer to such a request. SOURCE stores the events before it answers,
+/// and answers at once if there are none. It reports each error status as a
+/// warning.
 struct hook_answer {
-  int32_t status = 202; ///< If the events were stored.
+  int32_t status = 202; ///< Sent once the events are stored.
   std::string message;  ///< For the caller, if the status is an error.
   std::vector<source_event> events;
   source_marks marks = {};  ///< Stored with the events, as in `emit_events`.
-  std::string warning = {}; ///< As `source_lane::warn`; empty: none.
+  std::string warning = {}; ///< If not empty, as in `source_lane::warn`.
 };
 
 // -- the whole source ---------------------------------------------------------
 
-/// What a source is to do, as its object has it. Shared by threads, and never
-/// changed: another object makes another plan.
+/// What a source does, according to its object. Threads share a plan, so it
+/// never changes. A changed object gets a new plan.
 class source_plan {
 public:
   virtual ~source_plan() = default;
 
-  /// Begins where `marks` say. Called again after a failure: only the lane that
-  /// failed is replaced, so their number and order are always the same.
+  /// Returns lanes that start at `marks`. After a failure, SOURCE calls this
+  /// again and replaces only the lane that has failed. So the number and order
+  /// of the lanes must always be the same.
   virtual std::vector<std::unique_ptr<source_lane>>
   begin(const source_marks& marks, int64_t now_ms) const = 0;
 
-  /// Only for sources that have an address.
+  /// Answers a webhook. Only sources that have an address override this.
   virtual hook_answer receive(const hook_request&, const source_marks&,
                               int64_t /*now_ms*/) const {
-    return {404, "this source takes no requests", {}};
+    return {404, "this source does not accept requests", {}};
   }
 
-  /// Types and sources of its events, as far as they are known before:
-  /// `status.ceAttributes`.
+  /// Returns the types and sources of its events for `status.ceAttributes`, as
+  /// far as they are known in advance.
   virtual std::vector<std::pair<std::string, std::string>> attributes() const {
     return {};
   }
 
-  /// Further members of the status, such as {"namespaces": ["default"]}. They
-  /// are stored, so they change only with the object.
+  /// Returns more members of the status, such as {"namespaces": ["default"]}.
+  /// They are stored, so they must change only with the object.
   virtual json::object status() const { return {}; }
 
-  /// What to call outside before the object is removed, such as the removal of
-  /// a webhook. Tried once.
+  /// Returns a call that cleans up when the object is deleted, for example by
+  /// removing a webhook. eventd tries it once.
   virtual std::optional<http_call> farewell(const source_marks&,
                                             int64_t) const {
     return {};
@@ -185,7 +195,7 @@ public:
 
 /// Where a Kubernetes API is, and how to call it.
 struct kube_access {
-  std::string url; ///< "https://10.0.0.1:443"; empty: there is none.
+  std::string url; ///< "https://10.0.0.1:443". Empty if there is no API.
   std::string token;
   std::string token_file; ///< See `http_call`.
   http_trust trust;
@@ -197,23 +207,22 @@ public:
   virtual ~local_tokens() = default;
   virtual std::string of_account(std::string_view namespace_name,
                                  std::string_view name) const = 0;
-  /// Allows only to publish to the log with this key.
+  /// Returns a token that can only publish to the log with this key.
   virtual std::string for_sink(const std::string& key) const = 0;
 };
 
 /// What a kind can look up when it reads its object.
 struct source_context {
-  /// An object of the same namespace; none: it does not exist. The source is
-  /// read again when one of those that it asked for changes.
+  /// Returns an object of the same namespace, if it exists. eventd makes a new
+  /// plan when an object changes that the source has asked for.
   std::function<std::optional<json::object>(const reference&)> find;
-  /// Where its events go, as an absolute URL that a program on this machine can
-  /// POST to.
+  /// The sink, as an absolute URL to which a program on this machine can POST.
   std::string sink_url;
-  std::string own_url; ///< Of eventd on this machine: "http://127.0.0.1:8080".
+  std::string own_url;    ///< This node's local URL: "http://127.0.0.1:8080".
   std::string public_url; ///< `--public-url`; may be empty.
-  kube_access cluster;    ///< The Kubernetes API of the configuration.
-  const local_tokens* tokens = nullptr; ///< Null: `own_url` needs none.
-  std::string sink_token = {};          ///< For `sink_url`; never to be shown.
+  kube_access cluster;    ///< The configured Kubernetes API.
+  const local_tokens* tokens = nullptr; ///< Null if `own_url` needs no token.
+  std::string sink_token = {};          ///< For `sink_url`. Never show it.
 };
 
 } // namespace eventd::actors

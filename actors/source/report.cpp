@@ -11,8 +11,9 @@ namespace eventd::actors {
 
 namespace {
 
-/// A name of a file and the words of a program may be anything. What is not
-/// UTF-8 becomes question marks, so that all of it can be read.
+/// File names and the output of programs can have any bytes. If the text is not
+/// valid UTF-8, all bytes above ASCII become question marks, so that it can be
+/// parsed.
 std::string readable(std::string text) {
   auto is_high = [](char c) { return static_cast<unsigned char>(c) >= 0x80; };
   if (std::ranges::any_of(text, is_high) && !parse_document(text))

@@ -19,21 +19,22 @@ enum class source_standing : uint8_t {
   broken,  ///< Only a change of its object helps.
 };
 
-/// What SOURCE tells about itself.
+/// What SOURCE reports about itself.
 struct source_report {
   std::string uid;
   std::string name; ///< "namespace/name"
   std::string kind; ///< "PingSource"
   source_standing standing = source_standing::starting;
-  std::string reason;    ///< Why it fails: CamelCase.
-  std::string message;   ///< The same in one sentence.
+  std::string reason;    ///< Why it fails, in CamelCase.
+  std::string message;   ///< Why it fails, in one sentence.
   uint64_t events = 0;   ///< Sent since the actor started.
-  uint64_t failures = 0; ///< Of its origin or its sink, since then.
+  uint64_t failures = 0; ///< Failures of its origin or sink since then.
   json::object figures;  ///< Shown as `status.eventd`, and not stored.
   json::object status;   ///< Stored members of the status.
 };
 
-/// As text for other nodes: a JSON object, so that a newer one can add members.
+/// Encodes the report for other nodes. It is a JSON object, so that a newer
+/// version can add members.
 std::string encode(const source_report& x);
 /// @errors `ec::invalid_request`
 result<source_report> decode_source_report(std::string_view text);

@@ -11,9 +11,10 @@ secret_key read_secret_key(strict_reader fields) {
   secret_key made{fields.string("name").value_or(""),
                   fields.string("key").value_or("")};
   if (made.name.empty())
-    fields.refuse("name", "is required: which Secret?");
+    fields.refuse("name", "is required: give the name of the Secret");
   if (made.key.empty())
-    fields.refuse("key", "is required: which value of the Secret?");
+    fields.refuse("key",
+                  "is required: give the key of the value in the Secret");
   return made;
 }
 
@@ -32,14 +33,12 @@ result<std::string> secret_value(const source_context& in,
   const auto* entry = data.if_contains(from.key);
   if (entry == nullptr || !entry->is_string())
     return refuse(name + " has no key '" + from.key + "'");
-  std::string_view encoded{entry->get_string()};
-  std::string room(encoded.size(), '\0');
-  auto value = decode_base64(encoded, room.data()).value_or("");
+  auto value = from_base64(entry->get_string()).value_or("");
   while (value.ends_with('\n') || value.ends_with('\r'))
-    value.remove_suffix(1);
+    value.pop_back();
   if (value.empty())
     return refuse("the value '" + from.key + "' of " + name + " is empty");
-  return std::string{value};
+  return value;
 }
 
 } // namespace eventd::actors

@@ -10,20 +10,19 @@
 #include "actors/object/schema.hpp"
 #include "actors/source/plan.hpp"
 
-/// Passwords and tokens of sources. They stand in Secrets, which a source
-/// names.
+/// Reads the passwords and tokens of sources from Secrets.
 namespace eventd::actors {
 
 /// Kubernetes' SecretKeySelector: one value of one Secret.
 struct secret_key {
-  std::string name; ///< Of the Secret; empty: none is named.
+  std::string name; ///< The Secret's name. Empty if none is given.
   std::string key;
 };
 
-/// Reads the object; refuses one that lacks a name or a key.
+/// Reads the selector, and refuses one that lacks a name or a key.
 secret_key read_secret_key(strict_reader fields);
 
-/// The value, without the line ends after it: `echo` and editors add them.
+/// Returns the value without trailing line ends, which `echo` and editors add.
 /// @errors `ec::invalid_resource` with the reason "SecretNotFound": there is no
 ///   such Secret or key, or its value is empty
 result<std::string> secret_value(const source_context& in,
@@ -34,7 +33,7 @@ namespace shapes {
 
 inline constexpr auto secret_key_fields = std::to_array<field>({
   {"name", &schemas::text, "Name of the Secret.", 0, true},
-  {"key", &schemas::text, "Which of its values.", 0, true},
+  {"key", &schemas::text, "Key of the value in it.", 0, true},
 });
 inline constexpr schema secret_key{value_type::object, secret_key_fields};
 

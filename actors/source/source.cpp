@@ -12,18 +12,20 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/protocol/error.hpp"
+#include "storage/model/ascii.hpp"
+#include "storage/model/backoff.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// Before a lane begins again: a second, doubling up to a minute.
+/// The pause before a lane restarts begins at a second, and doubles up to a
+/// minute.
 constexpr int64_t first_pause_ms = 1'000;
-constexpr uint32_t pause_doublings_max = 6;
 constexpr int64_t pause_ms_max = 60'000;
 
-/// A lane that has worked for so long is as good as new.
+/// Once a lane has worked for this long, its earlier failures no longer count.
 constexpr int64_t healthy_ms = 60'000;
 constexpr int64_t trial_ms = 10'000;
 
@@ -36,8 +38,7 @@ give_up as_problem(const failure& why) {
   auto is_start = true;
   for (auto c : name) {
     if (c != '_')
-      reason
-        += is_start && c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c;
+      reason += is_start ? ascii::upper(c) : c;
     is_start = c == '_';
   }
   return {reason, why.detail.empty() ? name : why.detail, false};
@@ -68,22 +69,22 @@ void source_state::stop() {
   stop_due_ms_ = now() + limits::source_stop_ms;
   wake_at(*stop_due_ms_);
   end_lanes();
-  // Nothing that has failed is tried again.
+  // A source that stops does not retry what has failed.
   if (!is_busy_ || send_due_ms_ || (keep_due_ms_ && when_kept_))
     return finish();
-  // A change of leader may not wait for the last answers of a slow sink.
-  if (!parcels_.empty() && parcels_.front().lane
-      && parcels_.front().on_wire > 0) {
-    position_.remember(parcels_.front().done);
+  // A change of leader may not wait for a slow sink, so store the progress now.
+  if (!payloads_.empty() && payloads_.front().lane
+      && payloads_.front().in_flight > 0) {
+    position_.remember(payloads_.front().done);
     keep_then([] {});
   }
 }
 
-/// Nothing is on its way to the sink any more. Stores the position, and ends.
+/// Stores the position and quits. Nothing may be on its way to the sink.
 void source_state::finish() {
   is_busy_ = true;
-  drop_lane_parcels();
-  if (has_unkept_place())
+  drop_lane_payloads();
+  if (has_unkept_position())
     keep_then([this] { quit(); });
   else
     quit();
@@ -93,24 +94,25 @@ void source_state::finish() {
 void source_state::end_now() {
   stop_due_ms_ = now();
   end_lanes();
-  drop_lane_parcels();
-  if (has_unkept_place())
+  drop_lane_payloads();
+  if (has_unkept_position())
     keep_then([] {});
-  token_ = 0; // The claim stays, for the position of an append on its way.
+  token_ = 0; // Keep the claim, because a pending append carries a position.
   quit();
 }
 
-/// After a lost claim, it could overwrite the position of its successor.
-bool source_state::has_unkept_place() const {
+/// Returns false after a lost claim, when a write could overwrite the position
+/// of the successor.
+bool source_state::has_unkept_position() const {
   return !must_find_ && (keeping_ || keep_due_ms_ || position_.needs_whole());
 }
 
 void source_state::quit() {
-  for (auto& x : std::exchange(parcels_, {}))
+  for (auto& x : std::exchange(payloads_, {}))
     if (!x.lane)
       x.promise.deliver(
-        to_caf(failure{ec::not_leader, "the source is being ended"}));
-  // The claim to a channel without a disk holds the position.
+        to_caf(failure{ec::not_leader, "the source is stopping"}));
+  // For a channel without a disk, the claim holds the position.
   if (!must_find_ && !keeping_ && keep_failures_ == 0)
     release_claims();
   self_->quit();
@@ -125,7 +127,7 @@ void source_state::begin_lanes() {
     auto& x = lanes_.emplace_back();
     x.lane = std::move(fresh[i]);
     x.name = order_.uid + "/" + std::to_string(i);
-    x.life = ++lives_;
+    x.serial = ++last_serial_;
     x.begun_ms = now();
   }
   for (size_t i = 0; i < lanes_.size(); ++i)
@@ -135,15 +137,15 @@ void source_state::begin_lanes() {
 
 void source_state::end_lanes() {
   for (auto& x : lanes_) {
-    x.life = ++lives_;
+    x.serial = ++last_serial_;
     x.lane = nullptr;
     x.due_ms.reset();
-    if (wiring_.outside)
-      self_->send(wiring_.outside, atom::stop_v, x.name);
+    if (wiring_.host)
+      self_->send(wiring_.host, atom::stop_v, x.name);
   }
 }
 
-/// Does what the lane wants next.
+/// Carries out the next step of the lane.
 void source_state::go_on(size_t i) {
   auto& x = lanes_[i];
   x.due_ms.reset();
@@ -156,16 +158,16 @@ void source_state::go_on(size_t i) {
     report_soon();
   }
   if (!std::holds_alternative<give_up>(step))
-    forgive(x);
+    clear_problem(x);
   std::visit(
     [&](auto& what) {
       using type = std::decay_t<decltype(what)>;
       if constexpr (std::is_same_v<type, sleep_until>) {
         note_work(x);
-        forgive(x);
+        clear_problem(x);
         sleep(x, what.at_ms);
       } else if constexpr (std::is_same_v<type, emit_events>) {
-        parcel made;
+        payload made;
         made.lane = i;
         made.events = std::move(what.events);
         made.marks = std::move(what.marks);
@@ -179,9 +181,9 @@ void source_state::go_on(size_t i) {
     step);
 }
 
-/// A lane that has failed once is well as soon as it works. One that fails
-/// again and again has to work for a while first.
-void source_state::forgive(lane_run& x) {
+/// After one failure, the problem is cleared as soon as the lane works. After
+/// several, the lane has to work for `trial_ms` first.
+void source_state::clear_problem(lane_run& x) {
   if (!x.works || x.problem.message.empty())
     return;
   if (x.failures > 1 && now() < x.begun_ms + trial_ms)
@@ -203,23 +205,25 @@ void source_state::note_work(lane_run& x) {
   report_soon();
 }
 
-void source_state::ask(size_t i, outside_request what) {
-  if (!wiring_.outside)
-    return fail(i, {"NotSupported", "this node calls nobody outside", true});
-  auto life = lanes_[i].life;
+void source_state::ask(size_t i, host_request what) {
+  if (!wiring_.host)
+    return fail(i, {"NotSupported",
+                    "this node cannot call servers, read files or run programs",
+                    true});
+  auto serial = lanes_[i].serial;
   self_
-    ->request(wiring_.outside, caf::infinite, atom::call_v, lanes_[i].name,
+    ->request(wiring_.host, caf::infinite, atom::call_v, lanes_[i].name,
               std::move(what))
     .then(
-      [this, i, life](outside_answer& answer) {
-        if (life != lanes_[i].life)
+      [this, i, serial](host_answer& answer) {
+        if (serial != lanes_[i].serial)
           return;
         lanes_[i].lane->take(std::move(answer));
         note_work(lanes_[i]);
         go_on(i);
       },
-      [this, i, life](const caf::error& why) {
-        if (life != lanes_[i].life)
+      [this, i, serial](const caf::error& why) {
+        if (serial != lanes_[i].serial)
           return;
         if (lanes_[i].lane->recover(from_caf(why), wall_ms()))
           go_on(i);
@@ -228,24 +232,22 @@ void source_state::ask(size_t i, outside_request what) {
       });
 }
 
-/// Shows why the lane cannot go on, and begins it again after a pause.
+/// Shows why the lane cannot continue, and restarts it after a pause.
 void source_state::fail(size_t i, give_up why) {
   auto& x = lanes_[i];
-  x.life = ++lives_;
+  x.serial = ++last_serial_;
   if (std::exchange(x.works, false) && now() > x.begun_ms + healthy_ms)
     x.failures = 0;
   if (x.problem.message != why.message)
     log(why.message);
   x.problem = std::move(why);
   x.sleeps_until_ms = 0;
-  if (wiring_.outside)
-    self_->send(wiring_.outside, atom::stop_v, x.name);
+  if (wiring_.host)
+    self_->send(wiring_.host, atom::stop_v, x.name);
   note_failure(x.problem.message);
   if (x.problem.is_final)
     return;
-  auto pause = std::min(
-    first_pause_ms << std::min(x.failures, pause_doublings_max), pause_ms_max);
-  ++x.failures;
+  auto pause = backoff(first_pause_ms, pause_ms_max, x.failures++);
   x.begins_again = true;
   auto asked = std::min(x.problem.pause_ms, limits::retry_after_ms_max);
   x.due_ms = now() + std::max(pause, asked);
@@ -266,8 +268,9 @@ void source_state::begin_again(size_t i) {
 // -- requests -----------------------------------------------------------------
 
 caf::result<hook_answer> source_state::hook(const hook_request& request) {
-  if (!placed_ || stop_due_ms_)
-    return to_caf(failure{ec::not_leader, "the source is being started"});
+  if (!has_position_ || stop_due_ms_)
+    return to_caf(
+      failure{ec::not_leader, "the source is starting or stopping"});
   auto answer = order_.plan->receive(request, position_.marks(), wall_ms());
   if (answer.status >= 400)
     warn({1, "a request was refused: " + answer.message});
@@ -275,13 +278,13 @@ caf::result<hook_answer> source_state::hook(const hook_request& request) {
     warn({1, answer.warning});
   if (answer.events.empty())
     return answer;
-  if (parcels_.size() >= limits::hooks_waiting_max) {
+  if (payloads_.size() >= limits::hooks_waiting_max) {
     const std::string why
       = "too many requests wait for the sink of this source";
     warn({1, "a request was refused: " + why});
     return to_caf(failure{ec::overloaded, why});
   }
-  parcel made;
+  payload made;
   made.promise = self_->make_response_promise<hook_answer>();
   made.events = std::exchange(answer.events, {});
   made.marks = std::exchange(answer.marks, {});
@@ -328,7 +331,7 @@ void source_state::tick() {
     take_turn();
   }
   if (keep_due_ms_ && *keep_due_ms_ <= time)
-    keep_place();
+    keep_position();
   for (size_t i = 0; i < lanes_.size(); ++i)
     if (lanes_[i].due_ms && *lanes_[i].due_ms <= time) {
       if (lanes_[i].sleeps_until_ms > wall_ms())
@@ -348,7 +351,7 @@ void source_state::tick() {
   also(keep_due_ms_);
   also(send_due_ms_);
   for (auto& x : lanes_) {
-    forgive(x);
+    clear_problem(x);
     also(x.due_ms);
   }
   if (has_news_)

@@ -1,8 +1,9 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How SOURCE finds its position, and stores it. It looks for it when it starts,
-// and whenever it does not know whether the channel has stored a batch.
+// How SOURCE finds its position, and stores it. It searches for the position
+// when it starts, and whenever it does not know whether the channel has stored
+// a batch.
 
 #include <algorithm>
 #include <utility>
@@ -31,33 +32,36 @@ constexpr int64_t large_keep_pause_ms = 5'000;
 
 // -- finding it ---------------------------------------------------------------
 
-/// Reads the rows at home. Then it asks the channel that they name, and the
-/// present sink, for what was stored with events since.
-void source_state::find_place() {
+/// Reads the position from the home shard. Then it asks the channel that the
+/// position names, and the current sink, for changes that were stored with
+/// events since then.
+void source_state::find_position() {
   is_claiming_ = wiring_.members.all_speak(claims_protocol).has_value();
   read_row(wiring_.home, order_.uid, [this](const std::string& whole) {
     found_ = source_position{whole};
     if (found_.generation() > order_.generation)
-      return not_placed("the source was changed, and this node has not yet "
-                        "heard of it");
+      return search_failed(
+        "the source was changed, and this node does not have the change yet");
     read_row(wiring_.home, changes_row(order_.uid),
              [this](const std::string& changes) {
                found_.catch_up(changes);
                const auto& old = found_.sink().channel;
                if (old.empty())
-                 visit(order_.channel);
+                 open_sink(order_.channel);
                else if (is_claiming_)
-                 visit(old);
+                 open_sink(old);
                else
                  read_sink_row(old);
              });
   });
 }
 
-/// Any replica would answer, but only the leader surely has the newest row.
+/// Any replica would answer, but only the leader is sure to have the newest
+/// row.
 void source_state::read_row(const replica_actor& shard, const std::string& row,
                             std::function<void(const std::string&)> then) {
-  auto fail = [this](const caf::error& x) { not_placed(from_caf(x).detail); };
+  auto fail
+    = [this](const caf::error& x) { search_failed(from_caf(x).detail); };
   self_->request(shard, caf::infinite, atom::confirm_v)
     .then(
       [this, shard, row, then, fail](raft_index) {
@@ -67,14 +71,14 @@ void source_state::read_row(const replica_actor& shard, const std::string& row,
       fail);
 }
 
-/// Claims the channel, and learns what it has of the position.
-void source_state::visit(const std::string& name) {
+/// Claims the channel, and gets the changes of the position that it holds.
+void source_state::open_sink(const std::string& name) {
   if (name.empty())
-    return take_place({});
-  auto fail = [this, name](const caf::error& x) { cannot_visit(name, x); };
+    return use_position({});
+  auto fail = [this, name](const caf::error& x) { cannot_open_sink(name, x); };
   auto look = [this, name, fail] {
     self_->request(channel_, caf::infinite, atom::status_v)
-      .then([this, name](const channel_status& x) { look_into(name, x); },
+      .then([this, name](const channel_status& x) { inspect_sink(name, x); },
             fail);
   };
   self_
@@ -100,30 +104,31 @@ void source_state::visit(const std::string& name) {
       fail);
 }
 
-void source_state::cannot_visit(const std::string& name,
-                                const caf::error& error) {
+void source_state::cannot_open_sink(const std::string& name,
+                                    const caf::error& error) {
   auto why = from_caf(error);
   if (why != ec::not_found)
-    return not_placed(why.detail);
+    return search_failed(why.detail);
   if (name == order_.channel)
-    return not_placed("the Channel '" + name + "' does not run");
+    return search_failed("the Channel '" + name + "' does not run");
   // The former sink is deleted, or does not run yet.
   read_sink_row(order_.channel);
 }
 
-/// Gets from the shard of the former sink what a claim would have answered.
-void source_state::read_sink_row(const std::string& then_visit) {
+/// Reads the changes from the shard of the former sink, without a claim.
+void source_state::read_sink_row(const std::string& next_sink) {
   const auto& old = found_.sink();
   if (!old.is_claimed || old.shard.value >= wiring_.shards.size())
-    return visit(then_visit);
+    return open_sink(next_sink);
   read_row(wiring_.shards[old.shard.value], storage::position_row(order_.uid),
-           [this, then_visit](const std::string& changes) {
+           [this, next_sink](const std::string& changes) {
              found_.catch_up(changes);
-             visit(then_visit);
+             open_sink(next_sink);
            });
 }
 
-void source_state::look_into(const std::string& name, const channel_status& x) {
+void source_state::inspect_sink(const std::string& name,
+                                const channel_status& x) {
   sink_place here{name, x.info.epoch, x.info.shard, x.end, is_claiming_};
   const auto& old = found_.sink();
   auto is_in_events = old.channel == name && old.epoch == here.epoch
@@ -135,9 +140,9 @@ void source_state::look_into(const std::string& name, const channel_status& x) {
 void source_state::read_old_events(log_offset from, const sink_place& here) {
   if (from >= here.at) {
     if (here.channel == order_.channel)
-      return take_place(here);
+      return use_position(here);
     former_claim_ = {channel_, std::exchange(token_, 0)};
-    return visit(order_.channel);
+    return open_sink(order_.channel);
   }
   self_
     ->request(channel_, caf::infinite, atom::read_v,
@@ -153,7 +158,7 @@ void source_state::read_old_events(log_offset from, const sink_place& here) {
       [this, here](const caf::error& error) {
         auto why = from_caf(error);
         if (why != ec::corrupt_record && why != ec::offset_out_of_range)
-          return not_placed(why.detail);
+          return search_failed(why.detail);
         warn({1, "a part of the position cannot be read, so events may be "
                  "sent again: "
                    + why.detail});
@@ -170,34 +175,34 @@ void source_state::release_claims() {
         .then([] {}, [](const caf::error&) {});
 }
 
-void source_state::not_placed(const std::string& why) {
+void source_state::search_failed(const std::string& why) {
   found_ = source_position{};
   missing_sink_ = why;
   retry(why, 0);
 }
 
-/// Goes on from what was found. Lanes and requests notice nothing of the
-/// search, unless another SOURCE has come further in the meantime.
-void source_state::take_place(const sink_place& sink) {
+/// Continues from the position that was found. Lanes and webhooks do not notice
+/// the search, unless another SOURCE has come further in the meantime.
+void source_state::use_position(const sink_place& sink) {
   // An earlier SOURCE was still at work while its rows were read.
   if (found_.has_gap() && !std::exchange(has_read_twice_, true))
-    return find_place();
+    return find_position();
   auto found = std::exchange(found_, source_position{});
   auto is_further = found.step() > position_.step();
-  auto was_stored = is_further && ends_first_parcel(found);
-  auto begins = !placed_ || (is_further && !was_stored);
-  if (!placed_ || is_further)
+  auto was_stored = is_further && ends_first_payload(found);
+  auto begins = !has_position_ || (is_further && !was_stored);
+  if (!has_position_ || is_further)
     position_ = std::move(found);
   position_.move_to(sink, order_.generation);
-  // Its changes refer to the position as it was.
-  if (!parcels_.empty() && !order_.channel.empty())
-    parcels_.front().batch = {};
+  // The changes in the batch refer to the old position, so pack it again.
+  if (!payloads_.empty() && !order_.channel.empty())
+    payloads_.front().batch = {};
   if (was_stored) {
-    events_ += parcels_.front().events.size();
-    close_parcel();
+    events_ += payloads_.front().events.size();
+    close_payload();
   } else if (begins) {
     end_lanes();
-    drop_lane_parcels();
+    drop_lane_payloads();
   }
   auto go_on_sending = [this, begins] {
     if (!std::exchange(missing_sink_, {}).empty() || begins) {
@@ -205,30 +210,30 @@ void source_state::take_place(const sink_place& sink) {
       report_soon();
     }
     must_find_ = has_read_twice_ = false;
-    placed_ = true;
+    has_position_ = true;
     if (begins && !stop_due_ms_)
       begin_lanes();
     take_turn();
   };
   // The changes that go with the next events refer to this position.
-  if (placed_ || position_.needs_whole())
+  if (has_position_ || position_.needs_whole())
     keep_then(go_on_sending);
   else
     go_on_sending();
 }
 
-/// Is this the position that follows the batch whose answer is missing?
-bool source_state::ends_first_parcel(const source_position& found) const {
-  if (parcels_.empty() || parcels_.front().batch.empty()
+/// Whether this position shows that the unanswered batch was stored.
+bool source_state::ends_first_payload(const source_position& found) const {
+  if (payloads_.empty() || payloads_.front().batch.empty()
       || found.step() != position_.step() + 1
-      || found.last_batch() != parcels_.front().hash)
+      || found.last_batch() != payloads_.front().hash)
     return false;
   auto expected = position_.marks();
-  update(expected, parcels_.front().marks);
+  update(expected, payloads_.front().marks);
   return expected == found.marks();
 }
 
-// -- storing it at home -------------------------------------------------------
+// -- storing it in the home shard ---------------------------------------------
 
 void source_state::keep_soon() {
   if (keeping_ || keep_due_ms_) {
@@ -237,17 +242,17 @@ void source_state::keep_soon() {
     keep_due_ms_ = now() + large_keep_pause_ms;
     wake_at(*keep_due_ms_);
   } else {
-    keep_place();
+    keep_position();
   }
 }
 
 /// Calls `then` once the position is durable, however many tries that takes.
 void source_state::keep_then(std::function<void()> then) {
   when_kept_ = std::move(then);
-  keep_place();
+  keep_position();
 }
 
-void source_state::keep_place() {
+void source_state::keep_position() {
   keeping_ = true;
   keep_again_ = false;
   keep_due_ms_.reset();

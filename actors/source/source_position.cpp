@@ -8,13 +8,13 @@
 #include <utility>
 
 #include "actors/source/event_text.hpp"
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// Returns the string behind the last mark. Older versions write none, and
+/// Returns the string after the last mark. Older versions write none, and
 /// ignore it as a name that lacks its value.
 std::optional<std::string_view> trailer_of(std::string_view marks) {
   storage::byte_reader in{marks};
@@ -83,7 +83,7 @@ void source_position::catch_up(std::string_view changes) {
       return;
     auto known = std::exchange(step_, step);
     if (has_old_form_)
-      return; // They are from before a downgrade. Only count on from there.
+      return; // The changes predate a downgrade, so only their step counts.
     last_batch_ = in.varint();
     has_gap_ = has_gap_ || since > known;
   }

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// What SOURCE tells the user about itself: its status, and lines of the log.
+// How SOURCE reports to the user, in its status and in the log.
 
 #include <utility>
 
@@ -12,14 +12,15 @@ namespace eventd::actors {
 
 namespace {
 
-/// Failures in a row, after which the sink or the shard counts as failed.
+/// After this many failures in a row, the sink or the shard counts as failed.
 constexpr uint32_t sink_failures_max = 3;
 
-/// Between two reports. Somebody may wait for a source that is starting.
+/// The least time between two reports. It is shorter at the start, because
+/// somebody may be waiting for the source to get ready.
 constexpr int64_t report_pause_ms = 1'000;
 constexpr int64_t starting_report_pause_ms = 50;
 
-/// What `status.eventd.position` shows: so many marks, and so much of each.
+/// How many marks `status.eventd.position` shows, and how much of each.
 constexpr size_t shown_marks_max = 20;
 constexpr size_t shown_mark_bytes_max = 512;
 
@@ -79,10 +80,10 @@ source_report source_state::standing() const {
   made.kind = order_.kind;
   made.events = events_;
   made.failures = failures_;
-  if (placed_)
+  if (has_position_)
     made.standing = source_standing::running;
   for (const auto& x : lanes_) {
-    if (!x.works && x.problem.message.empty() && placed_)
+    if (!x.works && x.problem.message.empty() && has_position_)
       made.standing = source_standing::starting;
     if (x.problem.message.empty())
       continue;

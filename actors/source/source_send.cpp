@@ -1,9 +1,9 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How the events of a SOURCE reach its sink: one parcel after the other, and
-// nothing is asked of a lane before its parcel is there. So a sink that is slow
-// slows its source down, and memory stays bounded.
+// How SOURCE sends events to its sink. It sends one payload at a time, and does
+// not ask a lane for more until its payload has arrived. So a slow sink slows
+// its source down, and memory stays bounded.
 
 #include <algorithm>
 #include <numeric>
@@ -12,9 +12,9 @@
 #include <caf/actor_cast.hpp>
 
 #include "actors/channel/source_claims.hpp"
-#include "actors/group/target.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
+#include "actors/protocol/group_target.hpp"
 #include "actors/source/event_text.hpp"
 #include "actors/source/source.hpp"
 #include "actors/subscription/retry_policy.hpp"
@@ -32,9 +32,9 @@ uint64_t hash_of_event(const source_event& x) {
 
 } // namespace
 
-void source_state::send(parcel x) {
+void source_state::send(payload x) {
   EVENTD_ASSERT(x.events.size() <= emitted_events_max);
-  parcels_.push_back(std::move(x));
+  payloads_.push_back(std::move(x));
   if (!is_busy_)
     take_turn();
 }
@@ -44,12 +44,12 @@ void source_state::send(parcel x) {
 void source_state::take_turn() {
   is_busy_ = true;
   if (stop_due_ms_) {
-    // Only requests are finished. A lane will make its events again.
-    drop_lane_parcels();
-    if (parcels_.empty() || must_find_ || send_failures_ > 0)
+    // Only webhooks are finished. A lane will emit its events again.
+    drop_lane_payloads();
+    if (payloads_.empty() || must_find_ || send_failures_ > 0)
       return finish();
   }
-  if (parcels_.empty() && !must_find_) {
+  if (payloads_.empty() && !must_find_) {
     is_busy_ = false;
     return;
   }
@@ -57,8 +57,8 @@ void source_state::take_turn() {
   if (!is_claiming_ && wiring_.members.all_speak(claims_protocol))
     must_find_ = true;
   if (must_find_)
-    return find_place();
-  auto& x = parcels_.front();
+    return find_position();
+  auto& x = payloads_.front();
   if (x.batch.empty())
     pack(x);
   if (x.events.empty())
@@ -69,7 +69,7 @@ void source_state::take_turn() {
     append();
 }
 
-void source_state::pack(parcel& x) {
+void source_state::pack(payload& x) {
   if (x.lane)
     std::erase_if(x.events, [&](const source_event& event) {
       auto hash = hash_of_event(event);
@@ -96,7 +96,7 @@ void source_state::append() {
   auto stored = [this](const append_result& x) {
     if (x.stored > 0)
       position_.reach(x.first + x.stored);
-    events_ += parcels_.front().events.size();
+    events_ += payloads_.front().events.size();
     // The channel may have dropped the event that has the position.
     sent(x.duplicates > 0);
   };
@@ -106,11 +106,11 @@ void source_state::append() {
     must_find_ = why != ec::overloaded && why != ec::no_space;
     if (!must_find_ || send_failures_ > 0)
       return retry(why.detail, 0);
-    // Most likely the channel has moved, which is worth no pause and no error.
+    // Most likely the channel has moved, so retry at once without an error.
     ++send_failures_;
     take_turn();
   };
-  const auto& batch = parcels_.front().batch;
+  const auto& batch = payloads_.front().batch;
   if (is_claiming_)
     self_
       ->request(caf::actor_cast<source_sink_actor>(channel_), caf::infinite,
@@ -124,16 +124,17 @@ void source_state::append() {
 // -- to a URL -----------------------------------------------------------------
 
 void source_state::deliver() {
-  auto& x = parcels_.front();
-  while (!x.open.empty() && x.on_wire < limits::source_deliveries_max) {
+  auto& x = payloads_.front();
+  while (!x.open.empty() && x.in_flight < limits::source_deliveries_max) {
     auto i = x.open.front();
     x.open.pop_front();
-    ++x.on_wire;
+    ++x.in_flight;
     delivery_request request;
     request.namespace_name = order_.namespace_name;
     request.target = order_.sink_uri;
     request.ca = order_.ca;
-    request.leg = delivery_leg::reply; // Nobody wants an answer to it.
+    // The source ignores the body of the answer.
+    request.leg = delivery_leg::reply;
     request.event = x.batch.slice(i, i + 1);
     request.timeout_ms = delivery_timeout_ms;
     self_->request(wiring_.dispatcher, caf::infinite, atom::deliver_v, request)
@@ -150,8 +151,8 @@ void source_state::deliver() {
 }
 
 void source_state::delivered(size_t i, const delivery_outcome& outcome) {
-  auto& x = parcels_.front();
-  --x.on_wire;
+  auto& x = payloads_.front();
+  --x.in_flight;
   switch (classify(outcome.status)) {
   case verdict::delivered:
     ++events_;
@@ -165,7 +166,7 @@ void source_state::delivered(size_t i, const delivery_outcome& outcome) {
       x.pause_ms, asked_pause_ms({}, outcome.status, outcome.retry_after_ms));
     break;
   case verdict::final:
-    // The sink would refuse it for ever, and all behind it would wait.
+    // The sink would refuse it forever, and block all later events.
     ++refused_;
     ++refusals_;
     x.done.push_back(hash_of_event(x.events[i]));
@@ -177,14 +178,14 @@ void source_state::delivered(size_t i, const delivery_outcome& outcome) {
     x.again.insert(x.again.end(), x.open.begin(), x.open.end());
     x.open.clear();
   }
-  if (x.open.empty() && x.on_wire == 0)
+  if (x.open.empty() && x.in_flight == 0)
     end_delivery();
   else
     deliver();
 }
 
 void source_state::end_delivery() {
-  auto& x = parcels_.front();
+  auto& x = payloads_.front();
   if (x.again.empty())
     return sent(false);
   std::ranges::sort(x.again);
@@ -195,16 +196,17 @@ void source_state::end_delivery() {
 
 // -- both ---------------------------------------------------------------------
 
-/// The sink has the events of the first parcel. If nothing else has stored its
-/// marks, `must_keep` makes the source wait until they are durable.
+/// Called when the sink has the events of the first payload. If nothing else
+/// has stored its marks, `must_keep` makes the source wait until they are
+/// durable.
 void source_state::sent(bool must_keep) {
-  const auto& x = parcels_.front();
+  const auto& x = payloads_.front();
   auto is_step
     = !x.marks.empty() || (!x.events.empty() && !order_.channel.empty());
   if (is_step)
     position_.advance(x.marks);
   auto go_on_sending = [this] {
-    close_parcel();
+    close_payload();
     take_turn();
   };
   // A source whose position cannot be stored does not run ahead of it.
@@ -215,10 +217,10 @@ void source_state::sent(bool must_keep) {
   go_on_sending();
 }
 
-/// Removes the first parcel, and lets whoever has made it go on.
-void source_state::close_parcel() {
-  auto x = std::move(parcels_.front());
-  parcels_.pop_front();
+/// Removes the first payload, and answers its webhook or resumes its lane.
+void source_state::close_payload() {
+  auto x = std::move(payloads_.front());
+  payloads_.pop_front();
   position_.forget(x.done);
   if (!x.events.empty()) {
     send_failures_ = 0;
@@ -227,7 +229,7 @@ void source_state::close_parcel() {
   if (!x.lane) {
     x.promise.deliver(std::move(x.answer));
   } else if (auto& run = lanes_[*x.lane]; run.lane) {
-    // Asked at the next tick, and not on this stack.
+    // The lane continues at the next tick, to avoid recursion.
     note_work(run);
     run.sleeps_until_ms = 0;
     run.due_ms = now();
@@ -236,21 +238,21 @@ void source_state::close_parcel() {
   report_soon();
 }
 
-void source_state::drop_lane_parcels() {
-  for (const auto& x : parcels_)
+void source_state::drop_lane_payloads() {
+  for (const auto& x : payloads_)
     if (x.lane)
       position_.remember(x.done);
-  std::erase_if(parcels_, [](const parcel& x) { return x.lane.has_value(); });
+  std::erase_if(payloads_, [](const payload& x) { return x.lane.has_value(); });
 }
 
-/// The sink is away or full: the same work again, later.
+/// Repeats the current work after a pause, because the sink is down or full.
 void source_state::retry(const std::string& why, int64_t least_ms) {
   ++send_failures_;
   if (stop_due_ms_)
     return finish();
-  sink_problem_ = "the sink does not take events: " + why;
+  sink_problem_ = "the sink does not accept events: " + why;
   // At a start, the channel often needs a moment longer than the source.
-  if (placed_)
+  if (has_position_)
     note_failure(sink_problem_);
   else
     report_soon();

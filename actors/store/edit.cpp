@@ -10,6 +10,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/object/metadata.hpp"
+#include "actors/registry/registry.hpp"
 #include "actors/store/edit_document.hpp"
 #include "actors/store/edit_managers.hpp"
 #include "actors/store/edit_wanted.hpp"
@@ -20,11 +21,11 @@ namespace eventd::actors {
 
 namespace {
 
-/// A manifest, and as much again for its status and managers. Past it:
-/// `ec::payload_too_large`.
+/// Enough for a manifest, and as much again for its status and managers. A
+/// larger object is refused with `ec::payload_too_large`.
 constexpr size_t object_bytes_max = 2 * limits::manifest_bytes_max;
 
-/// "prod/orders"; "orders" for an object of the whole cluster.
+/// Returns "prod/orders", or "orders" for an object without a namespace.
 std::string place(const object_request& x) {
   return (x.namespace_name.empty() ? "" : x.namespace_name + '/') + x.name;
 }
@@ -41,7 +42,8 @@ failure conflicting(std::string why, std::string field = {}) {
   return {ec::conflict, std::move(why), std::move(field)};
 }
 
-/// What has an effect here: all that the object shall be, and our annotations.
+/// Returns the fields whose change raises the generation: those of the kind,
+/// and our annotations.
 json::object meaning_of(const json::object& document) {
   json::object made;
   for (auto& [key, x] : document)
@@ -53,7 +55,8 @@ json::object meaning_of(const json::object& document) {
   return made;
 }
 
-/// Who reads an object, and writes it back later, says which one it was.
+/// A client that reads an object and writes it back names the uid and version
+/// that it has read. Checks that they are still current.
 result<void> check_version(const object_request& request, const metadata& meta,
                            const stored_document& current) {
   auto version = std::to_string(current.version);
@@ -67,12 +70,12 @@ result<void> check_version(const object_request& request, const metadata& meta,
       && meta.uid != string_at(*current.document, "metadata.uid"))
     return conflicting("metadata.uid: '" + place(request)
                          + "' is another object of the same name; leave this "
-                           "field out to change that one",
+                           "field out to change it anyway",
                        "metadata.uid");
   return {};
 }
 
-/// Decides what is written.
+/// Decides whether to write the object, remove it, or do nothing.
 edit settled(const json::object* old, json::object made) {
   if (!old)
     return {edit_action::put, std::move(made), true};
@@ -84,7 +87,8 @@ edit settled(const json::object* old, json::object made) {
   return {is_free ? edit_action::remove : edit_action::put, std::move(made)};
 }
 
-/// Patches and managers let an object grow. Every node must be able to read it.
+/// Patches and managers can make an object grow. Checks that every node can
+/// still read it.
 result<void> check_extent(const json::object& document) {
   auto text = json::serialize(document);
   if (text.size() > object_bytes_max)
@@ -95,11 +99,12 @@ result<void> check_extent(const json::object& document) {
     return failure{ec::invalid_resource,
                    "the object would be nested deeper than "
                      + std::to_string(limits::json_depth_max)
-                     + " levels, its managed fields among them"};
+                     + " levels, counting its managedFields"};
   return {};
 }
 
-/// An object that waits for its finalizers can be changed, but gets no others.
+/// An object that waits for its finalizers can be changed, but cannot get new
+/// finalizers.
 result<void> check_finalizers(const metadata& meta, const json::object& old) {
   if (!is_deleting(old) || !meta.finalizers)
     return {};
@@ -107,8 +112,8 @@ result<void> check_finalizers(const metadata& meta, const json::object& old) {
   for (auto& x : *meta.finalizers)
     if (std::find(before.begin(), before.end(), x) == before.end())
       return failure{ec::invalid_resource,
-                     "metadata.finalizers: the object is being deleted and "
-                     "gets no new finalizers",
+                     "metadata.finalizers: cannot add a finalizer, because the "
+                     "object is being deleted",
                      "metadata.finalizers"};
   return {};
 }
@@ -131,7 +136,7 @@ result<edit> plan_remove(const object_request& request,
   return made;
 }
 
-/// Can there be this change now?
+/// Checks that the object's current state allows this request.
 result<void> check_state(const resource_kind& kind,
                          const object_request& request,
                          const json::object* old) {

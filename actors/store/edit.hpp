@@ -12,28 +12,30 @@
 #include "actors/object/document.hpp"
 #include "actors/protocol/objects.hpp"
 
-/// What a request makes of a stored object. Kubernetes API conventions.
-/// Pure: time, chance and the stored object come in as arguments.
+/// Decides how a request changes a stored object, by the Kubernetes API
+/// conventions. Pure: the time, new uids and the stored object are arguments.
 namespace eventd::actors {
 
-/// Finds out which object a change is about: answers the request with its
-/// `namespace_name` and `name` filled in. What body and URL say must agree. A
-/// namespace that nobody names is "default", or empty if the kind has none.
-/// @param uid of a new object; it also seeds the end of a `generateName`
-/// @errors `ec::invalid_request`: not JSON; `ec::invalid_resource`
+/// Finds out which object a request is about, and returns the request with
+/// `namespace_name` and `name` filled in. The body and the URL must agree. If
+/// neither names a namespace, it is "default", or empty for a kind without
+/// namespaces.
+/// @param uid is for a new object; it also seeds the end of a `generateName`
+/// @errors `ec::invalid_request` if the body is not JSON;
+///   `ec::invalid_resource`
 result<object_request> prepare(const resource_kind& kind,
                                object_request request, std::string_view uid);
 
-/// The document that is stored, and where it stands.
+/// The document that is stored now, and its version.
 struct stored_document {
-  const json::object* document = nullptr; ///< Null: there is none.
+  const json::object* document = nullptr; ///< Null if there is none.
   uint64_t version = 0;                   ///< Its resourceVersion.
 };
 
 enum class edit_action : uint8_t {
-  none,   ///< Nothing changes, nothing is written.
+  none,   ///< Nothing changes, so write nothing.
   put,    ///< Write `document`.
-  remove, ///< Write `document`, which is marked as deleted; then end it.
+  remove, ///< Write `document`, which is marked as deleted; then remove it.
 };
 
 struct edit {
@@ -43,15 +45,14 @@ struct edit {
   std::vector<std::string> warnings = {}; ///< For the user: one sentence each.
 };
 
-/// What happens to `current`. The same manifest again changes nothing;
-/// `generation` counts changes of the spec and of our annotations.
+/// Decides what happens to `current`. Applying the same manifest again changes
+/// nothing. `generation` counts the changes of the spec and of our annotations.
 ///
-/// A removal only marks an object that has finalizers. It is removed by the
-/// change that takes the last one away. A `patch_kind::manifest` leaves alone
-/// what manifests usually do not name: `eventd.dev/paused`, finalizers and
-/// owners.
+/// Deleting an object that has finalizers only marks it. The change that takes
+/// away the last finalizer removes it. A `patch_kind::manifest` keeps what
+/// manifests usually leave out: `eventd.dev/paused`, finalizers and owners.
 ///
-/// The caller looks after `dry_run`, and after the objects that this one owns.
+/// The caller handles `dry_run`, and the objects that this one owns.
 /// @pre `request` comes from `prepare`
 /// @errors `ec::not_found`, `ec::already_exists`, `ec::conflict`,
 ///   `ec::invalid_resource`, `ec::immutable_field`
@@ -64,17 +65,17 @@ result<edit> plan(const resource_kind& kind, const object_request& request,
 result<edit> plan_pause(std::string_view namespace_name, std::string_view name,
                         bool paused, const stored_document& current);
 
-/// Is it marked as deleted? If it has finalizers, it waits for them; else it
-/// is being removed.
+/// Whether the object is marked as deleted. It then waits for its finalizers,
+/// or is being removed if it has none.
 bool is_deleting(const json::object& document);
 bool has_finalizers(const json::object& document);
 
-/// `metadata.generation`; at least 1.
+/// Returns `metadata.generation`, and at least 1.
 uint64_t generation_of(const json::object& document);
 
-/// Can a node of `first_protocol` change this object without losing something?
-/// It would drop finalizers and owners. It drops managers, too: leave those out
-/// of what is written as long as there is such a node.
+/// Whether a node of `first_protocol` can change this object without losing
+/// anything. Such a node drops finalizers and owners. It also drops managers,
+/// so the caller must not write those while the cluster has such a node.
 bool is_old_protocol_safe(const json::object& document);
 
 } // namespace eventd::actors

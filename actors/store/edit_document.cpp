@@ -14,8 +14,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// A manifest that an author keeps in a file does not name what others add to
-/// the object while it lives.
+/// A manifest in a file does not mention what others have added to the live
+/// object, so this keeps those fields.
 void keep_unnamed(const json::object& old, metadata& meta) {
   auto& annotations = object_at(old, "metadata.annotations");
   if (auto* paused = annotations.if_contains(paused_key);
@@ -33,7 +33,7 @@ void keep_unnamed(const json::object& old, metadata& meta) {
     meta.owners = list("metadata.ownerReferences");
 }
 
-/// The object as it is stored: what the user says, and what we keep.
+/// Combines the client's fields with the server's metadata.
 json::object merged(const resource_kind& kind, const json::object& given,
                     metadata meta, json::object server) {
   server["name"] = meta.name;
@@ -60,7 +60,7 @@ json::object merged(const resource_kind& kind, const json::object& given,
   return made;
 }
 
-/// What the server says in the metadata of an object.
+/// Returns the metadata that only the server writes.
 json::object server_metadata(const json::object* old, std::string_view uid,
                              int64_t now_ms) {
   if (!old)
@@ -75,7 +75,8 @@ json::object server_metadata(const json::object* old, std::string_view uid,
   return made;
 }
 
-/// The object with another status. The server's own part of it stays.
+/// Returns the object with the given status. It keeps `status.eventd`, which
+/// belongs to the server.
 result<json::object> with_status(const json::object& old,
                                  const json::object& given) {
   std::optional<failure> problem;

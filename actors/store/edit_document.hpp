@@ -16,13 +16,14 @@ namespace eventd::actors {
 /// The annotation that `pause` sets.
 inline constexpr std::string_view paused_key = "eventd.dev/paused";
 
-/// Is this member of an object there for every kind? The others say what the
-/// object shall be.
+/// Whether every kind has this top-level field. The other fields describe the
+/// desired state.
 bool is_frame(std::string_view member);
 
-/// The object as it is stored: what the client says and may say, and what the
-/// server keeps. Its managers and its generation are those of `old`.
-/// @param old what is stored now; null: nothing
+/// Returns the object to store: the fields that the client may set, together
+/// with those that the server maintains. Its managers and its generation are
+/// not updated yet.
+/// @param old the object that is stored now, or null
 /// @errors as `admit`
 result<json::object> object_after(const resource_kind& kind,
                                   const object_request& request,

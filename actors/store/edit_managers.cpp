@@ -19,9 +19,9 @@ namespace eventd::actors {
 
 namespace {
 
-/// Kubernetes' name for who has set what was there before the first apply.
+/// Kubernetes' name for the manager of what existed before the first apply.
 constexpr std::string_view first_manager = "before-first-apply";
-/// Who changes a managed object and does not say who it is.
+/// The name for a client that changes a managed object without naming itself.
 constexpr std::string_view unknown_manager = "unknown";
 
 /// `kubectl apply` keeps the manifest that it has sent in this annotation.
@@ -36,13 +36,13 @@ field_manager manager_of(const resource_kind& kind,
           format_time(now_ms)};
 }
 
-/// The metadata of a stored object has no such member.
+/// Whether it is null or empty. Stored metadata leaves such members out.
 bool is_nothing(const json::value& x) {
   return x.is_null() || x == json::value(json::object{})
          || x == json::value(json::array{});
 }
 
-/// The fields of a document that can have a manager; no null.
+/// Returns the fields of a document that can have a manager, without nulls.
 json::value managed_part(const json::object& document, bool is_status) {
   json::object all;
   if (is_status) {
@@ -72,9 +72,9 @@ field_managers managers_in(const json::object* document) {
   return read ? std::move(*read) : field_managers{};
 }
 
-/// Users may write `managedFields`, too: kubectl does it when they change to
-/// server-side apply. A list that is empty, or has one empty entry, ends the
-/// management.
+/// Clients may also write `managedFields`; kubectl does when a user switches to
+/// server-side apply. An empty list, or one with a single empty entry, turns
+/// the tracking off.
 field_managers managers_before(const json::object& old,
                                const json::object& given) {
   auto* list = find_path(given, "metadata.managedFields");
@@ -96,8 +96,8 @@ void write(json::object& document, const field_managers& all) {
     meta["managedFields"] = all.write();
 }
 
-/// What `kubectl apply` has set before its user changed to server-side apply,
-/// and nobody has changed since.
+/// Returns the fields that a client-side `kubectl apply` has set, and that
+/// nobody has changed since.
 field_set applied_by_client(const schema& shape, const json::object& old,
                             const json::value& live) {
   auto& annotations = object_at(old, "metadata.annotations");
@@ -115,14 +115,14 @@ field_set applied_by_client(const schema& shape, const json::object& old,
   return made;
 }
 
-/// The annotations of a document, to change them; null: it has none.
+/// Returns the annotations of a document, or null if it has none.
 json::object* annotations_in(json::object& document) {
   if (!find_path(document, "metadata.annotations"))
     return nullptr;
   return document["metadata"].get_object()["annotations"].if_object();
 }
 
-/// Keeps the annotation true, for users who change back.
+/// Keeps the annotation current, for users who return to client-side apply.
 void write_last_applied(json::object& made, json::object wanted) {
   auto* annotations = annotations_in(made);
   if (!annotations || !annotations->contains(last_applied))
@@ -158,7 +158,7 @@ result<json::object> apply_fields(const resource_kind& kind,
     first.applies = false;
     all.update(std::move(first), compare(shape.get(), json::object{}, live));
   }
-  // The same user, whatever the manager was called then.
+  // kubectl may take over what it has applied on the client side before.
   bool is_kubectl = old && request.field_manager == "kubectl";
   auto free
     = is_kubectl ? applied_by_client(shape.get(), *old, live) : field_set{};

@@ -20,10 +20,11 @@ namespace eventd::actors {
 
 namespace {
 
-/// Each is a header of the answer. Past it, one more counts the rest.
+/// Each warning becomes a header of the response. Beyond this many, one last
+/// warning counts the rest.
 constexpr size_t warnings_max = 20;
 
-/// One name from body and URL, which must agree.
+/// Returns a name from the body or the URL, and refuses it if they differ.
 std::string agreed(strict_reader& meta, std::string_view key,
                    const std::string& in_body, const std::string& in_url) {
   if (!in_body.empty() && !in_url.empty() && in_body != in_url)
@@ -31,7 +32,7 @@ std::string agreed(strict_reader& meta, std::string_view key,
   return in_url.empty() ? in_body : in_url;
 }
 
-/// Fills in what the URL says anyway, because some clients leave it out.
+/// Fills in kind and apiVersion from the URL, because some clients omit them.
 void complete_type(const resource_kind& kind, json::object& given) {
   auto is_missing = [&](std::string_view key) {
     auto* x = given.if_contains(key);
@@ -39,13 +40,13 @@ void complete_type(const resource_kind& kind, json::object& given) {
   };
   if (is_missing("kind"))
     given["kind"] = kind.name;
-  // The same object has one `apiVersion` in the store, however it is read.
+  // The store has one `apiVersion` for a kind, whichever alias a client uses.
   if (is_missing("apiVersion")
       || kind_of_manifest(string_at(given, "apiVersion"), kind.name) == &kind)
     given["apiVersion"] = kind.api_version();
 }
 
-/// The object as its reader has seen it.
+/// Returns the object as the client would read it.
 json::object shown(const resource_kind& kind, const object_request& request,
                    const stored_document& current) {
   auto made = *current.document;
@@ -78,11 +79,11 @@ result<json::object> patched(const resource_kind& kind,
                              const stored_document& current) {
   if (request.patch == patch_kind::strategic
       && !takes_strategic_patches(kind.group))
-    return failure{ec::unsupported_media,
-                   "a " + std::string{kind.name}
-                     + " takes no strategic merge patch; use "
-                       "application/merge-patch+json (kubectl patch "
-                       "--type=merge)"};
+    return failure{
+      ec::unsupported_media,
+      "a " + std::string{kind.name}
+        + " does not support strategic merge patches; use "
+          "application/merge-patch+json (kubectl patch --type=merge)"};
   auto patch = parse_json(request.body);
   if (!patch)
     return patch.error();
@@ -90,11 +91,12 @@ result<json::object> patched(const resource_kind& kind,
   if (auto ok = change(kind, request, made, *patch); !ok)
     return ok.error();
   if (!made.is_object())
-    return failure{ec::invalid_resource, "the patch makes no object"};
+    return failure{ec::invalid_resource,
+                   "the result of the patch is not an object"};
   return std::move(made.get_object());
 }
 
-/// Fills in the name that the URL says.
+/// Fills in the name and namespace from the URL.
 void complete_name(const resource_kind& kind, const object_request& request,
                    json::object& given) {
   auto& meta = given["metadata"].get_object();
@@ -105,8 +107,8 @@ void complete_name(const resource_kind& kind, const object_request& request,
     meta.erase("namespace");
 }
 
-/// Drops fields that nobody knows, unless the client wants them refused: then
-/// `admit` does that.
+/// Drops unknown fields, and returns warnings about them. With strict
+/// validation it keeps them, so that `admit` refuses them.
 std::vector<std::string> drop_unknown(const resource_kind& kind,
                                       field_validation validation,
                                       json::object& given) {
@@ -124,8 +126,8 @@ std::vector<std::string> drop_unknown(const resource_kind& kind,
   return warnings;
 }
 
-/// Fills in what the kind says. A manager that applies its fields does not want
-/// what is only a default.
+/// Lets the kind complete the object, but leaves out mere defaults. Otherwise
+/// the manager would own fields that it has not applied.
 void complete_applied(const resource_kind& kind, json::object& given) {
   if (!kind.complete)
     return;
@@ -138,9 +140,9 @@ void complete_applied(const resource_kind& kind, json::object& given) {
     given.erase(key);
 }
 
-/// An exported manifest says which object it was on the other server.
-/// `kubectl apply` sends that when the manifest is applied again, and means no
-/// condition by it.
+/// An exported manifest has the uid and version from another server. `kubectl
+/// apply` sends them each time, but does not mean them as a precondition. So
+/// this drops them.
 void forget_export(const object_request& request, const json::object& old,
                    wanted_object& made) {
   if (request.field_manager != "kubectl-client-side-apply"

@@ -17,38 +17,40 @@ namespace eventd::actors {
 
 struct stored_document;
 
-/// Is the body of the request the object itself, not a list of changes?
+/// Whether the body of the request is a whole object, and not a list of
+/// changes.
 bool has_manifest(const object_request& request);
-/// Is it all that its author has to say: a `patch_kind::manifest`?
+/// Whether the request is a `patch_kind::manifest`, or an apply without a
+/// manager.
 bool is_manifest(const object_request& request);
 
 struct object_place {
-  std::string namespace_name; ///< Empty: not said, or the kind has none.
-  std::string name;           ///< Empty: not said.
+  std::string namespace_name; ///< Empty if not given, or the kind has none.
+  std::string name;           ///< Empty if not given.
 };
 
-/// The place of a document. What it says itself and what the URL says must
-/// agree; one of them may say nothing.
+/// Returns the namespace and name of a document. If both the document and the
+/// URL give them, they must agree.
 /// @param uid seeds the end of a `generateName`
 /// @errors `ec::invalid_resource`
 result<object_place> place_of(const resource_kind& kind,
                               const json::object& document,
                               const object_place& in_url, std::string_view uid);
 
-/// What a client wants an object to be.
+/// The object as a client wants it to be.
 struct wanted_object {
-  /// The whole object, with the name and type of the URL. Only of the request
-  /// for a status its `status` is what the client says.
+  /// The whole object, with the name and kind from the URL. Its `status` counts
+  /// only in a request for the status.
   json::object document;
-  metadata meta; ///< What it says in `metadata`.
+  metadata meta; ///< Read from the `metadata` of `document`.
   std::vector<std::string> warnings;
 };
 
-/// Reads the body of a request that is no removal, and carries out a patch.
-/// @param current what the patch changes
-/// @errors `ec::invalid_request`, `ec::unsupported_media`: not such a body;
-///   `ec::invalid_resource`: it makes no object; `ec::conflict`: others manage
-///   these fields
+/// Reads the body of any request but a deletion. If it is a patch, applies it.
+/// @param current the object that the patch changes
+/// @errors `ec::invalid_request` or `ec::unsupported_media` for a wrong body;
+///   `ec::invalid_resource` if the result is not a valid object; `ec::conflict`
+///   if others manage these fields
 result<wanted_object> read_wanted(const resource_kind& kind,
                                   const object_request& request,
                                   const stored_document& current,

@@ -7,14 +7,17 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/source/sink.hpp"
+#include "actors/kind/core/core.hpp"
+#include "actors/kind/sink.hpp"
+#include "actors/registry/registry.hpp"
 #include "actors/store/edit.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// What an object says of its log; null: it is none, or not readable.
+/// Returns the settings of the object's log, or null if it has no log or cannot
+/// be read.
 std::unique_ptr<const log_part> log_of(const stored_object& x,
                                        const json::object& document) {
   if (!x.kind || x.kind->role != kind_role::log)
@@ -49,7 +52,8 @@ void add_target(std::vector<std::string>& out,
     add_target(out, *to->ref);
 }
 
-/// Keys of what an object refers to, whether it exists or not.
+/// Returns the keys of the objects that this one refers to, whether they exist
+/// or not.
 std::vector<std::string> targets_of(const resource_kind* kind,
                                     const json::object& document) {
   std::vector<std::string> found;
@@ -86,7 +90,7 @@ std::vector<std::string> owners_of(const json::object& document) {
   return found;
 }
 
-/// The object of a namespace that nobody made.
+/// Returns the document for a namespace that nobody has created.
 std::string space_document(const resource_kind& kind, std::string_view name) {
   return json::serialize(
     json::object{{"apiVersion", kind.api_version()},
@@ -109,7 +113,7 @@ std::vector<std::string> second_of(const auto& index, std::string_view first) {
 } // namespace
 
 bool matches(const object_query& what, const stored_object& x) {
-  // A watch without a kind is about all that this version knows.
+  // A watch without a kind covers all kinds that this version knows.
   return (what.kind ? x.kind == what.kind : x.kind != nullptr)
          && (what.namespace_name.empty()
              || x.namespace_name() == what.namespace_name)
@@ -117,17 +121,13 @@ bool matches(const object_query& what, const stored_object& x) {
 }
 
 object_table::object_table() {
-  for (const auto* kind : kinds())
-    if (kind->role == kind_role::space)
-      spaces_ = kind;
-  if (!spaces_)
-    return;
-  // Whoever names no namespace is there.
+  spaces_ = &namespace_kind;
+  // "default" always exists, because requests without a namespace use it.
   spaces_used_["default"] = 1;
   imply_space("default", 0);
 }
 
-// -- what the log says --------------------------------------------------------
+// -- changes from the log -----------------------------------------------------
 
 table_row object_table::put(const std::string& key,
                             std::shared_ptr<const std::string> document,
@@ -135,7 +135,7 @@ table_row object_table::put(const std::string& key,
   stale_.erase(key);
   auto parsed = parse_document(*document);
   if (!parsed)
-    return {}; // It stays in the log, and the caller tells of it.
+    return {}; // It stays in the log, and the caller reports it.
   if (const auto* known = find(key);
       known && !known->implied && known->object->version == version)
     return {};
@@ -156,7 +156,7 @@ table_row object_table::put(const std::string& key,
   return before;
 }
 
-/// Puts a row in place of the one that is there; null: takes that away.
+/// Replaces the row of a key, or removes it if `row` has no object.
 table_row object_table::set(const std::string& key, table_row row,
                             uint64_t version) {
   newest_ = std::max(newest_, version);
@@ -181,7 +181,7 @@ table_row object_table::set(const std::string& key, table_row row,
 
 table_row object_table::remove(const std::string& key, uint64_t version) {
   auto before = set(key, {}, version);
-  // A namespace is there as long as it is in use.
+  // A namespace exists as long as it is in use.
   if (before.object && before.object->kind == spaces_ && spaces_
       && spaces_used_.contains(before.object->name()))
     imply_space(before.object->name(), version);
@@ -210,8 +210,8 @@ void object_table::imply_space(std::string_view name, uint64_t version) {
   set(x->key, std::move(row), version);
 }
 
-/// Makes the object of a namespace with its first object, and takes it away
-/// with the last one.
+/// Adds an implied namespace with its first object, and removes it with the
+/// last one.
 void object_table::count_space(const stored_object& x, bool came,
                                uint64_t version) {
   std::string name{x.namespace_name()};
@@ -245,7 +245,7 @@ void object_table::remember(object_change x) {
 
 void object_table::begin_reload() {
   reloading_ = true;
-  // Namespaces that nobody made are not in the log.
+  // Implied namespaces are not in the log.
   for (const auto& [key, row] : rows_)
     if (!row.implied)
       stale_.insert(key);
@@ -297,7 +297,7 @@ const log_part* object_table::find_log(std::string_view namespace_name,
 
 std::vector<object_ptr> object_table::list(const object_query& what) const {
   std::vector<object_ptr> found;
-  // One object is found without a walk over its namespace.
+  // A single object is looked up directly.
   if (!what.name.empty()
       && (!what.namespace_name.empty() || !what.kind->is_namespaced)) {
     if (const auto* row = find(what.kind->key(what.namespace_name, what.name)))
@@ -325,7 +325,7 @@ result<object_changes> object_table::changes_after(const object_query& what,
   auto next
     = std::ranges::upper_bound(changes_, version, {}, &object_change::version);
   for (; next != changes_.end(); ++next) {
-    // Changes of one entry of the log are never told apart.
+    // The changes of one log entry always stay in the same answer.
     if (made.changes.size() >= limits::watched_changes_max
         && next->version != made.version)
       return made;

@@ -20,53 +20,54 @@
 
 namespace eventd::limits {
 
-/// Changes that a node remembers, and bytes of the objects that only they hold.
-/// A watch that is further behind has to list again.
+/// The most changes that a node remembers, and the most bytes of old objects
+/// that they may hold. A watch that is further behind has to list again.
 inline constexpr size_t object_changes_max = 10'000;
 inline constexpr size_t object_changes_bytes_max = size_t{16} << 20;
 
-/// Changes in one answer to a watch.
+/// The most changes in one answer to a watch.
 inline constexpr size_t watched_changes_max = 500;
 
 } // namespace eventd::limits
 
 namespace eventd::actors {
 
-/// What an object of the role `log` says of its log.
+/// The settings of the log of an object, such as a Channel or a Broker.
 struct log_part {
   channel_info info;
   bool opened = false; ///< Its shard has applied `open_channel`.
-  uint8_t rank = 0;    ///< Of its kind.
+  uint8_t rank = 0;    ///< The rank of its kind.
   channel_settings settings;
   delivery_fields delivery; ///< Inherited by its Subscriptions.
 };
 
-/// One object, and what is asked of it so often that it is not parsed again.
+/// One object, with the facts that are needed too often to parse it each time.
 struct table_row {
   object_ptr object;
-  bool deleting = false;               ///< It has a deletionTimestamp.
-  bool implied = false;                ///< A namespace in use that nobody made.
-  std::unique_ptr<const log_part> log; ///< Null: it is none.
+  bool deleting = false; ///< It has a deletionTimestamp.
+  bool implied = false;  ///< A namespace that is in use, but was never created.
+  std::unique_ptr<const log_part> log; ///< Null if the object is not a log.
 };
 
-/// All objects as this node's replica of shard 0 has applied them, and the last
-/// changes. A namespace is an object as long as it is in use, also if nobody
-/// made one. Threads: one.
+/// Holds all objects, as far as this node's replica of shard 0 has applied
+/// them, and the latest changes. A namespace exists as an object while it is in
+/// use, even if nobody has created it. Threads: one.
 class object_table {
 public:
   object_table();
 
-  // -- what the log says ------------------------------------------------------
+  // -- changes from the log ---------------------------------------------------
 
-  /// Both answer what was there before; its `object` is null: nothing.
+  /// Both return the previous row. Its `object` is null if there was none.
   table_row put(const std::string& key,
                 std::shared_ptr<const std::string> document, uint64_t version);
   table_row remove(const std::string& key, uint64_t version);
 
-  /// Around all objects being told again. What is not told in between is gone.
-  /// No change before it is remembered. The version stands still in between, so
-  /// whoever lists or watches meanwhile has to list again afterwards.
-  /// @returns what is gone
+  /// Call these before and after `put` is called again for all objects.
+  /// `end_reload` removes the objects that were not put in between, and forgets
+  /// all earlier changes. The version does not advance in between, so a client
+  /// that lists or watches meanwhile has to list again afterwards.
+  /// @returns the removed rows
   void begin_reload();
   std::vector<table_row> end_reload();
   bool is_reloading() const { return reloading_; }
@@ -74,29 +75,29 @@ public:
   // -- one object -------------------------------------------------------------
 
   const table_row* find(std::string_view key) const;
-  /// The same, unless it is being deleted.
+  /// Like `find`, but returns null if the object is being deleted.
   const table_row* find_live(std::string_view key) const;
-  /// The live object that a reference names.
+  /// Returns the live object that a reference names, or null.
   const table_row* find_live(const reference& to) const;
 
-  /// The log of this name, as the leading one of its live objects describes it;
-  /// null: there is none.
+  /// Returns the log of this name, or null. If several live objects share the
+  /// log, the one with the lowest rank describes it.
   const log_part* find_log(std::string_view namespace_name,
                            std::string_view name) const;
 
   // -- many -------------------------------------------------------------------
 
-  /// By namespace and name.
+  /// Returns the matching objects, sorted by namespace and name.
   std::vector<object_ptr> list(const object_query& what) const;
 
-  /// The changes after `version` that match; none: there are none yet.
-  /// @errors `ec::offset_trimmed`: some of them are forgotten
+  /// Returns the matching changes after `version`; there may be none yet.
+  /// @errors `ec::offset_trimmed` if the table has forgotten some of them
   result<object_changes> changes_after(const object_query& what,
                                        uint64_t version) const;
 
-  /// Keys of the objects that refer to this one.
+  /// Returns the keys of the objects that refer to this one.
   std::vector<std::string> users_of(std::string_view key) const;
-  /// Keys of the objects that this one owns.
+  /// Returns the keys of the objects that this one owns.
   std::vector<std::string> owned_by(std::string_view uid) const;
 
   /// Whether there is any object in this namespace.
@@ -104,7 +105,7 @@ public:
     return spaces_used_.contains(space);
   }
 
-  /// Raft index of the last change: the resourceVersion of a list.
+  /// The Raft index of the last change, which is the resourceVersion of a list.
   uint64_t version() const { return version_; }
   size_t size() const { return rows_.size(); }
   const std::map<std::string, table_row, std::less<>>& rows() const {
@@ -122,19 +123,20 @@ private:
 
   const resource_kind* spaces_ = nullptr; ///< The kind of namespaces, if any.
   std::map<std::string, table_row, std::less<>> rows_;
-  index users_; ///< Key of an object, key of one that refers to it.
-  index owned_; ///< Uid of an object, key of one that it owns.
+  index users_; ///< Pairs of a key, and the key of an object that refers to it.
+  /// Pairs of an owner's uid, and the key of an object that it owns.
+  index owned_;
   std::map<std::string, size_t, std::less<>> spaces_used_;
   std::deque<object_change> changes_;
   size_t changes_bytes_ = 0;
-  uint64_t forgotten_ = 0; ///< Changes up to here are not remembered.
+  uint64_t forgotten_ = 0; ///< Changes up to this version are forgotten.
   uint64_t version_ = 0;
   uint64_t newest_ = 0; ///< Ahead of `version_` during a reload.
   bool reloading_ = false;
-  std::set<std::string, std::less<>> stale_; ///< Not told again yet.
+  std::set<std::string, std::less<>> stale_; ///< Not put again yet.
 };
 
-/// Do the names match? Of a query for another kind: no.
+/// Whether the object has the kind, namespace and name that the query asks for.
 bool matches(const object_query& what, const stored_object& x);
 
 } // namespace eventd::actors

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -134,7 +134,7 @@ result<waiting_event> read_waiting(byte_reader& in, log_offset previous,
   auto leg = in.fixed<uint8_t>();
   if (leg > static_cast<uint8_t>(delivery_leg::dead_letter)
       || x.offset < previous)
-    return damaged("a waiting event that can not be");
+    return damaged("a waiting event is not valid");
   x.leg = static_cast<delivery_leg>(leg);
   x.attempts = static_cast<uint32_t>(in.varint());
   x.due_in_ms = static_cast<int64_t>(std::min<uint64_t>(
@@ -150,7 +150,7 @@ result<waiting_event> read_waiting(byte_reader& in, log_offset previous,
   if (x.leg == delivery_leg::dead_letter) {
     auto url = in.varint();
     if (!in.ok() || url >= urls.size())
-      return damaged("a dead letter without the URL that failed");
+      return damaged("a dead letter lacks the URL that failed");
     x.error.dest = urls[url];
     x.error.code = static_cast<int32_t>(unzigzag(in.varint()));
     x.error.data = in.string();
@@ -169,7 +169,7 @@ result<void> read_events(byte_reader& in, cursor& x) {
     if (!event)
       return event.error();
     if (!x.waiting.empty() && event->offset == previous)
-      return damaged("a waiting event twice");
+      return damaged("a waiting event is listed twice");
     previous = event->offset;
     x.waiting.push_back(std::move(*event));
   }
@@ -216,7 +216,7 @@ result<cursor> decode_cursor(std::string_view bytes) {
   if (in.ok() && version > format_version)
     return failure{ec::format_too_new, "subscription cursor: format version "
                                          + std::to_string(version)
-                                         + " is of a newer eventd"};
+                                         + " needs a newer eventd"};
   cursor x;
   x.epoch = incarnation{in.varint()};
   x.low = log_offset{in.varint()};
@@ -229,14 +229,14 @@ result<cursor> decode_cursor(std::string_view bytes) {
     auto first = previous + in.varint();
     auto end = first + in.varint();
     if (first < previous || end <= first)
-      return damaged("a range of offsets that can not be");
+      return damaged("a range of offsets is not valid");
     x.done.push_back({first, end});
     previous = end;
   }
   if (auto read = read_events(in, x); !read)
     return read.error();
   if (version != format_version || (flags & ~flag_gone) != 0 || !in.at_end())
-    return damaged("its bytes do not add up");
+    return damaged("its length is wrong");
   return x;
 }
 

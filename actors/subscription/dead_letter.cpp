@@ -3,6 +3,8 @@
 
 #include "actors/subscription/dead_letter.hpp"
 
+#include <algorithm>
+
 #include "actors/channel/lineage.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/limits.hpp"
@@ -24,6 +26,23 @@ error_extensions make_error_extensions(std::string url,
   x.data
     = to_base64(std::string_view{data}.substr(0, limits::error_data_bytes_max));
   return x;
+}
+
+header_list extra_attributes_of(const delivery_request& request) {
+  header_list out;
+  if (request.leg != delivery_leg::dead_letter || !request.error)
+    return out;
+  out.emplace_back("knativeerrordest", request.error->dest);
+  out.emplace_back("knativeerrorcode", std::to_string(request.error->code));
+  if (!request.error->data.empty())
+    out.emplace_back("knativeerrordata", request.error->data);
+  std::erase_if(out, [](const auto& x) {
+    return x.second.empty()
+           || std::ranges::any_of(x.second, [](unsigned char c) {
+                return (c < 0x20 && c != '\t') || c == 0x7f;
+              });
+  });
+  return out;
 }
 
 bool ends_loop(const delivery_outcome& outcome) {

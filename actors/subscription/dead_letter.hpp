@@ -19,9 +19,13 @@ inline constexpr int32_t bad_reply_code = 502;
 
 /// The `knativeerror…` extensions of an event whose last attempt went to `url`
 /// and ended with `outcome`. No answer counts as 500 and a reply that cannot be
-/// taken as 502; their data is the dispatcher's own words. events.md 1.3.
+/// taken as 502; their data is the dispatcher's own words.
 error_extensions make_error_extensions(std::string url,
                                        const delivery_outcome& outcome);
+
+/// Returns the `knativeerror…` attributes that a dead letter gets, and none on
+/// the other legs. It leaves out a value that a header cannot hold.
+header_list extra_attributes_of(const delivery_request& request);
 
 /// What a person reads about a failed attempt: "503 from URL", or the words
 /// why there was no answer; at most `limits::given_up_reason_bytes_max` bytes.

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <limits>
 
-#include "actors/group/hints.hpp"
-#include "actors/group/target.hpp"
+#include "actors/protocol/group_hints.hpp"
+#include "actors/protocol/group_target.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/retry_policy.hpp"
 #include "storage/model/assert.hpp"
@@ -231,7 +231,7 @@ event_fate delivery_window::on_delivered(tracked_map::iterator event,
                                          const delivery_outcome& outcome,
                                          int64_t now_ms) {
   auto& x = event->second;
-  // 202 says "accepted", whatever its body holds. events.md 1.4 row 2.
+  // As in Knative, 202 says "accepted", whatever its body holds.
   if (leg == delivery_leg::subscriber && !spec_.reply_uri.empty()
       && outcome.status != 202 && !outcome.reply.empty()) {
     if (x.leg != delivery_leg::reply)

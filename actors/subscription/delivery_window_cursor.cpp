@@ -4,7 +4,7 @@
 // The half of the window that knows where it stands in the log: reading,
 // trimming, and the cursor.
 
-#include "actors/group/target.hpp"
+#include "actors/protocol/group_target.hpp"
 #include "actors/subscription/delivery_window.hpp"
 
 #include <algorithm>

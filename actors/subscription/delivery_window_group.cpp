@@ -1,12 +1,12 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How large the window is, and what it does for the members of a group.
+// Sizes the window, and holds events back for busy members of a group.
 
 #include <algorithm>
 #include <utility>
 
-#include "actors/group/hints.hpp"
+#include "actors/protocol/group_hints.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "storage/model/limits.hpp"
 
@@ -14,9 +14,9 @@ namespace eventd::actors {
 
 namespace {
 
-/// So many events wait in the group for a member, so that it has the next one
-/// at hand. Parked events may fill twice as many places, or new ones would
-/// always get there first.
+/// This many events wait in the group for each member, so that it never waits
+/// for the next one. Parked events may fill twice as many places. Otherwise new
+/// events would always take the free ones first.
 constexpr uint64_t member_backlog = 32;
 
 constexpr int64_t sample_interval_ms = 250;
@@ -84,13 +84,13 @@ void delivery_window::park(const delivery_step& sent, uint64_t member) {
   auto before = std::exchange(event->second.parked_for, member);
   parked_[member].insert(sent.offset);
   set_queued(event->second, true);
-  // The members have changed, so its old neighbours may have moved, too.
+  // The members have changed, so the events parked with it may have moved, too.
   if (before != member)
     unpark(before, 2);
 }
 
-/// What is read far ahead leaves the buffer and has to be read again. That is
-/// only worth it to get past a slow member.
+/// Events that are read far ahead drop out of the buffer, and have to be read
+/// again. So the window looks that far only to get past a slow member.
 void delivery_window::look_ahead(int64_t now_ms, int64_t& wake_ms) {
   if (queued_ < limits::waiting_events_max) {
     looks_far_ = false;

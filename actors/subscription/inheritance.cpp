@@ -4,30 +4,22 @@
 #include "actors/subscription/inheritance.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <string>
 #include <utility>
 
 #include "actors/channel/lineage.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// Origins that a subscription remembers at least, and half of those that it
-/// remembers at most. A loop that is forgotten ends at `replies_max`.
+/// A subscription remembers between this many origins and twice as many. A loop
+/// that is forgotten ends at `replies_max`.
 constexpr size_t origins_kept = 256;
 
-/// `start` is in lower case; the name may be in any.
 bool name_begins(std::string_view name, std::string_view start) {
-  return name.size() >= start.size()
-         && std::equal(
-           start.begin(), start.end(), name.begin(),
-           [](char x, unsigned char y) { return x == std::tolower(y); });
-}
-
-bool name_is(std::string_view name, std::string_view wanted) {
-  return name.size() == wanted.size() && name_begins(name, wanted);
+  return ascii::iequals(name.substr(0, start.size()), start);
 }
 
 bool has_header(const header_list& headers, std::string_view start) {
@@ -36,7 +28,7 @@ bool has_header(const header_list& headers, std::string_view start) {
   });
 }
 
-/// The three bits of a subscription in `lineage::repliers`.
+/// Returns the three bits of a subscription in `lineage::repliers`.
 uint64_t replier_bits(std::string_view uid) {
   auto x = lineage_hash(0, {uid});
   return uint64_t{1} << (x & 63) | uint64_t{1} << (x >> 6 & 63)
@@ -44,6 +36,14 @@ uint64_t replier_bits(std::string_view uid) {
 }
 
 } // namespace
+
+std::string_view header_value(const header_list& headers,
+                              std::string_view name) {
+  for (const auto& x : headers)
+    if (x.first == name)
+      return x.second;
+  return {};
+}
 
 bool is_traceparent(std::string_view text) {
   if (text.size() != 55)
@@ -61,9 +61,9 @@ bool is_traceparent(std::string_view text) {
 trace_context trace_of(const event_view& event) {
   trace_context out;
   for (const auto& x : event.headers()) {
-    if (name_is(x.name, "traceparent") && is_traceparent(x.value))
+    if (ascii::iequals(x.name, "traceparent") && is_traceparent(x.value))
       out.parent = x.value;
-    else if (name_is(x.name, "tracestate"))
+    else if (ascii::iequals(x.name, "tracestate"))
       out.state = x.value;
   }
   if (!out.parent.empty())

@@ -13,6 +13,10 @@
 /// that a subscription has read: its lineage and its trace.
 namespace eventd::actors {
 
+/// Returns the value of the first header with exactly this name, or else "".
+std::string_view header_value(const header_list& headers,
+                              std::string_view name);
+
 /// Whether `text` has the form of a `traceparent` of W3C Trace Context.
 bool is_traceparent(std::string_view text);
 
@@ -54,8 +58,8 @@ public:
 private:
   uint32_t count_return(uint64_t origin);
 
-  /// Returns by origin. When `recent_` is full, it replaces `older_`. A loop
-  /// that grows comes back often, so its count stays.
+  /// How often each origin came back. When `recent_` is full, it replaces
+  /// `older_`. A loop that grows comes back often, so its count stays.
   std::unordered_map<uint64_t, uint32_t> recent_;
   std::unordered_map<uint64_t, uint32_t> older_;
 };

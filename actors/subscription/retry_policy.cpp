@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "storage/model/assert.hpp"
+#include "storage/model/backoff.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -61,9 +62,7 @@ verdict classify(int32_t status) {
 
 int64_t default_delay_ms(uint64_t n) {
   EVENTD_ASSERT(n > 0);
-  // 500 * 2^6 is beyond the last delay, so a larger shift never counts.
-  auto shift = std::min<uint64_t>(n - 1, 6);
-  return std::min(first_delay_ms << shift, last_delay_ms);
+  return backoff(first_delay_ms, last_delay_ms, n - 1);
 }
 
 int64_t backoff_delay_ms(const delivery_policy& policy, uint64_t n) {
@@ -80,11 +79,7 @@ int64_t backoff_delay_ms(const delivery_policy& policy, uint64_t n) {
   if (is_linear)
     return static_cast<int64_t>(n > max / delay ? max : delay * n);
   // Knative's exponential schedule begins with twice the delay.
-  auto doublings = policy.backoff ? n : n - 1;
-  // 2^40 ms alone is beyond the maximum.
-  if (doublings >= 40 || delay > max >> doublings)
-    return static_cast<int64_t>(max);
-  return static_cast<int64_t>(delay << doublings);
+  return static_cast<int64_t>(backoff(delay, max, policy.backoff ? n : n - 1));
 }
 
 int64_t asked_pause_ms(const delivery_policy& policy, int32_t status,

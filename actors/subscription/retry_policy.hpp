@@ -11,7 +11,7 @@
 /// Decides what follows an attempt. Pure; any thread; never blocks.
 namespace eventd::actors {
 
-/// What a status says about the attempt. events.md 1.2.
+/// What a status says about the attempt, as in Knative's data plane contract.
 enum class verdict : uint8_t {
   delivered, ///< 2xx.
   retriable, ///< No answer, 404, 408, 409, 429, 5xx, and codes nobody knows.
@@ -34,7 +34,7 @@ int64_t default_delay_ms(uint64_t n);
 /// 7.5 s; with `PT1.5S` exponential 3, 6, 12 s. A delay without a
 /// `backoffPolicy` doubles from the delay itself: 1.5, 3, 6 s. Without a delay
 /// linear grows by 0.5 s, and all others follow our own schedule. Saturates at
-/// `limits::backoff_ms_max`. events.md 1.4 row 1.
+/// `limits::backoff_ms_max`.
 /// @pre `n` from 1
 int64_t backoff_delay_ms(const delivery_policy& policy, uint64_t n);
 
@@ -73,7 +73,7 @@ constexpr next_move last_resort(bool has_sink) {
           0};
 }
 
-/// Decides what follows a failed attempt. design.md, delivery defaults:
+/// Decides what follows a failed attempt:
 /// - neither `retry` nor a sink: a retriable outcome is retried until the
 ///   event leaves retention; any other is given up;
 /// - a sink and no `retry`: one attempt, then the sink;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/protocol/error.hpp"
+#include "storage/model/backoff.hpp"
 
 namespace eventd::actors {
 
@@ -22,8 +23,7 @@ constexpr int64_t timer_max_ms = 60'000;
 } // namespace
 
 void subscription_state::backoff::on_failure(int64_t now_ms) {
-  auto shift = std::min(failures++, 6u);
-  not_before_ms = now_ms + std::min<int64_t>(100LL << shift, 5'000);
+  not_before_ms = now_ms + eventd::backoff<int64_t>(100, 5'000, failures++);
 }
 
 // -- the way to ready ---------------------------------------------------------
@@ -133,7 +133,7 @@ void subscription_state::configure(subscription_spec changed) {
   window.configure(spec, now_ms());
   if (placed)
     read_elsewhere();
-  if (sieve.configure(spec.filter))
+  if (filter.configure(spec.filter))
     change_filter(was_paused);
   report_is_due = true;
   pump();
@@ -144,7 +144,7 @@ caf::result<log_offset> subscription_state::seek(log_offset offset) {
   if (is_starting || seek_under_way)
     return to_caf(failure{ec::overloaded, "subscription " + spec.namespace_name
                                             + "/" + spec.name
-                                            + " is still finding its place"});
+                                            + " is still starting"});
   seek_under_way = true;
   pending_seek request{self->make_response_promise<log_offset>(), offset, 0};
   self->request(wiring.channel, caf::infinite, atom::status_v)
@@ -168,7 +168,7 @@ void subscription_state::seek_in(const channel_status& channel,
                      limit.value}));
   };
   if (request.offset < channel.earliest) {
-    refuse(ec::offset_trimmed, " has left retention; the earliest is ",
+    refuse(ec::offset_trimmed, " was removed by retention; the earliest is ",
            channel.earliest);
     return;
   }
@@ -213,7 +213,7 @@ subscription_status subscription_state::status() const {
   x.skipped = window.skipped();
   x.last_given_up = window.last_given_up();
   x.last_error = last_error;
-  x.filter_errors = sieve.errors();
+  x.filter_errors = filter.errors();
   return x;
 }
 
@@ -267,7 +267,7 @@ subscription(subscription_self_actor::stateful_pointer<subscription_state> self,
   state.random.seed(static_cast<uint32_t>(wiring.seed));
   state.wiring = std::move(wiring);
   state.spec = std::move(spec);
-  state.sieve.configure(state.spec.filter);
+  state.filter.configure(state.spec.filter);
   if (!state.wiring.stats)
     state.wiring.stats = std::make_shared<node_stats>();
   state.start();

@@ -24,8 +24,8 @@
 #include "actors/protocol/stats.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/event_buffer.hpp"
-#include "actors/subscription/event_sieve.hpp"
 #include "actors/subscription/inheritance.hpp"
+#include "actors/subscription/subscription_filter.hpp"
 
 namespace eventd::actors {
 
@@ -159,7 +159,7 @@ struct subscription_state {
   subscription_spec spec;
   delivery_window window;
   event_buffer buffer;
-  event_sieve sieve;
+  subscription_filter filter;
   reply_marker replies;
   std::minstd_rand random;
 

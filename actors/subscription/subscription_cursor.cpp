@@ -1,9 +1,9 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How SUBSCRIPTION keeps its place in the channel durable.
+// How SUBSCRIPTION stores its cursor.
 
-#include "actors/group/target.hpp"
+#include "actors/protocol/group_target.hpp"
 #include "actors/subscription/subscription.hpp"
 
 #include <algorithm>
@@ -18,7 +18,7 @@ namespace eventd::actors {
 void subscription_state::note_receipts(const attempt& sent,
                                        const std::string& token,
                                        event_fate fate) {
-  // Beyond that, the oldest member learns from its GROUP that none came.
+  // Beyond it, we drop the oldest receipt, and its GROUP reports a timeout.
   constexpr size_t receipts_max = 16'384;
   if (fate == event_fate::forgotten)
     return;
@@ -40,7 +40,7 @@ void subscription_state::commit_changes(int64_t now) {
     wake_at(commit_backoff.not_before_ms);
     return;
   }
-  // An urgent commit does not wait for one that takes its time.
+  // An urgent commit does not wait for an ordinary one.
   auto urgent = !rest_promises.empty()
                 || window.urgent_version()
                      > std::max(committed_version, urgent_sent_version);
@@ -50,8 +50,8 @@ void subscription_state::commit_changes(int64_t now) {
   (urgent ? committing_urgent : committing) = true;
   if (urgent)
     urgent_sent_version = version;
-  // Fact about CAF 0.17: an answer of `unit_t` is an empty message, which a
-  // typed request's continuation refuses; the untyped one takes it.
+  // In CAF 0.17, an answer of `unit_t` is an empty message. Only the
+  // continuation of an untyped request accepts that.
   self
     ->request(caf::actor_cast<caf::actor>(wiring.replica), caf::infinite,
               atom::commit_v,
@@ -82,7 +82,7 @@ void subscription_state::on_committed(uint64_t version) {
       return false;
     self
       ->request(wiring.groups, caf::infinite, atom::call_v,
-                group_request{group_verb::receipt, x.group, x.token})
+                group_request{x.group, group_verb::receipt{x.token}})
       .then([](const group_answer&) {}, [](const caf::error&) {});
     return true;
   });

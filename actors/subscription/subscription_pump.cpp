@@ -3,8 +3,8 @@
 
 // How SUBSCRIPTION carries out the steps of its window.
 
-#include "actors/group/hints.hpp"
-#include "actors/group/target.hpp"
+#include "actors/protocol/group_hints.hpp"
+#include "actors/protocol/group_target.hpp"
 #include "actors/subscription/subscription.hpp"
 
 #include <algorithm>
@@ -217,9 +217,9 @@ void subscription_state::ask_for_room(int64_t now) {
     return;
   if (now < ask_again_ms)
     return wake_at(ask_again_ms);
-  group_request x{group_verb::room, std::string{to->group}, spec.name};
-  x.has_own_window = spec.max_in_flight != window_of_members;
-  x.wait_ms = room_wait_ms;
+  auto has_own_window = spec.max_in_flight != window_of_members;
+  group_request x{std::string{to->group},
+                  group_verb::room{spec.name, room_wait_ms, has_own_window}};
   asks_for_room = true;
   self->request(wiring.groups, caf::infinite, atom::call_v, std::move(x))
     .then(

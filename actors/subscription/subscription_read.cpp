@@ -14,10 +14,10 @@ namespace eventd::actors {
 
 namespace {
 
-/// How long one wait at the channel's end lasts before it is asked again.
+/// How long one wait at the channel's end lasts. Then it asks again.
 constexpr int64_t await_ms = 30'000;
 
-/// How often the end is looked at when nothing is read: for the status only.
+/// How often it asks for the end while it reads nothing, to update its status.
 constexpr int64_t look_interval_ms = 1'000;
 
 } // namespace
@@ -50,7 +50,7 @@ void subscription_state::read_on(int64_t now) {
   }
   reading = true;
   auto from = plan->from;
-  auto request = sieve.request_for(*plan);
+  auto request = filter.request_for(*plan);
   if (damaged_offset) // Exactly up to the damage.
     request = {from, plan->events_max, request.bytes_max};
   self->request(wiring.channel, caf::infinite, atom::read_v, std::move(request))
@@ -69,8 +69,9 @@ void subscription_state::read_on(int64_t now) {
       });
 }
 
-/// The new filter judges all events that have not been tried. But while the
-/// subscription slept, the index has applied the old filter on its behalf.
+/// The new filter applies to all events that have not been tried. But events
+/// that the index has skipped with the old filter, while the subscription
+/// waited, stay skipped.
 void subscription_state::change_filter(bool was_paused) {
   window.drop_untried();
   if (!awaiting || !awaited)
@@ -101,7 +102,7 @@ void subscription_state::change_filter(bool was_paused) {
 
 void subscription_state::await_end(bool wants_events) {
   awaiting = true;
-  awaited = wants_events ? sieve.interest() : nullptr;
+  awaited = wants_events ? filter.interest() : nullptr;
   auto heard = [this, turn = await_turn] {
     if (turn == await_turn)
       awaiting = false;
@@ -136,15 +137,15 @@ void subscription_state::on_read(const read_result& read,
     return;
   }
   if (read.batches.empty() && read.next < read.end) {
-    read_backoff.on_failure(now_ms()); // Nothing at all, and not at the end.
+    read_backoff.on_failure(now_ms()); // It got no event, but there are more.
     return;
   }
   read_backoff.on_success();
   if (damaged_offset == from)
     clear_damage();
   else if (damaged_offset && *damaged_offset < from)
-    damage_look_ms = now_ms() + damaged_ms; // Its own retry settles it.
-  sieve.take(plan, read, window, buffer);
+    damage_look_ms = now_ms() + damaged_ms; // That event's retry will tell.
+  filter.take(plan, read, window, buffer);
 }
 
 void subscription_state::on_read_failed(const caf::error& why,
@@ -157,7 +158,7 @@ void subscription_state::on_read_failed(const caf::error& why,
     auto skipped = window.on_trimmed(log_offset{*failed.offset});
     last_error = std::to_string(skipped) + " events below offset "
                  + std::to_string(*failed.offset)
-                 + " left retention undelivered";
+                 + " were removed by retention before they were delivered";
     ++read_turn;
     if (damaged_offset && damaged_offset->value < *failed.offset)
       clear_damage();
@@ -169,7 +170,7 @@ void subscription_state::on_read_failed(const caf::error& why,
 }
 
 void subscription_state::note_damage(log_offset offset, log_offset from) {
-  // What lies before the damage is still delivered.
+  // The events before the damage are still delivered.
   damaged_offset = std::max(offset, from);
   damage_look_ms = now_ms() + damaged_ms;
   if (*damaged_offset == from)

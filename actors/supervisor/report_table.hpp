@@ -12,8 +12,8 @@
 
 namespace eventd::actors {
 
-/// What the keys of some reports begin with: those of one object, of one
-/// namespace if `name` is empty, or of all if `namespace_name` is empty, too.
+/// Returns the prefix of the keys of one object's reports. With an empty `name`
+/// it covers the namespace, and with an empty `namespace_name` all reports.
 inline std::string report_prefix(std::string_view namespace_name,
                                  std::string_view name) {
   if (namespace_name.empty())
@@ -57,11 +57,11 @@ public:
     return found;
   }
 
-  /// The number of the newest report.
+  /// Returns the number of the newest report.
   uint64_t last() const { return last_; }
 
-  /// The reports with a higher number. Returns all of them for 0, and for a
-  /// number that this table has not given out.
+  /// Returns the reports with a higher number. It returns all of them for 0,
+  /// and for a number that this table has not given out.
   std::vector<T> after(uint64_t number) const {
     std::vector<T> found;
     for (auto i = keys_.upper_bound(number > last_ ? 0 : number);

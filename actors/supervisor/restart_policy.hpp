@@ -3,8 +3,9 @@
 
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
+
+#include "storage/model/backoff.hpp"
 
 namespace eventd::actors {
 
@@ -25,13 +26,12 @@ public:
       deaths_ = 0;
     if (deaths_++ == 0)
       return 0;
-    auto doublings = std::min(deaths_ - 2, 10);
-    return std::min(first_ms << doublings, longest_ms);
+    return backoff(first_ms, longest_ms, deaths_ - 2);
   }
 
 private:
   int64_t started_ms_ = 0;
-  int deaths_ = 0;
+  uint64_t deaths_ = 0;
 };
 
 } // namespace eventd::actors

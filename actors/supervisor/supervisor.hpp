@@ -19,7 +19,7 @@
 #include "actors/cluster/local_actors.hpp"
 #include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/groups.hpp"
-#include "actors/protocol/interfaces.hpp"
+#include "actors/protocol/node_interfaces.hpp"
 #include "actors/protocol/stats.hpp"
 #include "actors/supervisor/report_table.hpp"
 #include "actors/supervisor/restart_policy.hpp"
@@ -27,21 +27,6 @@
 #include "storage/rocks/disk_reserve.hpp"
 
 namespace eventd::actors {
-
-/// SUPERVISOR with the messages that came with version 4 of the protocol. Only
-/// CONTROLLERs send them.
-using supervisor_node_actor = supervisor_self_actor::extend<
-  // The newest reports whose keys begin with this `report_prefix`.
-  caf::replies_to<atom::subs,
-                  std::string>::with<std::vector<subscription_status>>,
-  caf::replies_to<atom::chans, std::string>::with<std::vector<channel_status>>,
-  // The number of the newest report, and the reports after the given number.
-  caf::replies_to<atom::subs, uint64_t>::with<uint64_t,
-                                              std::vector<subscription_status>>,
-  // Answers once the subscription with this uid has its newest spec and a
-  // durable place; false if it does not run here. With an empty uid, it answers
-  // once all that was sent before has been passed on.
-  caf::replies_to<atom::await, std::string>::with<bool>>;
 
 /// Actors whose death the node does not survive.
 struct vital_actor {

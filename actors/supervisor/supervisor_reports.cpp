@@ -13,7 +13,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// One whose cursor is damaged gets no place until somebody seeks.
+/// A subscription with a damaged cursor gets no position until somebody seeks.
 bool has_started(const subscription_status& x) {
   return x.ready || x.paused_reason == "CorruptRecord";
 }
@@ -54,7 +54,7 @@ void supervisor_state::report(channel_status x) {
   auto found = channels_.find(x.info.id);
   if (found == channels_.end())
     return;
-  // An in-memory channel has a new epoch in each life.
+  // An in-memory channel gets a new epoch each time that it starts.
   found->second.info.epoch = x.info.epoch;
   channel_reports_.put(report_key(found->second.info), std::move(x));
 }
@@ -73,7 +73,7 @@ caf::result<bool> supervisor_state::await(const std::string& uid) {
           promise.deliver(child != subscriptions_.end());
           return;
         }
-        // Changes of one object take turns, so an earlier asker has given up.
+        // Changes of one object take turns, so an earlier caller has given up.
         auto earlier = std::exchange(child->second.awaited, promise);
         if (earlier.pending())
           earlier.deliver(false);

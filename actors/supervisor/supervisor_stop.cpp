@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How SUPERVISOR ends its children in peace.
+// How SUPERVISOR stops its children gracefully.
 
 #include "actors/supervisor/supervisor.hpp"
 
@@ -18,7 +18,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// One that ends while it rests never answers: CAF 0.17 breaks no promise.
+/// An actor that ends while it rests never answers in CAF 0.17.
 constexpr std::chrono::milliseconds rest_patience{rest_ms_max + 250};
 
 } // namespace
@@ -37,7 +37,7 @@ caf::result<caf::unit_t> supervisor_state::rest(shard_id shard) {
 void supervisor_state::let_rest(
   const std::function<bool(const subscription_child&)>& is_meant,
   std::function<void()> then) {
-  // One more than there are, for the end of this function.
+  // This function counts as one, so that `then` is not called too early.
   auto open = std::make_shared<size_t>(1);
   auto rested = [open, then = std::move(then)] {
     if (--*open == 0)

@@ -7,7 +7,7 @@
 
 namespace eventd::actors {
 
-/// 32 hex digits that nobody can guess. Threads: any.
+/// Returns 32 hex digits that nobody can guess. Threads: any.
 std::string new_token();
 
 } // namespace eventd::actors

@@ -16,7 +16,7 @@ constexpr bool is_printable_ascii(char c) {
   return c >= 0x20 && c < 0x7f;
 }
 
-/// The same of eight bytes at once.
+/// The same for eight bytes at once.
 bool are_printable_ascii(const char* at) {
   constexpr uint64_t each = 0x0101010101010101;
   uint64_t x = 0;
@@ -24,7 +24,7 @@ bool are_printable_ascii(const char* at) {
   return (((x - 0x20 * each) | (x + each) | x) & (0x80 * each)) == 0;
 }
 
-/// Reads the code point at `i` and moves behind it.
+/// Returns the code point at `i`, and moves `i` past it.
 /// @pre well-formed UTF-8
 uint32_t next_code_point(std::string_view x, size_t& i) {
   auto byte = [&] { return static_cast<unsigned char>(x[i++]); };

@@ -19,7 +19,7 @@ namespace {
 
 constexpr size_t audit_file_bytes = size_t{16} << 20;
 constexpr size_t older_audit_files = 4;
-/// Strangers choose these texts. The rest is cut off.
+/// Clients choose these texts, so longer ones are cut off.
 constexpr size_t audit_text_bytes_max = 512;
 constexpr uint64_t refusal_lines_per_s = 100;
 constexpr double refusal_burst_s = 50;

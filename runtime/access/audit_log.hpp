@@ -15,7 +15,7 @@
 
 namespace eventd::runtime::access {
 
-/// What is empty or 0 is left out.
+/// The log leaves out the members that are empty or 0.
 struct audit_entry {
   action what = {};
   std::string_view user = {};
@@ -26,8 +26,9 @@ struct audit_entry {
   unsigned status = 0;
 };
 
-/// Who changed, or was refused, what: docs/rights.md. Writes nothing before
-/// `open`. Threads: any. Blocking: like the log, while it writes a line.
+/// Records who changed what, and which requests were refused. It writes nothing
+/// before `open`.
+/// Threads: any. Blocking: while it writes a line.
 class audit_log {
 public:
   /// @errors `ec::invalid_config`
@@ -35,8 +36,9 @@ public:
 
   void changed(const audit_entry& x, int64_t now_ms);
 
-  /// @param steady_s of a clock that never goes back
-  /// @returns words that lead to the entry, for the caller's error
+  /// @param steady_s the time on a clock that never goes back
+  /// @returns words for the caller's error that name the entry; empty if no
+  ///   entry was written
   std::string refused(const audit_entry& x, int64_t now_ms, double steady_s);
 
   uint64_t refusals() const { return n_refused_; }

@@ -7,8 +7,8 @@ namespace eventd::runtime::access {
 
 namespace {
 
-/// Past either, all are forgotten and checked again. An identity grows with
-/// its token, which may name hundreds of groups.
+/// Beyond either limit, the node forgets all tokens and verifies them again.
+/// Bytes count too, because a token may name hundreds of groups.
 constexpr size_t verified_tokens_max = 4'096;
 constexpr size_t verified_bytes_max = size_t{8} << 20;
 
@@ -24,7 +24,7 @@ authority::authority(authority_options x)
   });
 }
 
-knowledge authority::now() const {
+access_snapshot authority::now() const {
   std::lock_guard guard{mutex_};
   return now_;
 }
@@ -106,10 +106,16 @@ result<void> authority::check_delivery(std::string_view namespace_name,
   auto who = identity_of(account_user(namespace_name, "default"));
   if (rights->allows(who, what))
     return {};
-  refused({.what = what,
-           .user = who.user,
-           .reason = "no role allows this delivery to another namespace"});
   return failure{ec::forbidden, cannot(who, what)};
+}
+
+void authority::refused_delivery(std::string_view namespace_name,
+                                 std::string_view key) {
+  auto what = on_events("create", key);
+  auto user = account_user(namespace_name, "default");
+  refused({.what = what,
+           .user = user,
+           .reason = "no role allows this delivery to another namespace"});
 }
 
 } // namespace eventd::runtime::access

@@ -22,7 +22,8 @@ const identity_ptr& anonymous() {
 }
 
 /// A proxy may send the requests of several users over one connection, so the
-/// time must say nothing of the last token. The end of a JWT is its signature.
+/// time of this comparison must not reveal the previous token. It compares the
+/// end in constant time, because that is the signature of a JWT.
 bool is_same_token(std::string_view x, std::string_view y) {
   auto n = std::min<size_t>(x.size(), 64);
   return x.size() == y.size() && CRYPTO_memcmp(x.end() - n, y.end() - n, n) == 0
@@ -72,7 +73,8 @@ result<void> caller::identify(const result<credentials>& shown) {
   return ok;
 }
 
-/// Finds out who it is, if that is not known, and that this still holds.
+/// Identifies the caller if necessary, and checks that the identity is still
+/// valid.
 result<void> caller::confirm() {
   catch_up();
   result<identity_ptr> found;
@@ -153,7 +155,7 @@ result<void> caller::check_again(const action& request) {
   return {};
 }
 
-/// Null: it has no limit.
+/// Returns the name that the rate limit counts, or null if there is no limit.
 const std::string* caller::limited_name() const {
   if (!node_.rates.is_on() || self_->is_master())
     return nullptr;

@@ -14,49 +14,57 @@
 namespace eventd::runtime::access {
 
 /// The client of one connection: who it is in the current request, and what it
-/// may do. On a node that checks nobody, it may do everything. All that it
-/// refuses stands in the audit log. Threads: the I/O thread.
+/// may do. On a node that checks nobody, it may do everything. Every refusal
+/// goes to the audit log.
+/// Threads: the I/O thread.
 class caller {
 public:
-  /// @param from its address, and `counted_as` that of its machine
-  /// @param tls of the connection, which outlives all calls of `identify` and
-  ///   `check_again`; null: it is plain
+  /// @param from the client's address
+  /// @param counted_as the name under which the rate limit counts it if it is
+  ///   anonymous
+  /// @param tls the connection, or null if that is plain. It must outlive all
+  ///   calls of `identify` and `check_again`
   caller(authority& node, std::string from, std::string counted_as, SSL* tls);
 
   bool is_checked() const { return node_.options.config.checks_callers; }
   const identity& who() const { return as_ ? *as_ : *self_; }
 
-  /// Begins a request. The same token as before costs only a comparison.
-  /// @errors `ec::unauthorized`, `ec::forbidden`, `ec::not_leader`; they have
-  ///   the reason, so pass them through `refuse`
+  /// Begins a request. If the token is the same as before, this costs only a
+  /// comparison.
+  /// @errors `ec::unauthorized`, `ec::forbidden`, `ec::not_leader`. They
+  ///   contain the reason, so pass them through `refuse` before a client sees
+  ///   them
   result<void> identify(const result<credentials>& shown);
 
   bool may(const action& what) const;
-  /// The rights by which `may` decides.
+  /// Returns the policy that `may` uses.
   const policy& rights() const;
 
   /// @errors `ec::forbidden`; `ec::unauthorized` if it is anonymous
   result<void> check(const action& what);
 
-  /// The same for a right that `check_again` looks at as long as `user` lives.
+  /// Like `check`, but `check_again` also checks this right as long as `user`
+  /// lives.
   /// @param what its texts must live as long as `user`
   result<void> hold(const action& what, std::weak_ptr<const void> user);
 
-  /// Is the identity still valid, and are all held rights still there?
+  /// Checks that the identity is still valid, and still has all held rights.
   result<void> check_again(const action& request);
 
   /// Counts a request against the limits. @errors `ec::overloaded`
   result<void> count(const action& what, size_t bytes);
   void count_more(size_t bytes);
 
-  /// May the caller name this URL as a target? @errors `ec::forbidden`
+  /// Checks that the caller may name this URL as a target.
+  /// @errors `ec::forbidden`
   result<void> check_target(const action& what, const http_url& url);
 
-  /// Writes the audit log, and returns what the client may learn.
+  /// Writes the refusal to the audit log, and returns the part of it that the
+  /// client may see.
   failure refuse(const action& what, failure why);
   void note_change(const action& what, unsigned status, std::string_view note);
 
-  /// Lets go of knowledge that is out of date.
+  /// Takes the node's newest snapshot, and releases the old one.
   void catch_up();
 
 private:
@@ -69,11 +77,11 @@ private:
   const std::string from_;
   const std::string counted_as_;
   SSL* const tls_;
-  knowledge known_;
+  access_snapshot known_;
   std::string token_;
-  bool is_verified_ = false; ///< `self_` follows from `token_` and `known_`.
+  bool is_verified_ = false; ///< `self_` fits `token_` and `known_`.
   identity_ptr self_;
-  identity_ptr as_; ///< Whom it acts as; null: as itself.
+  identity_ptr as_; ///< The impersonated user; null if there is none.
   std::vector<std::string> as_groups_;
   std::vector<std::pair<action, std::weak_ptr<const void>>> held_;
 };

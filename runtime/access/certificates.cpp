@@ -37,7 +37,7 @@ std::string pem_of(X509* x) {
   return pem_by([x](BIO* to) { PEM_write_bio_X509(to, x); });
 }
 
-/// Makes a key and its certificate. Without a signer, it signs itself.
+/// Makes a key and its certificate, which is self-signed if there is no signer.
 result<certified_key> issue(const std::string& name, int days,
                             const extensions& wanted, X509* signer,
                             EVP_PKEY* signer_key) {
@@ -63,7 +63,7 @@ result<certified_key> issue(const std::string& name, int days,
     ssl_ptr<X509_EXTENSION, X509_EXTENSION_free> extension{
       X509V3_EXT_conf_nid(nullptr, &context, id, value.c_str())};
     if (!extension || X509_add_ext(x, extension.get(), -1) != 1)
-      return failure{ec::invalid_config, "no certificate can have " + value};
+      return failure{ec::invalid_config, "a certificate cannot have " + value};
   }
   if (X509_sign(x, signer ? signer_key : key.get(), EVP_sha256()) == 0)
     return failure{ec::invalid_config, "the key cannot sign a certificate"};
@@ -74,7 +74,8 @@ result<certified_key> issue(const std::string& name, int days,
   return certified_key{pem_of(x), secret};
 }
 
-/// Empty: it is not text, or has a zero byte that could hide a part of it.
+/// Returns an empty string if it is not text, or has a zero byte that could
+/// hide a part of it.
 std::string text_in(const ASN1_STRING* x) {
   unsigned char* bytes = nullptr;
   auto size = ASN1_STRING_to_UTF8(&bytes, x);
@@ -92,7 +93,7 @@ std::vector<std::string> subject_parts(X509* x, int id) {
   return made;
 }
 
-/// Null: the store trusts it.
+/// Returns null if the store trusts the certificate.
 const char* problem_of_chain(X509_STORE* store, X509* x,
                              STACK_OF(X509) * others, int purpose) {
   ssl_ptr<X509_STORE_CTX, X509_STORE_CTX_free> check{X509_STORE_CTX_new()};

@@ -21,27 +21,28 @@ struct certified_key {
 
 certified_key make_authority();
 
-/// Makes a server's certificate, valid for a year, with its authority behind
-/// it.
+/// Makes a server's certificate that is valid for a year. Its chain ends with
+/// the authority.
 /// @param hosts names and IP addresses
 /// @errors `ec::invalid_config`
 result<certified_key> make_certificate(const certified_key& authority,
                                        const std::vector<std::string>& hosts);
 
-/// Names and addresses of this machine.
+/// Returns the names and addresses of this machine.
 std::vector<std::string> hosts_of_machine();
 
-/// The first of the hosts that the certificate is for; otherwise its own first
-/// name, if it has one.
+/// Returns the first of the hosts that the certificate is valid for. Otherwise
+/// it returns the certificate's first name, or else the first host.
 std::string certified_host(const std::string& chain,
                            const std::vector<std::string>& hosts);
 
-/// What a client must trust to accept this chain; empty: the system does so.
+/// Returns the certificate that a client must trust to accept this chain. It is
+/// empty if the system trusts the chain already.
 std::string anchor_of(const std::string& chain);
 
-/// Who has shown a certificate on this connection.
-/// @param authorities as they are now; the connection may be older
-/// @pre there is such a certificate
+/// Identifies the client by the certificate that it has shown.
+/// @param authorities the current ones, which may be newer than the connection
+/// @pre the client has shown a certificate
 /// @errors `ec::unauthorized`
 result<identity_ptr> identify_client(SSL* connection, SSL_CTX* authorities);
 

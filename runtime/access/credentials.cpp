@@ -8,29 +8,28 @@
 #include "runtime/access/identity.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/net/url.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::runtime::access {
-
-using cloudevents::equals_lowered;
 
 namespace {
 
 constexpr std::string_view token_parameter = "access_token=";
 
-/// Takes the next item from a list, and the spaces behind its separator.
+/// Removes the next item from a list, with its separator and the spaces behind
+/// that. Returns the item.
 std::string_view take_item(std::string_view& list, char separator) {
-  auto item = list.substr(0, list.find(separator));
-  list.remove_prefix(
-    std::min(list.find_first_not_of(' ', item.size() + 1), list.size()));
+  auto item = cloudevents::take_until(list, separator);
+  list.remove_prefix(std::min(list.find_first_not_of(' '), list.size()));
   return item;
 }
 
 void read_authorization(std::string_view value, credentials& made) {
   auto scheme = take_item(value, ' ');
-  if (equals_lowered(scheme, "bearer")) {
+  if (ascii::iequals(scheme, "bearer")) {
     made.bearer = value;
-  } else if (equals_lowered(scheme, "basic")) {
+  } else if (ascii::iequals(scheme, "basic")) {
     auto both = from_base64(value).value_or("");
     if (auto colon = both.find(':'); colon != both.npos)
       made.decoded = both.substr(colon + 1);
@@ -44,14 +43,14 @@ result<credentials> read_credentials(std::span<const cloudevents::field> fields,
   credentials made;
   size_t tokens = 0;
   for (const auto& x : fields) {
-    if (equals_lowered(x.name, "authorization")) {
+    if (ascii::iequals(x.name, "authorization")) {
       ++tokens;
       read_authorization(x.value, made);
-    } else if (equals_lowered(x.name, "impersonate-user")) {
+    } else if (ascii::iequals(x.name, "impersonate-user")) {
       made.as_user = x.value;
-    } else if (equals_lowered(x.name, "impersonate-group")) {
+    } else if (ascii::iequals(x.name, "impersonate-group")) {
       made.as_groups.emplace_back(x.value);
-    } else if (equals_lowered(x.name, "sec-websocket-protocol")) {
+    } else if (ascii::iequals(x.name, "sec-websocket-protocol")) {
       for (auto list = x.value; !list.empty();)
         if (auto item = take_item(list, ',');
             item.starts_with(token_protocol)) {

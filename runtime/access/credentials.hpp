@@ -14,16 +14,17 @@
 /// What a request says about its sender. Pure.
 namespace eventd::runtime::access {
 
-/// How a WebSocket subprotocol begins that carries a token.
+/// The prefix of a WebSocket subprotocol that carries a token.
 inline constexpr std::string_view token_protocol
   = "base64url.bearer.authorization.k8s.io.";
 
-/// Has views of the request.
+/// The views point into the request.
 struct credentials {
-  std::string_view bearer; ///< From `Authorization`, or else:
+  /// A bearer token in `Authorization`. Other forms are in `decoded`.
+  std::string_view bearer;
   std::string decoded;
   bool is_in_url = false;
-  std::string_view as_user; ///< Whom the caller wants to act as.
+  std::string_view as_user; ///< The user to impersonate.
   std::vector<std::string> as_groups;
 
   std::string_view token() const { return bearer.empty() ? decoded : bearer; }
@@ -33,7 +34,7 @@ struct credentials {
 result<credentials> read_credentials(std::span<const cloudevents::field> fields,
                                      std::string_view query);
 
-/// The query without `access_token`; none: it does not have that.
+/// Returns the query without `access_token`, or nothing if it has none.
 std::optional<std::string> without_token(std::string_view query);
 
 } // namespace eventd::runtime::access

@@ -8,6 +8,7 @@
 #include <spdlog/fmt/fmt.h>
 
 #include "actors/kind/kind.hpp"
+#include "actors/registry/registry.hpp"
 
 namespace eventd::runtime::access {
 

@@ -17,19 +17,20 @@ namespace eventd::runtime::access {
 
 inline constexpr std::string_view masters_group = "system:masters";
 inline constexpr std::string_view account_prefix = "system:serviceaccount:";
-/// Has the keys that tokens are checked with.
+/// This namespace holds the keys that verify tokens.
 inline constexpr std::string_view system_namespace = "eventd-system";
 
 struct identity {
   std::string user;
   std::vector<std::string> groups;
   int64_t expires_ms = std::numeric_limits<int64_t>::max(); ///< Since 1970.
-  /// Set: it ends with the ServiceAccount that has this uid. If a slash and an
-  /// id follow, it also ends with the Secret that holds its token.
+  /// If set, the identity is valid only while the ServiceAccount with this uid
+  /// exists. If a slash and an id follow, the Secret with its token must exist
+  /// too.
   std::string account_uid = {};
-  /// Set: it may only publish to the log with this key.
+  /// If set, the identity may only publish to the log with this key.
   std::string only_sink = {};
-  bool is_local = false; ///< Of a source: valid only at the plain listener.
+  bool is_local = false; ///< A source's, valid only at the plain listener.
 
   bool is_anonymous() const { return user == "system:anonymous"; }
   bool is_master() const;
@@ -37,14 +38,15 @@ struct identity {
 
 using identity_ptr = std::shared_ptr<const identity>;
 
-/// Adds the groups that follow from the user's name.
+/// Makes an identity, and adds the groups that follow from the user's name.
 identity identity_of(std::string user, std::vector<std::string> groups = {});
 
-/// The user that a ServiceAccount is.
+/// Returns the user name of a ServiceAccount.
 std::string account_user(std::string_view namespace_name,
                          std::string_view name);
 
-/// Somebody could not be identified. The reason is only for the audit log.
+/// The error for a caller who could not be identified. The reason is only for
+/// the audit log.
 inline failure unknown_caller(std::string reason) {
   return {ec::unauthorized, std::move(reason)};
 }
@@ -53,7 +55,7 @@ inline failure unknown_caller(std::string reason) {
 struct action {
   std::string_view verb = {};
   std::string_view group = {};
-  std::string_view resource = {}; ///< Empty: only `verb` and `path` count.
+  std::string_view resource = {}; ///< If empty, only `verb` and `path` count.
   std::string_view subresource = {};
   std::string_view namespace_name = {};
   std::string_view name = {};
@@ -62,14 +64,14 @@ struct action {
   friend bool operator==(const action&, const action&) = default;
 };
 
-/// An action on the events of the log with this key.
+/// Returns an action on the events of the log with this key.
 action on_events(std::string_view verb, std::string_view key);
 
-/// An action on the "members" or "calls" of the group "namespace/name".
+/// Returns an action on the "members" or "calls" of the group "namespace/name".
 action on_group(std::string_view verb, std::string_view subresource,
                 std::string_view key);
 
-/// `User "ann" cannot get resource "channels" in …`, as Kubernetes words it.
+/// Returns a refusal in Kubernetes' words: `User "ann" cannot get resource …`.
 std::string cannot(const identity& who, const action& what);
 
 } // namespace eventd::runtime::access

@@ -7,17 +7,20 @@
 #include <boost/json/serialize.hpp>
 #include <spdlog/spdlog.h>
 
+#include "runtime/net/request_head.hpp"
+
 namespace eventd::runtime::access {
 
 namespace {
 
 constexpr int64_t keys_age_us_max = 300'000'000;
-/// After a failure, and between lookups that tokens cause.
+/// The pause after a failure, and between the lookups that tokens cause.
 constexpr int64_t issuer_rest_us = 30'000'000;
 constexpr int64_t issuer_timeout_ms = 5'000;
 constexpr size_t issuer_keys_max = 100; ///< Further ones are ignored.
 
-/// Keys that travel in plain text could be anybody's.
+/// Allows plain HTTP only on loopback, because others could replace the keys on
+/// their way.
 result<http_url> parse_safe_url(const std::string& text) {
   auto url = parse_http_url(text);
   if (!url || url->is_tls || url->host == "localhost")
@@ -88,7 +91,7 @@ task<> issuer_keys::refresh(issuer& x) {
   if (found && actors::string_at(*found, "issuer") != x.url)
     found = failure{
       ec::invalid_config,
-      "it calls itself "
+      "its discovery document names the issuer "
         + std::string{actors::string_at(*found, "issuer").substr(0, 200)}};
   if (found) {
     address = actors::string_at(*found, "jwks_uri");
@@ -111,8 +114,11 @@ task<result<json::object>> issuer_keys::fetch(const issuer& x,
   how->ca = ca_;
   how->also_system = true;
   how->is_configured = url->key() == parse_http_url(x.url)->key();
-  auto request = "GET " + url->target + " HTTP/1.1\r\nHost: " + url->authority
-                 + "\r\nUser-Agent: eventd\r\nAccept: */*\r\n\r\n";
+  std::string request;
+  begin_request(request, "GET", url->target, url->authority);
+  add_header(request, "User-Agent", "eventd");
+  add_header(request, "Accept", "*/*");
+  end_request(request);
   byte_budget own{limits::answer_bytes_max};
   auto answer
     = co_await client_.exchange(*url, request, issuer_timeout_ms, own, how);

@@ -20,24 +20,26 @@ result<void> check_issuers(const oidc_config& x);
 /// OpenID Connect Discovery. Threads: that of the context.
 class issuer_keys {
 public:
-  /// @param answers as of `client`
-  /// @param ca in PEM form; empty: the system's
+  /// @param answers see `client`
+  /// @param ca the trusted certificates in PEM form, besides those of the
+  ///   system
   issuer_keys(net::io_context& context, authority& node, byte_budget& answers,
               proxy_config proxy, std::string ca);
 
-  /// Call once a second: starts the lookups that are due.
+  /// Starts the lookups that are due. Call it once a second.
   void pass_second();
   void close() { client_.close(); }
 
-  /// A token has an unknown key: asks the issuers, unless that was just done,
-  /// and waits until there is news. Threads: any.
-  /// @returns false if no news is to be expected
+  /// Call this when a token has an unknown key. It asks the issuers, unless it
+  /// has just done so, and waits until the keys change.
+  /// Threads: any.
+  /// @returns false if they have not changed
   task<bool> await_news();
 
 private:
   struct issuer {
     std::string url;
-    std::string keys = {}; ///< As they were last taken.
+    std::string keys = {}; ///< The key set that was last accepted.
     int64_t due_us = 0;
     bool is_asked = false;
   };

@@ -18,7 +18,7 @@ using actors::string_at;
 
 namespace {
 
-/// The issuer's clock may be ahead by so much.
+/// The issuer's clock may be ahead by this much.
 constexpr int64_t early_ms_max = 60'000;
 
 using jws_ptr = std::unique_ptr<cjose_jws_t, decltype(&cjose_jws_release)>;
@@ -34,7 +34,7 @@ std::string text_of_jwk(const cjose_jwk_t* key, bool with_secret) {
   return text.get();
 }
 
-/// None: it is not a time from 1970 to 9999.
+/// Returns nothing unless the claim is a time from 1970 to 9999.
 std::optional<int64_t> time_ms_in(const json::value* claim) {
   constexpr double end_s = 253'402'300'800;
   auto seconds = claim && claim->is_number() ? claim->to_number<double>() : -1;

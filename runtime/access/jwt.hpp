@@ -16,7 +16,7 @@ namespace eventd::runtime::access {
 
 namespace json = boost::json;
 
-/// A token whose form is right. Nothing in it can be believed yet.
+/// A token that is well-formed. Nothing in it is verified yet.
 struct signed_token {
   std::string_view text;
   std::string algorithm;
@@ -25,14 +25,14 @@ struct signed_token {
   size_t signature_bytes = 0;
 };
 
-/// @errors `ec::unauthorized`, without a piece of the token
+/// @errors `ec::unauthorized`, which never quotes the token
 result<signed_token> read_token(std::string_view text);
 
 /// An RSA or elliptic key. Shared secrets are not supported, so a public key
 /// can never be mistaken for one.
 class token_key {
 public:
-  /// Makes a private key, as the text of a JWK.
+  /// Makes a private key, and returns it as the text of a JWK.
   static std::string generate();
 
   /// Reads a JWK (RFC 7517). @errors `ec::invalid_config`
@@ -41,14 +41,15 @@ public:
   const std::string& id() const { return id_; }
   std::string public_text() const;
 
-  /// Empty: this is not a key from `generate`.
+  /// Returns the signed token. It is empty unless the key is from `generate`.
   std::string sign(const json::object& claims) const;
 
-  /// The claims, if this key has signed them. @errors `ec::unauthorized`
+  /// Returns the claims if this key has signed them.
+  /// @errors `ec::unauthorized`
   result<json::object> verify(const signed_token& token) const;
 
 private:
-  std::shared_ptr<void> key_; ///< cjose's.
+  std::shared_ptr<void> key_; ///< A `cjose_jwk_t`.
   std::string id_;
   std::vector<std::string> algorithms_;
   size_t signature_bytes_ = 0;

@@ -26,7 +26,7 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr int64_t day_ms = 86'400'000;
-/// Of eventd's own certificate and the administrator's token.
+/// How often eventd renews its own certificate and the administrator's token.
 constexpr int64_t renewal_ms = 30 * day_ms;
 constexpr size_t setting_file_bytes_max = size_t{4} << 20;
 
@@ -53,7 +53,8 @@ failure bad_file(const std::string& path, const std::string& why) {
   return {ec::invalid_config, path + ": " + why};
 }
 
-/// Readers, and the next start after a crash, see all of it or nothing.
+/// Replaces a file atomically: readers, and the next start after a crash, see
+/// the old text or all of the new one.
 result<void> write_private(const std::string& path, std::string_view text) {
   auto draft = path + ".new";
   auto file
@@ -84,7 +85,7 @@ result<std::string> read_setting_file(const std::string& path) {
     return bad_file(path, "cannot be read: " + problem.message());
   if (size > setting_file_bytes_max)
     return bad_file(path, "is larger than 4 MiB");
-  // Another file may have taken its name meanwhile.
+  // Asks for the size again, because the file may have been replaced.
   std::ifstream in{path, std::ios::binary | std::ios::ate};
   std::string bytes(std::clamp<int64_t>(in.tellg(), 0, setting_file_bytes_max),
                     '\0');
@@ -126,7 +127,7 @@ result<void> key_files::refresh() {
     note(follow({config_.token_file}, &key_files::take_tokens));
   if (config_.checks_callers)
     note(follow({folder_ + "/token.key"}, &key_files::take_key));
-  if (config_.checks_callers && owes_admin_files_ && port_ != 0)
+  if (config_.checks_callers && admin_files_stale_ && port_ != 0)
     note(write_admin_files());
   return first;
 }
@@ -134,7 +135,7 @@ result<void> key_files::refresh() {
 result<void> key_files::make_own_files() {
   if (auto problem = make_directories(folder_, fs::perms::owner_all))
     return bad_file(folder_, "cannot be created: " + problem.message());
-  // Only at the start: a new authority would lock all clients out.
+  // Makes an authority only at the start: a new one would lock all clients out.
   if (config_.tls && config_.tls_cert.empty() && chain_.empty()
       && is_missing(folder_ + "/ca.crt")) {
     auto made = make_authority();
@@ -150,7 +151,8 @@ result<void> key_files::make_own_files() {
   return {};
 }
 
-/// Compares the content, because a file can be replaced and keep its time.
+/// Calls `take` if the files have changed. It compares their content, because a
+/// file can be replaced and keep its time.
 result<void> key_files::follow(const texts& paths,
                                result<void> (key_files::*take)(const texts&)) {
   texts files;
@@ -187,7 +189,7 @@ result<void> key_files::take_certificate(const texts& files) {
       < 0) {
     if (!chain_.empty())
       return failure{ec::invalid_config, "the certificate has expired"};
-    // Deliveries and the cluster need the node all the same.
+    // The node starts anyway, because deliveries and the cluster need it.
     spdlog::warn("{} has expired; clients will refuse it", config_.tls_cert);
   }
   node_.change_trust([&](trust& x) {
@@ -195,12 +197,12 @@ result<void> key_files::take_certificate(const texts& files) {
     x.anchor = anchor_of(own->chain);
   });
   chain_ = own->chain;
-  owes_admin_files_ = true;
+  admin_files_stale_ = true;
   return {};
 }
 
 result<void> key_files::take_tokens(const texts& files) {
-  std::error_code ignored; // Then it has all permissions.
+  std::error_code ignored; // After an error, all permissions count as set.
   if ((fs::status(config_.token_file, ignored).permissions()
        & fs::perms::others_all)
       != fs::perms::none)
@@ -219,7 +221,7 @@ result<void> key_files::take_key(const texts& files) {
     return failure{ec::invalid_config,
                    "is damaged; delete it to get a new key"};
   node_.change_trust([&](trust& x) { x.own_key = *key; });
-  owes_admin_files_ = true;
+  admin_files_stale_ = true;
   return {};
 }
 
@@ -240,7 +242,7 @@ result<void> key_files::write_admin_files() {
                                       anchor, token));
   if (ok)
     ok = write_private(folder_ + "/admin.token", token + '\n');
-  owes_admin_files_ = !ok;
+  admin_files_stale_ = !ok;
   return ok;
 }
 

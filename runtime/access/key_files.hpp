@@ -12,25 +12,27 @@
 
 namespace eventd::runtime::access {
 
-/// The whole text of a file, in UTF-8. Blocks.
+/// Returns the whole text of a file as UTF-8. Blocks.
 /// @errors `ec::invalid_config`, naming the file
 result<std::string> read_setting_file(const std::string& path);
 
 /// Keeps an authority up to date with the files of certificates, keys and
-/// tokens, and makes those that eventd owns.
+/// tokens. It also creates those that eventd owns.
 /// Threads: one at a time. Blocking: all calls.
 class key_files {
 public:
-  /// @param folder for eventd's own files
-  /// @param host that the node listens on @param public_url may be empty
+  /// @param folder where eventd keeps its own files
+  /// @param host the address that the node listens on
+  /// @param public_url may be empty
   key_files(authority& node, std::string folder, const std::string& host,
             std::string public_url);
 
-  /// Reads what has changed. What has a mistake stays as it was.
-  /// @errors `ec::invalid_config`: the first mistake
+  /// Reads the files that have changed. If one is invalid, its previous content
+  /// stays in use.
+  /// @errors `ec::invalid_config`: the first problem
   result<void> refresh();
 
-  /// From now on, `refresh` also keeps the administrator's files.
+  /// From now on, `refresh` also writes the administrator's files.
   void serve_at(uint16_t port) { port_ = port; }
 
 private:
@@ -53,7 +55,7 @@ private:
   std::string chain_;
   std::map<texts, std::string> taken_; ///< Digests, by paths.
   int64_t renewed_ms_ = 0;
-  bool owes_admin_files_ = false;
+  bool admin_files_stale_ = false;
 };
 
 } // namespace eventd::runtime::access

@@ -10,6 +10,7 @@
 
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/registry/registry.hpp"
 #include "actors/source/apiserver/label_selector.hpp"
 #include "runtime/access/token_secret.hpp"
 #include "runtime/api/selector.hpp"
@@ -20,12 +21,12 @@ using actors::string_at;
 
 struct policy_part {
   actors::object_ptr object;
-  std::string uid; ///< Of a Secret: the one that its token names.
-  // Of a role:
+  std::string uid; ///< For a Secret, the uid that its token names.
+  // For a role:
   bool is_built_in = false;
   rule_list rules;
   std::vector<selector> aggregates;
-  // Of a binding:
+  // For a binding:
   std::string role_key;
   std::vector<std::string> users;
   std::vector<std::string> groups;
@@ -33,11 +34,12 @@ struct policy_part {
 
 namespace {
 
-/// Single rights in a role that are compared with those of its author, times
-/// the words in the author's rules. Past it, the role needs `escalate`.
+/// Limits the work of comparing a role with its author's rights: the single
+/// rights in the role, times the words in the author's rules. A larger role
+/// needs `escalate`.
 constexpr double grant_comparisons_max = 20'000'000;
 
-/// Empty: it is not a binding.
+/// Returns an empty string if the object is not a binding.
 std::string role_key_in(const json::object& binding) {
   auto name = string_at(binding, "roleRef.name");
   if (!binding.contains("roleRef"))
@@ -47,7 +49,8 @@ std::string role_key_in(const json::object& binding) {
   return actors::role_kind.key(string_at(binding, "metadata.namespace"), name);
 }
 
-/// Whoever can add a key can become anybody.
+/// Only masters may change the namespace with the keys, because whoever can add
+/// a key can become anybody.
 bool is_reserved(const action& x) {
   if (x.verb == "deletecollection" && x.resource == "namespaces")
     return true;
@@ -55,7 +58,7 @@ bool is_reserved(const action& x) {
          && x.verb != "list" && x.verb != "watch";
 }
 
-/// Each single thing that a rule allows, without its verb.
+/// Returns each single action that a rule allows, without its verb.
 std::vector<action> actions_in(const rule& x, std::string_view space) {
   static const std::vector<std::string> any_name{""};
   std::vector<action> made;
@@ -106,8 +109,9 @@ policy_parts make_built_in_parts() {
   return made;
 }
 
-/// A built-in role is not listed anywhere, so its rules would be a surprise in
-/// a role that selects "all" or "all but these". It must be asked for.
+/// A selector must ask for a built-in role by its label. Such a role is not
+/// listed anywhere, so its rules would be a surprise in a role that selects
+/// "all" or "all but these".
 bool selects_role(const selector& which, const policy_part& role) {
   static const actors::stored_object unlabelled{
     "//", &actors::cluster_role_kind, std::make_shared<std::string>("{}")};
@@ -190,7 +194,8 @@ policy::policy(policy_parts parts) : parts_(std::move(parts)) {
   }
 }
 
-/// A role and those that it aggregates; empty: there is no such role.
+/// Returns a role and those that it aggregates, or nothing if there is no such
+/// role.
 policy::roles policy::resolve(const std::string& role_key) const {
   auto cluster_wide = actors::cluster_role_kind.key("", "");
   auto found = parts_.find(role_key);
@@ -265,7 +270,7 @@ bool policy::has_binding(const identity& who) const {
 
 std::string policy::first_lacking(const identity& who, std::string_view space,
                                   const roles& wanted) const {
-  size_t own_words = 100; // Stands for the memory of an action.
+  size_t own_words = 100; // Accounts for the memory that an action takes.
   any_rule(who, space, [&](const rule& x) {
     own_words += x.verbs.size() + x.groups.size() + x.resources.size()
                  + x.names.size() + x.paths.size();

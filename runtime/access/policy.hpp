@@ -24,7 +24,7 @@ using policy_parts = std::map<std::string, std::shared_ptr<const policy_part>>;
 /// Returns null for a Secret that holds no token of eventd.
 std::shared_ptr<const policy_part> read_part(actors::object_ptr object);
 
-/// Who may do what, by Kubernetes' rules. It never changes. Pure.
+/// Decides who may do what, by Kubernetes' rules. It never changes. Pure.
 class policy {
 public:
   /// @param parts by the keys of their objects
@@ -33,18 +33,18 @@ public:
   /// Allocates nothing, and looks only at the bindings of this caller.
   bool allows(const identity& who, const action& what) const;
 
-  /// All rules that hold for a caller in a namespace.
+  /// Returns all rules that apply to a caller in a namespace.
   rule_list rules_of(const identity& who,
                      std::string_view namespace_name) const;
 
   bool has_binding(const identity& who) const;
-  /// @param uid as `identity::account_uid`
+  /// @param uid see `identity::account_uid`
   bool has_account(const std::string& uid) const {
     return accounts_.contains(uid);
   }
 
-  /// Why the caller may not write this role or binding; empty: it gives
-  /// nothing that the caller lacks.
+  /// Returns why the caller may not write this role or binding. It is empty if
+  /// the object grants nothing that the caller lacks.
   std::string problem_of_grant(const identity& who,
                                const actors::resource_kind& kind,
                                const json::object& document) const;

@@ -7,7 +7,7 @@ namespace eventd::runtime::access {
 
 namespace {
 
-/// Names that are counted at a time. Any further ones share one account.
+/// How many names are counted at a time. Any further ones share one account.
 constexpr size_t limited_names_max = 100'000;
 
 } // namespace

@@ -11,8 +11,8 @@
 
 namespace eventd::runtime::access {
 
-/// A token bucket that can be overdrawn, kept as the time when it is full
-/// again.
+/// A token bucket that can be overdrawn. It stores only the time when it will
+/// be full again.
 struct allowance {
   double full_at_s = 0;
 
@@ -20,23 +20,24 @@ struct allowance {
     return full_at_s - now_s >= burst_s;
   }
 
-  /// @param per_s 0: it costs nothing
+  /// @param per_s 0 means that there is no limit
   void spend(double now_s, uint64_t amount, uint64_t per_s) {
     if (per_s != 0)
       full_at_s = std::max(full_at_s, now_s) + 1.0 * amount / per_s;
   }
 };
 
-/// Requests and bytes a second, for each name. Threads: any.
+/// Limits the requests and bytes a second for each name. Threads: any.
 class rate_limit {
 public:
-  /// 0: no limit.
+  /// A rate of 0 is no limit.
   rate_limit(uint64_t requests_per_s, uint64_t bytes_per_s)
     : requests_per_s_(requests_per_s), bytes_per_s_(bytes_per_s) {}
 
   bool is_on() const { return requests_per_s_ != 0 || bytes_per_s_ != 0; }
 
-  /// Counts a request, unless the name has used up either limit.
+  /// Counts a request. Returns false instead if the name has used up either
+  /// limit.
   bool admit(const std::string& name, size_t bytes, double now_s);
 
   /// Counts bytes that were not known when their request was admitted.

@@ -7,6 +7,7 @@
 
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/registry/registry.hpp"
 
 namespace eventd::runtime::access {
 
@@ -31,7 +32,7 @@ bool names_path(std::string_view x, std::string_view path) {
                           : x == path;
 }
 
-/// The objects of a kind, and all that is below them.
+/// Returns a rule for the objects of a kind and all their subresources.
 rule rule_for(const actors::resource_kind& kind,
               const std::vector<std::string>& verbs) {
   std::vector<const char*> parts{"", "/status"};
@@ -60,7 +61,7 @@ std::map<std::string, rule_list> make_built_in_roles() {
   for (const auto* kind : actors::kinds()) {
     if (!kind->is_namespaced && kind != &actors::namespace_kind)
       continue;
-    // These reach beyond a namespace.
+    // These reach beyond a namespace, so the roles may only read them.
     auto is_kept = !kind->is_namespaced || kind->name == "ContainerSource"
                    || kind->name == "FileSource";
     made["admin"].push_back(rule_for(*kind, is_kept ? read : write));

@@ -19,20 +19,20 @@ struct rule {
   std::vector<std::string> verbs;
   std::vector<std::string> groups = {};
   std::vector<std::string> resources = {};
-  std::vector<std::string> names = {}; ///< Empty: all.
+  std::vector<std::string> names = {}; ///< If empty, it allows all names.
   std::vector<std::string> paths = {};
 
-  /// A "*" in the action is matched only by a "*" here.
+  /// Only a "*" in the rule matches a "*" in the action.
   bool allows(const action& what) const;
   json::object to_json() const;
 };
 
 using rule_list = std::vector<rule>;
 
-/// Those of a Role or ClusterRole.
+/// Returns the rules of a Role or ClusterRole.
 rule_list rules_in(const json::object& role);
 
-/// The ClusterRoles that need no object, by name.
+/// Returns the ClusterRoles that exist without an object, by name.
 const std::map<std::string, rule_list>& built_in_roles();
 
 } // namespace eventd::runtime::access

@@ -11,6 +11,7 @@
 #include <spdlog/fmt/fmt.h>
 
 #include "runtime/cloudevents/text.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::runtime::access {
 
@@ -19,7 +20,7 @@ namespace {
 /// Shorter ones can be guessed.
 constexpr size_t token_characters_min = 16;
 
-/// The fields between commas that are not in quotes, without spaces around.
+/// Splits a line at the commas outside of quotes, and trims the fields.
 std::vector<std::string> fields_in(std::string_view line) {
   std::vector<std::string> made{""};
   bool is_quoted = false;
@@ -37,7 +38,7 @@ std::vector<std::string> fields_in(std::string_view line) {
   return made;
 }
 
-/// @returns what is wrong with the line; empty: nothing
+/// @returns what is wrong with the line, or an empty string
 std::string_view add_token(std::string_view line, token_table& to) {
   auto fields = fields_in(line);
   if (fields[0].starts_with('#') || (fields.size() == 1 && fields[0].empty()))
@@ -47,8 +48,7 @@ std::string_view add_token(std::string_view line, token_table& to) {
     return R"(must be token,user or token,user,id,"group,group")";
   auto digest = digest_of(fields[0]);
   if (cloudevents::starts_with_lowered(fields[0], "sha256:")) {
-    digest = fields[0].substr(fields[0].find(':') + 1);
-    std::ranges::transform(digest, digest.begin(), cloudevents::lower);
+    digest = ascii::lower(fields[0].substr(fields[0].find(':') + 1));
     if (digest.size() != 2 * SHA256_DIGEST_LENGTH
         || digest.find_first_not_of("0123456789abcdef") != digest.npos)
       return "sha256: must be followed by 64 hex digits";
@@ -67,7 +67,7 @@ std::string digest_of(std::string_view token) {
   std::array<unsigned char, SHA256_DIGEST_LENGTH> bytes{};
   SHA256(reinterpret_cast<const unsigned char*>(token.data()), token.size(),
          bytes.data());
-  return fmt::format("{:02x}", fmt::join(bytes, ""));
+  return ascii::hex(bytes);
 }
 
 result<token_table> read_token_file(std::string_view text) {

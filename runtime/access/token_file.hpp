@@ -11,8 +11,8 @@
 
 namespace eventd::runtime::access {
 
-/// The SHA-256 of a token, in hex. Tokens are looked up by it, so the time that
-/// a lookup takes says nothing about them.
+/// Returns the SHA-256 of a token, in hex. Tokens are looked up by their
+/// digest, so the time of a lookup reveals nothing about them.
 std::string digest_of(std::string_view token);
 
 using token_table = std::unordered_map<std::string, identity_ptr>;

@@ -58,8 +58,8 @@ std::string token_for_secret(const token_key& key,
   identity who{account_user(account.namespace_name(), account.name()),
                {},
                now_ms + token_s_max * 1'000};
-  // An older node, which would not notice the end of the Secret, knows no
-  // account with such a uid, and so refuses the token.
+  // An older node would not notice when the Secret is deleted. It knows no
+  // account with such a uid, so it refuses the token.
   who.account_uid = prefix + actors::new_token();
   return key.sign(claims_of(who));
 }
@@ -72,7 +72,7 @@ void fill_secret(json::object& secret, std::string_view token,
   auto& data = secret["data"];
   auto* entries = data.is_null() ? &data.emplace_object() : data.if_object();
   if (!entries)
-    return; // The store says what is wrong.
+    return; // The store will report what is wrong.
   (*entries)["token"] = to_base64(token);
   entries->emplace("namespace", to_base64(namespace_name));
   if (!ca.empty())

@@ -26,16 +26,17 @@ std::string account_to_fill(const json::object& secret);
 /// checked: only somebody who has the token can know this id.
 std::string uid_in_secret(const json::object& secret);
 
-/// Returns the token for a Secret of this ServiceAccount. That is the one that
-/// it has, if it fits: to apply a manifest again must not revoke its token.
-/// @param current the Secret as it is stored; null: it is new
+/// Returns the token for a Secret of this ServiceAccount. If the Secret has a
+/// fitting token already, it keeps that one: applying a manifest again must not
+/// revoke it.
+/// @param current the stored Secret, or null if it is new
 std::string token_for_secret(const token_key& key,
                              const actors::stored_object& account,
                              const actors::stored_object* current,
                              int64_t now_ms);
 
 /// Adds the entries that Kubernetes adds.
-/// @param ca empty: there is none
+/// @param ca may be empty
 void fill_secret(json::object& secret, std::string_view token,
                  std::string_view namespace_name, std::string_view ca);
 

@@ -51,10 +51,10 @@ const token_key* key_of_eventd(const trust& x, const std::string& id) {
   return nullptr;
 }
 
-/// Keys are chosen by their id alone, because no claim counts before the
-/// signature holds. Several issuers may use the same id.
-result<identity> signer_says(const trust& x, const signed_token& token,
-                             int64_t now_ms) {
+/// Chooses keys by their id alone, because no claim can be trusted before the
+/// signature is verified. Several issuers may use the same id.
+result<identity> verified_identity(const trust& x, const signed_token& token,
+                                   int64_t now_ms) {
   if (const auto* key = key_of_eventd(x, token.key_id)) {
     auto claims = key->verify(token);
     auto made = claims ? own_identity(*claims, now_ms) : claims.error();
@@ -74,7 +74,7 @@ result<identity> signer_says(const trust& x, const signed_token& token,
           return made;
         why = made.error();
       } else if (why.field == unknown_key) {
-        why.detail = claims.error().detail; // The id may be of a new key now.
+        why.detail = claims.error().detail; // A new key may have this id now.
       }
     }
   return why;
@@ -89,7 +89,7 @@ result<identity_ptr> trust::identify(std::string_view token,
   if (auto found = tokens.find(digest_of(token)); found != tokens.end())
     return found->second;
   auto read = read_token(token);
-  auto who = read ? signer_says(*this, *read, now_ms) : read.error();
+  auto who = read ? verified_identity(*this, *read, now_ms) : read.error();
   if (!who)
     return who.error();
   return std::make_shared<const identity>(std::move(*who));

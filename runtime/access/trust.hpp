@@ -17,19 +17,21 @@
 
 namespace eventd::runtime::access {
 
-/// As much as the largest header. In practice `--header-bytes-max` decides.
+/// The size of the largest header. In practice, `--header-bytes-max` is the
+/// limit.
 inline constexpr size_t token_bytes_max = size_t{64} << 10;
 
-/// Issuer, and default audience, of eventd's own tokens.
+/// The issuer and default audience of eventd's own tokens.
 inline constexpr const char* own_issuer = "eventd";
 
-/// The `field` of a failure that new keys of an issuer could mend.
+/// The `field` of a failure that new keys of an issuer could fix.
 inline constexpr const char* unknown_key = "kid";
 
-/// All by which callers are recognised. It never changes once it is shared.
+/// The certificates, tokens and keys that identify callers. It never changes
+/// once it is shared.
 struct trust {
-  std::shared_ptr<SSL_CTX> tls; ///< With the authorities of clients.
-  std::string anchor; ///< What clients must trust, as PEM; empty: nothing.
+  std::shared_ptr<SSL_CTX> tls; ///< Also has the authorities of clients.
+  std::string anchor; ///< What clients must trust, as PEM; may be empty.
   token_table tokens;
   std::optional<token_key> own_key;
   std::optional<token_key> local_key;         ///< For sources; only in memory.
@@ -37,15 +39,17 @@ struct trust {
   std::map<std::string, std::vector<token_key>> issuer_keys;
   oidc_config oidc;
 
-  /// Whose token it is. The caller checks that the identity has not ended.
+  /// Returns the owner of a token. The caller must check that the identity has
+  /// not expired.
   /// @errors `ec::unauthorized`
   result<identity_ptr> identify(std::string_view token, int64_t now_ms) const;
 };
 
-/// The claims of a token of eventd, from which `identify` makes `who` again.
+/// Returns the claims for a token of eventd. `identify` turns them back into
+/// `who`.
 json::object claims_of(const identity& who);
 
-/// The name of the ConfigMap that has the public half of a node's key.
+/// Returns the name of the ConfigMap with the public half of a node's key.
 inline std::string published_name(const token_key& key) {
   return "token-key-" + key.id();
 }

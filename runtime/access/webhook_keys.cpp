@@ -19,7 +19,8 @@ namespace {
 
 constexpr size_t webhook_keys_max = 4;
 
-/// Values come from files, as editors and shells save them.
+/// Decodes a value. It often comes from a file, so it may have a byte-order
+/// mark and a line end.
 std::string line_in(const json::value& entry) {
   auto bytes
     = entry.is_string() ? from_base64(entry.get_string()).value_or("") : "";
@@ -29,7 +30,7 @@ std::string line_in(const json::value& entry) {
                           : ""};
 }
 
-/// Null: it has the wrong size.
+/// Returns null if the key has the wrong size.
 EVP_PKEY* make_webhook_key(std::string_view text) {
   auto bytes = from_base64(text.substr(text.find('_') + 1)).value_or("");
   const auto* raw = reinterpret_cast<const unsigned char*>(bytes.data());

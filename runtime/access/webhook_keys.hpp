@@ -14,18 +14,18 @@
 
 namespace eventd::runtime::access {
 
-/// The value `token` of a Secret, for a header.
-/// @errors `ec::invalid_resource`, without the value
+/// Returns the value `token` of a Secret, for use in a header.
+/// @errors `ec::invalid_resource`, which never quotes the value
 result<std::string> delivery_token(const boost::json::object& secret);
 
 /// Signs deliveries as Standard Webhooks 1.0 describes it. Pure.
 class webhook_keys {
 public:
-  /// Takes the values of a Secret that begin with `whsec_` or `whsk_`.
-  /// @errors `ec::invalid_resource`, without a value
+  /// Reads the values of a Secret that begin with `whsec_` or `whsk_`.
+  /// @errors `ec::invalid_resource`, which never quotes a value
   static result<webhook_keys> read(const boost::json::object& secret);
 
-  /// The value of `webhook-signature`.
+  /// Returns the value of `webhook-signature`.
   std::string sign(std::string_view id, int64_t now_s,
                    std::string_view body) const;
 

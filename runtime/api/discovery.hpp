@@ -9,13 +9,13 @@
 
 #include "runtime/api/discovery_groups.hpp"
 
-/// Bodies that tell a client which resources there are, as Kubernetes has them.
+/// The bodies that tell a client which resources exist, in Kubernetes' format.
 /// Pure.
 namespace eventd::runtime {
 
-/// Kind of the bodies of a resource, by which clients find its paths and
-/// schema:
-/// {"group": "messaging.knative.dev", "version": "v1", "kind": "Channel"}.
+/// Returns the kind of a resource's bodies, by which clients find its paths and
+/// schema: {"group": "messaging.knative.dev", "version": "v1", "kind":
+/// "Channel"}.
 boost::json::object body_kind(const api_version& at, const api_resource& x);
 
 /// `/api`: an `APIVersions`.
@@ -30,9 +30,9 @@ boost::json::object group_body(const api_group& group);
 /// `/api/v1` and `/apis/{group}/{version}`: an `APIResourceList`.
 boost::json::object resources_body(const api_version& version);
 
-/// All of these in one: an `APIGroupDiscoveryList`.
+/// All of the above in one `APIGroupDiscoveryList`.
 /// @param version "v2" or "v2beta1"
-/// @param core of the core group, for `/api`; else of all others, for `/apis`
+/// @param core true for the core group (`/api`), false for all others (`/apis`)
 boost::json::object aggregated_body(std::string_view version, bool core);
 
 } // namespace eventd::runtime

@@ -4,19 +4,20 @@
 #include "runtime/api/discovery_answer.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <functional>
 #include <map>
 #include <mutex>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
+#include <spdlog/fmt/fmt.h>
 
 #include "actors/object/metadata.hpp"
 #include "runtime/api/discovery.hpp"
 #include "runtime/api/openapi_v2.hpp"
 #include "runtime/api/openapi_v3.hpp"
 #include "runtime/api/version.hpp"
+#include "runtime/cloudevents/text.hpp"
 
 namespace eventd::runtime {
 
@@ -27,7 +28,7 @@ constexpr std::string_view json_type = "application/json";
 constexpr std::string_view openapi_v2_type
   = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
-/// Makes its answer when it is asked for the first time.
+/// Builds its answer on first use.
 class page {
 public:
   page(std::string_view content_type, std::function<std::string()> make)
@@ -37,7 +38,7 @@ public:
     std::call_once(once_, [this] {
       made_.body = make_();
       made_.content_type = content_type_;
-      hash_ = hash_of(made_.body);
+      hash_ = fmt::format("{:016X}", actors::stable_hash(made_.body));
       made_.etag = '"' + hash_ + '"';
     });
     return made_;
@@ -50,13 +51,6 @@ public:
   }
 
 private:
-  static std::string hash_of(std::string_view text) {
-    char made[17];
-    std::snprintf(made, sizeof made, "%016llX",
-                  static_cast<unsigned long long>(actors::stable_hash(text)));
-    return made;
-  }
-
   std::string content_type_;
   std::function<std::string()> make_;
   std::once_flag once_;
@@ -64,11 +58,12 @@ private:
   std::string hash_;
 };
 
-/// All pages by their path; after a space, the form that `Accept` names. There
-/// are as many as the API has groups and versions, and a few more.
-class page_book {
+/// All pages by their path. For a form that `Accept` asks for, the key also has
+/// a space and that form. There is a page for each group and version, and a few
+/// more.
+class page_table {
 public:
-  page_book() {
+  page_table() {
     add_json("/version", version_body);
     add_json("/api", core_versions_body);
     add_json("/apis", groups_body);
@@ -88,7 +83,7 @@ public:
       add_group(group);
   }
 
-  /// Null: there is no such page.
+  /// Returns null if there is no such page.
   page* find(std::string_view path) {
     auto at = pages_.find(path);
     return at == pages_.end() ? nullptr : &at->second;
@@ -130,26 +125,18 @@ private:
   std::map<std::string, page, std::less<>> pages_;
 };
 
-/// Calls `use` with the parts of `text` between the marks, without the spaces
-/// around them, until it answers true.
+/// Calls `use` with each trimmed part between the marks, until it returns true.
 template <class Use>
 bool any_part(std::string_view text, char mark, Use use) {
-  for (;;) {
-    auto end = text.find(mark);
-    auto part = text.substr(0, end);
-    part.remove_prefix(std::min(part.find_first_not_of(" \t"), part.size()));
-    part = part.substr(0, part.find_last_not_of(" \t") + 1);
-    if (use(part))
+  while (!text.empty())
+    if (use(cloudevents::trimmed(cloudevents::take_until(text, mark))))
       return true;
-    if (end == text.npos)
-      return false;
-    text.remove_prefix(end + 1);
-  }
+  return false;
 }
 
-/// The form of the page in one range of `Accept`: "v2" if that is
-/// `application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList`.
-/// Empty: no special one.
+/// Returns the form that one range of `Accept` asks for, such as "v2" for
+/// `application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList`. It
+/// is empty for the usual form.
 std::string_view form_of(std::string_view range) {
   if (range.starts_with("application/com.github.proto-openapi.spec.v2"))
     return "protobuf";
@@ -168,26 +155,26 @@ std::string_view form_of(std::string_view range) {
 
 std::optional<static_answer> discovery_answer(std::string_view path,
                                               std::string_view accept) {
-  static page_book book;
+  static page_table pages;
   auto mark = path.find('?');
   auto query = mark == path.npos ? std::string_view{} : path.substr(mark + 1);
   path = path.substr(0, mark);
   if (path.ends_with('/')) // Kubernetes' client for Python asks for "/apis/".
     path.remove_suffix(1);
-  auto* chosen = book.find(path);
+  auto* chosen = pages.find(path);
   if (!chosen)
     return {};
   any_part(accept, ',', [&](std::string_view range) {
     auto form = form_of(range);
     if (form.empty())
       return range.starts_with(json_type);
-    auto* found = book.find(std::string{path} + ' ' + std::string{form});
+    auto* found = pages.find(std::string{path} + ' ' + std::string{form});
     chosen = found ? found : chosen;
     return found != nullptr;
   });
   auto made = chosen->answer();
-  // In a cluster that is being upgraded, another node may have named the hash
-  // of another document: that one must not be kept in place of this.
+  // During an upgrade, the client may have the hash from a node with another
+  // document. It must not cache this document under that hash.
   if (any_part(query, '&', [&](std::string_view part) {
         return part == "hash=" + chosen->hash();
       }))

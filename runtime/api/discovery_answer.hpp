@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-/// What a Kubernetes client reads before it does anything.
+/// The pages that a Kubernetes client reads before its first real request.
 namespace eventd::runtime {
 
 /// A body that stays the same as long as the node runs.
@@ -17,18 +17,18 @@ struct static_answer {
   /// A strong validator with its quotes: `"8c4f…"`. A request with the same
   /// one in `If-None-Match` is answered with 304.
   std::string etag;
-  /// For `Cache-Control`; empty: the answer has no such header.
+  /// The value of `Cache-Control`. If it is empty, the header is left out.
   std::string cache_control;
 };
 
-/// Answers GET of `/api`, `/apis`, `/openapi/v2`, `/openapi/v3`, of what stands
-/// below them and is not an object, and of `/version`. The answer depends on
-/// `accept`, the header of this name, so it needs `Vary: Accept`.
-/// @param path may end with a slash, and with a query. Only `hash` counts
-///   there: with the value that `/openapi/v3` names, a client may keep the
-///   answer for a year.
-/// @returns none: it is another path, such as that of an object
-/// Threads: any. Blocking: the first call for a path makes the answer, which
+/// Returns the answer to a GET of `/version`, `/api`, `/apis`, `/openapi/v2`,
+/// `/openapi/v3`, or a path below them that is not an object. The answer
+/// depends on the header `Accept`, so it needs `Vary: Accept`.
+/// @param path may end with a slash and a query. Only the parameter `hash`
+///   counts: if it has the value that `/openapi/v3` names, the client may keep
+///   the answer for a year
+/// @returns nothing for any other path, such as that of an object
+/// Threads: any. Blocking: the first call for a path builds the answer, which
 /// takes some milliseconds.
 std::optional<static_answer> discovery_answer(std::string_view path,
                                               std::string_view accept);

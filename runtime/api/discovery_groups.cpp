@@ -6,11 +6,15 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/registry/registry.hpp"
 #include "runtime/api/reviews.hpp"
+#include "runtime/cloudevents/text.hpp"
 
 namespace eventd::runtime {
 
 namespace {
+
+using cloudevents::take_until;
 
 /// Named, because the files of a folder may be compiled as one.
 namespace verbs {
@@ -65,23 +69,16 @@ void add_kind(api_version& to, const actors::resource_kind& kind) {
   to.resources.push_back(made);
 }
 
-/// Takes the text up to the next mark from `text`.
-std::string_view take(std::string_view& text, char mark) {
-  auto part = text.substr(0, text.find(mark));
-  text.remove_prefix(std::min(part.size() + 1, text.size()));
-  return part;
-}
-
-/// Adds a question. All that clients learn of it is in its path:
+/// Adds a review. Its path has all that clients learn about it:
 /// "/api/v1/namespaces/*/serviceaccounts/*/token".
 void add_review(std::vector<api_group>& groups, const review& x) {
   auto path = x.path.substr(1);
-  auto group = take(path, '/') == "api" ? "" : take(path, '/');
-  auto version = take(path, '/');
+  auto group = take_until(path, '/') == "api" ? "" : take_until(path, '/');
+  auto version = take_until(path, '/');
   bool is_namespaced = path.starts_with("namespaces/*/");
   if (is_namespaced)
     path = path.substr(path.find('*') + 2);
-  api_resource made{.plural = take(path, '/'),
+  api_resource made{.plural = take_until(path, '/'),
                     .below = path.substr(std::min<size_t>(path.size(), 2)),
                     .singular = "",
                     .name = x.kind,
@@ -94,7 +91,7 @@ void add_review(std::vector<api_group>& groups, const review& x) {
     made.name.remove_suffix(std::string_view{"List"}.size());
   }
   auto body_version = x.api_version;
-  if (auto body_group = take(body_version, '/'); body_group != group) {
+  if (auto body_group = take_until(body_version, '/'); body_group != group) {
     made.body_group = body_group;
     made.body_version = body_version;
   }
@@ -103,10 +100,10 @@ void add_review(std::vector<api_group>& groups, const review& x) {
 
 std::vector<api_group> make_groups() {
   std::vector<api_group> made;
-  version_of(made, "", "v1"); // The core group is there, and first.
+  version_of(made, "", "v1"); // The core group always comes first.
   for (const auto* kind : actors::kinds())
     add_kind(version_of(made, kind->group, kind->version), *kind);
-  // A version that is the main one of any kind stands before the aliases.
+  // The main version of every kind comes before all aliases.
   for (const auto* kind : actors::kinds())
     for (auto alias : kind->aliases)
       add_kind(version_of(made, kind->group, alias), *kind);

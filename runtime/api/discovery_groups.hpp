@@ -13,14 +13,15 @@
 /// Which groups, versions and resources the API has. Pure.
 namespace eventd::runtime {
 
-/// Something with a path of its own: `channels`, or below one of its objects
+/// A resource such as `channels`, or a subresource such as
 /// `channels/NAME/status`.
 struct api_resource {
   std::string_view plural; ///< "channels"
-  std::string_view below;  ///< "status"; empty: the objects themselves.
+  std::string_view below;  ///< "status"; empty for the objects themselves.
   std::string_view singular;
-  std::string_view name; ///< Kind of its bodies: "Channel".
-  /// Group and version of its bodies, if they are not those of the path.
+  std::string_view name; ///< The kind of its bodies: "Channel".
+  /// The group and version of its bodies, if they differ from those of the
+  /// path.
   std::string_view body_group = {};
   std::string_view body_version = {};
   std::string_view about;
@@ -28,13 +29,13 @@ struct api_resource {
   std::span<const std::string_view> verbs;
   std::span<const std::string_view> short_names = {};
   std::span<const std::string_view> categories = {};
-  /// Of a body, beside apiVersion, kind and metadata. Null: it has none.
+  /// The fields of a body besides apiVersion, kind and metadata; may be null.
   const actors::schema* fields = nullptr;
 };
 
 /// One version of a group.
 struct api_version {
-  std::string_view group; ///< Empty: the core group.
+  std::string_view group; ///< Empty for the core group.
   std::string_view version;
   std::vector<api_resource> resources;
 
@@ -46,13 +47,13 @@ struct api_version {
 
 /// The versions of one group, the preferred one first.
 struct api_group {
-  std::string_view name; ///< Empty: the core group.
+  std::string_view name; ///< Empty for the core group.
   std::vector<api_version> versions;
 };
 
-/// All groups in the order of `kinds()`, and then those without stored objects.
-/// A client that reads `channels` takes the first group that has them. The core
-/// group is first, always.
+/// Returns all groups: the core group, then the others in the order of
+/// `kinds()`, then those without stored objects. The order matters, because a
+/// client that reads `channels` takes the first group that has them.
 const std::vector<api_group>& api_groups();
 
 } // namespace eventd::runtime

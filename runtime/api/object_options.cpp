@@ -13,8 +13,9 @@
 #include "actors/object/document.hpp"
 #include "runtime/api/protobuf.hpp"
 #include "runtime/cloudevents/text.hpp"
-#include "runtime/gateway/api/yaml.hpp"
 #include "runtime/net/url.hpp"
+#include "runtime/text/yaml.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -25,9 +26,9 @@ using actors::object_request;
 using actors::object_verb;
 using actors::patch_kind;
 
-/// All parameters that Kubernetes has. Each request takes those that concern it
-/// and passes over the others. A name that is none of them is refused: without
-/// its misspelt selector, a removal would take everything.
+/// All parameters that Kubernetes has. Each request uses those that apply to
+/// it, and ignores the others. Any other name is refused, because a deletion
+/// with a misspelt selector would delete everything.
 constexpr auto option_names
   = std::to_array<std::string_view>({"allowWatchBookmarks",
                                      "continue",
@@ -50,7 +51,7 @@ constexpr auto option_names
                                      "timeoutSeconds",
                                      "watch"});
 
-/// Takes one parameter, and may set a failure.
+/// Handles one parameter, and may set a failure.
 using option_setter
   = std::function<void(const std::string& key, const std::string& value)>;
 
@@ -73,9 +74,7 @@ result<void> read_options_in(std::string_view query,
                              std::optional<failure>& problem,
                              const option_setter& set) {
   while (!query.empty()) {
-    auto end = std::min(query.find('&'), query.size());
-    auto part = query.substr(0, end);
-    query.remove_prefix(std::min(end + 1, query.size()));
+    auto part = cloudevents::take_until(query, '&');
     if (part.empty())
       continue;
     auto equals = std::min(part.find('='), part.size());
@@ -111,7 +110,7 @@ std::optional<failure> read_page(const std::string& text, read_options& out) {
   auto colon = text.find(':');
   auto version = parse_number(text.substr(0, colon));
   if (!version || colon == text.npos)
-    return refused("continue", "it must be what an earlier answer said");
+    return refused("continue", "it must be the value from the previous page");
   out.page_version = *version;
   out.after = text.substr(colon + 1);
   return {};
@@ -188,12 +187,12 @@ object_verb verb_of_change(request_verb x) {
   }
 }
 
-/// The media type alone, in lower case.
+/// Returns the media type without parameters, in lower case.
 std::string type_alone(std::string_view content_type) {
   std::string made;
   for (auto c : content_type.substr(0, content_type.find(';')))
     if (c != ' ' && c != '\t')
-      made += cloudevents::lower(c);
+      made += ascii::lower(c);
   return made;
 }
 
@@ -208,7 +207,7 @@ constexpr auto patch_types = std::to_array<patch_type>({
   {"application/strategic-merge-patch+json", patch_kind::strategic},
 });
 
-/// Reads the content type, and for a patch what it is.
+/// Returns the format of the body. For a patch, it also sets `out.patch`.
 result<manifest_format> format_of(object_request& out,
                                   std::string_view content_type) {
   auto type = type_alone(content_type);
@@ -240,7 +239,7 @@ result<manifest_format> format_of(object_request& out,
                  "Content-Type"};
 }
 
-/// The one document in a body; null if there may be none.
+/// Returns the one document in a body, or null for a deletion without one.
 result<boost::json::value> document_in(object_request& out,
                                        std::string_view content_type,
                                        std::string_view body) {
@@ -248,7 +247,7 @@ result<boost::json::value> document_in(object_request& out,
     auto made = decode_protobuf(body);
     if (!made)
       return made.error();
-    // Not in braces: they would make a list of it.
+    // Braces would make a list of it.
     return boost::json::value(std::move(*made));
   }
   auto is_removal = out.verb == object_verb::remove;
@@ -263,12 +262,12 @@ result<boost::json::value> document_in(object_request& out,
     return boost::json::value{};
   if (all->size() != 1)
     return failure{ec::invalid_request,
-                   "the body must hold one document, it holds "
+                   "the body must hold one document, but it holds "
                      + std::to_string(all->size())};
   return std::move(all->front());
 }
 
-/// A word that is misspelt must not delete what was to be kept.
+/// Refuses unknown words, so that a typo cannot delete what should be kept.
 bool read_propagation(std::string_view word, object_request& out) {
   if (word == "Orphan")
     out.dependents = actors::propagation::orphan;
@@ -310,7 +309,7 @@ result<void> read_change_query(std::string_view query, object_request& out) {
     });
 }
 
-/// Kubernetes' DeleteOptions.
+/// Reads Kubernetes' DeleteOptions.
 result<void> read_removal(const boost::json::object& options,
                           object_request& out) {
   auto policy = actors::string_at(options, "propagationPolicy");

@@ -40,7 +40,7 @@ constexpr auto writing = std::to_array<parameter>({
   {"fieldManager", "string", "Who makes the change, such as kubectl."},
   {"fieldValidation", "string",
    "What happens to fields that the kind does not have: Strict refuses the "
-   "object, Warn leaves them out and says so, Ignore says nothing."},
+   "object, Warn drops them with a warning, and Ignore drops them silently."},
 });
 constexpr auto patching = std::to_array<parameter>({
   writing[0],
@@ -61,26 +61,27 @@ constexpr auto listing = std::to_array<parameter>({
   {"fieldSelector", "string",
    "Only objects with these values: metadata.name=orders."},
   {"limit", "integer", "How many objects a page has at most."},
-  {"continue", "string", "Where the page begins: what the last one said."},
+  {"continue", "string",
+   "Where the page begins: metadata.continue of the previous page."},
   {"resourceVersion", "string",
-   "The version where a watch begins, or that a list has at least."},
+   "The version after which a watch begins. A list is at least this new."},
   {"resourceVersionMatch", "string", "NotOlderThan or Exact."},
-  {"watch", "boolean", "Send every change, until the client goes."},
+  {"watch", "boolean", "Send every change, until the client disconnects."},
   {"allowWatchBookmarks", "boolean",
-   "Also tell how far the watch is if nothing has changed."},
+   "Also send the current version while nothing changes."},
   {"sendInitialEvents", "boolean",
-   "Begin the watch with the objects that there are."},
-  {"timeoutSeconds", "integer", "When the watch ends."},
+   "Begin the watch with the objects that already exist."},
+  {"timeoutSeconds", "integer", "Seconds after which the watch ends."},
 });
 
-/// What stands in a request or an answer.
+/// What the body of a request or an answer holds.
 enum class body : uint8_t { none, object, list, patch, options, status };
 
-/// What a verb of a Role is in HTTP.
+/// The HTTP operation for a verb of a Role.
 struct operation {
   std::string_view verb;
   std::string_view method;
-  bool named; ///< At one object, not at all of them.
+  bool named; ///< It applies to one object, not to the collection.
   body request;
   body response;
   std::span<const parameter> parameters;
@@ -96,7 +97,7 @@ constexpr auto operations = std::to_array<operation>({
   {"delete", "delete", true, body::options, body::status, removing},
 });
 
-/// kubectl sends the last one if it stands here.
+/// kubectl sends the last type only if the document lists it.
 constexpr auto patch_types = std::to_array<std::string_view>({
   "application/apply-patch+yaml",
   "application/json-patch+json",
@@ -213,7 +214,7 @@ json::object operation_entry(const operation& x, const api_version& at,
   return made;
 }
 
-/// The operations at one path. None: nothing can be done there.
+/// Returns the operations at one path, which may be none.
 json::object path_entry(const api_version& at, const api_resource& resource,
                         bool named, bool only_list, openapi form) {
   json::object made;
@@ -244,7 +245,7 @@ void add_paths(json::object& out, const api_version& at, openapi form) {
     auto all
       = root + (x.is_namespaced ? "namespaces/{namespace}/" : "") + plural;
     if (!x.below.empty()) {
-      // A token is created below its object, as an object in a collection is.
+      // A token is created with POST, like an object in a collection.
       bool named = std::ranges::find(x.verbs, "create") == x.verbs.end();
       add(all + "/{name}/" + std::string{x.below},
           path_entry(at, x, named, false, form));

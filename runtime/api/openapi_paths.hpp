@@ -9,9 +9,9 @@
 
 namespace eventd::runtime {
 
-/// Adds the paths of a version to `out`, with what can be done there. kubectl
-/// looks here for what the server can do: with a parameter `fieldValidation`
-/// at PATCH it leaves the check of manifests to the server. Pure.
+/// Adds the paths of a version and their operations to `out`. kubectl looks
+/// here for what the server can do: if PATCH has a parameter `fieldValidation`,
+/// it lets the server check manifests. Pure.
 void add_paths(boost::json::object& out, const api_version& at, openapi form);
 
 } // namespace eventd::runtime

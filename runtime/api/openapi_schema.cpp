@@ -31,7 +31,7 @@ constexpr auto list_metadata_fields = std::to_array<field>({
   {"resourceVersion", &schemas::text,
    "Version of the list. A watch that begins there misses nothing."},
   {"continue", &schemas::text,
-   "Where the next page begins. Empty: this is the last one."},
+   "Where the next page begins. It is empty on the last page."},
   {"remainingItemCount", &schemas::integer,
    "How many objects follow on other pages."},
 });
@@ -39,14 +39,16 @@ constexpr schema list_metadata{value_type::object, list_metadata_fields};
 
 constexpr auto every_list_fields = std::to_array<field>({
   {"apiVersion", &schemas::text, "Group and version of the kind."},
-  {"kind", &schemas::text, "What the objects are, and List."},
+  {"kind", &schemas::text, "The kind of the objects, followed by List."},
   {"metadata", &list_metadata, "Version and pages."},
 });
 constexpr schema every_list{value_type::object, every_list_fields};
 
+// DeleteOptions can also come as protobuf, so its fields have numbers.
 constexpr auto precondition_fields = std::to_array<field>({
-  {"uid", &schemas::text, "The uid that the object must have."},
-  {"resourceVersion", &schemas::text, "The version that it must have."},
+  {"uid", &schemas::text, "The uid that the object must have.", 1},
+  {"resourceVersion", &schemas::text, "The version that the object must have.",
+   2},
 });
 constexpr schema preconditions{value_type::object, precondition_fields};
 
@@ -55,11 +57,13 @@ constexpr auto delete_fields = std::to_array<field>({
   {"kind", &schemas::text, "DeleteOptions"},
   {"propagationPolicy", &schemas::text,
    "What happens to the objects that belong to this one: Background, "
-   "Foreground or Orphan."},
-  {"preconditions", &preconditions, "If they do not hold, nothing is deleted."},
-  {"dryRun", &schemas::texts, "With All, nothing is deleted."},
-  {"gracePeriodSeconds", &schemas::integer, "Accepted, but has no effect."},
-  {"orphanDependents", &schemas::boolean, "Use propagationPolicy instead."},
+   "Foreground or Orphan.",
+   4},
+  {"preconditions", &preconditions, "If they do not hold, nothing is deleted.",
+   2},
+  {"dryRun", &schemas::texts, "With All, nothing is deleted.", 5},
+  {"gracePeriodSeconds", &schemas::integer, "Accepted, but has no effect.", 1},
+  {"orphanDependents", &schemas::boolean, "Use propagationPolicy instead.", 3},
 });
 constexpr schema delete_options{value_type::object, delete_fields};
 
@@ -70,7 +74,8 @@ constexpr auto status_fields = std::to_array<field>({
   {"status", &schemas::text, "Success or Failure."},
   {"message", &schemas::text, "What was wrong, for people."},
   {"reason", &schemas::text, "What was wrong, in one word: NotFound."},
-  {"details", &schemas::open_object, "Object and fields that it is about."},
+  {"details", &schemas::open_object,
+   "The object and the fields that the error is about."},
   {"code", &schemas::integer, "The HTTP status."},
 });
 constexpr schema status{value_type::object, status_fields};
@@ -80,30 +85,30 @@ constexpr schema patch{value_type::map, {}, &schemas::any};
 constexpr std::string_view number_or_text
   = "io.k8s.apimachinery.pkg.util.intstr.IntOrString";
 
-/// Each stands before those that it refers to.
+/// Each comes before those that it refers to.
 constexpr auto all_common = std::to_array<common_schema>({
   {&schemas::object_meta, "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta",
-   "What every object has, whatever its kind."},
+   "The metadata of an object of any kind."},
   {&schemas::owner, "io.k8s.apimachinery.pkg.apis.meta.v1.OwnerReference",
    "An object that another one belongs to."},
   {&list_metadata, "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta",
-   "What every list has."},
+   "The metadata of a list."},
   {&delete_options, schema_names::delete_options, "How to delete an object."},
   {&status, schema_names::status, "How a request ended."},
   {&patch, schema_names::patch,
    "Changes of an object, in the form that the content type names."},
   {&actors::shapes::addressable, "dev.knative.duck.v1.ChannelableStatus",
-   "What became of an object that takes events."},
+   "The status of an object that accepts events."},
   {&actors::shapes::followed, "dev.knative.messaging.v1.SubscriptionStatus",
-   "What became of an object that has events delivered."},
+   "The status of an object that delivers events."},
   {&actors::shapes::delivery, "dev.knative.duck.v1.DeliverySpec",
    "How events are delivered."},
   {&actors::shapes::destination, "dev.knative.duck.v1.Destination",
-   "A place that takes events: an object, or a URL."},
+   "Where events are sent: an object, or a URL."},
   {&actors::shapes::reference, "dev.knative.duck.v1.KReference",
    "The name of another object."},
   {&actors::shapes::condition, "dev.knative.pkg.apis.Condition",
-   "One thing that an object needs, and whether it has it."},
+   "One aspect of an object's state, and whether it is true."},
 });
 
 } // namespace openapi_parts
@@ -117,7 +122,7 @@ json::array words(std::span<const std::string_view> all) {
 
 json::object schema_of(const schema& x, openapi form);
 
-/// The schema itself, or a reference if it has a name of its own.
+/// Returns a reference if the schema has a name, and otherwise the schema.
 json::object schema_or_reference(const schema& x, openapi form) {
   if (x.type == value_type::number_or_text)
     return schema_reference(openapi_parts::number_or_text, form);
@@ -131,14 +136,14 @@ json::object property(const actors::field& x, openapi form) {
   json::object made{{"description", x.about}};
   if (x.read_only)
     made["readOnly"] = true;
-  // kubectl 1.20 refuses what is not in the schema, though the server does not
-  // look at it: the status in a manifest that comes from another cluster.
+  // kubectl 1.20 refuses fields that are not in the schema, even where the
+  // server ignores them, as in the status of a manifest from another cluster.
   bool is_open
     = form == openapi::v2 && x.read_only && x.type->type == value_type::object;
   auto type = schema_or_reference(
     is_open ? actors::schemas::open_object : *x.type, form);
   if (form == openapi::v3 && type.contains("$ref")) {
-    // OpenAPI 3.0 ignores what stands beside a reference.
+    // OpenAPI 3.0 ignores the siblings of a reference.
     made["allOf"] = json::array{std::move(type)};
     return made;
   }
@@ -165,8 +170,8 @@ void add_fields(json::object& out, const schema& x, openapi form) {
     out["required"] = std::move(required);
 }
 
-/// How patches merge a list. The first two are for `kubectl apply`, the others
-/// for server-side apply.
+/// Describes how patches merge a list. The first two keys are for
+/// `kubectl apply`, the others for server-side apply.
 void add_merging(json::object& out, const schema& x) {
   if (x.merge_key.empty() && !x.is_set)
     return;
@@ -193,7 +198,7 @@ std::string_view type_name(value_type x) {
     return "object";
   case value_type::any:
   case value_type::number_or_text:
-    break; // Of several types.
+    break; // They have no single type.
   }
   return {};
 }

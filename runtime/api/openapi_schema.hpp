@@ -15,7 +15,7 @@
 /// The fields of objects as OpenAPI describes them. Pure.
 namespace eventd::runtime {
 
-/// Which OpenAPI. Both say the same, in somewhat different words.
+/// The version of OpenAPI. Both describe the same API, with different keywords.
 enum class openapi : uint8_t { v2, v3 };
 
 /// A schema that others refer to, instead of holding a copy.
@@ -25,10 +25,10 @@ struct common_schema {
   std::string_view about;
 };
 
-/// All of them, each before those that it refers to.
+/// Returns all of them, each before those that it refers to.
 std::span<const common_schema> common_schemas();
 
-/// Names of those that paths refer to.
+/// The names of the common schemas that paths refer to.
 namespace schema_names {
 
 inline constexpr std::string_view patch
@@ -40,7 +40,7 @@ inline constexpr std::string_view status
 
 } // namespace schema_names
 
-/// Where the schema of a kind stands: "dev.knative.messaging.v1.Channel",
+/// Returns the name of a kind's schema: "dev.knative.messaging.v1.Channel" or
 /// "io.k8s.api.core.v1.Secret".
 std::string schema_name(const api_version& at, const api_resource& x);
 
@@ -50,7 +50,7 @@ boost::json::object schema_reference(std::string_view name, openapi form);
 /// Adds the schemas of the version's kinds and of their lists to `out`.
 void add_schemas(boost::json::object& out, const api_version& at, openapi form);
 
-/// Adds what all other schemas, and paths, refer to.
+/// Adds the common schemas to `out`.
 void add_common_schemas(boost::json::object& out, openapi form);
 
 } // namespace eventd::runtime

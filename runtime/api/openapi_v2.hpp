@@ -13,9 +13,9 @@ namespace eventd::runtime {
 /// `/openapi/v2`.
 boost::json::object openapi_v2_document();
 
-/// The same as bytes: the message `Document` of gnostic's OpenAPIv2.proto, the
-/// only form that kubectl reads.
-/// @pre `document` is one of `openapi_v2_document`
+/// Encodes the document as the message `Document` of gnostic's OpenAPIv2.proto.
+/// This is the only form that kubectl reads.
+/// @pre `document` is from `openapi_v2_document`
 std::string openapi_v2_protobuf(const boost::json::object& document);
 
 } // namespace eventd::runtime

@@ -10,6 +10,7 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
+#include <protozero/pbf_writer.hpp>
 
 #include "runtime/api/openapi_v2.hpp"
 #include "storage/model/assert.hpp"
@@ -23,33 +24,25 @@ namespace gnostic {
 
 namespace json = boost::json;
 
-/// A protobuf message, as it grows.
+/// Builds a protobuf message. It does not use protozero's nested writers,
+/// because they leave out empty messages.
 class message {
 public:
-  /// A string, or another message.
+  /// Adds a string, or another message.
   message& add(uint32_t field, std::string_view bytes) {
-    number(field << 3 | 2);
-    number(bytes.size());
-    bytes_ += bytes;
+    protozero::pbf_writer{bytes_}.add_bytes(field, bytes.data(), bytes.size());
     return *this;
   }
   message& add(uint32_t field, const message& x) {
     return add(field, x.bytes_);
   }
   message& flag(uint32_t field, bool x) {
-    number(field << 3);
-    number(x);
+    protozero::pbf_writer{bytes_}.add_bool(field, x);
     return *this;
   }
   std::string take() { return std::move(bytes_); }
 
 private:
-  void number(uint64_t x) {
-    for (; x > 127; x >>= 7)
-      bytes_ += static_cast<char>(x | 128);
-    bytes_ += static_cast<char>(x);
-  }
-
   std::string bytes_;
 };
 
@@ -57,24 +50,24 @@ message text(const json::value& x) {
   return message{}.add(1, x.as_string());
 }
 
-/// Values of any type are YAML there, and JSON is YAML.
+/// gnostic stores values of any type as YAML, and JSON is valid YAML.
 message any(const json::value& x) {
   return message{}.add(2, json::serialize(x));
 }
 
-/// An entry of what is a map in JSON.
+/// One member of a JSON object, as gnostic stores it.
 message named(std::string_view name, const message& value) {
   return message{}.add(1, name).add(2, value);
 }
 
-/// A member that is the same kind of field in every message.
+/// The field number for a member of a JSON object.
 struct plain_member {
   std::string_view name;
   uint32_t field;
 };
 
-/// Adds a member that is a text or flag, or begins with "x-".
-/// @param extensions number of the field `vendor_extension`
+/// Adds a member that is a string or boolean, or whose name begins with "x-".
+/// @param extensions the number of the field `vendor_extension`
 void add_plain(message& out, const json::key_value_pair& x,
                std::span<const plain_member> known, uint32_t extensions) {
   std::string_view name = x.key();

@@ -18,7 +18,7 @@ namespace eventd::runtime {
 boost::json::object openapi_v3_document(const api_version& at);
 
 /// `/openapi/v3`. Clients keep a document as long as its hash is the same.
-/// @param hash_of the hash of a version's document, as it is served
+/// @param hash_of returns the hash of a version's document, as it is served
 boost::json::object
 openapi_v3_index(const std::function<std::string(const api_version&)>& hash_of);
 

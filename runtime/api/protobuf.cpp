@@ -11,8 +11,11 @@
 #include <utility>
 #include <vector>
 
+#include <protozero/pbf_reader.hpp>
+
 #include "actors/kind/kind.hpp"
 #include "actors/object/object_meta.hpp"
+#include "runtime/api/openapi_schema.hpp"
 #include "runtime/api/reviews.hpp"
 #include "runtime/text/unicode.hpp"
 #include "storage/model/base64.hpp"
@@ -29,97 +32,66 @@ using actors::field;
 using actors::schema;
 using actors::value_type;
 
-/// Named, because the files of a folder may be compiled as one.
-namespace messages {
-
-constexpr auto precondition_fields = std::to_array<field>({
-  {"uid", &actors::schemas::text, "", 1},
-  {"resourceVersion", &actors::schemas::text, "", 2},
-});
-constexpr schema preconditions{value_type::object, precondition_fields};
-constexpr auto delete_fields = std::to_array<field>({
-  {"gracePeriodSeconds", &actors::schemas::integer, "", 1},
-  {"preconditions", &preconditions, "", 2},
-  {"orphanDependents", &actors::schemas::boolean, "", 3},
-  {"propagationPolicy", &actors::schemas::text, "", 4},
-  {"dryRun", &actors::schemas::texts, "", 5},
-});
-
-} // namespace messages
-
 // -- bytes --------------------------------------------------------------------
 
-/// One field as it stands in a message.
+/// One field as it is encoded in a message.
 struct wire_field {
   uint64_t number = 0;
-  bool has_bytes = false; ///< Else it is a number.
+  bool has_bytes = false; ///< Otherwise it is a number.
   uint64_t value = 0;
   std::string_view bytes;
 };
 
-/// Reads the fields of one message. Protocol buffers' encoding.
+/// Reads the fields of one message. protozero throws on bad input, and no
+/// exception may leave this class.
 class wire_reader {
 public:
-  explicit wire_reader(std::string_view bytes) : rest_(bytes) {}
+  explicit wire_reader(std::string_view bytes)
+    : in_(bytes.data(), bytes.size()) {}
 
-  /// @returns false at the end, and at damage
+  /// @returns false at the end, and if the message is damaged
   bool next(wire_field& x) {
-    if (rest_.empty() || is_damaged_)
+    if (!in_ || is_damaged_)
       return false;
-    auto tag = varint();
-    x = {.number = tag >> 3U, .has_bytes = false, .value = 0, .bytes = {}};
-    switch (tag & 7U) {
-    case 0:
-      x.value = varint();
-      break;
-    case 1: // Numbers of a fixed size: no field that we know has one.
-      take(8);
-      break;
-    case 2:
-      x.has_bytes = true;
-      x.bytes = take(varint());
-      break;
-    case 5:
-      take(4);
-      break;
-    default:
+    try {
+      read(x);
+    } catch (const protozero::exception&) {
       is_damaged_ = true;
     }
-    is_damaged_ = is_damaged_ || x.number == 0;
     return !is_damaged_;
   }
 
   bool is_damaged() const { return is_damaged_; }
 
 private:
-  uint64_t varint() {
-    uint64_t made = 0;
-    for (unsigned shift = 0; shift < 64 && !rest_.empty(); shift += 7) {
-      auto byte = static_cast<unsigned char>(rest_.front());
-      rest_.remove_prefix(1);
-      made |= uint64_t{byte & 0x7fU} << shift;
-      if (byte < 0x80)
-        return made;
+  void read(wire_field& x) {
+    expect_32_bits();
+    in_.next();
+    x = {.number = in_.tag(), .has_bytes = false, .value = 0, .bytes = {}};
+    if (in_.wire_type() == protozero::pbf_wire_type::varint) {
+      x.value = in_.get_uint64();
+    } else if (in_.wire_type() == protozero::pbf_wire_type::length_delimited) {
+      expect_32_bits();
+      auto view = in_.get_view();
+      x.has_bytes = true;
+      x.bytes = {view.data(), view.size()};
+    } else {
+      in_.skip(); // No field that we know is a number of a fixed size.
     }
-    is_damaged_ = true;
-    return 0;
   }
 
-  std::string_view take(uint64_t size) {
-    if (size > rest_.size()) {
-      is_damaged_ = true;
-      return {};
-    }
-    auto taken = rest_.substr(0, size);
-    rest_.remove_prefix(size);
-    return taken;
+  /// protozero would silently drop the upper bits of a tag or a length.
+  void expect_32_bits() const {
+    const auto* at = in_.data().data();
+    if (protozero::decode_varint(&at, at + in_.length()) > UINT32_MAX)
+      throw protozero::varint_too_long_exception{};
   }
 
-  std::string_view rest_;
+  protozero::pbf_reader in_;
   bool is_damaged_ = false;
 };
 
-/// What is wrong. Whoever passes it on puts the name of the field in front.
+/// Makes an error. Callers add the path of the field with `inside`.
 failure damaged(std::string what = "it ends in the middle of a field") {
   return {ec::invalid_request, std::move(what)};
 }
@@ -135,7 +107,7 @@ failure inside(std::string_view name, failure why) {
 result<json::object> read_object(std::string_view bytes, const schema& type,
                                  size_t depth);
 
-/// Kubernetes sends fields that are not set, too: empty, or zero.
+/// Kubernetes also sends the fields that are not set, as empty or zero.
 bool is_unset(const json::value& x) {
   return x.is_null() || (x.is_string() && x.get_string().empty())
          || (x.is_int64() && x.get_int64() == 0)
@@ -221,7 +193,7 @@ result<json::value> read_value(const wire_field& x, const schema& type,
   return json::value{};
 }
 
-/// Adds an entry `{1 key, 2 value}` of a map. An empty value is one, too.
+/// Adds an entry `{1 key, 2 value}` to a map, even if the value is empty.
 result<void> read_entry(std::string_view bytes, const schema& type,
                         size_t depth, json::object& out) {
   std::string key;
@@ -244,7 +216,7 @@ result<void> read_entry(std::string_view bytes, const schema& type,
   return {};
 }
 
-/// The member as a list or an object, which it becomes if it is not there.
+/// Returns the member as a list or an object, and creates it if necessary.
 template <class T>
 T& part_of(json::object& out, std::string_view name) {
   auto [at, is_new] = out.emplace(name, T{});
@@ -267,7 +239,7 @@ result<void> read_field(const wire_field& x, const field& to, size_t depth,
   auto read = read_value(x, is_list ? *type.items : type, depth);
   if (!read)
     return read.error();
-  // The empty text in a list means something: the core group, for example.
+  // An empty string in a list has a meaning, such as the core group.
   if (is_list)
     part_of<json::array>(out, to.name).push_back(std::move(*read));
   else if (!is_unset(*read))
@@ -295,7 +267,7 @@ result<json::object> read_object(std::string_view bytes, const schema& type,
 
 // -- the body -----------------------------------------------------------------
 
-/// What stands around every message.
+/// The wrapper around every message.
 struct envelope {
   std::string api_version;
   std::string kind;
@@ -324,10 +296,12 @@ result<envelope> read_envelope(std::string_view body) {
   return made;
 }
 
-/// The fields of a message; none if nothing knows their numbers.
+/// Returns the fields of a message, or nothing if their numbers are not known.
 std::vector<field> fields_of(const envelope& x) {
   if (x.kind == "DeleteOptions")
-    return {messages::delete_fields.begin(), messages::delete_fields.end()};
+    for (const auto& row : common_schemas())
+      if (row.name == schema_names::delete_options)
+        return {row.fields->fields.begin(), row.fields->fields.end()};
   std::span<const field> own;
   if (const auto* kind = actors::kind_of_manifest(x.api_version, x.kind))
     own = kind->fields->fields;

@@ -16,18 +16,17 @@ namespace eventd::runtime {
 inline constexpr std::string_view protobuf_media_type
   = "application/vnd.kubernetes.protobuf";
 
-/// The JSON form of a request body of that type: an object of a kind that has
-/// field numbers in its schema, DeleteOptions, or one of `reviews()`. Empty
-/// texts, zeros and `false` mean "not set" there, and are left out; so are
-/// fields without a number in the schema, as Kubernetes does it.
-/// Pure; any thread.
-/// @errors `ec::invalid_request`: damaged, or text that is not UTF-8.
-///   `ec::unsupported_media`: the kind has no such form here; JSON is accepted.
+/// Converts a request body of that type to JSON. It can be DeleteOptions, one
+/// of `reviews()`, or an object whose schema has field numbers. Empty strings,
+/// zeros and `false` mean "not set" in protobuf, and are left out. So are
+/// unknown fields, as in Kubernetes. Pure; any thread.
+/// @errors `ec::invalid_request`: it is damaged, or has text that is not UTF-8.
+///   `ec::unsupported_media`: eventd reads this kind only from JSON.
 result<boost::json::object> decode_protobuf(std::string_view body);
 
-/// The same for one message without anything around it. The fields of `type`
+/// The same for one message without its envelope. The fields of `type` must
 /// have numbers.
-/// @errors `ec::invalid_request`: damaged; `field` is the path of the place
+/// @errors `ec::invalid_request`: it is damaged; `field` says where
 result<boost::json::object> decode_message(std::string_view bytes,
                                            const actors::schema& type);
 

@@ -3,39 +3,25 @@
 
 #include "runtime/api/request.hpp"
 
-#include <algorithm>
+#include <array>
 
 #include "runtime/cloudevents/text.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::runtime {
 
 std::string_view word_of(request_verb x) {
-  switch (x) {
-  case request_verb::get:
-    return "get";
-  case request_verb::list:
-    return "list";
-  case request_verb::watch:
-    return "watch";
-  case request_verb::create:
-    return "create";
-  case request_verb::update:
-    return "update";
-  case request_verb::patch:
-    return "patch";
-  case request_verb::remove:
-    return "delete";
-  case request_verb::remove_all:
-    return "deletecollection";
-  }
-  return "get";
+  // In the order of `request_verb`.
+  constexpr auto words = std::to_array<std::string_view>(
+    {"get", "list", "watch", "create", "update", "patch", "delete",
+     "deletecollection"});
+  return words.at(static_cast<size_t>(x));
 }
 
 bool asks_to_watch(std::string_view query) {
   constexpr std::string_view name = "watch";
   while (!query.empty()) {
-    auto pair = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(pair.size() + 1, query.size()));
+    auto pair = cloudevents::take_until(query, '&');
     if (!pair.starts_with(name))
       continue;
     pair.remove_prefix(name.size());
@@ -46,7 +32,7 @@ bool asks_to_watch(std::string_view query) {
 }
 
 bool is_true(std::string_view value) {
-  return value != "0" && !cloudevents::equals_lowered(value, "false");
+  return value != "0" && !ascii::iequals(value, "false");
 }
 
 } // namespace eventd::runtime

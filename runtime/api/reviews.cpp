@@ -53,7 +53,7 @@ constexpr auto rules_fields
   = std::to_array<field>({{"namespace", &text, "Where.", 1}});
 constexpr schema rules{value_type::object, rules_fields};
 constexpr auto rules_review_fields
-  = std::to_array<field>({{"spec", &rules, "What is asked.", 2}});
+  = std::to_array<field>({{"spec", &rules, "The namespace to ask about.", 2}});
 constexpr schema rules_review{value_type::object, rules_review_fields};
 
 constexpr auto status_fields = std::to_array<field>(
@@ -68,7 +68,7 @@ constexpr auto bound_fields = std::to_array<field>({
 });
 constexpr schema bound{value_type::object, bound_fields};
 constexpr auto token_fields = std::to_array<field>({
-  {"audiences", &actors::schemas::texts, "Who shall accept the token.", 1},
+  {"audiences", &actors::schemas::texts, "Who should accept the token.", 1},
   {"boundObjectRef", &bound, "The token ends with this object.", 3},
   {"expirationSeconds", &actors::schemas::integer, "How long it is valid.", 4},
 });

@@ -8,26 +8,28 @@
 
 #include "actors/object/schema.hpp"
 
-/// Questions of Kubernetes clients that are answered at once: who am I, what
-/// may I do? Nothing is stored. Pure; any thread.
+/// Reviews are questions of Kubernetes clients, such as "who am I?" and "what
+/// may I do?". eventd answers them at once, and stores nothing. Pure; any
+/// thread.
 namespace eventd::runtime {
 
 enum class review_topic : uint8_t { access, rules, user, token, definitions };
 
 struct review {
-  std::string_view method; ///< The only one: "POST", or "GET" of a list.
+  std::string_view method; ///< "POST", or "GET" for a list.
   std::string_view path;   ///< '*' stands for one segment.
   std::string_view api_version;
-  std::string_view kind; ///< Of the answer.
+  std::string_view kind; ///< The kind of the answer.
   std::string_view about;
-  /// Of the question, beside apiVersion, kind and metadata. Null: it has none.
+  /// The fields of the question besides apiVersion, kind and metadata; may be
+  /// null.
   const actors::schema* fields;
   review_topic topic;
 };
 
 std::span<const review> reviews();
 
-/// The question at this path, which has no query; null: there is none.
+/// Returns the review at a path without a query, or null if there is none.
 const review* find_review(std::string_view path);
 
 } // namespace eventd::runtime

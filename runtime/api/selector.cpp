@@ -99,7 +99,7 @@ private:
     return true;
   }
 
-  /// Takes the characters that names and values of labels can have.
+  /// Takes the longest run of characters that labels can have.
   std::string_view take_word() {
     skip_space();
     const auto* end = std::ranges::find_if_not(rest_, [](char c) {
@@ -127,8 +127,8 @@ private:
 
 // -- fields -------------------------------------------------------------------
 
-/// Takes the text up to one of `ends` from the front. A backslash before a
-/// character makes it part of the text.
+/// Takes the text up to one of `ends` from the front. A backslash escapes the
+/// next character.
 std::string take_escaped(std::string_view& rest, std::string_view ends) {
   std::string made;
   size_t i = 0;
@@ -141,7 +141,7 @@ std::string take_escaped(std::string_view& rest, std::string_view ends) {
   return made;
 }
 
-/// Can objects be selected by this field? It must hold a single value.
+/// Objects can be selected only by a field that holds a single value.
 bool is_selectable(const schema& fields, std::string_view path) {
   const auto* at = &fields;
   for (;;) {

@@ -21,10 +21,11 @@ public:
   /// Selects every object.
   selector() = default;
 
-  /// @param labels `app=shop,team in (red, blue),tier!=web,!old`; empty: all
-  /// @param fields `metadata.name=orders,type!=Normal`; empty: all. Besides
-  ///   name and namespace, every field of the kind can be named that holds one
-  ///   text, number or boolean.
+  /// @param labels such as `app=shop,team in (red, blue),tier!=web,!old`; empty
+  ///   selects all
+  /// @param fields such as `metadata.name=orders,type!=Normal`; empty selects
+  ///   all. Besides name and namespace, it can name every field of the kind
+  ///   that holds one string, number or boolean.
   /// @param kind_fields `resource_kind::fields`
   /// @errors `ec::invalid_request`; `field` is "labelSelector" or
   ///   "fieldSelector"
@@ -32,13 +33,13 @@ public:
                                 std::string_view fields,
                                 const actors::schema& kind_fields);
 
-  /// Parses the document only if name and namespace do not decide: 5 us a KB.
+  /// Parses the document only if name and namespace do not decide. Parsing
+  /// takes 5 us for each KB.
   bool matches(const actors::stored_object& x) const;
 
-  /// Does it select every object?
   bool selects_all() const { return terms_.empty(); }
 
-  /// The only name that it selects; empty: there can be several.
+  /// Returns the only name that it selects, or "" if there can be several.
   std::string_view name() const;
 
   /// What a term is about.
@@ -47,12 +48,12 @@ public:
   /// One condition. All of them must hold.
   struct term {
     subject of = subject::label;
-    std::string key = {};   ///< Of a label, or path of a field.
-    bool is_wanted = true;  ///< False: "!=", "notin" and "!key".
-    bool any_value = false; ///< It is only asked whether the label is there.
-    std::vector<std::string> values = {}; ///< One of them.
+    std::string key = {};   ///< A label's name or a field's path.
+    bool is_wanted = true;  ///< False for "!=", "notin" and "!key".
+    bool any_value = false; ///< Only asks whether the label exists.
+    std::vector<std::string> values = {}; ///< Any of them matches.
 
-    /// @param value none: the object has no such label
+    /// @param value nothing if the object has no such label
     bool holds(std::optional<std::string_view> value) const;
   };
 

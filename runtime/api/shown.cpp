@@ -5,9 +5,10 @@
 
 #include <utility>
 
-#include "actors/controller/status.hpp"
 #include "actors/kind/kind.hpp"
+#include "actors/kind/status.hpp"
 #include "actors/object/document.hpp"
+#include "actors/registry/registry.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime {
@@ -18,7 +19,7 @@ namespace json = boost::json;
 
 using actors::kind_role;
 
-/// The member as an object, which it becomes if it was none.
+/// Returns the member, and first makes it an object if it is not one.
 json::object& object_in(json::object& x, std::string_view key) {
   auto& member = x[key];
   return member.is_object() ? member.get_object() : member.emplace_object();

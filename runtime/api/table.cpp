@@ -28,14 +28,14 @@ using cloudevents::json_object_writer;
 constexpr std::string_view name_path = "metadata.name";
 constexpr std::string_view url_path = "status.address.url";
 
-/// `kubectl apply` keeps the whole manifest here, so also what is secret.
+/// `kubectl apply` keeps the whole manifest here, including its secrets.
 constexpr std::string_view applied_manifest
   = "kubectl.kubernetes.io/last-applied-configuration";
 
 // -- values -------------------------------------------------------------------
 
-/// Appends a value, behind a comma if there is one before. An object or a list
-/// has no text.
+/// Appends a value, with a comma if it is not the first. Skips objects and
+/// lists.
 void append_text(std::string& out, const json::value& x) {
   if (x.is_null() || x.is_structured())
     return;
@@ -61,8 +61,8 @@ std::string_view take_part(std::string_view& path) {
   return part;
 }
 
-/// Appends all values at `path`. In a list, "*" means each element, and another
-/// word the one of this `type`.
+/// Appends all values at `path`. In a list, "*" selects each element, and any
+/// other word selects the element with this `type`.
 void append_values(std::string& out, const json::value& x,
                    std::string_view path) {
   if (path.empty())
@@ -122,9 +122,9 @@ void append_array(std::string& out, const T& all, const auto& text_of) {
   out += ']';
 }
 
-// -- what stands beside them --------------------------------------------------
+// -- the object of a row ------------------------------------------------------
 
-/// Takes away what the kind keeps secret, and where else it could stand.
+/// Removes the secret field, and the annotation that may repeat it.
 void hide_secret(json::object& document, std::string_view secret_field) {
   if (secret_field.empty())
     return;
@@ -144,13 +144,13 @@ std::string whole_object(const table_view& view,
   return json::serialize(document);
 }
 
-/// @param document is used up
+/// @param document is changed, and cannot be used afterwards
 std::string metadata_only(const actors::stored_object& x,
                           json::object& document) {
   hide_secret(document, x.kind->secret_field);
   auto& metadata = document["metadata"];
   if (auto* members = metadata.if_object()) {
-    members->erase("managedFields"); // Long, and no table shows it.
+    members->erase("managedFields"); // It is long, and no table shows it.
     (*members)["resourceVersion"] = std::to_string(x.version);
   }
   return R"({"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/v1",)"
@@ -163,7 +163,7 @@ std::string definition_of(const column& x) {
   json_object_writer made{text};
   made.string("name", x.name);
   made.string("type", "string");
-  // By this, kubectl finds the cell in front of which it writes the kind.
+  // The format tells kubectl which cell to prefix with the kind.
   made.string("format", x.path == name_path ? "name" : "");
   made.string("description", x.about);
   made.raw("priority", x.wide ? "1" : "0");
@@ -225,8 +225,8 @@ void end_table(std::string& out) {
 }
 
 std::string age_text(int64_t ms) {
-  /// Up to `less_than` seconds an age is written in one unit, or in two, the
-  /// second one only if it is not zero.
+  /// An age of less than `less_than` seconds is written in `unit`, followed by
+  /// `smaller` unless that part is zero.
   struct precision {
     int64_t less_than;
     int64_t unit;

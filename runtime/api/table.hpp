@@ -22,7 +22,7 @@
 /// Pure; any thread.
 namespace eventd::runtime {
 
-/// What stands beside the cells of a row: `includeObject` of the request.
+/// What a row has besides its cells: the request's `includeObject`.
 enum class row_object : uint8_t {
   metadata, ///< "Metadata", the default.
   whole,    ///< "Object"
@@ -32,33 +32,33 @@ enum class row_object : uint8_t {
 /// What is the same for all rows.
 struct table_view {
   const actors::resource_kind* kind = nullptr; ///< Not null.
-  std::string_view base_url;                   ///< As `shown` takes it.
-  std::string_view version;                    ///< As `shown` takes it.
+  std::string_view base_url;                   ///< See `shown`.
+  std::string_view version;                    ///< See `shown`.
   row_object object = row_object::metadata;
   int64_t now_ms = 0; ///< For ages.
 };
 
-/// `metadata` of a list.
+/// The `metadata` of a list.
 struct list_position {
   std::string_view version;   ///< Its resourceVersion.
-  std::string_view next_page; ///< `continue`; empty: this is the last page.
-  uint64_t remaining = 0;     ///< `remainingItemCount`; 0: left out.
+  std::string_view next_page; ///< `continue`; empty on the last page.
+  uint64_t remaining = 0;     ///< `remainingItemCount`; left out if 0.
 };
 
-/// Writes the columns and what else stands in front of the first row.
-/// @param columns false: the client has them already, from an earlier event of
-///   the same watch
+/// Writes everything that comes before the first row.
+/// @param columns false if the client has them already, from an earlier event
+///   of the same watch
 void begin_table(std::string& out, const table_view& view,
                  const list_position& position, bool columns = true);
 
-/// Appends the row of an object. What its kind keeps secret is in no cell, and
-/// not beside them.
+/// Appends the row of an object. The secret field of its kind appears nowhere
+/// in the row.
 void append_row(std::string& out, const table_view& view,
                 const actors::stored_object& x);
 
 void end_table(std::string& out);
 
-/// An age as kubectl writes it: "45s", "5m30s", "3d4h", "2y10d".
+/// Returns an age as kubectl writes it: "45s", "5m30s", "3d4h", "2y10d".
 std::string age_text(int64_t ms);
 
 } // namespace eventd::runtime

@@ -26,8 +26,8 @@ std::string git_version() {
 
 boost::json::object version_body() {
   auto own = boost::json::parse(version_json()).as_object();
-  // Kubernetes' clients for Python and Java refuse an answer without one of
-  // these, though they have no meaning here.
+  // Kubernetes' clients for Python and Java refuse an answer that lacks any of
+  // these, though most have no meaning here.
   boost::json::object made{
     {"major", kubernetes_major},
     {"minor", kubernetes_minor},

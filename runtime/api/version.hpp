@@ -10,16 +10,16 @@
 
 namespace eventd::runtime {
 
-/// The version of Kubernetes whose API clients meet here: kubectl warns if its
-/// own minor version is more than one away.
+/// The version of Kubernetes whose API eventd serves. kubectl warns if its own
+/// minor version differs by more than one.
 inline constexpr std::string_view kubernetes_major = "1";
 inline constexpr std::string_view kubernetes_minor = "32";
 
-/// "v1.32.0+eventd.0.1.0": that version, and eventd's own.
+/// Returns that version and eventd's own: "v1.32.0+eventd.0.1.0".
 std::string git_version();
 
-/// Body of `/version`: what Kubernetes says of itself, and the versions of
-/// eventd and of what it is built on, as `version_json` has them.
+/// Returns the body of `/version`: Kubernetes' fields, and the versions of
+/// eventd and its libraries from `version_json`.
 boost::json::object version_body();
 
 } // namespace eventd::runtime

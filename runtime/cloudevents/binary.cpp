@@ -10,6 +10,7 @@
 #include "runtime/cloudevents/version_map.hpp"
 #include "runtime/cloudevents/wire.hpp"
 #include "runtime/text/unicode.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::runtime::cloudevents {
@@ -44,9 +45,9 @@ result<spec_version> binary_version(const envelope& in, arena& memory) {
     if (auto version = version_named(x.value);
         version && (*version == spec_version::v0_1) == in.is_v0_1)
       return *version;
-  return attribute_failure(name, "names a version that is not spoken here: "
-                                 "1.0, 0.3 and 0.2 are, and 0.1 in the header "
-                                 "ce-cloudeventsversion");
+  return attribute_failure(name,
+                           "names an unsupported version: use 1.0, 0.3 or 0.2, "
+                           "or 0.1 in the header ce-cloudeventsversion");
 }
 
 /// Not all SDKs encode `%` in headers. Where a URI only is one as it stood in
@@ -68,8 +69,8 @@ result<void> add_header(std::string_view name, std::string_view value,
   attribute_view x;
   x.name = from_header_name(version, name);
   if (x.name == "datacontenttype")
-    return attribute_failure(name, "must be the header Content-Type in binary "
-                                   "mode, not one of its own");
+    return attribute_failure(
+      name, "must be sent as the header Content-Type in binary mode");
   auto raw = trimmed(value);
   if (!decode_header(raw, version, memory, x))
     return attribute_failure(name, "is not UTF-8 after percent-decoding");
@@ -106,9 +107,9 @@ result<void> read_binary(const envelope& in, draft& event, arena& memory,
     if (!starts_with_lowered(x.name, prefix))
       continue;
     auto name = lowered(x.name.substr(prefix.size()), memory);
-    if (equals_lowered(version_name, name)) {
+    if (ascii::iequals(version_name, name)) {
       if (std::exchange(has_version, true))
-        return attribute_failure(version_member(*version), "is there twice");
+        return attribute_failure(version_member(*version), "appears twice");
       continue;
     }
     if (auto added = add_header(name, x.value, event, memory); !added)

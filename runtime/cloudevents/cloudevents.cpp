@@ -11,6 +11,7 @@
 #include "runtime/cloudevents/modes.hpp"
 #include "runtime/cloudevents/validate.hpp"
 #include "runtime/text/unicode.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::runtime::cloudevents {
@@ -32,8 +33,8 @@ result<void> note_header(const field& x, origin from, envelope& out) {
   if (x.name.empty())
     return {};
   auto is
-    = [&](std::string_view lowered) { return equals_lowered(x.name, lowered); };
-  auto first = lower(x.name.front());
+    = [&](std::string_view lowered) { return ascii::iequals(x.name, lowered); };
+  auto first = ascii::lower(x.name.front());
   if (first == 'e' || first == 'c') {
     auto is_server = starts_with_lowered(x.name, "eventd")
                      || starts_with_lowered(x.name, "ce-eventd")
@@ -46,13 +47,13 @@ result<void> note_header(const field& x, origin from, envelope& out) {
     return {};
   if (is("content-type")) {
     if (!out.content_type.empty())
-      return header_failure(ec::invalid_event, x.name, "is there twice");
+      return header_failure(ec::invalid_event, x.name, "appears twice");
     out.content_type = trimmed(x.value);
   } else if (is("content-encoding")) {
     if (auto coding = trimmed(x.value);
-        !coding.empty() && !equals_lowered(coding, "identity"))
+        !coding.empty() && !ascii::iequals(coding, "identity"))
       return header_failure(ec::unsupported_media, x.name,
-                            "names a coding that is not spoken here");
+                            "names an unsupported encoding");
   } else if (is("ce-specversion")) {
     out.version = trimmed(x.value);
     out.is_v0_1 = false;
@@ -74,11 +75,11 @@ result<mode> mode_of(std::string_view content_type) {
   auto type = parse_media_type(content_type);
   if (!type)
     return refused("is not a media type");
-  auto is_batch = equals_lowered(type->subtype, "cloudevents-batch+json");
-  if (!is_batch && !equals_lowered(type->subtype, "cloudevents+json"))
-    return refused("of the CloudEvents formats, only JSON is spoken here: "
-                   "application/cloudevents+json or "
-                   "application/cloudevents-batch+json");
+  auto is_batch = ascii::iequals(type->subtype, "cloudevents-batch+json");
+  if (!is_batch && !ascii::iequals(type->subtype, "cloudevents+json"))
+    return refused(
+      "only the JSON format of CloudEvents is supported: "
+      "application/cloudevents+json or application/cloudevents-batch+json");
   // Which of them it is, the bytes themselves tell.
   if (!is_utf8_charset(*type) && !is_utf16_charset(*type))
     return refused("the charset of a JSON event can only be utf-8 or utf-16");
@@ -110,7 +111,7 @@ size_t expected_bytes(const envelope& in, mode how) {
 std::string_view trace_state(const envelope& in, arena& memory) {
   std::string joined;
   for (const auto& x : in.headers) {
-    if (!equals_lowered(x.name, "tracestate"))
+    if (!ascii::iequals(x.name, "tracestate"))
       continue;
     if (!joined.empty())
       joined += ',';
@@ -137,7 +138,7 @@ std::vector<attribute_view> headers_going_on(const envelope& in, mode how,
   bool has_parent = false;
   for (const auto& x : in.headers) {
     auto value = trimmed(x.value);
-    if (equals_lowered(x.name, "traceparent")) {
+    if (ascii::iequals(x.name, "traceparent")) {
       if (!std::exchange(has_parent, true)
           && value.size() <= limits::trace_header_bytes_max)
         keep(x.name, value);
@@ -182,7 +183,7 @@ result<uint32_t> append(std::string& out, std::span<const field> headers,
     return how.error();
   // A reply is one event: a batch must not be sent unsolicited.
   if (*how == mode::batch && from == origin::reply)
-    return failure{ec::unsupported_media, "a reply can not be a batch"};
+    return failure{ec::unsupported_media, "a reply cannot be a batch"};
   std::string memory;
   if (*how != mode::binary) {
     auto text = decoded(body, memory);
@@ -212,8 +213,8 @@ result<event_batch> parse(std::span<const field> headers, std::string_view body,
 } // namespace
 
 bool is_forwarded_header(std::string_view name) {
-  return equals_lowered(name, "x-request-id")
-         || equals_lowered(name, "retry-after")
+  return ascii::iequals(name, "x-request-id")
+         || ascii::iequals(name, "retry-after")
          || starts_with_lowered(name, "knative-")
          || starts_with_lowered(name, "x-b3-");
 }
@@ -233,8 +234,8 @@ result<uint32_t> append_request(std::string& out,
 
 bool has_attributes(std::span<const field> headers) {
   return std::any_of(headers.begin(), headers.end(), [](const field& x) {
-    return equals_lowered(x.name, "ce-specversion")
-           || equals_lowered(x.name, "ce-cloudeventsversion");
+    return ascii::iequals(x.name, "ce-specversion")
+           || ascii::iequals(x.name, "ce-cloudeventsversion");
   });
 }
 
@@ -248,7 +249,7 @@ std::span<const field> json_mode_of(std::string_view body) {
 bool says_event(std::span<const field> headers) {
   return has_attributes(headers)
          || std::any_of(headers.begin(), headers.end(), [](const field& x) {
-              return equals_lowered(x.name, "content-type")
+              return ascii::iequals(x.name, "content-type")
                      && names_mode(trimmed(x.value));
             });
 }

@@ -68,9 +68,9 @@ result<void> draft::add(const attribute_view& x, std::string_view shown) {
   if (is_reserved(x.name)) {
     if (from_ == origin::reply)
       return {};
-    return attribute_failure(shown, "begins with 'eventd', '-' and '_' left "
-                                    "out: only the server sets such "
-                                    "attributes");
+    return attribute_failure(shown,
+                             "begins with 'eventd' if '-' and '_' are ignored: "
+                             "only the server sets such attributes");
   }
   if (const auto* problem = name_problem(version_, x.name))
     return attribute_failure(shown, problem);
@@ -79,7 +79,7 @@ result<void> draft::add(const attribute_view& x, std::string_view shown) {
   auto* place = required(x.name);
   // The value of a required attribute is not empty, so this tells its presence.
   if (place != nullptr ? !place->value.empty() : find(x.name) != nullptr)
-    return attribute_failure(shown, "is there twice");
+    return attribute_failure(shown, "appears twice");
   if (place != nullptr) {
     *place = x;
     return {};

@@ -10,6 +10,7 @@
 #include "runtime/cloudevents/number.hpp"
 #include "runtime/cloudevents/version_map.hpp"
 #include "runtime/text/unicode.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::runtime::cloudevents {
 
@@ -135,7 +136,6 @@ bool decode_header(std::string_view raw, spec_version version, arena& memory,
 }
 
 void append_encoded(std::string& out, std::string_view value) {
-  static constexpr std::string_view digits = "0123456789ABCDEF";
   if (all_safe(value)) {
     out.append(value);
     return;
@@ -146,8 +146,7 @@ void append_encoded(std::string& out, std::string_view value) {
       out.push_back(c);
     } else {
       out.push_back('%');
-      out.push_back(digits[byte >> 4]);
-      out.push_back(digits[byte & 15]);
+      ascii::append_hex(out, byte, ascii::hex_case::upper);
     }
   }
 }

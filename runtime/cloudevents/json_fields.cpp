@@ -15,7 +15,7 @@ constexpr size_t json_fields_max = 32;
 /// Events inside are checked again, against the configured depth.
 constexpr size_t json_fields_depth_max = 513;
 
-/// So much of an unknown name is repeated in an error.
+/// An error quotes at most this much of an unknown name.
 constexpr size_t shown_name_bytes_max = 64;
 
 } // namespace

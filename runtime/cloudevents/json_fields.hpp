@@ -12,9 +12,9 @@
 
 namespace eventd::runtime::cloudevents {
 
-/// The members of a small JSON object that a client has sent. No tree is built,
-/// so events and data inside it go on byte for byte. It remembers the first
-/// thing that is wrong; a member that is null counts as absent.
+/// Reads the members of a small JSON object that a client has sent. It builds
+/// no tree, so events and data inside the object are passed on byte for byte.
+/// It remembers the first error. A member that is null counts as absent.
 class json_fields {
 public:
   /// The largest whole number that every reader of JSON gets right.
@@ -29,17 +29,18 @@ public:
                                  uint64_t most = number_max);
   bool flag(std::string_view name);
 
-  /// A string's characters, or any other value as it is written.
+  /// Returns a string's characters, or any other value as it is written.
   std::optional<std::string> word(std::string_view name);
 
   /// Refuses the object if the member is absent.
   void need(std::string_view name);
 
-  /// "leaseMs" and "must be a number" make one sentence.
+  /// Records an error. `name` and `why` make one sentence: "leaseMs" and "must
+  /// be a number".
   void refuse(std::string_view name, const std::string& why);
 
-  /// @errors `ec::invalid_request`: what was wrong first, or a member that
-  ///   nobody has asked for
+  /// @errors `ec::invalid_request`: the first error, or a member that nobody
+  ///   has asked for
   result<void> done();
 
 private:

@@ -9,6 +9,7 @@
 
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/text/unicode.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::runtime::cloudevents {
@@ -55,7 +56,6 @@ constexpr bool is_plain(char c) {
 }
 
 void append_escape(std::string& out, char c) {
-  static constexpr std::string_view digits = "0123456789abcdef";
   switch (c) {
   case '"':
     out += "\\\"";
@@ -74,8 +74,7 @@ void append_escape(std::string& out, char c) {
     return;
   default:
     out += "\\u00";
-    out.push_back(digits[static_cast<unsigned char>(c) >> 4]);
-    out.push_back(digits[c & 15]);
+    ascii::append_hex(out, static_cast<unsigned char>(c));
   }
 }
 

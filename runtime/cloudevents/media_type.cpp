@@ -7,6 +7,7 @@
 #include <array>
 
 #include "runtime/cloudevents/text.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::runtime::cloudevents {
 
@@ -72,7 +73,7 @@ std::optional<std::string_view> take_value(std::string_view& rest) {
 
 bool has_suffix(std::string_view subtype, std::string_view lowered) {
   return subtype.size() > lowered.size()
-         && equals_lowered(subtype.substr(subtype.size() - lowered.size()),
+         && ascii::iequals(subtype.substr(subtype.size() - lowered.size()),
                            lowered);
 }
 
@@ -107,7 +108,7 @@ std::optional<media_type> parse_media_type(std::string_view text) {
     auto value = take_value(rest);
     if (!value)
       return {};
-    if (equals_lowered(name, "charset"))
+    if (ascii::iequals(name, "charset"))
       x.charset = *value;
   }
   return x;
@@ -118,25 +119,25 @@ bool names_mode(std::string_view content_type) {
 }
 
 bool is_json(const media_type& x) {
-  return equals_lowered(x.subtype, "json") || has_suffix(x.subtype, "+json");
+  return ascii::iequals(x.subtype, "json") || has_suffix(x.subtype, "+json");
 }
 
 bool is_text(const media_type& x) {
-  auto is_texty = equals_lowered(x.type, "text")
-                  || equals_lowered(x.subtype, "xml")
+  auto is_texty = ascii::iequals(x.type, "text")
+                  || ascii::iequals(x.subtype, "xml")
                   || has_suffix(x.subtype, "+xml");
   return is_texty
-         && (is_utf8_charset(x) || equals_lowered(x.charset, "us-ascii"));
+         && (is_utf8_charset(x) || ascii::iequals(x.charset, "us-ascii"));
 }
 
 bool is_utf8_charset(const media_type& x) {
-  return x.charset.empty() || equals_lowered(x.charset, "utf-8");
+  return x.charset.empty() || ascii::iequals(x.charset, "utf-8");
 }
 
 bool is_utf16_charset(const media_type& x) {
-  return equals_lowered(x.charset, "utf-16")
-         || equals_lowered(x.charset, "utf-16le")
-         || equals_lowered(x.charset, "utf-16be");
+  return ascii::iequals(x.charset, "utf-16")
+         || ascii::iequals(x.charset, "utf-16le")
+         || ascii::iequals(x.charset, "utf-16be");
 }
 
 } // namespace eventd::runtime::cloudevents

@@ -77,8 +77,8 @@ result<spec_version> version_of(const std::vector<json_member>& members,
   auto text = text_of(*value, memory);
   auto version = text ? version_named(*text) : std::nullopt;
   if (!version || (*version == spec_version::v0_1) != is_v0_1)
-    return attribute_failure(name, "names a version that is not spoken here: "
-                                   "1.0, 0.3, 0.2 and 0.1 are");
+    return attribute_failure(
+      name, "names an unsupported version: use 1.0, 0.3, 0.2 or 0.1");
   return *version;
 }
 
@@ -101,7 +101,7 @@ result<void> set_value(const json_value& value, std::string_view shown,
     x.value = value.raw == "-0" ? "0" : value.raw;
     if (is_int32(x.value))
       return {};
-    return attribute_failure(shown, "is beyond the 32 bits of an integer");
+    return attribute_failure(shown, "does not fit into an integer of 32 bits");
   case json_kind::number:
     return attribute_failure(shown, "must be an integer, without fraction and "
                                     "exponent");
@@ -147,7 +147,7 @@ result<void> add_extensions(const json_value& value, draft& event,
     shown += name;
     if (x.value.kind == json_kind::null) {
       if (is_repeated(members, x))
-        return attribute_failure(shown, "is there twice");
+        return attribute_failure(shown, "appears twice");
       continue;
     }
     if (auto added = add_member(name, shown, x.value, event, memory); !added)
@@ -208,8 +208,8 @@ bool says_json(const draft& event) {
 result<void> set_data(const data_members& members, draft& event,
                       arena& memory) {
   if (members.data != nullptr && members.base64 != nullptr)
-    return attribute_failure("data_base64", "stands beside 'data': only one "
-                                            "of them can be there");
+    return attribute_failure("data_base64",
+                             "cannot be used together with 'data'");
   if (members.base64 != nullptr)
     return set_base64("data_base64", *members.base64, event, memory);
   if (members.data == nullptr)
@@ -253,7 +253,7 @@ result<void> read_json_event(json_reader& in, std::vector<json_member>& members,
                         || x.name.inside() == version_member(*version)
                         || x.name.inside() == extensions_member;
     if (is_unchecked && is_repeated(members, x))
-      return attribute_failure(x.name.inside(), "is there twice");
+      return attribute_failure(x.name.inside(), "appears twice");
     if (auto taken = take_member(x, event, memory, data); !taken)
       return taken;
   }

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "storage/model/ascii.hpp"
+
 namespace eventd::runtime::cloudevents {
 
 std::string_view lowered(std::string_view x, arena& memory) {
@@ -12,7 +14,8 @@ std::string_view lowered(std::string_view x, arena& memory) {
   if (std::none_of(x.begin(), x.end(), is_upper))
     return x;
   auto* to = memory.take(x.size());
-  std::transform(x.begin(), x.end(), to, lower);
+  std::transform(x.begin(), x.end(), to,
+                 [](char c) { return ascii::lower(c); });
   return {to, x.size()};
 }
 

@@ -9,6 +9,8 @@
 #include <memory_resource>
 #include <string_view>
 
+#include "storage/model/ascii.hpp"
+
 /// Small things about characters that all parts of this folder need.
 namespace eventd::runtime::cloudevents {
 
@@ -30,38 +32,27 @@ private:
   std::pmr::monotonic_buffer_resource memory_{first_.data(), first_.size()};
 };
 
-constexpr char lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
-}
-
 constexpr bool is_digit(char c) {
   return c >= '0' && c <= '9';
 }
 
 constexpr bool is_alpha(char c) {
-  return lower(c) >= 'a' && lower(c) <= 'z';
+  return ascii::lower(c) >= 'a' && ascii::lower(c) <= 'z';
 }
 
 /// The value of a hexadecimal digit, or -1.
 constexpr int hex_value(char c) {
   if (is_digit(c))
     return c - '0';
-  c = lower(c);
+  c = ascii::lower(c);
   return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
 }
 
-/// Equal but for the case of ASCII letters.
-/// @pre `lowered` has no upper-case letter.
-constexpr bool equals_lowered(std::string_view x, std::string_view lowered) {
-  return std::equal(x.begin(), x.end(), lowered.begin(), lowered.end(),
-                    [](char a, char b) { return lower(a) == b; });
-}
-
-/// @pre `lowered` has no upper-case letter.
+/// Whether `x` begins with `lowered` if case is ignored.
 constexpr bool starts_with_lowered(std::string_view x,
                                    std::string_view lowered) {
   return x.size() >= lowered.size()
-         && equals_lowered(x.substr(0, lowered.size()), lowered);
+         && ascii::iequals(x.substr(0, lowered.size()), lowered);
 }
 
 /// Without the spaces and tabs around it.
@@ -72,6 +63,14 @@ constexpr std::string_view trimmed(std::string_view x) {
   while (!x.empty() && is_space(x.back()))
     x.remove_suffix(1);
   return x;
+}
+
+/// Removes the text up to the first `mark`, and that mark, from `rest`. Returns
+/// the text. If there is no mark, it takes everything.
+constexpr std::string_view take_until(std::string_view& rest, char mark) {
+  auto part = rest.substr(0, rest.find(mark));
+  rest.remove_prefix(std::min(part.size() + 1, rest.size()));
+  return part;
 }
 
 /// `x` in lower case, in `memory` where that differs.

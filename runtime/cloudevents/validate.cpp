@@ -105,7 +105,7 @@ const char* name_problem(spec_version version, std::string_view name) {
     return "has a name of more than 256 characters";
   // They would become something else where the event is written as JSON.
   if (name == "data" || name == "specversion" || name == "data_base64")
-    return "has a name that an attribute can not have";
+    return "has a reserved name";
   auto is_old = version < spec_version::v0_3;
   auto is_allowed = [&](char c) {
     return (c >= 'a' && c <= 'z') || is_digit(c)

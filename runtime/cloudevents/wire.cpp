@@ -9,6 +9,7 @@
 #include "runtime/cloudevents/media_type.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/text/unicode.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::runtime::cloudevents {
@@ -17,7 +18,7 @@ namespace eventd::runtime::cloudevents {
 constexpr size_t depth_max = limits::json_depth_max - 2;
 
 bool is_base64_name(std::string_view x) {
-  return equals_lowered(x, "base64");
+  return ascii::iequals(x, "base64");
 }
 
 std::vector<attribute_view> merged_attributes(const event_view& event,

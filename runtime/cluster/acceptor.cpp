@@ -10,9 +10,9 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/ip/address.hpp>
-#include <boost/asio/ip/basic_resolver.hpp>
 
 #include "runtime/cluster/link_stream.hpp"
+#include "runtime/net/server_socket.hpp"
 
 namespace eventd::runtime {
 
@@ -48,29 +48,11 @@ link_acceptor::link_acceptor(link_context& context)
 result<void> link_acceptor::open() {
   const auto& host = context_.options.host;
   auto port = context_.options.port;
-  boost::system::error_code failed;
-  auto refuse = [&] {
-    return failure{ec::address_in_use, "can not listen for other nodes on "
+  auto failed = listen_at(acceptor_, host, port);
+  if (failed)
+    return failure{ec::address_in_use, "cannot listen for other nodes on "
                                          + host + ':' + std::to_string(port)
                                          + ": " + failed.message()};
-  };
-  tcp::endpoint at{net::ip::make_address(host, failed), port};
-  if (failed) {
-    net::ip::basic_resolver<tcp, io_executor> names{context_.io.get_executor()};
-    auto found = names.resolve(host, std::to_string(port), failed);
-    if (failed || found.empty())
-      return refuse();
-    at = found.begin()->endpoint();
-  }
-  acceptor_.open(at.protocol(), failed);
-  if (!failed)
-    acceptor_.set_option(net::socket_base::reuse_address{true}, failed);
-  if (!failed)
-    acceptor_.bind(at, failed);
-  if (!failed)
-    acceptor_.listen(net::socket_base::max_listen_connections, failed);
-  if (failed)
-    return refuse();
   port_ = acceptor_.local_endpoint(failed).port();
   return {};
 }
@@ -101,7 +83,7 @@ task<> link_acceptor::accept() {
       continue;
     if (failed) {
       context_.report(trouble::crowded, "accept",
-                      "a connection between nodes was not accepted: "
+                      "could not accept a connection from another node: "
                         + failed.message());
       pause_.expires_after(accept_pause);
       co_await pause_.async_wait(no_throw);
@@ -283,7 +265,7 @@ void link_acceptor::report_end(const connection& x,
                : x.address;
   if (x.stream->is_expired())
     context_.report(trouble::silent, x.address,
-                    who + " fell silent and was cut off");
+                    who + " fell silent and was disconnected");
   else if (x.stream->is_closed())
     return; // By us: replaced.
   else if (!x.reader.at_start())

@@ -14,7 +14,7 @@
 
 #include "runtime/cluster/formation.hpp"
 #include "runtime/config/node_address.hpp"
-#include "runtime/node/clock.hpp"
+#include "runtime/net/clock.hpp"
 #include "storage/raft/message_codec.hpp"
 #include "storage/raft/server_id.hpp"
 
@@ -47,8 +47,9 @@ result<storage::identity> begin_start(const cluster_config& settings,
   if (!who)
     return who;
   if (who->abandoned) {
-    spdlog::warn("the data directory is an old copy that the other nodes "
-                 "refused: it begins anew, and gets its data from them");
+    spdlog::warn(
+      "the data directory is an old copy that the other nodes refused: this "
+      "node starts empty, and gets its data from them");
     who = storage::begin_anew(database, new_server(settings.node_id));
     if (!who)
       return who;

@@ -164,9 +164,8 @@ void cluster::tell(uint64_t node, const std::string& line) {
   if (told.count < lines_max)
     spdlog::info("{}", line);
   else if (told.count == lines_max)
-    spdlog::info("{}; it comes and goes: further lines of it are left out for "
-                 "a minute",
-                 line);
+    spdlog::info(
+      "{}; the connection is unstable, so it is not logged for a minute", line);
 }
 
 // -- who stops

@@ -16,6 +16,7 @@
 
 #include "runtime/cluster/frame.hpp"
 #include "runtime/cluster/link_stream.hpp"
+#include "storage/model/backoff.hpp"
 
 namespace eventd::runtime {
 
@@ -50,7 +51,7 @@ redial_pause::redial_pause(uint64_t seed)
 std::chrono::milliseconds redial_pause::next() {
   std::uniform_int_distribution<int64_t> pick{longest_ms_ / 2, longest_ms_};
   std::chrono::milliseconds out{pick(dice_)};
-  longest_ms_ = std::min(2 * longest_ms_, redial_ms_max);
+  longest_ms_ = backoff<int64_t>(longest_ms_, redial_ms_max, 1);
   return out;
 }
 
@@ -202,7 +203,7 @@ task<endpoints> dialer::find(connection& x) {
   names->names.cancel();
   if (names->found.empty())
     x.fail(trouble::unreachable,
-           "no address of it in time"
+           "its name was not resolved in time"
              + (names->failed ? ": " + names->failed.message() : ""));
   co_return std::move(names->found);
 }
@@ -323,8 +324,7 @@ task<> dialer::write(connection& x) {
     outbox_.written(batch);
     if (failed) {
       if (!x.stream->is_closed())
-        x.fail(trouble::lost,
-               "it was not possible to send: " + failed.message());
+        x.fail(trouble::lost, "sending failed: " + failed.message());
       break;
     }
   }
@@ -367,7 +367,7 @@ void dialer::report_end(connection& x) {
                               + std::to_string(context_.options.timeout_ms)
                               + " ms");
   x.fail(trouble::lost, "it was closed");
-  auto state = x.usable ? " was lost: " : " can not be used: ";
+  auto state = x.usable ? " was lost: " : " cannot be used: ";
   context_.report(x.kind, name_, "the connection to " + name_ + state + x.why);
 }
 

@@ -47,7 +47,7 @@ std::string why_not_founded(const storage::identity& own, uint64_t node,
     return {};
   return "the data of these nodes was damaged and set aside: " + damaged
          + "; not reached: " + (away.empty() ? "none" : away)
-         + "; a node that has its data is waited for";
+         + "; waiting for a node that has its data";
 }
 
 /// "node 2 (127.0.0.2:7001) and node 3 (127.0.0.3:7001) were not reached yet"
@@ -105,7 +105,7 @@ result<formation_step> next_step(const storage::identity& own, uint64_t node,
     auto found = seen.find(peer.id);
     if (!found->second.empty)
       return wait("node " + std::to_string(peer.id)
-                  + " has data of no cluster yet");
+                  + " has no data of a cluster yet");
     if (peer.id < node)
       return wait("node " + std::to_string(peer.id) + " begins the cluster");
     founders.push_back({found->second.server, peer.address});

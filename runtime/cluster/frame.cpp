@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/crc32c.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::runtime {
 
@@ -61,7 +61,8 @@ result<void> frame_reader::check_flags() const {
   if ((kind & (kind - 1)) != 0)
     return bad("a frame is of two kinds");
   if (kind != 0 && (flags_ & frame_more) != 0)
-    return bad("a frame that must stand alone is not the last of its message");
+    return bad(
+      "a frame that must be a whole message is not marked as its last");
   if (!greeted_ && kind != frame_hello)
     return bad("the first frame is not a hello");
   if (greeted_ && kind == frame_hello)
@@ -96,7 +97,7 @@ result<void> frame_reader::begin_frame() {
 
 result<std::optional<link_message>> frame_reader::end_frame() {
   if (crc_ != expected_crc_)
-    return refuse("a frame's checksum does not fit its bytes");
+    return refuse("a frame's checksum does not match its bytes");
   header_size_ = 0;
   in_payload_ = false;
   using kind = link_message::kind;

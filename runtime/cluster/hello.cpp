@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/state/identity.hpp"
 
 // A test builds this source once more, for nodes of the next version.
@@ -88,7 +88,7 @@ std::string encode(const hello& x) {
 result<hello> decode_hello(std::string_view bytes) {
   storage::byte_reader in{bytes};
   if (in.take(magic.size()) != magic)
-    return bad("its first bytes are others");
+    return bad("it begins with the wrong bytes");
   hello x;
   x.version_min = in.fixed<uint32_t>();
   x.version_max = in.fixed<uint32_t>();
@@ -152,8 +152,8 @@ result<void> agree_on_shards(const hello& own, const hello& theirs) {
   };
   return failure{ec::invalid_config,
                  has(theirs) + " shards and " + has(own)
-                   + "; all nodes need the same --shards, which counts where "
-                     "a directory is empty"};
+                   + "; all nodes need the same --shards, which applies only "
+                     "to an empty data directory"};
 }
 
 std::string encode(const hello_answer& x) {

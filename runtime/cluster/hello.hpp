@@ -26,7 +26,7 @@ inline constexpr size_t hello_text_bytes_max = 512;
 namespace eventd::runtime {
 
 /// Versions of the protocol between nodes that this eventd speaks. What each
-/// brought is in docs/protocol-actors.md. Their values are in the source, so
+/// brought is in docs/internals/actors.md. Their values are in the source, so
 /// that a node of another version for tests differs in that one only.
 extern const uint32_t protocol_version_min;
 extern const uint32_t protocol_version_max;

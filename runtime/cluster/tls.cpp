@@ -3,12 +3,11 @@
 
 #include "runtime/cluster/tls.hpp"
 
-#include <cerrno>
-#include <fstream>
-#include <sstream>
+#include <string>
 
 #include <openssl/ssl.h>
 
+#include "runtime/config/directories.hpp"
 #include "runtime/text/unicode.hpp"
 
 namespace eventd::runtime {
@@ -20,13 +19,11 @@ namespace {
 /// Returns the text of a PEM file, with line ends that OpenSSL knows.
 std::string read_pem_file(const std::string& path,
                           boost::system::error_code& failed) {
-  std::ifstream in{path, std::ios::binary};
-  if (!in)
-    failed.assign(errno, boost::system::generic_category());
-  std::ostringstream bytes;
-  bytes << in.rdbuf();
-  auto text = decoded_lines(bytes.str());
-  return text ? *text : bytes.str();
+  std::string bytes;
+  if (auto why = read_whole_file(path, bytes))
+    failed.assign(why.value(), boost::system::generic_category());
+  auto text = decoded_lines(bytes);
+  return text ? *text : bytes;
 }
 
 } // namespace
@@ -38,7 +35,7 @@ result<std::shared_ptr<ssl::context>> load_tls(const tls_files& files) {
   auto refuse = [&](const char* what, const std::string& file) {
     return failure{ec::invalid_config,
                    std::string{"the "} + what + " " + file
-                     + " can not be used: " + failed.message()};
+                     + " cannot be used: " + failed.message()};
   };
   // Without this a key with a password would ask for it on the terminal.
   out->set_password_callback(
@@ -63,7 +60,7 @@ result<std::shared_ptr<ssl::context>> load_tls(const tls_files& files) {
   out->set_verify_mode(ssl::verify_peer | ssl::verify_fail_if_no_peer_cert,
                        failed);
   if (failed || SSL_CTX_set_min_proto_version(raw, TLS1_2_VERSION) != 1)
-    return failure{ec::internal, "TLS can not be set up"};
+    return failure{ec::internal, "TLS cannot be set up"};
   // Connections are few and long: each is verified anew, none is resumed.
   SSL_CTX_set_session_cache_mode(raw, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(raw, 0);

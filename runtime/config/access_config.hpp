@@ -15,7 +15,7 @@ class App;
 
 namespace eventd::runtime {
 
-/// A token with an unknown key makes eventd ask all of them.
+/// Few, because a token with an unknown key makes eventd ask all issuers.
 inline constexpr size_t issuers_max = 16;
 
 struct oidc_config {
@@ -23,13 +23,13 @@ struct oidc_config {
   std::vector<std::string> audiences;
   std::string username_claim = "sub";
   std::string groups_claim = "groups";
-  std::string ca; ///< A file.
+  std::string ca; ///< The path of a file.
 };
 
-/// Who may connect, and whom eventd calls: docs/security.md.
+/// Who may connect, and which servers eventd may call.
 struct access_config {
   bool tls = false;
-  std::string tls_cert; ///< Empty: eventd makes its own.
+  std::string tls_cert; ///< If empty, eventd makes its own.
   std::string tls_key;
   std::string client_ca;
   std::string token_file;
@@ -37,7 +37,7 @@ struct access_config {
   std::vector<std::string> targets;
   std::string audit_dir;
 
-  // What `check_access` concludes:
+  // `check_access` sets these:
   bool checks_callers = false;
   bool checks_targets = false;
 };
@@ -46,7 +46,7 @@ struct access_config {
 void add_access_options(CLI::App& app, access_config& x);
 
 /// Checks that the options fit together. Reads no file.
-/// @param is_local the node listens only on loopback
+/// @param is_local true if the node listens only on loopback
 /// @errors `ec::invalid_config`, naming the flag
 result<void> check_access(access_config& x, bool is_local, bool insecure);
 

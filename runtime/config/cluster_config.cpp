@@ -8,24 +8,16 @@
 #include <string_view>
 #include <utility>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "runtime/config/node_address.hpp"
+#include "runtime/config/options.hpp"
 
 namespace eventd::runtime {
 
 namespace {
 
 constexpr std::string_view tls_needed
-  = " is beyond loopback, where others could speak as a node or listen: this "
-    "needs --cluster-tls-cert, --cluster-tls-key and --cluster-tls-ca";
-
-/// `flag` without its hyphens in front: "peers".
-failure bad(const std::string& flag, const std::string& text) {
-  return {ec::invalid_config, "--" + flag + ": " + text, flag};
-}
+  = " is beyond loopback, where others could listen or pretend to be a node: "
+    "this needs --cluster-tls-cert, --cluster-tls-key and --cluster-tls-ca";
 
 using named_text = std::pair<const char*, const std::string*>;
 
@@ -39,16 +31,16 @@ std::vector<named_text> tls_files(const cluster_flags& x) {
 result<void> check_together(const cluster_flags& x) {
   if (x.node_id) {
     if (x.listen.empty())
-      return bad("cluster-listen", "must be given with --node-id");
+      return bad_option("cluster-listen", "must be given with --node-id");
     return {};
   }
   if (!x.listen.empty())
-    return bad("node-id", "must be given with --cluster-listen");
+    return bad_option("node-id", "must be given with --cluster-listen");
   auto needy = tls_files(x);
   needy.emplace(needy.begin(), "peers", &x.peers);
   for (const auto& [flag, value] : needy)
     if (!value->empty())
-      return bad(flag, "needs --node-id and --cluster-listen");
+      return bad_option(flag, "needs --node-id and --cluster-listen");
   return {};
 }
 
@@ -59,12 +51,13 @@ result<void> check_tls(const cluster_flags& x) {
   if (std::all_of(files.begin(), files.end(), is_empty))
     return {};
   if (missing != files.end())
-    return bad(missing->first, "missing; --cluster-tls-cert, --cluster-tls-key "
-                               "and --cluster-tls-ca come together");
+    return bad_option(missing->first,
+                      "missing; --cluster-tls-cert, --cluster-tls-key "
+                      "and --cluster-tls-ca must be set together");
   for (const auto& [flag, path] : files) {
     std::ifstream file{*path};
     if (file.peek() == std::ifstream::traits_type::eof())
-      return bad(flag, *path + " can not be read, or is empty");
+      return bad_option(flag, *path + " cannot be read, or is empty");
   }
   return {};
 }
@@ -72,17 +65,18 @@ result<void> check_tls(const cluster_flags& x) {
 result<void> read_listen(const cluster_flags& x, cluster_config& out) {
   auto address = parse_node_address(x.listen);
   if (!address)
-    return bad("cluster-listen", address.error().detail);
+    return bad_option("cluster-listen", address.error().detail);
   if (!address->is_ip())
-    return bad("cluster-listen",
-               '\'' + address->host + "' is not an IP address");
+    return bad_option("cluster-listen",
+                      '\'' + address->host + "' is not an IP address");
   if (address->is_wildcard())
-    return bad("cluster-listen", x.listen
-                                   + " can not be dialed by the other nodes; "
-                                     "give the address where they meet this "
-                                     "one");
+    return bad_option(
+      "cluster-listen",
+      x.listen
+        + " cannot be dialed by the other nodes; give the address "
+          "where they reach this one");
   if (!address->is_loopback() && x.tls_cert.empty())
-    return bad("cluster-listen", x.listen + std::string{tls_needed});
+    return bad_option("cluster-listen", x.listen + std::string{tls_needed});
   out.listen = address->text();
   out.host = address->host;
   out.port = address->port;
@@ -95,15 +89,15 @@ result<void> read_peer(std::string_view entry, const cluster_flags& x,
   auto shown = '\'' + std::string{entry} + '\'';
   auto equals = entry.find('=');
   if (equals == entry.npos)
-    return bad("peers", shown + " is not ID=HOST:PORT");
+    return bad_option("peers", shown + " is not ID=HOST:PORT");
   auto node = parse_node_id(entry.substr(0, equals));
   if (!node)
-    return bad("peers", shown + ": " + node.error().detail);
+    return bad_option("peers", shown + ": " + node.error().detail);
   auto address = parse_node_address(entry.substr(equals + 1));
   if (!address)
-    return bad("peers", shown + ": " + address.error().detail);
+    return bad_option("peers", shown + ": " + address.error().detail);
   if (auto done = check_dialed(shown, *address, !x.tls_cert.empty()); !done)
-    return bad("peers", done.error().detail);
+    return bad_option("peers", done.error().detail);
   out.peers.push_back({*node, address->host, address->port});
   return {};
 }
@@ -115,18 +109,21 @@ result<void> check_peers(const cluster_config& x) {
     auto id = std::to_string(one->node);
     for (auto other = x.peers.begin(); other != one; ++other) {
       if (other->node == one->node)
-        return bad("peers", "node " + id + " stands there twice");
+        return bad_option("peers", "node " + id + " is listed twice");
       if (other->host == one->host && other->port == one->port)
-        return bad("peers", "nodes " + std::to_string(other->node) + " and "
-                              + id + " have the same address " + address);
+        return bad_option("peers", "nodes " + std::to_string(other->node)
+                                     + " and " + id + " have the same address "
+                                     + address);
     }
     auto is_self = one->node == x.node_id;
     if (is_self && address != x.listen)
-      return bad("peers", "node " + id + " is this one; its address " + address
-                            + " must be that of --cluster-listen, " + x.listen);
+      return bad_option("peers",
+                        "node " + id + " is this one; its address " + address
+                          + " must be that of --cluster-listen, " + x.listen);
     if (!is_self && address == x.listen)
-      return bad("peers", "node " + id + " has this node's --cluster-listen, "
-                            + x.listen);
+      return bad_option("peers", "node " + id
+                                   + " has this node's --cluster-listen, "
+                                   + x.listen);
   }
   return {};
 }
@@ -154,48 +151,32 @@ result<void> read_peers(const cluster_flags& x, cluster_config& out) {
 } // namespace
 
 void add_cluster_options(CLI::App& app, cluster_flags& x) {
-  app
-    .add_option("--node-id", x.node_id,
-                "This node's id in its cluster, 1 to 65535; none: no cluster")
-    ->envname("EVENTD_NODE_ID")
+  add_setting(
+    app, "--node-id", x.node_id,
+    "This node's id in its cluster, 1 to 65535; leave it out to run alone")
     ->check(CLI::Range(uint64_t{1}, node_id_max));
-  app
-    .add_option("--cluster-listen", x.listen,
-                "IP:PORT where the other nodes meet this one")
-    ->envname("EVENTD_CLUSTER_LISTEN");
-  app
-    .add_option("--peers", x.peers,
-                "Nodes that the cluster begins with, 1=HOST:PORT,2=HOST:PORT; "
-                "empty for one that begins alone")
-    ->envname("EVENTD_PEERS");
-  app
-    .add_option("--cluster-tls-cert", x.tls_cert,
-                "PEM file with this node's certificate, for the other nodes")
-    ->envname("EVENTD_CLUSTER_TLS_CERT");
-  app.add_option("--cluster-tls-key", x.tls_key, "PEM file with its key")
-    ->envname("EVENTD_CLUSTER_TLS_KEY");
-  app
-    .add_option("--cluster-tls-ca", x.tls_ca,
-                "PEM file with the authority of all nodes' certificates")
-    ->envname("EVENTD_CLUSTER_TLS_CA");
-  app
-    .add_option("--election-timeout-ms", x.election_ms,
-                "A leader that is silent for so long is replaced")
-    ->envname("EVENTD_ELECTION_TIMEOUT_MS")
+  add_setting(app, "--cluster-listen", x.listen,
+              "IP:PORT where the other nodes reach this one");
+  add_setting(app, "--peers", x.peers,
+              "Nodes that the cluster begins with, 1=HOST:PORT,2=HOST:PORT; "
+              "empty for one that begins alone");
+  add_setting(app, "--cluster-tls-cert", x.tls_cert,
+              "PEM file with this node's certificate, for the other nodes");
+  add_setting(app, "--cluster-tls-key", x.tls_key, "PEM file with its key");
+  add_setting(app, "--cluster-tls-ca", x.tls_ca,
+              "PEM file with the authority of all nodes' certificates");
+  add_setting(app, "--election-timeout-ms", x.election_ms,
+              "The nodes replace a leader that is silent for this long")
     ->check(CLI::Range(100u, 60'000u))
     ->capture_default_str();
-  app
-    .add_option("--heartbeat-ms", x.heartbeat_ms,
-                "A leader is silent for at most so long; less than half of "
-                "the above")
-    ->envname("EVENTD_HEARTBEAT_MS")
+  add_setting(app, "--heartbeat-ms", x.heartbeat_ms,
+              "Time between a leader's heartbeats; less than half of the "
+              "election timeout")
     ->check(CLI::Range(10u, 29'999u))
     ->capture_default_str();
-  app
-    .add_option("--raft-log-entries", x.raft_log_entries,
-                "Entries a shard keeps for a node that is away; one that lacks "
-                "more copies them from the disk")
-    ->envname("EVENTD_RAFT_LOG_ENTRIES")
+  add_setting(app, "--raft-log-entries", x.raft_log_entries,
+              "Entries that a shard keeps for a node that is away; a node that "
+              "lacks more gets a copy of the data")
     ->check(CLI::Range(uint64_t{100}, uint64_t{10'000'000}))
     ->capture_default_str();
 }
@@ -204,7 +185,7 @@ result<void> check_dialed(const std::string& shown, const node_address& address,
                           bool has_tls) {
   if (address.is_wildcard())
     return failure{ec::invalid_config,
-                   shown + ": this address can not be dialed"};
+                   shown + ": this address cannot be dialed"};
   if (!address.is_loopback() && !has_tls)
     return failure{ec::invalid_config, shown + std::string{tls_needed}};
   return {};
@@ -215,10 +196,10 @@ result<std::optional<cluster_config>> check_cluster(const cluster_flags& x) {
   if (auto done = check_together(x); !done)
     return done.error();
   if (x.heartbeat_ms * 2 >= x.election_ms)
-    return bad("heartbeat-ms", std::to_string(x.heartbeat_ms)
-                                 + " must be less than half of "
-                                   "--election-timeout-ms, which is "
-                                 + std::to_string(x.election_ms));
+    return bad_option("heartbeat-ms", std::to_string(x.heartbeat_ms)
+                                        + " must be less than half of "
+                                          "--election-timeout-ms, which is "
+                                        + std::to_string(x.election_ms));
   if (!x.node_id)
     return answer{};
   if (auto done = check_tls(x); !done)

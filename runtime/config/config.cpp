@@ -4,11 +4,7 @@
 #include "runtime/config/config.hpp"
 
 #include <algorithm>
-#include <cerrno>
-#include <charconv>
 #include <cstdio>
-#include <cstring>
-#include <fstream>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -27,9 +23,12 @@
 #include <rocksdb/version.h>
 #include <yaml-cpp/yaml.h>
 
-#include "runtime/gateway/api/yaml_brackets.hpp"
+#include "runtime/config/directories.hpp"
+#include "runtime/config/options.hpp"
 #include "runtime/text/unicode.hpp"
+#include "runtime/text/yaml_brackets.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/model/words.hpp"
 #include "storage/raft/shim.h"
 
 namespace eventd::runtime {
@@ -41,38 +40,28 @@ failure bad_setting(std::string text, std::string field = {}) {
 }
 
 void add_options(CLI::App& app, config& x) {
-  app.add_option("--listen", x.listen, "HOST:PORT of the HTTP gateway")
-    ->envname("EVENTD_LISTEN")
+  add_setting(app, "--listen", x.listen, "HOST:PORT of the HTTP gateway")
     ->capture_default_str();
-  app
-    .add_option("--plain-listen", x.plain_listen,
-                "HOST:PORT on loopback for plain HTTP, beside TLS")
-    ->envname("EVENTD_PLAIN_LISTEN");
-  app.add_option("--data-dir", x.data_dir, "Where the log is kept")
-    ->envname("EVENTD_DATA_DIR")
+  add_setting(app, "--plain-listen", x.plain_listen,
+              "HOST:PORT on loopback for plain HTTP, beside TLS");
+  add_setting(app, "--data-dir", x.data_dir, "Where the log is kept")
     ->capture_default_str();
-  app
-    .add_option("--log-level", x.log_level,
-                "trace, debug, info, warn, error, off")
-    ->envname("EVENTD_LOG_LEVEL")
+  add_setting(app, "--log-level", x.log_level,
+              "trace, debug, info, warn, error, off")
     ->check(CLI::IsMember({"trace", "debug", "info", "warn", "error", "off"}))
     ->capture_default_str();
-  app.add_option("--log-format", x.log_format, "text or json, on stderr")
-    ->envname("EVENTD_LOG_FORMAT")
+  add_setting(app, "--log-format", x.log_format, "text or json, on stderr")
     ->check(CLI::IsMember({"text", "json"}))
     ->capture_default_str();
   app
     .add_flag("--insecure", x.insecure,
               "Let everybody do everything, even beyond loopback")
     ->envname("EVENTD_INSECURE");
-  app
-    .add_option("--shards", x.shards,
-                "Raft groups of a new data directory; fixed from then on")
-    ->envname("EVENTD_SHARDS")
+  add_setting(app, "--shards", x.shards,
+              "Raft groups of a new data directory; fixed from then on")
     ->check(CLI::Range(1u, limits::shards_max))
     ->default_str(std::to_string(limits::shards_default));
-  app.add_option("--io-threads", x.io_threads, "Threads of the HTTP gateway")
-    ->envname("EVENTD_IO_THREADS")
+  add_setting(app, "--io-threads", x.io_threads, "Threads of the HTTP gateway")
     ->check(CLI::Range(1u, 64u))
     ->capture_default_str();
   add_access_options(app, x.access);
@@ -87,14 +76,11 @@ void warn_of_ignored(const std::string& what) {
 /// Returns the first document of the file; null: it has none.
 /// @throws YAML::Exception
 result<YAML::Node> load_settings(const std::string& path) {
-  std::ifstream in{path, std::ios::binary};
-  in.peek(); // A directory can be opened, but not read.
-  if (in.fail())
-    return bad_setting(
-      "--config: cannot read " + path + ": " + std::strerror(errno), "config");
-  std::ostringstream bytes;
-  bytes << in.rdbuf();
-  auto text = decoded_lines(bytes.str());
+  std::string bytes;
+  if (auto why = read_whole_file(path, bytes))
+    return bad_setting("--config: cannot read " + path + ": " + why.message(),
+                       "config");
+  auto text = decoded_lines(bytes);
   if (auto ok = text ? check_brackets(*text) : text.error(); !ok)
     return bad_setting(path + ": " + ok.error().detail, path);
   std::vector<YAML::Node> documents;
@@ -169,10 +155,10 @@ result<bool> read_listen(const std::string& flag, const std::string& text,
   if (host.front() == '[' && host.back() == ']')
     host = host.substr(1, host.size() - 2);
   auto digits = text.substr(colon + 1);
-  auto [end, error]
-    = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-  if (error != std::errc{} || end != digits.data() + digits.size())
+  auto number = parse_number(digits);
+  if (!number || *number > 65'535)
     return is_not(digits, "a port (0 to 65535)");
+  port = static_cast<uint16_t>(*number);
   if (host == "localhost")
     host = "127.0.0.1";
   boost::system::error_code code;
@@ -248,8 +234,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   CLI::App app{"eventd: an event bus with a persistent log", "eventd"};
   std::string file;
   bool version = false;
-  app.add_option("--config", file, "YAML file of these options")
-    ->envname("EVENTD_CONFIG");
+  add_setting(app, "--config", file, "YAML file of these options");
   add_options(app, x.settings);
   add_gateway_options(app, x.settings.bounds);
   add_web_options(app, x.settings.web);
@@ -260,7 +245,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   add_proxy_options(app, proxy);
   cluster_flags cluster;
   add_cluster_options(app, cluster);
-  app.add_flag("--version", version, "Print versions and end");
+  app.add_flag("--version", version, "Print versions and exit");
   app.footer("Every option is also an environment variable, EVENTD_DATA_DIR "
              "for --data-dir,\nand a key of the YAML file, data-dir. A flag "
              "beats the environment, which beats\nthe file.");

@@ -4,6 +4,8 @@
 #include "runtime/config/directories.hpp"
 
 #include <cerrno>
+#include <fstream>
+#include <sstream>
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -18,7 +20,8 @@ std::error_code sync_directory(const fs::path& path) {
   auto why = directory >= 0 && ::fsync(directory) == 0 ? 0 : errno;
   if (directory >= 0)
     ::close(directory);
-  // We may write into it but not open it, or its file system has no such sync.
+  // Syncs everything if we may not open the directory, or if its file system
+  // cannot sync directories.
   if (why == EACCES || why == EINVAL) {
     ::sync();
     return {};
@@ -42,6 +45,17 @@ std::error_code make_directories(const fs::path& path, fs::perms rights) {
     if (auto why = errno; !fs::is_directory(whole, problem))
       return {why == EEXIST ? ENOTDIR : why, std::generic_category()};
   return sync_directory(parent);
+}
+
+std::error_code read_whole_file(const fs::path& path, std::string& bytes) {
+  std::ifstream in{path, std::ios::binary};
+  in.peek(); // A directory can be opened, but not read.
+  if (in.fail())
+    return {errno, std::generic_category()};
+  std::ostringstream all;
+  all << in.rdbuf();
+  bytes = all.str();
+  return {};
 }
 
 } // namespace eventd::runtime

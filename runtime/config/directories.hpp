@@ -4,9 +4,11 @@
 #pragma once
 
 #include <filesystem>
+#include <string>
 #include <system_error>
 
-/// Directories that survive a loss of power. Threads: any. Blocking: all.
+/// Reads files, and makes directories that survive a loss of power.
+/// Threads: any. Blocking: all calls.
 namespace eventd::runtime {
 
 /// Makes the names in a directory durable. A sync of a new or renamed file does
@@ -14,9 +16,13 @@ namespace eventd::runtime {
 std::error_code sync_directory(const std::filesystem::path& path);
 
 /// Creates a directory and its missing parents, and syncs the parent of each.
-/// @param rights of the last one, if it is new; the umask applies, too
+/// @param rights for the last directory if it is new; the umask also applies
 std::error_code make_directories(const std::filesystem::path& path,
                                  std::filesystem::perms rights
                                  = std::filesystem::perms::all);
+
+/// Reads all bytes of a file, which may also be a pipe.
+std::error_code read_whole_file(const std::filesystem::path& path,
+                                std::string& bytes);
 
 } // namespace eventd::runtime

@@ -3,13 +3,9 @@
 
 #include "runtime/config/gateway_limits.hpp"
 
-#include <algorithm>
 #include <string>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
+#include "runtime/config/options.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -43,14 +39,6 @@ std::string read_unit(unit of, std::string& text) {
   return {};
 }
 
-/// "header-bytes-max" becomes "EVENTD_HEADER_BYTES_MAX".
-std::string variable_of(std::string name) {
-  std::transform(name.begin(), name.end(), name.begin(), [](char c) {
-    return c == '-' ? '_' : static_cast<char>(c - 'a' + 'A');
-  });
-  return "EVENTD_" + name;
-}
-
 } // namespace
 
 void add_gateway_options(CLI::App& app, gateway_limits& x) {
@@ -70,21 +58,24 @@ void add_gateway_options(CLI::App& app, gateway_limits& x) {
           "Connections of clients; 0: three quarters of the files that may be "
           "open, 16384 at most"},
          {"connections-per-address-max", x.connections_per_address_max, 1,
-          1'000'000, "The same of one IP address; loopback has no such limit"},
+          1'000'000,
+          "Connections from one IP address; loopback has no such limit"},
          {"header-timeout", x.header_timeout_s, 2, 300,
           "Seconds that a request header may take", unit::seconds},
          {"body-bytes-per-second-min", x.body_bytes_per_s_min, 1, kib * kib,
-          "A body that is slower over any 10 seconds is cut", unit::bytes},
+          "eventd ends a request whose body is slower than this for 10 seconds",
+          unit::bytes},
          {"identity-requests-per-second", x.identity_requests_per_s, 0,
-          10'000'000, "Of one user at this node; 0: no limit"},
+          10'000'000,
+          "Requests a second that one user may send to this node; 0: no limit"},
          {"identity-bytes-per-second", x.identity_bytes_per_s, 0,
-          16 * kib * kib * kib, "The same for the bytes that a user sends",
+          16 * kib * kib * kib,
+          "Bytes a second that one user may send to this node; 0: no limit",
           unit::bytes},
          {"idle-timeout", x.idle_timeout_s, 1, 3'600,
           "Seconds until a connection without a request is closed",
           unit::seconds}})
-    app.add_option(std::string{"--"} + option.name, option.value, option.help)
-      ->envname(variable_of(option.name))
+    add_setting(app, std::string{"--"} + option.name, option.value, option.help)
       ->check(CLI::Range(option.min, option.max))
       // Comes before the check, though it is added after it.
       ->transform(CLI::Validator(

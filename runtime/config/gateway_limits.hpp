@@ -20,7 +20,7 @@ struct header_bounds {
   size_t fields_max = limits::header_fields_max;
 };
 
-/// What a node takes from its clients at most (S-11). The reasons and what
+/// What a node takes from its clients at most. The reasons and what
 /// happens beyond each stand in limits.hpp.
 struct gateway_limits {
   header_bounds header;

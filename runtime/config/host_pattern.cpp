@@ -4,7 +4,9 @@
 #include "runtime/config/host_pattern.hpp"
 
 #include <algorithm>
-#include <charconv>
+
+#include "storage/model/ascii.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
@@ -22,15 +24,13 @@ ip::address_v6 mapped(const ip::address& x) {
 }
 
 std::optional<uint16_t> number_up_to(std::string_view digits, uint16_t max) {
-  uint16_t n = 0;
-  auto [end, error]
-    = std::from_chars(digits.data(), digits.data() + digits.size(), n);
-  if (error != std::errc{} || end != digits.data() + digits.size() || n > max)
+  auto n = parse_number(digits);
+  if (!n || *n > max)
     return std::nullopt;
-  return n;
+  return static_cast<uint16_t>(*n);
 }
 
-/// "10.0.0.0/8", "10.0.0.7" or "::1"; none: it is no address.
+/// Reads "10.0.0.0/8", "10.0.0.7" or "::1". Returns nothing for any other text.
 std::optional<ip::network_v6> read_network(std::string_view text) {
   auto slash = text.find('/');
   boost::system::error_code failed;
@@ -52,7 +52,7 @@ std::optional<ip::network_v6> read_network(std::string_view text) {
 } // namespace
 
 bool host_pattern::has_address(const ip::address& x) const {
-  // Without the zone of a link-local address.
+  // Drops the zone of a link-local address.
   ip::address_v6 plain{mapped(x).to_bytes()};
   return network
          && ip::network_v6{plain, network->prefix_length()}.canonical()
@@ -67,11 +67,7 @@ bool host_pattern::has_name(std::string_view x) const {
 std::string compared_name(std::string_view name) {
   if (name.ends_with('.'))
     name.remove_suffix(1);
-  std::string out{name};
-  for (auto& c : out)
-    if (c >= 'A' && c <= 'Z')
-      c = static_cast<char>(c - 'A' + 'a');
-  return out;
+  return ascii::lower(name);
 }
 
 std::optional<host_pattern> read_host_pattern(std::string_view text) {
@@ -108,7 +104,7 @@ read_host_patterns(const std::string& flag,
     text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
     text = text.substr(0, text.find_last_not_of(' ') + 1);
     if (text.empty())
-      continue; // Behind a last comma.
+      continue; // The list may end with a comma.
     auto hosts = read_host_pattern(text);
     if (!hosts)
       return failure{ec::invalid_config,

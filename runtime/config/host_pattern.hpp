@@ -18,24 +18,24 @@
 /// Lists of servers in the configuration. Pure.
 namespace eventd::runtime {
 
-/// Of one list. Each new connection is compared with all of them.
+/// The limit for one list. Each new connection is compared with all patterns.
 inline constexpr size_t host_patterns_max = 1'000;
 
 /// "example.com", ".example.com", "10.0.0.0/8" or "*", with or without a port.
 struct host_pattern {
-  std::string name;        ///< In lower case. Empty: any name, or a network.
-  bool only_below = false; ///< Names that end with it, but not itself.
+  std::string name;        ///< In lower case. Empty for "*" and networks.
+  bool only_below = false; ///< Matches subdomains, but not the name.
   /// IPv4 networks are mapped into IPv6.
   std::optional<boost::asio::ip::network_v6> network;
-  uint16_t port = 0; ///< 0: any.
+  uint16_t port = 0; ///< 0 matches any port.
 
   bool has_port(uint16_t x) const { return port == 0 || port == x; }
   bool has_address(const boost::asio::ip::address& x) const;
-  /// @param x from `compared_name`
+  /// @param x a result of `compared_name`
   bool has_name(std::string_view x) const;
 };
 
-/// As names are compared: in lower case, without the dot at the end.
+/// Returns the name in lower case, without a dot at its end.
 std::string compared_name(std::string_view name);
 
 std::optional<host_pattern> read_host_pattern(std::string_view text);

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <iterator>
 #include <optional>
 #include <sstream>
@@ -16,8 +15,9 @@
 
 #include "actors/kind/destination.hpp"
 #include "actors/object/document.hpp"
-#include "runtime/gateway/api/yaml.hpp"
+#include "runtime/config/directories.hpp"
 #include "runtime/text/unicode.hpp"
+#include "runtime/text/yaml.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::runtime {
@@ -32,15 +32,11 @@ std::string value_of(const char* variable) {
   return text ? text : "";
 }
 
-std::optional<std::string> read_whole_file(const fs::path& path) {
-  std::ifstream in{path, std::ios::binary};
-  std::error_code unknown;
-  if (!in || fs::is_directory(path, unknown))
+std::optional<std::string> read_text_file(const fs::path& path) {
+  std::string bytes;
+  if (read_whole_file(path, bytes))
     return {};
-  std::string bytes{std::istreambuf_iterator<char>{in}, {}};
-  if (in.bad())
-    return {};
-  // Whoever parses it says what is wrong with bytes that are no text.
+  // If the bytes are not text, their parser will report that.
   auto text = decoded_lines(bytes);
   return text ? *text : bytes;
 }
@@ -54,7 +50,7 @@ const json::object* entry_in(const json::object& part, std::string_view list,
   return nullptr;
 }
 
-/// Reads one file, and keeps the first thing that is wrong with it.
+/// Reads one file, and remembers its first error.
 class kubeconfig_reader {
 public:
   /// @param origin the flag or variable that names the file
@@ -96,13 +92,13 @@ private:
   }
 
   json::object load() {
-    auto bytes = read_whole_file(path_);
+    auto bytes = read_text_file(path_);
     if (!bytes) {
       refuse("the file", "cannot be read");
       return {};
     }
     auto documents = parse_manifests(*bytes);
-    // The parser's own words may quote a token.
+    // The parser's own message may quote a token.
     if (!documents && !documents.error().field.empty())
       refuse("the file", "is not YAML: see line " + documents.error().field);
     else if (!documents)
@@ -120,12 +116,12 @@ private:
       return {};
     if (value->is_string())
       return std::string{std::string_view{value->get_string()}};
-    refuse(where_ + std::string{key}, "must be a text; quote it");
+    refuse(where_ + std::string{key}, "must be a string; quote it");
     return {};
   }
 
-  /// The entry `name` of a list. What is wrong in it is then told with its
-  /// place: "users[admin].token".
+  /// Returns the entry `name` of a list. Later errors then name their place in
+  /// it: "users[admin].token".
   json::object find(std::string_view list, std::string_view item,
                     const std::string& name) {
     where_.clear();
@@ -153,7 +149,7 @@ private:
     return fs::absolute(path_).parent_path() / text;
   }
 
-  /// What `KEY-data` has in base64, or the file that KEY names.
+  /// Returns the decoded `KEY-data`, or else the file that KEY names.
   std::string pem_in(const json::object& part, const std::string& key) {
     auto text = text_in(part, key + "-data");
     std::erase_if(text, [](char c) { return c == '\n' || c == ' '; });
@@ -167,7 +163,7 @@ private:
     auto path = path_in(part, key);
     if (path.empty())
       return {};
-    auto bytes = read_whole_file(path);
+    auto bytes = read_text_file(path);
     if (!bytes)
       refuse(where_ + key, "names " + path + ", which cannot be read");
     return bytes.value_or("");
@@ -219,7 +215,7 @@ actors::kube_access access_of_pod(const pod_environment& pod) {
   actors::kube_access made;
   fs::path folder{pod.folder};
   std::error_code problem;
-  // A pod can be told to have no token. It does not use the API then.
+  // A pod can be set up without a token, and then cannot use the API.
   if (pod.host.empty() || pod.port.empty()
       || !fs::exists(folder / "token", problem))
     return made;
@@ -227,7 +223,7 @@ actors::kube_access access_of_pod(const pod_environment& pod) {
   made.url
     = "https://" + (is_ipv6 ? '[' + pod.host + ']' : pod.host) + ':' + pod.port;
   made.token_file = folder / "token";
-  made.trust.ca = read_whole_file(folder / "ca.crt").value_or("");
+  made.trust.ca = read_text_file(folder / "ca.crt").value_or("");
   return made;
 }
 

@@ -4,10 +4,12 @@
 #include "runtime/config/node_address.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 #include <boost/asio/ip/address.hpp>
+
+#include "storage/model/ascii.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
@@ -21,12 +23,8 @@ failure bad(std::string_view text, const std::string& what) {
 
 /// A whole number in plain digits, at most `max`.
 std::optional<uint64_t> to_number(std::string_view digits, uint64_t max) {
-  uint64_t x = 0;
-  auto end = digits.data() + digits.size();
-  auto [at, error] = std::from_chars(digits.data(), end, x);
-  if (error != std::errc{} || at != end || x > max || digits.front() == '0')
-    return std::nullopt;
-  return x;
+  auto x = parse_number(digits);
+  return x && *x <= max && digits.front() != '0' ? x : std::nullopt;
 }
 
 std::optional<address> ip_of(const std::string& host) {
@@ -87,9 +85,7 @@ result<node_address> parse_node_address(std::string_view text) {
                                  "[IPv6]:PORT");
   if (ip)
     return node_address{ip->to_string(), static_cast<uint16_t>(*port)};
-  std::transform(host.begin(), host.end(), host.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
+  host = ascii::lower(host);
   if (!is_name(host))
     return bad(text, "begins with neither an IP address nor a host's name");
   return node_address{host == "localhost" ? "127.0.0.1" : host,

@@ -5,13 +5,11 @@
 
 #include <algorithm>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <boost/asio/ip/address.hpp>
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
 
+#include "runtime/config/options.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::runtime {
@@ -28,26 +26,25 @@ bool is_own(const ip::address& x) {
 }
 
 result<void> read_proxy(const std::string& text, proxy_config& made) {
-  auto bad = [](const std::string& why) {
-    return failure{ec::invalid_config, "--proxy: " + why, "proxy"};
-  };
-  // Many write it without a scheme.
+  // Many people leave the scheme out.
   auto url = text.find("://") == text.npos ? "http://" + text : text;
   auto parsed = boost::urls::parse_uri(url);
   if (!parsed || parsed->encoded_host().empty())
-    return bad("must be a URL such as http://proxy.example:3128");
+    return bad_option("proxy",
+                      "must be a URL such as http://proxy.example:3128");
   if (parsed->scheme_id() != boost::urls::scheme::http)
-    return bad("the URL must begin with http://; https targets are reached "
+    return bad_option(
+      "proxy", "the URL must begin with http://; https targets are reached "
                "through such a proxy too");
   if (parsed->encoded_path().size() > 1 || parsed->has_query()
       || parsed->has_fragment())
-    return bad("the URL must end with its host and port");
+    return bad_option("proxy", "the URL must end with its host and port");
   made.host = std::string{parsed->host_address()};
   made.port = 80;
   if (parsed->has_port() && !parsed->port().empty())
     made.port = parsed->port_number();
   if (made.port == 0)
-    return bad("the port must be 1 to 65535");
+    return bad_option("proxy", "the port must be 1 to 65535");
   if (parsed->has_userinfo()) {
     made.authorization = "Basic ";
     append_base64(made.authorization,
@@ -74,17 +71,12 @@ bool proxy_config::is_for(std::string_view to, uint16_t to_port) const {
 }
 
 void add_proxy_options(CLI::App& app, proxy_flags& x) {
-  app
-    .add_option("--proxy", x.proxy,
-                "URL of the HTTP proxy for requests to other machines")
-    ->envname("EVENTD_PROXY");
-  app
-    .add_option("--no-proxy", x.direct,
-                "Host, .DOMAIN or network that is reached without the proxy; "
-                "may be repeated, or be a list with commas")
-    ->envname("EVENTD_NO_PROXY")
-    ->delimiter(',')
-    ->allow_extra_args(false);
+  add_setting(app, "--proxy", x.proxy,
+              "URL of the HTTP proxy for requests to other machines");
+  add_list_setting(
+    app, "--no-proxy", x.direct,
+    "Host, .DOMAIN or network that is reached without the proxy; "
+    "may be repeated, or be a list with commas");
 }
 
 result<proxy_config> check_proxy(const proxy_flags& given) {

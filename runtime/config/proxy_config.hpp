@@ -20,17 +20,18 @@ namespace eventd::runtime {
 
 /// The HTTP proxy that requests to other machines go through.
 struct proxy_config {
-  std::string host; ///< Empty: there is none.
+  std::string host; ///< Empty if there is no proxy.
   uint16_t port = 0;
-  std::string authorization; ///< "Basic …"; empty: without a user.
+  std::string authorization; ///< "Basic …"; empty without a user.
   std::vector<host_pattern> direct;
 
-  /// Does a request to this server go through the proxy? Never to this machine.
-  /// @param to name or address, without brackets
+  /// Whether requests to this server use the proxy. Those to this machine never
+  /// do.
+  /// @param to a name or address, without brackets
   bool is_for(std::string_view to, uint16_t to_port) const;
 };
 
-/// As the options have them.
+/// The values of the options, not yet checked.
 struct proxy_flags {
   std::string proxy;
   std::vector<std::string> direct;
@@ -40,8 +41,8 @@ struct proxy_flags {
 /// @pre `x` outlives `app`
 void add_proxy_options(CLI::App& app, proxy_flags& x);
 
-/// Reads what the options wrote.
-/// @errors `ec::invalid_config`, naming the flag, but no password
+/// Parses the values of the options.
+/// @errors `ec::invalid_config`, which names the flag but never the password
 result<proxy_config> check_proxy(const proxy_flags& given);
 
 } // namespace eventd::runtime

@@ -3,22 +3,16 @@
 
 #include "runtime/config/service_config.hpp"
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
+#include "runtime/config/options.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
 void add_service_options(CLI::App& app, std::vector<std::string>& x) {
-  app
-    .add_option("--service", x,
-                "NAMESPACE/NAME=URL: where events for a Service are sent; may "
-                "be repeated, or be a list with commas")
-    ->envname("EVENTD_SERVICE")
-    ->delimiter(',')
-    ->allow_extra_args(false);
+  add_list_setting(
+    app, "--service", x,
+    "NAMESPACE/NAME=URL: where events for a Service are sent; may "
+    "be repeated, or be a list with commas");
 }
 
 result<actors::service_map>
@@ -27,9 +21,7 @@ check_services(const std::vector<std::string>& given) {
   for (std::string_view text : given) {
     text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
     auto bad = [&](const std::string& why) {
-      return failure{ec::invalid_config,
-                     "--service: '" + std::string{text} + "' " + why,
-                     "service"};
+      return bad_option("service", "'" + std::string{text} + "' " + why);
     };
     auto equals = text.find('=');
     auto name = text.substr(0, equals);

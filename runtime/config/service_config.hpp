@@ -18,8 +18,8 @@ namespace eventd::runtime {
 /// @pre `x` outlives `app`
 void add_service_options(CLI::App& app, std::vector<std::string>& x);
 
-/// Reads what the option wrote: "prod/shop=http://10.0.0.7:8080" says where
-/// events for the Service shop in the namespace prod are sent.
+/// Parses the values of the option. "prod/shop=http://10.0.0.7:8080" says where
+/// eventd sends events for the Service shop in the namespace prod.
 /// @errors `ec::invalid_config`, naming the flag
 result<actors::service_map>
 check_services(const std::vector<std::string>& given);

@@ -11,9 +11,7 @@
 
 #include <unistd.h>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
+#include "runtime/config/options.hpp"
 
 namespace eventd::runtime {
 
@@ -23,13 +21,13 @@ constexpr const char* kubeconfig_flag = "kubeconfig";
 
 failure bad_path(const std::string& flag, const std::string& path,
                  const std::string& why) {
-  return {ec::invalid_config, "--" + flag + ": '" + path + "' " + why, flag};
+  return bad_option(flag, "'" + path + "' " + why);
 }
 
 result<void> resolve_dirs(const char* flag, std::vector<std::string>& dirs) {
   std::vector<std::string> made;
   for (auto& dir : dirs) {
-    dir.erase(0, dir.find_first_not_of(' ')); // After a comma.
+    dir.erase(0, dir.find_first_not_of(' ')); // A space may follow a comma.
     if (!dir.starts_with('/'))
       return bad_path(flag, dir, "must be an absolute path");
     std::error_code problem;
@@ -42,10 +40,8 @@ result<void> resolve_dirs(const char* flag, std::vector<std::string>& dirs) {
       made.push_back(real.string());
   }
   if (made.size() > source_dirs_max)
-    return failure{ec::invalid_config,
-                   std::string{"--"} + flag + ": more than "
-                     + std::to_string(source_dirs_max) + " of them",
-                   flag};
+    return bad_option(flag, "more than " + std::to_string(source_dirs_max)
+                              + " of them");
   dirs = std::move(made);
   return {};
 }
@@ -53,24 +49,14 @@ result<void> resolve_dirs(const char* flag, std::vector<std::string>& dirs) {
 } // namespace
 
 void add_source_options(CLI::App& app, source_config& x) {
-  app
-    .add_option("--program-dir", x.program_dirs,
-                "Sources may run the programs in this directory; may be "
-                "repeated, or be a list with commas")
-    ->envname("EVENTD_PROGRAM_DIR")
-    ->delimiter(',')
-    ->allow_extra_args(false);
-  app
-    .add_option("--file-dir", x.file_dirs,
-                "Sources may read the files in this directory; may be "
-                "repeated, or be a list with commas")
-    ->envname("EVENTD_FILE_DIR")
-    ->delimiter(',')
-    ->allow_extra_args(false);
-  app
-    .add_option("--kubeconfig", x.kubeconfig,
-                "File that says how sources reach the Kubernetes API")
-    ->envname("EVENTD_KUBECONFIG");
+  add_list_setting(app, "--program-dir", x.program_dirs,
+                   "Sources may run the programs in this directory; may be "
+                   "repeated, or be a list with commas");
+  add_list_setting(app, "--file-dir", x.file_dirs,
+                   "Sources may read the files in this directory; may be "
+                   "repeated, or be a list with commas");
+  add_setting(app, "--kubeconfig", x.kubeconfig,
+              "File that says how sources reach the Kubernetes API");
 }
 
 result<void> check_source_config(source_config& x) {

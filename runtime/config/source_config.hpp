@@ -15,18 +15,21 @@ class App;
 
 namespace eventd::runtime {
 
-/// Of each flag. Each path that a source uses is compared with all of them.
+/// The limit for each flag. Each path that a source uses is compared with all
+/// directories.
 inline constexpr size_t source_dirs_max = 100;
 
-/// What sources may use of this machine. By default, that is nothing: whoever
-/// can create objects must not be able to run programs and read files.
+/// What sources may use on this machine. By default they may use nothing,
+/// because the right to create objects must not include running programs and
+/// reading files.
 struct source_config {
-  /// Programs may be run from these directories, and from those below them.
-  /// Absolute, without symbolic links.
+  /// Sources may run programs in and below these directories. The paths are
+  /// absolute, without symbolic links.
   std::vector<std::string> program_dirs;
-  std::vector<std::string> file_dirs; ///< The same for files that are read.
-  /// Says how to reach the Kubernetes API; empty: the flag is not set. May be a
-  /// symbolic link, which Kubernetes changes when it renews a mounted file.
+  std::vector<std::string> file_dirs; ///< The same for reading files.
+  /// The file that says how to reach the Kubernetes API; may be empty. It may
+  /// be a symbolic link, which Kubernetes changes when it renews a mounted
+  /// file.
   std::string kubeconfig;
 };
 
@@ -34,8 +37,8 @@ struct source_config {
 /// @pre `x` outlives `app`
 void add_source_options(CLI::App& app, source_config& x);
 
-/// Checks what the options wrote, and follows symbolic links in directories.
-/// Blocks: it asks the file system.
+/// Checks the values of the options, and resolves symbolic links in the
+/// directories. Blocks while it asks the file system.
 /// @errors `ec::invalid_config`, naming the flag
 result<void> check_source_config(source_config& x);
 

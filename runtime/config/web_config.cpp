@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
+
+#include "runtime/config/options.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::runtime {
 
@@ -23,18 +23,10 @@ struct web_address {
   std::string path; ///< No slash at its end; empty for the root.
 };
 
-std::string lowered(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
-  return text;
-}
-
 /// Takes "https://Example.com:443/events/" apart.
 result<web_address> parse_address(const char* flag, const std::string& text) {
   auto bad = [&](const char* why) {
-    return failure{ec::invalid_config,
-                   std::string{"--"} + flag + ": '" + text + "' " + why, flag};
+    return bad_option(flag, "'" + text + "' " + why);
   };
   auto parsed = boost::urls::parse_uri(text);
   if (!parsed)
@@ -47,14 +39,14 @@ result<web_address> parse_address(const char* flag, const std::string& text) {
     return bad("must name its host as a browser's address bar shows it");
   if (parsed->has_userinfo() || parsed->has_query() || parsed->has_fragment())
     return bad("must have no user name, query or fragment");
-  // Beyond 65535 `port_number` answers 0.
+  // `port_number` returns 0 beyond 65535.
   auto port = parsed->port_number();
   if (parsed->has_port() && port == 0)
     return bad("must have a port from 1 to 65535, or none");
   web_address out;
   if (parsed->host_type() == boost::urls::host_type::ipv6)
     host = '[' + parsed->host_ipv6_address().to_string() + ']';
-  out.origin = (is_http ? "http://" : "https://") + lowered(std::move(host));
+  out.origin = (is_http ? "http://" : "https://") + ascii::lower(host);
   if (parsed->has_port() && port != (is_http ? 80 : 443))
     out.origin += ':' + std::to_string(port);
   out.path = std::string{parsed->encoded_path()};
@@ -65,38 +57,30 @@ result<web_address> parse_address(const char* flag, const std::string& text) {
 } // namespace
 
 void add_web_options(CLI::App& app, web_config& x) {
-  app
-    .add_option(
-      "--public-url", x.public_url,
-      "Where clients meet this node, if that is not --listen: the URL "
-      "of a proxy in front of it, or a host name")
-    ->envname("EVENTD_PUBLIC_URL");
-  app
-    .add_option("--allow-origin", x.origins,
-                "Web pages of this URL may use this node, like any program; "
-                "may be repeated, or be a list with commas")
-    ->envname("EVENTD_ALLOW_ORIGIN")
-    ->delimiter(',')
-    ->allow_extra_args(false);
+  add_setting(app, "--public-url", x.public_url,
+              "Where clients reach this node, if that is not --listen: the URL "
+              "of a proxy in front of it, or a host name");
+  add_list_setting(app, "--allow-origin", x.origins,
+                   "Web pages of this URL may use this node, like any program; "
+                   "may be repeated, or be a list with commas");
 }
 
 result<void> check_web(web_config& x) {
   if (x.origins.size() > allowed_origins_max)
-    return failure{ec::invalid_config,
-                   "--allow-origin: more than "
-                     + std::to_string(allowed_origins_max) + " of them",
-                   allow_flag};
+    return bad_option(allow_flag, "more than "
+                                    + std::to_string(allowed_origins_max)
+                                    + " of them");
   for (auto& origin : x.origins) {
-    origin.erase(0, origin.find_first_not_of(' ')); // After a comma.
+    // A space may follow a comma.
+    origin.erase(0, origin.find_first_not_of(' '));
     auto address = parse_address(allow_flag, origin);
     if (!address)
       return address.error();
     if (!address->path.empty())
-      return failure{ec::invalid_config,
-                     "--allow-origin: '" + origin
-                       + "' must end after its host and port: browsers do not "
-                         "tell the path of a page",
-                     allow_flag};
+      return bad_option(allow_flag,
+                        "'" + origin
+                          + "' must end after its host and port: browsers do "
+                            "not send the path of a page");
     origin = std::move(address->origin);
   }
   if (x.public_url.empty())

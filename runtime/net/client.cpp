@@ -16,6 +16,7 @@
 #include "runtime/net/connection.hpp"
 #include "runtime/net/deadline.hpp"
 #include "runtime/net/framing_guard.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::runtime {
 
@@ -37,11 +38,11 @@ bool is_plainly_framed(std::span<const cloudevents::field> fields) {
   size_t encodings = 0;
   bool has_length = false;
   for (const auto& x : fields) {
-    has_length = has_length || iequals(x.name, "content-length");
-    if (!iequals(x.name, "transfer-encoding"))
+    has_length = has_length || ascii::iequals(x.name, "content-length");
+    if (!ascii::iequals(x.name, "transfer-encoding"))
       continue;
     ++encodings;
-    if (!iequals(x.value, "chunked"))
+    if (!ascii::iequals(x.value, "chunked"))
       return false;
   }
   return encodings == 0 || (encodings == 1 && !has_length);
@@ -169,7 +170,7 @@ task<result<std::unique_ptr<client_answer>>> client::listen(connection& x,
     if (!parser->is_done() && held > free_answer_bytes
         && !answer->held.grow_to(held - free_answer_bytes))
       co_return failure{ec::overloaded,
-                        "the node holds as many bytes of answers as it may"};
+                        "the node has reached its memory limit for answers"};
     if (parser->is_done()) {
       auto status = answer->content.status();
       if (status / 100 == 1 && status != 101
@@ -233,7 +234,8 @@ client::talk(connection& x, std::shared_ptr<const std::string> request,
   if (answer && (*answer)->status / 100 == 2) {
     co_await x.finish_sending();
     if (x.unsent && x.expired)
-      co_return failure{ec::timeout, "the request was not taken in time"};
+      co_return failure{ec::timeout,
+                        "the server did not read the request in time"};
   }
   x.reusable = x.reusable && !x.sending && !x.unsent;
   co_return answer;

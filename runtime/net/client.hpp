@@ -10,7 +10,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/source/outside.hpp"
+#include "actors/host/host_request.hpp"
 #include "runtime/config/proxy_config.hpp"
 #include "runtime/net/byte_budget.hpp"
 #include "runtime/net/client_stream.hpp"
@@ -33,21 +33,21 @@ struct client_answer {
   unsigned status = 0;
   message content;           ///< Fields and body.
   bool body_dropped = false; ///< Larger than `limits::answer_bytes_max`.
-  held_bytes held;           ///< Of the body, but its begin.
+  held_bytes held;           ///< Counts the body, except its start.
 };
 
-/// HTTP/1.1 to others: one request at a time per connection, connections kept
-/// per target. Never follows a redirect, never decodes a content encoding.
-/// An https server must show a certificate for its host. TLS is agreed on once
-/// for each connection, and stays while the connection is kept.
+/// An HTTP/1.1 client. It sends one request at a time on a connection, and
+/// keeps connections for each target. It never follows a redirect, and never
+/// decodes a content encoding. An https server must show a certificate for its
+/// host. There is one TLS handshake for each connection.
 /// Threads: the I/O thread. Blocking: as `resolver` and `tls_session`.
 class client {
 public:
-  /// @param answers what the bodies of all answers may hold, but for the first
-  ///   `limits::socket_read_bytes` of each; outlives them
-  /// @param idle_max idle connections that are kept
-  /// @param name_servers as of `resolver`
-  /// @param guard outlives the client; null: it calls any server
+  /// @param answers limits the bodies of all answers, except for the first
+  ///   `limits::socket_read_bytes` of each; must outlive them
+  /// @param idle_max how many idle connections it keeps
+  /// @param name_servers see `resolver`
+  /// @param guard must outlive the client; if null, it calls any server
   client(net::io_context& context, byte_budget& answers,
          size_t idle_max = limits::idle_connections_max,
          std::string name_servers = {}, proxy_config proxy = {},
@@ -56,19 +56,20 @@ public:
   client(const client&) = delete;
   client& operator=(const client&) = delete;
 
-  /// Sends `request`, a whole HTTP/1.1 message, and reads the answer's end. An
-  /// answer that comes while the request is still being sent counts; a 2xx only
-  /// once all was sent, or the server closed the connection.
-  /// A kept connection that turns out to be closed before a byte of the answer
-  /// is tried once more on a fresh one, within the same timeout.
-  /// @param timeout_ms of the whole attempt: name, connect, send, answer
-  /// @param own what the bodies of answers of this target may hold, as
-  ///   `answers`; outlives the answer
+  /// Sends `request`, a whole HTTP/1.1 message, and reads the whole answer. An
+  /// answer may come while the request is still being sent. A 2xx then counts
+  /// only once all was sent, or the server has closed the connection. If a kept
+  /// connection turns out to be closed before the first byte of the answer, the
+  /// client tries once more on a new one, within the same timeout.
+  /// @param timeout_ms for the whole attempt: lookup, connect, send and answer
+  /// @param own like `answers`, but only for this target; must outlive the
+  ///   answer
+  /// @param trust for an https server; null means the system's certificates
+  /// @param is_once sends the request on a connection of its own, and never
+  ///   repeats it
   /// @errors `ec::timeout`, `ec::unreachable` with the reason in words;
   ///   `ec::overloaded`: the answer was not read to its end, because `answers`
-  ///   or `own` is spent
-  /// @param trust of an https server; null: the certificates of the system
-  /// @param is_once it gets a connection of its own, and is never sent again
+  ///   or `own` is used up
   task<result<std::unique_ptr<client_answer>>>
   exchange(const http_url& url, std::string request, int64_t timeout_ms,
            byte_budget& own,
@@ -76,17 +77,17 @@ public:
            bool is_once = false);
 
   /// Sends `request` on a connection of its own, and reads the answer's header.
-  /// The stream has the rest; nothing of it counts against a budget.
-  /// @param timeout_ms of all that: name, connect, send, header
-  /// @errors as of `exchange`
+  /// The stream reads the body, which counts against no budget.
+  /// @param timeout_ms for lookup, connect, send and header together
+  /// @errors those of `exchange`
   task<result<std::unique_ptr<client_stream>>>
   open_stream(const http_url& url, std::string request, int64_t timeout_ms,
               std::shared_ptr<const actors::http_trust> trust = {});
 
-  /// Call once a second: closes what was idle too long.
+  /// Closes the connections that were idle for too long. Call it once a second.
   void sweep();
 
-  /// Closes all connections; what is on its way fails with `ec::unreachable`.
+  /// Closes all connections. Open requests fail with `ec::unreachable`.
   void close();
 
   size_t idle_connections() const { return n_idle_; }
@@ -96,8 +97,8 @@ private:
 
   /// How a server is reached.
   struct way {
-    std::string key; ///< Connections with the same one can replace each other.
-    std::shared_ptr<const tls_context> tls; ///< Null: http.
+    std::string key; ///< Connections with the same key are interchangeable.
+    std::shared_ptr<const tls_context> tls; ///< Null for plain HTTP.
     bool is_by_proxy = false;
     bool is_guarded = false;
   };

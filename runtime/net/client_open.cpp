@@ -15,6 +15,7 @@
 
 #include "runtime/net/client.hpp"
 #include "runtime/net/connection.hpp"
+#include "runtime/net/request_head.hpp"
 
 namespace eventd::runtime {
 
@@ -22,14 +23,14 @@ namespace {
 
 constexpr std::string_view header_end = "\r\n\r\n";
 
-/// "[::1]:443": a server as a proxy wants it (RFC 9110 7.1).
+/// Returns a server as a proxy expects it, "[::1]:443" (RFC 9110 7.1).
 std::string place_of(const http_url& url) {
   auto is_v6 = url.host.find(':') != url.host.npos;
   return (is_v6 ? '[' + url.host + ']' : url.host) + ':'
          + std::to_string(url.port);
 }
 
-/// What a proxy said that opens no way: "HTTP/1.1 407 Proxy Auth…".
+/// Turns a proxy's refusal, such as "HTTP/1.1 407 …", into an error.
 failure refused_by_proxy(std::string_view answer) {
   auto line = answer.substr(0, answer.find('\r'));
   auto space = line.find(' ');
@@ -60,8 +61,8 @@ result<client::way> client::way_to(const http_url& url,
   return to;
 }
 
-/// A proxy is asked for the whole URL (RFC 9112 3.2.2), unless it only passes
-/// on what it cannot read.
+/// A request to a proxy has the whole URL (RFC 9112 3.2.2), unless it goes
+/// through a tunnel.
 std::string client::request_for(const http_url& url, const way& to,
                                 std::string request) const {
   if (!to.is_by_proxy || url.is_tls)
@@ -106,7 +107,7 @@ client::allowed_addresses(const http_url& url, const way& to,
     else
       problem = why;
   }
-  // A proxy may choose any of them.
+  // A proxy may choose any of the addresses, so all must be allowed.
   if (!problem.empty() && (allowed.empty() || to.is_by_proxy))
     co_return guard_->refuse(url, problem);
   co_return allowed;
@@ -140,13 +141,14 @@ task<result<void>> client::connect(connection& x, const http_url& url,
   co_return result<void>{};
 }
 
-/// Asks the proxy for a way to the server, on which both sides can use TLS.
+/// Asks the proxy for a tunnel to the server.
 task<result<void>> client::ask_proxy(connection& x, const http_url& url) {
   auto place = place_of(url);
-  auto text = "CONNECT " + place + " HTTP/1.1\r\nHost: " + place + "\r\n";
+  std::string text;
+  begin_request(text, "CONNECT", place, place);
   if (!proxy_.authorization.empty())
-    text += "Proxy-Authorization: " + proxy_.authorization + "\r\n";
-  text += "\r\n";
+    add_header(text, "Proxy-Authorization", proxy_.authorization);
+  end_request(text);
   auto [unsent, n]
     = co_await net::async_write(x.socket, net::buffer(text), no_throw);
   if (unsent)

@@ -18,7 +18,7 @@ namespace eventd::runtime {
 
 namespace {
 
-/// A stream that waits holds no more than this for what comes.
+/// The buffer of a stream while it waits.
 constexpr size_t read_bytes = limits::socket_read_bytes;
 
 failure late_by(int64_t timeout_ms) {
@@ -27,8 +27,8 @@ failure late_by(int64_t timeout_ms) {
 
 } // namespace
 
-/// A stream's connection, and how far its answer was read. A `next` that waits
-/// keeps it, so that the stream may be destroyed meanwhile.
+/// A stream's connection, and how far its answer was read. A waiting `next`
+/// shares it, so that the stream may be destroyed meanwhile.
 struct client_stream::state {
   explicit state(std::shared_ptr<connection> x) : link(std::move(x)) {
     begin_answer();
@@ -45,7 +45,7 @@ struct client_stream::state {
   /// Whether the header of the answer is complete, or will never be.
   bool is_begun() { return parser->is_header_done() || broken; }
 
-  /// Whether there is something to answer `next` with.
+  /// Whether `next` has something to return.
   bool has_piece() { return !head.body().empty() || is_over(); }
 
   void take(std::string_view bytes, const connection::error_code& cut);
@@ -57,10 +57,9 @@ struct client_stream::state {
                                         int64_t timeout_ms);
 
   std::shared_ptr<connection> link;
-  message head; ///< Its body is what was not asked for yet.
+  message head; ///< Its body has the bytes that nobody has taken yet.
   std::optional<message_parser<false>> parser;
-  std::string
-    unread; ///< Of the framing: it makes sense only with what follows.
+  std::string unread; ///< Incomplete framing, kept until more bytes come.
   size_t header_bytes = 0;
   std::optional<failure> broken;
 };
@@ -98,7 +97,7 @@ void client_stream::state::parse(std::string_view bytes) {
            || (!parser->is_header_done()
                && header_bytes > limits::header_bytes_max))
     broken = failure{ec::unreachable, "the answer's header is too large"};
-  // An answer such as 100 is not the one that was asked for.
+  // Skips an interim answer, such as 100.
   if (!parser->is_done() || head.status() / 100 != 1 || head.status() == 101)
     return;
   begin_answer();
@@ -140,7 +139,7 @@ task<result<std::string>> client_stream::state::next(std::shared_ptr<state> x,
       co_return late_by(timeout_ms);
   }
   x->take_what_came();
-  // What came before it broke is good.
+  // The bytes that came before an error are returned first.
   if (x->head.body().empty() && x->broken)
     co_return *x->broken;
   co_return std::exchange(x->head.body(), {});

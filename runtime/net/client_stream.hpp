@@ -15,8 +15,7 @@
 
 namespace eventd::runtime {
 
-/// A piece of a stream has at most so many bytes, and a stream holds no more
-/// than that.
+/// The largest piece of a stream. A stream never buffers more than this.
 inline constexpr size_t stream_piece_bytes_max = size_t{256} << 10;
 
 /// An answer that is read piece by piece, and that may have no end. It has a
@@ -34,17 +33,18 @@ public:
 
   unsigned status() const;
 
-  /// Of the answer, in their order. Views until the stream is destroyed.
+  /// Returns the answer's header fields in their order. The views are valid
+  /// until the stream is destroyed.
   std::span<const cloudevents::field> fields() const;
 
-  /// Waits for what follows of the body, without its framing. Call it again
-  /// only after it has answered. If the stream is destroyed before, it answers
-  /// with `ec::unreachable`.
-  /// @returns 1 to `stream_piece_bytes_max` bytes; an empty string: the end,
-  ///   also each time that it is asked again
-  /// @errors `ec::timeout`: nothing came in `timeout_ms`. The stream goes on:
-  ///   it can be asked again. `ec::unreachable`: it was cut off, with the
-  ///   reason in words
+  /// Waits for the next piece of the body, and returns it without its framing.
+  /// Only one call may run at a time. If the stream is destroyed meanwhile, the
+  /// call fails with `ec::unreachable`.
+  /// @returns 1 to `stream_piece_bytes_max` bytes; at the end, and on every
+  ///   later call, an empty string
+  /// @errors `ec::timeout`: nothing came in `timeout_ms`, but the stream can
+  ///   still be used. `ec::unreachable`: it was cut off, with the reason in
+  ///   words
   task<result<std::string>> next(int64_t timeout_ms);
 
 private:

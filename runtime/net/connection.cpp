@@ -18,7 +18,7 @@ connection::~connection() {
   shut();
 }
 
-/// The time is over: what waits on the socket ends with it.
+/// Ends all operations that wait on the socket when the time is over.
 void connection::expire() {
   expired = true;
   if (!outlives_deadline)
@@ -30,7 +30,7 @@ void connection::expire() {
 void connection::send(std::shared_ptr<const std::string> request) {
   unsent = {};
   if (tls)
-    return send_secretly(std::move(request), 0);
+    return send_with_tls(std::move(request), 0);
   // Nearly every request fits into the socket at once.
   auto n = ::send(socket.native_handle(), request->data(), request->size(),
                   MSG_DONTWAIT | MSG_NOSIGNAL);
@@ -44,7 +44,7 @@ void connection::send(std::shared_ptr<const std::string> request) {
       const error_code& failed, size_t) { x->end_sending(failed); });
 }
 
-void connection::send_secretly(std::shared_ptr<const std::string> request,
+void connection::send_with_tls(std::shared_ptr<const std::string> request,
                                size_t from) {
   while (from < request->size()) {
     auto step = tls->write_now(net::buffer(*request) + from);
@@ -60,7 +60,7 @@ void connection::send_secretly(std::shared_ptr<const std::string> request,
                         if (failed)
                           x->end_sending(failed);
                         else
-                          x->send_secretly(std::move(kept), from);
+                          x->send_with_tls(std::move(kept), from);
                       });
     return;
   }
@@ -110,7 +110,7 @@ bool connection::is_silent() {
 void connection::shut() {
   dial.cancel();
   if (tls && socket.is_open())
-    tls->say_goodbye();
+    tls->send_close_notify();
   error_code ignored;
   socket.close(ignored);
 }

@@ -25,7 +25,7 @@ namespace eventd::runtime {
 struct connection : std::enable_shared_from_this<connection> {
   using error_code = boost::system::error_code;
 
-  /// @param k connections with the same key are as good as each other
+  /// @param k connections with the same key are interchangeable
   connection(io_executor executor, std::string k);
   ~connection();
   connection(const connection&) = delete;
@@ -34,7 +34,7 @@ struct connection : std::enable_shared_from_this<connection> {
   /// Does not wait: the answer may come before the end of a large request.
   void send(std::shared_ptr<const std::string> request);
 
-  /// Waits until the request went out, or cannot any more.
+  /// Waits until the request was sent, or sending has failed.
   task<> finish_sending();
 
   /// Waits for bytes.
@@ -44,35 +44,35 @@ struct connection : std::enable_shared_from_this<connection> {
     return socket.async_read_some(into, no_throw);
   }
 
-  /// Takes what has come. If that is nothing, it fails with `would_block`.
+  /// Reads without waiting. Fails with `would_block` if nothing has come.
   std::tuple<error_code, size_t> read_now(net::mutable_buffer into);
 
-  /// Nothing came in while it was idle, neither the end nor an answer that
-  /// nobody asked for.
+  /// Whether nothing came in while the connection was idle: neither its end nor
+  /// an unexpected answer.
   bool is_silent();
 
   void shut();
 
-  /// Says what went wrong: TLS may know more than the socket.
+  /// Returns an error with the best reason: TLS may know more than the socket.
   failure broken(std::string what, const error_code& why) const;
 
   tcp_socket socket;
   connector dial;
-  std::unique_ptr<tls_session> tls; ///< Null: plain.
-  deadline late;                    ///< Of an exchange.
+  std::unique_ptr<tls_session> tls; ///< Null for plain HTTP.
+  deadline late;                    ///< The deadline of an exchange.
   std::string key;
-  std::optional<steady_timer> sent; ///< Wakes who waits for the request's end.
-  error_code unsent;                ///< Why the request did not go out.
+  std::optional<steady_timer> sent; ///< Wakes `finish_sending`.
+  error_code unsent;                ///< Why sending failed.
   uint64_t idle_since = 0;
   bool sending = false;
   bool expired = false;
-  bool got_byte = false; ///< Of the answer that is read now.
+  bool got_byte = false; ///< A byte of the current answer has come.
   bool reusable = false;
-  bool outlives_deadline = false; ///< It only ends a wait.
+  bool outlives_deadline = false; ///< A timeout leaves the socket open.
 
 private:
   void expire();
-  void send_secretly(std::shared_ptr<const std::string> request, size_t from);
+  void send_with_tls(std::shared_ptr<const std::string> request, size_t from);
   void end_sending(const error_code& failed);
 };
 

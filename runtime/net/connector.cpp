@@ -25,7 +25,7 @@ std::vector<tcp::endpoint> by_turns(const std::vector<tcp::endpoint>& places) {
 struct connector::race : std::enable_shared_from_this<race> {
   explicit race(const io_executor& executor) : wake(executor) {}
 
-  /// Returns false if it gets no socket.
+  /// Returns false if it cannot open a socket.
   bool start(const tcp::endpoint& to, const preparation& prepare) {
     if (waiting.size() >= connect_attempts_max)
       drop_oldest();

@@ -16,8 +16,8 @@ namespace eventd::runtime {
 /// How long an address may be silent before the next is tried beside it.
 inline constexpr std::chrono::milliseconds next_address_delay{250};
 
-/// Sockets that one connection may need at a time. Beyond it, the attempt that
-/// has been silent for longest is given up.
+/// How many sockets one connection may use at a time. Beyond it, the oldest
+/// attempt is given up.
 inline constexpr size_t connect_attempts_max = 4;
 
 /// Returns the addresses with IPv4 and IPv6 taking turns. The first one stays
@@ -30,7 +30,7 @@ std::vector<tcp::endpoint> by_turns(const std::vector<tcp::endpoint>& places);
 class connector {
 public:
   using error_code = boost::system::error_code;
-  /// Gets each socket when it is open, and before it connects.
+  /// Is called with each socket after it is opened, and before it connects.
   using preparation = std::function<void(tcp_socket&, const tcp::endpoint&)>;
 
   /// Replaces `socket` with the connected one. One call may run at a time.

@@ -8,20 +8,14 @@
 #include <optional>
 #include <string>
 
-#include "runtime/gateway/response.hpp"
+#include "runtime/cloudevents/text.hpp"
+#include "runtime/net/response.hpp"
+#include "storage/model/ascii.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
 namespace {
-
-constexpr char to_lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
-
-constexpr bool is_hex(char c) {
-  auto x = to_lower(c);
-  return (x >= '0' && x <= '9') || (x >= 'a' && x <= 'f');
-}
 
 /// Characters of a path or query (RFC 3986), without the percent sign.
 constexpr auto target_characters = [] {
@@ -49,8 +43,8 @@ bool is_origin_form(std::string_view target) {
     return false;
   for (size_t i = 0; i < target.size(); ++i) {
     if (target[i] == '%') {
-      if (i + 2 >= target.size() || !is_hex(target[i + 1])
-          || !is_hex(target[i + 2]))
+      if (i + 2 >= target.size() || cloudevents::hex_value(target[i + 1]) < 0
+          || cloudevents::hex_value(target[i + 2]) < 0)
         return false;
     } else if (!target_characters[static_cast<unsigned char>(target[i])]) {
       return false;
@@ -63,7 +57,7 @@ bool is_origin_form(std::string_view target) {
 bool is_authority(std::string_view text) {
   return !text.empty() && text.size() <= 263
          && std::all_of(text.begin(), text.end(), [](char c) {
-              auto x = to_lower(c);
+              auto x = ascii::lower(c);
               return (x >= 'a' && x <= 'z') || (x >= '0' && x <= '9')
                      || x == '.' || x == '-' || x == '_' || x == ':' || x == '['
                      || x == ']';
@@ -72,32 +66,17 @@ bool is_authority(std::string_view text) {
 
 /// "close" is one of the words of a `Connection` field.
 bool has_token(std::string_view list, std::string_view token) {
-  while (!list.empty()) {
-    auto comma = std::min(list.find(','), list.size());
-    auto word = list.substr(0, comma);
-    auto first = word.find_first_not_of(" \t");
-    if (first != std::string_view::npos) {
-      word = word.substr(first, word.find_last_not_of(" \t") - first + 1);
-      if (iequals(word, token))
-        return true;
-    }
-    list.remove_prefix(std::min(comma + 1, list.size()));
-  }
+  while (!list.empty())
+    if (ascii::iequals(cloudevents::trimmed(cloudevents::take_until(list, ',')),
+                       token))
+      return true;
   return false;
 }
 
 /// Digits only: no sign, no space, no list; at most 18 of them, so that the
 /// number can not overflow.
 std::optional<uint64_t> parse_length(std::string_view text) {
-  if (text.empty() || text.size() > 18)
-    return std::nullopt;
-  uint64_t x = 0;
-  for (auto c : text) {
-    if (c < '0' || c > '9')
-      return std::nullopt;
-    x = x * 10 + static_cast<uint64_t>(c - '0');
-  }
-  return x;
+  return text.size() > 18 ? std::nullopt : parse_number(text);
 }
 
 /// What was met while the fields were walked through once.
@@ -115,26 +94,26 @@ result<void> take_field(const request_header& header, std::string_view name,
   // The length of the name decides first: most fields are none of these.
   switch (name.size()) {
   case 4:
-    if (iequals(name, "host")) {
+    if (ascii::iequals(name, "host")) {
       ++met.hosts;
       out.host = value;
     }
     break;
   case 6:
-    if (iequals(name, "expect") && header.version >= 11) {
-      if (!iequals(value, "100-continue"))
-        return refuse("only the expectation 100-continue is known", "expect");
+    if (ascii::iequals(name, "expect") && header.version >= 11) {
+      if (!ascii::iequals(value, "100-continue"))
+        return refuse("Expect can only be 100-continue", "expect");
       out.expects_continue = true;
     }
     break;
   case 10:
-    if (iequals(name, "connection")) {
+    if (ascii::iequals(name, "connection")) {
       out.close = out.close || has_token(value, "close");
       met.keep_alive = met.keep_alive || has_token(value, "keep-alive");
     }
     break;
   case 14:
-    if (iequals(name, "content-length")) {
+    if (ascii::iequals(name, "content-length")) {
       auto length = parse_length(value);
       if (!length || ++met.lengths > 1)
         return refuse("Content-Length must be one number", "content-length");
@@ -143,14 +122,14 @@ result<void> take_field(const request_header& header, std::string_view name,
     }
     break;
   case 16:
-    if (iequals(name, "content-encoding"))
+    if (ascii::iequals(name, "content-encoding"))
       return failure{ec::unsupported_media,
-                     "bodies are taken without Content-Encoding only",
+                     "a body with Content-Encoding is not supported",
                      "content-encoding"};
     break;
   case 17:
-    if (iequals(name, "transfer-encoding")) {
-      if (++met.encodings > 1 || !iequals(value, "chunked")
+    if (ascii::iequals(name, "transfer-encoding")) {
+      if (++met.encodings > 1 || !ascii::iequals(value, "chunked")
           || header.version < 11)
         return refuse("Transfer-Encoding must be absent or exactly chunked, "
                       "in HTTP/1.1",
@@ -168,18 +147,18 @@ void take_browser_field(std::string_view name, std::string_view value,
                         seen& met, framing& out) {
   switch (name.size()) {
   case 6:
-    out.from_browser |= iequals(name, "origin");
+    out.from_browser |= ascii::iequals(name, "origin");
     break;
   case 10:
     out.from_browser
-      |= value.starts_with("Mozilla/") && iequals(name, "user-agent");
+      |= value.starts_with("Mozilla/") && ascii::iequals(name, "user-agent");
     break;
   case 14:
-    out.from_browser |= iequals(name, "sec-fetch-site");
-    met.fetch_mode |= iequals(name, "sec-fetch-mode");
+    out.from_browser |= ascii::iequals(name, "sec-fetch-site");
+    met.fetch_mode |= ascii::iequals(name, "sec-fetch-mode");
     break;
   case 15:
-    met.language |= iequals(name, "accept-language");
+    met.language |= ascii::iequals(name, "accept-language");
     break;
   default:
     break;
@@ -189,7 +168,7 @@ void take_browser_field(std::string_view name, std::string_view value,
 result<void> take_target(std::string_view target, framing& out) {
   constexpr std::string_view scheme = "http://";
   if (target.size() > scheme.size()
-      && iequals(target.substr(0, scheme.size()), scheme)) {
+      && ascii::iequals(target.substr(0, scheme.size()), scheme)) {
     // Absolute form: its authority wins over the Host field (RFC 9112 3.2.2).
     auto rest = target.substr(scheme.size());
     auto path = std::min(rest.find('/'), rest.size());
@@ -212,17 +191,10 @@ bool lacks_version(std::string_view begin) {
          && line.find(" HTTP/") == line.npos;
 }
 
-bool iequals(std::string_view a, std::string_view b) {
-  return a.size() == b.size()
-         && std::equal(a.begin(), a.end(), b.begin(), [](char x, char y) {
-              return to_lower(x) == to_lower(y);
-            });
-}
-
 std::string_view find_field(std::span<const cloudevents::field> fields,
                             std::string_view name) {
   for (const auto& field : fields)
-    if (iequals(field.name, name))
+    if (ascii::iequals(field.name, name))
       return field.value;
   return {};
 }
@@ -238,7 +210,7 @@ result<framing> framing_guard(const request_header& header,
                                             + std::to_string(bounds.fields_max)
                                             + " header fields"};
   if (header.folded)
-    return refuse("a header field goes on in a second line");
+    return refuse("a header field continues on a second line");
   if (!is_method(header.method))
     return refuse("the method is not a word of capital letters");
   framing out;

@@ -41,7 +41,7 @@ struct framing {
 
 /// Decides, before a body byte is read, whether a request may pass. It refuses
 /// what Boost.Beast lets through and two servers could frame differently
-/// (contract/security.md section 1). Pure. After a refusal the connection must
+/// (RFC 9112 6.3 and 11.2). Pure. After a refusal the connection must
 /// be closed: where the next request begins is not known.
 /// @errors `ec::invalid_request`, `ec::payload_too_large` (header too large),
 ///   `ec::unsupported_media` (any Content-Encoding); `field` names the header.
@@ -52,9 +52,6 @@ result<framing> framing_guard(const request_header& header,
 /// names no version of HTTP: nothing that follows can mend it. Beast looks at a
 /// header only when it is whole.
 bool lacks_version(std::string_view begin);
-
-/// `a` and `b` are equal but for the case of ASCII letters.
-bool iequals(std::string_view a, std::string_view b);
 
 /// The value of the first field of this name, or empty.
 std::string_view find_field(std::span<const cloudevents::field> fields,

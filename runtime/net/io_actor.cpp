@@ -18,8 +18,8 @@ void io_actor::enqueue(caf::mailbox_element_ptr what, caf::execution_unit*) {
       if (scheduled_)
         return;
       scheduled_ = true;
-      // Posted under the lock: `close_inbox` cannot come between, so the
-      // context still lives.
+      // Posts under the lock, so that `close_inbox` cannot run in between and
+      // the context still lives.
       net::post(context_, [this, alive = strong()] { drain(); });
       return;
     }
@@ -27,8 +27,8 @@ void io_actor::enqueue(caf::mailbox_element_ptr what, caf::execution_unit*) {
   refuse(*what);
 }
 
-/// CAF's own bounce would say that the receiver died, which a SUBSCRIPTION
-/// must not take for an attempt that was made.
+/// CAF's own bounce would say that the receiver died, and a SUBSCRIPTION would
+/// count that as an attempt.
 void io_actor::refuse(caf::mailbox_element& what) {
   if (!what.sender || !what.mid.is_request())
     return;

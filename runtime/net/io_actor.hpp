@@ -20,13 +20,13 @@
 
 namespace eventd::runtime {
 
-/// What those are told who ask too late.
+/// The error for requests that come during the shutdown.
 inline failure node_stops() {
   return {ec::shutting_down, "the node is shutting down"};
 }
 
-/// What an I/O actor owes to somebody who asked it. It is answered once, from
-/// any thread. If it is destroyed without an answer, the asker gets
+/// The answer that an I/O actor owes for a request. It is given once, from any
+/// thread. If the promise is destroyed without an answer, the sender gets
 /// `ec::shutting_down`.
 template <class T>
 class io_promise {
@@ -60,9 +60,9 @@ private:
 };
 
 /// An actor that lives on an I/O context, and so can use sockets and
-/// coroutines: CAF's threads put messages in, and one posted handler takes out
-/// all that came together.
-/// Threads: `enqueue` any; all else the I/O thread.
+/// coroutines. CAF's threads put messages into its inbox, and one posted
+/// handler takes out all that have come.
+/// Threads: any for `enqueue`; otherwise the I/O thread.
 class io_actor : public caf::monitorable_actor {
 public:
   using caf::abstract_actor::enqueue;
@@ -72,7 +72,6 @@ public:
 protected:
   io_actor(caf::actor_config& config, net::io_context& context);
 
-  /// Takes a message.
   virtual void handle(caf::mailbox_element& what) = 0;
 
   /// From now on, requests are answered with `ec::shutting_down`, and nothing
@@ -89,8 +88,8 @@ private:
   std::mutex mutex_;
   std::vector<caf::mailbox_element_ptr> inbox_; ///< Guarded by the mutex.
   std::vector<caf::mailbox_element_ptr> batch_; ///< What `drain` works on.
-  bool scheduled_ = false;                      ///< Guarded: a drain is posted.
-  bool open_ = true; ///< Guarded: the context still takes handlers.
+  bool scheduled_ = false;                      ///< Guarded. A drain is posted.
+  bool open_ = true; ///< Guarded. The context still takes handlers.
 };
 
 /// Makes an I/O actor. It is not counted as running: its owner closes it, and

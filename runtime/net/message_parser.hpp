@@ -14,7 +14,7 @@
 
 #include "runtime/cloudevents/cloudevents.hpp"
 #include "runtime/config/gateway_limits.hpp"
-#include "runtime/gateway/response.hpp"
+#include "runtime/net/response.hpp"
 
 namespace eventd::runtime {
 

@@ -26,11 +26,11 @@ using ssl_ptr = std::unique_ptr<T, ssl_free<Free>>;
 using certificate_ptr = ssl_ptr<X509, X509_free>;
 using key_ptr = ssl_ptr<EVP_PKEY, EVP_PKEY_free>;
 
-/// All that the text has. None: one of them is broken.
+/// Returns all certificates in the text, or nothing if one of them is broken.
 std::optional<std::vector<certificate_ptr>>
 read_certificates(std::string_view pem);
 
-/// Null: there is none, or it has a password.
+/// Returns null if the text has no key, or if the key has a password.
 key_ptr read_private_key(std::string_view pem);
 
 } // namespace eventd::runtime

@@ -18,18 +18,18 @@
 #include <sys/time.h>
 
 #include "runtime/net/deadline.hpp"
-#include "runtime/net/framing_guard.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::runtime {
 
 namespace {
 
-/// The first try of each name server, and how many: a packet that is lost costs
+/// The first try of each name server is short, so that a lost packet costs
 /// little. The second try takes twice as long.
 constexpr int first_try_ms = 1'500;
 constexpr int tries = 2;
 
-/// When a changed /etc/resolv.conf counts at the latest.
+/// A change of /etc/resolv.conf takes effect within this time.
 constexpr std::chrono::seconds settings_age_max{10};
 
 resolver::addresses addresses_of(const ares_addrinfo* found) {
@@ -59,8 +59,9 @@ struct resolver::lookup {
   bool done = false;
 };
 
-/// What c-ares calls a channel. It opens and closes its sockets itself and says
-/// here which of them to watch. It reads the system's files when it is made.
+/// A channel of c-ares. That library opens and closes its sockets itself, and
+/// tells us which to watch. It reads the system's files when the channel is
+/// made.
 class resolver::session {
 public:
   using answer = std::function<void(result<addresses>)>;
@@ -84,7 +85,7 @@ public:
     if (status != ARES_SUCCESS)
       broken_ = ares_strerror(status);
   }
-  /// Ends what is under way; the answers come before it returns.
+  /// Ends the open lookups, and calls their callbacks before it returns.
   ~session() {
     if (ares_)
       ares_destroy(ares_);
@@ -172,7 +173,7 @@ private:
                       : net::posix::descriptor_base::wait_write,
       [this, x, what](boost::system::error_code failed) {
         x->waits[what] = false;
-        // Else it was given back, perhaps with this session.
+        // c-ares may have taken the socket back, and this session may be gone.
         if (failed || !x->socket.is_open())
           return;
         auto fd = x->socket.native_handle();
@@ -200,7 +201,7 @@ private:
   ares_channel ares_ = nullptr;
   std::string broken_; ///< Why it cannot be used.
   const clock::time_point made_ = clock::now();
-  size_t questions_ = 0; ///< Without an answer.
+  size_t questions_ = 0; ///< Open questions.
   std::unordered_map<ares_socket_t, std::shared_ptr<watched>> sockets_;
 };
 
@@ -243,19 +244,19 @@ task<result<resolver::addresses>> resolver::find(std::string host,
   addresses known;
   if (!is_name) {
     known.push_back(address);
-  } else if (iequals(host, "localhost")) {
+  } else if (ascii::iequals(host, "localhost")) {
     known.emplace_back(net::ip::address_v4::loopback());
     known.emplace_back(net::ip::address_v6::loopback());
   }
   if (!known.empty())
     co_return known;
   if (closed_)
-    co_return failure{ec::unreachable, "names are not looked up any more"};
+    co_return failure{ec::unreachable, "the resolver is closed"};
   if (lookups_.size() >= lookups_max && !lookups_.contains(host))
     co_return failure{ec::overloaded, "too many names are being looked up"};
   auto x = start(host);
   if (!x->done) {
-    auto end = std::min(until, clock::now() + lookup_patience);
+    auto end = std::min(until, clock::now() + lookup_timeout);
     auto waiter = std::make_shared<steady_timer>(context_.get_executor(), end);
     x->waiters.push_back(waiter);
     co_await waiter->async_wait(no_throw);

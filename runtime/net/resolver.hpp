@@ -18,17 +18,17 @@
 
 namespace eventd::runtime {
 
-/// How long anybody waits for a lookup. Three name servers that do not answer
-/// are all tried twice within it.
-inline constexpr std::chrono::milliseconds lookup_patience{15'000};
+/// The longest wait for a lookup. It is enough to try three silent name servers
+/// twice each.
+inline constexpr std::chrono::milliseconds lookup_timeout{15'000};
 
-/// Names that are looked up at the same time, in one I/O context. Past it:
-/// `ec::overloaded`.
+/// How many names one I/O context looks up at a time. Beyond it, lookups fail
+/// with `ec::overloaded`.
 inline constexpr size_t lookups_max = 1'024;
 
 /// Finds the addresses of host names, as /etc/hosts, /etc/resolv.conf and
-/// /etc/nsswitch.conf say. A lookup never waits for another; all who ask for
-/// the same name at the same time share one. Nothing is remembered.
+/// /etc/nsswitch.conf say. A lookup never waits for another. Callers who ask
+/// for the same name at the same time share one lookup, but nothing is cached.
 /// Threads: the I/O thread. Blocking: only to read those files.
 class resolver {
 public:
@@ -41,17 +41,18 @@ public:
   resolver(const resolver&) = delete;
   resolver& operator=(const resolver&) = delete;
 
-  /// The addresses of a name, the best first; at least one. An address stands
-  /// for itself, and "localhost" for the two of this machine (RFC 6761 6.3).
-  /// @param until when the asker gives up; others go on waiting
-  /// @errors `ec::unreachable`: there is none, or the resolver is closed;
-  ///   `ec::timeout`, `ec::overloaded`
+  /// Returns at least one address of a name, the best first. For an address it
+  /// returns that address, and for "localhost" both loopback addresses (RFC
+  /// 6761 6.3).
+  /// @param until when this caller gives up; others keep waiting
+  /// @errors `ec::unreachable`: the name has no address, or the resolver is
+  ///   closed; `ec::timeout`, `ec::overloaded`
   task<result<addresses>> find(std::string host, clock::time_point until);
 
   /// Ends all lookups with `ec::unreachable`.
   void close();
 
-  /// Names that are being looked up.
+  /// Returns how many names are being looked up.
   size_t lookups() const { return lookups_.size(); }
 
 private:
@@ -64,7 +65,7 @@ private:
   const std::string servers_;
   bool closed_ = false;
   std::unordered_map<std::string, std::shared_ptr<lookup>> lookups_;
-  /// The newest last. Older ones have lookups under way.
+  /// The newest is last. Older ones stay until their lookups have ended.
   std::vector<std::unique_ptr<session>> sessions_;
 };
 

@@ -3,6 +3,7 @@
 
 #include "runtime/net/server_socket.hpp"
 
+#include <boost/asio/ip/basic_resolver.hpp>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <sys/socket.h>
@@ -32,7 +33,7 @@ tls_session::progress server_socket::move_now(net::mutable_buffer into) {
   return step;
 }
 
-/// Like a plain socket, it takes less than all only if the system is full.
+/// Like a plain socket, it writes only a part if the kernel's buffer is full.
 tls_session::progress server_socket::move_now(net::const_buffer from) {
   size_t sent = 0;
   while (sent < from.size()) {
@@ -56,16 +57,37 @@ bool server_socket::has_ended() {
 
 void server_socket::end_sending() {
   if (tls_ && is_open())
-    tls_->say_goodbye();
+    tls_->send_close_notify();
   error_code ignored;
   socket_.shutdown(tcp::socket::shutdown_send, ignored);
 }
 
 void server_socket::close() {
   if (tls_ && is_open())
-    tls_->say_goodbye();
+    tls_->send_close_notify();
   error_code ignored;
   socket_.close(ignored);
+}
+
+boost::system::error_code listen_at(tcp_acceptor& acceptor,
+                                    const std::string& host, uint16_t port) {
+  boost::system::error_code failed;
+  tcp::endpoint at{net::ip::make_address(host, failed), port};
+  if (failed) {
+    net::ip::basic_resolver<tcp, io_executor> names{acceptor.get_executor()};
+    auto found = names.resolve(host, std::to_string(port), failed);
+    if (failed || found.empty())
+      return failed ? failed : net::error::host_not_found;
+    at = found.begin()->endpoint();
+  }
+  acceptor.open(at.protocol(), failed);
+  if (!failed)
+    acceptor.set_option(net::socket_base::reuse_address{true}, failed);
+  if (!failed)
+    acceptor.bind(at, failed);
+  if (!failed)
+    acceptor.listen(net::socket_base::max_listen_connections, failed);
+  return failed;
 }
 
 } // namespace eventd::runtime

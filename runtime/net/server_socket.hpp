@@ -16,7 +16,7 @@ public:
   using executor_type = io_executor;
   using error_code = boost::system::error_code;
 
-  /// @param tls null: plain
+  /// @param tls null for a plain connection
   server_socket(tcp_socket socket, SSL_CTX* tls);
   server_socket(const server_socket&) = delete;
   server_socket& operator=(const server_socket&) = delete;
@@ -46,7 +46,7 @@ public:
       std::forward<Token>(token));
   }
 
-  /// Has the client ended the connection? Does not wait.
+  /// Whether the client has ended the connection. Does not wait.
   bool has_ended();
   void end_sending();
   void close();
@@ -58,5 +58,10 @@ private:
   tcp_socket socket_;
   std::unique_ptr<tls_session> tls_;
 };
+
+/// Opens `acceptor`, and listens on an address or on the first address of a
+/// name. Blocks while it looks a name up.
+boost::system::error_code listen_at(tcp_acceptor& acceptor,
+                                    const std::string& host, uint16_t port);
 
 } // namespace eventd::runtime

@@ -38,7 +38,7 @@ std::vector<named_range> known_ranges() {
 
 std::string_view range_of(address x) {
   static const auto ranges = known_ranges();
-  // A network without IPv4 reaches such servers so (RFC 6052).
+  // NAT64 embeds an IPv4 address in this range (RFC 6052).
   static const auto translated = read_host_pattern("64:ff9b::/96").value();
   if (translated.has_address(x)) {
     auto b = x.to_v6().to_bytes();
@@ -56,7 +56,8 @@ bool names_range(const host_pattern& x) {
              || x.name == "none");
 }
 
-/// Others may read "127.1", "0x7f000001" or full-width digits as an address.
+/// Other programs may read "127.1", "0x7f000001" or full-width digits as an
+/// address.
 bool is_plain_name(std::string_view name) {
   auto last = name.substr(name.rfind('.') + 1);
   return name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_.")

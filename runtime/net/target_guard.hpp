@@ -13,21 +13,22 @@
 
 namespace eventd::runtime {
 
-/// Decides which servers eventd calls for its users: docs/targets.md.
-/// Threads: any.
+/// Decides which servers eventd may call for its users. Threads: any.
 struct target_guard {
   std::vector<host_pattern> allowed;
-  /// Records the reason, and makes the error for the user, which has none.
+  /// Records the reason, and returns an error for the user that does not have
+  /// it.
   std::function<failure(const http_url&, const std::string& reason)> refuse;
 
-  /// Why the URL may not be called at this address; empty: it may.
+  /// Returns why the URL may not be called at this address, or "" if it may.
   std::string problem_at(const http_url& url,
                          const boost::asio::ip::address& at) const;
 
-  /// Why it may not be called at any address that its host could have.
+  /// Returns why it may not be called at any address that its host could have.
   std::string problem_of(const http_url& url) const;
 
-  /// The same for a name that only a proxy can look up: it counts as public.
+  /// The same for a name that only a proxy can look up. Such a name counts as
+  /// public.
   std::string problem_behind_proxy(const http_url& url) const;
 };
 

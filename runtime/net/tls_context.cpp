@@ -26,7 +26,7 @@ std::shared_ptr<SSL_CTX> new_context(const SSL_METHOD* side) {
   auto* raw = made.get();
   if (!raw || SSL_CTX_set_min_proto_version(raw, TLS1_2_VERSION) != 1)
     return nullptr;
-  // Most connections are idle: they give their buffers back.
+  // Most connections are idle, so they release their buffers.
   SSL_CTX_set_mode(raw, SSL_MODE_ENABLE_PARTIAL_WRITE
                           | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER
                           | SSL_MODE_RELEASE_BUFFERS);
@@ -36,15 +36,16 @@ std::shared_ptr<SSL_CTX> new_context(const SSL_METHOD* side) {
   return made;
 }
 
-/// Lets those pass whose certificate one of these signed, or is one of them.
-result<void> trust_in(SSL_CTX* to, const std::string& pem) {
+/// Trusts these certificates, and all that they have signed.
+result<void> add_authorities(SSL_CTX* to, const std::string& pem) {
   auto all = read_certificates(pem);
   if (!all)
     return unusable("a CA certificate is not in PEM form");
   if (all->empty())
     return unusable("there is no certificate in PEM form among the CA "
                     "certificates");
-  // Only a server uses the second list: it tells clients what to show.
+  // Only a server uses the second list, to tell clients which authorities it
+  // accepts.
   for (const auto& x : *all)
     if (X509_STORE_add_cert(SSL_CTX_get_cert_store(to), x.get()) != 1
         || SSL_CTX_add_client_CA(to, x.get()) != 1)
@@ -52,9 +53,10 @@ result<void> trust_in(SSL_CTX* to, const std::string& pem) {
   return {};
 }
 
-/// @param what "the certificate", for errors
-result<void> show(SSL_CTX* to, const std::string& what,
-                  const std::string& chain, const std::string& key_text) {
+/// @param what names the certificate in errors
+result<void> use_certificate(SSL_CTX* to, const std::string& what,
+                             const std::string& chain,
+                             const std::string& key_text) {
   auto all = read_certificates(chain);
   if (!all || all->empty())
     return unusable(what + " is not in PEM form");
@@ -73,7 +75,7 @@ result<void> show(SSL_CTX* to, const std::string& what,
   return {};
 }
 
-/// The same for the same certificates, and for no others.
+/// Returns a key that is equal only for equal settings.
 std::string key_of(const actors::http_trust& x) {
   std::string key;
   key.reserve(x.ca.size() + x.certificate.size() + x.key.size() + 64);
@@ -95,17 +97,17 @@ result<tls_context> make_tls_context(const actors::http_trust& trust) {
   out.has_own_ca = !trust.ca.empty();
   out.is_unchecked = trust.is_unchecked;
   if (!trust.certificate.empty())
-    if (auto done
-        = show(raw, "the client certificate", trust.certificate, trust.key);
+    if (auto done = use_certificate(raw, "the client certificate",
+                                    trust.certificate, trust.key);
         !done)
       return done.error();
   if (trust.is_unchecked)
     return out;
-  // A certificate that is trusted need not be one that signed itself.
+  // A trusted certificate does not have to be self-signed.
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(raw),
                               X509_V_FLAG_PARTIAL_CHAIN);
   if (out.has_own_ca)
-    if (auto done = trust_in(raw, trust.ca); !done)
+    if (auto done = add_authorities(raw, trust.ca); !done)
       return done.error();
   if ((!out.has_own_ca || trust.also_system)
       && SSL_CTX_set_default_verify_paths(raw) != 1)
@@ -122,11 +124,11 @@ make_server_context(const std::string& chain, const std::string& key,
   if (!raw || SSL_CTX_set_cipher_list(raw, "ECDHE+AESGCM:ECDHE+CHACHA20") != 1)
     return unusable("TLS cannot be set up");
   SSL_CTX_set_mode(raw, SSL_MODE_NO_AUTO_CHAIN);
-  if (auto done = show(raw, "the certificate", chain, key); !done)
+  if (auto done = use_certificate(raw, "the certificate", chain, key); !done)
     return done.error();
   if (!client_ca)
     return made;
-  if (auto done = trust_in(raw, *client_ca); !done)
+  if (auto done = add_authorities(raw, *client_ca); !done)
     return done.error();
   SSL_CTX_set_verify(raw, SSL_VERIFY_PEER, nullptr);
   SSL_CTX_set_cert_verify_callback(

@@ -11,46 +11,45 @@
 
 #include <openssl/types.h>
 
-#include "actors/source/outside.hpp"
+#include "actors/host/host_request.hpp"
 #include "storage/model/error.hpp"
 
 namespace eventd::runtime {
 
-/// What connections to https servers have in common if the same certificates
-/// count for them.
+/// The settings that connections to https servers share if they trust the same
+/// certificates.
 struct tls_context {
   std::shared_ptr<SSL_CTX> made;
-  uint64_t id = 0;         ///< No other context of the same table has it.
+  uint64_t id = 0;         ///< Unique in its `tls_contexts`.
   bool has_own_ca = false; ///< `http_trust::ca` was set.
   bool is_unchecked = false;
 };
 
-/// Makes the context: TLS 1.2 or 1.3, and a server shows a certificate that is
-/// signed by one of those that `trust` names.
+/// Makes a client's context for TLS 1.2 or 1.3. It accepts servers whose
+/// certificate is signed by an authority in `trust`.
 /// Threads: any. Blocking: it may read the certificates of the system.
-/// @errors `ec::unreachable`: a text in PEM form cannot be used; says which
+/// @errors `ec::unreachable`, naming the PEM text that cannot be used
 result<tls_context> make_tls_context(const actors::http_trust& trust);
 
 /// The same for a server, from texts in PEM form.
-/// @param client_ca null: clients are not asked for a certificate. Otherwise
-/// the
-///   handshake proves only that a client has the key of what it shows. Check
-///   that against the context's store before you believe it
+/// @param client_ca if null, clients are not asked for a certificate. Otherwise
+///   the handshake proves only that a client has the key of its certificate.
+///   Check the certificate against the context's store before you trust it
 result<std::shared_ptr<SSL_CTX>>
 make_server_context(const std::string& chain, const std::string& key,
                     const std::string* client_ca);
 
-/// Contexts that a table keeps. Each may take up to 2 MiB where the system has
-/// its certificates in one file. Beyond it, the one used longest ago is made
-/// again when it is needed.
+/// How many contexts one client keeps. Each may take up to 2 MiB where the
+/// system has its certificates in one file. Beyond it, the least recently used
+/// one is dropped, and made again when it is needed.
 inline constexpr size_t tls_contexts_max = 256;
 
-/// The contexts of one client. Making one takes longer than finding it.
+/// Caches the contexts of one client, because making one is slow.
 /// Threads: one at a time.
 class tls_contexts {
 public:
-  /// @param trust null: the certificates of the system
-  /// @errors as of `make_tls_context`
+  /// @param trust null means the system's certificates
+  /// @errors those of `make_tls_context`
   result<std::shared_ptr<const tls_context>>
   find(const actors::http_trust* trust);
 

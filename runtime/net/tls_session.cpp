@@ -25,19 +25,19 @@ namespace {
 
 // -- the socket, as OpenSSL sees it -------------------------------------------
 
-// OpenSSL has one of its own, but writing to a closed connection with that one
-// would send a signal that ends the process.
+// We do not use OpenSSL's own socket BIO, because its writes to a closed
+// connection raise SIGPIPE, which ends the process.
 
 int socket_of(BIO* x) {
   return static_cast<tcp_socket*>(BIO_get_data(x))->native_handle();
 }
 
-/// OpenSSL reads on as long as only messages of TLS itself arrive, and a peer
-/// can send those without end. So one call may read the socket only so often.
+/// OpenSSL keeps reading as long as only TLS's own messages arrive, and a peer
+/// can send those without end. So this limits the reads of one call.
 thread_local int reads_left = 0;
 
 void begin_call() {
-  if (ERR_peek_error() != 0) // To look is much cheaper than to clear.
+  if (ERR_peek_error() != 0) // Peeking is much cheaper than clearing.
     ERR_clear_error();
   errno = 0;
   reads_left = 2;
@@ -69,7 +69,7 @@ int read_socket(BIO* x, char* bytes, int size) {
 }
 
 long control_socket(BIO*, int what, long, void*) {
-  return what == BIO_CTRL_FLUSH ? 1 : 0; // Nothing is ever held back.
+  return what == BIO_CTRL_FLUSH ? 1 : 0; // It buffers nothing.
 }
 
 BIO* open_bio(tcp_socket& socket) {
@@ -88,11 +88,11 @@ BIO* open_bio(tcp_socket& socket) {
   return x;
 }
 
-// -- what a user can do about it ----------------------------------------------
+// -- errors in the user's words -----------------------------------------------
 
 struct known_problem {
   int reason;
-  std::string_view words; ///< Behind the name of the server.
+  std::string_view words; ///< They follow the name of the server.
 };
 
 constexpr std::string_view no_tls
@@ -119,7 +119,7 @@ constexpr std::array known_problems{
 /// Longer lists of names help nobody.
 constexpr size_t shown_names_max = 200;
 
-/// "DNS:www.example.org, IP Address:10.0.0.7": for whom the certificate is.
+/// Returns a certificate's names: "DNS:www.example.org, IP Address:10.0.0.7".
 std::string names_in(X509* x) {
   std::string names;
   auto at = X509_get_ext_by_NID(x, NID_subject_alt_name, -1);
@@ -141,7 +141,7 @@ std::string words_of(X509_STORE_CTX* chain, const std::string& host,
   auto why = X509_STORE_CTX_get_error(chain);
   auto is_of_server = X509_STORE_CTX_get_error_depth(chain) == 0;
   auto whose = (is_of_server ? "the certificate of "
-                             : "a CA certificate behind the one of ")
+                             : "a CA certificate in the chain of ")
                + host;
   switch (why) {
   case X509_V_ERR_CERT_HAS_EXPIRED:
@@ -167,14 +167,14 @@ std::string words_of(X509_STORE_CTX* chain, const std::string& host,
   }
 }
 
-/// Without the dot that a whole name may end with.
+/// Removes the dot at the end of a fully qualified name.
 std::string plain_name(std::string host) {
   if (host.size() > 1 && host.ends_with('.'))
     host.pop_back();
   return host;
 }
 
-/// Lets only a certificate pass that is for this address.
+/// Accepts only a certificate for this address.
 int expect(SSL* x, const net::ip::address& server) {
   auto* to = SSL_get0_param(x);
   auto check = [to](const auto& bytes) {
@@ -199,7 +199,7 @@ tls_session::tls_session(tcp_socket& socket,
   auto name = plain_name(host_);
   error_code no_address;
   auto address = net::ip::make_address(name, no_address);
-  // An address is no server name (RFC 6066 3).
+  // SNI must not be an address (RFC 6066 3).
   if (no_address)
     SSL_set_tlsext_host_name(x, name.c_str());
   if (context_->is_unchecked)
@@ -248,7 +248,8 @@ task<result<void>> tls_session::begin() {
   }
 }
 
-/// What became of a call. `bytes` were moved if it succeeded.
+/// Interprets the result of an OpenSSL call, which moved `bytes` if it
+/// succeeded.
 tls_session::progress tls_session::progress_of(int returned, size_t bytes) {
   auto system = errno;
   if (returned > 0)
@@ -264,7 +265,7 @@ tls_session::progress tls_session::progress_of(int returned, size_t bytes) {
     note_problem(ERR_peek_error());
     return {0, {}, net::error::connection_aborted};
   default:
-    // An end without the farewell of TLS may be somebody else's doing.
+    // Without close_notify, an attacker may have cut the connection.
     if (system == 0)
       return {0, {}, net::error::connection_reset};
     return {0, {}, {system, boost::system::system_category()}};
@@ -273,7 +274,7 @@ tls_session::progress tls_session::progress_of(int returned, size_t bytes) {
 
 void tls_session::note_problem(unsigned long error) {
   if (!problem_.empty())
-    return; // What was wrong with a certificate says more.
+    return; // A problem with a certificate is the better explanation.
   auto reason = ERR_GET_REASON(error);
   for (const auto& x : known_problems)
     if (x.reason == reason)
@@ -323,7 +324,7 @@ bool tls_session::is_drained() const {
          && SSL_is_init_finished(ssl_.get()) == 1;
 }
 
-void tls_session::say_goodbye() {
+void tls_session::send_close_notify() {
   if (SSL_is_init_finished(ssl_.get()) != 1 || !problem_.empty())
     return;
   ERR_clear_error();

@@ -18,17 +18,16 @@
 
 namespace eventd::runtime {
 
-/// One side of TLS over a socket that somebody else owns. It needs no
-/// buffers of its own while it is idle.
-/// One read and one write at a time may be under way together. Closing the
-/// socket ends both with an error.
-/// Threads: the I/O thread. Blocking: never, but for certificates that OpenSSL
-/// reads from the system's directory.
+/// One side of TLS over a socket that somebody else owns. It needs no buffers
+/// while it is idle. One read and one write may run at the same time, and
+/// closing the socket ends both with an error.
+/// Threads: the I/O thread. Blocking: only when OpenSSL reads certificates from
+/// the system's directory.
 class tls_session {
 public:
   using error_code = boost::system::error_code;
 
-  /// @param host name or address of the server; its certificate must be for it
+  /// @param host the server's name or address, which its certificate must have
   /// @pre `socket` is connected before `begin`, and outlives the session
   tls_session(tcp_socket& socket, std::shared_ptr<const tls_context> context,
               std::string host);
@@ -42,34 +41,34 @@ public:
   /// @errors `ec::unreachable`, with the reason in the user's words
   task<result<void>> begin();
 
-  /// How far a call came that does not wait.
+  /// The result of a call that does not wait.
   struct progress {
     size_t bytes = 0;
-    /// If there are no bytes: what to wait for before it is tried again.
+    /// If no bytes were moved: what to wait for before the next try.
     std::optional<tcp_socket::wait_type> wait;
-    error_code failed; ///< If there is neither.
+    error_code failed; ///< Set if there are no bytes and no `wait`.
   };
   progress read_now(net::mutable_buffer into);
-  /// If it has to wait, give it the same bytes again.
+  /// After a wait, call it again with the same bytes.
   progress write_now(net::const_buffer from);
 
-  /// As the socket's `async_read_some`: waits for bytes.
+  /// Waits for bytes, like the socket's `async_read_some`.
   task<std::tuple<error_code, size_t>> read_some(net::mutable_buffer into);
 
-  /// Nothing came in that is for us, and not the end. Takes what TLS sends for
-  /// itself.
+  /// Whether neither data nor the end has come. It consumes TLS's own messages.
   bool is_silent() { return peek_now().wait.has_value(); }
   progress peek_now();
 
-  /// Whether a read could only find what the socket still has.
+  /// Whether OpenSSL has nothing buffered, so that a read depends on the
+  /// socket.
   bool is_drained() const;
 
   SSL* native() { return ssl_.get(); }
 
-  /// Tells the peer that nothing more comes, as well as can be done at once.
-  void say_goodbye();
+  /// Tells the peer that nothing more comes, if that works without waiting.
+  void send_close_notify();
 
-  /// Why it failed, in one sentence; empty: not because of TLS.
+  /// Returns why TLS failed, in one sentence. It is empty for other failures.
   const std::string& problem() const { return problem_; }
 
 private:

@@ -14,7 +14,7 @@
 /// Reads and writes with TLS as operations of Asio.
 namespace eventd::runtime {
 
-/// The first buffer that is not empty.
+/// Returns the first buffer that is not empty.
 auto first_buffer(const auto& buffers) {
   auto at = net::buffer_sequence_begin(buffers);
   std::decay_t<decltype(*at)> found;
@@ -23,10 +23,10 @@ auto first_buffer(const auto& buffers) {
   return found;
 }
 
-/// Calls `step`, which returns a `tls_session::progress`, until it need not
-/// wait any more.
-/// @param awaits_bytes before the first step. Between requests, a read that
-///   finds nothing would cost a system call and a buffer
+/// Calls `step`, which returns a `tls_session::progress`, until it no longer
+/// has to wait.
+/// @param awaits_bytes waits before the first step. Between requests, a read
+///   that finds nothing would cost a system call and a buffer
 template <class Token>
 auto async_tls_transfer(tcp_socket& socket, bool awaits_bytes, auto step,
                         Token&& token) {

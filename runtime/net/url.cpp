@@ -22,7 +22,7 @@ result<http_url> parse_http_url(std::string_view text) {
                    "only http and https URLs can be called"};
   if (parsed->has_userinfo() || parsed->has_fragment())
     return failure{ec::invalid_request,
-                   "a URL to call has no user name and no fragment"};
+                   "a URL to call must have no user name and no fragment"};
   out.port = out.is_tls ? 443 : 80;
   out.host = std::string{parsed->host_address()};
   out.authority = std::string{parsed->encoded_host_and_port()};
@@ -35,7 +35,8 @@ result<http_url> parse_http_url(std::string_view text) {
       return failure{ec::invalid_request, "the URL's port is out of range"};
   }
   if (!actors::is_host_name(out.host))
-    return failure{ec::invalid_request, "the URL's host is no host name"};
+    return failure{ec::invalid_request,
+                   "the URL's host is not a valid host name"};
   out.target = std::string{parsed->encoded_target()};
   if (out.target.empty() || out.target[0] != '/')
     out.target.insert(0, "/");

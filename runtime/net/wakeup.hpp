@@ -12,17 +12,17 @@
 namespace eventd::runtime {
 
 /// Lets coroutines sleep until somebody wakes them. As with a condition
-/// variable, they then look whether what they wait for has come.
+/// variable, they must then check their condition.
 /// Threads: the I/O thread.
 class wakeup {
 public:
   explicit wakeup(net::io_context& context)
     : timer_(context.get_executor(), steady_timer::time_point::max()) {}
 
-  /// Any number of coroutines may wait so.
+  /// Any number of coroutines may call this at a time.
   task<> wait();
 
-  /// Only for one that waits alone.
+  /// Only one coroutine may wait if it uses this.
   /// @returns false if nobody woke it in time
   task<bool> wait_ms(int64_t ms);
 
@@ -34,8 +34,8 @@ private:
 
 task<> sleep_ms(int64_t ms);
 
-/// Runs a coroutine beside the caller, at once if that is on the context's
-/// thread. `owner` lives at least as long. An exception is logged.
+/// Starts a coroutine, at once if the caller is on the context's thread. It
+/// keeps `owner` alive until the coroutine ends, and logs an exception.
 void spawn(net::io_context& context, task<> work,
            std::shared_ptr<void> owner = nullptr);
 

@@ -19,8 +19,8 @@
 #include "actors/protocol/registration.hpp"
 #include "runtime/config/directories.hpp"
 #include "runtime/config/kube_access.hpp"
+#include "runtime/net/clock.hpp"
 #include "runtime/net/url.hpp"
-#include "runtime/node/clock.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "storage/raft/server_id.hpp"
 #include "storage/rocks/set_aside.hpp"
@@ -183,7 +183,7 @@ void node::close() {
 
 result<void> node::open_storage() {
   if (auto code = make_directories(settings_.data_dir))
-    return failure{ec::io_error, "--data-dir: can not create "
+    return failure{ec::io_error, "--data-dir: cannot create "
                                    + settings_.data_dir + ": "
                                    + code.message()};
   storage::database::options options;
@@ -211,7 +211,7 @@ result<void> node::join_cluster(const std::function<bool()>& interrupted) {
   if (!settings_.cluster) {
     if (!who->cluster_id.empty())
       return failure{ec::invalid_config,
-                     "--data-dir: " + settings_.data_dir + " is of node "
+                     "--data-dir: " + settings_.data_dir + " belongs to node "
                        + std::to_string(storage::node_of(who->server))
                        + " of a cluster; give --node-id, --cluster-listen and "
                          "--peers"};
@@ -293,11 +293,11 @@ result<void> node::has_its_shards() const {
 }
 
 void node::serve() {
-  gateway_wiring wiring;
+  bus_wiring wiring;
   wiring.directory = directory_;
   wiring.store = caf::actor_cast<actors::store_actor>(controller_);
   wiring.sources = caf::actor_cast<sources_actor>(controller_);
-  wiring.groups = switchboard_;
+  wiring.groups = group_proxy_;
   wiring.resources = resources_;
   wiring.supervisor = supervisor_;
   wiring.catalog = caf::actor_cast<actors::supervisor_actor>(controller_);

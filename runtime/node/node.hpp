@@ -20,8 +20,8 @@
 #include "actors/source/plan.hpp"
 #include "runtime/cluster/cluster.hpp"
 #include "runtime/config/config.hpp"
-#include "runtime/gateway/gateway.hpp"
-#include "runtime/source/outside.hpp"
+#include "runtime/host/host_thread.hpp"
+#include "runtime/node/gateway.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/disk_reserve.hpp"
@@ -112,7 +112,7 @@ private:
   system_config caf_config_;
   std::unique_ptr<caf::actor_system> system_;
   std::unique_ptr<gateway> gateway_;
-  std::unique_ptr<outside> outside_;
+  std::unique_ptr<host_thread> host_;
   actors::kube_access kubernetes_; ///< The API that sources watch, if any.
   actors::log_writer_actor log_writer_;
   actors::reclaimer_actor reclaimer_;
@@ -123,7 +123,8 @@ private:
   std::vector<actors::shard_actor> shards_;
   actors::directory_actor directory_;
   actors::supervisor_self_actor supervisor_;
-  actors::group_actor switchboard_;
+  actors::channel_sender_actor channel_sender_;
+  actors::group_actor group_proxy_;
   actors::controller_actor controller_;
   actors::resources_actor resources_; ///< A FORWARDER to them.
   actors::cluster_actor membership_;

@@ -15,7 +15,7 @@
 #include "actors/cluster/membership.hpp"
 #include "actors/controller/controller.hpp"
 #include "actors/directory/directory.hpp"
-#include "actors/group/switchboard.hpp"
+#include "actors/group/group_proxy.hpp"
 #include "actors/log_writer/log_writer.hpp"
 #include "actors/mender/mender.hpp"
 #include "actors/reader/reader.hpp"
@@ -23,7 +23,7 @@
 #include "actors/replica/replica.hpp"
 #include "actors/scrubber/scrubber.hpp"
 #include "actors/supervisor/supervisor.hpp"
-#include "runtime/node/clock.hpp"
+#include "runtime/net/clock.hpp"
 #include "runtime/node/node.hpp"
 
 namespace eventd::runtime {
@@ -144,14 +144,16 @@ void node::spawn_services() {
     cluster_->serve(shards_, link_);
   actors::directory_wiring directory;
   directory.forwarding = {map_, locals_, link_ ? link_.handle() : caf::actor{}};
-  switchboard_ = actors::make_switchboard(*system_, directory.forwarding,
-                                          gateway_->dispatcher());
-  directory_ = system_->spawn(actors::directory, std::move(directory));
+  directory_ = system_->spawn(actors::directory, directory);
+  channel_sender_ = actors::spawn_channel_sender(
+    *system_, gateway_->sender_wiring(directory_));
+  group_proxy_
+    = actors::make_group_proxy(*system_, directory.forwarding, channel_sender_);
   actors::supervisor_wiring wiring;
   wiring.shards = shards_;
   wiring.readers = readers_;
   wiring.directory = directory_;
-  wiring.dispatcher = wiring.groups = switchboard_;
+  wiring.dispatcher = wiring.groups = group_proxy_;
   wiring.tail = tail_;
   wiring.stats = stats_;
   wiring.wall_ms = wall_ms;
@@ -174,6 +176,7 @@ void node::spawn_services() {
   // Whoever waits for one of these would wait for ever.
   watch(supervisor_, "the supervisor");
   watch(directory_, "the directory");
+  watch(channel_sender_, "the channel sender");
   watch(reclaimer_, "the reclaimer");
   for (const auto& reader : readers_)
     watch(reader, "a reader");
@@ -198,14 +201,14 @@ void node::spawn_controller() {
   wiring.map = map_;
   wiring.forwarding = forwarding;
   wiring.services = settings_.services;
-  outside_options options;
+  host_options options;
   options.allowed = settings_.sources;
   options.data_dir = settings_.data_dir;
   options.proxy = settings_.proxy;
   options.guard = gateway_->authority().targets();
-  outside_ = outside::start(*system_, std::move(options));
-  wiring.outlets.outside = outside_->handle();
-  wiring.outlets.dispatcher = wiring.groups = switchboard_;
+  host_ = host_thread::start(*system_, std::move(options));
+  wiring.outlets.host = host_->handle();
+  wiring.outlets.dispatcher = wiring.groups = group_proxy_;
   wiring.outlets.own_url = local_url();
   wiring.outlets.tokens = gateway_->tokens();
   wiring.outlets.cluster = kubernetes_;
@@ -273,11 +276,12 @@ void node::end_actors() {
   if (link_)
     link_->close();
   link_ = {};
-  switchboard_ = nullptr;
+  group_proxy_ = nullptr;
   end(membership_);
   end(controller_);
   end(resources_);
   end(supervisor_);
+  end(channel_sender_);
   end(directory_);
   for (auto& shard : shards_)
     end(shard);

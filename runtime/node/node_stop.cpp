@@ -21,14 +21,14 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// How the 10 s of a stop are shared: leadership first, then requests, then
-/// the actors.
+/// A stop has 10 s. They go to the leadership first, then to requests, and then
+/// to the actors.
 constexpr auto hand_over_patience = 2'000ms;
 constexpr auto drain_patience = 5s;
 constexpr auto stop_patience = 3s;
 
-/// Asks and waits for an answer that says only: done. It is an empty message,
-/// which a typed request refuses in CAF 0.17; the untyped one takes it.
+/// Sends a request and waits for its empty answer. The request is untyped,
+/// because a typed one refuses an empty answer in CAF 0.17.
 template <class Handle, class... Ts>
 result<void> tell_now(caf::scoped_actor& self, const Handle& whom,
                       std::chrono::milliseconds patience, Ts&&... xs) {
@@ -43,8 +43,8 @@ result<void> tell_now(caf::scoped_actor& self, const Handle& whom,
 
 } // namespace
 
-/// So that the others need not wait for a timeout to find a new leader; what no
-/// other voter can take stays.
+/// Gives away the shards that this node leads, so that the others need not wait
+/// for an election. It keeps a shard that no other voter can take.
 void node::hand_over() {
   if (!cluster_ || shards_.empty())
     return;
@@ -83,9 +83,15 @@ void node::stop() {
   if (gateway_ && supervisor_)
     gateway_->rest();
   hand_over();
-  if (gateway_ && supervisor_)
+  if (gateway_ && supervisor_) {
+    caf::scoped_actor self{*system_};
+    auto sent
+      = self->request(channel_sender_, drain_patience, actors::atom::stop_v);
     gateway_->drain(drain_patience);
-  // The others may have given some of it back in the meantime.
+    // What is still open now is delivered again after the next start.
+    sent.receive([](bool) {}, [](const caf::error&) {});
+  }
+  // The others may have given some shards back in the meantime.
   hand_over();
   {
     caf::scoped_actor self{*system_};
@@ -113,15 +119,15 @@ void node::stop() {
   }
   if (gateway_)
     gateway_->stop();
-  if (outside_)
-    outside_->stop();
+  if (host_)
+    host_->stop();
   if (database_)
     database_->stop_compacting();
   if (cluster_)
     cluster_->stop();
   end_actors();
   gateway_.reset();
-  outside_.reset();
+  host_.reset();
   system_->await_all_actors_done();
   system_.reset();
   cluster_.reset();

@@ -93,7 +93,8 @@ void publishes(page& out, const publish_stats& x) {
                    std::to_string(n));
   }
   out.durations("eventd_publish_duration_seconds",
-                "Publish requests from header to answer.", x.duration);
+                "Duration of a publish request, from its header to its answer.",
+                x.duration);
 }
 
 void requests(page& out, const std::vector<request_stats::entry>& all) {
@@ -111,7 +112,7 @@ void node_figures(page& out, const actors::node_stats& x) {
   out.one("eventd_log_fsyncs_total", "counter", "Synced writes of the log.",
           value(x.fsyncs));
   out.durations("eventd_log_fsync_duration_seconds",
-                "One synced write of the log.", x.fsync_duration);
+                "Duration of one synced write of the log.", x.fsync_duration);
   out.one("eventd_log_written_bytes_total", "counter",
           "Bytes that the log writer gave to the database.",
           value(x.log_bytes));
@@ -120,7 +121,8 @@ void node_figures(page& out, const actors::node_stats& x) {
   out.one("eventd_events_committed_total", "counter", "Events applied.",
           value(x.events_committed));
   out.durations("eventd_commit_duration_seconds",
-                "From proposal to applied entry.", x.commit_duration);
+                "Time from proposing an entry to applying it.",
+                x.commit_duration);
   out.one("eventd_actor_restarts_total", "counter",
           "Actors restarted after an unexpected end.", value(x.actor_restarts));
   // Failures are counted first, so that successes never seem to shrink.
@@ -132,8 +134,8 @@ void node_figures(page& out, const actors::node_stats& x) {
              std::to_string(all - failed));
   out.sample("eventd_delivery_attempts_total", "result=\"failure\"",
              std::to_string(failed));
-  out.durations("eventd_delivery_duration_seconds", "One delivery attempt.",
-                x.delivery_duration);
+  out.durations("eventd_delivery_duration_seconds",
+                "Duration of one delivery attempt.", x.delivery_duration);
   out.one("eventd_dead_letters_total", "counter",
           "Events handed to a dead letter sink.", value(x.dead_letters));
   out.one("eventd_undelivered_total", "counter",
@@ -146,16 +148,17 @@ void damage_figures(page& out, const actors::node_stats& x) {
   out.one("eventd_corrupt_records_total", "counter",
           "Records that failed their check.", value(x.corrupt_records));
   out.one("eventd_mended_records_total", "counter",
-          "Damaged records and rows written anew from another node.",
+          "Damaged records and rows restored from another node.",
           value(x.mended_records));
   out.one("eventd_scrubbed_bytes_total", "counter",
-          "Bytes looked at for damage in the background.",
+          "Bytes checked for damage in the background.",
           value(x.scrubbed_bytes));
   out.one("eventd_scrub_passes_total", "counter",
-          "Times that all logs were looked at.", value(x.scrub_passes));
-  out.one("eventd_damaged_families", "gauge",
-          "Parts of the database that are not compacted, for damage.",
-          value(x.damaged_families));
+          "Completed checks of all logs for damage.", value(x.scrub_passes));
+  out.one(
+    "eventd_damaged_families", "gauge",
+    "Parts of the database that are not compacted because they are damaged.",
+    value(x.damaged_families));
 }
 
 /// One gauge or counter of every item, under its labels.
@@ -202,8 +205,9 @@ void subscription_figures(page& out,
     out, "eventd_subscription_lag_events",
     "Events stored and not yet delivered or given up.", items,
     [](const auto& x) { return x.end > x.low ? x.end - x.low : uint64_t{0}; });
-  gauges(out, "eventd_subscription_in_flight_events", "Attempts on the wire.",
-         items, [](const auto& x) { return x.in_flight; });
+  gauges(out, "eventd_subscription_in_flight_events",
+         "Delivery attempts in progress.", items,
+         [](const auto& x) { return x.in_flight; });
   gauges(out, "eventd_subscription_waiting_events",
          "Events that wait for another attempt.", items,
          [](const auto& x) { return x.waiting; });
@@ -250,14 +254,14 @@ void process(page& out, const metrics_input& x) {
   out.one("eventd_http_connections", "gauge", "Open HTTP connections.",
           x.connections);
   out.one("eventd_websocket_connections", "gauge",
-          "Those of them that are WebSockets.", x.websockets);
+          "Open WebSocket connections.", x.websockets);
   out.one("eventd_refusals_total", "counter",
           "Tokens, rights, rates and targets that were refused.", x.refusals);
   out.one("eventd_group_requests", "gauge",
           "Sessions, watches and calls that wait at groups.", x.group_requests);
   out.family("eventd_connections_refused_total", "counter",
-             "Connections refused because of too many, in all or of one "
-             "address.");
+             "Connections refused because there were too many, in total or "
+             "from one address.");
   out.sample("eventd_connections_refused_total", "reason=\"total\"",
              std::to_string(x.refused_for_all));
   out.sample("eventd_connections_refused_total", "reason=\"address\"",

@@ -5,9 +5,9 @@
 
 #include <array>
 
+#include "runtime/bus/call_text.hpp"
 #include "runtime/cloudevents/json_reader.hpp"
 #include "runtime/cloudevents/json_writer.hpp"
-#include "runtime/group/call_text.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
@@ -19,7 +19,7 @@ using cloudevents::json_kind, cloudevents::json_object_writer,
 
 namespace {
 
-/// The end of the year 9999, and of RFC 3339.
+/// The end of the year 9999, which is the last that RFC 3339 can write.
 constexpr uint64_t time_ms_max = 253'402'300'799'999;
 
 struct text_field {
@@ -58,7 +58,7 @@ bool read_first_text(const json_value& list, std::string& out) {
              || (in.read_value(first) && read_text(first, out)));
 }
 
-/// @returns what the value must be; null if it is good
+/// @returns what the value should have been, or null if it is valid
 const char* read_field(std::string_view name, const json_value& x,
                        bus_event& out) {
   for (const auto& fields : {main_fields, extra_fields})
@@ -201,15 +201,10 @@ bus_event event_of(const event_view& stored) {
   return x;
 }
 
-actors::group_request answer_of(const bus_event& reply) {
-  actors::group_request made{actors::group_verb::answer};
-  made.status = 200;
-  made.body = {"application/json", reply.data};
-  if (reply.transitioning == "yes")
-    made.verb = actors::group_verb::progress;
-  else if (reply.transitioning == "error")
-    made.status = 422; // It is final, so a Subscription does not try again.
-  else
+actors::group_verb::any answer_of(const bus_event& reply, std::string token) {
+  actors::group_verb::answer made{
+    std::move(token), {}, {"application/json", reply.data}, 200};
+  if (reply.transitioning != "yes" && reply.transitioning != "error")
     return made;
   auto text = reply.message.empty() ? reply.internal_message : reply.message;
   made.body.bytes = object_text([&](json_object_writer& out) {
@@ -217,6 +212,9 @@ actors::group_request answer_of(const bus_event& reply) {
     if (!reply.progress.empty())
       out.raw("progress", reply.progress);
   });
+  if (reply.transitioning == "yes")
+    return actors::group_verb::progress{made.token, {}, std::move(made.body)};
+  made.status = 422; // It is final, so a Subscription does not try again.
   return made;
 }
 

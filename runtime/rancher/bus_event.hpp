@@ -9,10 +9,10 @@
 #include "actors/protocol/groups.hpp"
 #include "storage/model/event.hpp"
 
-/// Rancher's events, from and to what eventd has. Pure.
+/// Converts between Rancher's events and eventd's. Pure.
 namespace eventd::runtime::rancher {
 
-/// What is empty or 0 is absent.
+/// A field that is empty or 0 is absent.
 struct bus_event {
   std::string id;
   std::string name;
@@ -33,20 +33,21 @@ struct bus_event {
   std::string place; ///< "epoch:offset"
 };
 
-/// Like Rancher, it passes over fields that it does not know.
+/// Like Rancher, it ignores unknown fields.
 /// @errors `ec::invalid_request`
 result<bus_event> read_event(std::string_view text);
 
-/// As a subscriber gets it.
+/// Returns the event as a subscriber gets it.
 std::string frame_of(const bus_event& x);
 
-/// As a CloudEvent in JSON.
+/// Returns the event as a CloudEvent in JSON.
 std::string cloud_event_of(const bus_event& x, std::string_view type);
 
-/// The reverse, for any CloudEvent. Its name is the type.
+/// Converts any CloudEvent back. Its type becomes the name.
 bus_event event_of(const event_view& stored);
 
-/// What a reply says to a group: the verb, the status and the body.
-actors::group_request answer_of(const bus_event& reply);
+/// Returns what a reply says about the job with this token: `answer` or
+/// `progress`.
+actors::group_verb::any answer_of(const bus_event& reply, std::string token);
 
 } // namespace eventd::runtime::rancher

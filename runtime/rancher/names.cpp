@@ -9,13 +9,14 @@
 #include "actors/object/metadata.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/net/url.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::rancher {
 
 namespace {
 
-/// Past these, a request is refused. The last two are of one connection.
+/// A request beyond these limits is refused. The last two are per connection.
 constexpr size_t name_bytes_max = 256;
 constexpr size_t names_max = 256;
 constexpr size_t groups_max = 16;
@@ -42,7 +43,7 @@ std::string group_for(std::string_view key, std::string_view value) {
     return made;
   made = std::string{key}.append("-").append(value).substr(0, stem_bytes_max);
   for (auto& c : made)
-    c = is_letter_or_digit(c) ? cloudevents::lower(c) : '-';
+    c = is_letter_or_digit(c) ? ascii::lower(c) : '-';
   return made + '-' + std::to_string(actors::stable_hash(value));
 }
 

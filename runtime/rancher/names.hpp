@@ -24,10 +24,12 @@ struct event_name {
 /// @errors `ec::invalid_request`
 result<event_name> read_name(std::string_view text);
 
-/// The channel with the events for a group, or with those for everybody.
+/// Returns the name of the channel for a group. Without a group, it is the
+/// channel for everybody.
 std::string channel_for(std::string_view group);
 
-/// The name under which a subscriber knows this type; none: it wants no such.
+/// Returns the name under which a subscriber knows this type, if it has
+/// subscribed to it.
 std::optional<std::string> name_among(const std::vector<event_name>& names,
                                       const std::string& type);
 
@@ -37,25 +39,26 @@ using parameters = std::multimap<std::string, std::string>;
 /// @errors `ec::invalid_request`: a bad percent escape
 result<parameters> read_parameters(std::string_view query);
 
-/// Empty: there is none.
+/// Returns an empty text if the parameter is absent.
 std::string value_of(const parameters& all, const std::string& name);
 
 using names_by_group = std::map<std::string, std::vector<event_name>>;
 
-/// What `eventNames` and `agentId` ask for.
+/// Returns the names that `eventNames` and `agentId` subscribe to.
 /// @errors `ec::invalid_request`
 result<names_by_group> read_wanted(const parameters& all);
 
-/// What the name of a reply says, so that any node can pass the reply on.
+/// The name of a reply holds these, so that any node can pass the reply on.
 struct reply_address {
-  std::string group;    ///< "namespace/name"
-  std::string token;    ///< Of the job.
-  uint64_t id_hash = 0; ///< Of the request's id, which the reply must repeat.
+  std::string group; ///< "namespace/name"
+  std::string token; ///< Of the job.
+  /// The hash of the request's id. The reply must repeat that id.
+  uint64_t id_hash = 0;
 };
 
 std::string reply_name(const reply_address& x);
 
-/// None: `reply_name` has not made this.
+/// Returns nothing if the text does not come from `reply_name`.
 std::optional<reply_address> read_reply_name(std::string_view text);
 
 } // namespace eventd::runtime::rancher

@@ -9,7 +9,7 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/object/metadata.hpp"
-#include "runtime/gateway/object_answers.hpp"
+#include "runtime/bus/bus.hpp"
 
 namespace eventd::runtime::rancher {
 
@@ -23,7 +23,7 @@ json::object reference_to(const actors::resource_kind& kind,
     {"apiVersion", kind.api_version()}, {"kind", kind.name}, {"name", name}};
 }
 
-/// The channel is the last, so whoever finds it can rely on the rest.
+/// The channel is created last, so whoever finds it can rely on the rest.
 std::vector<actors::object_request> objects_for(const std::string& space,
                                                 const std::string& group) {
   auto name = channel_for(group);
@@ -36,8 +36,8 @@ std::vector<actors::object_request> objects_for(const std::string& space,
   json::object annotations{{"eventd.dev/start", "earliest"},
                            {"eventd.dev/mode", "shared"},
                            {"eventd.dev/ordering", "by-key"}};
-  // Busy clients drop requests, so they are repeated; but not for ever, because
-  // nothing makes a handler reply. The timeout is Rancher's.
+  // Busy clients drop requests, so they are repeated. The retries are limited,
+  // because a handler may never reply. The timeout is Rancher's.
   json::object spec{
     {"channel", reference_to(actors::channel_kind, name)},
     {"subscriber", {{"ref", reference_to(actors::group_kind, group)}}},
@@ -84,32 +84,31 @@ actors::object_request request_for(const actors::resource_kind& kind,
   return made;
 }
 
-task<result<void>> create_objects(io_worker& worker, std::string space,
+task<result<void>> create_objects(bus& on, std::string space,
                                   std::string group) {
   auto requests = objects_for(space, group);
   for (const auto& request : requests) {
-    auto made = co_await ask_store<actors::object_response>(
-      worker, actors::atom::change_v, request);
+    auto made = co_await on.change_object(request);
     if (!made && made.error() != ec::already_exists)
       co_return made.error();
   }
   co_return result<void>{};
 }
 
-task<result<std::string>> provide_channel(io_worker& worker, std::string space,
+task<result<std::string>> provide_channel(bus& on, std::string space,
                                           std::string group) {
   auto key = space + '/' + channel_for(group);
   // Another request may be creating it, or this node learns of it a bit later.
   for (int64_t waited_ms = 0; waited_ms < limits::owner_patience_ms;
        waited_ms += limits::owner_retry_ms) {
-    auto route = co_await worker.routes().find(worker.asks(), key);
+    auto route = co_await on.look_up(key);
     if (route || route.error() != ec::not_found)
       break;
     if (waited_ms > 0) {
       co_await sleep_ms(limits::owner_retry_ms);
       continue;
     }
-    if (auto ok = co_await create_objects(worker, space, group); !ok)
+    if (auto ok = co_await create_objects(on, space, group); !ok)
       co_return ok.error();
   }
   co_return key;

@@ -8,10 +8,11 @@
 #include <boost/json/object.hpp>
 
 #include "actors/protocol/objects.hpp"
-#include "runtime/gateway/http_session.hpp"
+#include "runtime/http/http_session.hpp"
 #include "runtime/rancher/names.hpp"
 
-/// The namespace of a request, and the objects that the bus needs in it.
+/// The namespace of a request, and the objects that Rancher's clients need in
+/// it.
 /// Threads: the I/O thread.
 namespace eventd::runtime::rancher {
 
@@ -25,18 +26,18 @@ struct project {
 /// @errors `ec::invalid_request`
 result<project> project_of(const http_session& session);
 
-/// A request to create the object; `body` lacks its kind.
+/// Returns a request to create the object. It adds the kind to `body`.
 actors::object_request request_for(const actors::resource_kind& kind,
                                    const std::string& space,
                                    boost::json::object body);
 
-/// Creates the channel for a group, and the Subscription between them, where
-/// they are missing. Without a group: the channel for everybody.
-task<result<void>> create_objects(io_worker& worker, std::string space,
+/// Creates the channel for a group and the Subscription between the two, if
+/// they are missing. Without a group, it creates the channel for everybody.
+task<result<void>> create_objects(bus& on, std::string space,
                                   std::string group);
 
-/// The "namespace/name" of that channel, which is created on first use.
-task<result<std::string>> provide_channel(io_worker& worker, std::string space,
+/// Returns "namespace/name" of that channel, and creates it on first use.
+task<result<std::string>> provide_channel(bus& on, std::string space,
                                           std::string group);
 
 } // namespace eventd::runtime::rancher

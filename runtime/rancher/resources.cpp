@@ -8,8 +8,8 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/object/document.hpp"
 #include "runtime/api/shown.hpp"
-#include "runtime/cloudevents/text.hpp"
 #include "runtime/rancher/names.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::runtime::rancher {
 
@@ -81,8 +81,8 @@ json::object schemas_at(const std::string& url) {
   return collection_of("schema", std::move(all));
 }
 
-json::object entrance_at(const std::string& url, std::string_view type,
-                         std::string_view id) {
+json::object root_at(const std::string& url, std::string_view type,
+                     std::string_view id) {
   json::object links{{"self", url},
                      {"schemas", url + "/schemas"},
                      {"subscribe", url + "/subscribe"},
@@ -103,7 +103,7 @@ bus_event change_event(const actors::object_change& x,
   made.name = "resource.change";
   made.resource_id = object.name();
   made.resource_type = object.kind->name;
-  made.resource_type[0] = cloudevents::lower(made.resource_type[0]);
+  made.resource_type[0] = ascii::lower(made.resource_type[0]);
   json::object resource;
   // Even the annotations of a Secret may repeat its data.
   if (object.kind != &actors::secret_kind)

@@ -19,11 +19,11 @@ boost::json::object collection_of(std::string_view type,
                                   boost::json::array data);
 boost::json::object schemas_at(const std::string& url);
 
-/// The root or a project, with links to what is below it.
-boost::json::object entrance_at(const std::string& url, std::string_view type,
-                                std::string_view id);
+/// Returns the root or a project, with links to what is below it.
+boost::json::object root_at(const std::string& url, std::string_view type,
+                            std::string_view id);
 
-/// The `resource.change` that tells of it.
+/// Returns the event `resource.change` for a change of an object.
 /// @pre the kind of the object is known
 bus_event change_event(const actors::object_change& x,
                        std::string_view base_url);
@@ -37,11 +37,11 @@ struct handler_patch {
 /// @errors `ec::invalid_request`
 result<handler_patch> read_handler(std::string_view text);
 
-/// The merge patch for "activate", "deactivate" or "remove".
+/// Returns the merge patch for "activate", "deactivate" or "remove".
 /// @errors `ec::invalid_request`
 result<boost::json::object> patch_for_action(std::string_view action);
 
-/// None: the Subscription holds no external handler.
+/// Returns the external handler that a Subscription holds, if any.
 std::optional<boost::json::object> handler_in(std::string_view subscription,
                                               const std::string& url);
 

@@ -9,9 +9,9 @@
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/text/token.hpp"
-#include "runtime/gateway/object_answers.hpp"
-#include "runtime/gateway/response.hpp"
-#include "runtime/group/ask_group.hpp"
+#include "runtime/cloudevents/json_writer.hpp"
+#include "runtime/http/worker.hpp"
+#include "runtime/net/response.hpp"
 #include "runtime/rancher/project.hpp"
 #include "runtime/rancher/resources.hpp"
 #include "runtime/text/unicode.hpp"
@@ -58,17 +58,16 @@ find_objects(http_session& session, const actors::resource_kind& kind,
   if (auto ok = session.caller()->check(wanted); !ok)
     co_return ok.error();
   actors::object_query what{&kind, std::string{space}, std::string{name}};
-  co_return co_await ask_store<actors::object_list>(session.worker(),
-                                                    actors::atom::find_v, what);
+  co_return co_await session.bus().find_objects(what);
 }
 
 // -- what clients look up -----------------------------------------------------
 
 page show_root(http_session& session, const project& in) {
   if (!session.request().namespace_name.empty())
-    co_return json::serialize(entrance_at(in.url, "project", in.name));
+    co_return json::serialize(root_at(in.url, "project", in.name));
   co_return json::serialize(
-    entrance_at(in.url, "apiVersion", session.request().version));
+    root_at(in.url, "apiVersion", session.request().version));
 }
 
 page show_schemas(http_session&, const project& in) {
@@ -82,9 +81,8 @@ page list_projects(http_session& session, const project& in) {
     co_return found.error();
   json::array all;
   for (const auto& x : found->objects)
-    all.push_back(
-      entrance_at(in.api_url + "/projects/" + std::string{x->name()}, "project",
-                  x->name()));
+    all.push_back(root_at(in.api_url + "/projects/" + std::string{x->name()},
+                          "project", x->name()));
   co_return json::serialize(collection_of("project", std::move(all)));
 }
 
@@ -103,7 +101,8 @@ std::string echo_of(const bus_event& x, std::string_view ignored = {}) {
   return text;
 }
 
-/// A reply that nobody wants is no error: a handler would give up its work.
+/// A reply that nobody waits for is no error. An error would make the handler
+/// give up its work.
 page pass_reply(http_session& session, const bus_event& x,
                 const reply_address& to) {
   if (auto ok = session.caller()->check(
@@ -112,10 +111,8 @@ page pass_reply(http_session& session, const bus_event& x,
     co_return ok.error();
   if (actors::stable_hash(x.previous_id) != to.id_hash)
     co_return echo_of(x, "previousIds must begin with the id of the request");
-  auto request = answer_of(x);
-  request.group = to.group;
-  request.token = to.token;
-  auto done = co_await ask_group(session.worker(), std::move(request));
+  actors::group_request request{to.group, answer_of(x, to.token)};
+  auto done = co_await session.bus().ask_group(std::move(request));
   if (done)
     co_return echo_of(x);
   if (is_retryable(done.error()))
@@ -124,8 +121,8 @@ page pass_reply(http_session& session, const bus_event& x,
 }
 
 page publish(http_session& session, const project& in) {
-  auto& worker = session.worker();
-  const auto& options = worker.shared().options;
+  auto& on = session.bus();
+  const auto& options = session.worker().shared().options;
   auto body = co_await session.read_body(options.bounds.body_bytes_max);
   std::string memory;
   if (body)
@@ -147,11 +144,11 @@ page publish(http_session& session, const project& in) {
   auto key = in.name + '/' + channel_for(name->group);
   if (auto ok = session.caller()->check(access::on_events("create", key)); !ok)
     co_return ok.error();
-  auto channel = co_await provide_channel(worker, in.name, name->group);
+  auto channel = co_await provide_channel(on, in.name, name->group);
   if (!channel)
     co_return channel.error();
   auto event = cloud_event_of(*x, name->type);
-  if (auto ok = co_await publish_json(worker, *channel, event); !ok)
+  if (auto ok = co_await on.publish(*channel, event); !ok)
     co_return ok.error();
   co_return echo_of(*x);
 }
@@ -171,8 +168,7 @@ page change_handler(http_session& session, const project& in,
   request.verb = actors::object_verb::patch;
   request.patch = actors::patch_kind::merge;
   request.name = channel_for(group);
-  auto done = co_await ask_store<actors::object_response>(
-    session.worker(), actors::atom::change_v, request);
+  auto done = co_await session.bus().change_object(request);
   if (!done)
     co_return done.error();
   session.caller()->note_change(on_handler("patch", in, request.name), 200,
@@ -194,8 +190,7 @@ page create_handler(http_session& session, const project& in) {
   for (const auto* verb : {"create", "patch"})
     if (auto ok = session.caller()->check(on_handler(verb, in, name)); !ok)
       co_return ok.error();
-  if (auto ok = co_await create_objects(session.worker(), in.name, x->group);
-      !ok)
+  if (auto ok = co_await create_objects(session.bus(), in.name, x->group); !ok)
     co_return ok.error();
   co_return co_await change_handler(session, in, x->group, x->patch);
 }

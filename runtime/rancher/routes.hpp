@@ -3,10 +3,12 @@
 
 #pragma once
 
-#include "runtime/gateway/http_session.hpp"
+#include <array>
 
-/// The event bus of Rancher 1.x on channels, groups and the watch of objects:
-/// docs/rancher.md. Each of these answers one request.
+#include "runtime/http/router.hpp"
+
+/// The event bus of Rancher 1.x, built on channels, groups and the watch of
+/// objects: docs/reference/rancher.md.
 namespace eventd::runtime::rancher {
 
 task<> handle_root(http_session& session);
@@ -16,5 +18,28 @@ task<> handle_publish(http_session& session);
 task<> handle_handlers(http_session& session);
 task<> handle_handler(http_session& session);
 task<> handle_subscribe(http_session& session);
+
+/// `{rancher}` is a version of Rancher's API: v1, v2-beta or v3.
+inline constexpr auto rancher_routes = std::to_array<http_route>({
+  for_identified({"/{rancher}", "GET", handle_root}),
+  for_identified({"/{rancher}/schemas", "GET", handle_schemas}),
+  for_identified({"/{rancher}/subscribe", "GET, POST", handle_subscribe}),
+  for_identified({"/{rancher}/publish", "POST", handle_publish}),
+  for_identified({"/{rancher}/externalhandlers", "GET, POST", handle_handlers}),
+  for_identified({"/{rancher}/externalhandlers/{name}", "GET, POST, DELETE",
+                  handle_handler}),
+  for_identified({"/{rancher}/projects", "GET", handle_projects}),
+  for_identified({"/{rancher}/projects/{namespace}", "GET", handle_root}),
+  for_identified(
+    {"/{rancher}/projects/{namespace}/schemas", "GET", handle_schemas}),
+  for_identified({"/{rancher}/projects/{namespace}/subscribe", "GET, POST",
+                  handle_subscribe}),
+  for_identified(
+    {"/{rancher}/projects/{namespace}/publish", "POST", handle_publish}),
+  for_identified({"/{rancher}/projects/{namespace}/externalhandlers",
+                  "GET, POST", handle_handlers}),
+  for_identified({"/{rancher}/projects/{namespace}/externalhandlers/{name}",
+                  "GET, POST, DELETE", handle_handler}),
+});
 
 } // namespace eventd::runtime::rancher

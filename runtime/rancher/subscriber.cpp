@@ -11,12 +11,15 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/text/token.hpp"
-#include "runtime/gateway/object_answers.hpp"
+#include "runtime/bus/channel_follower.hpp"
+#include "runtime/bus/member_text.hpp"
+#include "runtime/bus/object_follower.hpp"
+#include "runtime/bus/session_member.hpp"
+#include "runtime/http/worker.hpp"
 #include "runtime/rancher/project.hpp"
 #include "runtime/rancher/resources.hpp"
 #include "runtime/rancher/routes.hpp"
-#include "runtime/session/channel_follower.hpp"
-#include "runtime/session/group_seat.hpp"
+#include "runtime/session/websocket.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::rancher {
@@ -27,19 +30,21 @@ namespace {
 constexpr uint64_t ping_s = 5;
 
 /// A busy Go client answers no ping, but sends its own every 5 s.
-constexpr std::string_view seat_settings = R"({"leaseMs":15000,"credit":256})";
+constexpr std::string_view member_settings
+  = R"({"leaseMs":15000,"credit":256})";
 
-/// The Go client has ten workers by default, and drops what none is free for.
+/// The Go client has ten workers by default, and drops events if all are busy.
 constexpr uint32_t events_per_socket = 10;
 
-/// A connection that has closed still waits at the STORE for at most so long.
+/// After its connection has closed, a wait at the STORE lasts at most this
+/// long.
 constexpr uint64_t change_wait_ms = 10'000;
 
 class subscriber : public std::enable_shared_from_this<subscriber> {
 public:
   explicit subscriber(http_session& session)
-    : worker_(session.worker()), caller_(session.caller()),
-      base_url_(session.base_url()) {}
+    : bus_(session.bus()), options_(session.worker().shared().options),
+      caller_(session.caller()), base_url_(session.base_url()) {}
 
   /// Finds where to begin. This comes before the handshake, because clients
   /// count on all events from then on, and only understand errors in HTTP.
@@ -54,17 +59,18 @@ private:
   task<> follow(std::string group);
   task<> tell_changes();
   task<> join(std::string group);
-  task<> keep_seat(group_seat& seat);
-  void take_job(const group_seat& seat, const std::string& group,
+  task<> run_member(session_member& member);
+  void take_job(const session_member& member, const std::string& group,
                 const actors::group_job& job);
   void send(bus_event x);
   void close_for(const failure& why);
 
   void start(task<> work) {
-    spawn(worker_.context(), std::move(work), shared_from_this());
+    spawn(bus_.context(), std::move(work), shared_from_this());
   }
 
-  io_worker& worker_;
+  bus& bus_;
+  const gateway_options& options_;
   const std::shared_ptr<access::caller> caller_;
   std::deque<std::string> held_keys_; ///< The caller has views of them.
   const std::string base_url_;
@@ -73,8 +79,8 @@ private:
   websocket_ptr socket_;
   std::map<std::string, channel_follower> followers_; ///< By group.
   std::set<std::string> missing_; ///< Groups whose channel does not exist yet.
-  std::vector<std::shared_ptr<group_seat>> seats_;
-  std::optional<uint64_t> version_; ///< Changes of objects after it are due.
+  std::vector<std::shared_ptr<session_member>> members_;
+  std::optional<object_follower> objects_; ///< For `resource.change`.
 };
 
 task<result<void>> subscriber::open(const http_session& session) {
@@ -127,8 +133,8 @@ task<> subscriber::run(websocket_ptr socket) {
     if (!followers_.contains(x.first) && socket_->is_open())
       co_await join(x.first);
   socket_->on_heard = [this] {
-    for (const auto& seat : seats_)
-      seat->heard();
+    for (const auto& member : members_)
+      member->heard();
   };
   socket_->on_ping = [this] {
     bus_event ping;
@@ -138,17 +144,17 @@ task<> subscriber::run(websocket_ptr socket) {
     send(std::move(ping));
   };
   socket_->on_ping(); // The first frame says that all is ready.
-  for (const auto& seat : seats_)
-    start(keep_seat(*seat));
+  for (const auto& member : members_)
+    start(run_member(*member));
   for (const auto& x : followers_)
     start(follow(x.first));
-  if (version_)
+  if (objects_)
     start(tell_changes());
   while (auto text = co_await socket_->read()) {
     // Clients publish over HTTP.
   }
-  for (const auto& seat : seats_)
-    seat->end();
+  for (const auto& member : members_)
+    member->end();
   for (auto& x : followers_)
     x.second.end();
   co_await socket_->finish();
@@ -156,7 +162,7 @@ task<> subscriber::run(websocket_ptr socket) {
 
 void subscriber::send(bus_event x) {
   if (x.time_ms <= 0)
-    x.time_ms = worker_.shared().options.wall_ms();
+    x.time_ms = options_.wall_ms();
   socket_->send(frame_of(x));
 }
 
@@ -188,9 +194,9 @@ task<result<void>> subscriber::open_channel(std::string group,
   // A publish would create the channel, too. Reading gives no such right.
   auto may_create = caller_->may(access::on_events("create", key));
   if (may_create)
-    if (auto made = co_await provide_channel(worker_, space_, group); !made)
+    if (auto made = co_await provide_channel(bus_, space_, group); !made)
       co_return made.error();
-  auto& x = followers_.try_emplace(group, worker_, key).first->second;
+  auto& x = followers_.try_emplace(group, bus_, key).first->second;
   auto ok = co_await x.open(from, epoch);
   auto is_missing = !ok && ok.error() == ec::not_found && !may_create;
   if (is_missing ? epoch.has_value() : ok && !x.gap().empty())
@@ -209,7 +215,7 @@ task<result<void>> subscriber::wait_for_channel(std::string group) {
     auto ok = co_await followers_.at(group).open(first, std::nullopt);
     if (ok || (ok.error() != ec::not_found && !is_retryable(ok.error())))
       co_return ok;
-    co_await wait_for_object(worker_, what);
+    co_await wait_for_object(bus_, what);
   }
   co_return result<void>{};
 }
@@ -241,36 +247,34 @@ task<> subscriber::follow(std::string group) {
 // -- changes of objects -------------------------------------------------------
 
 task<result<void>> subscriber::open_changes(std::string version) {
-  // Any small question does: the answer has the version of the whole store.
+  // Any small query will do, because each answer has the version of the whole
+  // store.
   actors::object_query what{&actors::namespace_kind, "", space_};
-  auto now = co_await ask_store<actors::object_list>(
-    worker_, actors::atom::find_v, what);
+  auto now = co_await bus_.find_objects(what);
   if (!now)
     co_return now.error();
-  version_ = version.empty() ? now->version : parse_number(version);
-  if (!version_ || *version_ > now->version)
-    co_return failure{ec::invalid_request,
-                      "resourceVersion must be that of an earlier change",
-                      "resourceVersion"};
+  auto after = version.empty() ? now->version : parse_number(version);
+  if (!after || *after > now->version)
+    co_return failure{
+      ec::invalid_request,
+      "resourceVersion must be the version of an earlier change",
+      "resourceVersion"};
+  objects_.emplace(bus_, actors::object_query{nullptr, space_, ""}, *after);
   co_return result<void>{};
 }
 
 task<> subscriber::tell_changes() {
-  actors::object_query all{nullptr, space_, ""};
   while (socket_->is_open()) {
-    auto found = co_await worker_.asks().wait_for(
-      limits::ask_timeout_s, worker_.shared().wiring.store,
-      actors::atom::watch_v, all, *version_, change_wait_ms);
+    auto found = co_await objects_->next(change_wait_ms);
     if (!found)
       co_return close_for(found.error());
-    for (const auto& x : found->changes) {
+    for (const auto& x : *found) {
       co_await socket_->wait_for_room();
       const auto& object = x.after ? *x.after : *x.before;
       if (caller_->may({"watch", object.kind->group, object.kind->plural, "",
                         object.namespace_name(), object.name()}))
         send(change_event(x, base_url_));
     }
-    version_ = found->version;
   }
 }
 
@@ -278,38 +282,38 @@ task<> subscriber::tell_changes() {
 
 task<> subscriber::join(std::string group) {
   auto key = space_ + '/' + group;
-  cloudevents::json_fields settings{seat_settings};
-  auto member = read_member(settings, key, actors::new_token(), true);
+  cloudevents::json_fields settings{member_settings};
+  auto made = read_member(settings, key, actors::new_token(), true);
   for (const auto& x : wanted_.at(group))
-    member.names.append(member.names.empty() ? "" : " ").append(x.type);
-  member.share = events_per_socket;
-  member.node = worker_.shared().options.node_id;
-  member.run = actors::this_run();
-  auto seat
-    = std::make_shared<group_seat>(worker_, socket_, key, std::move(member));
-  seat->on_job = [this, own = seat.get(), group](const actors::group_job& job) {
-    take_job(*own, group, job);
-  };
-  if (auto ok = co_await seat->join(""); !ok)
+    made.names.append(made.names.empty() ? "" : " ").append(x.type);
+  made.share = events_per_socket;
+  made.node = options_.node_id;
+  made.run = actors::this_run();
+  auto member
+    = std::make_shared<session_member>(bus_, socket_, key, std::move(made));
+  member->on_job
+    = [this, own = member.get(), group](const actors::group_job& job) {
+        take_job(*own, group, job);
+      };
+  if (auto ok = co_await member->join(""); !ok)
     co_return close_for(ok.error());
-  seats_.push_back(std::move(seat));
+  members_.push_back(std::move(member));
 }
 
-task<> subscriber::keep_seat(group_seat& seat) {
-  auto reason = co_await seat.run();
+task<> subscriber::run_member(session_member& member) {
+  auto reason = co_await member.run();
   socket_->close(close_code::try_later, "no longer in the group: " + reason);
 }
 
-void subscriber::take_job(const group_seat& seat, const std::string& group,
+void subscriber::take_job(const session_member& member,
+                          const std::string& group,
                           const actors::group_job& job) {
   if (job.kind == actors::job_kind::cancel)
     return; // Rancher has no way to say so.
-  auto answer = seat.request(actors::group_verb::answer);
   auto refuse = [&](int32_t status, std::string why) {
-    answer.token = job.token;
-    answer.status = status;
-    answer.body = {"text/plain", std::move(why)};
-    tell_group(worker_, std::move(answer));
+    actors::group_verb::answer answer{
+      job.token, {}, {"text/plain", std::move(why)}, status};
+    bus_.tell_group(member.request(std::move(answer)));
   };
   auto x = job.kind == actors::job_kind::call ? read_event(job.body.bytes)
                                               : event_of(job.event[0]);
@@ -326,7 +330,7 @@ void subscriber::take_job(const group_seat& seat, const std::string& group,
     x->id = actors::new_token();
   x->name = *name;
   x->reply_to
-    = reply_name({answer.group, job.token, actors::stable_hash(x->id)});
+    = reply_name({member.group(), job.token, actors::stable_hash(x->id)});
   x->timeout_ms = job.timeout_ms;
   send(std::move(*x));
 }

@@ -3,9 +3,11 @@
 
 // A WebSocket on a channel's events: the CloudEvents WebSocket binding.
 
-#include "runtime/gateway/http_session.hpp"
-#include "runtime/gateway/worker.hpp"
-#include "runtime/session/channel_follower.hpp"
+#include "runtime/bus/channel_follower.hpp"
+#include "runtime/http/http_session.hpp"
+#include "runtime/http/worker.hpp"
+#include "runtime/session/routes.hpp"
+#include "runtime/session/websocket.hpp"
 
 namespace eventd::runtime {
 
@@ -54,7 +56,7 @@ open_bare(http_session& session) {
       ec::invalid_request,
       "a WebSocket takes the parameters from, epoch and filter"};
   auto x = std::make_shared<channel_follower>(
-    session.worker(), std::string{session.request().key}, query->filter);
+    session.bus(), std::string{session.request().key}, query->filter);
   if (auto ok = co_await x->open(query->from, query->epoch); !ok)
     co_return ok.error();
   if (!x->gap().empty())
@@ -73,19 +75,19 @@ task<> handle_bare_events(http_session& session) {
   auto socket = co_await accept_websocket(session, "cloudevents.json");
   if (!socket)
     co_return;
-  auto& worker = session.worker();
+  auto& on = session.bus();
   auto& follower = **opened;
-  spawn(worker.context(), send_bare(socket, follower), *opened);
+  spawn(on.context(), send_bare(socket, follower), *opened);
   auto key = session.request().key;
   auto publishing = access::on_events("create", key);
-  // One at a time: nothing is stored behind an event that was refused.
+  // Messages are stored one at a time, so that none follows a refused event.
   while (auto text = co_await socket->read()) {
     auto ok = session.caller()->count(publishing, text->size());
     if (ok)
       ok = session.caller()->check(publishing);
     if (!ok)
       close_for(*socket, ok.error());
-    else if (auto stored = co_await publish_json(worker, key, *text); !stored)
+    else if (auto stored = co_await on.publish(key, *text); !stored)
       close_for(*socket, stored.error());
   }
   follower.end();

@@ -4,10 +4,11 @@
 #include "runtime/session/client_message.hpp"
 
 #include "actors/kind/kind.hpp"
+#include "actors/registry/registry.hpp"
 #include "actors/text/token.hpp"
+#include "runtime/bus/call_text.hpp"
+#include "runtime/bus/member_text.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
-#include "runtime/group/call_text.hpp"
-#include "runtime/group/member_text.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
 
@@ -17,7 +18,7 @@ namespace {
 
 using cloudevents::json_fields;
 
-/// Takes the value, or refuses the field for its error.
+/// Returns the value, or reports its error for the field.
 template <class T>
 T checked(json_fields& in, std::string_view name, result<T> x) {
   if (x)
@@ -35,7 +36,7 @@ std::string name_in(json_fields& in, std::string_view name) {
   return checked(in, name, full_name(needed_text(in, name)));
 }
 
-/// The key of a log: that of a Broker, or the name of a channel.
+/// Returns the key of the Broker or channel that the message names.
 std::string log_in(json_fields& in) {
   auto key = needed_text(in, "channel");
   auto log = actors::named_by(actors::kind_role::log, key);
@@ -90,23 +91,24 @@ void read_publish(json_fields& in, client_message& x) {
 
 void read_join(json_fields& in, client_message& x) {
   x.request.group = name_in(in, "group");
+  auto& join = x.request.verb.emplace<actors::group_verb::join>();
   auto id = member_in(in);
-  x.request.member
+  join.member
     = read_member(in, x.request.group,
                   id.empty() ? actors::new_token().substr(0, 16) : id, true);
-  x.request.token = in.text("lease").value_or("");
+  join.previous_lease = in.text("lease").value_or("");
 }
 
 void read_watch(json_fields& in, client_message& x) {
   x.request.group = name_in(in, "group");
   auto since = in.number("since");
-  x.request.has_after = since.has_value();
-  x.request.after = since.value_or(0);
+  x.request.verb
+    = actors::group_verb::members{since.value_or(0), since.has_value()};
 }
 
 void read_call(json_fields& in, client_message& x) {
-  auto& call = x.request;
-  call.group = name_in(in, "group");
+  x.request.group = name_in(in, "group");
+  auto& call = x.request.verb.emplace<actors::group_verb::call>();
   call.body = data_in(in);
   call.timeout_ms
     = in.number("timeoutMs", 1, call_ms_max).value_or(call_ms_default);
@@ -120,20 +122,20 @@ void read_call(json_fields& in, client_message& x) {
 }
 
 void read_progress(json_fields& in, client_message& x) {
-  x.request.verb = actors::group_verb::progress;
-  x.request.token = needed_text(in, "call");
-  x.request.body = data_in(in);
+  auto& progress = x.request.verb.emplace<actors::group_verb::progress>();
+  progress.token = needed_text(in, "call");
+  progress.body = data_in(in);
 }
 
 void read_answer(json_fields& in, client_message& x) {
-  read_progress(in, x);
-  x.request.verb = actors::group_verb::answer;
-  x.request.status = in.number("status", 200, 599).value_or(200);
+  auto& answer = x.request.verb.emplace<actors::group_verb::answer>();
+  answer.token = needed_text(in, "call");
+  answer.body = data_in(in);
+  answer.status = in.number("status", 200, 599).value_or(200);
 }
 
 void read_ack(json_fields& in, client_message& x) {
-  auto& ack = x.request;
-  ack.verb = actors::group_verb::answer;
+  auto& ack = x.request.verb.emplace<actors::group_verb::answer>();
   ack.token = needed_text(in, "delivery");
   ack.status = in.number("status", 200, 599).value_or(200);
   ack.body.bytes = in.text("message").value_or("");
@@ -187,7 +189,7 @@ client_message read_client_message(std::string_view text) {
       row->read(in, x);
   } else if (x.tag.sid) {
     x.op = session_op::member;
-    x.request.verb = actors::group_verb::renew;
+    x.request.verb = actors::group_verb::renew{};
   }
   if (auto ok = in.done(); !ok)
     x.problem = ok.error();

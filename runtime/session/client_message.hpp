@@ -7,7 +7,7 @@
 #include <string>
 
 #include "actors/protocol/groups.hpp"
-#include "runtime/gateway/read_query.hpp"
+#include "runtime/bus/read_query.hpp"
 
 namespace eventd::runtime {
 
@@ -27,17 +27,18 @@ enum class session_op : uint8_t {
   cancel,
 };
 
-/// What an answer repeats of the client's message.
+/// The fields of a client's message that the answer repeats.
 struct message_tag {
   std::optional<uint64_t> sid = {};
   std::optional<uint64_t> id = {};
 };
 
-/// One message of `eventd.v1`, checked: docs/protocol-websocket.md.
+/// One message of `eventd.v1`, checked: docs/reference/websocket.md.
 struct client_message {
   session_op op = session_op::beat;
   message_tag tag;
-  /// Set: it is refused. `op` and `tag` are filled in as far as they are known.
+  /// If it is set, the message is refused. `op` and `tag` are then filled in as
+  /// far as they are known.
   std::optional<failure> problem;
 
   std::string channel; ///< "namespace/name"
@@ -46,7 +47,7 @@ struct client_message {
   std::string_view event; ///< A view of the message.
 
   actors::group_request request;
-  /// While a stream keeps this, its right is checked again.
+  /// As long as a stream keeps this, the right to it is checked regularly.
   std::shared_ptr<const void> right;
 
   bool begins_stream() const {

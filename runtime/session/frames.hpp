@@ -15,9 +15,9 @@
 #include "runtime/session/websocket.hpp"
 #include "storage/model/error.hpp"
 
-/// What eventd does with the frames of a WebSocket itself. That includes
-/// inflating them (RFC 7692): Beast fails the connection at a block with
-/// BFINAL, which clients may send.
+/// The work on WebSocket frames that eventd does not leave to Beast. It
+/// inflates messages itself (RFC 7692), because Beast fails the connection at a
+/// block with BFINAL, which clients may send.
 namespace eventd::runtime {
 
 /// Returns a close frame. A long reason is cut between two characters.
@@ -41,9 +41,11 @@ public:
 private:
   void take_header_byte(unsigned char& byte);
 
-  /// Of the messages that have begun. One read of the socket bounds it.
+  /// For each message that has begun, whether it is disguised. One read of the
+  /// socket bounds their number.
   std::vector<bool> messages_;
-  uint64_t payload_left_ = 0; ///< Of the frame; grows while its header is read.
+  /// What is left of the frame's payload. It grows while the header is read.
+  uint64_t payload_left_ = 0;
   size_t header_at_ = 0;
   size_t length_end_ = 0; ///< Where the length ends in the header.
   size_t header_end_ = 0;

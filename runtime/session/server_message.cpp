@@ -3,10 +3,11 @@
 
 #include "runtime/session/server_message.hpp"
 
-#include "runtime/gateway/outgoing.hpp"
-#include "runtime/gateway/problem.hpp"
-#include "runtime/gateway/status.hpp"
-#include "runtime/group/call_text.hpp"
+#include "actors/subscription/dead_letter.hpp"
+#include "runtime/bus/call_text.hpp"
+#include "runtime/bus/problem.hpp"
+#include "runtime/cloudevents/cloudevents.hpp"
+#include "runtime/net/status.hpp"
 
 namespace eventd::runtime {
 

@@ -8,7 +8,8 @@
 #include "runtime/cloudevents/json_writer.hpp"
 #include "runtime/session/client_message.hpp"
 
-/// What eventd says in `eventd.v1`: docs/protocol-websocket.md. Pure.
+/// Writes the messages that eventd sends in `eventd.v1`:
+/// docs/reference/websocket.md. Pure.
 namespace eventd::runtime {
 
 /// A message that is being written:
@@ -19,7 +20,7 @@ public:
   server_message(const server_message&) = delete;
   server_message& operator=(const server_message&) = delete;
 
-  /// Left out if it is empty.
+  /// Adds nothing if the value is empty.
   server_message& string(std::string_view name, std::string_view value);
   server_message& number(std::string_view name, uint64_t value);
   server_message& raw(std::string_view name, std::string_view json);
@@ -36,11 +37,11 @@ private:
 std::string error_message(const message_tag& tag, const failure& why,
                           bool ends_stream = false);
 
-/// `event`, `call` or `cancel`, to a member.
+/// Returns an `event`, `call` or `cancel` for a member.
 std::string job_message(const message_tag& tag, const actors::group_job& x,
                         int64_t wall_ms);
 
-/// `result` or `error`, to a caller. @pre the call has ended
+/// Returns a `result` or `error` for a caller. @pre the call has ended
 std::string result_message(const message_tag& tag, const actors::call_view& x);
 
 } // namespace eventd::runtime

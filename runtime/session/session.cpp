@@ -7,18 +7,22 @@
 #include <map>
 #include <unordered_map>
 
-#include "runtime/gateway/http_session.hpp"
-#include "runtime/gateway/worker.hpp"
-#include "runtime/session/channel_follower.hpp"
-#include "runtime/session/group_seat.hpp"
+#include "runtime/bus/channel_follower.hpp"
+#include "runtime/bus/member_watch.hpp"
+#include "runtime/bus/open_call.hpp"
+#include "runtime/bus/session_member.hpp"
+#include "runtime/http/http_session.hpp"
+#include "runtime/http/worker.hpp"
+#include "runtime/session/routes.hpp"
 #include "runtime/session/server_message.hpp"
 #include "runtime/session/session_rights.hpp"
+#include "runtime/session/websocket.hpp"
 
 namespace eventd::runtime {
 
 namespace {
 
-/// Of one connection. Past these: `ec::overloaded`.
+/// Limits of one connection. Beyond them, it answers `ec::overloaded`.
 constexpr size_t session_streams_max = 256;
 constexpr size_t session_calls_max = 1'024;
 constexpr size_t session_held_bytes_max = size_t{32} << 20; ///< Calls, watches.
@@ -26,24 +30,25 @@ constexpr size_t session_held_bytes_max = size_t{32} << 20; ///< Calls, watches.
 /// A stream that the client has ended may still wait for an actor.
 constexpr size_t session_stream_tasks_max = 4 * session_streams_max;
 
-/// While so many other requests are unanswered, the connection is not read.
+/// The connection is not read while this many other requests are unanswered.
 constexpr size_t session_requests_max = 1'024;
 constexpr size_t session_request_bytes_max = size_t{4} << 20;
 
 class v1_session : public std::enable_shared_from_this<v1_session> {
 public:
   v1_session(http_session& session, websocket_ptr socket)
-    : worker_(session.worker()), caller_(session.caller()),
-      socket_(std::move(socket)), answered_(worker_.context()) {}
+    : bus_(session.bus()), shared_(session.worker().shared()),
+      caller_(session.caller()), socket_(std::move(socket)),
+      answered_(bus_.context()) {}
 
   task<> run();
 
 private:
-  /// A watch has neither a follower nor a seat.
+  /// A watch has neither `follower` nor `member`.
   struct stream {
     message_tag tag;
     std::optional<channel_follower> follower;
-    std::shared_ptr<group_seat> seat;
+    std::shared_ptr<session_member> member;
     std::shared_ptr<const void> right;
     bool has_ended = false;
   };
@@ -54,7 +59,7 @@ private:
   task<> take(std::string_view text);
   result<void> carry_out(client_message& x, size_t bytes);
   result<void> begin_stream(client_message& x);
-  result<void> steer_stream(client_message& x, size_t bytes);
+  result<void> control_stream(client_message& x, size_t bytes);
   void end_stream(stream& x);
   task<> run_stream(std::shared_ptr<stream> x, task<result<void>> work);
   task<result<void>> subscribe(stream& x, position from,
@@ -68,12 +73,13 @@ private:
   task<> call(message_tag tag, size_t bytes);
 
   void start(task<> work) {
-    spawn(worker_.context(), std::move(work), shared_from_this());
+    spawn(bus_.context(), std::move(work), shared_from_this());
   }
   void send(const std::string& text) { socket_->send(text); }
-  int64_t wall_ms() { return worker_.shared().options.wall_ms(); }
+  int64_t wall_ms() { return shared_.options.wall_ms(); }
 
-  io_worker& worker_;
+  bus& bus_;
+  gateway_shared& shared_;
   const std::shared_ptr<access::caller> caller_;
   const websocket_ptr socket_;
   std::map<uint64_t, std::shared_ptr<stream>> streams_; ///< By sid.
@@ -87,32 +93,31 @@ private:
 
 bool v1_session::hold(size_t bytes) {
   auto fits = held_bytes_ + bytes <= session_held_bytes_max
-              && worker_.shared().session_bytes.take(bytes);
+              && shared_.session_bytes.take(bytes);
   held_bytes_ += fits ? bytes : 0;
   return fits;
 }
 
 void v1_session::release(size_t bytes) {
   held_bytes_ -= bytes;
-  worker_.shared().session_bytes.give_back(bytes);
+  shared_.session_bytes.give_back(bytes);
 }
 
 void v1_session::greet() {
   socket_->on_heard = [this] {
     for (const auto& [sid, x] : streams_)
-      if (x->seat)
-        x->seat->heard();
+      if (x->member)
+        x->member->heard();
   };
   socket_->on_ping = [this] {
     send(server_message{"ping", {}}.number("time", wall_ms()).end());
   };
-  send(
-    server_message{"hello", {}}
-      .string("protocol", "eventd.v1")
-      .number("pingMs", websocket_ping_s * 1'000)
-      .number("messageBytesMax", worker_.shared().options.bounds.body_bytes_max)
-      .number("time", wall_ms())
-      .end());
+  send(server_message{"hello", {}}
+         .string("protocol", "eventd.v1")
+         .number("pingMs", websocket_ping_s * 1'000)
+         .number("messageBytesMax", shared_.options.bounds.body_bytes_max)
+         .number("time", wall_ms())
+         .end());
 }
 
 task<> v1_session::run() {
@@ -120,8 +125,8 @@ task<> v1_session::run() {
   while (auto text = co_await socket_->read())
     co_await take(*text);
   for (const auto& [sid, x] : std::exchange(streams_, {})) {
-    if (x->seat)
-      x->seat->end();
+    if (x->member)
+      x->member->end();
     end_stream(*x);
   }
   for (auto& [id, x] : calls_)
@@ -134,9 +139,8 @@ task<> v1_session::take(std::string_view text) {
   admit_message(*caller_, x, text.size());
   // Publishes that each looked the channel up could overtake each other. If
   // this fails, so does the publish.
-  if (!x.problem && x.op == session_op::publish
-      && !worker_.routes().known(x.channel))
-    co_await worker_.routes().find(worker_.asks(), x.channel);
+  if (!x.problem && x.op == session_op::publish && !bus_.known(x.channel))
+    co_await bus_.look_up(x.channel);
   if (auto ok = x.problem ? *x.problem : carry_out(x, text.size()); !ok)
     send(error_message(x.tag, ok.error(),
                        x.begins_stream() && x.tag.sid
@@ -144,7 +148,7 @@ task<> v1_session::take(std::string_view text) {
   while (requests_ >= session_requests_max
          || request_bytes_ >= session_request_bytes_max) {
     co_await answered_.wait_ms(limits::stream_retry_ms);
-    socket_->on_heard(); // It is not the client that is silent.
+    socket_->on_heard(); // The client is not to blame for the silence.
   }
 }
 
@@ -166,11 +170,13 @@ result<void> v1_session::carry_out(client_message& x, size_t bytes) {
       return failure{ec::conflict, "a call with this id is open", "id"};
     if (calls_.size() >= session_calls_max || !hold(bytes))
       return failure{ec::overloaded, "too many calls are open"};
-    calls_.try_emplace(*x.tag.id, worker_, std::move(x.request));
+    calls_.try_emplace(
+      *x.tag.id, bus_, std::move(x.request.group),
+      std::get<actors::group_verb::call>(std::move(x.request.verb)));
     start(call(x.tag, bytes));
     return {};
   default:
-    return x.begins_stream() ? begin_stream(x) : steer_stream(x, bytes);
+    return x.begins_stream() ? begin_stream(x) : control_stream(x, bytes);
   }
 }
 
@@ -187,37 +193,37 @@ result<void> v1_session::begin_stream(client_message& x) {
   made->right = std::move(x.right);
   auto& asked = x.request;
   if (x.op == session_op::subscribe) {
-    made->follower.emplace(worker_, x.channel, x.query.filter, x.credit);
+    made->follower.emplace(bus_, x.channel, x.query.filter, x.credit);
     start(run_stream(made, subscribe(*made, x.query.from, x.query.epoch)));
   } else if (x.op == session_op::join) {
-    made->seat = std::make_shared<group_seat>(worker_, socket_, asked.group,
-                                              asked.member);
-    start(run_stream(made, join(*made, asked.token)));
+    const auto& verb = std::get<actors::group_verb::join>(asked.verb);
+    made->member = std::make_shared<session_member>(bus_, socket_, asked.group,
+                                                    verb.member);
+    start(run_stream(made, join(*made, verb.previous_lease)));
   } else {
-    auto since = asked.has_after ? std::optional{asked.after} : std::nullopt;
-    start(run_stream(made, watch(*made, {worker_, asked.group, since})));
+    const auto& verb = std::get<actors::group_verb::members>(asked.verb);
+    auto since = verb.has_after ? std::optional{verb.after} : std::nullopt;
+    start(run_stream(made, watch(*made, {bus_, asked.group, since})));
   }
   return {};
 }
 
-result<void> v1_session::steer_stream(client_message& x, size_t bytes) {
+result<void> v1_session::control_stream(client_message& x, size_t bytes) {
   auto found = streams_.find(*x.tag.sid);
   auto open = found == streams_.end() ? nullptr : found->second;
   if (x.op == session_op::member) {
-    if (!open || !open->seat)
+    if (!open || !open->member)
       return failure{ec::fenced, "this sid is not a member of a group", "sid"};
-    auto own = open->seat->request(x.request.verb);
-    x.request.group = std::move(own.group);
-    x.request.member = std::move(own.member);
-    start(run_request(x.tag, bytes, answer(x.tag, std::move(x.request))));
+    auto request = open->member->request(std::move(x.request.verb));
+    start(run_request(x.tag, bytes, answer(x.tag, std::move(request))));
   } else if (!open) {
     return failure{ec::not_found, "no stream with this sid is open", "sid"};
   } else if (x.op == session_op::credit) {
     if (!open->follower)
       return failure{ec::invalid_request, "only a subscription takes credit"};
     open->follower->add_credit(*x.credit);
-  } else if (open->seat) {
-    open->seat->leave(actors::leave_reason::left);
+  } else if (open->member) {
+    open->member->leave(actors::leave_reason::left);
   } else {
     end_stream(*open);
   }
@@ -275,25 +281,25 @@ task<result<void>> v1_session::subscribe(stream& x, position from,
 }
 
 task<result<void>> v1_session::join(stream& x, std::string previous_lease) {
-  auto& seat = *x.seat;
-  auto mark = co_await seat.join(std::move(previous_lease));
+  auto& member = *x.member;
+  auto mark = co_await member.join(std::move(previous_lease));
   if (!mark)
     co_return mark.error();
   send(server_message{"joined", x.tag}
-         .string("member", seat.member().id)
-         .string("lease", seat.member().lease)
-         .number("leaseMs", seat.member().lease_ms)
+         .string("member", member.settings().id)
+         .string("lease", member.settings().lease)
+         .number("leaseMs", member.settings().lease_ms)
          .number("revision", mark->revision)
          .end());
-  seat.on_role = [&](uint64_t fence) {
+  member.on_role = [&](uint64_t fence) {
     send(fence == 0
            ? server_message{"standby", x.tag}.end()
            : server_message{"granted", x.tag}.number("fence", fence).end());
   };
-  seat.on_job = [&](const actors::group_job& job) {
+  member.on_job = [&](const actors::group_job& job) {
     send(job_message(x.tag, job, wall_ms()));
   };
-  auto reason = co_await seat.run();
+  auto reason = co_await member.run();
   send(server_message{"left", x.tag}.string("reason", reason).end());
   co_return result<void>{};
 }
@@ -337,7 +343,7 @@ task<> v1_session::run_request(message_tag tag, size_t bytes,
 
 task<result<void>> v1_session::publish(message_tag tag, std::string channel,
                                        std::string event) {
-  auto stored = co_await publish_json(worker_, channel, event);
+  auto stored = co_await bus_.publish(channel, event);
   if (!stored)
     co_return stored.error();
   server_message out{"published", tag};
@@ -351,7 +357,7 @@ task<result<void>> v1_session::publish(message_tag tag, std::string channel,
 
 task<result<void>> v1_session::answer(message_tag tag,
                                       actors::group_request request) {
-  auto done = co_await ask_group(worker_, std::move(request));
+  auto done = co_await bus_.ask_group(std::move(request));
   if (!done)
     co_return done.error();
   if (!done->reason.empty())

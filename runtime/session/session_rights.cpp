@@ -3,13 +3,14 @@
 
 #include "runtime/session/session_rights.hpp"
 
-#include "runtime/group/member_text.hpp"
+#include "runtime/bus/member_text.hpp"
 
 namespace eventd::runtime {
 
 namespace {
 
-/// None: it belongs to a stream or a call that was allowed.
+/// Returns nothing for a message that belongs to a stream or a call, because
+/// these were already allowed.
 std::optional<access::action> action_of(session_op op, std::string_view key) {
   switch (op) {
   case session_op::subscribe:
@@ -43,8 +44,10 @@ void admit_message(access::caller& caller, client_message& x, size_t bytes) {
   auto ok = caller.count(*what, bytes);
   if (ok)
     ok = kept ? caller.hold(*what, kept) : caller.check(*what);
-  if (auto channel = channel_of_will(x.request); ok && !channel.empty())
-    ok = caller.check(access::on_events("create", channel));
+  if (const auto* join = std::get_if<actors::group_verb::join>(&x.request.verb))
+    if (auto channel = channel_of_will(key, join->member);
+        ok && !channel.empty())
+      ok = caller.check(access::on_events("create", channel));
   if (!ok)
     x.problem = ok.error();
   else

@@ -7,8 +7,8 @@
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/websocket/stream.hpp>
 
-#include "runtime/gateway/http_session.hpp"
-#include "runtime/gateway/worker.hpp"
+#include "runtime/http/http_session.hpp"
+#include "runtime/http/worker.hpp"
 #include "runtime/session/frames.hpp"
 
 namespace eventd::runtime {
@@ -18,26 +18,27 @@ namespace {
 namespace ws = boost::beast::websocket;
 using boost::system::error_code;
 
-/// Streams are not read for while so much waits to be sent.
+/// Followers and members pause while this much waits to be sent.
 constexpr size_t unsent_bytes_room = size_t{256} << 10;
 
-/// Answers cannot be held back. Past it: `close_code::piled_up`.
+/// Answers cannot be paused. Beyond this, the connection is closed with
+/// `close_code::piled_up`.
 constexpr size_t unsent_bytes_max = size_t{32} << 20;
 
 /// What a connection holds beyond this counts against the node's budget.
 constexpr size_t own_bytes_max = 2 * unsent_bytes_room;
 
-/// Room that an idle connection keeps for the next message.
+/// An idle connection keeps this much memory for the next message.
 constexpr size_t kept_input_bytes = 4'096;
 
-/// Each group of a session asks for pings, and clients take a burst for a
-/// flood.
+/// The least time between two pings. Each member of a session asks for pings,
+/// and clients take a burst for an attack.
 constexpr int64_t ping_pause_us = 100'000;
 
 class beast_websocket;
 
-/// What Beast takes for the socket. A write only adds to a buffer and is always
-/// complete, so frames never mix, whoever writes them and whenever.
+/// Stands in for the socket below Beast. A write only appends to a buffer and
+/// is always complete. So frames never mix, whoever writes them.
 struct buffered_layer {
   using executor_type = io_executor;
 
@@ -78,7 +79,7 @@ struct buffered_layer {
     socket.async_read_some(into, std::move(done));
   }
 
-  /// Beast asks that it exists, and never calls it.
+  /// Beast requires this function, but never calls it.
   size_t read_some(const auto&, auto&...) { return 0; }
 };
 
@@ -120,7 +121,7 @@ public:
     ws::request_type request{http::string_to_verb(session.method()), "/",
                              session.speaks_chunked() ? 11 : 10};
     for (const auto& x : session.fields())
-      if (x.name.size() + x.value.size() < 1'024) // It needs no longer ones.
+      if (x.name.size() + x.value.size() < 1'024) // Beast needs no long one.
         request.insert(x.name, x.value);
     stream_.set_option(
       ws::stream_base::decorator([this, protocol](ws::response_type& x) {
@@ -176,7 +177,8 @@ public:
       co_await room_.wait();
     error_code failed;
     socket_->end_sending();
-    // To close with unread bytes would reset it, and lose our last frames.
+    // Closing with unread bytes would reset the connection, and lose our last
+    // frames.
     input_.clear();
     while (!failed) {
       auto read = co_await socket_->async_read_some(
@@ -233,7 +235,8 @@ public:
 
   void pass_second() override {
     auto silent_s = worker_.now_s() - alive_s_;
-    // A slow reader is to learn why, which stands behind all that it lacks.
+    // A slow reader gets more time, because the close frame with the reason
+    // comes after its whole backlog.
     auto waits = is_writing_ && !worker_.shared().draining;
     if (is_closing_
         && silent_s > (waits ? 3 * ping_s_ : limits::linger_timeout_s))
@@ -286,16 +289,17 @@ private:
   void heard() {
     check_unsent(); // Beast answers each ping.
     if (!is_closing_)
-      lives();
+      note_alive();
   }
 
-  void lives() {
+  void note_alive() {
     alive_s_ = worker_.now_s();
     if (on_heard && !is_closing_)
       on_heard();
   }
 
-  /// Brings its share of the node's budget up to date, if there is enough.
+  /// Updates its share of the node's budget. Returns false if there is not
+  /// enough.
   bool charge() {
     auto due
       = std::max(unsent() + input_.size(), own_bytes_max) - own_bytes_max;
@@ -331,9 +335,10 @@ private:
       net::buffer(writing_) + written_,
       [self = shared_from_this(), asked_s = worker_.now_s()](error_code failed,
                                                              size_t n) {
-        // The system had no room at first, so the client is reading.
+        // The kernel had no room at first and has some now, so the client
+        // reads.
         if (self->worker_.now_s() != asked_s || self->written_ > 0)
-          self->lives();
+          self->note_alive();
         self->written_ += n;
         if (failed)
           self->cut();
@@ -353,7 +358,7 @@ private:
   wakeup room_;
   const uint64_t ping_s_;
   const uint64_t began_s_;
-  uint64_t alive_s_; ///< When the client was last seen to live.
+  uint64_t alive_s_; ///< When the client last showed that it is alive.
   bool is_writing_ = false;
   bool is_closing_ = false;
 };

@@ -8,15 +8,15 @@
 #include <optional>
 #include <string_view>
 
-#include "runtime/net/net.hpp"
+#include "runtime/bus/downstream.hpp"
 #include "storage/model/error.hpp"
 
 namespace eventd::runtime {
 
 class http_session;
 
-/// Why eventd closes a WebSocket: docs/protocol-websocket.md. Beast adds those
-/// for frames that break the rules.
+/// The reasons why eventd closes a WebSocket: docs/reference/websocket.md.
+/// Beast has more codes, for frames that break the rules.
 enum class close_code : uint16_t {
   going_away = 1001,
   bad_frame = 1002,
@@ -42,31 +42,20 @@ inline constexpr uint64_t websocket_ping_s = 15;
 
 /// One WebSocket connection, which carries text. Whatever is sent in one turn
 /// of the I/O thread goes out with one write. Threads: the I/O thread.
-class websocket {
+class websocket : public downstream {
 public:
-  virtual ~websocket() = default;
-
-  /// The next message, as a view until the next call; none: it is over. The
-  /// handler of the upgrade calls this until then, and then `finish`.
+  /// Returns the next message, or nothing when the connection has ended. The
+  /// view is valid until the next call. The handler of the upgrade reads until
+  /// the end, and then calls `finish`.
   virtual task<std::optional<std::string_view>> read() = 0;
 
   /// Sends what is left, and ends the connection. Clears the two functions.
   virtual task<> finish() = 0;
 
-  /// Never waits. Who could send without end asks `has_room` first. Does
-  /// nothing once it closes.
+  /// It never waits, so a caller that could send without end must check
+  /// `has_room` first. It does nothing once the connection closes.
   virtual void send(std::string_view text) = 0;
-  virtual void ping() = 0;
   virtual void close(close_code code, std::string_view reason) = 0;
-
-  virtual bool is_open() const = 0;
-  virtual bool has_room() const = 0;
-
-  /// Waits until it has room, or is closed.
-  virtual task<> wait_for_room() = 0;
-
-  bool was_left = false;       ///< The client has closed it on purpose.
-  bool was_locked_out = false; ///< Its token or a right has ended.
 
   /// Called when bytes arrive, those of a pong included, and when the client
   /// reads from a backlog.

@@ -4,13 +4,13 @@
 #include "runtime/text/unicode.hpp"
 
 #include <algorithm>
-#include <array>
 #include <bit>
-#include <cstdio>
 #include <iterator>
 #include <optional>
 
 #include <boost/nowide/utf/utf.hpp>
+
+#include "storage/model/ascii.hpp"
 
 namespace eventd::runtime {
 
@@ -20,9 +20,9 @@ namespace utf = boost::nowide::utf;
 
 constexpr std::string_view utf8_mark = "\xef\xbb\xbf";
 
-/// The order of bytes if the text is in UTF-16. Without a mark it shows in the
-/// first character: the texts read here begin with one of ASCII, half of which
-/// is then a zero, and a zero stands in none of them as UTF-8.
+/// Returns the byte order if the text is UTF-16. Without a mark, the first
+/// character shows it: these texts begin with an ASCII character, which has a
+/// zero byte in UTF-16, and they never have a zero byte in UTF-8.
 std::optional<std::endian> utf16_order(std::string_view bytes) {
   if (bytes.size() < 2)
     return std::nullopt;
@@ -50,7 +50,7 @@ result<std::string_view> from_utf16(std::string_view bytes, std::endian order,
     auto point = utf::utf_traits<char16_t>::decode(at, units.cend());
     if (!utf::is_valid_codepoint(point))
       return failure_at(out, out.size(),
-                        "half a character stands in the UTF-16 text");
+                        "the UTF-16 text has half a character");
     utf::utf_traits<char>::encode(point, std::back_inserter(out));
   }
   if (bytes.size() % 2 != 0)
@@ -91,11 +91,9 @@ result<std::string_view> decoded(std::string_view bytes, std::string& memory) {
   size_t i = 0;
   while (auto n = character_bytes(bytes.substr(i)))
     i += n;
-  std::array<char, 8> byte{};
-  std::snprintf(byte.data(), byte.size(), "%02X",
-                static_cast<unsigned char>(bytes[i]));
   return failure_at(bytes, i,
-                    std::string{"the text is not UTF-8 (byte "} + byte.data()
+                    "the text is not UTF-8 (byte "
+                      + ascii::hex(bytes.substr(i, 1), ascii::hex_case::upper)
                       + "): save it as UTF-8");
 }
 

@@ -5,8 +5,8 @@
 
 #include <cstring>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/crc32c.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::storage {
 

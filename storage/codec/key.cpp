@@ -3,7 +3,7 @@
 
 #include "storage/codec/key.hpp"
 
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::storage {
 

@@ -10,7 +10,7 @@
 #include "storage/model/units.hpp"
 
 /// Keys whose byte order is the order of what they name. All numbers in keys
-/// are big-endian. Layout: docs/storage-format.md.
+/// are big-endian. Layout: docs/internals/storage-format.md.
 namespace eventd::storage {
 
 /// Family `log-N`: [8 bytes raft index].

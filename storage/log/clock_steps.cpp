@@ -3,7 +3,7 @@
 
 #include "storage/log/clock_steps.hpp"
 
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::storage {
 
@@ -38,7 +38,8 @@ void clock_steps::went_back(log_offset first, log_time since, log_time before) {
 bool clock_steps::went_ahead(log_offset first, log_time since, log_time last) {
   if (steps_.empty() || steps_.back().before.value == 0)
     return false;
-  // Behind the older reading by running: the correction was right.
+  // The step back was right if the clock has passed its old time by running, or
+  // has not reached it yet.
   if (last >= steps_.back().before || since < steps_.back().before)
     return false;
   steps_.back().since = since;
@@ -72,7 +73,8 @@ result<clock_steps> clock_steps::decode(std::string_view bytes) {
     x.steps_.push_back(at);
   }
   if (!in.ok() || version != steps_version || n > steps_max)
-    return failure{ec::corrupt_record, "the steps of a channel's clock"};
+    return failure{ec::corrupt_record,
+                   "the record of a channel's clock changes is damaged"};
   return x;
 }
 

@@ -13,14 +13,14 @@
 
 namespace eventd::storage {
 
-/// Remembers where a channel's wall clock was set back, so that a time can
-/// still be looked up: behind such a place the times of events begin again at
-/// an earlier hour. The newest clock is believed, unless it soon returns to
-/// where it was before.
+/// Remembers the offsets at which a channel's wall clock was set back. After
+/// such a step the times of events repeat, so a search by time must know in
+/// which range to look. It trusts the newest clock, unless that soon jumps back
+/// to where it was before.
 class clock_steps {
 public:
-  /// How many places are kept. Past it: the oldest is forgotten, and a time
-  /// that lies around it may be answered with an offset that is too early.
+  /// The most steps that are kept. Beyond that the oldest is forgotten, and a
+  /// search for a time near it may find an offset that is too early.
   static constexpr size_t steps_max = 16;
 
   /// Events from `first` up to, not including, `end`.
@@ -29,43 +29,46 @@ public:
     log_offset end;
   };
 
-  /// Between which events to look for the first one at or after `when`. Inside
-  /// the range times never go back; where all are older, its end is the answer.
+  /// Returns the range in which to look for the first event at or after `when`.
+  /// Times never go back inside the range. If all its events are older, the
+  /// answer is its end.
   range around(log_time when) const;
 
-  /// The event at `first` has an earlier time than the one before it.
-  /// @param since what the new clock showed at the older event, or a little
+  /// Records that the event at `first` has an earlier time than the previous
+  /// one.
+  /// @param since what the new clock showed at the previous event, or a little
   ///   later
-  /// @param before the older event's time
+  /// @param before the time of the previous event
   void went_back(log_offset first, log_time since, log_time before);
 
-  /// From `first` on the clock shows `since` and more, and may not have got
-  /// there by running. If that is what it showed before it was last set back,
-  /// that was the mistake: events in between are found by older times only.
+  /// Records that the clock may have jumped ahead to `since` at `first`. If
+  /// that undoes the last step back, then that step was the mistake. Only a
+  /// search for an older time then finds the events in between.
   /// @param last the time of the event before `first`
-  /// @returns whether that is so
+  /// @returns whether it undoes the last step back
   bool went_ahead(log_offset first, log_time since, log_time last);
 
   bool empty() const { return steps_.empty(); }
 
-  /// As kept in the log; layout: docs/storage-format.md.
+  /// Returns the bytes for the log. docs/internals/storage-format.md has their
+  /// layout.
   std::string encode() const;
   /// @errors `ec::corrupt_record`
   static result<clock_steps> decode(std::string_view bytes);
 
-  /// Names the row of a channel among the cursors of its shard, which every
-  /// node keeps whatever is in them.
+  /// Returns the name of the channel's row among the cursors of its shard.
+  /// Nodes of every version keep such rows, whatever they contain.
   static std::string row_of(channel_id channel);
 
 private:
   struct step {
     log_offset first;
     log_time since;
-    log_time before; ///< Zero: the clock went ahead here.
+    log_time before; ///< Zero if the clock jumped ahead here.
   };
   void add(step x);
 
-  std::vector<step> steps_; ///< By offset.
+  std::vector<step> steps_; ///< Sorted by offset.
 };
 
 } // namespace eventd::storage

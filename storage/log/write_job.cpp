@@ -3,9 +3,9 @@
 
 #include "storage/log/write_job.hpp"
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::storage {
 

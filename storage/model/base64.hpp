@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-/// Bytes as text, for JSON and headers. Pure; any thread.
+/// Encodes bytes as text, for JSON and headers. Pure; any thread.
 namespace eventd {
 
 /// Appends `bytes` as base64 with padding (RFC 4648 section 4).
@@ -20,19 +20,19 @@ inline std::string to_base64(std::string_view bytes) {
   return out;
 }
 
-/// The bytes that `text` stands for, written to `room`.
+/// Decodes `text` into the buffer `room`, and returns the bytes.
 /// @returns none if `text` is not base64 with padding; spaces, line ends and
 ///   the URL alphabet are refused.
 /// @pre `room` has at least `text.size()` bytes
 std::optional<std::string_view> decode_base64(std::string_view text,
                                               char* room);
 
-/// The same into a string of its own.
+/// The same, but returns a new string.
 std::optional<std::string> from_base64(std::string_view text);
 
-/// With the alphabet for URLs, and without padding (RFC 7515 section 2).
+/// Encodes with the URL alphabet and without padding (RFC 7515 section 2).
 std::string to_url_base64(std::string_view bytes);
-/// @returns none unless `to_url_base64` makes exactly this text
+/// @returns none unless `to_url_base64` would return exactly this text
 std::optional<std::string> from_url_base64(std::string_view text);
 
 } // namespace eventd

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cstdio>
 
+#include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd {
@@ -18,11 +19,7 @@ constexpr bool is_digit(char c) {
   return c >= '0' && c <= '9';
 }
 
-constexpr char lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
-}
-
-/// Reads a text from left to right; after the first surprise `ok` is false.
+/// Reads a text from left to right. After the first mismatch, `ok` is false.
 struct scanner {
   std::string_view rest;
   bool ok = true;
@@ -40,9 +37,9 @@ struct scanner {
     return x;
   }
 
-  /// Takes `lowered`, or the capital letter of it.
+  /// Consumes the character `lowered`, in either case, if it comes next.
   bool accept(char lowered) {
-    if (rest.empty() || lower(rest.front()) != lowered)
+    if (rest.empty() || ascii::lower(rest.front()) != lowered)
       return false;
     rest.remove_prefix(1);
     return true;
@@ -50,7 +47,7 @@ struct scanner {
 
   void expect(char lowered) { ok = accept(lowered) && ok; }
 
-  /// ".678" as ms; 0 if there is no fraction.
+  /// Reads ".678" as milliseconds. Returns 0 if there is no fraction.
   int fraction_ms() {
     if (!accept('.'))
       return 0;
@@ -61,7 +58,7 @@ struct scanner {
     return ms;
   }
 
-  /// "Z" or "+01:30" as minutes east of Greenwich.
+  /// Reads "Z" or "+01:30" as minutes east of Greenwich.
   int zone_minutes() {
     if (accept('z'))
       return 0;
@@ -76,15 +73,15 @@ struct scanner {
   }
 };
 
-/// A time as a person wrote it, word by word. The words are put together as
-/// RFC 3339, so that `parse_rfc3339` alone decides which times there are.
+/// Collects the words of a time that a person wrote. It puts them together as
+/// RFC 3339, so that only `parse_rfc3339` decides which times are valid.
 class typed_time {
 public:
-  /// @returns whether the word says something about a time
+  /// @returns whether the word is a valid part of a time
   bool take(std::string_view word);
 
-  /// The time in RFC 3339, UTC where no zone was given; empty if there is no
-  /// day.
+  /// Returns the time in RFC 3339, in UTC if no zone was given. Returns an
+  /// empty text if the date is incomplete.
   std::string text() const;
 
   bool has_clock() const { return hour_ >= 0; }
@@ -104,7 +101,7 @@ private:
   bool has_weekday_ = false;
   int hour_ = -1;
   std::string past_hour_ = ":00:00"; ///< ":04:05.678"
-  std::string zone_;                 ///< "Z" or "+01:00"; empty: not given.
+  std::string zone_;                 ///< "Z" or "+01:00"; empty if not given.
 };
 
 constexpr auto months
@@ -113,15 +110,15 @@ constexpr auto months
 constexpr auto weekdays = std::to_array<std::string_view>(
   {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"});
 
-/// Place in `names` of a word that begins like it, in any case; -1: none.
+/// Returns the index of the name with which the word begins, ignoring case, or
+/// -1.
 template <size_t N>
 int find_name(const std::array<std::string_view, N>& names,
               std::string_view word) {
   if (word.size() < 3)
     return -1;
   auto at = std::find_if(names.begin(), names.end(), [&](auto name) {
-    return std::equal(name.begin(), name.end(), word.begin(),
-                      [](char a, char b) { return lower(a) == lower(b); });
+    return ascii::iequals(name, word.substr(0, name.size()));
   });
   return at == names.end() ? -1 : static_cast<int>(at - names.begin());
 }
@@ -141,7 +138,7 @@ bool typed_time::take(std::string_view word) {
                                      : take_day_of_http(word);
 }
 
-/// "2026-01-02", perhaps with "T03:04" behind it.
+/// Reads "2026-01-02", perhaps followed by "T03:04".
 bool typed_time::take_date(std::string_view word) {
   scanner in{word};
   year_ = in.digits(4);
@@ -154,7 +151,8 @@ bool typed_time::take_date(std::string_view word) {
   return in.accept('t') && in.ok && take_clock(in.rest);
 }
 
-/// "06-Nov-94", the second form of RFC 9110 section 5.6.7, or "06-Nov-1994".
+/// Reads "06-Nov-94" (the second form in RFC 9110 section 5.6.7) or
+/// "06-Nov-1994".
 bool typed_time::take_day_of_http(std::string_view word) {
   scanner in{word};
   day_ = in.digits(2);
@@ -173,7 +171,7 @@ bool typed_time::take_day_of_http(std::string_view word) {
   return in.ok && in.rest.empty();
 }
 
-/// "3:04", "03:04:05.678", "03:04:05,678+01:00", and "03" after a T.
+/// Reads "3:04", "03:04:05.678", "03:04:05,678+01:00", or "03" after a T.
 bool typed_time::take_clock(std::string_view word) {
   auto end = std::min(word.find_first_of("Zz+-"), word.size());
   auto clock = word.substr(0, end);
@@ -189,7 +187,7 @@ bool typed_time::take_clock(std::string_view word) {
   return in.ok && (end == word.size() || take_zone(word.substr(end)));
 }
 
-/// "Z", "+01:00", "+0100", "+01".
+/// Reads "Z", "+01:00", "+0100" or "+01".
 bool typed_time::take_zone(std::string_view word) {
   if (has_zone())
     return false;
@@ -205,7 +203,7 @@ bool typed_time::take_zone(std::string_view word) {
   return true;
 }
 
-/// A day or a year.
+/// Reads a day or a year.
 bool typed_time::take_number(std::string_view word) {
   auto& place = word.size() == 4 ? year_ : day_;
   scanner in{word};
@@ -215,12 +213,9 @@ bool typed_time::take_number(std::string_view word) {
   return in.ok;
 }
 
-/// A month, a weekday, AM or PM, or the name of a zone.
+/// Reads a month, a weekday, AM or PM, or the name of a zone.
 bool typed_time::take_name(std::string_view word) {
-  auto is = [&](std::string_view lowered) {
-    return std::equal(word.begin(), word.end(), lowered.begin(), lowered.end(),
-                      [](char a, char b) { return lower(a) == b; });
-  };
+  auto is = [word](std::string_view x) { return ascii::iequals(word, x); };
   if (is("am") || is("pm")) {
     if (hour_ < 1 || hour_ > 12)
       return false;
@@ -235,7 +230,7 @@ bool typed_time::take_name(std::string_view word) {
     has_weekday_ = true;
     return true;
   }
-  // Go and Ruby write the name of the zone behind its offset.
+  // Go and Ruby write the name of the zone after its offset.
   if (has_zone())
     return true;
   if (is("z") || is("utc") || is("gmt"))
@@ -258,14 +253,14 @@ failure refuse(std::string_view text, const std::string& why) {
   return {ec::invalid_request, "'" + std::string{text} + "' " + why};
 }
 
-/// "@1767323045"
+/// Reads "@1767323045".
 result<int64_t> parse_seconds(std::string_view text) {
-  constexpr uint64_t seconds_max = 253'402'300'799; // The year 9999 ends.
+  constexpr uint64_t seconds_max = 253'402'300'799; // The end of the year 9999.
   if (auto seconds = parse_number(text.substr(1));
       seconds && *seconds <= seconds_max)
     return static_cast<int64_t>(*seconds) * 1'000;
-  return refuse(text, "is not a time: behind the @ stand whole seconds since "
-                      "1970");
+  return refuse(
+    text, "is not a time: the @ must be followed by whole seconds since 1970");
 }
 
 } // namespace
@@ -288,7 +283,7 @@ std::optional<int64_t> parse_rfc3339(std::string_view text) {
   auto date = std::chrono::year{year}
               / std::chrono::month{static_cast<unsigned>(month)}
               / std::chrono::day{static_cast<unsigned>(day)};
-  // A leap second is taken for the first of the next minute.
+  // A leap second counts as the first second of the next minute.
   if (!in.ok || !in.rest.empty() || !date.ok() || hour > 23 || minute > 59
       || second > 60)
     return std::nullopt;
@@ -315,8 +310,8 @@ result<int64_t> parse_time(std::string_view text) {
   auto whole = typed.text();
   auto ms = parse_rfc3339(whole);
   if (!ok || !ms)
-    return refuse(text, "is not a time that has one meaning: write it as RFC "
-                        "3339, such as 2026-01-31T12:00:00Z");
+    return refuse(text, "is not a time, or is ambiguous: write it as RFC 3339, "
+                        "such as 2026-01-31T12:00:00Z");
   if (!typed.has_zone())
     return refuse(text, "has no time zone: write " + whole
                           + " for UTC, or an offset such as +01:00 in place "

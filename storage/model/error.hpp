@@ -19,7 +19,7 @@ namespace eventd {
 enum class ec : uint8_t {
   none,
   invalid_event,       ///< Not a valid CloudEvent.
-  invalid_request,     ///< A parameter or header that can not be understood.
+  invalid_request,     ///< A parameter or header that cannot be understood.
   invalid_resource,    ///< A manifest that breaks its kind's rules.
   immutable_field,     ///< A change of a field that must stay as it is.
   unsupported_media,   ///< A content type or encoding that is not spoken.
@@ -40,8 +40,8 @@ enum class ec : uint8_t {
   corrupt_store,       ///< A file of the database is damaged.
   format_too_new,      ///< Written by a newer eventd.
   data_dir_in_use,     ///< Another process holds the data directory.
-  address_in_use,      ///< The listening address can not be bound.
-  invalid_config,      ///< A flag, variable or line that can not be used.
+  address_in_use,      ///< The listening address cannot be bound.
+  invalid_config,      ///< A flag, variable or line that cannot be used.
   io_error,            ///< The operating system refused a read or write.
   raft_failed,         ///< libraft refused what it must accept.
   unreachable,         ///< The other side does not answer.

@@ -6,8 +6,8 @@
 #include <array>
 #include <cstring>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd {
 

@@ -222,7 +222,8 @@ inline constexpr size_t deliveries_max = 16'384;
 /// Events of all attempts on the wire in one node; of those to one target, per
 /// I/O context. Each is held about twice, as a record and as a request. Past
 /// it, and to a target that has some past three quarters of it:
-/// `ec::overloaded`. So what is slow does not hold up the others.
+/// `ec::overloaded`. So what is slow does not hold up the others. Deliveries
+/// to channels have this limit and the one above once more.
 inline constexpr size_t delivery_bytes_max = size_t{64} << 20;
 inline constexpr size_t target_bytes_max = delivery_bytes_max / 4;
 

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "storage/model/ascii.hpp"
+
 namespace eventd {
 
 namespace {
@@ -14,7 +16,7 @@ bool is_alphanumeric(char c) {
   return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9');
 }
 
-/// A label of any length.
+/// Whether it is a label, of any length.
 bool is_part(std::string_view x) {
   return !x.empty() && is_alphanumeric(x.front()) && is_alphanumeric(x.back())
          && std::all_of(x.begin(), x.end(),
@@ -32,7 +34,7 @@ bool is_subdomain(std::string_view x) {
     return false;
   for (;;) {
     auto dot = std::min(x.find('.'), x.size());
-    // Inside a subdomain Kubernetes does not bound each label.
+    // Kubernetes does not limit the length of the labels in a subdomain.
     if (!is_part(x.substr(0, dot)))
       return false;
     if (dot == x.size())
@@ -62,9 +64,8 @@ std::optional<uint64_t> parse_size(std::string_view text) {
   if (is_binary)
     unit.remove_suffix(1);
   constexpr std::string_view letters = "kmgt";
-  auto power = unit.size() == 1
-                 ? letters.find(static_cast<char>(unit.front() | 0x20))
-                 : letters.npos;
+  auto power = unit.size() == 1 ? letters.find(ascii::lower(unit.front()))
+                                : letters.npos;
   if (!number || power == letters.npos)
     return std::nullopt;
   uint64_t bytes = *number;

@@ -7,27 +7,28 @@
 #include <optional>
 #include <string_view>
 
-/// Names and numbers as manifests, URLs and command lines have them. Pure.
+/// Reads names and numbers in manifests, URLs and command lines. Pure.
 namespace eventd {
 
-/// DNS-1123 label, the name of a namespace or channel: 1 to 63 of a-z, 0-9 and
-/// '-', no '-' at either end.
+/// Whether it is a DNS-1123 label, like the name of a namespace or channel: 1
+/// to 63 of a-z, 0-9 and '-', with no '-' at either end.
 bool is_label(std::string_view x);
 
-/// DNS-1123 subdomain: labels of any length joined by '.', at most 253
-/// characters.
+/// Whether it is a DNS-1123 subdomain: labels of any length joined by '.', with
+/// at most 253 characters in all.
 bool is_subdomain(std::string_view x);
 
-/// What `is_label` wants, for errors.
+/// The rule of `is_label`, for error messages.
 inline constexpr std::string_view label_rule
   = "must be 1 to 63 lower case letters, digits or '-', and begin and end "
     "with a letter or digit";
 
-/// A whole number in digits; none for a sign, a space or more than 64 bits.
+/// Reads a whole number in digits. Returns none if it has a sign or a space, or
+/// does not fit 64 bits.
 std::optional<uint64_t> parse_number(std::string_view text);
 
-/// A number with a unit as people write it: "10Gi", "10 GiB" and "500k" are
-/// 10737418240 twice and 500000. None: it is no such thing, or beyond 64 bits.
+/// Reads a number with a unit. "10Gi" and "10 GiB" are 10737418240, and "500k"
+/// is 500000. Returns none for any other form, or if it does not fit 64 bits.
 std::optional<uint64_t> parse_size(std::string_view text);
 
 } // namespace eventd

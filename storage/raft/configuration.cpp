@@ -24,18 +24,18 @@ result<std::string>
 encode_configuration(const std::vector<raft_server>& servers) {
   configuration_ptr all{shim_configuration_new()};
   if (!all)
-    return failure{ec::raft_failed, "libraft has no memory"};
+    return failure{ec::raft_failed, "libraft is out of memory"};
   for (const auto& x : servers)
     if (shim_configuration_add(all.get(), x.id, x.address.c_str(),
                                static_cast<int>(x.role))
         != 0)
-      return failure{ec::raft_failed, "the configuration can not hold server "
+      return failure{ec::raft_failed, "the configuration cannot hold server "
                                         + std::to_string(x.id) + " at '"
                                         + x.address + "'"};
   void* data = nullptr;
   size_t size = 0;
   if (shim_configuration_encode(all.get(), &data, &size) != 0)
-    return failure{ec::raft_failed, "libraft can not encode a configuration"};
+    return failure{ec::raft_failed, "libraft cannot encode a configuration"};
   std::string out{static_cast<const char*>(data), size};
   shim_free_bytes(data);
   return out;

@@ -53,7 +53,7 @@ result<raft_driver> raft_driver::start(const options& x,
                        x.heartbeat_ms, x.inflight_entries_max};
   self.raft_.reset(shim_new(&options));
   if (!self.raft_)
-    return failure{ec::raft_failed, "libraft can not be started"};
+    return failure{ec::raft_failed, "libraft cannot be started"};
   self.start_ = from.start;
   self.terms_ = from.terms;
   self.configurations_ = from.configurations;
@@ -115,7 +115,8 @@ result<void> raft_driver::tick(int64_t now_ms, jobs& out) {
 /// server's progress for another's when two change at once.
 result<void> raft_driver::admit_change(const log_record& change) const {
   if (configuration_index() > settled_)
-    return failure{ec::conflict, "an earlier change of the servers is open"};
+    return failure{ec::conflict,
+                   "an earlier change of the servers is still in progress"};
   auto now = decode_configuration(configuration());
   auto next = decode_configuration(*change.payload);
   if (!now)
@@ -131,9 +132,10 @@ result<void> raft_driver::admit_change(const log_record& change) const {
   count(*now, *next);
   count(*next, *now);
   if (differences.size() != 1)
-    return failure{ec::invalid_request,
-                   "a change adds, removes or changes one server, not "
-                     + std::to_string(differences.size())};
+    return failure{
+      ec::invalid_request,
+      "a change must add, remove or change exactly one server, not "
+        + std::to_string(differences.size())};
   return {};
 }
 

@@ -304,14 +304,15 @@ write_job raft_driver::install_job(const raft_start_point& point) {
 
 result<void> raft_driver::transfer(uint64_t id, int64_t now_ms, jobs& out) {
   if (role() != raft_role::leader || shim_transferee(raft_.get()) != 0)
-    return failure{ec::not_leader, "there is no leadership here to hand over"};
+    return failure{ec::not_leader, "this node cannot hand over the leadership, "
+                                   "because it is not the leader"};
   shim_update update;
   auto rv
     = shim_transfer(raft_.get(), static_cast<uint64_t>(now_ms), id, &update);
   if (rv != 0)
     return failure{ec::invalid_request,
                    "server " + std::to_string(id)
-                     + " is no other voter: " + shim_error(raft_.get(), rv)};
+                     + " is not another voter: " + shim_error(raft_.get(), rv)};
   return take(update, {}, now_ms, out);
 }
 

@@ -5,7 +5,7 @@
 
 #include <memory>
 
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::storage {
 
@@ -27,7 +27,7 @@ size_t size_of(const raft_packet& x) {
 }
 
 failure damaged() {
-  return {ec::corrupt_record, "a Raft message can not be understood"};
+  return {ec::corrupt_record, "a Raft message cannot be decoded"};
 }
 
 bool is_known(uint8_t kind) {

@@ -3,8 +3,8 @@
 
 #include "storage/raft/rows.hpp"
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::storage {
 

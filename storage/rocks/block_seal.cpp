@@ -13,21 +13,22 @@
 
 #include <rocksdb/env.h>
 
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::storage {
 
 namespace {
 
-/// Behind a block: [1 compression, 0: none][4 checksum], LE.
+/// After each block: [1 compression, 0: none][4 checksum], little-endian.
 constexpr size_t trailer_bytes = 5;
 
-/// Behind each user key: [8: sequence number << 8 | kind].
+/// After each user key: [8: sequence number << 8 | kind].
 constexpr size_t key_tail_bytes = 8;
 constexpr uint8_t kind_removed = 0;
 constexpr uint8_t kind_value = 1;
 
-/// Of all systems. The page cache keeps a page of which only a part is named.
+/// The largest page size of any system. The page cache drops a page only if the
+/// range covers all of it.
 constexpr uint64_t page_bytes_max = uint64_t{64} << 10;
 
 /// Where RocksDB found a checksum that does not match.
@@ -39,7 +40,7 @@ struct mismatch {
   uint32_t computed = 0;
 };
 
-/// Moves `text` behind `label` and the number that follows it.
+/// Reads the number that follows `label`, and moves `text` past it.
 template <class T>
 bool take_number(std::string_view& text, std::string_view label, T& x) {
   auto at = text.find(label);
@@ -54,7 +55,7 @@ bool take_number(std::string_view& text, std::string_view label, T& x) {
 /// Reads "block checksum mismatch: stored = 1, computed = 2, type = 4  in
 /// /data/000012.sst offset 3 size 4".
 std::optional<mismatch> mismatch_of(const rocksdb::Status& why) {
-  // XXH3, which RocksDB uses where nothing else is asked for.
+  // Type 4 is XXH3, the default checksum of RocksDB.
   constexpr std::string_view in = ", type = 4  in ";
   constexpr std::string_view offset = " offset ";
   auto words = why.ToString();
@@ -66,7 +67,7 @@ std::optional<mismatch> mismatch_of(const rocksdb::Status& why) {
       || !text.starts_with(in))
     return {};
   text.remove_prefix(in.size());
-  // A path may hold any words itself.
+  // Search from the end, because the path may contain the same word.
   auto end = text.rfind(offset);
   if (end == std::string_view::npos)
     return {};
@@ -78,7 +79,7 @@ std::optional<mismatch> mismatch_of(const rocksdb::Status& why) {
   return x;
 }
 
-/// Reads the rows of a block one by one and looks at their form.
+/// Reads the rows of a block one by one, and checks their form.
 class row_reader {
 public:
   row_reader(std::string_view bytes, const row_form& rows, uint64_t newest)
@@ -86,10 +87,10 @@ public:
 
   bool at_end() const { return in_.at_end(); }
   size_t damaged() const { return damaged_; }
-  /// Where the rows begin that have their whole key.
+  /// The positions of the rows that store their whole key.
   const std::vector<uint32_t>& starts() const { return starts_; }
 
-  /// False: the row is not one of this family, or can not stand here.
+  /// Returns false if the row does not fit this family, or is out of order.
   bool next() {
     auto at = begin_ - in_.rest().size();
     auto shared = in_.varint();
@@ -127,7 +128,7 @@ private:
     auto last = std::exchange(last_, is_whole ? value : std::string_view{});
     if (before.empty())
       return true;
-    // Of one key the newest change comes first.
+    // Among the versions of one key, the newest comes first.
     if (user_key(key_) == user_key(before))
       return tail(key_) < tail(before);
     return user_key(key_) > user_key(before)
@@ -141,16 +142,17 @@ private:
   const row_form& rows_;
   uint64_t newest_;
   std::string key_;
-  std::string_view last_; ///< The value before; empty: damaged, or none.
+  std::string_view last_; ///< The previous value; empty if damaged or none.
   std::vector<uint32_t> starts_;
   size_t damaged_ = 0;
 };
 
 } // namespace
 
-/// A block is [rows][4 each: where rows with a whole key begin][4: how many of
-/// them]. A row is [varints: bytes of its key that are those of the key before,
-/// other bytes of the key, bytes of the value][other bytes][value].
+/// A block is [rows][4 each: positions of the rows with a whole key][4: the
+/// number of those positions]. A row is [varints: bytes shared with the
+/// previous key, other bytes of the key, bytes of the value][other
+/// bytes][value].
 std::optional<size_t> damaged_values(std::string_view block,
                                      const row_form& rows, uint64_t newest) {
   constexpr size_t number_bytes = 4;
@@ -178,11 +180,11 @@ std::optional<size_t> damaged_values(std::string_view block,
 
 namespace {
 
-/// What lets a block be read again.
+/// The bytes to write so that a block can be read again.
 struct patch {
   std::string table;
   uint64_t offset = 0;
-  std::string bytes; ///< Empty: nothing is missing.
+  std::string bytes; ///< Empty if the block is already repaired.
 };
 
 std::optional<patch> patch_for(rocksdb::Env& env, const rocksdb::Status& why,
@@ -193,22 +195,22 @@ std::optional<patch> patch_for(rocksdb::Env& env, const rocksdb::Status& why,
   std::unique_ptr<rocksdb::RandomAccessFile> file;
   if (!env.NewRandomAccessFile(x->table, &file, {}).ok())
     return {};
-  // The bit may have flipped in memory only. Then the disk is right, and must
-  // neither be judged by what RocksDB saw nor be written from there.
+  // The bit may have flipped only in memory, while the disk is right. So drop
+  // the cached pages, and neither check nor write them back.
   auto first = x->offset / page_bytes_max * page_bytes_max;
   (void)file->InvalidateCache(first,
                               x->offset + x->size - first + 2 * page_bytes_max);
-  std::string room(x->size + trailer_bytes, '\0');
+  std::string buffer(x->size + trailer_bytes, '\0');
   rocksdb::Slice bytes;
-  if (!file->Read(x->offset, room.size(), &bytes, room.data()).ok()
-      || bytes.size() != room.size())
+  if (!file->Read(x->offset, buffer.size(), &bytes, buffer.data()).ok()
+      || bytes.size() != buffer.size())
     return {};
   auto block = bytes.ToStringView().substr(0, x->size);
   byte_reader trailer{bytes.ToStringView().substr(x->size)};
   auto compression = trailer.fixed<uint8_t>();
   auto stored = trailer.fixed<uint32_t>();
   patch out{x->table, x->offset + x->size, {}};
-  // Another thread was faster.
+  // Another thread has already resealed it.
   if (stored == x->computed)
     return out;
   auto damaged = damaged_values(block, rows, newest);
@@ -217,7 +219,7 @@ std::optional<patch> patch_for(rocksdb::Env& env, const rocksdb::Status& why,
   out.bytes.push_back('\0');
   if (compression != 0)
     return std::has_single_bit(compression) ? std::optional{out} : std::nullopt;
-  // All values are whole: only a bit of the checksum itself may be wrong.
+  // If all values are intact, only one wrong bit in the checksum is accepted.
   if (*damaged == 0 && !std::has_single_bit(stored ^ x->computed))
     return {};
   put_fixed(out.bytes, x->computed);

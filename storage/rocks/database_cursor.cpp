@@ -5,7 +5,7 @@
 //
 // An iterator of RocksDB 7.8 that honours range deletions forgets some read
 // errors, and ends as if nothing followed. One that ignores them reports all
-// errors, as `Get` does (docs/decisions/0015).
+// errors, as `Get` does (docs/internals/decisions/0015).
 
 #include <rocksdb/iterator.h>
 #include <rocksdb/snapshot.h>

@@ -21,21 +21,22 @@
 
 namespace eventd::storage {
 
-/// RocksDB compares bytes even of empty slices: they must point somewhere.
+/// RocksDB compares the bytes even of empty slices, so they must not be null.
 inline rocksdb::Slice slice(std::string_view x) {
   return {x.data() == nullptr ? "" : x.data(), x.size()};
 }
 
-/// What the files that implement `database` share, and nobody else.
+/// Only the files that implement `database` may use this.
 struct database::impl {
   explicit impl(uint32_t n_shards) : rules(n_shards), shards(n_shards) {}
 
-  /// Opens with this many shards; families that are missing are made.
+  /// Opens the database with this many shards, and creates missing families.
   static result<std::unique_ptr<impl>> open(const rocksdb::DBOptions& options,
                                             const database::options& x,
                                             uint32_t n_shards);
 
-  /// Whether all is there that was synced once; from now on it is noted.
+  /// Checks that everything that was ever synced is still there, and starts to
+  /// record each sync.
   result<void> check_mark(const std::string& path) {
     mark = std::make_unique<synced_mark>(path);
     auto wanted = mark->read();
@@ -70,8 +71,9 @@ struct database::impl {
     return nullptr;
   }
 
-  /// Whether to read again what could not be read. `last` holds what was met
-  /// before, so that a damage that stays is met twice.
+  /// Tries to reseal a damaged block, and returns whether to repeat the read.
+  /// `last` holds the previous error, so that a read is repeated only once for
+  /// the same damage.
   bool reseal(family where, const rocksdb::Status& why, std::string& last) {
     if (!damage || !why.IsCorruption())
       return false;
@@ -81,13 +83,13 @@ struct database::impl {
     auto before = std::exchange(last, why.ToString());
     if (before == last)
       return false;
-    // In any case: if the bit flipped in memory only, it is gone there now.
+    // Repeat even if this fails: a bit that flipped only in memory is gone now.
     reseal_block(*db->GetEnv(), why, *rows, db->GetLatestSequenceNumber());
     return true;
   }
 
-  /// Whether a damaged block can be read without its checksum, in a database
-  /// that may not be changed.
+  /// Whether a read-only database can read a damaged block without its
+  /// checksum.
   bool can_ignore(family where, const rocksdb::Status& why) const {
     const auto* rows = resealed_rows(handle_of(where)->GetName());
     return !damage && why.IsCorruption() && rows != nullptr
@@ -100,9 +102,9 @@ struct database::impl {
   std::unique_ptr<rocksdb::Env> env;
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
   std::unique_ptr<rocksdb::DB> db;
-  std::shared_ptr<table_damage> damage; ///< Null: nothing may be changed.
-  std::set<std::string> spared;         ///< Families not compacted any more.
-  std::unique_ptr<synced_mark> mark;    ///< Null: no other node has copies.
+  std::shared_ptr<table_damage> damage; ///< Null if the database is read-only.
+  std::set<std::string> spared;      ///< Families that are no longer compacted.
+  std::unique_ptr<synced_mark> mark; ///< Null if no other node has copies.
 };
 
 } // namespace eventd::storage

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How a family of the database gives disk space back.
+// The parts of `database` that free disk space.
 
 #include <rocksdb/convenience.h>
 
@@ -23,9 +23,10 @@ result<void> database::compact(family where, std::string_view first,
     = impl_->db->CompactRange(options, impl_->handle_of(where), &begin, &limit);
   if (s.IsManualCompactionPaused())
     return failure{ec::shutting_down, "compactions are stopped"};
-  // RocksDB looks at the free space itself after it met a full disk.
+  // Once the disk has been full, RocksDB checks the free space itself.
   if (s.IsCompactionTooLarge())
-    return failure{ec::no_space, "RocksDB finds too little free disk"};
+    return failure{ec::no_space,
+                   "RocksDB finds too little free space on the disk"};
   if (!s.ok())
     return failure_of(s, impl_->db->GetName());
   return {};
@@ -67,8 +68,8 @@ std::vector<log_file> database::log_files(shard_id shard) const {
   auto* handle = impl_->handle_of(log_family(shard));
   rocksdb::ColumnFamilyMetaData family;
   impl_->db->GetColumnFamilyMetaData(handle, &family);
-  // From memory, because all files are open. Where it fails, and where a file
-  // has gone meanwhile, the file counts as one without a note.
+  // This reads from memory, because all files are open. If it fails, or a file
+  // has gone meanwhile, the file counts as having unknown contents.
   rocksdb::TablePropertiesCollection properties;
   impl_->db->GetPropertiesOfAllTables(handle, &properties)
     .PermitUncheckedError();

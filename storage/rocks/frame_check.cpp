@@ -10,8 +10,8 @@
 
 #include <rocksdb/file_system.h>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/crc32c.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/rocks/failure_of.hpp"
 
 namespace eventd::storage {
@@ -136,7 +136,7 @@ result<void> check_frames(rocksdb::FileSystem& files, const std::string& dir) {
     manifest.pop_back();
   if (std::find(names.begin(), names.end(), manifest) == names.end())
     return failure{ec::corrupt_store,
-                   dir + "/CURRENT: names a MANIFEST that is not there"};
+                   dir + "/CURRENT: names a MANIFEST that does not exist"};
   if (auto done = check_file(files, dir + "/" + manifest); !done)
     return done;
   for (const auto& name : names)

@@ -8,8 +8,8 @@
 
 #include <rocksdb/table_properties.h>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/entry.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::storage {
 
@@ -19,7 +19,7 @@ class collector : public rocksdb::TablePropertiesCollector {
 public:
   const char* Name() const override { return log_contents_name; }
 
-  /// Looks at headers only: whoever reads a record checks it.
+  /// Reads only the headers. A record's CRC is checked when it is read.
   rocksdb::Status AddUserKey(const rocksdb::Slice& key,
                              const rocksdb::Slice& value, rocksdb::EntryType,
                              rocksdb::SequenceNumber, uint64_t) override {
@@ -67,7 +67,7 @@ private:
   }
 
   log_contents contents_;
-  std::unordered_map<channel_id, size_t> places_; ///< In `channels`.
+  std::unordered_map<channel_id, size_t> places_; ///< Indexes into `channels`.
 };
 
 class factory : public rocksdb::TablePropertiesCollectorFactory {

@@ -18,35 +18,37 @@ class TablePropertiesCollectorFactory;
 
 namespace eventd::storage {
 
-/// Channels that a table file lists. Past it: the bytes of further channels
-/// are counted together, and taken to be hidden as much as the listed ones.
+/// The most channels that a table file lists. The bytes of all others are
+/// counted together, and are assumed to be hidden in the same proportion.
 inline constexpr size_t listed_channels_max = 1'000;
 
-/// What a table file of a shard's log holds. RocksDB writes it into each file
-/// that it makes, so that what a file is still good for is known without
-/// reading the file.
+/// Describes what a table file of a shard's log contains. RocksDB writes this
+/// into each file that it creates, so we can tell how much of a file is still
+/// needed without reading it.
 struct log_contents {
   struct channel {
     channel_id id;
-    log_offset first_end; ///< Where the channel's first entry here ends.
-    log_offset end;       ///< Where its last entry here ends.
+    /// The end of the channel's first entry in this file.
+    log_offset first_end;
+    log_offset end; ///< The end of its last entry in this file.
     uint64_t bytes = 0;
   };
 
   std::vector<channel> channels;
-  uint64_t unlisted_bytes = 0; ///< Events of channels past the bound.
+  uint64_t unlisted_bytes = 0; ///< Events of the channels that are not listed.
   uint64_t other_bytes = 0;    ///< Commands, barriers and changes.
 
   std::string encode() const;
 
-  /// None: an eventd wrote it that this one does not understand.
+  /// Returns none if it is malformed, or from another version of eventd.
   static std::optional<log_contents> decode(std::string_view text);
 };
 
-/// The name under which a file keeps it.
+/// The name of the table property that holds it.
 inline constexpr const char* log_contents_name = "eventd.log";
 
-/// Makes RocksDB note the contents of each table file of a log.
+/// Returns a factory that makes RocksDB write `log_contents` into each table
+/// file of a log.
 std::shared_ptr<rocksdb::TablePropertiesCollectorFactory> log_contents_noted();
 
 } // namespace eventd::storage

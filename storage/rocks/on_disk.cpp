@@ -29,8 +29,8 @@ result<void> refuse_lost_current(rocksdb::Env& env, const std::string& path) {
     return failure_of(s, path);
   for (const auto& name : names)
     if (name.ends_with(".sst") || name.ends_with(".log"))
-      return failure{ec::corrupt_store, path + "/CURRENT: is missing, though "
-                                          + name + " is there"};
+      return failure{ec::corrupt_store,
+                     path + "/CURRENT: is missing, though " + name + " exists"};
   return {};
 }
 

@@ -13,18 +13,19 @@ namespace eventd::storage {
 
 namespace {
 
-/// All memtables together; one of a busy family may take half. Small
-/// ones make opening after a kill quick.
+/// The size of one memtable, and of all together. Small memtables make the
+/// start after a kill quick.
 constexpr size_t memtable_bytes = size_t{16} << 20;
 constexpr size_t memtables_bytes = size_t{32} << 20;
 constexpr size_t wal_bytes_max = size_t{64} << 20;
 constexpr size_t block_cache_bytes = size_t{8} << 20;
 
 /// A compaction writes its output before it removes its input. In `idx` and
-/// `state`, whose new rows lie among the old ones, one takes the files of the
-/// first level with all that they meet on the next, or later a file with about
-/// ten of the next level: with these sizes about 50 MiB, which the disk's
-/// reserve has room for. With RocksDB's own it would be several hundred.
+/// `state`, new rows lie among old ones. So a compaction takes the files of the
+/// first level with all that they overlap on the next, or later one file with
+/// about ten of the next level. With these sizes that is about 50 MiB, which
+/// fits into the disk's reserve. With RocksDB's defaults it would be several
+/// hundred.
 constexpr uint64_t row_file_bytes = uint64_t{4} << 20;
 constexpr uint64_t row_level_bytes = uint64_t{32} << 20;
 constexpr uint64_t row_compaction_bytes = uint64_t{48} << 20;
@@ -48,9 +49,9 @@ rocksdb::ColumnFamilyOptions family_options() {
   return x;
 }
 
-/// New entries of a log lie behind the old ones, so RocksDB moves its files
-/// from level to level as they are. They are only written anew to give space
-/// back, and how much at a time is what `plan_reclaim` says.
+/// New entries of a log sort after the old ones, so RocksDB moves its files
+/// from level to level unchanged. They are rewritten only to free space, and
+/// `plan_reclaim` decides how much at a time.
 rocksdb::ColumnFamilyOptions log_options(rocksdb::ColumnFamilyOptions x) {
   x.target_file_size_base = rewritten_bytes_max;
   x.max_bytes_for_level_base = 8 * rewritten_bytes_max;
@@ -63,11 +64,11 @@ rocksdb::DBOptions database_options() {
   rocksdb::DBOptions x;
   x.create_if_missing = true;
   x.create_missing_column_families = true;
-  // The default mode drops acknowledged data behind a damaged record.
+  // The default mode drops acknowledged data that follows a damaged record.
   x.wal_recovery_mode = rocksdb::WALRecoveryMode::kTolerateCorruptedTailRecords;
   x.track_and_verify_wals_in_manifest = true;
   x.paranoid_checks = true;
-  x.recycle_log_file_num = 0; // Excluded by the recovery mode.
+  x.recycle_log_file_num = 0; // The recovery mode does not allow it.
   x.max_total_wal_size = wal_bytes_max;
   x.db_write_buffer_size = memtables_bytes;
   x.max_background_jobs = 2;

@@ -7,13 +7,14 @@
 
 namespace eventd::storage {
 
-/// What the families `state` and `idx` are opened with.
+/// Returns the options for the families `state` and `idx`.
 rocksdb::ColumnFamilyOptions family_options();
 
-/// Makes of them what each shard's log is opened with, but for its filter.
+/// Turns those into the options for a shard's log. The caller adds the
+/// compaction filter.
 rocksdb::ColumnFamilyOptions log_options(rocksdb::ColumnFamilyOptions x);
 
-/// What the database as a whole is opened with.
+/// Returns the options for the database as a whole.
 rocksdb::DBOptions database_options();
 
 } // namespace eventd::storage

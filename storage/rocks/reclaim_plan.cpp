@@ -9,25 +9,24 @@ namespace eventd::storage {
 
 namespace {
 
-/// A file is rewritten when a quarter of it is hidden: then three bytes are
-/// written at most for each that is freed. On a full disk a sixteenth is
-/// enough.
+/// A file is rewritten when a quarter of it is hidden, so at most three bytes
+/// are written for each that is freed. On a full disk a sixteenth is enough.
 constexpr uint64_t pays_divisor = 4;
 constexpr uint64_t gains_divisor = 16;
 
-/// Files that have become this small are joined, this many at a time: each
-/// open file costs memory and a descriptor.
+/// Small files are merged once there are enough of them, because each open file
+/// costs memory and a descriptor.
 constexpr uint64_t small_file_bytes = uint64_t{2} << 20;
 constexpr size_t joined_files_min = 8;
 
-/// What one step reads, so that none takes long.
+/// The most that one step reads, so that none takes long.
 constexpr uint64_t read_bytes_max = 8 * rewritten_bytes_max;
 
 bool gains(const log_file& x) {
   return x.hidden_bytes * gains_divisor >= x.bytes;
 }
 
-/// Neighbours that one step rewrites together.
+/// Adjacent files that one step rewrites together.
 struct run {
   raft_index first;
   raft_index last;
@@ -54,8 +53,8 @@ struct run {
                     <= rewritten_bytes_max);
   }
 
-  /// Nothing to do: no file of it is hidden enough, and they are too few to be
-  /// worth joining.
+  /// True if the files have too few hidden bytes, and are too few to be worth
+  /// merging.
   bool is_idle() const {
     return hidden_bytes * gains_divisor < bytes && files < joined_files_min;
   }
@@ -66,7 +65,7 @@ struct run {
     x.first = first;
     x.last = last;
     x.gains = hidden_bytes;
-    // RocksDB sets space aside for its output before it knows how much stays.
+    // RocksDB reserves space for its output before it knows how much will stay.
     x.needs
       = std::max(bytes - hidden_bytes, std::min(bytes, rewritten_bytes_max));
     x.needs += x.needs / 10;
@@ -93,8 +92,8 @@ std::vector<reclaim_step> plan_reclaim(shard_id shard,
   bool dropped = false;
   for (size_t i = 0; i < files.size(); ++i) {
     const auto& x = files[i];
-    // If another file has records of the same range, one of the two may be an
-    // older version that must not come back: RocksDB has to merge them.
+    // If another file has records of the same range, one of the two may have an
+    // older version that must not reappear. So RocksDB has to merge them.
     auto is_apart = (i == 0 || behind < x.first)
                     && (i + 1 == files.size() || x.last < files[i + 1].first);
     auto must_join = open.files != 0 && x.first <= open.last;
@@ -124,7 +123,8 @@ void sort_steps(std::vector<reclaim_step>& steps) {
                    [](const reclaim_step& x, const reclaim_step& y) {
                      if (x.drops != y.drops)
                        return x.drops;
-                     // By gains / needs; neither is more than 2^32.
+                     // Compares gains / needs. Neither exceeds 2^32, so this
+                     // cannot overflow.
                      return x.gains * y.needs > y.gains * x.needs;
                    });
 }

@@ -14,35 +14,37 @@ namespace eventd::storage {
 struct log_file {
   raft_index first;
   raft_index last;
-  int level = 0; ///< RocksDB's; a file of level 0 can not be dropped.
+  int level = 0; ///< In RocksDB. A file of level 0 cannot be dropped.
   uint64_t bytes = 0;
-  uint64_t hidden_bytes = 0; ///< About.
-  bool is_hidden = false;    ///< All of it, for certain.
+  uint64_t hidden_bytes = 0; ///< An estimate.
+  bool is_hidden = false;    ///< True if all of it is certainly hidden.
 };
 
-/// What one step of giving space back leaves of the files that it rewrites, at
-/// most, unless a single file is larger. The disk must have room for it before
-/// the old files go, so the disk's reserve counts on it.
+/// The most bytes that one step writes to free space, unless a single file is
+/// larger. They must fit on the disk before the old files are removed, so the
+/// disk's reserve allows for them.
 inline constexpr uint64_t rewritten_bytes_max = uint64_t{32} << 20;
 
-/// A step of giving space back: either files of a range of the log that are
-/// dropped as they are, or files that are written anew without what is hidden.
+/// One step that frees disk space. It either drops the files of a range of the
+/// log, or rewrites them without the hidden entries.
 struct reclaim_step {
   shard_id shard;
   raft_index first;
   raft_index last;
   bool drops = false;
-  uint64_t gains = 0; ///< Bytes, about.
-  uint64_t needs = 0; ///< Free bytes while it runs; 0 if it drops.
-  /// False: it gains little for what it writes, and is for a full disk only.
+  uint64_t gains = 0; ///< An estimate of the bytes that it frees.
+  uint64_t needs = 0; ///< Free bytes that it needs to run; 0 if it drops.
+  /// False if it frees little for what it writes. Such a step is run only when
+  /// the disk is full.
   bool pays = true;
 };
 
-/// Plans how to give back what is hidden in all files of one shard's log.
+/// Plans the steps that free the hidden bytes in all files of one shard's log.
 std::vector<reclaim_step> plan_reclaim(shard_id shard,
                                        std::vector<log_file> files);
 
-/// Puts first what is only dropped, then what gains most for what it writes.
+/// Puts the steps that only drop files first. Sorts the others by how much they
+/// free for what they write.
 void sort_steps(std::vector<reclaim_step>& steps);
 
 } // namespace eventd::storage

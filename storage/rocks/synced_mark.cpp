@@ -9,8 +9,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/crc32c.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::storage {
 

@@ -3,8 +3,8 @@
 
 #include "storage/state/command.hpp"
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/entry.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::storage {
 

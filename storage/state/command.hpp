@@ -67,7 +67,7 @@ using command = std::variant<open_channel, close_channel, trim_channel,
                              put_cursors, put_resource, remove_resource>;
 
 /// A command as the payload of a log entry; its first byte tells it from a
-/// batch of events. Layout: docs/storage-format.md.
+/// batch of events. Layout: docs/internals/storage-format.md.
 std::string encode(const command& x);
 
 /// @errors `ec::corrupt_record`, `ec::format_too_new`

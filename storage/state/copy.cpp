@@ -6,11 +6,12 @@
 #include <algorithm>
 #include <array>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/crc32c.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
-#include "storage/log/channel_reader.hpp"
+#include "storage/log/records.hpp"
+#include "storage/model/bytes.hpp"
+#include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
 
@@ -115,6 +116,57 @@ result<void> check_applied(const database& db, shard_id shard,
   return {};
 }
 
+/// Appends the idx row that says where a channel ends at `applied`. The entries
+/// may come without it: retention can remove it before they are copied.
+result<void> add_channel_end(const database& db, cursor& idx, shard_id shard,
+                             std::string_view stored, raft_index applied,
+                             std::string& out) {
+  auto row = decode_channel(stored);
+  if (!row)
+    return row.error();
+  auto last = shard_state::find_last(db, idx, *row, applied);
+  // A damaged row is mended when its entry is copied.
+  if (!last
+      && (last.error() == ec::corrupt_store
+          || last.error() == ec::corrupt_record))
+    return {};
+  if (!last)
+    return last.error();
+  // `idx` is read a moment after the state.
+  auto now = shard_state::channel_row_of(db, shard, row->id);
+  if (!now)
+    return now.error();
+  if (!*now || (*now)->start > (*last ? (*last)->first : row->start))
+    return failure{ec::conflict, "a channel was trimmed while it was read"};
+  if (*last) {
+    put_string(out, idx_key(row->id, (*last)->first));
+    put_string(out, encode_idx_row((*last)->row));
+  }
+  return {};
+}
+
+/// Splits the applied row of a copied state into the row to store and the idx
+/// rows that travel in it.
+result<void> add_applied_rows(std::string_view key, std::string_view body,
+                              std::vector<row_change>& rows) {
+  byte_reader in{body};
+  std::string applied;
+  put_fixed(applied, in.fixed<uint64_t>());
+  rows.push_back(
+    {row_change::kind::put, state_family, std::string{key}, seal_row(applied)});
+  while (in.ok() && !in.at_end()) {
+    auto at = in.string();
+    auto place = in.string();
+    if (!position_of_idx_key(at) || !decode_idx_row(place))
+      return damaged("a channel's end is damaged");
+    rows.push_back(
+      {row_change::kind::put, idx_family, std::string{at}, std::string{place}});
+  }
+  if (!in.ok())
+    return damaged("a row is damaged");
+  return {};
+}
+
 } // namespace
 
 result<copied_entries> read_for_copy(const database& from_db, shard_id shard,
@@ -183,6 +235,10 @@ result<copied_state> read_state(const database& from_db, shard_id shard) {
   copied_state x;
   // One walk: all of it is of one moment.
   auto walk = from_db.walk(state_family, true);
+  auto idx = from_db.walk(idx_family);
+  // The ends of the channels follow the index in the applied row, where a node
+  // that does not know them ignores them.
+  std::string applied_body;
   for (auto kind : state_rows) {
     auto prefix = state_key(kind, shard);
     for (walk.seek(prefix); walk.valid() && walk.key().starts_with(prefix);
@@ -190,13 +246,25 @@ result<copied_state> read_state(const database& from_db, shard_id shard) {
       auto body = open_row(walk.value());
       if (!body)
         return body.error();
-      if (kind == state_row::applied)
+      if (kind == state_row::applied) {
         x.applied = raft_index{byte_reader{*body}.fixed<uint64_t>()};
+        put_fixed(applied_body, x.applied.value);
+        continue;
+      }
+      if (kind == state_row::channel)
+        if (auto done = add_channel_end(from_db, idx, shard, walk.value(),
+                                        x.applied, applied_body);
+            !done)
+          return done.error();
       put_string(x.bytes, walk.key());
       put_string(x.bytes, walk.value());
     }
     if (auto ok = walk.status(); !ok)
       return ok.error();
+  }
+  if (x.applied.value != 0) {
+    put_string(x.bytes, state_key(state_row::applied, shard));
+    put_string(x.bytes, seal_row(applied_body));
   }
   put_fixed(x.bytes, crc32c(x.bytes));
   return x;
@@ -226,10 +294,14 @@ result<std::vector<row_change>> rows_of_state(shard_id shard,
           return key.starts_with(prefix)
                  && may_follow(kind, key.substr(prefix.size()));
         });
-    if (!in.ok() || !is_known || !open_row(value))
+    auto opened = open_row(value);
+    if (!in.ok() || !is_known || !opened)
       return damaged("a row is damaged");
-    rows.push_back({row_change::kind::put, state_family, std::string{key},
-                    std::string{value}});
+    if (key != state_key(state_row::applied, shard))
+      rows.push_back({row_change::kind::put, state_family, std::string{key},
+                      std::string{value}});
+    else if (auto done = add_applied_rows(key, *opened, rows); !done)
+      return done.error();
   }
   return rows;
 }
@@ -249,15 +321,7 @@ row_change no_copied_row(shard_id shard) {
 }
 
 result<raft_index> load_copied(const database& from_db, shard_id shard) {
-  auto row = from_db.get(state_family, state_key(state_row::copied, shard));
-  if (!row)
-    return row.error();
-  if (!*row)
-    return raft_index{};
-  auto body = open_row(**row);
-  if (!body)
-    return body.error();
-  return raft_index{byte_reader{*body}.fixed<uint64_t>()};
+  return load_index(from_db, state_row::copied, shard);
 }
 
 } // namespace eventd::storage

@@ -43,8 +43,10 @@ struct copied_state {
   std::string bytes;
 };
 
-/// All rows of the shard's applied state, as of one moment. Blocking.
-/// @errors `ec::corrupt_record`, `ec::corrupt_store`, `ec::io_error`
+/// All rows of the shard's applied state, and the idx row of each channel's
+/// last entry, as of one moment. Blocking.
+/// @errors `ec::conflict`: retention came in between, so try again;
+///   `ec::corrupt_record`, `ec::corrupt_store`, `ec::io_error`
 result<copied_state> read_state(const database& from_db, shard_id shard);
 
 /// The rows that put such a state in the place of the one that is there.

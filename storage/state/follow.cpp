@@ -13,14 +13,14 @@ namespace eventd::storage {
 
 namespace {
 
-/// One channel, from row to row.
+/// The progress through the rows of one channel.
 struct chain {
   const channel_row& channel;
   followed_rows out;
-  bool is_damaged = false; ///< The row at `next` is there, and is.
+  bool is_damaged = false; ///< The row at `next` exists, but is damaged.
 
   log_offset next() const { return out.last ? out.last->end() : channel.start; }
-  /// Where its next entry may be, at the earliest.
+  /// The lowest Raft index that its next entry can have.
   raft_index next_index() const {
     return (out.last ? out.last->row.index : raft_index{}) + 1;
   }
@@ -64,8 +64,8 @@ public:
   }
 
 private:
-  /// Looks for the last row before the damage: what lies below a damaged block
-  /// can be read, and mostly nothing above it.
+  /// Searches for the last row before the damage. The rows below a damaged
+  /// block can be read, but those above it mostly cannot.
   result<void> begin(chain& x) {
     auto low = x.channel.start;
     auto high = upto_;
@@ -94,15 +94,15 @@ private:
     return {};
   }
 
-  /// Follows the rows that are whole.
-  /// @returns whether the log must tell what comes next
+  /// Follows the intact rows.
+  /// @returns whether the next row must be rebuilt from the log
   result<bool> follow_whole(chain& x) {
     while (x.next() <= upto_) {
       auto value = db_.get(idx_family, idx_key(x.channel.id, x.next()));
       if (!value && value.error() != ec::corrupt_store)
         return value.error();
       x.is_damaged = false;
-      // Where no row is missing in between, there is none at the end.
+      // If no row was missing so far, an absent row marks the channel's end.
       if (!value || !*value)
         return !value || upto_ != no_offset;
       auto row = decode_idx_row(**value);
@@ -116,7 +116,7 @@ private:
     return false;
   }
 
-  /// One pass for all channels that are open.
+  /// Reads the log once, for all channels in `open_`.
   result<void> read_log() {
     auto index = applied_ + 1;
     for (const auto& [id, x] : open_)
@@ -151,7 +151,8 @@ private:
     if (found == open_.end() || index < found->second->next_index()
         || events->first < found->second->next())
       return {};
-    // An older eventd removed by range what was never committed.
+    // An older eventd removed uncommitted entries by range, and the walk may
+    // still see them.
     auto stands = db_.get(log_family(shard_), log_key(index));
     if (!stands)
       return damaged(index, stands.error());
@@ -172,8 +173,8 @@ private:
     return {};
   }
 
-  /// Whether a whole row of `idx` names the damaged record: then it is not one
-  /// that is looked for.
+  /// Whether an intact row of `idx` points to the damaged record. If so, it is
+  /// not one of the records that we look for.
   bool is_known(raft_index index, std::string_view record) const {
     if (record.size() < record_header_bytes)
       return false;
@@ -187,7 +188,7 @@ private:
     return row && row->shard == shard_ && row->index == index;
   }
 
-  /// The log has no more of the channels that are open still.
+  /// Finishes the channels for which the log has no more entries.
   result<void> end_open() {
     for (auto& [id, x] : open_) {
       if (x->is_damaged)
@@ -195,7 +196,7 @@ private:
                        name(x->channel) + ", offset "
                          + std::to_string(x->next().value)
                          + ": its row is damaged, and its entry is missing"};
-      // Says so above a block that can not be read.
+      // A tombstone marks the end, even if the block below it cannot be read.
       if (upto_ == no_offset)
         x->out.rows.push_back(
           {row_change::kind::remove, idx_family, idx_key(id, x->next()), {}});
@@ -220,7 +221,8 @@ private:
   log_offset upto_;
   cursor idx_;
   cursor log_;
-  std::unordered_map<channel_id, chain*> open_; ///< The log must tell more.
+  /// Those that still need the log.
+  std::unordered_map<channel_id, chain*> open_;
 };
 
 } // namespace

@@ -5,9 +5,9 @@
 
 #include <utility>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/raft/rows.hpp"
 
 namespace eventd::storage {

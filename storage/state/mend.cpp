@@ -3,10 +3,10 @@
 
 #include "storage/state/mend.hpp"
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
-#include "storage/log/channel_reader.hpp"
+#include "storage/log/records.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/state/follow.hpp"
 #include "storage/state/shard_state.hpp"
@@ -17,7 +17,7 @@ namespace {
 
 failure unfit(const char* what) {
   return {ec::corrupt_record,
-          std::string{"what another node gave does not fit: "} + what};
+          std::string{"the data from another node does not fit: "} + what};
 }
 
 struct row_place {
@@ -125,15 +125,7 @@ result<std::vector<row_change>> mended_rows(const damaged_place& place,
 } // namespace
 
 result<raft_index> load_applied(const database& from, shard_id shard) {
-  auto row = from.get(state_family, state_key(state_row::applied, shard));
-  if (!row)
-    return row.error();
-  if (!*row)
-    return raft_index{};
-  auto body = open_row(**row);
-  if (!body)
-    return body.error();
-  return raft_index{byte_reader{*body}.fixed<uint64_t>()};
+  return load_index(from, state_row::applied, shard);
 }
 
 result<copied_entries> read_for_mending(const database& from,
@@ -176,7 +168,8 @@ result<std::vector<row_change>> rows_of_mended(const damaged_place& place,
 result<std::vector<row_change>> rows_from_own_log(const database& db,
                                                   const damaged_place& place) {
   if (place.index.value != 0)
-    return failure{ec::corrupt_record, "there is one copy of the record"};
+    return failure{ec::corrupt_record,
+                   "this node has the only copy of the record"};
   for (uint32_t i = 0; i < db.shards(); ++i) {
     auto channel = shard_state::channel_row_of(db, shard_id{i}, place.channel);
     if (!channel)

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "storage/log/channel_reader.hpp"
+#include "storage/log/records.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/rocks/reclaim.hpp"
 #include "storage/state/copy.hpp"

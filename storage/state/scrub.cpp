@@ -7,7 +7,7 @@
 
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
-#include "storage/log/channel_reader.hpp"
+#include "storage/log/records.hpp"
 #include "storage/state/mend.hpp"
 #include "storage/state/shard_state.hpp"
 

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/state/source_rows.hpp"
 
 namespace eventd::storage {

@@ -35,6 +35,11 @@ struct channel_row {
   log_time stored_at;       ///< Of the last entry.
 };
 
+/// Reads a channel's own row. That has no ends, so `end` and `bytes_end` stand
+/// at the start.
+/// @errors `ec::corrupt_record`
+result<channel_row> decode_channel(std::string_view row);
+
 struct resource_row {
   std::shared_ptr<const std::string> document; ///< Shared with all readers.
   raft_index index; ///< Of the entry that wrote it: its resourceVersion.
@@ -62,6 +67,14 @@ public:
   /// @errors `ec::corrupt_record`, `ec::corrupt_store`
   static result<std::optional<channel_row>>
   channel_row_of(const database& from, shard_id shard, channel_id id);
+
+  /// The idx row of the channel's last entry up to `applied`, which says where
+  /// the channel ends. None: it has no readable events.
+  /// @errors `ec::corrupt_record`, `ec::corrupt_store`
+  static result<std::optional<idx_place>> find_last(const database& from,
+                                                    cursor& idx,
+                                                    const channel_row& row,
+                                                    raft_index applied);
 
   /// Applies the entry at `index` and appends the rows to write with it.
   /// @pre `index == applied() + 1`
@@ -91,8 +104,6 @@ private:
   result<void> load_channels(const database& from,
                              std::vector<row_change>& mended);
   result<void> load_rows(const database& from);
-  result<std::optional<idx_place>> find_last(const database& from, cursor& idx,
-                                             const channel_row& row) const;
   static result<std::optional<idx_place>> idx_before(const database& from,
                                                      cursor& idx,
                                                      const channel_row& row,

@@ -1,20 +1,17 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How a shard's state is read from its rows.
+// Loads a shard's state from its rows.
 
 #include <iterator>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/log/records.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
 
-namespace {
-
-/// `end` and `bytes_end` follow from the last idx row; until it is read they
-/// stand at the start, which is right for a channel with nothing readable.
 result<channel_row> decode_channel(std::string_view row) {
   auto body = open_row(row);
   if (!body)
@@ -37,22 +34,15 @@ result<channel_row> decode_channel(std::string_view row) {
   return x;
 }
 
-} // namespace
-
 result<shard_state> shard_state::load(const database& from, shard_id shard,
                                       std::vector<row_change>* mended) {
   std::vector<row_change> rows;
   shard_state x;
   x.shard_ = shard;
-  auto row = from.get(state_family, state_key(state_row::applied, shard));
-  if (!row)
-    return row.error();
-  if (*row) {
-    auto body = open_row(**row);
-    if (!body)
-      return body.error();
-    x.applied_ = raft_index{byte_reader{*body}.fixed<uint64_t>()};
-  }
+  auto applied = load_index(from, state_row::applied, shard);
+  if (!applied)
+    return applied.error();
+  x.applied_ = *applied;
   if (auto done = x.load_rows(from); !done)
     return done.error();
   if (auto done = x.load_channels(from, rows); !done)
@@ -138,7 +128,7 @@ result<void> shard_state::load_channels(const database& from,
   auto rows = channel_rows(from, shard_);
   if (!rows)
     return rows.error();
-  // Without a last row nothing can be read.
+  // A channel without a last row has no readable events.
   auto add = [this](channel_row& row, const std::optional<idx_place>& last) {
     if (last) {
       row.end = last->end();
@@ -151,7 +141,7 @@ result<void> shard_state::load_channels(const database& from,
   auto idx = from.walk(idx_family);
   std::vector<channel_row> damaged;
   for (auto& row : *rows) {
-    auto last = find_last(from, idx, row);
+    auto last = find_last(from, idx, row, applied_);
     if (last)
       add(row, *last);
     else if (last.error() == ec::corrupt_store
@@ -162,7 +152,7 @@ result<void> shard_state::load_channels(const database& from,
   }
   if (damaged.empty())
     return {};
-  // The rows follow from the log, too.
+  // Their rows can be rebuilt from the log.
   auto followed = follow_ends(from, shard_, damaged, applied_);
   if (!followed)
     return followed.error();
@@ -174,14 +164,14 @@ result<void> shard_state::load_channels(const database& from,
   return {};
 }
 
-/// The channel's row at or before `offset`; none: it has none there. Rows that
-/// were removed by range are passed by.
+/// Returns the channel's row at or before `offset`, or none. Skips rows that
+/// were removed by range.
 result<std::optional<idx_place>> shard_state::idx_before(const database& from,
                                                          cursor& idx,
                                                          const channel_row& row,
                                                          log_offset offset) {
   for (idx.seek_for_previous(idx_key(row.id, offset));; idx.previous()) {
-    // Else a damaged block would look like a channel without rows.
+    // Otherwise a damaged block would look like a channel without rows.
     if (auto ok = idx.status(); !ok)
       return ok.error();
     auto at = idx.valid() ? position_of_idx_key(idx.key()) : std::nullopt;
@@ -199,12 +189,13 @@ result<std::optional<idx_place>> shard_state::idx_before(const database& from,
   }
 }
 
-/// Rows beyond the applied index are of entries that are being copied.
-result<std::optional<idx_place>>
-shard_state::find_last(const database& from, cursor& idx,
-                       const channel_row& row) const {
+/// Skips rows beyond the applied index. Their entries are still being copied.
+result<std::optional<idx_place>> shard_state::find_last(const database& from,
+                                                        cursor& idx,
+                                                        const channel_row& row,
+                                                        raft_index applied) {
   auto last = idx_before(from, idx, row, no_offset);
-  if (!last || !*last || (*last)->row.index <= applied_)
+  if (!last || !*last || (*last)->row.index <= applied)
     return last;
   uint64_t low = row.start.value;
   uint64_t high = (*last)->first.value;
@@ -215,13 +206,13 @@ shard_state::find_last(const database& from, cursor& idx,
     auto found = idx_before(from, idx, row, log_offset{middle});
     if (!found)
       return found;
-    if (*found && (*found)->row.index > applied_) {
+    if (*found && (*found)->row.index > applied) {
       high = (*found)->first.value;
       continue;
     }
     if (*found)
       last = found;
-    // The row found is the last one up to there.
+    // No other row lies between the one that was found and `middle`.
     low = middle + 1;
   }
   return last;

@@ -6,8 +6,8 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/entry.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/model/event.hpp"
 
 namespace eventd::storage {
@@ -37,7 +37,7 @@ put_cursors positions_in(std::string_view entry) {
   while (in.ok() && !in.at_end()) {
     auto event = event_view::parse(in.take(in.fixed<uint32_t>()));
     if (!event)
-      break; // Whoever reads the events reports the damage.
+      break; // The reader of the events will report the damage.
     auto field = event->find_header(position_header);
     if (!field)
       continue;

@@ -13,8 +13,8 @@
 /// retention removes the events. Pure.
 namespace eventd::storage {
 
-/// The header field of an event that holds a position: the uid of the source, a
-/// blank, and bytes that only the source reads.
+/// The header field of an event that holds a position. Its value is the uid of
+/// the source, a space, and bytes that only the source reads.
 inline constexpr std::string_view position_header = "eventd-source";
 
 /// Returns the name of the row with the newest position of this source.

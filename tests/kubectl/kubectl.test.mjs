@@ -1,24 +1,26 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// The stories in the text files of this folder, with real programs.
+// Runs the steps in the text files of this folder, with real programs.
 
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { freePort } from '../npm/cluster.mjs';
 
-import { here, kubectls, play, read, servers, startShell } from './session.mjs';
-import { stepsOfPage } from './story.mjs';
+import { freePort, soakOnly } from '../npm/fixture.mjs';
+import {
+  here, kubectls, play, read, startAlone, startShell, startThree,
+} from './session.mjs';
+import { stepsOfPage } from './steps.mjs';
 
 const commands = {
   old: read('commands.txt'),
   current: [...read('commands.txt'), ...read('commands_current.txt')],
 };
 
-async function tell(t, steps, kubectl, start) {
+async function runSteps(t, steps, kubectl, start) {
   const server = await start(t);
   const shell = await startShell(t,
     { kubectl, url: server.url, folders: ['shop', 'knative'] });
@@ -26,18 +28,20 @@ async function tell(t, steps, kubectl, start) {
 }
 
 for (const kubectl of kubectls) {
-  for (const [name, start] of Object.entries(servers)) {
-    test(`every command of the ${kubectl} kubectl works with ${name}`,
-      (t) => tell(t, commands[kubectl], kubectl, start));
-  }
-  test(`the ${kubectl} kubectl applies Knative's manifests`,
-    (t) => tell(t, read('knative.txt'), kubectl, servers['one node']));
-  test(`the ${kubectl} kubectl routes events through a Broker and flows`,
-    (t) => tell(t, read('flows.txt'), kubectl, servers['one node']));
+  test(`every command of the ${kubectl} kubectl works with one node`,
+    (t) => runSteps(t, commands[kubectl], kubectl, startAlone));
+  test(`every command of the ${kubectl} kubectl works with three nodes`, soakOnly,
+    (t) => runSteps(t, commands[kubectl], kubectl, startThree));
+  // These use few commands, which the first test has shown for both versions.
+  const options = kubectl === 'old' ? soakOnly : {};
+  test(`the ${kubectl} kubectl applies Knative's manifests`, options,
+    (t) => runSteps(t, read('knative.txt'), kubectl, startAlone));
+  test(`the ${kubectl} kubectl routes events through a Broker and flows`, options,
+    (t) => runSteps(t, read('flows.txt'), kubectl, startAlone));
 }
 
 test('it does not matter how a manifest was saved',
-  (t) => tell(t, read('saved.txt'), 'current', servers['one node']));
+  (t) => runSteps(t, read('saved.txt'), 'current', startAlone));
 
 /** What each `sleep` of the tutorial waits for, in their order. */
 const tutorialWaits = [
@@ -49,7 +53,7 @@ const tutorialWaits = [
    soon grep -F "$id" display.log`,
 ];
 
-/** The tutorial for a busy machine: it waits for its sink and events as a reader would. */
+/** Returns the steps of the tutorial, with conditions in place of its sleeps. */
 function readTutorial(url, sinkPort) {
   const waits = [...tutorialWaits];
   const page = readFileSync(join(here, '../../docs/tutorial/knative.md'), 'utf8')
@@ -63,13 +67,13 @@ function readTutorial(url, sinkPort) {
 }
 
 test('every command of the tutorial prints what the page says', async (t) => {
-  const server = await servers['one node'](t);
+  const server = await startAlone(t);
   const shell = await startShell(t, { kubectl: 'current', url: server.url });
   await play(t, shell, readTutorial(server.url, await freePort()));
 });
 
 test("Kubernetes' client for Python lists, watches and applies", async (t) => {
-  const server = await servers['one node'](t);
+  const server = await startAlone(t);
   const shell = await startShell(t, { kubectl: 'current', url: server.url });
   assert.equal(await shell.run(`'${join(here, 'python_client.py')}'`), '');
 });

@@ -1,16 +1,18 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// The story in rights.txt, on three nodes that check their callers.
+// Runs the steps in rights.txt on three nodes that check their callers.
 
 import test from 'node:test';
 
+import { soakOnly } from '../npm/fixture.mjs';
 import { startSecuredCluster } from '../npm/secured.mjs';
 
 import { kubectls, play, read, startShell } from './session.mjs';
 
 for (const kubectl of kubectls) {
-  test(`the ${kubectl} kubectl gives rights over TLS, through a failover`, async (t) => {
+  const options = kubectl === 'old' ? soakOnly : {};
+  test(`the ${kubectl} kubectl gives rights over TLS, through a failover`, options, async (t) => {
     const cluster = await startSecuredCluster(t);
     const { url, dir } = cluster.follower;
     const env = { EVENTD_DATA_DIR: dir, LEADER: cluster.nodes[cluster.leader - 1].url };

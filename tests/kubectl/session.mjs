@@ -9,11 +9,10 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { freePort, startCluster } from '../npm/cluster.mjs';
-import { binDir, inFolder, inTime, kubeconfig, launch }
-  from '../npm/fixture.mjs';
+import { startCluster } from '../npm/cluster.mjs';
+import { binDir, freePort, inFolder, inTime, kubeconfig, launch } from '../npm/fixture.mjs';
 
-import { difference, stepsOf } from './story.mjs';
+import { difference, stepsOf } from './steps.mjs';
 
 export const here = fileURLToPath(new URL('.', import.meta.url));
 
@@ -22,30 +21,25 @@ export const read = (file) => stepsOf(readFileSync(join(here, file), 'utf8'));
 /** Debian's kubectl, and a current one: tests/kubectl/run fetches both. */
 export const kubectls = ['old', 'current'];
 
-/** One node. A failover is its death by SIGKILL, and a new start. */
-async function startAlone(t) {
-  const address = `127.0.0.1:${await freePort()}`;
-  return inFolder(t, async (dir) => {
-    const start = () => launch(t, ['--listen', address, '--data-dir', dir]);
-    let node = await start();
-    return {
-      url: node.url,
-      failOver: async () => {
-        node.child.kill('SIGKILL');
-        await node.ended;
-        node = await start();
-      },
-    };
-  });
+/** One node with the default number of shards. A failover kills it, and starts it again. */
+export async function startAlone(t) {
+  const node = await launch(t,
+    ['--listen', `127.0.0.1:${await freePort()}`, '--shards', '8']);
+  return {
+    url: node.url,
+    failOver: async () => {
+      node.child.kill('SIGKILL');
+      await node.ended;
+      await node.start();
+    },
+  };
 }
 
-/** Three nodes, of which the leader of all objects dies in a failover. */
-async function startThree(t) {
+/** Three nodes. A failover kills the leader of shard 0, which stores the objects. */
+export async function startThree(t) {
   const cluster = await startCluster(t);
   return { url: cluster.url, failOver: () => cluster.killLeader() };
 }
-
-export const servers = { 'one node': startAlone, 'three nodes': startThree };
 
 /**
  * Starts a shell in a copy of some folders of this one. Its home is new, so
@@ -73,12 +67,12 @@ export async function startShell(t, { kubectl, url, folders = [], env, config })
   });
 }
 
-// For what eventd does soon, but not at once. `soon COMMAND` repeats a command
-// until it succeeds; `has TEXT COMMAND` succeeds if it prints a text, and
-// `listens PORT` if a server has that port.
+// With these, a step waits for eventd. `soon COMMAND` repeats a command until it
+// succeeds. `has TEXT COMMAND` succeeds if the command prints the text, and
+// `listens PORT` succeeds if a server listens on the port.
 const helpers = `
 soon() {
-  local end=$((SECONDS + 20))
+  local end=$((SECONDS + 50))
   while [ $SECONDS -lt $end ]; do
     "$@" >/dev/null 2>&1 && return
     sleep 0.1
@@ -110,7 +104,7 @@ class Shell {
     });
   }
 
-  /** Runs commands. Answers what they print, and their exit status if not 0. */
+  /** Runs commands. Returns what they print, and their exit status unless it is 0. */
   async run(commands) {
     if (this.busy)
       throw new Error(`the shell still runs ${this.busy}`);

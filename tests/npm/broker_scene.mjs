@@ -14,7 +14,7 @@ export const brokerRef = (name) => ({ apiVersion, kind: 'Broker', name });
 export const ofType = (type) => ({ filters: [{ exact: { type } }] });
 export const withIds = (...ids) => ids.map((id) => ({ id: String(id) }));
 
-/** As `onOneNode`. */
+/** Like `onOneNode`, but each body gets a BrokerScene. */
 export function withBrokers(title) {
   const it = onOneNode(title);
   return (claim, body) => it(claim, (x) => body(new BrokerScene(x.t, x.node, x.namespace)));

@@ -5,8 +5,9 @@
 
 import test from 'node:test';
 
+import { launch } from './fixture.mjs';
 import { has, pluck, range, until } from './inbox.mjs';
-import { Scene, launchAlone, onOneNode } from './scene.mjs';
+import { Scene, onOneNode } from './scene.mjs';
 
 const it = onOneNode('calls to all');
 
@@ -116,7 +117,7 @@ it('a kept call has at most 256 KiB, and ends with its group', async (at) => {
 });
 
 test('a node that stops refuses new calls, and lets the open ones finish', async (t) => {
-  const node = await launchAlone(t);
+  const node = await launch(t);
   const at = new Scene(t, node);
   const member = await at.join('a');
   const result = at.call('call-all');

@@ -14,7 +14,7 @@ const fenced = { status: 409, type: /fenced/ };
 const failure = { code: 'E42', message: 'bad "rule"' };
 const timedOut = { status: 504, type: /reply-timeout/ };
 
-// Each returns a function that calls, and answers in the form of a session.
+// Each returns a function that makes a call, and returns the result as a session gets it.
 const callers = {
   session: async (at) => {
     const session = await at.connect();

@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import test from 'node:test';
 
 import { becomes, eventctl, startClient, startProxy } from './client_tools.mjs';
-import { EventdNode, inFolder, launch, startNode } from './fixture.mjs';
+import { launch, startNode } from './fixture.mjs';
 
 const limit = { timeout: 120_000 };
 const queue = 'docs/examples/job_queue/queue.yaml';
@@ -80,23 +80,15 @@ test('a watch gets the changes that it has missed', limit, async (t) => {
 });
 
 test('a holder keeps its fence when its node restarts', limit, async (t) => {
-  let start;
-  const first = await inFolder(t, (dir) => {
-    start = () => launch(t, ['--listen', '127.0.0.1:0', '--data-dir', dir]);
-    return start();
-  });
-  const node = new EventdNode(first.url);
+  const node = await launch(t);
   const client = startClient(t, (await startProxy(t, node)).url);
   const fences = [];
   client.join('g', { leaseMs: 60_000, onHold: (x) => fences.push(x) });
   await becomes(() => fences, [1]);
-  first.child.kill();
-  await first.ended;
-  const second = await start();
-  node.url = second.url;
+  node.child.kill();
+  await node.ended;
+  await node.start();
   await becomes(() => fences, [1, 0, 1]);
-  second.child.kill();
-  await second.ended;
 });
 
 test('a holder that is cut off steps back, and returns', limit, async (t) => {

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// What the tests of the JavaScript client and of its examples have in common.
+// Helpers for the tests of the JavaScript client and of its examples.
 
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
@@ -16,15 +16,15 @@ import { isDeepStrictEqual, promisify } from 'node:util';
 import WebSocket from 'ws';
 
 import { connect } from '../../tools/client-js/src/client.js';
-import { binDir } from './fixture.mjs';
+import { binDir, patienceMs } from './fixture.mjs';
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));
 export const modules = join(root, 'tests/npm/node_modules');
 export const run = promisify(execFile);
 
-/** Waits until `look()` gives `wanted`, for as long as a busy machine needs. */
+/** Waits until `look()` returns `wanted`, for as long as a busy machine needs. */
 export async function becomes(look, wanted = true) {
-  for (const end = Date.now() + 60_000; Date.now() < end; await sleep(10))
+  for (const end = Date.now() + patienceMs; Date.now() < end; await sleep(10))
     if (isDeepStrictEqual(await look(), wanted))
       return;
   assert.deepEqual(await look(), wanted);

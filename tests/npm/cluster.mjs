@@ -3,41 +3,13 @@
 
 // A cluster of three real nodes, whose leader can be killed.
 
-import { randomInt } from 'node:crypto';
-import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
-import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { nodeIds, startNodes, withDefaults } from '../../tools/bench/launcher.mjs';
 
-import { bearer, inFolder, inTime, launch } from './fixture.mjs';
+import { bearer, inTime, launch } from './fixture.mjs';
 import { until } from './inbox.mjs';
 
-const nodeIds = [1, 2, 3];
-
 // Few shards settle soon, and a short stall starts no election.
-const usualFlags = [['--shards', '3'], ['--election-timeout-ms', '800']];
-
-// Below the ports that the system hands out, and those of the C++ tests.
-let nextPort = randomInt(11_000, 19_000);
-
-/**
- * A port that stays free while its server is down. To keep other tests away,
- * this process holds the UDP port of the same number until it ends.
- */
-export async function freePort(host = '127.0.0.1') {
-  const port = nextPort++;
-  try {
-    await once(createSocket('udp4').unref().bind(port, host), 'listening');
-    const server = createServer().listen(port, host);
-    await once(server, 'listening');
-    await once(server.close(), 'close');
-    return port;
-  } catch (error) {
-    if (error.code === 'EADDRINUSE')
-      return freePort(host);
-    throw error;
-  }
-}
+const usualFlags = { '--shards': '3', '--election-timeout-ms': '800', '--log-level': 'info' };
 
 /** Waits until `holds` is true of each shard, as this node sees them. */
 const untilShards = ({ url, token }, holds) => until(async () => {
@@ -54,20 +26,8 @@ export const ledWithout = (node, id) => untilShards(node, (x) => x.leader && x.l
 
 /** Starts three nodes with `start`, and waits until their shards have settled. */
 export async function startCluster(t, flags = [], start = launch) {
-  const hosts = nodeIds.map((id) => `127.0.0.${id}`);
-  const links = await Promise.all(
-    hosts.map(async (host) => `${host}:${await freePort(host)}`));
-  const peers = nodeIds.map((id, i) => `${id}=${links[i]}`).join();
-  const nodes = await inFolder(t, (dir) => Promise.all(
-    nodeIds.map((id, i) => start(t, [
-      '--listen', `${hosts[i]}:0`,
-      '--data-dir', join(dir, String(id)),
-      '--node-id', String(id),
-      '--cluster-listen', links[i],
-      '--peers', peers,
-      ...usualFlags.filter(([name]) => !flags.includes(name)).flat(),
-      ...flags,
-    ]))));
+  const nodes = await startNodes(
+    (own) => start(t, [...own, ...withDefaults(flags, usualFlags)]));
   for (const node of nodes)
     node.mayElect = true;
   await settled(nodes[0]);
@@ -82,7 +42,7 @@ class Cluster {
     this.nodes = nodes;
   }
 
-  /** Where a client talks to: a node that lives on when the leader dies. */
+  /** A node for clients, which stays alive when the leader dies. */
   get follower() {
     return this.nodes.find((node, i) => nodeIds[i] !== this.leader);
   }

@@ -1,8 +1,8 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// The npm package `eventsource`: unlike browsers it takes an id only together
-// with an event, so that the begin of a stream has to be one.
+// Unlike browsers, the npm package `eventsource` accepts an id only together with
+// an event. So a stream must begin with an event.
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -13,7 +13,7 @@ import { EventSource } from 'eventsource';
 
 import { inTime, startNode } from './fixture.mjs';
 
-/** Leads to `url` until it is cut; then it refuses until it is mended. */
+/** A TCP proxy for `url`. After `cut()`, it refuses connections until `whole` is set. */
 async function startWire(t, url) {
   const { hostname, port } = new URL(url);
   const open = new Set();

@@ -12,10 +12,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
 
-import { freePort } from './cluster.mjs';
-import {
-  binDir, EventdNode, inFolder, inTime, launch, startNode,
-} from './fixture.mjs';
+import { binDir, EventdNode, freePort, inTime, launch, startNode } from './fixture.mjs';
 
 const eventctl = (node, words) =>
   spawn(join(binDir, 'eventctl'), ['--server', node.url, ...words]);
@@ -70,13 +67,7 @@ const publish = (node, id, type) => node.publish('npm/orders', {
 });
 
 test('watch and members --watch miss nothing in a restart', async (t) => {
-  const flags = ['--listen', `127.0.0.1:${await freePort()}`, '--data-dir'];
-  let server = await inFolder(t, (dir) => {
-    flags.push(dir);
-    // The second process, too, must end before its folder is removed.
-    t.after(() => server.child.kill('SIGKILL') && server.ended);
-    return launch(t, flags);
-  });
+  const server = await launch(t, ['--listen', `127.0.0.1:${await freePort()}`]);
   const node = new EventdNode(server.url);
   await node.createChannel('orders');
   await publish(node, 'e0', 'other');
@@ -95,7 +86,7 @@ test('watch and members --watch miss nothing in a restart', async (t) => {
   both.forEach((child) => child.kill('SIGSTOP'));
   server.child.kill('SIGKILL');
   await server.ended;
-  server = await launch(t, flags);
+  await server.start();
   await publish(node, 'e2', 'other');
   await publish(node, 'e3', 'a&b');
   await enter(node, 'agents', 'a1');

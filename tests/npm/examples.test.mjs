@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// The examples of sessions in docs/examples, as their READMEs tell them.
+// Runs the examples of sessions in docs/examples as their READMEs describe.
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -12,8 +12,7 @@ import { chromium } from 'playwright-core';
 import {
   becomes, eventctl, modules, startClient, startProgram, startProxy,
 } from './client_tools.mjs';
-import { freePort } from './cluster.mjs';
-import { startNode } from './fixture.mjs';
+import { freePort, soakOnly, startNode } from './fixture.mjs';
 import { has, until } from './inbox.mjs';
 import { event } from './scene.mjs';
 import {
@@ -179,16 +178,37 @@ async function chat({ node, origin, open }) {
   await shows(ada, '#messages li', [...lines, `${markup}: (has gone)`]);
 }
 
-/** The pages begin on the leader. It dies, and then their tokens end. */
-async function securedPages(t, open) {
+/** The pages begin on the leader of three nodes, which dies in the interruption. */
+async function onThreeNodes(t, flags) {
+  const cluster = await startSecuredCluster(t, flags);
+  return {
+    admin: new User(t, cluster.follower, 'demo'),
+    url: `${cluster.nodes[cluster.leader - 1].url},${cluster.url}`,
+    interrupt: () => cluster.killLeader(),
+  };
+}
+
+/** The node dies in the interruption, and comes back at the same address. */
+async function onOnlyNode(t, flags) {
+  const admin = await startSecured(t,
+    ['--listen', `127.0.0.1:${await freePort()}`, ...flags], 'demo');
+  const { node } = admin;
+  const interrupt = async () => {
+    node.child.kill('SIGKILL');
+    await node.ended;
+    await node.start();
+  };
+  return { admin, url: node.url, interrupt };
+}
+
+/** The pages lose their node, and then their tokens end. */
+async function securedPages(t, open, start) {
   const port = await freePort();
   const origin = `http://127.0.0.1:${port}`;
-  const cluster = await startSecuredCluster(t, ['--allow-origin', origin]);
-  const admin = new User(t, cluster.follower, 'demo');
+  const { admin, url, interrupt } = await start(t, ['--allow-origin', origin]);
   await prepare(admin, 'live_page/news.yaml', 'chat/chat.yaml');
-  const leader = cluster.nodes[cluster.leader - 1];
   const env = await variablesOf(admin, 'backend');
-  await startExample(t, { url: `${leader.url},${cluster.url}`, env }, 'tokens/backend.mjs', port)
+  await startExample(t, { url, env }, 'tokens/backend.mjs', port)
     .says(`serving ${origin}`);
   has(await fetch(`${origin}/token`, { method: 'POST' }), { status: 403 });
   has(await fetch(`${origin}/README.md`), { status: 404 });
@@ -208,8 +228,8 @@ async function securedPages(t, open) {
     await shows(ada, '#people li', ['Ada']);
   };
   await goOn('first');
-  await cluster.killLeader();
-  await goOn('after the failover');
+  await interrupt();
+  await goOn('after the interruption');
   await until(() => admin.http('DELETE', admin.pathOf('ServiceAccount', 'visitor')), { status: 404 });
   for (const page of [live, ada])
     await until(() => page.locator('output').allTextContents(), (x) => !/live|Ada/.test(x));
@@ -217,9 +237,10 @@ async function securedPages(t, open) {
   await goOn('with new tokens');
   await say(ada, 'still here');
   await shows(ada, 'li:has-text("still")', ['Ada: still here']);
+  await Promise.all([live.close(), ada.close()]);
 }
 
-test('in Chromium, pages resume and chat, also with tokens through a failover', async (t) => {
+test('in Chromium, pages resume and chat, also with tokens', async (t) => {
   const files = startProgram(t, 'python3',
     ['-u', '-m', 'http.server', '--bind', '127.0.0.1', '0']);
   const browser = await chromium.launch(
@@ -242,6 +263,7 @@ test('in Chromium, pages resume and chat, also with tokens through a failover', 
   await livePage(t, { node, origin, open });
   await foreignPage({ node, origin, open });
   await chat({ node, origin, open });
-  await securedPages(t, open);
+  await t.test('through a restart', (own) => securedPages(own, open, onOnlyNode));
+  await t.test('through a failover', soakOnly, (own) => securedPages(own, open, onThreeNodes));
   assert.deepEqual(errors, []);
 });

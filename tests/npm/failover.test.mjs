@@ -9,13 +9,14 @@ import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { ledWithout, settled, startCluster } from './cluster.mjs';
+import { soakOnly } from './fixture.mjs';
 import { has, pluck, range, until } from './inbox.mjs';
 import { Scene, event, events } from './scene.mjs';
 
 const modes = ['shared', 'by-key', 'exclusive'];
 const keys = 5;
 
-/** A scene for each node, beginning with the one that leads only `names`. */
+/** Returns a scene for each node. The first leads `names`: the channel, the group or both. */
 async function arrange(t, names) {
   const count = names.length === 2 ? 1 : 3;
   const { nodes } = await startCluster(t,
@@ -219,10 +220,10 @@ test('failover', { concurrency: 4 }, (t) => Promise.all([
     ['the channel stands still', 'SIGSTOP', ['c']],
     ['the group is killed', 'SIGKILL', ['g']],
     ['the channel is killed', 'SIGKILL', ['c']],
-    ['both is killed', 'SIGKILL', ['c', 'g']],
+    ['both is killed', 'SIGKILL', ['c', 'g'], {}],
     ['both stops', 'SIGTERM', ['c', 'g']],
-  ].map(([what, signal, names]) => t.test(
-    `nothing is lost and nobody leaves if the leader of ${what}`,
+  ].map(([what, signal, names, options = soakOnly]) => t.test(
+    `nothing is lost and nobody leaves if the leader of ${what}`, options,
     (own) => failOver(own, signal, names))),
-  t.test('a leader that wakes up repeats no confirmed event', wakeWithBacklog),
+  t.test('a leader that wakes up repeats no confirmed event', soakOnly, wakeWithBacklog),
 ]));

@@ -42,7 +42,7 @@ it('a filtered read moves on, also when nothing matches', async (at) => {
 });
 
 it('each of the five filters of the manual finds its event', async (at) => {
-  const page = readFileSync(new URL('../../docs/filters.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../docs/reference/filters.md', import.meta.url), 'utf8');
   await at.createChannel();
   await at.publish([
     { type: 'order.refunded' },
@@ -73,7 +73,7 @@ it('an ApiServerSource sends only what its filters match', async (at) => {
   const add = async (name, n) => has(await at.http('POST',
     `/api/v1/namespaces/${at.namespace}/configmaps`,
     { ...map, metadata: { name }, data: { n } }), { status: 201 });
-  // The source does not tell of objects that were made before it began to watch.
+  // The source does not report objects that were created before it began to watch.
   let round = 0;
   const sent = await until(async () => {
     await add(`a${++round}`, '2');
@@ -84,9 +84,8 @@ it('an ApiServerSource sends only what its filters match', async (at) => {
   assert.deepEqual(sent.filter((name) => !/^b\d+$/.test(name)), []);
 });
 
-test('replay finds the same events on a server and in its files', (t) => inFolder(t, async (dir) => {
-  const node = await launch(t, ['--listen', '127.0.0.1:0', '--data-dir', `${dir}/data`,
-    '--shards', '2', '--log-level', 'error']);
+test('replay finds the same events on a server and in its files', async (t) => {
+  const node = await launch(t);
   const at = new Scene(t, node);
   await at.createChannel();
   for (const i of range(12))
@@ -100,8 +99,8 @@ test('replay finds the same events on a server and in its files', (t) => inFolde
   await check('--server', node.url);
   node.child.kill('SIGTERM');
   await inTime(node.ended, 'the stop');
-  await check('--data-dir', `${dir}/data`);
-}));
+  await check('--data-dir', node.dir);
+});
 
 test('a filtered replay goes on where a stream ended, with the same filter only', async (t) => {
   const asked = [];

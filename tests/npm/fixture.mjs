@@ -4,19 +4,24 @@
 // A real eventd and a real subscriber, for plain Node tests. Both end with the
 // test that asked for them.
 
-import { execFile, spawn } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-// What a busy machine may take.
-export const patienceMs = Number(process.env.TEST_PATIENCE_MS ?? 60_000);
+import {
+  freePort, inTime, patienceMs, removeFolder, startEventd, withDefaults,
+} from '../../tools/bench/launcher.mjs';
+
+export { freePort, inTime, patienceMs };
+
+/** The options of a test that runs only with TEST_SOAK=1, as in tools/soak. */
+export const soakOnly = { skip: process.env.TEST_SOAK !== '1' && 'tools/soak runs it' };
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 export const binDir
@@ -24,75 +29,42 @@ export const binDir
 
 export const bearer = (token) => token ? { authorization: `Bearer ${token}` } : {};
 
-/** Rejects where `promise` takes too long. */
-export async function inTime(promise, what) {
-  let timer;
-  const late = new Promise((_, reject) => {
-    timer = setTimeout(() => reject(new Error(`${what} took too long`)),
-      patienceMs);
-  });
-  try {
-    return await Promise.race([promise, late]);
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
-/** How Kubernetes' clients reach a server: the text of a kubeconfig. */
+/** Returns the text of a kubeconfig for a server. */
 export async function kubeconfig(url) {
   const { stdout } = await promisify(execFile)(join(binDir, 'eventctl'),
     ['--server', url, 'kubeconfig']);
   return stdout;
 }
 
-/**
- * Starts an eventd with some flags. `ended` resolves when it has ended. After
- * that, `start()` runs it again, and sets `url`, `child` and `ended` again.
- * `dir` is its data directory, and `log` what it has logged.
- */
-export function launch(t, flags) {
-  const node = { dir: flags[flags.indexOf('--data-dir') + 1], log: '' };
-  t.after(async () => {
-    node.child.kill('SIGCONT');
-    node.child.kill('SIGTERM');
-    await node.ended;
-  });
-  node.start = async () => {
-    node.child = spawn(join(binDir, 'eventd'), flags,
-      { stdio: ['ignore', 'pipe', 'pipe'] });
-    node.child.stderr.setEncoding('utf8').on('data', (text) => {
-      node.log += text;
-      process.stderr.write(text);
-    });
-    node.ended = once(node.child, 'exit');
-    const lines = createInterface({ input: node.child.stdout });
-    const [line] = await inTime(
-      Promise.race([once(lines, 'line'), node.ended.then(() => ['eventd ended'])]),
-      'the start of eventd');
-    if (!line.startsWith('ready '))
-      throw new Error(line);
-    node.url = line.slice('ready '.length);
-    return node;
-  };
-  return node.start();
-}
+/** Starts a node, as `startEventd` does. It has few shards, so it starts quickly. */
+export const launch = (t, flags = [], prepare) => startEventd(t, binDir,
+  withDefaults(flags, { '--shards': '2', '--log-level': 'error' }),
+  { prepare, onLog: (text) => process.stderr.write(text) });
 
 /**
- * Runs `start(dir)` with an empty folder, which is removed after the test: once
- * all processes that `start` launched have ended, because hooks run in order.
+ * Runs `start(dir)` with an empty folder, which is removed after the test. Hooks
+ * run in order, so the processes that `start` has launched end before that.
  */
 export function inFolder(t, start) {
   const dir = mkdtempSync(join(tmpdir(), 'eventd-npm-'));
   const started = start(dir);
-  t.after(() => rmSync(dir, { recursive: true, force: true }));
+  t.after(() => removeFolder(dir));
   return started;
 }
 
-/** Starts an eventd with an empty log, by default on a free port. */
-export async function startNode(t, flags = [], listen = '127.0.0.1:0') {
-  const { url } = await inFolder(t, (dir) => launch(t,
-    ['--listen', listen, '--data-dir', join(dir, 'data'), ...flags]));
-  return new EventdNode(url);
+/**
+ * Starts a node with the usual number of shards, and returns a client of it. The
+ * node is stopped in order, so that a hang or a sanitizer's report at the end shows.
+ */
+export async function startNode(t, flags = []) {
+  const started = launch({
+    after: (kill) => t.after(async () => {
+      const node = await started.catch(() => {});
+      node?.child.kill('SIGTERM');
+      await inTime(node?.ended, 'the stop of eventd').finally(kill);
+    }),
+  }, withDefaults(flags, { '--shards': '8' }));
+  return new EventdNode((await started).url);
 }
 
 export class EventdNode {

@@ -6,9 +6,10 @@
 import test from 'node:test';
 
 import { startCluster } from './cluster.mjs';
+import { launch, soakOnly } from './fixture.mjs';
 import { arrive, create, list, names, ready, startSteps, to, tryCreate } from './flow_tools.mjs';
 import { has, range, until } from './inbox.mjs';
-import { Scene, event, events, launchAlone } from './scene.mjs';
+import { Scene, event, events } from './scene.mjs';
 
 async function survive(at, fail) {
   const { steps, step } = await startSteps(at.t);
@@ -43,7 +44,7 @@ async function survive(at, fail) {
 }
 
 test('flows and EventTypes go on after a crash', async (t) => {
-  const node = await launchAlone(t);
+  const node = await launch(t);
   await survive(new Scene(t, node), async () => {
     node.child.kill('SIGKILL');
     await node.ended;
@@ -51,7 +52,7 @@ test('flows and EventTypes go on after a crash', async (t) => {
   });
 });
 
-test('flows and EventTypes go on under a new leader', async (t) => {
+test('flows and EventTypes go on under a new leader', soakOnly, async (t) => {
   const cluster = await startCluster(t, ['--log-level', 'error']);
   const at = new Scene(t, cluster.nodes[1]);
   await survive(at, async () => {

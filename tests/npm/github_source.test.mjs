@@ -1,15 +1,15 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Real webhooks of GitHub come in by a GitHubSource.
+// A GitHubSource receives real webhooks of GitHub.
 
 import assert from 'node:assert/strict';
 import { createHmac, randomUUID } from 'node:crypto';
 import { createRequire } from 'node:module';
 import test from 'node:test';
 
-import { freePort, startCluster } from './cluster.mjs';
-import { startNode } from './fixture.mjs';
+import { startCluster } from './cluster.mjs';
+import { freePort, soakOnly, startNode } from './fixture.mjs';
 import { until } from './inbox.mjs';
 import { Scene } from './scene.mjs';
 import {
@@ -56,14 +56,14 @@ function createSource(node, name, spec) {
   });
 }
 
-async function startWithSecret(t, ...options) {
-  const node = await startNode(t, ...options);
+async function startWithSecret(t, flags) {
+  const node = await startNode(t, flags);
   await node.createChannel('in');
   await createSecret(node, 'github', { secret, token: 't0ken' });
   return node;
 }
 
-/** Whose event it is; some belong to nobody. */
+/** Returns the owner of the event's repository or organization, or else a default. */
 function ownerOf(payload) {
   const { repository, organization } = payload;
   const name = repository?.full_name ?? organization?.login ?? 'octo';
@@ -145,7 +145,7 @@ test('a webhook that nobody signed is refused', async (t) => {
   assert.deepEqual(events.map((x) => x.id), [id]);
 });
 
-test('any node of a cluster takes webhooks, also after one died', async (t) => {
+test('any node of a cluster takes webhooks, also after one died', soakOnly, async (t) => {
   const cluster = await startCluster(t);
   const scenes = cluster.nodes.map((node) => new Scene(t, node));
   await scenes[0].createChannel('in');
@@ -165,7 +165,7 @@ test('any node of a cluster takes webhooks, also after one died', async (t) => {
       await until(async () => {
         const answer = await deliver(`${url}/npm/githubsources/${name}`, 'push',
           '{}', { id }).catch((why) => ({ status: 0, text: `${why}` }));
-        // Anything else would not be over soon.
+        // Any other status is an error that a retry does not cure.
         assert.ok([0, 202, 503, 504].includes(answer.status),
           `${answer.status} ${answer.text}`);
         return { name, url, ...answer };
@@ -212,7 +212,7 @@ test('a webhook is created and removed with its source', async (t) => {
   const port = await freePort();
   const address = `127.0.0.1:${port}`;
   const node = await startWithSecret(t,
-    ['--public-url', `http://${address}`], address);
+    ['--listen', address, '--public-url', `http://${address}`]);
   const source = await createSource(node, 'octo', {
     ownerAndRepository: 'octo/hello',
     eventTypes: ['push'],

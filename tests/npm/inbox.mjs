@@ -36,7 +36,9 @@ export function has(value, pattern) {
 
 /** Asks until the answer fits, and returns it. */
 export async function until(ask, pattern = Boolean) {
-  for (const end = Date.now() + patienceMs; ; await sleep(50)) {
+  const end = Date.now() + patienceMs;
+  // Most conditions hold within a few milliseconds.
+  for (let pauseMs = 5; ; await sleep(Math.min(pauseMs += 5, 50))) {
     const value = await ask();
     if (fits(value, pattern) || Date.now() > end)
       return has(value, pattern);
@@ -64,7 +66,7 @@ export class Inbox {
       this.#waiting.splice(i, 1)[0].resolve(message);
   }
 
-  /** All that have come so far, read or not. */
+  /** Returns the messages that fit and have come so far, read or not. */
   all(like = {}) {
     return this.#log.filter((x) => fits(x, patternOf(like)));
   }

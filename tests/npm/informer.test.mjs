@@ -34,7 +34,7 @@ async function untilDone(call, done = []) {
   }
 }
 
-/** Follows all Channels. Answers their names and labels as they are known now. */
+/** Follows all Channels. Returns a map of their names and labels that stays current. */
 async function follow(t, config, api) {
   const informer = makeInformer(config, path,
     () => api.listNamespacedCustomObject(place));

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Those who vouch for a caller: an OpenID Connect issuer, and an authority.
+// An OpenID Connect issuer and a certificate authority, for tests of identities.
 
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
@@ -61,7 +61,7 @@ export async function startIssuer(t, keys = [newKey()], certificate) {
   });
 }
 
-/** Has `cert` and `key` as text, and `certFile` and `keyFile`. So has what it issues. */
+/** The authority and each pair from its `issue` have `cert`, `key`, `certFile` and `keyFile`. */
 export function newAuthority(t) {
   const cwd = newFolder(t);
   const openssl = (words, ...more) =>

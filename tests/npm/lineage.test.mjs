@@ -1,14 +1,15 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// What replies, dead letters and forwarded events inherit: which of them are
-// duplicates, where their loops end, and which trace they are in.
+// Replies, dead letters and forwarded events inherit from their cause. That decides
+// which are duplicates, where their loops end, and which trace they are in.
 
 import test from 'node:test';
 
 import { BrokerScene, brokerRef, ofType, withBrokers, withIds } from './broker_scene.mjs';
+import { launch } from './fixture.mjs';
 import { has, until } from './inbox.mjs';
-import { channelRef, event, launchAlone } from './scene.mjs';
+import { channelRef, event } from './scene.mjs';
 
 const it = withBrokers('the lineage of events');
 const into = (name) => ({ ref: channelRef(name) });
@@ -33,7 +34,7 @@ const ways = {
 };
 
 test('only what one Subscription repeats is a duplicate, also after a crash', async (t) => {
-  const node = await launchAlone(t);
+  const node = await launch(t);
   const scenes = await Promise.all(Object.values(ways).map(async (way, n) => {
     const at = new BrokerScene(t, node, `n${n}`);
     for (const name of ['c', 'd', 'e'])

@@ -12,8 +12,7 @@ import { existsSync } from 'node:fs';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { freePort } from './cluster.mjs';
-import { startNode } from './fixture.mjs';
+import { freePort, startNode } from './fixture.mjs';
 import { has, until } from './inbox.mjs';
 import {
   create, createSecret, eventsOf, sink, startApi,
@@ -134,7 +133,7 @@ test('a message that comes again is stored once', async (t) => {
   await until(() => isRemoved);
 });
 
-/** Starts the emulator, and answers how to call it. */
+/** Starts the emulator, and returns its URL and a function that calls it. */
 async function startEmulator(t) {
   const port = await freePort();
   // For so short a run, Java's optimizing compiler is only a cost.

@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 
 import { ledWithout, startCluster } from './cluster.mjs';
-import { inTime, startNode } from './fixture.mjs';
+import { inTime, soakOnly, startNode } from './fixture.mjs';
 import { ask, GoClient, pythonReply, subscribe, until } from './rancher_clients.mjs';
 
 const job = 'demo.create;handler=h';
@@ -238,7 +238,7 @@ test("Rancher's clients work with one node", { concurrency: 4 }, async (t) => {
     t.test(name, async (own) => check(own, await enter(url, `1a${i}`)))));
 });
 
-test("Rancher's clients work on any node, and through a failover", async (t) => {
+test("Rancher's clients work on any node, and through a failover", soakOnly, async (t) => {
   const cluster = await startCluster(t);
   const all = await Promise.all(cluster.nodes.map(({ url }) => enter(url, '1a5')));
   const [leader] = all.splice(cluster.leader - 1, 1);

@@ -10,11 +10,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import WebSocket from 'ws';
 
-import { inTime } from './fixture.mjs';
+import { inTime, patienceMs } from './fixture.mjs';
 
 const authorization = `Basic ${Buffer.from('key:secret').toString('base64')}`;
 
-/** The JSON of an answer, which must have this status. */
+/** Sends a request, checks the status of the answer, and returns its JSON. */
 export async function ask(status, method, url, body, headers) {
   const answer = await fetch(url, {
     method,
@@ -27,7 +27,7 @@ export async function ask(status, method, url, body, headers) {
 }
 
 export async function until(isDone) {
-  for (const end = Date.now() + 60_000; !await isDone(); await sleep(10))
+  for (const end = Date.now() + patienceMs; !await isDone(); await sleep(10))
     assert.ok(Date.now() < end, `never true: ${isDone}`);
 }
 

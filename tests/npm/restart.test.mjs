@@ -5,14 +5,14 @@
 
 import test from 'node:test';
 
-import { inTime } from './fixture.mjs';
+import { inTime, launch } from './fixture.mjs';
 import { has, pluck, sorted, until } from './inbox.mjs';
-import { Scene, events, launchAlone } from './scene.mjs';
+import { Scene, events } from './scene.mjs';
 
 const settings = { leaseMs: 60_000, will: { channel: 'wills', event: { type: 'lost' } } };
 
 async function restart(t, signal, code, exit) {
-  const at = new Scene(t, await launchAlone(t));
+  const at = new Scene(t, await launch(t));
   await Promise.all([at.createChannel(), at.createChannel('wills')]);
   await at.share({ mode: 'exclusive' });
   await at.call('call-all?keep=1', ['configuration']);

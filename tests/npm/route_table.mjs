@@ -3,8 +3,8 @@
 
 // Every way into eventd, and who may use it. routes.test.mjs tries them all.
 //
-// A row has the request, the answer of those who are let in, the least caller
-// who is, the rights that docs/rights.md names, and the body. The callers are
+// A row has the request, the answer to an allowed caller, the weakest caller who
+// is allowed, the rights that docs/reference/rights.md names, and the body. The callers are
 // `anybody`, `known` (has an identity), `view` and `edit` (have these roles in
 // the namespace), and `right` (only with that right, or as the administrator).
 //
@@ -162,7 +162,7 @@ export const table = [
   return { request, way, method, path, answer, least, rights: [rights].flat(), body };
 });
 
-/** A resource in the table for each of the `route_kinds` of route_list.hpp. */
+/** A resource in the table for each of the `route_kinds` of router.hpp. */
 export const resources = {
   logs: 'channels|inmemorychannels',
   flows: 'sequences',

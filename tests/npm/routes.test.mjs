@@ -18,8 +18,11 @@ import { bindingOf, named, newFolder, replaceFile, startSecured, textOf } from '
 /** The rows of a table in C++, as text. */
 function rowsIn(file, name) {
   const [, rows] = textOf(join(root, 'runtime', file)).match(`${name} = [^{]*{([^]*?)\n}\\);`);
-  return rows.replace(/^ *\/\/.*/gm, '').split(/^ {2}(?=\S)(?:\w+\(\s*)?\{?/m).slice(1);
+  return rows.replace(/^ *\/\/.*/gm, '').split(/^ {2}(?=\S)\{?/m).slice(1);
 }
+
+const foldersWithRoutes = () => [...textOf(join(root, 'runtime/node/route_list.hpp'))
+  .match(/router made\{([^]*?)\},/)[1].matchAll(/(\w+)_routes/g)].map((x) => x[1]);
 
 /** The server's own lists, in the order in which it looks. An odd row throws. */
 const routesOfServer = () => [
@@ -27,16 +30,16 @@ const routesOfServer = () => [
     .map((row) => ['OP', row.match(/^"(.+?)",/)[1]]),
   ...rowsIn('api/reviews.cpp', 'review_table')
     .map((row) => row.match(/^"(\w+)",\s+"(.+?)",/).slice(1)),
-  ...rowsIn('gateway/route_list.hpp', 'http_routes').flatMap((row) => {
-    const [, pattern, methods] = row.replace('read_only', '"GET, HEAD"').match(/^"(.+?)",\s+"(.+?)",/);
-    return methods.split(', ').map((x) => [x, pattern, row.match(/route_kinds::(\w+)/)?.[1]]);
+  ...foldersWithRoutes().flatMap((x) => rowsIn(`${x}/routes.hpp`, `${x}_routes`)).flatMap((row) => {
+    const [, pattern, methods] = row.replace('read_only', '"GET, HEAD"').match(/^(?:\w+\(\s*\{)?"(.+?)",\s+"(.+?)",/);
+    return methods.split(', ').map((x) => [x, pattern, row.match(/route_kinds::(\w+)/)?.[1], row.startsWith('for_websockets')]);
   }),
 ];
 
-function takes([method, pattern, kinds], row) {
+function takes([method, pattern, kinds, needsWebSocket], row) {
   const parts = { namespace: 'npm', rancher: 'v3', resource: resources[kinds] ?? 'unknown' };
   const paths = pattern.replace(/\*|\{(\w+)\}/g, (_, x) => `(${parts[x] ?? '[^/?]+'})`);
-  return method === row.method
+  return method === row.method && (!needsWebSocket || row.way === 'WS')
     && new RegExp(`^${paths}($|\\?)`).test(
       pattern.startsWith('/apis/{') ? row.path.replace(/^\/api\//, '/apis/core/') : row.path);
 }
@@ -92,7 +95,7 @@ async function sendMessage(user, agent, { path, body, answer }) {
   return id === 2 ? 'nothing' : status ?? op;
 }
 
-/** Returns a function that gives the callers for a row: name, user, answer, agent. */
+/** Returns a function that lists the callers for a row: name, user, answer and agent. */
 async function startCallers(t) {
   const issuer = await startIssuer(t);
   const authority = newAuthority(t);
@@ -133,6 +136,9 @@ test('each of eight kinds of caller gets the answer in the table', async (t) => 
   const callersOf = await startCallers(t);
   const plain = new Agent({ keepAlive: true });
   const wrong = [];
+  // Accounts that are created together share their syncs.
+  for (let i = 0; i < table.length; i += 16)
+    await Promise.all(table.slice(i, i + 16).map(callersOf));
   for (const row of table) {
     for (const [name, user, wanted, agent = plain] of await callersOf(row)) {
       const got = await (row.way === 'OP' ? sendMessage : sendRequest)(user, agent, row);

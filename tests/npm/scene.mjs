@@ -12,7 +12,7 @@ import test from 'node:test';
 import { EventSource } from 'eventsource';
 import WebSocket from 'ws';
 
-import { bearer, inFolder, inTime, launch, patientServer } from './fixture.mjs';
+import { bearer, inTime, launch, patientServer } from './fixture.mjs';
 import { Inbox, has, range, until } from './inbox.mjs';
 
 export const event = (id, more) => (
@@ -43,22 +43,18 @@ export const manifest = (kind, name, fields, settings = {}) => ({
   metadata: { name, annotations: annotated(settings), ...fields?.metadata },
 });
 
-export const launchAlone = (t, flags = [], start = launch) => inFolder(t, (dir) => start(t, [
-  '--listen', '127.0.0.1:0', '--data-dir', `${dir}/data`, '--shards', '2',
-  ...flags.includes('--log-level') ? [] : ['--log-level', 'error'], ...flags]));
-
-/** Returns `it(claim, body)`. The bodies run side by side on one node. */
-export function onOneNode(title, flags, start = launchAlone, Kind = Scene) {
+/** Returns `it(claim, body, options)`. The bodies run side by side on one node. */
+export function onOneNode(title, flags, start = launch, Kind = Scene) {
   const cases = [];
   test(title, { concurrency: 24 }, async (t) => {
     setMaxListeners(0, t.signal);
     const node = await start(t, flags);
-    await Promise.all(cases.map(([claim, body], i) => t.test(claim,
+    await Promise.all(cases.map(([claim, body, options], i) => t.test(claim, options,
       (own) => body(new Kind(own, node, `case${i}`)))));
     node.child.kill('SIGTERM');
     has(await inTime(node.ended, 'the stop'), [0, null]);
   });
-  return (claim, body) => cases.push([claim, body]);
+  return (claim, body, options = {}) => cases.push([claim, body, options]);
 }
 
 /** A WebSocket of `ws`. Its end is the message `{ op: 'closed', code, reason }`. */

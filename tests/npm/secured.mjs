@@ -13,7 +13,7 @@ import tls from 'node:tls';
 import { startCluster } from './cluster.mjs';
 import { bearer, inFolder, inTime, launch } from './fixture.mjs';
 import { fits, has, until } from './inbox.mjs';
-import { Scene, launchAlone, onOneNode } from './scene.mjs';
+import { Scene, onOneNode } from './scene.mjs';
 
 // Node 18 cannot add an authority once it runs, and `fetch` takes none. But all
 // clients connect through this function. They still verify the certificate.
@@ -45,8 +45,8 @@ export function replaceFile(file, text, mode = 0o600) {
  * administrator's `token`, `file(name)` for a path in `access`, and `audit(name)`
  * for the lines of `refusals` or `changes`. This process trusts its authority.
  */
-export async function launchChecking(t, flags) {
-  const node = await launch(t, flags);
+export async function launchChecking(t, flags, prepare) {
+  const node = await launch(t, flags, prepare);
   node.file = (name) => join(node.dir, 'access', name);
   node.audit = (name = 'refusals') => {
     const file = join(node.dir, 'audit', `${name}.log`);
@@ -59,8 +59,7 @@ export async function launchChecking(t, flags) {
   return node;
 }
 
-export const launchSecured = (t, flags = []) =>
-  launchAlone(t, ['--tls', ...flags], launchChecking);
+export const launchSecured = (t, flags = []) => launchChecking(t, ['--tls', ...flags]);
 
 /** Starts a node with `--tls`, and returns its administrator. */
 export const startSecured = async (t, flags, namespace) =>
@@ -70,16 +69,16 @@ export const startSecured = async (t, flags, namespace) =>
 export const onSecuredNode = (title, flags, start = launchSecured) =>
   onOneNode(title, flags, start, User);
 
-/** Three nodes that share an authority, which a fourth has made. */
+/** Starts three nodes that share a certificate authority. A fourth node creates it. */
 export async function startSecuredCluster(t, flags = []) {
   const maker = await launchSecured(t);
   maker.child.kill('SIGTERM');
-  return startCluster(t, ['--tls', '--shards', '2', ...flags], (_, all) => {
-    const dir = all[all.indexOf('--data-dir') + 1];
+  const copyAuthority = (dir) => {
     for (const name of ['ca.crt', 'ca.key'])
       cpSync(maker.file(name), join(dir, 'access', name));
-    return launchChecking(t, all);
-  });
+  };
+  return startCluster(t, ['--tls', '--shards', '2', ...flags],
+    (_, all) => launchChecking(t, all, copyAuthority));
 }
 
 const groupOf = (resource) => [
@@ -136,7 +135,7 @@ export class User extends Scene {
     }), path);
   }
 
-  /** The answer, with `username` and the sorted `groups` if there are any. */
+  /** Returns the answer, with `username` and the sorted `groups` if there are any. */
   async whoami(headers) {
     const answer = await this.http('POST', whoamiPath, whoamiBody, headers);
     const user = answer.body.status?.userInfo;
@@ -166,7 +165,7 @@ export class User extends Scene {
       .body.status.token;
   }
 
-  /** Waits until all changes of rights so far count. A node applies them in order. */
+  /** Waits until all changes of rights so far are in effect. A node applies them in order. */
   async settle() {
     const admin = new User(this.t, this.node, 'settled');
     const name = randomUUID();

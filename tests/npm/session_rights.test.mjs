@@ -18,7 +18,7 @@ const it = onSecuredNode('sessions that last', ['--allow-origin', origin]);
 
 const rights = ['get,watch channels/events', 'watch,create groups/members', 'watch channels'];
 
-/** Opens one of each kind. The result tells of each how it has ended, if it has. */
+/** Opens one stream of each kind. Returns a function that says which have ended, and how. */
 async function openAll(user) {
   const sessions = await Promise.all([user.subscribe(), user.watch(),
     user.join(undefined, { leaseMs: 60_000 }), user.connect('channels/c/events')]);

@@ -5,6 +5,7 @@
 
 import assert from 'node:assert/strict';
 
+import { soakOnly } from './fixture.mjs';
 import { has, pluck, range, until } from './inbox.mjs';
 import { Scene, event, events, onOneNode } from './scene.mjs';
 
@@ -287,3 +288,14 @@ it('a page of a foreign origin can neither read nor call', async (at) => {
     has(await at.listen(path(), { origin }).next(), { op: 'start' });
   }
 });
+
+// This takes three ping intervals.
+it('a client that answers no ping is closed with 4008, and others stay', async (at) => {
+  const living = await at.connect();
+  const silent = await at.connect('/v1/ws', [], { autoPong: false });
+  const { time, pingMs } = await silent.next('hello');
+  has(await living.take(3, 'ping'), Array(3).fill({ time: (x) => x > time }));
+  has(await silent.next('closed'), { code: 4008 });
+  assert.ok(Date.now() - time >= 3 * pingMs - 1_000);
+  has(await living.ask({ op: 'call', group: at.group }), { status: 503 });
+}, soakOnly);

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Deliveries with a token or a signature: docs/targets.md.
+// Deliveries with a token or a signature: docs/reference/targets.md.
 
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, randomBytes, verify } from 'node:crypto';

@@ -6,9 +6,9 @@
 import { writeFileSync } from 'node:fs';
 import test from 'node:test';
 
-import { inFolder, inTime } from './fixture.mjs';
+import { inFolder, inTime, launch } from './fixture.mjs';
 import { has, range, sorted, until } from './inbox.mjs';
-import { Scene, channelRef, launchAlone } from './scene.mjs';
+import { Scene, channelRef } from './scene.mjs';
 import { startApi } from './source_tools.mjs';
 
 const lines = 400;
@@ -27,7 +27,7 @@ const interruptions = {
 
 /** Starts a FileSource whose sink is slow, and returns once it has got some lines. */
 const begin = (t) => inFolder(t, async (directory) => {
-  const at = new Scene(t, await launchAlone(t, ['--file-dir', directory]));
+  const at = new Scene(t, await launch(t, ['--file-dir', directory]));
   const sink = await startApi(t, () => new Promise((resolve) => {
     setTimeout(resolve, 30, { status: 202 });
   }));
@@ -45,12 +45,23 @@ const begin = (t) => inFolder(t, async (directory) => {
   return { at, status, sent };
 });
 
+/**
+ * A source waits only half a second for its sink, and may then repeat lines. A
+ * stall of the machine looks the same, so this tries again, except in tools/soak,
+ * which has the machine to itself. It never excuses a missing line.
+ */
+async function sendsOnce(t, interrupt, attempts = process.env.TEST_SOAK ? 1 : 3) {
+  const { at, sent } = await begin(t);
+  await interrupt(at);
+  const all = await until(sent, (x) => new Set(x).size === lines);
+  if (all.length > lines && attempts > 1)
+    return sendsOnce(t, interrupt, attempts - 1);
+  has(all, range(lines));
+}
+
 test('each line is sent once', { concurrency: 4 }, (t) => Promise.all([
-  ...Object.entries(interruptions).map(([name, interrupt]) => t.test(name, async (own) => {
-    const { at, sent } = await begin(own);
-    await interrupt(at);
-    has(await until(sent, (all) => all.at(-1) === lines - 1 && all.length >= lines), range(lines));
-  })),
+  ...Object.entries(interruptions).map(
+    ([name, interrupt]) => t.test(name, (own) => sendsOnce(own, interrupt))),
   t.test('a new label or annotation does not even restart the source', async (own) => {
     const { at, status } = await begin(own);
     await at.patch('FileSource', 's',

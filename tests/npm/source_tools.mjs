@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// What tests of sources have in common.
+// Helpers for the tests of sources.
 
 import { once } from 'node:events';
 import { buffer } from 'node:stream/consumers';
@@ -25,7 +25,7 @@ class Source {
     return answer.json();
   }
 
-  /** The condition `type`, once it has this status. */
+  /** Waits until the condition `type` has this status, and returns it. */
   becomes(type, status) {
     return until(async () =>
       (await this.get()).status?.conditions?.find((x) => x.type === type), { type, status });
@@ -63,7 +63,7 @@ export function createSecret(node, name, stringData) {
     { apiVersion: 'v1', kind: 'Secret', name, stringData });
 }
 
-/** The events of the channel, once there are `n`. */
+/** Waits until the channel has `n` events, and returns all that it has. */
 export function eventsOf(node, n) {
   return until(async () => {
     const answer = await node.read('npm/in', 'application/x-ndjson',
@@ -73,8 +73,8 @@ export function eventsOf(node, n) {
 }
 
 /**
- * A server whose answers are made by `answer({ method, path, headers, text })`:
- * `{ status, body }`. It keeps all calls.
+ * Starts a server that keeps all requests in `calls`. For each of them,
+ * `answer({ method, path, headers, text })` returns `{ status, body }`.
  */
 export async function startApi(t, answer) {
   const api = { calls: [] };

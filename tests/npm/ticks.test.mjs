@@ -18,7 +18,7 @@ const end = new Date('2028-01-01T00:00:00Z');
 const toText = (date) => `${date.toISOString().slice(0, 19)}Z`;
 const toSeconds = (date) => date.getTime() / 1000;
 
-/** When eventd has ticks, for each { expression, zone, until }. */
+/** Returns eventd's ticks for each { expression, zone, until }. */
 function ticksOfEventd(schedules) {
   const input = schedules.map(({ expression, zone, until }) =>
     `${toSeconds(begin)} ${toSeconds(until)} ${zone} ${expression}\n`);
@@ -28,7 +28,7 @@ function ticksOfEventd(schedules) {
     line.split(' ').filter(Boolean).map((x) => toText(new Date(x * 1000))));
 }
 
-/** When croner has them: at most `max`, and none after `end`. */
+/** Returns croner's ticks: at most `max`, and none after `end`. */
 function ticksOfCroner(expression, timezone, max = Infinity) {
   // Without this it refuses "5/15".
   const cron = new Cron(expression, { timezone, sloppyRanges: true });

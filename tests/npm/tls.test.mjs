@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// TLS for clients, and certificates as identities: docs/identities.md.
+// TLS for clients, and certificates as identities: docs/reference/identities.md.
 
 import assert from 'node:assert/strict';
 import { X509Certificate, randomBytes } from 'node:crypto';
@@ -14,11 +14,10 @@ import { json, text } from 'node:stream/consumers';
 import test from 'node:test';
 import tls from 'node:tls';
 
-import { freePort } from './cluster.mjs';
-import { inTime } from './fixture.mjs';
+import { freePort, inTime, launch } from './fixture.mjs';
 import { has, pluck, range, until } from './inbox.mjs';
 import { newAuthority } from './issuers.mjs';
-import { event, launchAlone } from './scene.mjs';
+import { event } from './scene.mjs';
 import {
   User, briefly, launchChecking, newFolder, onSecuredNode, replaceFile, startSecured, textOf,
   trust, whoamiBody, whoamiPath,
@@ -126,8 +125,8 @@ it('a new certificate is used when its key is there, and connections stay', asyn
   const authority = newAuthority(t);
   trust(authority.certFile);
   const [first, second] = ['/CN=first', '/CN=second'].map((x) => authority.issue(x, { usage: 'serverAuth' }));
-  const start = () => launchAlone(t,
-    ['--tls-cert', first.certFile, '--tls-key', first.keyFile, '--log-level', 'warn'], launchChecking);
+  const start = () => launchChecking(t,
+    ['--tls-cert', first.certFile, '--tls-key', first.keyFile, '--log-level', 'warn']);
   const at = new User(t, await start());
   const shown = async () => (await shakeHands(at)).getPeerCertificate().subject.CN;
   has(await at.as().whoami(), { status: 401 });
@@ -150,7 +149,7 @@ test('the plain listener has the same checks, and --insecure has none', async (t
   const plain = `127.0.0.1:${await freePort()}`;
   const admin = (await startSecured(t, ['--plain-listen', plain])).on({ url: `http://${plain}` });
   has([await admin.whoami(), await admin.as().whoami()], [{ username: 'system:admin' }, { status: 401 }]);
-  const open = has(await launchAlone(t, ['--tls', '--insecure']), { url: /^https:/ });
+  const open = has(await launch(t, ['--tls', '--insecure']), { url: /^https:/ });
   trust(join(open.dir, 'access/ca.crt'));
   await admin.on(open).as().createChannel();
   await admin.on(open).as('any token').publish([event(1)]);

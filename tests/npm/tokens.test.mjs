@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Which tokens eventd accepts, and for whom: docs/identities.md.
+// Which tokens eventd accepts, and for whom: docs/reference/identities.md.
 
 import assert from 'node:assert/strict';
 import {
@@ -13,9 +13,10 @@ import test from 'node:test';
 
 import { SignJWT, decodeJwt, decodeProtectedHeader, jwtVerify } from 'jose';
 
+import { soakOnly } from './fixture.mjs';
 import { has, range, until } from './inbox.mjs';
 import { inSeconds, newAuthority, newKey, startIssuer } from './issuers.mjs';
-import { launchAlone, manifest } from './scene.mjs';
+import { manifest } from './scene.mjs';
 import {
   User, launchChecking, newFolder, replaceFile, startSecured, startSecuredCluster, textOf,
 } from './secured.mjs';
@@ -209,7 +210,7 @@ test('the administrator gets a new token at each start, in private files', async
     has(await user.whoami(), { username: 'system:admin', groups: ['system:authenticated', 'system:masters'] });
 });
 
-test('keys rotate without a gap, and tokens outlive their node', async (t) => {
+test('keys rotate without a gap, and tokens outlive their node', soakOnly, async (t) => {
   const cluster = await startSecuredCluster(t);
   const admin = new User(t, cluster.nodes[cluster.leader - 1]);
   const other = new User(t, cluster.follower);
@@ -240,7 +241,7 @@ test('a file of tokens is read again, and a mistake in it changes nothing', asyn
   const [a, b, c] = ['a', 'b', 'c'].map((x) => x.repeat(16));
   const hash = `sha256:${createHash('sha256').update(b).digest('hex')}`;
   const file = replaceFile(join(newFolder(t), 'tokens'), `# Two\r${a},al,1,"x,y"\r\n\n${hash},bo`);
-  const start = () => launchAlone(t, ['--token-auth-file', file, '--log-level', 'warn'], launchChecking);
+  const start = () => launchChecking(t, ['--token-auth-file', file, '--log-level', 'warn']);
   const node = has(await start(), { url: /^http:/ });
   const whois = (token) => new User(t, node).as(token).whoami();
   has(await Promise.all([a, b, c, hash, ''].map(whois)), [

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// What the tools say of what has happened, and the files of the package.
+// What the command line tools report, and the files of the Debian package.
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
@@ -10,9 +10,9 @@ import { join } from 'node:path';
 import test from 'node:test';
 
 import { root, run } from './client_tools.mjs';
-import { binDir, patientServer } from './fixture.mjs';
+import { binDir, launch, patientServer } from './fixture.mjs';
 import { has, until } from './inbox.mjs';
-import { channelRef, events, launchAlone, onOneNode } from './scene.mjs';
+import { channelRef, events, onOneNode } from './scene.mjs';
 import { newFolder, replaceFile } from './secured.mjs';
 
 /** Runs a command line, and returns `code`, `stdout` and `stderr`. */
@@ -85,5 +85,5 @@ test('the eventd.yaml of the package has every option, with a default that works
   assert.deepEqual(names(config, /^# [^-].*\n#?([a-z-]+):/gm),
     flags.filter((x) => x !== 'config' && x !== 'version'));
   const file = replaceFile(join(newFolder(t), 'eventd.yaml'), config.replace(/^#([a-z-]+: )/gm, '$1'));
-  await launchAlone(t, ['--config', file]);
+  await launch(t, ['--config', file]);
 });

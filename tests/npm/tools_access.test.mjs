@@ -54,7 +54,7 @@ async function stage(t, dir) {
   for (const user of [...Object.keys(rights), 'stranger'])
     write(user, `${secret}-${user}\n`);
   write('objects.yaml', manifests);
-  const { url } = await launch(t, ['--listen', '127.0.0.1:0', '--tls',
+  const { url } = await launch(t, ['--tls',
     '--data-dir', join(dir, 'eventd-data'), '--token-auth-file', join(dir, 'tokens')]);
   const start = (line, env) => spawn('/bin/bash', ['-c', `exec ${line}`], {
     cwd: dir,

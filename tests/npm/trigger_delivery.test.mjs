@@ -7,8 +7,9 @@ import test from 'node:test';
 
 import { BrokerScene, brokerRef, ofType, withBrokers, withIds } from './broker_scene.mjs';
 import { startCluster } from './cluster.mjs';
+import { launch, soakOnly } from './fixture.mjs';
 import { has, range, until } from './inbox.mjs';
-import { channelRef, event, launchAlone } from './scene.mjs';
+import { channelRef, event } from './scene.mjs';
 
 const it = withBrokers('the delivery of Triggers');
 const retries = (retry) => ({ retry, backoffPolicy: 'linear', backoffDelay: 'PT0.01S' });
@@ -103,7 +104,7 @@ it('a loop through a dead letter sink ends', async (at) => {
   await at.stores({ length: 256 });
 });
 
-test('a new filter holds on all nodes once its change is answered', async (t) => {
+test('a new filter holds on all nodes once its change is answered', soakOnly, async (t) => {
   const { nodes } = await startCluster(t,
     ['--log-level', 'error', '--election-timeout-ms', '2000']);
   nodes[0].mayElect = false; // A healthy cluster answers no request with 503.
@@ -137,7 +138,7 @@ async function survives(at, crash) {
 }
 
 test('a Trigger goes on after a crash', async (t) => {
-  const node = await launchAlone(t);
+  const node = await launch(t);
   await survives(new BrokerScene(t, node), async () => {
     node.child.kill('SIGKILL');
     await node.ended;
@@ -145,7 +146,7 @@ test('a Trigger goes on after a crash', async (t) => {
   });
 });
 
-test('a Trigger goes on when its leader is lost', async (t) => {
+test('a Trigger goes on when its leader is lost', soakOnly, async (t) => {
   // No stall may cause an election: a new leader counts `filterErrors` from 0.
   const cluster = await startCluster(t,
     ['--shards', '1', '--election-timeout-ms', '4000', '--log-level', 'error']);

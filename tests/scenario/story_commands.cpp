@@ -22,14 +22,14 @@ using storage::raft_server_role;
 
 namespace {
 
-constexpr int64_t ms = 1'000;
+constexpr int64_t millisecond = 1'000;
 constexpr size_t founders_max = 5;
 constexpr size_t spares = 2;
 
 /// A change of the nodes, and an election, take no longer.
 constexpr int64_t patience_ms = 20'000;
 
-const char* text_of(uint8_t role) {
+const char* role_text(uint8_t role) {
   switch (static_cast<raft_role>(role)) {
   case raft_role::leader:
     return "leads   ";
@@ -65,7 +65,7 @@ void story::nodes(const words& x) {
   };
   world_->died = [this](size_t i) { say(name_of(i) + " ends by itself"); };
   places_.resize(n + spares);
-  world_->run_until_true(patience_ms * ms,
+  world_->run_until_true(patience_ms * millisecond,
                          [&] { return served_by().has_value(); });
   if (auto i = served_by()) {
     auto opened = world_->ask<proposed>(*i, atom::propose_v, open_orders());
@@ -76,7 +76,7 @@ void story::nodes(const words& x) {
 
 void story::elect(const words& x) {
   want(x.empty(), "elect");
-  world().run_until_true(patience_ms * ms,
+  world().run_until_true(patience_ms * millisecond,
                          [&] { return served_by().has_value(); });
   say_who_leads("nobody is elected");
 }
@@ -86,13 +86,14 @@ void story::transfer(const words& x) {
   auto to = node_of(x[0]);
   auto from = leader();
   world_->ask<raft_index>(from, atom::transfer_v, world_->node(to).server());
-  world_->run_until_true(2'000 * ms, [&] { return served_by() == to; });
+  world_->run_until_true(2'000 * millisecond,
+                         [&] { return served_by() == to; });
   say_who_leads("nobody leads");
 }
 
 void story::tick(const words& x) {
   want(x.size() == 1, "tick MILLISECONDS");
-  world().run_for(static_cast<int64_t>(number(x[0])) * ms);
+  world().run_for(static_cast<int64_t>(number(x[0])) * millisecond);
 }
 
 void story::await(const words& x) {
@@ -100,7 +101,7 @@ void story::await(const words& x) {
   auto i = node_of(x[0]);
   auto has_all
     = [&] { return world_->node(i).disk().applied() >= world_->ledger.end(); };
-  auto ok = world_->run_until_true(patience_ms * ms, has_all);
+  auto ok = world_->run_until_true(patience_ms * millisecond, has_all);
   say(name_of(i) + (ok ? " has everything" : " does not catch up"));
 }
 
@@ -123,7 +124,7 @@ void story::show(const words& x) {
       continue;
     }
     auto at = status(i);
-    say(name_of(i) + " " + text_of(at.role) + "term "
+    say(name_of(i) + " " + role_text(at.role) + "term "
         + std::to_string(at.term.value) + "  log "
         + std::to_string(at.start.value + 1) + ".."
         + std::to_string(at.last.value) + "  committed "
@@ -258,7 +259,7 @@ bool story::settle_servers() {
   for (int64_t gone = 0; gone < patience_ms && !operator_->idle();
        gone += look_ms) {
     operator_->tick();
-    world_->run_for(look_ms * ms);
+    world_->run_for(look_ms * millisecond);
     if (world_->is_broken())
       return false;
   }

@@ -9,10 +9,10 @@
 #include <string_view>
 #include <utility>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/raft/rows.hpp"
 #include "tests/simulation/disk_state.hpp"
 

@@ -24,7 +24,7 @@ bool is_events(const log_record& x) {
               == storage::payload_kind::events;
 }
 
-std::string label(uint64_t operation) {
+std::string operation_label(uint64_t operation) {
   return "proposal " + std::to_string(operation);
 }
 
@@ -132,10 +132,10 @@ void actor_ledger::add_events(const log_record& record) {
   auto operation = header->stored_at.value;
   note(operation);
   if (!stored_.emplace(operation, end()).second)
-    return fail(label(operation) + " is there twice");
+    return fail(operation_label(operation) + " is there twice");
   auto known = outcomes_.find(operation);
   if (known != outcomes_.end() && known->second == outcome::refused)
-    fail(label(operation) + " was refused, and is there");
+    fail(operation_label(operation) + " was refused, and is there");
 }
 
 // -- proposals ----------------------------------------------------------------
@@ -150,7 +150,7 @@ void actor_ledger::settle(uint64_t operation,
     ++refused_;
     outcomes_[operation] = outcome::refused;
     if (stored_.contains(operation))
-      fail(label(operation)
+      fail(operation_label(operation)
            + " is there, and was refused: " + how.error().detail);
     return;
   }
@@ -159,14 +159,15 @@ void actor_ledger::settle(uint64_t operation,
   auto found = stored_.find(operation);
   if (found == stored_.end() || found->second != how->index)
     return fail(
-      label(operation) + " was acknowledged at entry "
+      operation_label(operation) + " was acknowledged at entry "
       + std::to_string(how->index.value)
       + (found == stored_.end()
            ? ", and nobody has applied it; the log ends at "
                + std::to_string(end().value)
            : ", and it is at " + std::to_string(found->second.value)));
   if (how->stored_at.value != operation)
-    fail(label(operation) + " was acknowledged with another one's time");
+    fail(operation_label(operation)
+         + " was acknowledged with another one's time");
   acknowledged_end_ = std::max(acknowledged_end_, how->index);
   auto term = entries_[how->index.value - 1].term.value;
   auto& highest = acknowledged_of_term_[term];

@@ -17,7 +17,7 @@ using storage::raft_server_role;
 namespace {
 
 /// Who is asked may have lost its lead, or its network, meanwhile.
-constexpr int64_t patience_us = 1'000'000;
+constexpr int64_t operator_patience_us = 1'000'000;
 
 bool has(const std::vector<storage::raft_server>& xs, uint64_t server) {
   return std::any_of(xs.begin(), xs.end(),
@@ -54,7 +54,7 @@ bool actor_operator::is_member(size_t node) const {
 bool actor_operator::is_given_up() const {
   const auto& x = world_.node(node_);
   return !x.alive() || x.life() != life_
-         || world_.now_us() - asked_us_ > patience_us;
+         || world_.now_us() - asked_us_ > operator_patience_us;
 }
 
 void actor_operator::tick() {

@@ -7,11 +7,11 @@
 #include <array>
 #include <utility>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/crc32c.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::tests {
 
@@ -20,14 +20,14 @@ using storage::state_row;
 
 namespace {
 
-constexpr shard_id shard{0};
+constexpr shard_id disk_shard{0};
 
 constexpr auto kept_rows = std::to_array<state_row>(
   {state_row::applied, state_row::id_counter, state_row::channel,
    state_row::resource, state_row::cursor});
 
 raft_index index_in(const model_disk& disk, state_row row) {
-  auto found = disk.state_rows().find(storage::state_key(row, shard));
+  auto found = disk.state_rows().find(storage::state_key(row, disk_shard));
   if (found == disk.state_rows().end())
     return {};
   auto body = storage::open_row(found->second);
@@ -38,7 +38,7 @@ raft_index index_in(const model_disk& disk, state_row row) {
 model_disk::row_map kept_of(const model_disk::row_map& rows) {
   model_disk::row_map kept;
   for (auto kind : kept_rows) {
-    auto prefix = storage::state_key(kind, shard);
+    auto prefix = storage::state_key(kind, disk_shard);
     for (auto at = rows.lower_bound(prefix);
          at != rows.end() && at->first.starts_with(prefix); ++at)
       kept.insert(*at);
@@ -114,7 +114,7 @@ actors::log_chunk read_chunk(const model_disk& disk, raft_index from,
 std::string read_state_rows(const model_disk& disk) {
   std::string bytes;
   for (auto kind : kept_rows) {
-    auto prefix = storage::state_key(kind, shard);
+    auto prefix = storage::state_key(kind, disk_shard);
     const auto& rows = disk.state_rows();
     for (auto at = rows.lower_bound(prefix);
          at != rows.end() && at->first.starts_with(prefix); ++at) {

@@ -31,7 +31,7 @@ public:
   explicit full_cluster(uint64_t seed);
   ~full_cluster();
 
-  /// Gets what a node wants from the dispatcher or from OUTSIDE.
+  /// Handles a node's requests to the dispatcher and to HOST.
   std::function<void(size_t node, const caf::message&, answer_with)> serve;
   std::function<void(const std::string&)> trace; ///< May be empty.
   size_t snapshots = 0; ///< How often a node has caught up by one.
@@ -50,7 +50,7 @@ public:
 
   void tell(const std::string& line);
   void fail(const std::string& why);
-  /// The first check that failed; empty: none did.
+  /// Returns the first check that failed, or an empty string.
   const std::string& broken() const { return broken_; }
   /// Differs between two runs if anything happened at another time.
   uint64_t digest() const { return digest_; }
@@ -121,8 +121,8 @@ private:
   std::string broken_;
   uint64_t digest_ = 0;
   std::array<std::unique_ptr<full_node>, full_nodes> nodes_;
-  /// What nodes have asked and answered in this step. It can hold handles of
-  /// their actors, so it is emptied before any node crashes.
+  /// The requests and answers of this step. They can hold handles of actors, so
+  /// the list is emptied before any node crashes.
   std::vector<std::function<void()>> arrived_;
 };
 

@@ -20,7 +20,7 @@ using workload_makers
 const workload_makers all_workloads{make_watch_workload, make_filter_workload,
                                     make_source_workload, make_group_workload};
 
-/// Some seconds of faults, and then calm until eventd owes nothing.
+/// Injects faults for some seconds, and then waits until all work is done.
 class full_run {
 public:
   full_run(uint64_t seed, const workload_makers& makers) : cluster(seed) {
@@ -86,7 +86,7 @@ private:
   void calm_down() {
     for (const auto& x : users)
       x->wind_down();
-    // What comes twice may come late, so it goes on after the last debt.
+    // A duplicate may come late, so the run continues after all work is done.
     for (int calm_s = 0; calm_s < 4 && cluster.broken().empty();) {
       cluster.run_for(1'000);
       calm_s = debt().empty() ? calm_s + 1 : 0;
@@ -109,7 +109,7 @@ void run_full_seeds(seeds which, const workload_makers& makers) {
       steps[i] += run.users[i]->steps();
     snapshots += run.cluster.snapshots;
   }
-  // Seeds in which nothing happens would show nothing.
+  // A seed in which nothing happens would prove nothing.
   if (!wanted_seed()) {
     CHECK(std::ranges::min(steps) > 5 * which.n);
     CHECK(snapshots > 0);

@@ -14,7 +14,7 @@
 
 #include "actors/controller/controller.hpp"
 #include "actors/directory/directory.hpp"
-#include "actors/group/switchboard.hpp"
+#include "actors/group/group_proxy.hpp"
 #include "actors/log_writer/log_writer.hpp"
 #include "actors/reader/reader.hpp"
 #include "actors/reclaimer/reclaimer.hpp"
@@ -32,7 +32,7 @@ namespace {
 
 constexpr int64_t first_wall_ms = 1'700'000'000'000;
 
-/// So few that a node that was away for a second needs a snapshot.
+/// This is so low that a node that was away for a second needs a snapshot.
 constexpr uint64_t kept_entries = 8;
 
 /// Hands each message to a function.
@@ -106,7 +106,7 @@ full_node::full_node(uint64_t id, const std::string& directory, int64_t now_us,
 
 full_node::~full_node() {
   is_dead_ = true;
-  // Its children end only when it is asked to stop.
+  // SUPERVISOR ends its children only when it is asked to stop.
   caf::anon_send(supervisor_, atom::stop_v);
   world_.advance(rest_ms_max + 500);
   forwarding_.locals->clear();
@@ -117,6 +117,7 @@ full_node::~full_node() {
   };
   end(controller_);
   end(supervisor_);
+  end(channel_sender_);
   end(directory_);
   std::ranges::for_each(shards_, end);
   end(reader_);
@@ -212,16 +213,17 @@ void full_node::spawn_shards() {
 
 void full_node::spawn_services() {
   auto& system = world_.system;
-  switchboard_ = make_switchboard(system, forwarding_,
-                                  caf::actor_cast<dispatcher_actor>(port_));
   directory_wiring names;
   names.forwarding = forwarding_;
   directory_ = system.spawn(actors::directory, std::move(names));
+  channel_sender_ = spawn_channel_sender(
+    system, {directory_, caf::actor_cast<dispatcher_actor>(port_)});
+  group_proxy_ = make_group_proxy(system, forwarding_, channel_sender_);
   supervisor_wiring wiring;
   wiring.shards = shards_;
   wiring.readers = {reader_};
   wiring.directory = directory_;
-  wiring.dispatcher = wiring.groups = switchboard_;
+  wiring.dispatcher = wiring.groups = group_proxy_;
   wiring.tail = tail_;
   wiring.stats = stats_;
   wiring.wall_ms = [this] { return wall_ms(); };
@@ -246,8 +248,8 @@ void full_node::spawn_controller() {
   wiring.directory = directory_;
   wiring.map = map_;
   wiring.forwarding = forwarding_;
-  wiring.outlets.outside = caf::actor_cast<outside_actor>(port_);
-  wiring.outlets.dispatcher = wiring.groups = switchboard_;
+  wiring.outlets.host = caf::actor_cast<host_actor>(port_);
+  wiring.outlets.dispatcher = wiring.groups = group_proxy_;
   wiring.outlets.own_url = "http://eventd.invalid";
   wiring.outlets.cluster.url = "http://kubernetes.invalid";
   wiring.wall_ms = [this] { return wall_ms(); };

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "actors/cluster/forwarder.hpp"
+#include "actors/delivery/channel_sender.hpp"
 #include "actors/link/link.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/stats.hpp"
@@ -30,10 +31,10 @@ inline constexpr uint32_t full_shards = 3;
 /// it began can outlive it.
 class full_node {
 public:
-  /// Everything that reaches the node's surroundings.
+  /// Receives everything that the node sends out.
   struct surroundings {
     actors::peer_outlet* peers = nullptr;
-    /// A message to the dispatcher or to OUTSIDE. `answer` takes the ticket.
+    /// A message to the dispatcher or to HOST. `answer` takes the ticket.
     std::function<void(uint64_t ticket, const caf::message&)> request;
     /// The answer to `ask`.
     std::function<void(uint64_t ticket, const caf::message&)> response;
@@ -48,7 +49,7 @@ public:
   /// Ends the node as SIGKILL does: nothing more is written or sent.
   ~full_node();
 
-  /// When its next timer fires, in the time of the cluster.
+  /// Returns when its next timer fires, in the time of the cluster.
   std::optional<int64_t> next_timer_us();
   /// Sets its clock, and handles all that can be handled then.
   void run_at(int64_t now_us);
@@ -68,7 +69,7 @@ public:
 
   caf::actor controller() const { return untyped(controller_); }
   caf::actor directory() const { return untyped(directory_); }
-  caf::actor groups() const { return untyped(switchboard_); }
+  caf::actor groups() const { return untyped(group_proxy_); }
 
 private:
   template <class Handle>
@@ -101,14 +102,15 @@ private:
   std::shared_ptr<actors::shard_map> map_;
   actors::forwarder_wiring forwarding_;
   actors::link_holder link_;
-  caf::actor port_; ///< Plays the gateway and OUTSIDE.
+  caf::actor port_; ///< Plays the gateway and HOST.
   std::map<uint64_t, std::pair<caf::strong_actor_ptr, caf::message_id>> askers_;
   actors::log_writer_actor writer_;
   actors::log_writer_actor slow_disk_;
   actors::reclaimer_actor reclaimer_;
   actors::reader_actor reader_;
   std::vector<actors::shard_actor> shards_;
-  actors::group_actor switchboard_;
+  actors::channel_sender_actor channel_sender_;
+  actors::group_actor group_proxy_;
   actors::directory_actor directory_;
   actors::supervisor_self_actor supervisor_;
   actors::controller_actor controller_;

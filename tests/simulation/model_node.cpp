@@ -13,16 +13,16 @@ using storage::raft_message;
 
 namespace {
 
-constexpr shard_id shard{0};
+constexpr shard_id model_shard{0};
 
 /// Small, so that appends are cut into several messages.
 constexpr size_t message_bytes_max = 64;
 
-std::string payload_of(uint64_t operation) {
+std::string operation_payload(uint64_t operation) {
   return "operation " + std::to_string(operation);
 }
 
-bool is_same(const log_record& x, const log_record& y) {
+bool is_same_record(const log_record& x, const log_record& y) {
   return x.term == y.term && x.type == y.type && *x.payload == *y.payload;
 }
 
@@ -32,7 +32,7 @@ model_node::model_node(uint64_t id,
                        const std::vector<storage::raft_server>& servers,
                        agreed_log& agreed, bool sync)
   : id_(id), agreed_(agreed), sync_(sync) {
-  disk_.write(storage::bootstrap_job(shard, servers).value());
+  disk_.write(storage::bootstrap_job(model_shard, servers).value());
 }
 
 void model_node::check(const result<void>& done) {
@@ -42,7 +42,7 @@ void model_node::check(const result<void>& done) {
 
 void model_node::start(int64_t now_ms, unsigned seed) {
   now_ms_ = now_ms;
-  auto loaded = storage::load_raft(disk_, shard);
+  auto loaded = storage::load_raft(disk_, model_shard);
   EVENTD_ASSERT(loaded && *loaded);
   log_.clear();
   for (raft_index i{1}; i <= (*loaded)->last; ++i)
@@ -92,7 +92,7 @@ std::string model_node::disk_complaint() const {
   for (raft_index i{1}; i <= applied_; ++i) {
     if (i > disk_.last())
       return "has not stored entry " + std::to_string(i.value);
-    if (!is_same(disk_.at(i), agreed_.entries[i.value - 1]))
+    if (!is_same_record(disk_.at(i), agreed_.entries[i.value - 1]))
       return "has stored another entry " + std::to_string(i.value);
   }
   return {};
@@ -122,7 +122,7 @@ bool model_node::submit(uint64_t operation, int64_t now_ms) {
   auto taken = driver_->submit(
     {{entry_type::command,
       {},
-      std::make_shared<const std::string>(payload_of(operation))}},
+      std::make_shared<const std::string>(operation_payload(operation))}},
     now_ms, jobs);
   if (!taken)
     return false;
@@ -229,14 +229,14 @@ void model_node::advance() {
     if (agreed_.entries.size() < applied_.value) {
       EVENTD_ASSERT(agreed_.entries.size() + 1 == applied_.value);
       agreed_.entries.push_back(entry);
-    } else if (!is_same(agreed_.entries[applied_.value - 1], entry)) {
+    } else if (!is_same_record(agreed_.entries[applied_.value - 1], entry)) {
       return agreed_.fail("server " + std::to_string(id_)
                           + " has another entry "
                           + std::to_string(applied_.value));
     }
     auto own = proposed_.find(applied_.value);
     if (own != proposed_.end()) {
-      if (*entry.payload == payload_of(own->second))
+      if (*entry.payload == operation_payload(own->second))
         agreed_.acknowledged.push_back(own->second);
       proposed_.erase(own);
     }

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::tests {
 

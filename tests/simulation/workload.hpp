@@ -13,8 +13,8 @@
 
 namespace eventd::tests {
 
-/// Users of one feature of a `full_cluster`, and what they were promised. A
-/// broken promise goes to `full_cluster::fail`.
+/// Uses one feature of a `full_cluster`, and checks its guarantees. It reports
+/// a violation to `full_cluster::fail`.
 class workload {
 public:
   explicit workload(full_cluster& cluster) : cluster_(cluster) {}
@@ -22,14 +22,14 @@ public:
 
   /// Creates its objects, and then uses them until `wind_down`.
   virtual void begin() = 0;
-  /// Plays its servers. Ignores what is not meant for them.
+  /// Acts as the servers that it needs, and ignores requests to others.
   virtual void serve(size_t, const caf::message&,
                      const full_cluster::answer_with&) {}
   void wind_down() { is_winding_down_ = true; }
-  /// What eventd still owes; empty: nothing.
+  /// Returns what eventd still has to do, or an empty string.
   virtual std::string debt() const = 0;
 
-  /// How many steps it has completed. A run without any would prove nothing.
+  /// Returns the number of completed steps. A run without any proves nothing.
   size_t steps() const { return steps_; }
 
 protected:

@@ -65,7 +65,7 @@ private:
   static constexpr std::string_view url_prefix = "http://workers.invalid/";
   static constexpr int64_t lease_ms = 1'500;
 
-  /// What a member may believe. Its lease counts from when it asked.
+  /// What a member may assume. Its lease counts from the time of its request.
   struct belief {
     std::string lease;
     int64_t until_ms = 0;
@@ -94,30 +94,28 @@ private:
     auto what = is_winding_down_ ? 2 : cluster_.roll(24);
     if (what == 0)
       return cluster_.after(2 * lease_ms, [this, i] { live(i); });
-    group_request x;
-    x.verb = group_verb::join;
-    x.group = "default/workers";
-    x.member.id = id_of(i);
-    x.member.url = std::string{url_prefix} + x.member.id;
-    x.member.meta = "{}";
-    x.member.lease = "lease-" + std::to_string(++leases_);
-    x.member.lease_ms = lease_ms;
-    x.member.credit = 4;
+    group_member member;
+    member.id = id_of(i);
+    member.url = std::string{url_prefix} + member.id;
+    member.meta = "{}";
+    member.lease = "lease-" + std::to_string(++leases_);
+    member.lease_ms = lease_ms;
+    member.credit = 4;
+    group_request x{"default/workers", group_verb::join{member}};
     if (what == 1) {
-      x.verb = group_verb::leave;
-      x.reason = leave_reason::left;
-      x.member.lease.clear();
+      x.verb = group_verb::leave{{member.id}, leave_reason::left};
       members_[i] = {"", 0, false, members_[i].life + 1};
     }
     auto asked_ms = cluster_.now_ms();
-    cluster_.ask_group(
-      cluster_.any_node(), x,
-      [this, i, asked_ms, verb = x.verb](const result<group_answer>& answer) {
-        if (answer && verb == group_verb::join)
-          take(i, *answer, asked_ms);
-        cluster_.after(answer ? cluster_.roll_ms(100, 500) : 50,
-                       [this, i] { live(i); });
-      });
+    cluster_.ask_group(cluster_.any_node(), x,
+                       [this, i, asked_ms,
+                        joins = what != 1](const result<group_answer>& answer) {
+                         if (answer && joins)
+                           take(i, *answer, asked_ms);
+                         cluster_.after(answer ? cluster_.roll_ms(100, 500)
+                                               : 50,
+                                        [this, i] { live(i); });
+                       });
   }
 
   void take(size_t i, const group_answer& x, int64_t asked_ms) {

@@ -7,8 +7,8 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/host/host_actor.hpp"
 #include "actors/object/document.hpp"
-#include "actors/source/outside_actor.hpp"
 #include "tests/simulation/workload.hpp"
 
 namespace eventd::tests {
@@ -48,7 +48,7 @@ public:
     return made;
   }
 
-  /// What has happened since the last piece of the lane's watch.
+  /// Returns the changes since the last piece of the lane's watch.
   http_reply next_piece(const std::string& lane) {
     http_reply made;
     made.status = 200;
@@ -94,14 +94,14 @@ public:
 
   void serve(size_t node, const caf::message& what,
              const full_cluster::answer_with& answer) override {
-    if (!what.match_elements<atom::call, std::string, outside_request>())
+    if (!what.match_elements<atom::call, std::string, host_request>())
       return;
     auto lane = std::to_string(node) + '/' + what.get_as<std::string>(1);
     auto give = [answer](http_reply x) {
-      answer(caf::make_message(outside_answer{std::move(x)}));
+      answer(caf::make_message(host_answer{std::move(x)}));
     };
     auto number = ++requests_[lane];
-    if (auto* call = std::get_if<http_call>(&what.get_as<outside_request>(2)))
+    if (auto* call = std::get_if<http_call>(&what.get_as<host_request>(2)))
       return give(origin_.call(lane, call->url));
     cluster_.after(cluster_.roll_ms(1, 80), [this, lane, number, give] {
       // A lane that has begun again no longer reads its old stream.

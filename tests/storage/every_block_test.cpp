@@ -1,8 +1,9 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// One flipped bit in each block of each table, one at a time: what was
-// acknowledged is there, or reported as damaged, and no offset is given twice.
+// Flips one bit in each block of each table, one at a time. Every acknowledged
+// event must still be there or be reported as damaged, and no offset may be
+// given twice.
 
 #include <filesystem>
 #include <map>
@@ -11,7 +12,7 @@
 #include <vector>
 
 #include "storage/codec/key.hpp"
-#include "storage/log/channel_reader.hpp"
+#include "storage/read/channel_reader.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/storage_node.hpp"
 #include "tests/fixtures/table_blocks.hpp"
@@ -42,14 +43,14 @@ struct acknowledged {
   std::vector<std::string> data; ///< From offset 0 on.
 };
 
-using ledger = std::map<channel_id, acknowledged>;
+using acknowledged_by_channel = std::map<channel_id, acknowledged>;
 
-/// A small store with several tables in each family, in one and in several
-/// levels, a trim and a channel that is gone.
+/// A small store with several tables in each family, on one level and on
+/// several. It has a trimmed channel and a deleted one.
 struct small_store {
-  tests::temp_dir dir;
+  tests::temp_dir dir = tests::temp_dir::in_memory();
   fs::path path = dir / "data";
-  ledger known;
+  acknowledged_by_channel known;
   std::unique_ptr<tests::storage_node> node = open(path);
 
   static std::unique_ptr<tests::storage_node> open(const fs::path& path) {
@@ -80,8 +81,8 @@ struct small_store {
     known[channel].start = start;
   }
 
-  /// Puts all into tables, and those of the channels from `first` on into a
-  /// level where they stand beside the older ones.
+  /// Flushes everything into tables. Then it compacts the channels from `first`
+  /// on into the level of the older tables.
   void settle(std::optional<channel_id> first = {}) {
     auto& db = node->db();
     REQUIRE(db.flush());
@@ -126,7 +127,7 @@ struct small_store {
 struct outcome {
   bool is_refused = false;
   uint64_t reported = 0; ///< Events.
-  std::string wrong;     ///< Empty: nothing is.
+  std::string wrong;     ///< Empty if nothing is wrong.
 };
 
 /// Reads each offset by itself.
@@ -155,7 +156,7 @@ std::string compare(tests::storage_node& node, channel_id channel,
   return {};
 }
 
-outcome look(const fs::path& path, const ledger& known) {
+outcome look(const fs::path& path, const acknowledged_by_channel& known) {
   outcome out;
   auto opened = tests::storage_node::open({path.string(), shards, false, {}});
   out.is_refused = !opened;
@@ -172,7 +173,7 @@ outcome look(const fs::path& path, const ledger& known) {
     out.wrong = "a channel that was deleted is back";
   if (node.state(shard_id{0}).resources().size() != resources)
     out.wrong = "resources are missing";
-  // What a compaction meets it neither drops nor ends writes for.
+  // A compaction that meets the damage must neither drop data nor stop writes.
   for (int i = 0; i < 2; ++i) {
     (void)node.db().compact(idx_family, "", last_key);
     for (uint32_t n = 0; n < shards; ++n)
@@ -195,11 +196,15 @@ struct sums {
   int harmless = 0;
 };
 
-/// Flips one bit in each block, at `places` places of it, and one behind it.
-void flip_each(const small_store& store, int places) {
+/// Flips one bit at each of `places` positions in each block, and one in its
+/// trailer. Of
+/// the data blocks it takes every `stride`th, because RocksDB sleeps for a
+/// second when a compaction meets one.
+void flip_each(const small_store& store, int places, int stride) {
   std::map<std::string, sums> found;
   auto copy = store.dir / "copy";
   int flips = 0;
+  int data_blocks = 0;
   auto flip = [&](const fs::path& table, const std::string& kind, uint64_t at) {
     fs::remove_all(copy);
     fs::copy(store.path, copy, fs::copy_options::recursive);
@@ -215,12 +220,14 @@ void flip_each(const small_store& store, int places) {
   };
   for (const auto& table : tests::files_like(store.path, "", ".sst"))
     for (const auto& block : tests::blocks_of(table)) {
+      if (block.kind == "data" && data_blocks++ % stride != 0)
+        continue;
       for (int i = 0; i < places; ++i)
         flip(table, block.kind,
              block.begin
                + (2 * static_cast<uint64_t>(i) + 1) * block.size
                    / (2 * static_cast<uint64_t>(places)));
-      // What is behind it says how it is packed, and has its checksum.
+      // The trailer holds the block's compression type and its checksum.
       if (block.kind != "footer")
         flip(table, "behind " + block.kind,
              block.begin + block.size + static_cast<uint64_t>(flips % 5));
@@ -232,7 +239,7 @@ void flip_each(const small_store& store, int places) {
             + std::to_string(x.reported) + " reported, "
             + std::to_string(x.harmless) + " harmless";
   WARN(text);
-  CHECK(found.at("data").flips > 20 * places);
+  CHECK(found.at("data").flips * stride > 20 * places);
   CHECK(found.contains("rocksdb.range_del"));
 }
 
@@ -244,10 +251,10 @@ TEST_CASE_METHOD(small_store,
                  "[storage][every_block]") {
   fs::copy(path, dir / "copy", fs::copy_options::recursive);
   REQUIRE(look(dir / "copy", known).wrong == "");
-  flip_each(*this, 1);
+  flip_each(*this, 1, 3);
 }
 
 TEST_CASE_METHOD(small_store, "the same at many places of each block",
                  "[storage][every_block][.soak]") {
-  flip_each(*this, 64);
+  flip_each(*this, 64, 1);
 }

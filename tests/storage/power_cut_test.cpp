@@ -8,7 +8,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "storage/log/channel_reader.hpp"
+#include "storage/read/channel_reader.hpp"
 #include "tests/fixtures/crash_file_system.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/storage_node.hpp"
@@ -281,25 +281,9 @@ void cut_before_each(uint64_t seed) {
   }
 }
 
-} // namespace
-
-TEST_CASE(
-  "a power cut before any sync, rename or removal loses nothing acknowledged",
-  "[storage][power_cut]") {
-  for (uint64_t seed : {1, 2})
-    cut_before_each(seed);
-}
-
-TEST_CASE("power cuts of 300 seeds lose nothing", "[storage][.soak]") {
-  auto first = uint64_t{std::random_device{}()};
-  for (auto seed = first; seed < first + 300; ++seed)
-    cut_before_each(seed);
-}
-
-TEST_CASE("a power cut after any step loses nothing acknowledged",
-          "[storage][power_cut]") {
+void cut_after_each(int steps) {
   power_cut_world world{4};
-  for (int i = 0; i < 150; ++i) {
+  for (int i = 0; i < steps; ++i) {
     world.step();
     world.cut();
   }
@@ -310,10 +294,50 @@ TEST_CASE("a power cut after any step loses nothing acknowledged",
   }
 }
 
+/// Tears the last write at every `stride`th byte.
+void tear_last_write(uint64_t seed, uint64_t stride) {
+  power_cut_world world{seed};
+  world.run(20 + static_cast<int>(seed));
+  world.half_append();
+  auto tail = world.files->unsynced_bytes(world.data);
+  REQUIRE(tail > 100);
+  for (uint64_t torn = 0; torn < tail; torn += stride)
+    world.cut(torn);
+  world.cut(tail);
+  for (const auto& [path, acked, begun] : world.images) {
+    auto said = complaint(path, acked, begun);
+    if (!said.empty())
+      FAIL("seed " << seed << ", " << path << ": " << said);
+  }
+}
+
+} // namespace
+
+TEST_CASE(
+  "a power cut before any sync, rename or removal loses nothing acknowledged",
+  "[storage][power_cut]") {
+  cut_before_each(1);
+}
+
+TEST_CASE("power cuts of 300 seeds lose nothing", "[storage][.soak]") {
+  auto first = uint64_t{std::random_device{}()};
+  for (auto seed = first; seed < first + 300; ++seed)
+    cut_before_each(seed);
+}
+
+TEST_CASE("a power cut after any step loses nothing acknowledged",
+          "[storage][power_cut]") {
+  cut_after_each(50);
+}
+
+TEST_CASE("a power cut after any of 150 steps", "[storage][.soak]") {
+  cut_after_each(150);
+}
+
 TEST_CASE("the same power cuts without sync show loss",
           "[storage][power_cut]") {
   power_cut_world world{4, false};
-  for (int i = 0; i < 150; ++i) {
+  for (int i = 0; i < 50; ++i) {
     world.step();
     world.cut();
   }
@@ -324,22 +348,14 @@ TEST_CASE("the same power cuts without sync show loss",
   CHECK(losses > world.images.size() / 2);
 }
 
-TEST_CASE("a last write torn at any byte loses only what was not acknowledged",
+TEST_CASE("a torn last write loses only what was not acknowledged",
           "[storage][power_cut]") {
-  for (uint64_t seed : {11, 12, 13}) {
-    power_cut_world world{seed};
-    world.run(20 + static_cast<int>(seed));
-    world.half_append();
-    auto tail = world.files->unsynced_bytes(world.data);
-    REQUIRE(tail > 100);
-    for (uint64_t torn = 0; torn <= tail; torn += seed == 11 ? 1 : 13)
-      world.cut(torn);
-    for (const auto& [path, acked, begun] : world.images) {
-      auto said = complaint(path, acked, begun);
-      if (!said.empty())
-        FAIL("seed " << seed << ", " << path << ": " << said);
-    }
-  }
+  tear_last_write(11, 5);
+}
+
+TEST_CASE("a last write torn at any byte", "[storage][.soak]") {
+  for (uint64_t seed : {11, 12, 13})
+    tear_last_write(seed, 1);
 }
 
 TEST_CASE(

@@ -14,8 +14,10 @@ using namespace eventd::storage;
 using eventd::tests::crash_file_system;
 using eventd::tests::storage_node;
 
-TEST_CASE("a vote torn at any byte is there or is not, and breaks nothing",
-          "[storage][power_cut]") {
+namespace {
+
+/// Tears the write of a vote at every `stride`th byte, and at the last two.
+void tear_vote(uint64_t stride) {
   constexpr shard_id shard{1};
   constexpr channel_id channel{7};
   constexpr uint64_t candidate = 9;
@@ -34,6 +36,8 @@ TEST_CASE("a vote torn at any byte is there or is not, and breaks nothing",
   auto tail = files->unsynced_bytes(dir / "data");
   REQUIRE(tail > row.value.size());
   for (uint64_t torn = 0; torn <= tail; ++torn) {
+    if (torn % stride != 0 && torn + 1 < tail)
+      continue;
     INFO(torn << " of " << tail << " bytes");
     auto image = dir / ("image-" + std::to_string(torn));
     files->power_cut(dir / "data", image, torn);
@@ -53,4 +57,15 @@ TEST_CASE("a vote torn at any byte is there or is not, and breaks nothing",
     REQUIRE(all);
     CHECK(*all == std::vector<std::string>{"a", "b"});
   }
+}
+
+} // namespace
+
+TEST_CASE("a torn vote is there or is not, and breaks nothing",
+          "[storage][power_cut]") {
+  tear_vote(5);
+}
+
+TEST_CASE("a vote torn at any byte", "[storage][power_cut][.soak]") {
+  tear_vote(1);
 }

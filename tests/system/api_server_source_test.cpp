@@ -66,7 +66,7 @@ void make_change(const Nodes& nodes, const tools::http_request& what) {
     REQUIRE(given.status == (creates ? 201 : 200));
 }
 
-/// How often each change was stored: "add a", "delete a".
+/// Counts how often each change was stored, by names such as "add a".
 std::map<std::string, int> changes_in(const std::vector<stored_event>& events) {
   std::map<std::string, int> found;
   for (const auto& x : events) {
@@ -84,8 +84,8 @@ void await_change(const Nodes& nodes, const std::string& change) {
   }));
 }
 
-/// Makes and removes objects, and disturbs the source in between. It has to
-/// tell each change once.
+/// Creates and deletes objects, and disturbs the source in between. The source
+/// must report each change once.
 template <class Nodes, class Disturb>
 void check_all_told(Nodes& nodes, Disturb disturb) {
   constexpr int rounds = 3;
@@ -125,7 +125,7 @@ void check_all_told(Nodes& nodes, Disturb disturb) {
   CHECK(told == wanted);
 }
 
-/// A Kubernetes API that answers what the test has written down, in this order.
+/// A Kubernetes API that gives a fixed list of answers, in their order.
 class recorded_api {
 public:
   struct line {
@@ -140,7 +140,7 @@ public:
 
   std::string url() const { return server_.url(); }
   bool is_done() const { return server_.wait_count(lines_.size()); }
-  /// What was asked in another way than written down.
+  /// Returns the requests that differ from the expected ones.
   std::string surprises() const {
     std::lock_guard hold{lock_};
     return surprises_;
@@ -175,7 +175,7 @@ std::string list_json(int version, const std::string& items,
          + R"(","continue":")" + next + R"("},"items":[)" + items + "]}";
 }
 
-/// A watch whose server breaks its lines at any place.
+/// Returns a watch response whose chunks end in the middle of its lines.
 reply broken_stream(const std::string& text) {
   std::string wire = "HTTP/1.1 200 x\r\nTransfer-Encoding: chunked\r\n\r\n";
   for (size_t i = 0; i < text.size(); i += 9) {

@@ -8,7 +8,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "runtime/node/clock.hpp"
+#include "runtime/net/clock.hpp"
 #include "storage/model/calendar.hpp"
 #include "tests/system/fake_clock.hpp"
 #include "tests/system/leader_watch.hpp"
@@ -24,7 +24,7 @@ namespace {
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
-const std::string channel = "test/clock";
+const std::string clock_channel = "test/clock";
 
 /// Retention looks at the channel each 12 s, a tenth of its age.
 constexpr auto retention_look = 13s;
@@ -39,12 +39,12 @@ void skip_where_sanitized() {
 struct clock_world {
   clock_world() {
     auto made = nodes->send(channel_request(
-      channel, {{"retention-age", "PT2M"}, {"dedup-window", "PT10M"}}));
+      clock_channel, {{"retention-age", "PT2M"}, {"dedup-window", "PT10M"}}));
     REQUIRE(made.status == 201);
   }
 
   tools::http_answer publish(const std::string& id) {
-    auto given = nodes->send(binary_event(channel, id));
+    auto given = nodes->send(binary_event(clock_channel, id));
     INFO(given.body);
     CHECK(given.status == 202);
     return given;
@@ -52,7 +52,7 @@ struct clock_world {
 
   /// When eventd says that the event was stored. Unit: ms since 1970.
   int64_t stored_at(size_t offset) {
-    auto events = nodes->read_all(channel);
+    auto events = nodes->read_all(clock_channel);
     REQUIRE(events.size() > offset);
     auto text = text_at(events[offset].line, "/eventdtime");
     auto at = parse_rfc3339(text);
@@ -70,7 +70,7 @@ struct clock_world {
   /// All is there, and is known to be.
   void check_kept(size_t events) {
     std::this_thread::sleep_for(retention_look);
-    CHECK(nodes->read_all(channel).size() == events);
+    CHECK(nodes->read_all(clock_channel).size() == events);
     for (size_t i = 0; i < events; ++i)
       CHECK(publish(std::to_string(i)).header("Eventd-Duplicates") == "1");
   }
@@ -172,7 +172,7 @@ TEST_CASE("R-13: retries keep their schedule while the wall clock jumps to and "
   clock_world world;
   world.nodes->create_subscription(
     {"all",
-     channel,
+     clock_channel,
      sink.url(),
      {{"retry", 4}, {"backoffPolicy", "linear"}, {"backoffDelay", "PT1S"}}});
   {

@@ -23,8 +23,8 @@ namespace json = boost::json;
 using namespace std::chrono_literals;
 
 /// A node takes 10 s at most to hand over and to drain.
-constexpr std::chrono::milliseconds stop_limit{15'000};
-constexpr std::chrono::milliseconds look_interval{25};
+constexpr std::chrono::milliseconds handover_limit{15'000};
+constexpr std::chrono::milliseconds view_interval{25};
 constexpr size_t last_words_bytes = 2'000;
 
 uint64_t number_at(const json::value& in, const std::string& pointer) {
@@ -64,7 +64,7 @@ bool in_time(const std::function<bool()>& condition,
     [&] {
       if (condition())
         return true;
-      std::this_thread::sleep_for(look_interval);
+      std::this_thread::sleep_for(view_interval);
       return false;
     },
     limit);
@@ -122,9 +122,7 @@ void cluster::start(size_t n, const std::string& faults) {
   for (size_t i = 1; i <= size() && how.peers.empty(); ++i)
     peers += (i == 1 ? "" : ",") + peer(i);
   auto own = peer(n);
-  std::vector<std::string> args{"--listen",
-                                url(n).substr(std::string{"http://"}.size()),
-                                "--data-dir", data_dir(n).string()};
+  std::vector<std::string> args;
   if (!how.alone)
     args.insert(args.end(), {"--node-id", std::to_string(n), "--cluster-listen",
                              own.substr(own.find('=') + 1), "--peers", peers});
@@ -132,9 +130,9 @@ void cluster::start(size_t n, const std::string& faults) {
   args.insert(args.end(), how.flags.begin(), how.flags.end());
   at(n).log = log_of(n);
   at(n).paused = false;
-  at(n).running
-    = std::make_unique<process>(how.program.empty() ? program_ : how.program,
-                                args, "", environment(n, faults));
+  at(n).running = std::make_unique<process>(start_eventd(
+    {url(n).substr(std::string{"http://"}.size()), data_dir(n).string(), args,
+     how.program.empty() ? program_ : how.program, environment(n, faults)}));
 }
 
 void cluster::wait_ready(size_t n, std::chrono::milliseconds limit) {
@@ -192,7 +190,7 @@ void cluster::go_on(size_t n) {
 
 std::optional<int> cluster::stop(size_t n) {
   at(n).running->signal(SIGTERM);
-  return at(n).running->wait(stop_limit);
+  return at(n).running->wait(handover_limit);
 }
 
 void cluster::wipe(size_t n) {

@@ -305,7 +305,7 @@ void spoil_manifest(const fs::path& dir) {
 } // namespace
 
 TEST_CASE("nodes that are all damaged found no new cluster, and say who is",
-          "[system][cluster][damage]") {
+          "[system][cluster][damage][.soak]") {
   cluster nodes;
   const std::string channel = "test/all";
   nodes.create_channel(channel);
@@ -349,22 +349,22 @@ TEST_CASE("nodes that are all damaged found no new cluster, and say who is",
 
 TEST_CASE("R-21: a node whose closed files have flipped bits is whole again "
           "within a minute",
-          "[system][cluster][damage]") {
+          "[system][cluster][damage][.soak]") {
   closed_files("R-21 flipped bits in all closed files", 1, flip_closed);
 }
 
 TEST_CASE("R-27: records damaged on each node are mended from the others",
-          "[system][cluster][damage]") {
+          "[system][cluster][damage][.soak]") {
   damage_everywhere(1);
 }
 
 TEST_CASE("R-28: a node with a flipped bit in each block is mended",
-          "[system][cluster][damage]") {
+          "[system][cluster][damage][.soak]") {
   flip_each_block();
 }
 
 TEST_CASE("R-25: a damaged state deletes no channel on any node",
-          "[system][cluster][damage]") {
+          "[system][cluster][damage][.soak]") {
   closed_files("R-25 a damaged state", 1, spoil_state);
 }
 

@@ -25,7 +25,7 @@ using clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
 /// 128 and SIGKILL; what runtime/node ends with when it can not go on.
-constexpr int killed = 137;
+constexpr int exit_killed = 137;
 constexpr int stopped_hard = 3;
 
 /// A node whose disk failed is gone at the latest. Sanitizers and what else
@@ -34,49 +34,43 @@ constexpr milliseconds fail_stop_max{is_sanitized ? 10'000 : 1'000};
 
 constexpr milliseconds back_max{10'000};
 
-constexpr uint64_t mib = uint64_t{1} << 20;
-constexpr uint64_t disk_bytes = 400 * mib;
+constexpr uint64_t mebibyte = uint64_t{1} << 20;
+constexpr uint64_t node_disk_bytes = 400 * mebibyte;
 
 /// Free where publishing must stop, and where followers stop too.
-constexpr auto nearly_full = limits::disk_reserve_bytes - 4 * mib;
+constexpr auto too_full_to_publish = limits::disk_reserve_bytes - 4 * mebibyte;
 constexpr auto full
-  = limits::disk_reserve_bytes - limits::disk_in_flight_bytes - 4 * mib;
+  = limits::disk_reserve_bytes - limits::disk_in_flight_bytes - 4 * mebibyte;
 
 const trial_options faulty{.program = "eventd_faulty"};
-
-void bring_back(trial& world, size_t n) {
-  world.nodes().start(n);
-  world.nodes().wait_ready(n);
-  world.nodes().wait_healthy();
-}
 
 void cut_power(cluster& nodes, size_t n, uint64_t torn = 0) {
   nodes.fault(n, "cut " + std::to_string(torn));
   INFO("node " << n << "\n" << nodes.last_words());
-  CHECK(nodes.wait_end(n, back_max) == killed);
+  CHECK(nodes.wait_end(n, back_max) == exit_killed);
 }
 
 // --
 // ----------------------------------------------------------------
 
 /// Each time some more bytes of what was not synced survive.
-void cut_all(size_t rounds) {
-  trial world{"R-14 all nodes lose their power at once", faulty};
+void cut_all(size_t rounds, milliseconds limit) {
+  trial world{"all nodes lose their power", faulty};
   auto& nodes = world.nodes();
   for (size_t round = 0; round < rounds; ++round) {
     for (size_t n = 1; n <= nodes.size(); ++n)
       nodes.fault(n, "cut " + std::to_string(round * 1'717));
     for (size_t n = 1; n <= nodes.size(); ++n)
-      CHECK(nodes.wait_end(n, back_max) == killed);
+      CHECK(nodes.wait_end(n, limit) == exit_killed);
     for (size_t n = 1; n <= nodes.size(); ++n)
       nodes.start(n);
-    CHECK(world.progresses(50, back_max));
+    CHECK(world.progresses(50, limit));
     for (size_t n = 1; n <= nodes.size(); ++n)
       nodes.wait_ready(n);
     nodes.wait_healthy();
-    CHECK(world.progresses(1'000, back_max));
+    CHECK(world.progresses(1'000, limit));
   }
-  world.settle();
+  world.settle(short_trial_events);
 }
 
 void pause_kill(milliseconds length, size_t rounds) {
@@ -99,24 +93,17 @@ void pause_kill(milliseconds length, size_t rounds) {
   world.settle();
 }
 
-void isolate(trial& world, size_t n) {
-  auto& nodes = world.nodes();
-  for (size_t other = 1; other <= nodes.size(); ++other)
-    if (other != n)
-      world.network().cut(nodes.link(n), nodes.link(other));
-}
-
 void part_kill(milliseconds length, size_t rounds) {
   trial world{"R-16 partitions and a loss of power",
               {.own_net = true, .program = "eventd_faulty"}};
   auto& nodes = world.nodes();
   for (size_t i = 0; i < rounds; ++i) {
-    isolate(world, 1);
+    world.isolate(1);
     std::this_thread::sleep_for(length);
     CHECK(world.progresses(100, back_max));
     cut_power(nodes, 2, i * 1'717);
     world.network().heal();
-    isolate(world, 3);
+    world.isolate(3);
     nodes.start(2);
     std::this_thread::sleep_for(length);
     CHECK(world.progresses(100, back_max));
@@ -188,7 +175,7 @@ void fail_syncs(size_t rounds) {
       // Linux drops what it could not write, and a reader may see it or not.
       if (fault == "lose-sync")
         world.nodes().forget_unsynced(n);
-      bring_back(world, n);
+      world.bring_back(n);
     }
   world.settle();
 }
@@ -254,7 +241,7 @@ void fill_disks(bool all, size_t rounds, milliseconds length) {
   std::vector<std::unique_ptr<small_disk>> disks;
   for (size_t n = 1; n <= (all ? 3 : 1); ++n)
     disks.push_back(std::make_unique<small_disk>(
-      root / ("data" + std::to_string(n)), disk_bytes));
+      root / ("data" + std::to_string(n)), node_disk_bytes));
   trial world{all ? "R-28 all disks are full" : "R-28 one disk is full",
               {.data_root = root.path(), .fills_disks = true}};
   auto& nodes = world.nodes();
@@ -262,7 +249,7 @@ void fill_disks(bool all, size_t rounds, milliseconds length) {
     auto refused = world.work().full();
     // All in step: leaders stop first. One alone: it does not even follow.
     for (auto& x : disks)
-      x->fill(all ? nearly_full : full);
+      x->fill(all ? too_full_to_publish : full);
     auto refuses = [&] { return world.work().full() > refused; };
     if (all || world.leader() == 1)
       CHECK(eventually(refuses, back_max));
@@ -274,7 +261,7 @@ void fill_disks(bool all, size_t rounds, milliseconds length) {
     if (all)
       CHECK(world.work().acknowledged() == acknowledged);
     for (auto& x : disks)
-      CHECK(x->free_bytes() > full - 16 * mib);
+      CHECK(x->free_bytes() > full - 16 * mebibyte);
     for (size_t n = 1; n <= nodes.size(); ++n) {
       INFO("node " << n << "\n" << nodes.last_words());
       CHECK(nodes.is_running(n));
@@ -290,7 +277,7 @@ void fill_disks(bool all, size_t rounds, milliseconds length) {
 
 void break_disk(size_t rounds) {
   temp_dir root;
-  small_disk disk{root / "data1", disk_bytes, small_disk::kind::image};
+  small_disk disk{root / "data1", node_disk_bytes, small_disk::kind::image};
   trial world{"R-29 a disk becomes read-only", {.data_root = root.path()}};
   auto& nodes = world.nodes();
   for (size_t i = 0; i < rounds; ++i) {
@@ -314,11 +301,11 @@ void break_disk(size_t rounds) {
 
 TEST_CASE("R-14: what was acknowledged survives the power of all nodes",
           "[system][cluster][disk]") {
-  cut_all(3);
+  cut_all(2, patience);
 }
 
 TEST_CASE("R-19: a node whose disk does not sync stops, and comes back",
-          "[system][cluster][disk]") {
+          "[system][cluster][disk][.soak]") {
   fail_syncs(1);
 }
 
@@ -329,7 +316,7 @@ TEST_CASE("an fsync error stops a node that is alone, and loses nothing that "
 }
 
 TEST_CASE("R-28: full disks stop publishing and nothing else",
-          "[system][cluster][disk]") {
+          "[system][cluster][disk][.soak]") {
   fill_disks(true, 1, 2s);
 }
 
@@ -338,7 +325,7 @@ TEST_CASE("R-12, a minute each", "[system][cluster][.soak]") {
 }
 
 TEST_CASE("R-14, twenty times", "[system][cluster][.soak]") {
-  cut_all(20);
+  cut_all(20, back_max);
 }
 
 TEST_CASE("R-15, pauses of 5 s and 30 s", "[system][cluster][.soak]") {

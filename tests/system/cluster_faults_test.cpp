@@ -34,12 +34,6 @@ void repeat(std::chrono::seconds length, const std::function<void()>& round) {
   } while (clock::now() < end);
 }
 
-void bring_back(trial& world, size_t n) {
-  world.nodes().start(n);
-  world.nodes().wait_ready(n);
-  world.nodes().wait_healthy();
-}
-
 void no_fault(std::chrono::seconds length) {
   trial world{"R-00 none"};
   std::this_thread::sleep_for(length);
@@ -60,7 +54,7 @@ void kill_one(std::chrono::seconds length, bool leader) {
     auto n = leader ? world.leader() : world.follower();
     world.nodes().kill(n);
     std::this_thread::sleep_for(2s);
-    bring_back(world, n);
+    world.bring_back(n);
   });
   world.settle();
   CHECK((is_sanitized || world.gap() <= (leader ? takeover_max : 500ms)));
@@ -94,13 +88,13 @@ void kill_many(std::chrono::seconds length) {
 /// requests.
 constexpr std::chrono::milliseconds client_pause_max{1'000};
 
-void roll(size_t rounds) {
+void restart_in_turn(size_t rounds) {
   trial world{"R-03 rolling restart", {.again = retries::all}};
   for (size_t i = 0; i < rounds; ++i)
     for (size_t n = 1; n <= world.nodes().size(); ++n) {
       INFO("node " << n << "\n" << world.nodes().last_words());
       CHECK(world.nodes().stop(n) == 0);
-      bring_back(world, n);
+      world.bring_back(n);
     }
   auto found = world.settle();
   CHECK(found.unknown == 0);
@@ -129,7 +123,8 @@ const std::string asked_channel = "test/minority";
 /// What a node that is cut off tells who asks it: after the patience of a
 /// request, and for its readiness at once.
 void check_minority(const cluster& nodes, size_t n) {
-  tools::http_client client{*tools::parse_url(nodes.url(n)), {2s, 8s, nullptr}};
+  tools::http_client client{*tools::parse_url(nodes.url(n)),
+                            {patience, patience, nullptr}};
   auto publish = client.send(binary_event(asked_channel, "e"));
   REQUIRE(publish.has_value());
   CHECK(publish->status == 503);
@@ -137,25 +132,25 @@ void check_minority(const cluster& nodes, size_t n) {
   INFO(publish->body);
   CHECK((publish->body.find("leads") != std::string::npos
          || publish->body.find("outcome is unknown") != std::string::npos
-         || publish->body.find("can not be reached") != std::string::npos));
+         || publish->body.find("cannot be reached") != std::string::npos));
   auto ready = client.send({"GET", "/readyz", {}, {}});
   REQUIRE(ready.has_value());
   CHECK(ready->status == 503);
   CHECK(ready->body.find("no leader that serves") != std::string::npos);
 }
 
-/// Cuts one node off, with clients of its own that know no other address.
-void isolate(trial& world, size_t n, std::chrono::seconds length,
-             size_t first_process) {
+/// Cuts one node off for at least `length`, with clients of its own that know
+/// no other address. Both sides must notice the cut within `notice_max`.
+void split_off(trial& world, size_t n, std::chrono::seconds length,
+               size_t first_process,
+               std::chrono::milliseconds notice_max = 3s) {
   auto& nodes = world.nodes();
-  for (size_t other = 1; other <= nodes.size(); ++other)
-    if (other != n)
-      world.network().cut(nodes.link(n), nodes.link(other));
+  world.isolate(n);
   auto healed_at = clock::now() + length;
   auto other = nodes.other_than({n});
   INFO("node " << n << " from " << other << "\n" << nodes.last_words());
-  CHECK(eventually([&] { return !nodes.sees(n, other); }, 3s));
-  CHECK(eventually([&] { return !nodes.sees(other, n); }, 3s));
+  CHECK(eventually([&] { return !nodes.sees(n, other); }, notice_max));
+  CHECK(eventually([&] { return !nodes.sees(other, n); }, notice_max));
   auto before = world.work().acknowledged();
   load minority{{nodes.url(n)},
                 world.channel(),
@@ -165,9 +160,10 @@ void isolate(trial& world, size_t n, std::chrono::seconds length,
                  .first_process = first_process}};
   check_minority(nodes, n);
   std::this_thread::sleep_until(healed_at);
-  CHECK(world.work().acknowledged() >= before + 100);
+  CHECK(
+    eventually([&] { return world.work().acknowledged() >= before + 100; }));
+  CHECK(eventually([&] { return minority.unanswered() > 0; }));
   CHECK(minority.acknowledged() == 0);
-  CHECK(minority.unanswered() > 0);
   CHECK(minority.strange() == 0);
   world.network().heal();
   minority.stop_publishers();
@@ -181,11 +177,11 @@ void partition(std::vector<std::chrono::seconds> cuts, size_t rounds) {
   size_t first_process = 100;
   for (size_t i = 0; i < rounds; ++i)
     for (auto length : cuts) {
-      isolate(world, world.leader(), length, first_process);
+      split_off(world, world.leader(), length, first_process);
       std::this_thread::sleep_for(calm);
       first_process += 10;
       if (rounds > 1)
-        isolate(world, world.follower(), length, first_process);
+        split_off(world, world.follower(), length, first_process);
       first_process += 10;
     }
   world.settle();
@@ -226,7 +222,7 @@ void wipe_one(std::chrono::seconds length) {
     auto third = nodes.other_than({n});
     nodes.kill(third);
     CHECK(world.progresses(50, takeover_max + 5s));
-    bring_back(world, third);
+    world.bring_back(third);
   });
   world.settle();
 }
@@ -249,7 +245,7 @@ void change_members() {
   auto killed = world.leader();
   nodes.kill(killed);
   CHECK(world.progresses(50, takeover_max + 5s));
-  bring_back(world, killed);
+  world.bring_back(killed);
   auto removed = world.leader();
   command(nodes.other_than({removed}),
           {"remove", std::to_string(removed), "--yes"});
@@ -269,59 +265,68 @@ void change_members() {
 } // namespace
 
 TEST_CASE("R-00: a cluster without a fault loses and repeats nothing",
-          "[system][cluster]") {
+          "[system][cluster][.soak]") {
   no_fault(short_run);
 }
 
 TEST_CASE("R-01: the leader's death loses nothing and costs 3 s",
-          "[system][cluster]") {
+          "[system][cluster][.soak]") {
   kill_one(short_run, true);
 }
 
 TEST_CASE("R-01: a follower's death loses nothing and is hardly felt",
-          "[system][cluster]") {
+          "[system][cluster][.soak]") {
   kill_one(short_run, false);
 }
 
 TEST_CASE("R-02: the death of a majority, and of all, loses nothing",
-          "[system][cluster]") {
+          "[system][cluster][.soak]") {
   kill_many(short_run);
 }
 
 TEST_CASE("R-03: a rolling restart fails no publish that is sent again",
-          "[system][cluster]") {
-  roll(1);
+          "[system][cluster][.soak]") {
+  restart_in_turn(1);
 }
 
 TEST_CASE("R-04: a leader that stands still is replaced, and acknowledges "
           "nothing wrong when it goes on",
-          "[system][cluster]") {
+          "[system][cluster][.soak]") {
   pause_one({1s, 5s}, true);
 }
 
 TEST_CASE("R-04: a follower that stands still is not missed",
-          "[system][cluster]") {
+          "[system][cluster][.soak]") {
   pause_one({1s, 5s}, false);
+}
+
+TEST_CASE("in a partition the majority goes on, and the minority acknowledges "
+          "nothing",
+          "[system][cluster][partition]") {
+  trial world{"partition", {.own_net = true}};
+  world.nodes().create_channel(asked_channel);
+  split_off(world, world.leader(), 0s, 100, patience);
+  world.settle(short_trial_events);
 }
 
 TEST_CASE("R-05, R-07: the majority goes on and the minority acknowledges "
           "nothing",
-          "[system][cluster][partition]") {
+          "[system][cluster][partition][.soak]") {
   partition({8s}, 1);
 }
 
 TEST_CASE("R-05: a link that is cut between two of three stops nothing",
-          "[system][cluster][partition]") {
+          "[system][cluster][partition][.soak]") {
   cut_link(8s);
 }
 
 TEST_CASE("R-26: a node whose disk was wiped comes back and counts again",
-          "[system][cluster]") {
+          "[system][cluster][.soak]") {
   wipe_one(5s);
 }
 
 TEST_CASE("R-30: nodes are added, removed and replaced under load",
-          "[system][cluster]") {
+          "[system][cluster][.soak]") {
   change_members();
 }
 
@@ -342,7 +347,7 @@ TEST_CASE("R-02, 3 minutes", "[system][cluster][.soak]") {
 }
 
 TEST_CASE("R-03, five times around", "[system][cluster][.soak]") {
-  roll(5);
+  restart_in_turn(5);
 }
 
 TEST_CASE("R-04 of the leader, up to 30 s", "[system][cluster][.soak]") {

@@ -16,7 +16,7 @@ namespace fs = std::filesystem;
 /// A node that was refused for its old directory ends with this.
 constexpr int exit_stale = 3;
 
-constexpr std::chrono::milliseconds takeover_max{8'000};
+constexpr std::chrono::milliseconds progress_limit{8'000};
 
 void command(const cluster& nodes, size_t n, std::vector<std::string> args) {
   args.insert(args.begin(), "cluster");
@@ -55,7 +55,7 @@ void check_counts(trial& world, size_t n) {
   auto& nodes = world.nodes();
   auto third = nodes.other_than({n});
   nodes.kill(third);
-  CHECK(world.progresses(50, takeover_max));
+  CHECK(world.progresses(50, progress_limit));
   nodes.start(third);
   nodes.wait_ready(third);
   nodes.wait_healthy();
@@ -101,7 +101,7 @@ TEST_CASE("one node becomes three and keeps its channels",
   nodes.start(1);
   nodes.wait_ready(1);
   nodes.wait_healthy();
-  world.settle();
+  world.settle(short_trial_events);
 }
 
 TEST_CASE("five nodes bear the death of two", "[system][cluster][.soak]") {
@@ -112,7 +112,7 @@ TEST_CASE("five nodes bear the death of two", "[system][cluster][.soak]") {
     auto other = nodes.other_than({leader});
     nodes.kill(leader);
     nodes.kill(other);
-    CHECK(world.progresses(100, takeover_max));
+    CHECK(world.progresses(100, progress_limit));
     for (auto n : {leader, other})
       nodes.start(n);
     for (auto n : {leader, other})
@@ -123,7 +123,7 @@ TEST_CASE("five nodes bear the death of two", "[system][cluster][.soak]") {
 }
 
 TEST_CASE("a restored backup of a node is refused, and joins anew",
-          "[system][cluster][growth]") {
+          "[system][cluster][growth][.soak]") {
   trial world{"a restored backup"};
   auto& nodes = world.nodes();
   auto n = world.follower();
@@ -154,15 +154,12 @@ TEST_CASE("a restored backup that was started more often than the original, "
   nodes.wait_healthy();
   nodes.kill(n);
   put_back(nodes, n, backup);
-  for (size_t other = 1; other <= nodes.size(); ++other)
-    if (other != n)
-      world.network().cut(nodes.link(n), nodes.link(other));
+  world.isolate(n);
   // Twice where nobody sees it: more often than the original.
   for (int i = 0; i < 2; ++i) {
     nodes.start(n);
     CHECK(eventually([&] {
-      return nodes.running(n).err().find("can not be used")
-             != std::string::npos;
+      return nodes.running(n).err().find("cannot be used") != std::string::npos;
     }));
     nodes.kill(n);
   }

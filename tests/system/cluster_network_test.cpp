@@ -284,7 +284,7 @@ void change_members_in_trouble() {
 } // namespace
 
 TEST_CASE("R-06: a leader that only hears or only speaks is replaced once",
-          "[system][cluster][partition]") {
+          "[system][cluster][partition][.soak]") {
   half_cuts({true}, 4s);
 }
 

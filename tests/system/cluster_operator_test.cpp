@@ -45,7 +45,7 @@ std::string line_of(const cluster& nodes, size_t asked, size_t n) {
 } // namespace
 
 TEST_CASE("three nodes that are stopped at once hand nothing to each other",
-          "[system][cluster][operator]") {
+          "[system][cluster][operator][.soak]") {
   cluster nodes;
   auto before = elections(nodes);
   for (size_t n = 1; n <= nodes.size(); ++n)
@@ -58,7 +58,7 @@ TEST_CASE("three nodes that are stopped at once hand nothing to each other",
 }
 
 TEST_CASE("nodes of which one has other shards form no cluster, and say why",
-          "[system][cluster][operator]") {
+          "[system][cluster][operator][.soak]") {
   cluster nodes{0};
   for (size_t n = 1; n <= 3; ++n)
     nodes.add_place();
@@ -80,7 +80,7 @@ TEST_CASE("nodes of which one has other shards form no cluster, and say why",
 }
 
 TEST_CASE("a node that was removed knows it, and so do the others",
-          "[system][cluster][operator]") {
+          "[system][cluster][operator][.soak]") {
   cluster nodes;
   auto n = nodes.add_place();
   nodes.start(n);
@@ -115,7 +115,7 @@ TEST_CASE("a node that was removed knows it, and so do the others",
 }
 
 TEST_CASE("an add that was mistyped is refused, or cancelled by a remove",
-          "[system][cluster][operator]") {
+          "[system][cluster][operator][.soak]") {
   cluster nodes;
   auto add = [&](const std::string& node) {
     return nodes.eventctl(1, {"cluster", "add", node}, 60s);

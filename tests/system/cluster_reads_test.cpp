@@ -20,14 +20,14 @@ namespace {
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
-constexpr tools::client_options patience_of_client{2'000ms, 7'000ms, nullptr};
+constexpr tools::client_options patience_of_reader{2'000ms, 7'000ms, nullptr};
 
 /// Publishes through one node, one event after the other, and tells how far it
 /// was acknowledged. Threads: one of its own.
 class writer {
 public:
   writer(const std::string& url, std::string channel, size_t process)
-    : to_(*tools::parse_url(url), patience_of_client),
+    : to_(*tools::parse_url(url), patience_of_reader),
       channel_(std::move(channel)), process_(process),
       thread_([this] { run(); }) {}
 
@@ -78,7 +78,7 @@ class reader {
 public:
   reader(const std::string& url, const std::string& channel,
          const writer& acknowledged)
-    : from_(*tools::parse_url(url), patience_of_client),
+    : from_(*tools::parse_url(url), patience_of_reader),
       path_(tools::parse_channel(channel)->events_path()),
       acknowledged_(acknowledged), thread_([this] { run(); }) {}
 
@@ -202,13 +202,13 @@ void replace_leaders(fault what, size_t rounds, std::chrono::seconds length) {
 
 TEST_CASE("R-08: a leader that is cut off answers no read that lacks what was "
           "acknowledged before",
-          "[system][cluster][partition][lease]") {
+          "[system][cluster][partition][lease][.soak]") {
   replace_leaders(fault::cut, 1, 4s);
 }
 
 TEST_CASE("R-08: a leader that stood still answers no read that lacks what was "
           "acknowledged before",
-          "[system][cluster][partition][lease]") {
+          "[system][cluster][partition][lease][.soak]") {
   replace_leaders(fault::pause, 2, 2s);
 }
 

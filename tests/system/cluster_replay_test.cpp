@@ -117,12 +117,12 @@ void replay_under_faults(size_t rounds) {
 
 TEST_CASE("R-39: the same key sent again after a change of leader is stored "
           "once",
-          "[system][cluster]") {
+          "[system][cluster][.soak]") {
   resend(3, 100);
 }
 
 TEST_CASE("R-40: a replay is exact and goes on from its token while nodes die",
-          "[system][cluster]") {
+          "[system][cluster][.soak]") {
   replay_under_faults(1);
 }
 

@@ -52,8 +52,8 @@ int connect_to(const link_end& x) {
   return -1;
 }
 
-/// Says something that no node says, and waits until it is shown the door.
-bool is_shown_the_door(const link_end& to, std::string_view garbage) {
+/// Sends what no node would send, and waits until the node hangs up.
+bool is_hung_up_on(const link_end& to, std::string_view garbage) {
   int fd = connect_to(to);
   if (fd < 0)
     return false;
@@ -112,14 +112,11 @@ struct stranger {
     auto peers = "9=" + own;
     for (size_t n = 1; dials && n <= nodes.size(); ++n)
       peers += "," + nodes.peer(n);
-    std::vector<std::string> args{
-      "--listen",         host_of(9) + ":" + std::to_string(free_port(9)),
-      "--data-dir",       data_dir,
-      "--node-id",        "9",
-      "--cluster-listen", own,
-      "--peers",          peers};
+    std::vector<std::string> args{"--node-id", "9",       "--cluster-listen",
+                                  own,         "--peers", peers};
     args.insert(args.end(), flags.begin(), flags.end());
-    running = std::make_unique<process>("eventd", args);
+    running = std::make_unique<process>(start_eventd(
+      {host_of(9) + ":" + std::to_string(free_port(9)), data_dir, args}));
   }
 
   uint16_t link_port;
@@ -135,7 +132,7 @@ void send_garbage(const cluster& nodes, size_t n) {
                                  noise};
   size_t shown = 0;
   for (size_t i = 0; i < garbage_connections; ++i)
-    shown += is_shown_the_door(nodes.link(n), kinds[i % 3]) ? 1 : 0;
+    shown += is_hung_up_on(nodes.link(n), kinds[i % 3]) ? 1 : 0;
   CHECK(shown == garbage_connections);
 }
 
@@ -149,7 +146,7 @@ void check_garbage(trial& world, size_t n) {
   auto begun = clock::now();
   send_garbage(nodes, n);
   std::chrono::duration<double> took = clock::now() - begun;
-  CHECK(world.progresses(100, 5s));
+  CHECK(world.progresses(100, patience));
   CHECK(eventually(
     [&] { return node.connections_at(port) <= before + connections_slack; }));
   auto grown = static_cast<int64_t>(node.resident_bytes())
@@ -251,11 +248,11 @@ TEST_CASE("a cluster with TLS takes events, and no node of another CA or "
   check_other_authority(world, files);
   check_other_cluster(world, own);
   check_garbage(world, world.leader());
-  world.settle();
+  world.settle(short_trial_events);
 }
 
 TEST_CASE("garbage and silence on the port between nodes harm nothing",
-          "[system][cluster]") {
+          "[system][cluster][.soak]") {
   certificates files;
   trial world{"garbage on the port between nodes", with_tls(files, false)};
   check_garbage(world, world.leader());
@@ -294,7 +291,7 @@ TEST_CASE("an address beyond loopback without TLS is refused at the start",
   // All of them, but no such file.
   args.insert(args.end(), {"--cluster-tls-cert", dir / "x.pem",
                            "--cluster-tls-key", dir / "x.key"});
-  refused("can not be read");
+  refused("cannot be read");
 }
 
 } // namespace eventd::tests

@@ -83,7 +83,7 @@ TEST_CASE("nodes of two protocol versions are one cluster, and an upgrade of "
   CHECK(world.progresses(200, patience));
   roll(world, "eventd_next");
   CHECK(nodes.log_of(1).find(connected_by(next)) != std::string::npos);
-  auto found = world.settle();
+  auto found = world.settle(short_trial_events);
   CHECK(found.unknown == 0);
 }
 
@@ -100,7 +100,7 @@ TEST_CASE("a cluster is upgraded and taken back again, three times",
 
 TEST_CASE("an object of a new kind is refused while a member does not know the "
           "kind, and the answer names the node to upgrade",
-          "[system][cluster][versions]") {
+          "[system][cluster][versions][.soak]") {
   cluster nodes{3, {}, [](cluster& x) { x.how(1).program = "eventd_before"; }};
   auto create = [&](const std::string& where, const std::string& name,
                     const std::string& spec) {
@@ -159,7 +159,7 @@ TEST_CASE("an object of a new kind is refused while a member does not know the "
 
 TEST_CASE("a node that has no version in common is refused, and both sides say "
           "so",
-          "[system][cluster][versions]") {
+          "[system][cluster][versions][.soak]") {
   trial world{"no version in common"};
   auto& nodes = world.nodes();
   auto n = nodes.add_place();
@@ -173,7 +173,7 @@ TEST_CASE("a node that has no version in common is refused, and both sides say "
       eventually([&] { return lines_with(nodes.log_of(other), {text}) == 1; }));
     // What it waits for is told beside it.
     CHECK(eventually([&] {
-      return lines_with(nodes.log_of(n), {text, "can not be used"}) == 1;
+      return lines_with(nodes.log_of(n), {text, "cannot be used"}) == 1;
     }));
     CHECK_FALSE(nodes.sees(other, n));
   }

@@ -61,7 +61,7 @@ struct program_node {
     REQUIRE(came);
   }
 
-  /// The object, with its status.
+  /// Returns the whole object as JSON, with its status.
   std::string status() const { return node.get(sources + "/example").body; }
 
   void await_status(const std::string& text) const {
@@ -73,7 +73,7 @@ struct program_node {
   eventd_node node;
 };
 
-/// Processes whose command line ends with these words.
+/// Returns the processes whose command line ends with these words.
 std::vector<pid_t> processes_of(const std::string& words) {
   std::vector<pid_t> found;
   std::error_code gone;

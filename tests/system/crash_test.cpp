@@ -53,8 +53,8 @@ private:
 /// careful source does; the others leave it open.
 class publisher {
 public:
-  publisher(int number, const eventd_node& node, ledger& book)
-    : number_(number), client_(node.client()), book_(book) {}
+  publisher(int number, const eventd_node& node, ledger& known)
+    : number_(number), client_(node.client()), known_(known) {}
 
   void run(const std::atomic<bool>& done) {
     std::vector<std::string> ids;
@@ -70,7 +70,7 @@ public:
       if (stored || number_ % 2 == 0)
         ids.clear();
       if (!stored)
-        std::this_thread::yield();
+        std::this_thread::sleep_for(std::chrono::milliseconds{2});
     }
   }
 
@@ -81,7 +81,7 @@ private:
     std::vector<std::string> ids;
     for (int i = 0; i < (number_ % 4 == 3 ? 3 : 1); ++i) {
       ids.push_back(std::to_string(number_) + "-" + std::to_string(counter_++));
-      book_.attempted(ids.back());
+      known_.attempted(ids.back());
     }
     return ids;
   }
@@ -105,12 +105,12 @@ private:
     // The events of one request stay together, whichever sending stored them.
     auto first = std::stoull(offset_of(given));
     for (size_t i = 0; i < ids.size(); ++i)
-      book_.acknowledged(ids[i], first + i);
+      known_.acknowledged(ids[i], first + i);
   }
 
   int number_;
   tools::http_client client_;
-  ledger& book_;
+  ledger& known_;
   uint64_t counter_ = 0;
   int unexpected_ = 0;
 };
@@ -120,9 +120,9 @@ struct publishers {
   std::vector<std::thread> threads;
   std::atomic<bool> done = false;
 
-  publishers(const eventd_node& node, ledger& book) {
+  publishers(const eventd_node& node, ledger& known) {
     for (int i = 0; i < connections; ++i)
-      all.emplace_back(i, node, book);
+      all.emplace_back(i, node, known);
     for (auto& x : all)
       threads.emplace_back([this, &x] { x.run(done); });
   }
@@ -139,17 +139,17 @@ struct publishers {
 
 /// Every acknowledged event is there once, at its offset; offsets have no
 /// gap; nothing is there that nobody sent.
-void check_log(const eventd_node& node, const ledger& book) {
+void check_log(const eventd_node& node, const ledger& known) {
   auto stored = node.read_all("test/crash");
   std::map<std::string, uint64_t> found;
   size_t twice = 0, strangers = 0, gaps = 0;
   for (size_t i = 0; i < stored.size(); ++i) {
     twice += !found.emplace(stored[i].id, stored[i].offset).second;
-    strangers += !book.attempts().contains(stored[i].id);
+    strangers += !known.attempts().contains(stored[i].id);
     gaps += stored[i].offset != i;
   }
   size_t lost = 0, moved = 0;
-  for (auto& [id, offset] : book.all()) {
+  for (auto& [id, offset] : known.all()) {
     auto at = found.find(id);
     lost += at == found.end();
     moved += at != found.end() && at->second != offset;
@@ -161,15 +161,15 @@ void check_log(const eventd_node& node, const ledger& book) {
   CHECK(gaps == 0);
 }
 
-size_t missing(const http_sink& sink, const ledger& book) {
+size_t undelivered(const http_sink& sink, const ledger& known) {
   auto ids = sink.ids();
   std::set<std::string> came{ids.begin(), ids.end()};
   return static_cast<size_t>(
-    std::count_if(book.all().begin(), book.all().end(),
+    std::count_if(known.all().begin(), known.all().end(),
                   [&](auto& x) { return !came.contains(x.first); }));
 }
 
-void survive(int kills, unsigned seed) {
+void survive_kills(int kills, unsigned seed) {
   http_sink first{{}, false};
   http_sink second{{}, false};
   eventd_node node;
@@ -181,25 +181,25 @@ void survive(int kills, unsigned seed) {
                             {{"start", "earliest"}, {"ordering", "ordered"}}});
   node.create_subscription(
     {"second", "test/crash", second.url(), {}, {{"start", "earliest"}}});
-  ledger book;
-  publishers work{node, book};
+  ledger known;
+  publishers work{node, known};
   std::mt19937 random{seed};
   for (int i = 0; i < kills; ++i) {
-    auto wanted = book.size() + 50 + random() % 250;
+    auto wanted = known.size() + 50 + random() % 250;
     INFO("kill " << i);
-    REQUIRE(eventually([&] { return book.size() >= wanted; }));
+    REQUIRE(eventually([&] { return known.size() >= wanted; }));
     node.kill();
     node.start();
   }
-  auto wanted = book.size() + 100;
-  REQUIRE(eventually([&] { return book.size() >= wanted; }));
+  auto wanted = known.size() + 100;
+  REQUIRE(eventually([&] { return known.size() >= wanted; }));
   work.finish();
   for (auto& x : work.all)
     CHECK(x.unexpected() == 0);
-  CHECK(book.size() > static_cast<size_t>(kills) * 50);
-  check_log(node, book);
-  CHECK(eventually([&] { return missing(first, book) == 0; }));
-  CHECK(eventually([&] { return missing(second, book) == 0; }));
+  CHECK(known.size() > static_cast<size_t>(kills) * 50);
+  check_log(node, known);
+  CHECK(eventually([&] { return undelivered(first, known) == 0; }));
+  CHECK(eventually([&] { return undelivered(second, known) == 0; }));
 }
 
 } // namespace
@@ -207,13 +207,13 @@ void survive(int kills, unsigned seed) {
 TEST_CASE("events acknowledged while eventd is killed 20 times are all there, "
           "once, and reach both subscribers",
           "[system][crash]") {
-  survive(20, 20'250'101);
+  survive_kills(20, 20'250'101);
 }
 
 TEST_CASE("500 kills lose nothing", "[system][.soak]") {
   auto seed = std::random_device{}();
   INFO("seed " << seed);
-  survive(500, seed);
+  survive_kills(500, seed);
 }
 
 TEST_CASE("SIGTERM under load ends with 0 within 10 s and loses nothing "
@@ -224,11 +224,11 @@ TEST_CASE("SIGTERM under load ends with 0 within 10 s and loses nothing "
   node.create_channel("test/crash");
   node.create_subscription(
     {"first", "test/crash", sink.url(), {}, {{"start", "earliest"}}});
-  ledger book;
-  publishers work{node, book};
+  ledger known;
+  publishers work{node, known};
   for (int i = 0; i < 3; ++i) {
-    auto wanted = book.size() + 500;
-    REQUIRE(eventually([&] { return book.size() >= wanted; }));
+    auto wanted = known.size() + 500;
+    REQUIRE(eventually([&] { return known.size() >= wanted; }));
     auto begun = std::chrono::steady_clock::now();
     auto code = node.stop();
     INFO(node.running().err());
@@ -239,8 +239,8 @@ TEST_CASE("SIGTERM under load ends with 0 within 10 s and loses nothing "
   work.finish();
   for (auto& x : work.all)
     CHECK(x.unexpected() == 0);
-  check_log(node, book);
-  CHECK(eventually([&] { return missing(sink, book) == 0; }));
+  check_log(node, known);
+  CHECK(eventually([&] { return undelivered(sink, known) == 0; }));
 }
 
 TEST_CASE("SIGTERM does not wait for a subscriber that hangs",

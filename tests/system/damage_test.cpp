@@ -24,7 +24,7 @@ constexpr uint64_t damaged = 7;
 /// Larger than RocksDB's blocks, so that damage to one event is to it alone.
 constexpr size_t data_bytes = 40'000;
 
-const std::string events_path = "/v1/namespaces/test/channels/log/events";
+const std::string log_path = "/v1/namespaces/test/channels/log/events";
 
 std::string marker(uint64_t i) {
   return "<<marker " + std::to_string(i) + ">>";
@@ -70,7 +70,7 @@ fs::path flip_bit_of(const std::vector<fs::path>& files,
   return {};
 }
 
-void check_refused(const finished& x, const std::string& file) {
+void check_refused_file(const finished& x, const std::string& file) {
   INFO(x.err);
   CHECK(x.code == 2);
   CHECK(x.out.empty());
@@ -87,7 +87,7 @@ TEST_CASE_METHOD(damaged_node,
   flip_bit_of(files("", ".sst"), marker(damaged));
   start();
   auto at = [&](uint64_t from) {
-    return get(events_path + "?from=" + std::to_string(from) + "&limit=1");
+    return get(log_path + "?from=" + std::to_string(from) + "&limit=1");
   };
   for (uint64_t i = 0; i < events; ++i) {
     auto one = at(i);
@@ -103,7 +103,7 @@ TEST_CASE_METHOD(damaged_node,
     CHECK(text_at(one.body, "/detail").find("test/log") != std::string::npos);
   }
   // A page ends before the damage, and the next begins with it.
-  auto page = get(events_path);
+  auto page = get(log_path);
   CHECK(page.status == 200);
   CHECK(page.header("Eventd-Next-Offset") == std::to_string(damaged));
   auto channel = resource("channels", "test/log");
@@ -162,7 +162,7 @@ TEST_CASE_METHOD(
   "[system][damage]") {
   kill();
   auto file = flip_bit_of(files("", ".log"), marker(damaged));
-  check_refused(start_refused(), file.filename().string());
+  check_refused_file(start_refused(), file.filename().string());
 }
 
 TEST_CASE_METHOD(damaged_node,
@@ -172,7 +172,7 @@ TEST_CASE_METHOD(damaged_node,
   auto found = files("MANIFEST-", "");
   REQUIRE(found.size() == 1);
   flip_bit(found[0], fs::file_size(found[0]) / 2);
-  check_refused(start_refused(), found[0].filename().string());
+  check_refused_file(start_refused(), found[0].filename().string());
 }
 
 TEST_CASE_METHOD(damaged_node,
@@ -188,7 +188,7 @@ TEST_CASE_METHOD(damaged_node,
     if (in_index && x.kind == "index")
       at = x.begin + 2;
   flip_bit(tables[0], at);
-  check_refused(start_refused(), tables[0].filename().string());
+  check_refused_file(start_refused(), tables[0].filename().string());
 }
 
 TEST_CASE_METHOD(damaged_node, "a file that is missing is refused by its name",
@@ -198,7 +198,7 @@ TEST_CASE_METHOD(damaged_node, "a file that is missing is refused by its name",
   REQUIRE_FALSE(tables.empty());
   fs::remove(tables[0]);
   // RocksDB looks for it under an older suffix too, and names that.
-  check_refused(start_refused(), tables[0].stem().string());
+  check_refused_file(start_refused(), tables[0].stem().string());
 }
 
 TEST_CASE_METHOD(damaged_node,
@@ -216,7 +216,7 @@ TEST_CASE_METHOD(damaged_node,
   }
   start();
   auto read = [&](uint64_t at) {
-    return get(events_path + "?limit=1&from=" + std::to_string(at)).status;
+    return get(log_path + "?limit=1&from=" + std::to_string(at)).status;
   };
   for (uint64_t i = 0; i < events + 5; ++i)
     CHECK(read(i) == (i == damaged ? 500u : 200u));
@@ -259,15 +259,14 @@ struct small_node : eventd_node {
     return *x;
   }
   static uint64_t earliest(const std::string& at) {
-    auto x = ask(at, {"GET", events_path + "?limit=1&from=latest", {}, {}});
+    auto x = ask(at, {"GET", log_path + "?limit=1&from=latest", {}, {}});
     return std::stoull(std::string{x.header("Eventd-Earliest-Offset")});
   }
 
   /// What a node does with its files as they are; empty: nothing wrong.
   std::string look(std::map<std::string, int>& found) {
-    process node{"eventd",
-                 {"--listen", "127.0.0.1:" + std::to_string(port()),
-                  "--data-dir", data_dir().string()}};
+    auto node = start_eventd(
+      {"127.0.0.1:" + std::to_string(port()), data_dir().string()});
     auto at = node.wait_for_line("ready ");
     if (!at) {
       ++found["refused"];
@@ -280,8 +279,7 @@ struct small_node : eventd_node {
     auto reported = 0;
     for (auto i = end - kept; i < end; ++i) {
       auto x = ask(
-        *at,
-        {"GET", events_path + "?limit=1&from=" + std::to_string(i), {}, {}});
+        *at, {"GET", log_path + "?limit=1&from=" + std::to_string(i), {}, {}});
       if (x.status == 500 && x.body.find("corrupt_record") != std::string::npos)
         ++reported;
       else if (x.status != 200 || x.body.find(marker(i)) == std::string::npos)

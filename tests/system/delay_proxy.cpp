@@ -26,7 +26,7 @@ using clock = std::chrono::steady_clock;
 
 constexpr size_t waiting_bytes_max = size_t{4} << 20;
 constexpr size_t connections_max = 1'000;
-constexpr auto look_interval = 20ms;
+constexpr auto poll_interval = 20ms;
 
 sockaddr_in address_of(const link_end& x) {
   sockaddr_in out{};
@@ -54,7 +54,7 @@ bool is_readable(int fd, std::chrono::milliseconds limit) {
   return ::poll(&x, 1, static_cast<int>(limit.count())) > 0;
 }
 
-bool send_all(int fd, std::string_view bytes) {
+bool forward_all(int fd, std::string_view bytes) {
   while (!bytes.empty()) {
     auto n = ::send(fd, bytes.data(), bytes.size(), MSG_NOSIGNAL);
     if (n <= 0)
@@ -96,7 +96,7 @@ delay_proxy::~delay_proxy() {
 
 void delay_proxy::accept_all() {
   while (!done_ && connections_ < connections_max) {
-    if (!is_readable(listener_, look_interval))
+    if (!is_readable(listener_, poll_interval))
       continue;
     int from = ::accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC);
     if (from < 0)
@@ -125,7 +125,7 @@ void delay_proxy::pass(int from, int to, uint32_t seed) {
   std::string buffer(size_t{64} << 10, '\0');
   bool open = true;
   while (!done_ && (open || !waiting.empty())) {
-    auto limit = std::chrono::milliseconds{look_interval};
+    auto limit = std::chrono::milliseconds{poll_interval};
     if (!waiting.empty())
       limit = std::clamp(std::chrono::ceil<std::chrono::milliseconds>(
                            waiting.front().due - clock::now()),
@@ -143,7 +143,7 @@ void delay_proxy::pass(int from, int to, uint32_t seed) {
       waiting_bytes += open ? static_cast<size_t>(n) : 0;
     }
     while (!waiting.empty() && waiting.front().due <= clock::now()) {
-      if (!send_all(to, waiting.front().bytes))
+      if (!forward_all(to, waiting.front().bytes))
         open = false;
       waiting_bytes -= waiting.front().bytes.size();
       waiting.pop_front();

@@ -16,15 +16,10 @@ namespace {
 
 namespace json = boost::json;
 
-const std::string channel = "test/a";
+const std::string crash_channel = "test/a";
 
-json::object retries(int n, const std::string& delay) {
+json::object linear_retries(int n, const std::string& delay) {
   return {{"retry", n}, {"backoffPolicy", "linear"}, {"backoffDelay", delay}};
-}
-
-size_t count_of(const http_sink& sink, const std::string& id) {
-  auto ids = sink.ids();
-  return static_cast<size_t>(std::count(ids.begin(), ids.end(), id));
 }
 
 } // namespace
@@ -33,7 +28,7 @@ TEST_CASE("an event whose 2xx was sent but not committed comes again with its "
           "id",
           "[system][delivery][crash]") {
   eventd_node node;
-  node.create_channel(channel);
+  node.create_channel(crash_channel);
   http_sink sink;
   // The node is held while the answer is on its way, so that it surely dies
   // between the subscriber's 2xx and the commit of its cursor.
@@ -43,10 +38,10 @@ TEST_CASE("an event whose 2xx was sent but not committed comes again with its "
     return answer(200);
   });
   node.create_subscription(
-    {"s", channel, sink.url(), {}, {{"start", "earliest"}}});
+    {"s", crash_channel, sink.url(), {}, {{"start", "earliest"}}});
   // Nobody answers this publish either; its outcome is unknown.
   std::thread source{[&] {
-    auto unanswered = node.client().send(binary_event(channel, "1"));
+    auto unanswered = node.client().send(binary_event(crash_channel, "1"));
     (void)unanswered;
   }};
   REQUIRE(sink.wait_count(1));
@@ -64,18 +59,18 @@ TEST_CASE("an event whose 2xx was sent but not committed comes again with its "
 TEST_CASE("attempts and the dead letter decision survive a restart",
           "[system][delivery][crash]") {
   eventd_node node;
-  node.create_channel(channel);
+  node.create_channel(crash_channel);
   http_sink dead;
   http_sink sink{
     [](auto& x, size_t) { return answer(x.id == "poison" ? 500 : 202); }};
-  auto delivery = retries(3, "PT1S");
+  auto delivery = linear_retries(3, "PT1S");
   delivery["deadLetterSink"] = json::object{{"uri", dead.url()}};
   node.create_subscription({"s",
-                            channel,
+                            crash_channel,
                             sink.url(),
                             delivery,
                             {{"start", "earliest"}, {"ordering", "ordered"}}});
-  node.publish(channel, "poison");
+  node.publish(crash_channel, "poison");
   // Attempts 1 and 2; then it is stopped while it waits 2 s for the third.
   REQUIRE(sink.wait_count(2));
   REQUIRE(
@@ -83,13 +78,13 @@ TEST_CASE("attempts and the dead letter decision survive a restart",
   CHECK(node.stop() == 0);
   node.start();
   REQUIRE(dead.wait_count(1));
-  CHECK(count_of(sink, "poison") == 4);
+  CHECK(sink.count_of("poison") == 4);
   REQUIRE(eventually([&] { return node.figure("test/s", "offset") == 1; }));
   CHECK(node.stop() == 0);
   node.start();
-  node.publish(channel, "after");
+  node.publish(crash_channel, "after");
   REQUIRE(eventually([&] { return sink.has("after"); }));
-  CHECK(count_of(sink, "poison") == 4);
+  CHECK(sink.count_of("poison") == 4);
   CHECK(dead.ids() == std::vector<std::string>{"poison"});
 }
 
@@ -97,17 +92,17 @@ TEST_CASE("an event whose dead letter sink is down too is kept, counted and "
           "sent when it returns, also over SIGKILL",
           "[system][delivery][crash]") {
   eventd_node node;
-  node.create_channel(channel);
+  node.create_channel(crash_channel);
   http_sink dead;
   dead.down();
   http_sink sink{
     [](auto& x, size_t) { return answer(x.id == "poison" ? 400 : 202); }};
-  auto delivery = retries(0, "PT0.2S");
+  auto delivery = linear_retries(0, "PT0.2S");
   delivery["deadLetterSink"] = json::object{{"uri", dead.url()}};
   node.create_subscription(
-    {"s", channel, sink.url(), delivery, {{"start", "earliest"}}});
-  node.publish(channel, "poison");
-  node.publish(channel, "good");
+    {"s", crash_channel, sink.url(), delivery, {{"start", "earliest"}}});
+  node.publish(crash_channel, "poison");
+  node.publish(crash_channel, "good");
   REQUIRE(eventually([&] { return sink.has("good"); }));
   auto is_tried_in_vain = [&] {
     return node.figure("test/s", "attemptsFailed").value_or(0) >= 3
@@ -122,7 +117,7 @@ TEST_CASE("an event whose dead letter sink is down too is kept, counted and "
   // The decision was stored: the subscriber is not asked again.
   REQUIRE(eventually(
     [&] { return node.figure("test/s", "attemptsFailed").value_or(0) >= 1; }));
-  CHECK(count_of(sink, "poison") == 1);
+  CHECK(sink.count_of("poison") == 1);
   dead.up();
   REQUIRE(dead.wait_count(1));
   CHECK(dead.seen()[0].id == "poison");

@@ -18,7 +18,7 @@ namespace {
 using namespace std::chrono_literals;
 namespace json = boost::json;
 
-const std::string channel = "test/a";
+const std::string delivery_channel = "test/a";
 
 /// What a busy machine may add to a wait.
 constexpr auto late = 5s;
@@ -28,12 +28,13 @@ struct world : eventd_node {
   http_sink sink;
   http_sink dead;
 
-  world() { create_channel(channel); }
+  world() { create_channel(delivery_channel); }
 
   void follow(json::object delivery,
               std::map<std::string, std::string> own = {}) {
     own.emplace("start", "earliest");
-    create_subscription({"s", channel, sink.url(), std::move(delivery), own});
+    create_subscription(
+      {"s", delivery_channel, sink.url(), std::move(delivery), own});
   }
 
   json::object to_dead(json::object delivery = {}) const {
@@ -79,12 +80,12 @@ json::object linear(int retry, const std::string& delay) {
 TEST_CASE_METHOD(world, "an event arrives as it was sent, by one connection",
                  "[system][delivery]") {
   follow({}, {{"ordering", "ordered"}});
-  auto event = binary_event(channel, "1", "\x01 as \xff is");
+  auto event = binary_event(delivery_channel, "1", "\x01 as \xff is");
   event.headers.back().second = "image/x";
   event.headers.emplace_back("ce-mine", "a%20b");
   event.headers.emplace_back("x-secret", "no");
   CHECK(send(event).status == 202);
-  publish(channel, "2");
+  publish(delivery_channel, "2");
   REQUIRE(sink.wait_count(2));
   auto x = sink.seen()[0];
   CHECK(x.body == event.body);
@@ -105,7 +106,7 @@ TEST_CASE_METHOD(world,
                  "delivery.format json sends the event in one JSON object",
                  "[system][delivery]") {
   follow({{"format", "json"}});
-  publish(channel, "1", R"({"n": 1.50})");
+  publish(delivery_channel, "1", R"({"n": 1.50})");
   REQUIRE(sink.wait_count(1));
   auto x = sink.seen()[0];
   CHECK(x.header("content-type").starts_with("application/cloudevents+json"));
@@ -118,7 +119,7 @@ TEST_CASE_METHOD(world, "500 is tried again by the schedule of backoffDelay",
                  "[system][delivery]") {
   sink.set_script(at_first(2, answer(500)));
   follow(linear(5, "PT0.3S"));
-  publish(channel, "1");
+  publish(delivery_channel, "1");
   REQUIRE(sink.wait_count(3));
   wait_figure("offset", 1);
   auto waits = gaps();
@@ -133,7 +134,7 @@ TEST_CASE_METHOD(world,
                  "[system][delivery]") {
   sink.set_script(at_first(3, answer(503)));
   follow({});
-  publish(channel, "1");
+  publish(delivery_channel, "1");
   REQUIRE(sink.wait_count(4));
   wait_figure("offset", 1);
   CHECK(figure("test/s", "givenUp") == 0);
@@ -153,12 +154,15 @@ TEST_CASE_METHOD(world,
   follow(linear(3, "PT0.1S"));
   auto delivery = linear(3, "PT0.1S");
   delivery["retryAfterMax"] = "PT1S";
-  create_subscription(
-    {"capped", channel, capped.url(), delivery, {{"start", "earliest"}}});
-  publish(channel, "1");
+  create_subscription({"capped",
+                       delivery_channel,
+                       capped.url(),
+                       delivery,
+                       {{"start", "earliest"}}});
+  publish(delivery_channel, "1");
   // The sink counts a request before eventd has its answer.
   wait_figure("attemptsFailed", 1);
-  publish(channel, "2");
+  publish(delivery_channel, "2");
   REQUIRE(sink.wait_count(3));
   CHECK((gaps()[0] >= 1'990ms && gaps()[0] < 2s + late));
   REQUIRE(capped.wait_count(2));
@@ -172,10 +176,10 @@ TEST_CASE_METHOD(world,
                  "[system][delivery]") {
   sink.set_script(at_first(1, answer(410)));
   follow(to_dead(), {{"ordering", "ordered"}});
-  publish(channel, "1");
+  publish(delivery_channel, "1");
   REQUIRE(dead.wait_count(1));
   CHECK(dead.seen()[0].header("ce-knativeerrorcode") == "410");
-  publish(channel, "2");
+  publish(delivery_channel, "2");
   CHECK(eventually([&] {
     return text_at(resource("subscriptions", "test/s"),
                    "/status/eventd/pausedReason")
@@ -194,7 +198,7 @@ TEST_CASE_METHOD(world, "a redirect is not followed and not tried again",
     return answer(307, {}, "Location: " + dead.url() + "\r\n");
   });
   follow(linear(3, "PT0.1S"));
-  publish(channel, "1");
+  publish(delivery_channel, "1");
   wait_figure("givenUp", 1);
   CHECK(given_up("code") == "307");
   CHECK(given_up("offset") == "0");
@@ -219,7 +223,7 @@ TEST_CASE_METHOD(world, "an answer that does not come in time counts as failed",
   follow(delivery);
   // The timeout begins before the sink sees the request.
   auto begun = std::chrono::steady_clock::now();
-  publish(channel, "1");
+  publish(delivery_channel, "1");
   REQUIRE(dead.wait_count(1));
   REQUIRE(sink.count() == 2);
   CHECK(sink.seen()[1].at - begun >= 590ms);
@@ -246,7 +250,7 @@ TEST_CASE_METHOD(world, "a connection that breaks is tried again",
                    reply::then::close}));
   }
   follow(linear(3, "PT0.1S"));
-  publish(channel, "1");
+  publish(delivery_channel, "1");
   CHECK(sink.wait_count(2));
   wait_figure("offset", 1);
   CHECK(figure("test/s", "givenUp") == 0);
@@ -261,7 +265,7 @@ TEST_CASE_METHOD(world,
   follow({});
   auto before = running().resident_bytes();
   for (int i = 0; i < 5; ++i)
-    publish(channel, std::to_string(i));
+    publish(delivery_channel, std::to_string(i));
   REQUIRE(sink.wait_count(5));
   wait_figure("offset", 5);
   CHECK(sink.count() == 5);
@@ -280,7 +284,7 @@ TEST_CASE_METHOD(world,
     return answer(500, std::string(2'000, 'x'));
   });
   follow(to_dead(linear(2, "PT0.05S")));
-  publish(channel, "refused", R"({"n":1})");
+  publish(delivery_channel, "refused", R"({"n":1})");
   REQUIRE(dead.wait_count(1));
   CHECK(sink.count() == 1);
   auto letter = dead.seen()[0];
@@ -290,7 +294,7 @@ TEST_CASE_METHOD(world,
   CHECK(letter.header("ce-knativeerrorcode") == "400");
   CHECK(letter.header("ce-knativeerrordata") == "bm8K");
   CHECK(letter.header("prefer").empty());
-  publish(channel, "poison");
+  publish(delivery_channel, "poison");
   REQUIRE(dead.wait_count(2));
   CHECK(sink.count() == 4);
   letter = dead.seen()[1];
@@ -311,7 +315,7 @@ TEST_CASE_METHOD(world,
              {"ref", json::object{{"apiVersion", "messaging.knative.dev/v1"},
                                   {"kind", "Channel"},
                                   {"name", "dead"}}}}}});
-  publish(channel, "1");
+  publish(delivery_channel, "1");
   wait_figure("deadLettered", 1);
   auto kept = read_all("test/dead");
   REQUIRE(kept.size() == 1);
@@ -332,10 +336,10 @@ TEST_CASE_METHOD(world,
     one->set_script([fails_thrice, left = std::make_shared<int>(3)](
                       auto& x, size_t) { return fails_thrice(x, left); });
   for (int i = 0; i < 5; ++i)
-    publish(channel, std::to_string(i));
+    publish(delivery_channel, std::to_string(i));
   follow(linear(9, "PT0.2S"), {{"ordering", "ordered"}});
   create_subscription({"free",
-                       channel,
+                       delivery_channel,
                        other.url(),
                        linear(9, "PT0.2S"),
                        {{"start", "earliest"}}});
@@ -353,7 +357,7 @@ TEST_CASE_METHOD(world, "by-key keeps the order of each key",
   follow(linear(99, "PT0.02S"), {{"ordering", "by-key"}});
   auto client = this->client();
   for (int i = 0; i < 60; ++i) {
-    auto event = binary_event(channel, std::to_string(i));
+    auto event = binary_event(delivery_channel, std::to_string(i));
     event.headers.emplace_back("ce-partitionkey", std::string(1, "abc"[i % 3]));
     REQUIRE(client.send(event)->status == 202);
   }
@@ -374,8 +378,9 @@ TEST_CASE_METHOD(world, "max-in-flight and rate bound what a subscriber gets",
   auto begun = std::chrono::steady_clock::now();
   auto client = this->client();
   for (int i = 0; i < 60; ++i)
-    REQUIRE(client.send(binary_event(channel, std::to_string(i)))->status
-            == 202);
+    REQUIRE(
+      client.send(binary_event(delivery_channel, std::to_string(i)))->status
+      == 202);
   REQUIRE(sink.wait_count(60));
   // A burst of one second's worth may come first.
   CHECK(std::chrono::steady_clock::now() - begun > 1'800ms);

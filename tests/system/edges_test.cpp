@@ -20,17 +20,17 @@ namespace {
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
-const std::string channel = "test/edges";
-const std::string path = "/v1/namespaces/test/channels/edges/events";
+const std::string edges_channel = "test/edges";
+const std::string edges_path = "/v1/namespaces/test/channels/edges/events";
 
-constexpr size_t batch_events = 50;
+constexpr size_t filler_batch_events = 50;
 
-tools::http_request batch_of(uint64_t first, const std::string& data) {
+tools::http_request filler_batch(uint64_t first, const std::string& data) {
   std::string body;
-  for (uint64_t i = first; i < first + batch_events; ++i)
+  for (uint64_t i = first; i < first + filler_batch_events; ++i)
     body += (body.empty() ? "[" : ",") + event_json(std::to_string(i), data);
   return {"POST",
-          "/" + channel,
+          "/" + edges_channel,
           {{"Content-Type", "application/cloudevents-batch+json"}},
           body + "]"};
 }
@@ -56,9 +56,9 @@ public:
 private:
   void run() {
     while (!done_) {
-      auto given = to_.send(batch_of(end_, data_));
+      auto given = to_.send(filler_batch(end_, data_));
       if (given && given->status == 202)
-        end_ += batch_events;
+        end_ += filler_batch_events;
       else
         ++failures_;
     }
@@ -104,10 +104,11 @@ void read_at_edge(tools::http_client& from, std::mt19937& dice,
   std::uniform_int_distribution<int64_t> around{-40, 160};
   auto at = static_cast<uint64_t>(
     std::max<int64_t>(0, static_cast<int64_t>(earliest) + around(dice)));
-  auto given = from.send({"GET",
-                          path + "?from=" + std::to_string(at) + "&limit=20",
-                          {{"Accept", "application/x-ndjson"}},
-                          {}});
+  auto given
+    = from.send({"GET",
+                 edges_path + "?from=" + std::to_string(at) + "&limit=20",
+                 {{"Accept", "application/x-ndjson"}},
+                 {}});
   REQUIRE(given.has_value());
   INFO("from " << at << ", earliest was " << earliest << ": " << given->status
                << " " << given->body);
@@ -134,7 +135,7 @@ void read_at_edge(tools::http_client& from, std::mt19937& dice,
 
 void read_at_edges(size_t positions) {
   eventd_node node;
-  node.create_channel(channel, {{"retention-events", "500"}});
+  node.create_channel(edges_channel, {{"retention-events", "500"}});
   filler work{node, "{}"};
   REQUIRE(eventually([&] { return work.end() > 2'000; }));
   auto from = node.client();
@@ -145,7 +146,8 @@ void read_at_edges(size_t positions) {
     read_at_edge(from, dice, earliest, counts);
   // Both sides of the edge are hit, and it moves, which it does once a second.
   CHECK(eventually([&] {
-    read_at_edge(from, dice, earliest, counts);
+    for (int i = 0; i < 50; ++i)
+      read_at_edge(from, dice, earliest, counts);
     return counts.answered > positions / 20 && counts.trimmed > positions / 20
            && earliest > 2'000;
   }));
@@ -170,10 +172,11 @@ struct slow_result {
 /// left out, until `end`.
 slow_result read_slowly(tools::http_client from, uint64_t at,
                         clock::time_point end) {
-  auto opened = from.open({"GET",
-                           path + "?from=" + std::to_string(at) + "&wait=60",
-                           {{"Accept", "application/x-ndjson"}},
-                           {}});
+  auto opened
+    = from.open({"GET",
+                 edges_path + "?from=" + std::to_string(at) + "&wait=60",
+                 {{"Accept", "application/x-ndjson"}},
+                 {}});
   REQUIRE(opened.has_value());
   REQUIRE(opened->status == 200);
   slow_result out{at, 0};
@@ -199,7 +202,7 @@ slow_result read_slowly(tools::http_client from, uint64_t at,
 
 void slow_reader(std::chrono::seconds length) {
   eventd_node node;
-  node.create_channel(channel);
+  node.create_channel(edges_channel);
   filler work{node, "\"" + std::string(1'000, 'x') + "\""};
   // Memtables and caches fill first.
   REQUIRE(eventually([&] { return work.end() > 20'000; }, 60s));
@@ -231,7 +234,7 @@ void slow_reader(std::chrono::seconds length) {
   while (next < work.end()) {
     auto given
       = from.send({"GET",
-                   path + "?from=" + std::to_string(next) + "&limit=1000",
+                   edges_path + "?from=" + std::to_string(next) + "&limit=1000",
                    {{"Accept", "application/x-ndjson"}},
                    {}});
     REQUIRE(given.has_value());
@@ -249,19 +252,23 @@ void slow_reader(std::chrono::seconds length) {
 TEST_CASE("R-37: a read at the edge of retention gives all from there on or "
           "says that it is gone",
           "[system][edges]") {
-  read_at_edges(is_sanitized ? 1'000 : 10'000);
+  read_at_edges(1'000);
+}
+
+TEST_CASE("10 000 reads at the edge of retention", "[system][edges][.soak]") {
+  read_at_edges(10'000);
 }
 
 TEST_CASE("R-38: a read at an offset to come gives no event",
           "[system][edges]") {
   eventd_node node;
-  node.create_channel(channel);
+  node.create_channel(edges_channel);
   for (int i = 0; i < 10; ++i)
-    node.publish(channel, std::to_string(i));
+    node.publish(edges_channel, std::to_string(i));
   auto get = [&](uint64_t from, const std::string& accept,
                  const std::string& more = {}) {
     return node.send({"GET",
-                      path + "?from=" + std::to_string(from) + more,
+                      edges_path + "?from=" + std::to_string(from) + more,
                       {{"Accept", accept}},
                       {}});
   };
@@ -285,7 +292,7 @@ TEST_CASE("R-38: a read at an offset to come gives no event",
   unsigned stored = 0;
   std::thread later{[&] {
     std::this_thread::sleep_for(300ms);
-    auto given = node.client().send(binary_event(channel, "10"));
+    auto given = node.client().send(binary_event(edges_channel, "10"));
     stored = given ? given->status : 0;
   }};
   auto waited = get(10, "application/x-ndjson", "&wait=2");

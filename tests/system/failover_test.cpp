@@ -36,9 +36,7 @@ void fail_over(size_t kills) {
     CHECK(world.progresses(50, 10s));
     x.to = clock::now();
     windows.push_back(x);
-    world.nodes().start(leader);
-    world.nodes().wait_ready(leader);
-    world.nodes().wait_healthy();
+    world.bring_back(leader);
   }
   world.settle();
   std::vector<std::chrono::milliseconds> gaps;
@@ -55,8 +53,21 @@ void fail_over(size_t kills) {
 
 } // namespace
 
-TEST_CASE("when the leader is killed, clients wait 3 s at most",
+TEST_CASE("no acknowledged event is lost when the leader is killed",
           "[system][cluster][failover]") {
+  trial world{"failover"};
+  for (int i = 0; i < 2; ++i) {
+    auto leader = world.leader();
+    world.nodes().kill(leader);
+    // More than the publishers can have had under way.
+    CHECK(world.progresses(1'000, patience));
+    world.bring_back(leader);
+  }
+  world.settle(short_trial_events);
+}
+
+TEST_CASE("when the leader is killed, clients wait 3 s at most",
+          "[system][cluster][failover][.soak]") {
   fail_over(5);
 }
 

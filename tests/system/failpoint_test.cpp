@@ -272,7 +272,7 @@ void die_everywhere(const std::vector<failpoint>& points, bool cut) {
 } // namespace
 
 TEST_CASE("R-18: a node that loses its power at a failpoint loses nothing",
-          "[system][cluster][disk]") {
+          "[system][cluster][disk][.soak]") {
   failpoint_world world{"R-18 death at some failpoints"};
   world.die_at({"events/sync", way::load}, true);
   world.die_at({"cursor/synced", way::load}, false);

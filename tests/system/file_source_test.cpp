@@ -14,7 +14,7 @@
 
 #include "tests/system/cluster.hpp"
 
-/// Files and logs that a node reads while it dies.
+/// A node reads files and logs, and is killed meanwhile.
 namespace eventd::tests {
 
 namespace {
@@ -46,7 +46,7 @@ struct file_world {
     REQUIRE(made.status == 201);
   }
 
-  /// The values of all stored events, in their order, once there are enough.
+  /// Waits for `count` events, and returns one field of each stored event.
   std::vector<std::string> stored(size_t count, const std::string& pointer) {
     std::vector<stored_event> events;
     eventually([&] {
@@ -60,6 +60,13 @@ struct file_world {
     return values;
   }
 
+  /// Returns how many events are stored.
+  uint64_t end() const {
+    auto page = node.get("/v1/namespaces/test/channels/files/events?limit=1");
+    REQUIRE(page.status == 200);
+    return std::stoull(std::string{page.header("Eventd-End-Offset")});
+  }
+
   temp_dir in;
   eventd_node node{{"--file-dir", in.path()}};
 };
@@ -67,11 +74,15 @@ struct file_world {
 /// Writes numbered lines to a log, which gets a new file now and then.
 class log_writer {
 public:
+  static constexpr size_t file_lines = 4'000;
+
   explicit log_writer(const temp_dir& in)
     : in_(in), thread_([this] { run(); }) {}
   ~log_writer() { stop(); }
 
-  /// @returns how many lines there are
+  size_t lines() const { return n_lines_; }
+
+  /// Returns how many lines it has written.
   size_t stop() {
     ends_ = true;
     if (thread_.joinable())
@@ -87,11 +98,11 @@ private:
         log << "line " << n_lines_++ << '\n';
       log.flush();
       std::this_thread::sleep_for(5ms);
-      if (n_lines_ % 4'000 != 0)
+      if (n_lines_ % file_lines != 0)
         continue;
       fs::rename(in_ / "app.log",
                  in_ / ("app.log." + std::to_string(++n_files)));
-      log << "line " << n_lines_++ << '\n'; // Before it notices.
+      log << "line " << n_lines_++ << '\n'; // A writer notices a rotation late.
       for (auto i = 0; i < 19; ++i)
         log << "line " << n_lines_++ << '\n';
       log.close();
@@ -113,10 +124,12 @@ TEST_CASE("no line of a log is missed or doubled while its node dies",
   world.node.create_channel(files_channel);
   log_writer writer{world.in};
   world.create_source({{"mode", "Lines"}, {"pattern", "app.log*"}});
-  for (auto pause : {0s, 1s, 3s}) {
-    std::this_thread::sleep_for(1'500ms);
+  for (size_t rotations : {0U, 1U, 2U}) {
+    auto written = writer.lines();
+    REQUIRE(eventually([&] { return world.end() > written; }));
     world.node.kill();
-    std::this_thread::sleep_for(pause);
+    auto wanted = writer.lines() + rotations * log_writer::file_lines;
+    REQUIRE(eventually([&] { return writer.lines() >= wanted; }));
     world.node.start();
   }
   auto count = writer.stop();

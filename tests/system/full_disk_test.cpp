@@ -7,7 +7,6 @@
 #include <string>
 
 #include <catch2/catch_test_macros.hpp>
-#include <catch2/generators/catch_generators.hpp>
 
 #include "storage/model/limits.hpp"
 #include "tests/system/node.hpp"
@@ -26,7 +25,7 @@ constexpr uint64_t mib = uint64_t{1} << 20;
 constexpr uint64_t disk_bytes = 400 * mib;
 constexpr auto nearly_full = limits::disk_reserve_bytes - 4 * mib;
 
-const std::string channel = "test/full";
+const std::string full_channel = "test/full";
 
 /// A node whose data directory is a file system in memory.
 struct node_on_small_disk {
@@ -40,7 +39,7 @@ struct node_on_small_disk {
   /// Status of one more event; what was acknowledged is noted.
   unsigned publish() {
     auto id = std::to_string(next++);
-    auto given = node.send(binary_event(channel, id));
+    auto given = node.send(binary_event(full_channel, id));
     if (given.status == 202)
       acknowledged.insert(id);
     return given.status;
@@ -52,7 +51,7 @@ struct node_on_small_disk {
 
   std::set<std::string> stored() const {
     std::set<std::string> ids;
-    for (const auto& x : node.read_all(channel))
+    for (const auto& x : node.read_all(full_channel))
       ids.insert(x.id);
     return ids;
   }
@@ -87,7 +86,7 @@ TEST_CASE("a node whose disk is nearly full answers 507, goes on to read and "
           "[system][full_disk]") {
   node_on_small_disk world;
   auto& node = world.node;
-  node.create_channel(channel);
+  node.create_channel(full_channel);
   for (int i = 0; i < 50; ++i)
     REQUIRE(world.publish() == 202);
   for (int round = 0; round < 3; ++round) {
@@ -97,7 +96,7 @@ TEST_CASE("a node whose disk is nearly full answers 507, goes on to read and "
     // A batch, too, and for as long as there is no space.
     auto batch
       = node.send({"POST",
-                   "/" + channel,
+                   "/" + full_channel,
                    {{"Content-Type", "application/cloudevents-batch+json"}},
                    "[" + event_json("batch") + "]"});
     CHECK(batch.status == 507);
@@ -111,7 +110,7 @@ TEST_CASE("a node whose disk is nearly full answers 507, goes on to read and "
     http_sink sink;
     auto name = "late-" + std::to_string(round);
     node.create_subscription(
-      {name, channel, sink.url(), {}, {{"start", "earliest"}}});
+      {name, full_channel, sink.url(), {}, {{"start", "earliest"}}});
     CHECK(eventually([&] { return sink.ids().size() >= wanted; }));
     CHECK(world.disk->free_bytes() > nearly_full - 16 * mib);
     world.disk->empty();
@@ -121,7 +120,8 @@ TEST_CASE("a node whose disk is nearly full answers 507, goes on to read and "
       node
         .send({"DELETE",
                resource_path("subscriptions",
-                             channel.substr(0, channel.find('/') + 1) + name),
+                             full_channel.substr(0, full_channel.find('/') + 1)
+                               + name),
                {},
                {}})
         .status
@@ -152,12 +152,8 @@ int fill_two(node_on_small_disk& world, const std::string& a,
   return taken;
 }
 
-} // namespace
-
-TEST_CASE("a full disk takes events again after the operator lowered a "
-          "channel's retention, or deleted a channel",
-          "[system][full_disk]") {
-  auto is_deleted = GENERATE(true, false);
+/// Fills the disk, and then deletes a channel or lowers its retention.
+void make_room(bool is_deleted) {
   node_on_small_disk world;
   auto& node = world.node;
   const std::string gone = "test/gone";
@@ -199,6 +195,19 @@ TEST_CASE("a full disk takes events again after the operator lowered a "
     30s));
   CHECK(node.get("/livez").status == 200);
   CHECK(eventually([&] { return node.get("/readyz").status == 200; }));
+}
+
+} // namespace
+
+TEST_CASE("a full disk takes events again after the operator deleted a channel",
+          "[system][full_disk]") {
+  make_room(true);
+}
+
+TEST_CASE("a full disk takes events again after the operator lowered a "
+          "channel's retention",
+          "[system][full_disk][.soak]") {
+  make_room(false);
 }
 
 } // namespace eventd::tests

@@ -18,7 +18,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-const std::string channel = "test/a";
+const std::string hostile_channel = "test/a";
 
 /// What one may hold of answers, which take up to twice as much while they
 /// grow, and what else grows while a node is in use.
@@ -40,7 +40,7 @@ struct bad_ones {
       [with](const delivery&, size_t) { return with; }, false);
     node.create_subscription(
       {name,
-       channel,
+       hostile_channel,
        sink.url(),
        {},
        {{"start", "earliest"}, {"max-in-flight", std::to_string(in_flight)}}});
@@ -64,9 +64,9 @@ TEST_CASE("subscribers that are slow, dead, or never end their answers cost "
   http_sink healthy{{}, false};
   bad_ones others;
   eventd_node node;
-  node.create_channel(channel);
+  node.create_channel(hostile_channel);
   node.create_subscription(
-    {"healthy", channel, healthy.url(), {}, {{"start", "earliest"}}});
+    {"healthy", hostile_channel, healthy.url(), {}, {{"start", "earliest"}}});
   others.add(node, "slow", slow);
   others.add(node, "dead", {"", reply::then::reset});
   others.add(node, "silent", hang_after(""));
@@ -85,7 +85,7 @@ TEST_CASE("subscribers that are slow, dead, or never end their answers cost "
   constexpr size_t all = 400;
   auto client = node.client();
   for (size_t i = 0; i < all; ++i) {
-    auto stored = client.send(binary_event(channel, std::to_string(i)));
+    auto stored = client.send(binary_event(hostile_channel, std::to_string(i)));
     REQUIRE(stored.has_value());
     REQUIRE(stored->status == 202);
     // It is never far behind.

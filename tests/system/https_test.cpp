@@ -19,17 +19,18 @@ namespace {
 
 namespace json = boost::json;
 
-const std::string channel = "test/orders";
+const std::string https_channel = "test/orders";
 const std::string accepted = "HTTP/1.1 202 OK\r\nContent-Length: 0\r\n\r\n";
 
 /// A server that notes the request lines and ids of the events that it gets,
-/// and answers all alike. Create it before the node, which keeps connections.
+/// and gives each the same answer. Create it before the node, which keeps
+/// connections.
 class noting_server {
 public:
   explicit noting_server(std::string answer)
     : answer_(std::move(answer)), server_(repeated(noting())) {}
 
-  /// One with TLS, and with a CA of its own.
+  /// Speaks TLS, with a certificate from this authority.
   noting_server(std::string answer, const certificate_authority& ca)
     : ca_(ca.ca()),
       side_(std::make_unique<tls_side>(ca.issue({"sink", "IP:127.0.0.1"}))),
@@ -81,7 +82,7 @@ private:
   scripted_server server_;
 };
 
-/// As a user does it; again, if it exists.
+/// Creates or changes the Subscription with eventctl, as a user would.
 void apply(const eventd_node& node, const json::object& spec) {
   json::object whole{{"apiVersion", "messaging.knative.dev/v1"},
                      {"kind", "Subscription"},
@@ -113,13 +114,13 @@ TEST_CASE("an https subscriber, reply address and dead letter sink each get "
   noting_server reply{"HTTP/1.1 400 No\r\nContent-Length: 0\r\n\r\n", two};
   noting_server dead{accepted, three};
   eventd_node node;
-  node.create_channel(channel);
+  node.create_channel(https_channel);
   apply(node, {{"subscriber", subscriber.destination()},
                {"reply", reply.destination()},
                {"delivery", {{"deadLetterSink", dead.destination()}}}});
   REQUIRE(eventually(
     [&] { return is_followed(node.resource("subscriptions", "test/shop")); }));
-  node.publish(channel, "e1");
+  node.publish(https_channel, "e1");
   CHECK(eventually([&] { return dead.ids() == ids_t{"e1"}; }));
   CHECK(reply.ids() == ids_t{"reply"});
   CHECK(subscriber.ids() == ids_t{"e1"});
@@ -130,13 +131,13 @@ TEST_CASE("a user reads why an https subscriber gets nothing, and mends it",
   certificate_authority ours{"ours"};
   noting_server subscriber{accepted, ours};
   eventd_node node;
-  node.create_channel(channel);
+  node.create_channel(https_channel);
   auto to = subscriber.destination();
   to.erase("CACerts");
   apply(node, {{"subscriber", to}});
   REQUIRE(eventually(
     [&] { return is_followed(node.resource("subscriptions", "test/shop")); }));
-  node.publish(channel, "e1");
+  node.publish(https_channel, "e1");
   std::string shown;
   CHECK(eventually([&] {
     shown = text_at(node.resource("subscriptions", "test/shop"),
@@ -154,9 +155,9 @@ TEST_CASE("a subscriber that only the proxy knows gets its events through it",
           "[system][https]") {
   noting_server proxy{accepted};
   eventd_node node{{"--proxy", proxy.url()}};
-  node.create_channel(channel);
-  node.create_subscription({"shop", channel, "http://shop.example/in"});
-  node.publish(channel, "e1");
+  node.create_channel(https_channel);
+  node.create_subscription({"shop", https_channel, "http://shop.example/in"});
+  node.publish(https_channel, "e1");
   CHECK(eventually([&] { return proxy.ids() == ids_t{"e1"}; }));
   CHECK(proxy.lines() == ids_t{"POST http://shop.example/in HTTP/1.1"});
 }

@@ -15,9 +15,9 @@ namespace {
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
-constexpr auto look_interval = 40ms;
+constexpr auto watch_interval = 40ms;
 
-uint64_t number_at(const boost::json::value& in, const std::string& pointer) {
+uint64_t number_in(const boost::json::value& in, const std::string& pointer) {
   auto text = text_at(in, pointer);
   return text.empty() ? 0 : std::stoull(text);
 }
@@ -25,7 +25,7 @@ uint64_t number_at(const boost::json::value& in, const std::string& pointer) {
 bool all_name_leader(const cluster& nodes, uint64_t shard, uint64_t leader) {
   auto at = "/shards/" + std::to_string(shard) + "/leader";
   for (size_t n = 1; n <= nodes.size(); ++n)
-    if (auto now = nodes.view(n); !now || number_at(*now, at) != leader)
+    if (auto now = nodes.view(n); !now || number_in(*now, at) != leader)
       return false;
   return true;
 }
@@ -46,18 +46,18 @@ void leader_watch::look() {
     auto now = nodes_.view(n);
     if (!now)
       continue;
-    REQUIRE(number_at(*now, at + "/shard") == shard_);
-    auto leader = number_at(*now, at + "/leader");
+    REQUIRE(number_in(*now, at + "/shard") == shard_);
+    auto leader = number_in(*now, at + "/leader");
     if (leader == 0)
       continue;
-    leaders_.try_emplace(number_at(*now, at + "/term"), leader);
+    leaders_.try_emplace(number_in(*now, at + "/term"), leader);
   }
 }
 
 void leader_watch::look_until(clock::time_point end) {
   while (clock::now() < end) {
     look();
-    std::this_thread::sleep_for(look_interval);
+    std::this_thread::sleep_for(watch_interval);
   }
 }
 
@@ -79,7 +79,7 @@ void wait_settled(const cluster& nodes, uint64_t shard) {
     [&] {
       if (all_name_leader(nodes, shard, wanted))
         return true;
-      std::this_thread::sleep_for(look_interval);
+      std::this_thread::sleep_for(watch_interval);
       return false;
     },
     patience);

@@ -36,7 +36,7 @@ namespace {
 using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
-const std::string channel = "test/limits";
+const std::string limits_channel = "test/limits";
 
 /// A connection that a test may leave as it is.
 class wire {
@@ -117,7 +117,7 @@ std::optional<in_addr> outer_address() {
 }
 
 std::string event_head(size_t body_bytes) {
-  return "POST /" + channel
+  return "POST /" + limits_channel
          + " HTTP/1.1\r\nHost: x\r\nce-specversion: 1.0\r\nce-id: slow\r\n"
            "ce-source: /s\r\nce-type: t\r\nContent-Type: text/plain\r\n"
            "Content-Length: "
@@ -172,7 +172,7 @@ std::chrono::milliseconds go_on(std::vector<slow_client>& clients,
       x.connection.send(x.each_second);
     while (clock::now() < begin + s * 1s) {
       auto before = clock::now();
-      node.publish(channel, "usual");
+      node.publish(limits_channel, "usual");
       longest = std::max(longest, clock::now() - before);
       for (auto& x : clients)
         if (!x.cut_after && x.connection.is_cut())
@@ -190,7 +190,7 @@ TEST_CASE("S-11: slow headers and bodies are cut in ten seconds, and those who "
           "keep their pace are served",
           "[system][limits]") {
   eventd_node node;
-  node.create_channel(channel);
+  node.create_channel(limits_channel);
   auto clients = slow_clients(node.port());
   auto longest = go_on(clients, node);
   auto quick = std::move(clients.back());
@@ -221,17 +221,17 @@ TEST_CASE("S-11: ten thousand half-open connections take 64 MiB at most, and "
   need_files(n + 500);
   eventd_node node{
     {"--header-timeout", "120", "--connections-max", std::to_string(n + 100)}};
-  node.create_channel(channel);
-  node.publish(channel, "before");
+  node.create_channel(limits_channel);
+  node.publish(limits_channel, "before");
   auto before = node.running().resident_bytes();
   std::vector<wire> held;
   for (size_t i = 0; i < n; ++i) {
     held.emplace_back(node.port());
     held.back().send("POST /test/limits HTTP/1.1\r\nHost: x\r\nX-A: y");
     if (i % 500 == 0)
-      node.publish(channel, std::to_string(i));
+      node.publish(limits_channel, std::to_string(i));
   }
-  node.publish(channel, "last"); // All that came before it is accepted.
+  node.publish(limits_channel, "last"); // All that came before it is accepted.
   CHECK(node.running().files_open() >= n);
   auto grown = grown_since(before, node);
   std::cout << "S-11: " << n << " half-open connections took " << (grown >> 10)
@@ -249,8 +249,8 @@ TEST_CASE("S-11: a connection takes 32 KiB at most before its header is "
   constexpr size_t n = 1'000;
   need_files(n + 500);
   eventd_node node{{"--header-timeout", "120"}};
-  node.create_channel(channel);
-  node.publish(channel, "before");
+  node.create_channel(limits_channel);
+  node.publish(limits_channel, "before");
   // Of a large request, which is read and refused, little may be kept.
   std::string first
     = "POST /apis/messaging.knative.dev/v1/namespaces/x/channels HTTP/1.1\r\n"
@@ -272,7 +272,7 @@ TEST_CASE("S-11: a connection takes 32 KiB at most before its header is "
   }
   for (auto& x : held)
     x.send(second);
-  node.publish(channel, "last");
+  node.publish(limits_channel, "last");
   auto grown = grown_since(before, node);
   std::cout << "S-11: " << n << " connections before their header's end took "
             << grown / static_cast<int64_t>(n) << " bytes each\n";
@@ -291,10 +291,10 @@ TEST_CASE("S-11: an address beyond loopback has as many connections as it may "
     SKIP("NOT RUN: this machine has no IPv4 address but loopback");
   temp_dir dir;
   auto port = free_port();
-  process node{"eventd",
-               {"--listen", "0.0.0.0:" + std::to_string(port), "--insecure",
-                "--connections-per-address-max", "3", "--data-dir",
-                dir / "data"}};
+  auto node
+    = start_eventd({"0.0.0.0:" + std::to_string(port),
+                    dir / "data",
+                    {"--insecure", "--connections-per-address-max", "3"}});
   REQUIRE(node.wait_for_line("ready "));
   std::vector<wire> held;
   for (int i = 0; i < 3; ++i) {

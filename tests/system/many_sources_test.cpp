@@ -11,7 +11,7 @@
 
 #include "tests/system/node.hpp"
 
-/// What a crowd of sources costs that have nothing to do.
+/// What many idle sources cost.
 namespace eventd::tests {
 
 namespace {
@@ -31,7 +31,7 @@ std::string far_schedule() {
          + " *";
 }
 
-/// Some PingSources, as one file has them.
+/// Returns the manifests of some PingSources as one YAML file.
 std::string manifests_of(size_t first, size_t count) {
   std::string out;
   for (size_t i = first; i < first + count; ++i) {
@@ -49,8 +49,8 @@ std::string manifests_of(size_t first, size_t count) {
   return out;
 }
 
-/// Has eventctl do something with all of them, a part at a time: a busy machine
-/// needs a while for so many.
+/// Runs an eventctl command on all sources. It takes a hundred at a time, so
+/// that each run ends in time on a busy machine.
 void with_crowd(const eventd_node& node, const std::string& verb) {
   constexpr size_t part = 100;
   for (size_t i = 0; i < crowd; i += part) {
@@ -60,7 +60,7 @@ void with_crowd(const eventd_node& node, const std::string& verb) {
   }
 }
 
-/// How many sources run.
+/// Returns how many sources are ready.
 size_t ready_sources(const eventd_node& node) {
   auto list = json::parse(node.get(crowd_path).body);
   size_t n = 0;

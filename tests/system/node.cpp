@@ -124,11 +124,9 @@ eventd_node::eventd_node(std::vector<std::string> flags)
 }
 
 void eventd_node::start() {
-  std::vector<std::string> args{"--listen",
-                                "127.0.0.1:" + std::to_string(port_),
-                                "--data-dir", data_dir().string()};
-  args.insert(args.end(), flags_.begin(), flags_.end());
-  process_.emplace("eventd", args);
+  process_.reset();
+  process_ = start_eventd(
+    {"127.0.0.1:" + std::to_string(port_), data_dir().string(), flags_});
   auto address = process_->wait_for_line("ready ");
   INFO(process_->err());
   REQUIRE(address == url());

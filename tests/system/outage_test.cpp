@@ -17,23 +17,24 @@ using clock = std::chrono::steady_clock;
 
 constexpr size_t events_per_batch = 20;
 constexpr size_t batches = 1'000;
-constexpr size_t data_bytes = 8'192;
+constexpr size_t outage_data_bytes = 8'192;
 
 /// All that was published is beyond this, so that keeping it would show.
-constexpr uint64_t growth_bytes_max = uint64_t{96} << 20;
-static_assert(batches * events_per_batch * data_bytes > growth_bytes_max);
+constexpr uint64_t outage_growth_max = uint64_t{96} << 20;
+static_assert(batches * events_per_batch * outage_data_bytes
+              > outage_growth_max);
 
-std::string batch_of(size_t number) {
+std::string outage_batch(size_t number) {
   std::string body = "[";
   for (size_t i = 0; i < events_per_batch; ++i) {
     auto id = std::to_string(number * events_per_batch + i);
     body += (i == 0 ? "" : ",")
-            + event_json(id, "\"" + std::string(data_bytes, 'x') + "\"");
+            + event_json(id, "\"" + std::string(outage_data_bytes, 'x') + "\"");
   }
   return body + "]";
 }
 
-void survive(std::chrono::seconds outage) {
+void survive_outage(std::chrono::seconds outage) {
   http_sink healthy{{}, false};
   http_sink away{{}, false};
   eventd_node node;
@@ -56,7 +57,7 @@ void survive(std::chrono::seconds outage) {
       = client.send({"POST",
                      "/test/outage",
                      {{"Content-Type", "application/cloudevents-batch+json"}},
-                     batch_of(i)});
+                     outage_batch(i)});
     REQUIRE(stored.has_value());
     REQUIRE(stored->status == 202);
     if (i == batches / 4)
@@ -68,30 +69,36 @@ void survive(std::chrono::seconds outage) {
   CHECK(healthy.wait_distinct(all));
   CHECK(eventually([&] { return node.figure("test/away", "lag") == all - 1; }));
   CHECK((is_sanitized
-         || node.running().resident_bytes() < warm + growth_bytes_max));
+         || node.running().resident_bytes() < warm + outage_growth_max));
   away.up();
   // The longest wait between two attempts is 30 s and some chance.
   CHECK(away.wait_distinct(all, 60s));
   CHECK(eventually([&] { return node.figure("test/away", "offset") == all; }));
   CHECK(node.figure("test/away", "givenUp") == 0);
   CHECK((is_sanitized
-         || node.running().resident_bytes_max() < warm + growth_bytes_max));
+         || node.running().resident_bytes_max() < warm + outage_growth_max));
   // Once per event, but for the one that was on its way at each end.
   CHECK(away.count() <= all + 64);
 }
 
 } // namespace
 
+TEST_CASE("a subscriber that is down while 160 MB arrive loses nothing and "
+          "costs no memory",
+          "[system][outage]") {
+  survive_outage(6s);
+}
+
 TEST_CASE("a subscriber that is down for a minute loses nothing and costs no "
           "memory",
-          "[system][outage]") {
-  survive(60s);
+          "[system][outage][.soak]") {
+  survive_outage(60s);
 }
 
 TEST_CASE("a subscriber that is down for an hour loses nothing and costs no "
           "memory",
           "[system][.soak]") {
-  survive(1h);
+  survive_outage(1h);
 }
 
 } // namespace eventd::tests

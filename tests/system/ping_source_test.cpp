@@ -41,7 +41,7 @@ tools::http_request each_second() {
           json::serialize(body)};
 }
 
-/// Seconds since 1970 of all ticks that are stored, in their order.
+/// Returns the time of each stored tick, in seconds since 1970.
 std::vector<int64_t> ticks_in(const std::vector<stored_event>& events) {
   std::vector<int64_t> ticks;
   for (const auto& x : events) {
@@ -101,12 +101,12 @@ TEST_CASE("a PingSource misses no tick while its node is dead",
 }
 
 TEST_CASE("a PingSource misses no tick when the leader dies",
-          "[system][cluster][source][ping]") {
+          "[system][cluster][source][ping][.soak]") {
   cluster nodes;
   nodes.create_channel(ticks_channel);
   auto made = nodes.send(each_second());
   INFO(made.body);
-  // 409 where the answer to the first try was lost.
+  // It is 409 if the answer to the first try was lost.
   REQUIRE((made.status == 201 || made.status == 409));
   auto read = [&] { return nodes.read_all(ticks_channel); };
   await_ticks(read, 2);

@@ -30,8 +30,10 @@ namespace {
 
 using clock = std::chrono::steady_clock;
 
-/// Between two looks at a condition that nobody can announce.
-constexpr std::chrono::milliseconds look_interval{2};
+/// Between two looks at a condition. Most looks are a request to a node, so the
+/// pause grows to a tenth of the time that has passed.
+constexpr clock::duration look_pause_min = std::chrono::milliseconds{2};
+constexpr clock::duration look_pause_max = std::chrono::milliseconds{50};
 
 struct pipe_ends {
   int read = -1;
@@ -85,11 +87,13 @@ uint64_t status_kib(pid_t pid, const std::string& field) {
 
 bool eventually(const std::function<bool()>& condition,
                 std::chrono::milliseconds limit) {
-  auto end = clock::now() + limit;
+  auto begun = clock::now();
   while (!condition()) {
-    if (clock::now() >= end)
+    auto waited = clock::now() - begun;
+    if (waited >= limit)
       return condition();
-    std::this_thread::sleep_for(look_interval);
+    std::this_thread::sleep_for(
+      std::clamp(waited / 10, look_pause_min, look_pause_max));
   }
   return true;
 }
@@ -286,6 +290,13 @@ size_t process::connections_at(uint16_t port) const {
       ++n;
   }
   return n;
+}
+
+process start_eventd(const eventd_start& how) {
+  std::vector<std::string> args{"--listen", how.listen, "--data-dir",
+                                how.data_dir};
+  args.insert(args.end(), how.flags.begin(), how.flags.end());
+  return {how.program, args, {}, how.environment};
 }
 
 size_t lines_with(const std::string& text,

@@ -84,6 +84,19 @@ private:
   std::unique_ptr<state> state_;
 };
 
+/// How to start an eventd.
+struct eventd_start {
+  std::string listen;
+  std::string data_dir;
+  std::vector<std::string> flags = {};
+  std::string program = "eventd"; ///< Or a variant, such as "eventd_faulty".
+  std::vector<std::string> environment = {};
+};
+
+/// Starts an eventd, and does not wait. It serves once it has printed a line
+/// that begins with "ready ".
+process start_eventd(const eventd_start& how);
+
 /// How many lines of what a program said have all of these in them.
 size_t lines_with(const std::string& text,
                   const std::vector<std::string>& parts);

@@ -4,7 +4,6 @@
 #include "tests/system/sink.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <cerrno>
 
 #include <netinet/in.h>
@@ -17,27 +16,22 @@
 #include <boost/beast/http/string_body.hpp>
 #include <catch2/catch_test_macros.hpp>
 
+#include "storage/model/ascii.hpp"
+
 namespace eventd::tests {
 
 namespace {
 
 namespace http = boost::beast::http;
 
-constexpr uint64_t body_bytes_max = uint64_t{64} << 20;
-
-std::string lower(std::string_view text) {
-  std::string out{text};
-  std::transform(out.begin(), out.end(), out.begin(), [](unsigned char c) {
-    return static_cast<char>(std::tolower(c));
-  });
-  return out;
-}
+constexpr uint64_t sink_body_bytes_max = uint64_t{64} << 20;
 
 delivery delivery_of(const http::request<http::string_body>& asked) {
   delivery out;
   out.target = std::string{asked.target()};
   for (auto& field : asked)
-    out.headers.emplace(lower(field.name_string()), std::string{field.value()});
+    out.headers.emplace(ascii::lower(field.name_string()),
+                        std::string{field.value()});
   out.id = out.header("ce-id");
   out.body = asked.body();
   out.at = std::chrono::steady_clock::now();
@@ -47,7 +41,7 @@ delivery delivery_of(const http::request<http::string_body>& asked) {
 /// Reads one request; `rest` keeps what came after it.
 bool read_request(int socket, std::string& rest, delivery& out) {
   http::request_parser<http::string_body> parser;
-  parser.body_limit(body_bytes_max);
+  parser.body_limit(sink_body_bytes_max);
   parser.eager(true);
   for (;;) {
     if (!rest.empty()) {
@@ -266,6 +260,11 @@ std::vector<std::string> http_sink::ids() const {
 size_t http_sink::count() const {
   std::lock_guard hold{lock_};
   return ids_.size();
+}
+
+size_t http_sink::count_of(const std::string& id) const {
+  std::lock_guard hold{lock_};
+  return static_cast<size_t>(std::count(ids_.begin(), ids_.end(), id));
 }
 
 size_t http_sink::distinct() const {

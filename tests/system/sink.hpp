@@ -72,6 +72,7 @@ public:
   std::vector<delivery> seen() const;
   std::vector<std::string> ids() const; ///< In the order they came.
   size_t count() const;
+  size_t count_of(const std::string& id) const;
   size_t distinct() const; ///< Different ids.
   bool has(const std::string& id) const;
 

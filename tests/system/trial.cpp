@@ -23,7 +23,6 @@ using namespace std::chrono_literals;
 using clock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds drain_limit{60'000};
-constexpr std::chrono::milliseconds consumer_limit{10'000};
 
 /// `replay` of a stopped node that is no longer sure of its log's end.
 constexpr int partly_done = 6;
@@ -100,18 +99,32 @@ trial::trial(std::string fault, trial_options options)
   REQUIRE(progresses(100, patience));
 }
 
+void trial::bring_back(size_t n) {
+  nodes_->start(n);
+  nodes_->wait_ready(n);
+  nodes_->wait_healthy();
+}
+
+void trial::isolate(size_t n) {
+  for (size_t other = 1; other <= nodes_->size(); ++other)
+    if (other != n)
+      network_->cut(nodes_->link(n), nodes_->link(other));
+}
+
 bool trial::progresses(size_t events, std::chrono::milliseconds limit) const {
   auto wanted = work_->acknowledged() + events;
   return eventually([&] { return work_->acknowledged() >= wanted; }, limit);
 }
 
-verdict trial::settle() {
-  CHECK(progresses(1, consumer_limit));
+verdict trial::settle(size_t acknowledged_min) {
+  CHECK(progresses(1, patience));
+  while (work_->acknowledged() < acknowledged_min)
+    REQUIRE(progresses(1, patience));
   auto ended = clock::now();
   work_->stop_publishers();
   nodes_->wait_healthy(drain_limit, 0);
   auto log = nodes_->read_all(channel_);
-  CHECK(work_->readers_reach(log.size(), consumer_limit));
+  CHECK(work_->readers_reach(log.size(), patience));
   work_->stop_readers();
   auto all = work_->take();
   acks_ = all.acks();
@@ -156,10 +169,10 @@ void trial::check_subscribers(const std::set<std::string>& acknowledged,
   for (auto* sink : {first_.get(), second_.get()}) {
     // It moves at once, and then has its time.
     auto more = std::min(sink->distinct() + 1, acknowledged.size());
-    CHECK(sink->wait_distinct(more, consumer_limit));
+    CHECK(sink->wait_distinct(more, patience));
     sink->wait_distinct(acknowledged.size(), drain_limit);
-    CHECK(eventually([&] { return missing(*sink, acknowledged) == 0; },
-                     consumer_limit));
+    CHECK(
+      eventually([&] { return missing(*sink, acknowledged) == 0; }, patience));
     CHECK(zero_resets(sink->ids(), log) == 0);
   }
   CHECK(damaged_deliveries_ == 0);

@@ -21,6 +21,10 @@
 
 namespace eventd::tests {
 
+/// Each of the six trials of tools/test goes on until this many events are
+/// acknowledged, however slow the machine is. sum_trials checks their sum.
+inline constexpr size_t short_trial_events = is_sanitized ? 0 : 10'000;
+
 struct trial_options {
   retries again = retries::every_second;
   bool own_net = false; ///< Links can be cut; needs root.
@@ -50,6 +54,13 @@ public:
   /// A node that runs and does not lead the channel.
   size_t follower() const { return nodes_->other_than({leader()}); }
 
+  /// Starts a node again, and waits until the cluster is healthy.
+  void bring_back(size_t n);
+
+  /// Cuts the links between this node and all others.
+  /// @pre `own_net`
+  void isolate(size_t n);
+
   /// Waits until this many events more are acknowledged.
   bool progresses(size_t events, std::chrono::milliseconds limit) const;
 
@@ -60,8 +71,10 @@ public:
   /// lost, nothing twice, readers and subscribers complete, replicas equal,
   /// nodes that end with 0 and never failed an assertion. Prints one line.
   /// @pre all members run, and nothing is cut
+  /// @param acknowledged_min the load first goes on until this many events are
+  ///   acknowledged
   /// @returns what was found
-  verdict settle();
+  verdict settle(size_t acknowledged_min = 0);
 
   /// Longest time without an acknowledgement while the load ran.
   /// @pre `settle` was called

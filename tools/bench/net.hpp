@@ -12,7 +12,7 @@ namespace eventd::bench {
 namespace net = boost::asio;
 using tcp = net::ip::tcp;
 
-/// Ends an asynchronous call: it gives its error as a value, and never throws.
+/// With this completion token, a call returns its error and never throws.
 inline constexpr auto no_throw = net::as_tuple(net::use_awaitable);
 
 } // namespace eventd::bench

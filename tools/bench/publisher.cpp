@@ -240,7 +240,7 @@ publish_outcome publish(const publish_plan& plan,
     run.acked.reset(std::fopen(plan.acked_file.c_str(), "a"));
     if (!run.acked) {
       publish_outcome nothing;
-      nothing.last_error = plan.acked_file + ": can not be written";
+      nothing.last_error = plan.acked_file + ": cannot be written";
       return nothing;
     }
   }

@@ -5,6 +5,7 @@
 
 #include <cstdio>
 
+#include "runtime/net/request_head.hpp"
 #include "storage/model/assert.hpp"
 #include "tools/client/credentials.hpp"
 
@@ -89,23 +90,25 @@ void request_maker::make(std::string& out, uint64_t first, size_t count,
     }
     body_.append(batch ? "]" : "");
   }
-  out.clear();
-  out.append("POST ").append(options_.server.prefix).append(options_.path);
+  target_.assign(options_.server.prefix).append(options_.path);
   if (options_.channels > 1)
-    out.append("-").append(std::to_string(first / count % options_.channels));
-  out.append(" HTTP/1.1\r\nHost: ").append(options_.server.authority);
+    target_.append("-").append(
+      std::to_string(first / count % options_.channels));
+  out.clear();
+  runtime::begin_request(out, "POST", target_, options_.server.authority);
   if (options_.server.identity)
     options_.server.identity->append_header(out);
+  using runtime::add_header;
   if (binary) {
-    out.append("\r\nce-specversion: 1.0\r\nce-id: ").append(id_of(first));
-    out.append("\r\nce-source: ").append(source);
-    out.append("\r\nce-type: ").append(type).append(type_suffix(first));
+    add_header(out, "ce-specversion", "1.0");
+    add_header(out, "ce-id", id_of(first));
+    add_header(out, "ce-source", source);
+    add_header(out, "ce-type", std::string{type} + type_suffix(first));
     if (sent_ns)
-      out.append("\r\nce-benchsent: ").append(std::to_string(*sent_ns));
+      add_header(out, "ce-benchsent", static_cast<uint64_t>(*sent_ns));
   }
-  out.append("\r\nContent-Type: ").append(content_type(options_.mode));
-  out.append("\r\nContent-Length: ").append(std::to_string(body_.size()));
-  out.append("\r\n\r\n").append(body_);
+  add_header(out, "Content-Type", content_type(options_.mode));
+  runtime::end_request(out, body_);
 }
 
 } // namespace eventd::bench

@@ -59,6 +59,7 @@ private:
   maker_options options_;
   std::string data_; ///< Same for each event: {"fill":"xx…"}.
   std::string body_;
+  std::string target_;
 };
 
 } // namespace eventd::bench

@@ -33,7 +33,7 @@ exit_code serve(const sink_flags& x) {
   if (!x.output.empty()) {
     file.open(x.output, std::ios::app);
     if (!file)
-      return tools::report({ec::io_error, x.output + ": can not be written"});
+      return tools::report({ec::io_error, x.output + ": cannot be written"});
   }
   auto handler = [&x, &file](const server_request& request) {
     // A reader may look at the file at any time, and we may be killed: each
@@ -52,7 +52,7 @@ exit_code serve(const sink_flags& x) {
   std::cerr << "ready " << (*server)->address() << std::endl;
   (*server)->run(1, true);
   if (file.is_open() && !file.good())
-    return tools::report({ec::io_error, x.output + ": can not be written"});
+    return tools::report({ec::io_error, x.output + ": cannot be written"});
   return exit_code::ok;
 }
 

@@ -8,15 +8,15 @@
 export function connect(urls: string | string[], options?: Options): Client;
 
 export interface Options {
-  /** Needed if there is no global one: before Node 22, pass that of `ws`. */
+  /** Before Node 22, which has no global WebSocket, pass the one from `ws`. */
   WebSocket?: new (url: string, protocols: string[]) => unknown;
-  /** Who you are. A function is asked before each attempt to connect. */
+  /** Your token. A function is called before each attempt to connect. */
   token?: string | (() => string | Promise<string>);
   /** The longest pause between two attempts; 5 000 by default. */
   retryMsMax?: number;
   /** Called after each attempt to connect, and when a connection is lost. */
   onStatus?(connected: boolean, url: string, why?: string): unknown;
-  /** Gets the errors that nobody waits for; `console.error` by default. */
+  /** Gets errors that belong to no promise; `console.error` by default. */
   onError?(error: unknown): void;
 }
 
@@ -28,7 +28,7 @@ export interface Client {
   subscribe(channel: string,
     onEvent: (event: CloudEvent, position: string) => unknown,
     options?: SubscribeOptions): Stream;
-  /** Calls `onChange` with all members: first now, then after each change. */
+  /** Calls `onChange` with all members, at first and after each change. */
   watch(group: string, onChange: (members: Member[], change: Change) => unknown,
     options?: WatchOptions): Stream;
   join(group: string, options?: JoinOptions): Membership;
@@ -48,7 +48,7 @@ export class EventdError extends Error {
   type: string;
   /** Its HTTP status. */
   status: number;
-  /** With `handler-error`: who failed, and that member's own code. */
+  /** For `handler-error`: the member that failed, and its own error code. */
   member?: string;
   code?: string;
   memberStatus?: number;
@@ -87,7 +87,7 @@ export interface Stream {
 }
 
 export interface StreamOptions {
-  /** eventd has ended the stream for good. By default, `onError` is called. */
+  /** Called if eventd ends the stream for good. The default is `onError`. */
   onEnd?(error: EventdError): unknown;
 }
 
@@ -99,7 +99,7 @@ export interface SubscribeOptions extends StreamOptions {
   filter?: string;
   /** How many events may be unfinished in the client; 64 by default. */
   credit?: number;
-  /** Events are missing before the next one. By default, `onError` is called. */
+  /** Called if events are missing here. The default is `onError`. */
   onGap?(gap: { gap: 'trimmed' | 'epoch'; epoch: string; from: number }):
     unknown;
 }
@@ -124,16 +124,16 @@ export interface Change extends Partial<Member> {
 }
 
 export interface WatchOptions extends StreamOptions {
-  /** Changes were missed. A snapshot follows, so the members are still right. */
+  /** Called if changes were missed. A snapshot of all members follows. */
   onGap?(): unknown;
 }
 
 export interface JoinOptions extends StreamOptions {
-  /** Its id; a random one by default. */
+  /** The member's id; a random one by default. */
   member?: string;
   meta?: object;
   leaseMs?: number;
-  /** For so long, at most its lease, a lost connection is no leave. */
+  /** How long it stays a member without a connection; at most its lease. */
   graceMs?: number;
   will?: { channel: string; event: NewEvent };
   /** How many events, and how many calls, it takes at a time; 64 by default. */
@@ -143,19 +143,19 @@ export interface JoinOptions extends StreamOptions {
   onEvent?(event: CloudEvent, delivery: Delivery): unknown;
   /** Return the answer, or throw to fail. */
   onCall?(data: any, call: Call): unknown;
-  /** Gets the fence when it holds, and 0 when it can no longer be sure. */
+  /** Gets the fence when it is the holder, and 0 when it cannot be sure. */
   onHold?(fence: number): unknown;
 }
 
 export interface Membership extends Stream {
   /** Known once the stream is `ready`. */
   readonly id: string | undefined;
-  /** The fence if it is sure to hold right now, or else 0. */
+  /** The fence if it is certainly the holder right now, or else 0. */
   readonly fence: number;
 }
 
 export interface Delivery {
-  /** Aborted when the member loses its connection or its place. */
+  /** Aborted when the member loses its connection or its membership. */
   signal: AbortSignal;
   /** Sets the event for the Subscription's `reply`. */
   reply(event: NewEvent): void;
@@ -178,11 +178,11 @@ export interface Body {
 export interface Call extends Body {
   /** Aborted when nobody waits for the answer any more. */
   signal: AbortSignal;
-  /** Tells the caller how it goes, and extends the deadline. */
+  /** Reports progress to the caller, and extends the deadline. */
   progress(data?: unknown): void;
   timeoutMs: number;
   kept?: boolean;
-  /** Of a call that the group keeps. A newer one has a higher number. */
+  /** Set for a call that the group keeps. A newer one has a higher number. */
   keptNumber?: number;
 }
 

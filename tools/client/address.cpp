@@ -6,7 +6,7 @@
 #include <boost/url/encode.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
 
-#include "runtime/gateway/read_query.hpp"
+#include "runtime/bus/read_query.hpp"
 #include "runtime/net/url.hpp"
 #include "storage/model/words.hpp"
 

@@ -12,6 +12,7 @@
 #include "runtime/cloudevents/json_writer.hpp"
 #include "runtime/cloudevents/media_type.hpp"
 #include "runtime/text/unicode.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::tools {
@@ -97,15 +98,15 @@ http_request batch_request(std::string target, std::string_view joined) {
 }
 
 std::string random_id() {
-  static thread_local std::mt19937_64 dice{[] {
+  static thread_local std::mt19937_64 generator{[] {
     std::random_device device;
     return uint64_t{device()} << 32 | device();
   }()};
-  static constexpr char digits[] = "0123456789abcdef";
   std::string id;
-  for (int half = 0; half < 2; ++half)
-    for (auto bits = dice(); id.size() < size_t(16 + 16 * half); bits >>= 4)
-      id.push_back(digits[bits & 15]);
+  id.reserve(32);
+  for (auto bits : {generator(), generator()})
+    for (unsigned shift = 0; shift < 64; shift += 8)
+      ascii::append_hex(id, static_cast<unsigned char>(bits >> shift));
   return id;
 }
 

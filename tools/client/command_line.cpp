@@ -109,7 +109,7 @@ result<std::string> read_file(const std::string& path) {
                    path + ": " + std::strerror(errno)};
   text << file.rdbuf();
   if (file.bad())
-    return failure{ec::io_error, path + ": can not be read"};
+    return failure{ec::io_error, path + ": cannot be read"};
   return text.str();
 }
 

@@ -11,6 +11,7 @@
 #include <fstream>
 
 #include "runtime/config/kube_access.hpp"
+#include "runtime/net/response.hpp"
 #include "runtime/net/tls_context.hpp"
 #include "runtime/text/unicode.hpp"
 
@@ -18,11 +19,12 @@ namespace eventd::tools {
 
 namespace {
 
-/// Five times as much as all public authorities take.
+/// Five times the size of all public CA certificates together.
 constexpr size_t credential_bytes_max = size_t{1} << 20;
 /// The server refuses a longer one.
 constexpr size_t sent_token_bytes_max = size_t{64} << 10;
-/// Less than the pause before a second attempt, which so gets the new token.
+/// How long a token is cached. This is less than the pause before a retry, so a
+/// retry gets the new token.
 constexpr std::chrono::milliseconds token_kept{50};
 
 result<std::string> token_in(const std::string& what, std::string text) {
@@ -33,7 +35,9 @@ result<std::string> token_in(const std::string& what, std::string text) {
       || !std::all_of(text.begin(), text.end(),
                       [](char c) { return c > ' ' && c <= '~'; }))
     return failure{ec::invalid_config,
-                   what + " must have one token: a word of at most 64 KiB"};
+                   what
+                     + " must contain exactly one token, without spaces and of "
+                       "at most 64 KiB"};
   return text;
 }
 
@@ -105,7 +109,7 @@ std::string credentials::token() {
 
 void credentials::append_header(std::string& request) {
   if (auto text = token(); !text.empty())
-    request.append("\r\nAuthorization: Bearer ").append(text);
+    runtime::add_header(request, "Authorization", "Bearer " + text);
 }
 
 } // namespace eventd::tools

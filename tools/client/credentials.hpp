@@ -20,19 +20,20 @@ struct tls_context;
 
 namespace eventd::tools {
 
-/// Who we are to one server, and how we recognise it.
-/// Threads: any. Blocking: it reads files.
+/// The token that we send to one server, and the certificates by which we trust
+/// it. Threads: any. Blocking: it reads files.
 class credentials {
 public:
   /// @errors `ec::invalid_config`, which never quotes a secret
   static result<std::shared_ptr<credentials>>
   make(const actors::kube_access& from, bool is_tls);
 
-  /// Empty: there is none. While its file is missing or has no token, as when
-  /// somebody is writing it, the last token stays.
+  /// Returns the token, or an empty text if there is none. While its file is
+  /// missing or has no token, for example during a rewrite, it returns the
+  /// previous token.
   std::string token();
 
-  /// Appends a line end and the header Authorization, if there is a token.
+  /// Appends the header Authorization, if there is a token.
   void append_header(std::string& request);
 
   /// Null for plain HTTP.
@@ -42,8 +43,8 @@ public:
 
 private:
   std::shared_ptr<const runtime::tls_context> tls_;
-  std::string token_file_; ///< Empty: the token never changes.
-  std::mutex lock_;        ///< For the members below.
+  std::string token_file_; ///< Empty if the token never changes.
+  std::mutex lock_;        ///< Guards the members below.
   std::string token_;
   std::chrono::steady_clock::time_point read_at_;
 };

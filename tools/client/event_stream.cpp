@@ -77,7 +77,7 @@ result<std::string_view> event_stream::next() {
   begin_ = 0;
   while (!done_) {
     if (end_ > line_bytes_max)
-      return failure{ec::payload_too_large, "a line is beyond 64 MiB"};
+      return failure{ec::payload_too_large, "a line is longer than 64 MiB"};
     if (buffer_.size() < end_ + piece_bytes)
       buffer_.resize(end_ + piece_bytes);
     auto n = client_.read(std::span{buffer_}.subspan(end_, piece_bytes));
@@ -94,7 +94,7 @@ result<std::string_view> event_stream::next() {
     }
   }
   if (end_ > 0)
-    return failure{ec::unreachable, "the answer ended inside a line"};
+    return failure{ec::unreachable, "the answer ended in the middle of a line"};
   return std::string_view{};
 }
 

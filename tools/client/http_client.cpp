@@ -12,11 +12,12 @@
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/error.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/core/string.hpp>
 #include <boost/beast/http/buffer_body.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/read.hpp>
 
+#include "runtime/net/request_head.hpp"
+#include "storage/model/ascii.hpp"
 #include "tools/client/credentials.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/client/server_link.hpp"
@@ -35,29 +36,21 @@ constexpr size_t answer_body_bytes_max = size_t{64} << 20;
 constexpr size_t read_buffer_bytes = size_t{64} << 10;
 constexpr std::chrono::milliseconds stop_poll{100};
 
-bool has_control(std::string_view x) {
-  for (unsigned char c : x)
-    if (c < 0x20 || c == 0x7f)
-      return true;
-  return false;
-}
-
 result<std::string> request_text(const http_request& what, const url& to) {
-  auto text = what.method + " " + to.prefix + what.target
-              + " HTTP/1.1\r\nHost: " + to.authority;
+  std::string text;
+  runtime::begin_request(text, what.method, to.prefix + what.target,
+                         to.authority);
   if (to.identity)
     to.identity->append_header(text);
-  text += "\r\n";
-  for (auto& [name, value] : what.headers) {
-    if (has_control(name) || has_control(value))
-      return failure{ec::invalid_request,
-                     "a header value holds a control character", name};
-    text += name + ": " + value + "\r\n";
-  }
-  if (!what.body.empty() || what.method != "GET")
-    text += "Content-Length: " + std::to_string(what.body.size()) + "\r\n";
-  text += "\r\n";
-  text += what.body;
+  for (auto& [name, value] : what.headers)
+    if (!runtime::add_header(text, name, value))
+      return failure{
+        ec::invalid_request,
+        "a header has an invalid name or holds a control character", name};
+  if (what.body.empty() && what.method == "GET")
+    runtime::end_request(text);
+  else
+    runtime::end_request(text, what.body);
   return text;
 }
 
@@ -180,7 +173,7 @@ const url& http_client::address() const {
 
 std::string_view http_answer::header(std::string_view name) const {
   for (auto& [key, value] : headers)
-    if (beast::iequals(key, beast::string_view{name.data(), name.size()}))
+    if (ascii::iequals(key, name))
       return value;
   return {};
 }
@@ -256,7 +249,7 @@ result<http_answer> http_client::send(const http_request& what) {
       return answer;
     if (answer->body.size() + *n > answer_body_bytes_max) {
       close();
-      return failure{ec::payload_too_large, "the answer is beyond 64 MiB"};
+      return failure{ec::payload_too_large, "the answer is larger than 64 MiB"};
     }
     answer->body.append(piece.data(), *n);
   }

@@ -8,6 +8,7 @@
 #include <iostream>
 #include <thread>
 
+#include "storage/model/backoff.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/problem.hpp"
 
@@ -17,7 +18,6 @@ namespace {
 
 constexpr std::chrono::milliseconds pause_first{100}; ///< Doubles.
 constexpr std::chrono::milliseconds pause_max{5'000};
-constexpr int doublings_max = 6; ///< More are beyond `pause_max`.
 
 } // namespace
 
@@ -27,8 +27,7 @@ bool retry::wait_after(const failure& why) {
   if (failed_ == 0)
     std::cerr << one_line(why) << "; trying again\n";
   constexpr std::chrono::milliseconds slice{100};
-  auto left = std::min(pause_first * (1 << std::min(failed_, doublings_max)),
-                       pause_max);
+  auto left = backoff(pause_first, pause_max, static_cast<uint64_t>(failed_));
   ++failed_;
   for (; left.count() > 0 && !interrupted(); left -= slice)
     std::this_thread::sleep_for(std::min(left, slice));

@@ -7,26 +7,26 @@
 
 namespace eventd::tools {
 
-/// Waits for a server that went away. The pauses grow, and together they last a
-/// minute: a restart takes less.
-/// Threads: one at a time. Blocking: up to 5 s a call; a signal ends it.
+/// Waits for a server that has gone away. The pauses grow, and add up to a
+/// minute, which is longer than a restart takes. Threads: one at a time.
+/// Blocking: up to 5 s for each call; a signal ends the wait.
 class retry {
 public:
-  /// The server answered, so the next failure is a first one again.
+  /// Call this when the server has answered. The pauses then start over.
   void reset() { failed_ = 0; }
 
   /// Waits before the next attempt, and says so on stderr the first time.
-  /// @returns false if another attempt is of no use: this failure will not
-  ///   pass, or it has lasted too long, or a signal came
+  /// @returns false if the failure is permanent or has lasted too long, or if a
+  ///   signal has come
   bool wait_after(const failure& why);
 
-  /// Whether it has lasted too long.
+  /// Whether all attempts are used up.
   bool is_exhausted() const { return failed_ >= attempts_max; }
 
 private:
   static constexpr int attempts_max = 18;
 
-  int failed_ = 0; ///< One after the other.
+  int failed_ = 0; ///< Failures in a row.
 };
 
 } // namespace eventd::tools

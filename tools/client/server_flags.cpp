@@ -37,7 +37,8 @@ bool is_same_server(const std::string& one, const std::string& other) {
          && x->port == y->port && x->prefix == y->prefix;
 }
 
-/// Completes the flags, but with nothing that is meant for another server.
+/// Fills in missing flags from the environment. It ignores settings that are
+/// meant for another server.
 result<runtime::kube_context> use_environment(server_flags& flags) {
   auto server = environment("EVENTD_SERVER");
   set_if_empty(flags.url, server);
@@ -77,24 +78,25 @@ bool keeps_secrets(const url& x) {
 } // namespace
 
 void add_server_flags(CLI::App& command, server_flags& out) {
-  // An unset shell variable must not make the caller somebody else.
+  // An unset shell variable must not silently select another identity.
   auto is_named = [](const std::string& x) {
     return x.empty() ? "needs the name of a file" : "";
   };
-  command.add_option("--server", out.url,
-                     "URL of eventd; else EVENTD_SERVER, else "
-                     "http://127.0.0.1:8080");
+  command.add_option(
+    "--server", out.url,
+    "URL of eventd; default: EVENTD_SERVER, or http://127.0.0.1:8080");
   command
     .add_option("--kubeconfig", out.kubeconfig,
-                "File with server and user; else KUBECONFIG, if "
-                "eventctl wrote it")
+                "Kubeconfig with the server and user; default: KUBECONFIG, if "
+                "eventctl wrote that file")
     ->check(is_named);
   command
     .add_option("--token-file", out.token_file,
-                "File with your token; else EVENTD_TOKEN_FILE")
+                "File with your token; default: EVENTD_TOKEN_FILE")
     ->check(is_named);
-  command.add_option("--ca", out.ca,
-                     "File with the server's authority; else EVENTD_CA");
+  command.add_option(
+    "--ca", out.ca,
+    "File with the CA certificate of the server; default: EVENTD_CA");
 }
 
 result<chosen_server> choose_server(server_flags flags) {
@@ -115,9 +117,10 @@ result<chosen_server> choose_server(server_flags flags) {
   if (!identity)
     return identity.error();
   if (!keeps_secrets(*address) && !(*identity)->token().empty())
-    return failure{ec::invalid_config,
-                   "a token is not sent to " + address->origin()
-                     + ", because the network could read it; use https"};
+    return failure{
+      ec::invalid_config,
+      "a token is not sent to " + address->origin()
+        + ", because others on the network could read it; use https"};
   address->identity = *identity;
   auto has_password = flags.url.find('@') != std::string::npos;
   return chosen_server{*address, has_password ? address->base() : flags.url,

@@ -14,7 +14,7 @@ class App;
 
 namespace eventd::tools {
 
-/// Which server to use, and as whom, as it was typed.
+/// The flags that choose the server and the identity, as the user typed them.
 struct server_flags {
   std::string url = {};
   std::string kubeconfig = {};
@@ -26,16 +26,16 @@ struct server_flags {
 void add_server_flags(CLI::App& command, server_flags& out);
 
 struct chosen_server {
-  url address = {};      ///< With the identity that is for it.
+  url address = {};      ///< Includes the credentials for this server.
   std::string name = {}; ///< The URL as the user wrote it.
-  std::string ns = {};   ///< Of the kubeconfig; may be empty.
-  std::string ca = {};   ///< In PEM form; empty: those of the system.
+  std::string ns = {};   ///< From the kubeconfig; may be empty.
+  std::string ca = {};   ///< In PEM form. If empty, the system's CAs are used.
 };
 
-/// Decides by the flags and the environment, as docs/tools.md says.
-/// Blocking: it reads files, but opens no connection.
-/// @errors `ec::invalid_config`: a URL or a file is wrong, or a token would
-///   leave this machine without TLS
+/// Chooses the server from the flags and the environment. Blocking: it reads
+/// files, but opens no connection.
+/// @errors `ec::invalid_config` if a URL or a file is wrong, or if a token
+///   would leave this machine without TLS
 result<chosen_server> choose_server(server_flags flags);
 
 } // namespace eventd::tools

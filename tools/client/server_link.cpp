@@ -42,7 +42,7 @@ runtime::task<server_link::error_code> server_link::open() {
 void server_link::close() {
   connector_.cancel();
   if (tls_ && is_open())
-    tls_->say_goodbye();
+    tls_->send_close_notify();
   error_code ignored;
   socket_.close(ignored);
 }
@@ -50,7 +50,7 @@ void server_link::close() {
 std::string server_link::explain(const error_code& why) const {
   if (!has_tls_problem())
     return why.message();
-  // The advice is for a manifest, and the tools have other settings.
+  // The message advises a field of a manifest. Name the tool's setting instead.
   constexpr std::string_view field = "CACerts";
   auto words = tls_->problem();
   if (words.ends_with(field))

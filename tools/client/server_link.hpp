@@ -16,8 +16,8 @@
 namespace eventd::tools {
 
 /// One connection, plain or with TLS, as a stream for Asio and Beast. It has no
-/// timeouts: its owner calls `close`, which ends what is waiting.
-/// Threads: its context's. Blocking: only to look up a name.
+/// timeouts; its owner calls `close` to cancel pending operations. Threads:
+/// that of its context. Blocking: only to look up a name.
 class server_link {
 public:
   using executor_type = runtime::io_executor;
@@ -26,7 +26,8 @@ public:
   server_link(executor_type on, url to) : to_(std::move(to)), socket_(on) {}
   ~server_link() { close(); }
 
-  /// Connects, also again after `close`, and checks the server's certificate.
+  /// Connects, and checks the server's certificate. It may be called again
+  /// after `close`.
   runtime::task<error_code> open();
   void close();
   bool is_open() const { return socket_.is_open(); }
@@ -34,7 +35,7 @@ public:
   /// Whether TLS itself has failed, as with a wrong certificate.
   bool has_tls_problem() const { return tls_ && !tls_->problem().empty(); }
 
-  /// The error of the last operation, in the user's words.
+  /// Describes the error of the last operation for the user.
   std::string explain(const error_code& why) const;
 
   executor_type get_executor() { return socket_.get_executor(); }

@@ -108,26 +108,43 @@ function(eventd_unity target)
   endif()
 endfunction()
 
-# eventd_module(NAME x HEADERS … SOURCES … PUBLIC … PRIVATE … PRECOMPILED …)
+# eventd_files(VARIABLE FOLDER…): the C and C++ files in and below the folders,
+# except for main.cpp.
+function(eventd_files variable)
+  set(all)
+  foreach(folder IN LISTS ARGN)
+    cmake_path(ABSOLUTE_PATH folder NORMALIZE)
+    string(REGEX REPLACE "/$" "" folder ${folder})
+    file(GLOB_RECURSE found CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
+      ${folder}/*.[ch]pp ${folder}/*.[ch])
+    list(APPEND all ${found})
+  endforeach()
+  list(REMOVE_ITEM all main.cpp)
+  set(${variable} ${all} PARENT_SCOPE)
+endfunction()
+
+# eventd_module(NAME x FOLDERS … HEADERS … SOURCES … PUBLIC … PRIVATE …
+#   PRECOMPILED …)
 # PUBLIC means: may be included by who includes this folder.
 function(eventd_module)
   cmake_parse_arguments(M "" "NAME"
-    "HEADERS;SOURCES;PUBLIC;PRIVATE;PRECOMPILED" ${ARGN})
+    "FOLDERS;HEADERS;SOURCES;PUBLIC;PRIVATE;PRECOMPILED" ${ARGN})
+  eventd_files(files ${M_FOLDERS})
   add_library(eventd_${M_NAME} STATIC)
   add_library(eventd::${M_NAME} ALIAS eventd_${M_NAME})
-  target_sources(eventd_${M_NAME}
-    PUBLIC FILE_SET HEADERS BASE_DIRS ${CMAKE_SOURCE_DIR} FILES ${M_HEADERS}
-    PRIVATE ${M_SOURCES})
+  target_sources(eventd_${M_NAME} PRIVATE ${files} ${M_HEADERS} ${M_SOURCES})
   target_link_libraries(eventd_${M_NAME}
     PUBLIC eventd_rules ${M_PUBLIC} PRIVATE ${M_PRIVATE})
   eventd_precompiled(eventd_${M_NAME} ${M_PRECOMPILED})
   eventd_unity(eventd_${M_NAME})
 endfunction()
 
-# eventd_test(NAME x SOURCES … LINK … PRECOMPILED …): one test binary of a folder.
+# eventd_test(NAME x FOLDERS … SOURCES … LINK … PRECOMPILED …): one test binary.
 function(eventd_test)
-  cmake_parse_arguments(T "" "NAME;TIMEOUT" "SOURCES;LINK;PRECOMPILED" ${ARGN})
-  add_executable(${T_NAME} ${T_SOURCES})
+  cmake_parse_arguments(T "" "NAME;TIMEOUT" "FOLDERS;SOURCES;LINK;PRECOMPILED"
+    ${ARGN})
+  eventd_files(files ${T_FOLDERS})
+  add_executable(${T_NAME} ${files} ${T_SOURCES})
   target_link_libraries(${T_NAME} PRIVATE
     eventd_rules ${T_LINK} Catch2::Catch2WithMain)
   # CAF 0.17 dereferences an empty pointer to no arguments when an actor is

@@ -15,6 +15,7 @@
 #include <CLI/Formatter.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "storage/model/ascii.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/change.hpp"
@@ -36,7 +37,7 @@ struct apply_options {
 /// As the API writes it: "Strict".
 std::string validation_of(const apply_options& x) {
   auto out = x.validate;
-  out.front() = static_cast<char>(out.front() - ('a' - 'A'));
+  out.front() = ascii::upper(out.front());
   return out;
 }
 
@@ -108,8 +109,8 @@ exit_code apply_all(const globals& shared, const apply_options& x) {
 
 void add_apply(CLI::App& app, const globals& shared, tools::action& chosen) {
   auto x = std::make_shared<apply_options>();
-  auto command
-    = app.add_subcommand("apply", "Create or change what manifests describe");
+  auto command = app.add_subcommand(
+    "apply", "Create or update the objects that manifests describe");
   command->footer("Examples:\n  eventctl apply -f orders.yaml -f manifests/\n"
                   "  cat *.yaml | eventctl apply -f -");
   add_files(*command, x->files,
@@ -117,8 +118,8 @@ void add_apply(CLI::App& app, const globals& shared, tools::action& chosen) {
     ->required();
   command
     ->add_option("--validate", x->validate,
-                 "What to do about unknown fields: strict refuses them, warn "
-                 "only tells")
+                 "How to treat unknown fields: strict refuses them, warn drops "
+                 "them with a warning, ignore drops them silently")
     ->check(CLI::IsMember({"strict", "warn", "ignore"}))
     ->capture_default_str();
   command->callback([&shared, &chosen, x] {

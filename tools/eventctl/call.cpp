@@ -13,8 +13,8 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "runtime/group/call_text.hpp"
-#include "runtime/group/member_text.hpp"
+#include "runtime/bus/call_text.hpp"
+#include "runtime/bus/member_text.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/table.hpp"
@@ -37,7 +37,8 @@ struct call_options {
   std::string content_type;
 };
 
-/// Progress lets a call last this many times its timeout, in silence.
+/// Progress can extend a call to this many times its timeout. The client
+/// receives nothing in that time.
 constexpr int64_t call_waits_max = 10;
 
 constexpr auto call_footer = R"(Examples:
@@ -91,7 +92,7 @@ std::string replies_table(const std::vector<std::string_view>& results) {
   return to_text(rows, false);
 }
 
-/// The answer of one member, as the row that a call to all would have.
+/// Returns the answer of one member in the form of a row of a call to all.
 std::string reply_row(const tools::http_answer& x, int64_t took_ms) {
   std::string text;
   runtime::cloudevents::json_object_writer out{text};
@@ -116,7 +117,7 @@ std::string reply_row(const tools::http_answer& x, int64_t took_ms) {
 /// Reports an answer that has no row.
 exit_code report_rowless(const tools::http_answer& x) {
   auto why = tools::failure_of(x.status, x.body);
-  // A proxy that gives up may have passed the call on.
+  // A proxy that gives up may already have passed the call on.
   if (x.ok()
       || ((x.status == 502 || x.status == 504) && why != ec::reply_timeout))
     why.code = ec::outcome_unknown;
@@ -159,7 +160,7 @@ exit_code run_call(const globals& shared, const call_options& x) {
   using namespace std::chrono;
   auto format = format_of(shared);
   if (format == output_format::name)
-    return tools::report({ec::invalid_config, "-o name is for get only"});
+    return tools::report({ec::invalid_config, "-o name works only with get"});
   auto request = call_request(x);
   if (!request)
     return tools::report(request.error());
@@ -183,19 +184,19 @@ exit_code run_call(const globals& shared, const call_options& x) {
 void add_call(CLI::App& app, const globals& shared, tools::action& chosen) {
   auto x = std::make_shared<call_options>();
   auto command = app.add_subcommand(
-    "call", "Ask members of a group; prints a row for each");
+    "call", "Call members of a group, and print a row for each answer");
   command->footer(call_footer);
   command->add_option("GROUP", x->group, "NAMESPACE/NAME")->required();
-  // CLI11 would take an empty id for none, and any member would be called.
+  // With a plain option, an empty id would mean no id, and call any member.
   command->add_option_function<std::string>(
     "--member", [x](const std::string& id) { x->member = id; },
     "Call this member; default: any");
   command->add_flag("--all", x->all, "Call all members")->excludes("--member");
-  command->add_option("--require", x->rule, "How many must succeed")
+  command->add_option("--require", x->rule, "How many members must succeed")
     ->check(CLI::IsMember({"all", "quorum", "any"}))
     ->capture_default_str()
     ->needs("--all");
-  command->add_flag("--keep", x->keep, "Also for members that join later")
+  command->add_flag("--keep", x->keep, "Also call the members that join later")
     ->needs("--all");
   command
     ->add_option("--timeout", x->timeout_s, "Seconds to wait for an answer")
@@ -205,7 +206,7 @@ void add_call(CLI::App& app, const globals& shared, tools::action& chosen) {
     ->capture_default_str();
   command->add_option("--data", x->data, "TEXT, @FILE, or - for stdin");
   command->add_option("--content-type", x->content_type,
-                      "Of the data; default: guessed");
+                      "Media type of the data; default: guessed from the data");
   command->callback([&shared, &chosen, x] {
     chosen = [&shared, x] { return run_call(shared, *x); };
   });

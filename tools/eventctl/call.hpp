@@ -8,7 +8,7 @@
 
 namespace eventd::eventctl {
 
-/// Adds `call`: asks members of a group once, and prints their answers.
+/// Adds `call`, which calls members of a group once, and prints their answers.
 void add_call(CLI::App& app, const globals& shared, tools::action& chosen);
 
 } // namespace eventd::eventctl

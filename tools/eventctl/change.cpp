@@ -5,6 +5,7 @@
 
 #include <boost/json/parse.hpp>
 
+#include "storage/model/ascii.hpp"
 #include "tools/eventctl/kind.hpp"
 #include "tools/eventctl/table.hpp"
 
@@ -77,7 +78,7 @@ std::vector<std::string> warnings_in(const tools::header_list& headers) {
   std::vector<std::string> out;
   for (auto& [name, value] : headers) {
     auto quote = value.find('"');
-    if (lower_case(name) != "warning" || quote == value.npos)
+    if (!ascii::iequals(name, "warning") || quote == value.npos)
       continue;
     auto& text = out.emplace_back();
     for (auto i = quote + 1; i < value.size() && value[i] != '"'; ++i)

@@ -38,7 +38,7 @@ constexpr std::chrono::seconds change_timeout{630};
 exit_code show(const globals& shared) {
   auto format = format_of(shared);
   if (format == output_format::name)
-    return tools::report({ec::invalid_config, "-o name is for get only"});
+    return tools::report({ec::invalid_config, "-o name works only with get"});
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
@@ -126,8 +126,8 @@ exit_code add(const globals& shared, const std::string& text) {
 /// Whether the person means it. Without anybody to ask: no.
 bool confirmed(const std::string& id) {
   std::cerr << "Node " << id
-            << " loses its place in the cluster, with the copies it holds. "
-               "Type yes: "
+            << " will be removed from the cluster, with its copies of the "
+               "data. Type yes to confirm: "
             << std::flush;
   std::string line;
   return std::getline(std::cin, line) && line == "yes";
@@ -161,11 +161,13 @@ exit_code replace(const globals& shared, const std::string& text) {
 void add_add(CLI::App& parent, const globals& shared, tools::action& chosen) {
   auto node = std::make_shared<std::string>();
   auto command = parent.add_subcommand(
-    "add", "Let a node join that was started empty; waits until it has joined");
+    "add", "Add a node that was started empty, and wait until it has joined");
   command->footer(
     "Example, once node 4 was started empty, with the same --shards and the\n"
     "--peers of the others:\n  eventctl cluster add 4=127.0.0.4:7001");
-  command->add_option("NODE", *node, "ID=HOST:PORT, its --cluster-listen")
+  command
+    ->add_option("NODE", *node,
+                 "ID=HOST:PORT, where HOST:PORT is the node's --cluster-listen")
     ->required();
   command->callback([&shared, &chosen, node] {
     chosen = [&shared, node] { return add(shared, *node); };
@@ -177,11 +179,12 @@ void add_node_remove(CLI::App& parent, const globals& shared,
   auto id = std::make_shared<std::string>();
   auto yes = std::make_shared<bool>(false);
   auto command
-    = parent.add_subcommand("remove", "Take a node out of the cluster");
-  command->footer("Cancels an add of this node that has not ended. Example:\n"
-                  "  eventctl cluster remove 4 --yes");
+    = parent.add_subcommand("remove", "Remove a node from the cluster");
+  command->footer(
+    "If the node is still being added, this cancels that. Example:\n"
+    "  eventctl cluster remove 4 --yes");
   command->add_option("ID", *id, "The node's id")->required();
-  command->add_flag("--yes", *yes, "Do not ask");
+  command->add_flag("--yes", *yes, "Do not ask for confirmation");
   command->callback([&shared, &chosen, id, yes] {
     chosen = [&shared, id, yes] { return remove(shared, *id, *yes); };
   });
@@ -191,7 +194,8 @@ void add_replace(CLI::App& parent, const globals& shared,
                  tools::action& chosen) {
   auto id = std::make_shared<std::string>();
   auto command = parent.add_subcommand(
-    "replace", "Let a node join again that has lost its data; waits for it");
+    "replace",
+    "Let a node rejoin after it has lost its data, and wait until it has");
   command->footer(
     "Example, once node 3 was started empty, with the same flags as before:\n"
     "  eventctl cluster replace 3");

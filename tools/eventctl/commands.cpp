@@ -47,14 +47,15 @@ void add_commands(CLI::App& app, globals& shared, tools::action& chosen) {
     if (shared.server && !shared.server->ns.empty() && app.count("-n") == 0)
       shared.ns = shared.server->ns;
   });
-  app.add_option("-n,--namespace", shared.ns, "Namespace")
+  app.add_option("-n,--namespace", shared.ns, "Namespace of the objects")
     ->capture_default_str();
   app
     .add_option("-o,--output", shared.output,
-                "table (default on a terminal), json (else), yaml; of get "
-                "also wide and name")
+                "Output format: table (the default on a terminal), json (the "
+                "default otherwise) or yaml; get also has wide and name")
     ->check(CLI::IsMember({"table", "json", "yaml", "wide", "name"}));
-  app.add_flag("--no-color", shared.no_color, "As does NO_COLOR");
+  app.add_flag("--no-color", shared.no_color,
+               "Do not use colours, as with NO_COLOR");
   add_apply(app, shared, chosen);
   add_get(app, shared, chosen);
   add_describe(app, shared, chosen);

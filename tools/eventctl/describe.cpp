@@ -84,12 +84,12 @@ exit_code describe(const globals& shared,
 
 void add_describe(CLI::App& app, const globals& shared, tools::action& chosen) {
   auto words = std::make_shared<std::vector<std::string>>();
-  auto command = app.add_subcommand("describe",
-                                    "Tell all about an object, and its Events");
+  auto command = app.add_subcommand(
+    "describe", "Show the details of objects, and their Events");
   command->footer("Examples:\n"
                   "  eventctl describe subscription billing -n shop\n"
                   "  eventctl describe secret/github service/web");
-  command->add_option("KIND", *words, "A kind and NAMEs, or KIND/NAME words")
+  command->add_option("KIND", *words, "KIND NAME..., or KIND/NAME...")
     ->required();
   command->callback([&shared, &chosen, words] {
     if (!name_objects(*words))

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 #include "tools/eventctl/table.hpp"
 #include "tools/eventctl/yaml_text.hpp"
@@ -33,8 +34,8 @@ std::string indented(const std::string& text) {
 /// "roleRef" as "RoleRef".
 std::string title_of(std::string_view key) {
   std::string out{key};
-  if (!out.empty() && out.front() >= 'a' && out.front() <= 'z')
-    out.front() = static_cast<char>(out.front() - ('a' - 'A'));
+  if (!out.empty())
+    out.front() = ascii::upper(out.front());
   return out;
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "storage/model/ascii.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/table.hpp"
 
@@ -14,7 +15,7 @@ namespace {
 
 namespace json = boost::json;
 
-/// The versions of a group, the one that the server prefers first.
+/// Returns the versions of a group, with the server's preferred one first.
 std::vector<std::string> versions_of(const json::value& group) {
   std::vector<std::string> out{
     text_at(group, {"preferredVersion", "groupVersion"})};
@@ -25,7 +26,8 @@ std::vector<std::string> versions_of(const json::value& group) {
   return out;
 }
 
-/// Whether "messaging.knative.dev" or "v1.messaging.knative.dev" means it.
+/// Whether a suffix such as "messaging.knative.dev" or
+/// "v1.messaging.knative.dev" selects this API version.
 bool is_suffix_of(std::string_view suffix, const std::string& api_version) {
   auto group = group_of(api_version);
   auto version = api_version.substr(group.empty() ? 0 : group.size() + 1);
@@ -81,7 +83,7 @@ result<void> discovery::load_kinds(version& x) {
 }
 
 result<std::vector<kind>> discovery::find_word(std::string_view word) {
-  auto wanted = lower_case(word);
+  auto wanted = ascii::lower(word);
   auto dot = wanted.find('.');
   auto name = wanted.substr(0, dot);
   std::vector<kind> members;

@@ -17,33 +17,32 @@ namespace eventd::eventctl {
 /// Objects that the command line names.
 struct target {
   eventctl::kind kind;
-  std::string name = {}; ///< Empty: all.
+  std::string name = {}; ///< Empty for all objects of the kind.
 };
 
 /// Whether positional words name objects, and not only kinds.
 bool name_objects(const std::vector<std::string>& words);
 
-/// The kinds of a server. It is asked when somebody wants to know, and once for
-/// each group.
-/// Threads: one at a time. Blocking: while the server is asked.
+/// Finds the kinds that a server has. It asks the server only when needed, and
+/// once for each group. Threads: one at a time. Blocking: while it asks.
 class discovery {
 public:
   /// @param server outlives this object
   explicit discovery(tools::http_client& server) : server_(&server) {}
 
-  /// The kinds that some words mean, with commas between: "channels,sub",
-  /// "secret", "channels.eventing.knative.dev", or a category such as "all".
-  /// If several groups have such a kind, the server's first one is meant.
-  /// @errors `ec::invalid_config`: a word means nothing; the detail lists what
-  ///   would. Else why the server did not answer.
+  /// Returns the kinds for a list of words with commas, such as "channels,sub",
+  /// "secret", "channels.eventing.knative.dev", or a category such as "all". If
+  /// several groups have such a kind, it takes the server's first one.
+  /// @errors `ec::invalid_config` for an unknown word, with a list of the known
+  ///   ones; otherwise the error of the request
   result<std::vector<kind>> find(std::string_view words);
 
-  /// What the positional words of a command mean: KINDS, KIND NAME…, or
+  /// Resolves the positional words of a command: KINDS, KIND NAME…, or
   /// KIND/NAME….
   /// @errors as `find`
   result<std::vector<target>> targets(const std::vector<std::string>& words);
 
-  /// The kind that a manifest names.
+  /// Returns the kind that a manifest names.
   /// @errors `ec::not_found`, with `field` "apiVersion" or "kind"
   result<kind> find_manifest(std::string_view api_version,
                              std::string_view name);
@@ -54,7 +53,7 @@ public:
 private:
   struct version {
     std::string api_version;
-    std::optional<std::vector<kind>> kinds = {}; ///< None: not asked yet.
+    std::optional<std::vector<kind>> kinds = {}; ///< None until it is loaded.
   };
 
   result<void> load_versions();
@@ -63,8 +62,8 @@ private:
   failure unknown_word(std::string_view word);
 
   tools::http_client* server_;
-  std::vector<version> versions_; ///< Empty: not asked yet.
-  bool is_first_ = false;         ///< It has only the first kinds.
+  std::vector<version> versions_; ///< Empty until they are loaded.
+  bool is_first_ = false; ///< An old server, which has only `first_kinds`.
 };
 
 } // namespace eventd::eventctl

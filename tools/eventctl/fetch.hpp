@@ -12,15 +12,15 @@
 
 namespace eventd::eventctl {
 
-/// Reads JSON from the server.
-/// Threads: one at a time. Blocking: until the answer is there.
-/// @errors as `http_client::call`, and `ec::internal`: it is not JSON
+/// Sends a GET, and parses the answer as JSON. Threads: one at a time.
+/// Blocking: until the answer has arrived.
+/// @errors as `http_client::call`, and `ec::internal` if it is not JSON
 result<boost::json::value>
 fetch(tools::http_client& server, const std::string& path,
       const std::string& accept = "application/json");
 
-/// Parses what a server sent.
-/// @errors `ec::internal`: it is not JSON
+/// Parses an answer of the server.
+/// @errors `ec::internal` if it is not JSON
 result<boost::json::value> parse_answer(std::string_view text);
 
 } // namespace eventd::eventctl

@@ -25,10 +25,10 @@ struct follower {
   std::function<void(const sent_event&)> print;
 };
 
-/// Follows server-sent events as eventd writes them. Opens the stream again
-/// after a lost connection, unless the server has never answered.
-/// Threads: main. Blocking: until a signal comes, which is a success.
-/// @errors a refusal that will not pass, or what `tools::retry` gave up on
+/// Follows server-sent events as eventd writes them. It opens the stream again
+/// after a lost connection, unless the server has never answered. Threads:
+/// main. Blocking: until a signal comes, which counts as success.
+/// @errors a permanent refusal, or the failure on which `tools::retry` gave up
 result<void> follow_stream(tools::event_stream& stream, const follower& who);
 
 } // namespace eventd::eventctl

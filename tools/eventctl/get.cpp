@@ -167,8 +167,9 @@ exit_code show(const globals& shared, const get_options& x) {
   if (!listings)
     return tools::report(listings.error());
   if (x.watch && listings->size() > 1)
-    return tools::report({ec::invalid_config, "-w watches one kind, or one "
-                                              "object, at a time"});
+    return tools::report(
+      {ec::invalid_config,
+       "-w can watch only one kind, or one object, at a time"});
   if (x.watch)
     return watch_one(shared, x, std::move(*server), listings->front());
   std::vector<answered> all;
@@ -190,7 +191,7 @@ exit_code show(const globals& shared, const get_options& x) {
 void check(const globals& shared, const get_options& x) {
   auto has_name = name_objects(x.words);
   if (has_name && x.all_namespaces)
-    throw CLI::ValidationError("a NAME is of one namespace: leave out -A");
+    throw CLI::ValidationError("a NAME belongs to one namespace: leave out -A");
   if (has_name && !(x.labels.empty() && x.fields.empty()))
     throw CLI::ValidationError("give either a NAME or a selector");
   if (x.as_manifests
@@ -202,26 +203,29 @@ void check(const globals& shared, const get_options& x) {
 
 void add_get(CLI::App& app, const globals& shared, tools::action& chosen) {
   auto x = std::make_shared<get_options>();
-  auto command = app.add_subcommand("get", "List objects, or show some");
+  auto command
+    = app.add_subcommand("get", "List objects, or show the ones that you name");
   command->footer("Examples:\n  eventctl get channels,subscriptions -A\n"
                   "  eventctl get sub billing -n shop -o yaml\n"
                   "  eventctl get channels -l app=shop -w");
   command
     ->add_option("KIND", x->words,
-                 "Kinds, such as channels, sub,secrets or all; then NAMEs to "
-                 "see only these")
+                 "Kinds, such as channels, sub,secrets or all. Add NAMEs to "
+                 "see only those objects")
     ->required();
   command->add_flag("-A,--all-namespaces", x->all_namespaces,
-                    "Of all namespaces");
+                    "List the objects of all namespaces");
   command->add_option("-l,--selector", x->labels,
-                      "Only with these labels: app=shop,tier!=test");
+                      "Select by labels, such as app=shop,tier!=test");
   command->add_option("--field-selector", x->fields,
-                      "Only with these fields: metadata.name=orders");
+                      "Select by fields, such as metadata.name=orders");
   command->add_flag("--export", x->as_manifests,
-                    "Without what only the server writes, to apply it later");
-  command->add_flag("-w,--watch", x->watch, "Go on with each change");
+                    "Leave out the fields that only the server writes, so that "
+                    "you can apply the output later");
+  command->add_flag("-w,--watch", x->watch,
+                    "Keep running, and print each change");
   command->add_flag("--output-watch-events", x->watch_types,
-                    "With -w: say ADDED, MODIFIED or DELETED");
+                    "With -w, also print ADDED, MODIFIED or DELETED");
   command->callback([&shared, &chosen, x] {
     check(shared, *x);
     chosen = [&shared, x] { return show(shared, *x); };

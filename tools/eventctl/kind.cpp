@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "storage/model/ascii.hpp"
 #include "tools/client/address.hpp"
 #include "tools/eventctl/table.hpp"
 
@@ -29,14 +30,6 @@ bool contains(const std::vector<std::string>& all, std::string_view x) {
 
 } // namespace
 
-std::string lower_case(std::string_view text) {
-  std::string out{text};
-  std::ranges::transform(out, out.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
-  });
-  return out;
-}
-
 std::string_view group_of(std::string_view api_version) {
   auto slash = api_version.find('/');
   return slash == api_version.npos ? "" : api_version.substr(0, slash);
@@ -45,7 +38,7 @@ std::string_view group_of(std::string_view api_version) {
 std::string qualified_kind(std::string_view api_version,
                            std::string_view name) {
   auto group = group_of(api_version);
-  return lower_case(name) + (group.empty() ? "" : "." + std::string{group});
+  return ascii::lower(name) + (group.empty() ? "" : "." + std::string{group});
 }
 
 std::string kind::qualified() const {
@@ -61,7 +54,7 @@ std::string kind::path(std::string_view ns) const {
 }
 
 bool kind::is_called(std::string_view word) const {
-  return word == plural || word == singular || word == lower_case(name)
+  return word == plural || word == singular || word == ascii::lower(name)
          || contains(short_names, word);
 }
 

@@ -39,9 +39,6 @@ std::string_view group_of(std::string_view api_version);
 /// "channel.messaging.knative.dev" for a kind that may not exist.
 std::string qualified_kind(std::string_view api_version, std::string_view name);
 
-/// "Channel" as "channel". Other letters than A to Z stay.
-std::string lower_case(std::string_view text);
-
 /// The kinds in an `APIResourceList`. What cannot be read, such as
 /// "channels/status", is not an object and left out.
 std::vector<kind> read_kinds(const boost::json::value& list);

@@ -40,13 +40,14 @@ json::array list_of_one(const char* name, const char* key, json::object x) {
   return list;
 }
 
-/// A kubeconfig with one context, of the same name as its cluster and user.
+/// Returns a kubeconfig with one context. The context, its cluster and its user
+/// have the same name.
 json::value kubeconfig_of(const tools::chosen_server& server,
                           const std::string& ns, const std::string& token) {
   constexpr auto name = "eventd";
   json::object cluster{{"server", server.address.base()}};
-  // Over plain HTTP there is no certificate. kubectl does not mind the field,
-  // and the JavaScript client refuses an http URL without it.
+  // Plain HTTP has no certificate. kubectl ignores this field then, but
+  // Kubernetes' JavaScript client refuses an http URL without it.
   if (!server.address.is_tls)
     cluster["insecure-skip-tls-verify"] = true;
   else if (!server.ca.empty())
@@ -69,7 +70,7 @@ result<tools::chosen_server> server_of_admin(tools::server_flags flags,
                                              const std::string& data_dir) {
   if (!flags.kubeconfig.empty() || !flags.token_file.empty())
     return failure{ec::invalid_config,
-                   "--admin excludes --kubeconfig and --token-file"};
+                   "--admin cannot be used with --kubeconfig or --token-file"};
   std::vector<std::string> folders{
     data_dir.empty() ? tools::environment("EVENTD_DATA_DIR") : data_dir};
   if (folders.front().empty())
@@ -84,13 +85,14 @@ result<tools::chosen_server> server_of_admin(tools::server_flags flags,
                                      + "; run this as root or eventd's user"};
     tried += (tried.empty() ? "" : " or ") + flags.kubeconfig;
   }
-  return failure{ec::not_found,
-                 "there is no " + tried
-                   + "; give the --data-dir of a node that checks callers, "
-                     "such as one with --tls, and wait until it is ready"};
+  return failure{
+    ec::not_found,
+    "there is no " + tried
+      + "; give the --data-dir of a node that checks callers, such as one "
+        "started with --tls, and wait until it is ready"};
 }
 
-/// A shell makes a file that everybody can read.
+/// A shell usually creates a file that everybody can read.
 void make_stdout_private() {
   struct stat file {};
   if (::fstat(STDOUT_FILENO, &file) == 0 && S_ISREG(file.st_mode)
@@ -99,13 +101,14 @@ void make_stdout_private() {
 }
 
 void warn_if_useless(const tools::url& address) {
-  tools::client_options patience;
-  patience.answer_timeout = patience.connect_timeout;
-  tools::http_client server{address, patience};
+  tools::client_options timeouts;
+  timeouts.answer_timeout = timeouts.connect_timeout;
+  tools::http_client server{address, timeouts};
   auto found = fetch(server, "/apis");
   if (!found && found.error() == ec::not_found)
-    std::cerr << "warning: " << address.base()
-              << " answers, but is too old an eventd for kubectl\n";
+    std::cerr
+      << "warning: " << address.base()
+      << " answers, but this version of eventd is too old for kubectl\n";
   else if (!found)
     std::cerr << "warning: kubectl will not reach the server: "
               << tools::one_line(found.error()) << '\n';
@@ -119,7 +122,8 @@ exit_code print_kubeconfig(const globals& shared, const kubeconfig_options& x) {
   auto token = server->address.identity->token();
   // The file may be for somebody else, who must not get ours by accident.
   if (!token.empty() && !x.is_admin && shared.flags.token_file.empty()) {
-    std::cerr << "warning: it has no user without --token-file or --admin\n";
+    std::cerr << "warning: the kubeconfig has no user; add --token-file or "
+                 "--admin to include one\n";
     token.clear();
   }
   if (!token.empty())
@@ -140,7 +144,7 @@ void add_kubeconfig(CLI::App& app, const globals& shared,
                     tools::action& chosen) {
   auto x = std::make_shared<kubeconfig_options>();
   auto command = app.add_subcommand(
-    "kubeconfig", "Print a kubeconfig, with which kubectl finds the server");
+    "kubeconfig", "Print a kubeconfig that lets kubectl reach the server");
   command->footer(
     "Examples:\n"
     "  eventctl kubeconfig -n shop >eventd.kubeconfig\n"
@@ -149,11 +153,12 @@ void add_kubeconfig(CLI::App& app, const globals& shared,
     "  kubectl create token shop >shop.token\n"
     "  eventctl kubeconfig --token-file shop.token >shop.kubeconfig");
   auto admin = command->add_flag(
-    "--admin", x->is_admin, "For the administrator of a node on this machine");
+    "--admin", x->is_admin,
+    "Use the administrator's token of a node on this machine");
   command
     ->add_option("--data-dir", x->data_dir,
-                 "Of that node; else EVENTD_DATA_DIR, else ./eventd-data or "
-                 "/var/lib/eventd")
+                 "Data directory of that node; default: EVENTD_DATA_DIR, "
+                 "./eventd-data or /var/lib/eventd")
     ->needs(admin);
   command->callback([&shared, &chosen, x] {
     chosen = [&shared, x] { return print_kubeconfig(shared, *x); };

@@ -8,7 +8,7 @@
 
 namespace eventd::eventctl {
 
-/// Adds `kubeconfig`: prints how kubectl finds the server.
+/// Adds `kubeconfig`, which prints a kubeconfig for kubectl.
 void add_kubeconfig(CLI::App& app, const globals& shared,
                     tools::action& chosen);
 

@@ -17,17 +17,17 @@ namespace {
 
 namespace json = boost::json;
 
-/// An answer is read whole, so it has to have a bound.
+/// Each page is read into memory, so it needs a limit.
 constexpr auto page_objects = "500";
 
-/// How long a watch lasts before it begins again. This must be less than the
-/// client waits for a silent server. Unit: s.
+/// How many seconds a watch lasts before we renew it. This must be less than
+/// the time that the client waits for a silent server.
 constexpr auto watch_seconds = "50";
 
 using parameters
   = std::initializer_list<std::pair<const char*, std::string_view>>;
 
-/// "?a=1&b=2" of those that are not empty.
+/// Returns "?a=1&b=2", without the parameters that are empty.
 std::string query_of(parameters all) {
   std::string out;
   for (auto& [name, value] : all)
@@ -47,7 +47,7 @@ tools::http_request get(const listing& x, std::string path) {
     {}};
 }
 
-/// The elements of a list or Table, or null.
+/// Returns the elements of a list or Table, or null.
 json::array* elements_of(json::value& answer) {
   for (auto key : {"items", "rows"})
     if (auto found

@@ -13,27 +13,29 @@
 
 namespace eventd::eventctl {
 
-/// Objects of one kind, and how the server is to answer.
+/// A request for objects of one kind, and the form in which we want them.
 struct listing {
   eventctl::kind kind;
-  std::string ns = {};     ///< Empty: all namespaces.
-  std::string name = {};   ///< Empty: all objects.
+  std::string ns = {};     ///< Empty for all namespaces.
+  std::string name = {};   ///< Empty for all objects.
   std::string labels = {}; ///< Label selector: "app=shop,tier!=test".
   std::string fields = {}; ///< Field selector: "metadata.name=orders".
-  bool as_table = false;   ///< Rows for a person, in place of the objects.
-  /// The first servers refuse parameters, and answer everything at once.
+  bool as_table = false;   ///< Asks for a Table instead of the objects.
+  /// False for old servers, which refuse parameters and send everything at
+  /// once.
   bool in_pages = true;
 
-  /// Asks for one object, or for one page of a list.
+  /// Returns the request for one object, or for one page of a list.
   tools::http_request request(const std::string& next_page = {}) const;
 
-  /// Asks for the changes after a resourceVersion, one JSON object a line.
+  /// Returns the request for the changes after a resourceVersion. The server
+  /// sends one JSON object per line.
   tools::http_request watch_request(const std::string& version) const;
 };
 
-/// Fetches an object, or all pages of a list as if they were one. Objects that
-/// come without apiVersion and kind get them.
-/// Blocking: until the last page is there.
+/// Fetches one object, or all pages of a list joined into one. It adds
+/// apiVersion and kind to objects that lack them. Blocking: until the last page
+/// has arrived.
 /// @errors as `fetch`
 result<boost::json::value> fetch_all(tools::http_client& server,
                                      const listing& x);

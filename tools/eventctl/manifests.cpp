@@ -13,7 +13,7 @@
 #include <CLI/Formatter.hpp>
 #include <yaml-cpp/yaml.h>
 
-#include "runtime/gateway/api/yaml.hpp"
+#include "runtime/text/yaml.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/eventctl/table.hpp"
 
@@ -177,7 +177,7 @@ result<std::vector<std::string>> files_in(const std::string& folder,
 CLI::Option* add_files(CLI::App& command, file_options& x,
                        const std::string& about) {
   command.add_flag("-R,--recursive", x.recursive,
-                   "Take the folders in folders, too");
+                   "Also read the manifests in subfolders");
   return command
     .add_option("-f,--filename", x.paths,
                 about + "; - for stdin; may be repeated")
@@ -259,7 +259,7 @@ result<std::vector<manifest>> load_manifests(const file_options& from) {
     }
     if (out.size() == before)
       return failure{ec::invalid_resource,
-                     tools::shown_path(path) + ": no resource in it"};
+                     tools::shown_path(path) + ": contains no resource"};
   }
   return out;
 }

@@ -25,7 +25,8 @@ struct members_options {
   bool watch = false;
 };
 
-/// "3/4 (status 503)": it has the third kept call, and the newest has failed.
+/// Returns a text such as "3/4 (status 503)": the member has got the third kept
+/// call, and the fourth has failed.
 std::string kept_cell(std::string_view member, const std::string& newest) {
   auto has = raw_at(member, "keptNumber").empty()
                ? "0"
@@ -73,7 +74,8 @@ result<void> show_members(tools::http_client& server, const std::string& path,
   return {};
 }
 
-/// The rows of one change. The first call adds the header, and sets `widths`.
+/// Returns the rows for one change. The first call also adds the header, and
+/// sets `widths`.
 std::string presence_table(const sent_event& x, std::vector<size_t>& widths) {
   std::vector<table_row> rows;
   if (widths.empty()) {
@@ -124,7 +126,7 @@ result<void> watch_members(tools::http_client server, const std::string& path,
 tools::exit_code run_members(const globals& shared, const members_options& x) {
   auto format = format_of(shared);
   if (format == output_format::name)
-    return tools::report({ec::invalid_config, "-o name is for get only"});
+    return tools::report({ec::invalid_config, "-o name works only with get"});
   auto group = tools::group_path(x.group);
   if (!group)
     return tools::report(group.error());
@@ -141,12 +143,13 @@ tools::exit_code run_members(const globals& shared, const members_options& x) {
 
 void add_members(CLI::App& app, const globals& shared, tools::action& chosen) {
   auto x = std::make_shared<members_options>();
-  auto command = app.add_subcommand("members", "Show who is in a group");
+  auto command = app.add_subcommand("members", "List the members of a group");
   command->footer("Examples:\n"
                   "  eventctl members default/agents\n"
                   "  eventctl members default/agents --watch -o json");
   command->add_option("GROUP", x->group, "NAMESPACE/NAME")->required();
-  command->add_flag("-w,--watch", x->watch, "Go on with each change");
+  command->add_flag("-w,--watch", x->watch,
+                    "Keep running, and print each change");
   command->callback([&shared, &chosen, x] {
     chosen = [&shared, x] { return run_members(shared, *x); };
   });

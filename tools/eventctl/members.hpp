@@ -8,7 +8,7 @@
 
 namespace eventd::eventctl {
 
-/// Adds `members`: shows who is in a group, and who comes and goes.
+/// Adds `members`, which lists the members of a group, or watches them change.
 void add_members(CLI::App& app, const globals& shared, tools::action& chosen);
 
 } // namespace eventd::eventctl

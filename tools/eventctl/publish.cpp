@@ -37,7 +37,7 @@ void print_offsets(const tools::http_answer& answer) {
   auto count = parse_number(answer.header("Eventd-Count")).value_or(1);
   auto twice = parse_number(answer.header("Eventd-Duplicates")).value_or(0);
   if (twice > 0)
-    std::cerr << twice << " stored before, not again\n";
+    std::cerr << twice << " stored before, and dropped as duplicates\n";
   if (!first)
     return;
   // The only event of a request was stored before: that copy's offset.
@@ -130,7 +130,7 @@ void add_publish(CLI::App& app, const globals& shared, tools::action& chosen) {
   x->event.type = "dev.eventd.message";
   x->event.source = "/eventctl";
   auto command = app.add_subcommand(
-    "publish", "Send events to a channel; prints their offsets");
+    "publish", "Send events to a channel, and print their offsets");
   command->footer(
     "Examples:\n"
     "  eventctl publish default/orders --type order.placed --data '{\"n\":1}'\n"
@@ -138,22 +138,26 @@ void add_publish(CLI::App& app, const globals& shared, tools::action& chosen) {
     "--content-type image/jpeg\n"
     "  eventctl publish default/orders --ndjson events.ndjson");
   command->add_option("CHANNEL", x->channel, "NAMESPACE/NAME")->required();
-  command->add_option("--type", x->event.type, "What happened")
+  command
+    ->add_option("--type", x->event.type, "Type of the event: what happened")
     ->capture_default_str();
-  command->add_option("--source", x->event.source, "Where it happened")
+  command
+    ->add_option("--source", x->event.source,
+                 "Source of the event: where it happened")
     ->capture_default_str();
-  command->add_option("--id", x->event.id,
-                      "Unique in the source; default: "
-                      "random");
-  command->add_option("--subject", x->event.subject, "What it happened to");
+  command->add_option(
+    "--id", x->event.id,
+    "Id of the event, unique within its source; default: random");
+  command->add_option("--subject", x->event.subject,
+                      "Subject of the event: what it is about");
   command->add_option("--data", x->data, "TEXT, @FILE, or - for stdin");
   command->add_option("--content-type", x->event.content_type,
-                      "Of the data; default: guessed");
+                      "Media type of the data; default: guessed from the data");
   command->add_flag("--structured", x->structured,
                     "Send the event as one JSON object");
   command->add_option("--ndjson", x->ndjson,
-                      "Send the events of this file, JSON objects, in batches; "
-                      "- for stdin");
+                      "Send the events in this file, which are JSON objects, "
+                      "in batches; - for stdin");
   command->callback([&shared, &chosen, command, x] {
     chosen = [&shared, command, x] {
       if (!x->ndjson.empty())

@@ -14,7 +14,7 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "runtime/gateway/read_query.hpp"
+#include "runtime/bus/read_query.hpp"
 #include "tools/client/event_stream.hpp"
 #include "tools/eventctl/follow.hpp"
 
@@ -119,9 +119,9 @@ std::shared_ptr<read_options>
 add_reader(CLI::App& command, const globals& shared, tools::action& chosen) {
   auto x = std::make_shared<read_options>();
   command.add_option("CHANNEL", x->channel, "NAMESPACE/NAME")->required();
-  command.add_option(
-    "--filter", x->range.filter,
-    "Only events that match: type = 'x' AND subject LIKE 'y%'");
+  command.add_option("--filter", x->range.filter,
+                     "Print only the events that match this CloudEvents SQL, "
+                     "such as \"type = 'x' AND subject LIKE 'y%'\"");
   command.callback([&shared, &chosen, x] {
     chosen = [&shared, x] { return read(shared, *x); };
   });
@@ -131,27 +131,30 @@ add_reader(CLI::App& command, const globals& shared, tools::action& chosen) {
 } // namespace
 
 void add_read(CLI::App& app, const globals& shared, tools::action& chosen) {
-  auto command
-    = app.add_subcommand("read", "Print events of a channel, one JSON a line");
+  auto command = app.add_subcommand(
+    "read", "Print the events of a channel, one JSON object per line");
   command->footer("Examples:\n"
                   "  eventctl read default/orders --from 100 --limit 10\n"
                   "  eventctl read default/orders --from latest --follow");
   auto x = add_reader(*command, shared, chosen);
   command->add_option("--from", x->range.from,
-                      "earliest (default), latest, OFFSET or a time such as "
-                      "2026-01-31T12:00:00Z");
-  command->add_option("--to", x->range.to, "End, exclusive");
-  command->add_option("--limit", x->range.limit, "At most this many events");
-  command->add_option("--wait", x->range.wait_s,
-                      "Wait for new events at the end. Unit: s");
-  command->add_flag("-f,--follow", x->follow, "Wait for new events for ever")
+                      "Where to start: earliest (default), latest, OFFSET or a "
+                      "time such as 2026-01-31T12:00:00Z");
+  command->add_option("--to", x->range.to, "Stop before this OFFSET or time");
+  command->add_option("--limit", x->range.limit,
+                      "Print at most this many events");
+  command->add_option(
+    "--wait", x->range.wait_s,
+    "Seconds to wait for new events at the end of the channel");
+  command
+    ->add_flag("-f,--follow", x->follow, "Keep running, and print new events")
     ->excludes("--limit")
     ->excludes("--to");
 }
 
 void add_watch(CLI::App& app, const globals& shared, tools::action& chosen) {
-  auto command
-    = app.add_subcommand("watch", "Print new events of a channel as they come");
+  auto command = app.add_subcommand(
+    "watch", "Print the new events of a channel as they arrive");
   command->footer(
     "Examples:\n"
     "  eventctl watch default/orders\n"
@@ -160,8 +163,8 @@ void add_watch(CLI::App& app, const globals& shared, tools::action& chosen) {
   x->follow = true;
   x->range.from = "latest";
   command->add_option("--from", x->range.from,
-                      "latest (default), earliest, OFFSET or a time such as "
-                      "2026-01-31T12:00:00Z");
+                      "Where to start: latest (default), earliest, OFFSET or a "
+                      "time such as 2026-01-31T12:00:00Z");
 }
 
 } // namespace eventd::eventctl

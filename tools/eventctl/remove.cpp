@@ -97,10 +97,11 @@ void add_remove(CLI::App& app, const globals& shared, tools::action& chosen) {
   auto command = app.add_subcommand("delete", "Delete objects");
   command->footer("Examples:\n  eventctl delete channel orders -n shop\n"
                   "  eventctl delete -f orders.yaml");
-  command->add_option("KIND", x->words, "A kind and NAMEs, or KIND/NAME words");
-  add_files(*command, x->files, "Delete what these files or folders describe");
+  command->add_option("KIND", x->words, "KIND NAME..., or KIND/NAME...");
+  add_files(*command, x->files,
+            "Delete the objects that these files or folders describe");
   command->add_flag("--ignore-not-found", x->ignore_not_found,
-                    "What is not there counts as deleted");
+                    "Do not fail if an object does not exist");
   command->callback([&shared, &chosen, x] {
     auto by_name = name_objects(x->words);
     if (by_name == x->words.empty() || by_name != x->files.paths.empty())

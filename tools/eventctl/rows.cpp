@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "storage/model/ascii.hpp"
+
 namespace eventd::eventctl {
 
 namespace {
@@ -33,14 +35,7 @@ std::string url_of(const json::value& resource) {
            : url;
 }
 
-std::string upper_case(std::string text) {
-  std::ranges::transform(text, text.begin(), [](char c) {
-    return c >= 'a' && c <= 'z' ? static_cast<char>(c - ('a' - 'A')) : c;
-  });
-  return text;
-}
-
-/// The elements of a list, or the value itself.
+/// Returns the elements of a list, or else the value itself.
 std::vector<json::value> objects_in(const json::value& answer) {
   auto items = find_at(answer, {"items"});
   if (items == nullptr || !items->is_array())
@@ -90,7 +85,7 @@ void row_reader::read_columns(const json::value& definitions) {
   size_t cell = 0;
   for (auto& x : definitions.get_array()) {
     auto priority = text_at(x, {"priority"});
-    auto name = upper_case(text_at(x, {"name"}));
+    auto name = ascii::upper(text_at(x, {"name"}));
     if (style_.wide || priority.empty() || priority == "0") {
       columns_.push_back({cell, name == "NAME"});
       header_.push_back(std::move(name));

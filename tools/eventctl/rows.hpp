@@ -13,12 +13,12 @@
 #include "tools/eventctl/kind.hpp"
 #include "tools/eventctl/table.hpp"
 
-/// Objects as rows of a table. Pure; any thread.
+/// Turns objects into the rows of a table. Pure; any thread.
 namespace eventd::eventctl {
 
-/// Header and rows of some objects that came as they are: "Channel" has NAME
-/// URL AGE READY REASON, "Subscription" NAME AGE LAG READY REASON, and others
-/// NAME AGE READY REASON. `with_namespace` puts NAMESPACE first.
+/// Returns the header and rows for plain objects. "Channel" has NAME URL AGE
+/// READY REASON, "Subscription" has NAME AGE LAG READY REASON, and other kinds
+/// have NAME AGE READY REASON. `with_namespace` puts NAMESPACE first.
 std::vector<table_row> rows_of(const std::string& kind,
                                const std::vector<boost::json::value>& items,
                                bool with_namespace, int64_t now_ms);
@@ -29,17 +29,17 @@ struct row_style {
   bool wide = false;      ///< All columns that the server has.
 };
 
-/// Makes rows of a server's answers: Tables, lists and single objects. The
-/// columns of a Table are the server's. Only the first Table of a watch has to
-/// name them.
+/// Turns the server's answers into rows. They may be Tables, lists or single
+/// objects. A Table brings its own columns, but only the first Table of a watch
+/// has to name them.
 class row_reader {
 public:
   row_reader(kind of, row_style style) : kind_(std::move(of)), style_(style) {}
 
-  /// The rows of an answer, without the header.
+  /// Returns the rows of an answer, without the header.
   std::vector<table_row> read(const boost::json::value& answer, int64_t now_ms);
 
-  /// Names of the columns, once an answer was read.
+  /// Returns the names of the columns, once an answer has been read.
   const table_row& header() const { return header_; }
 
 private:

@@ -45,7 +45,7 @@ void add_verb(CLI::App& parent, const globals& shared, tools::action& chosen,
               const std::string& done, const char* description) {
   auto name = std::make_shared<std::string>();
   auto command = parent.add_subcommand(verb, description);
-  command->add_option("NAME", *name, "The " + kind.name)->required();
+  command->add_option("NAME", *name, "Name of the " + kind.name)->required();
   command->callback([&shared, &chosen, kind, name, verb, done] {
     chosen = [&shared, kind, name, verb, done] {
       return act(shared, kind, *name, verb, "", done);
@@ -62,12 +62,14 @@ CLI::App* add_follower(CLI::App& app, const globals& shared,
                  + " pause billing -n shop\n  eventctl " + kind.word
                  + " seek billing --to 1200");
   add_verb(*parent, shared, chosen, kind, "pause", "paused",
-           "Deliver nothing more");
-  add_verb(*parent, shared, chosen, kind, "resume", "resumed", "Deliver again");
+           "Stop delivering events");
+  add_verb(*parent, shared, chosen, kind, "resume", "resumed",
+           "Continue delivering events");
   auto name = std::make_shared<std::string>();
   auto to = std::make_shared<std::string>();
-  auto seek = parent->add_subcommand("seek", "Go on from another event");
-  seek->add_option("NAME", *name, "The " + kind.name)->required();
+  auto seek = parent->add_subcommand(
+    "seek", "Continue the delivery from another event");
+  seek->add_option("NAME", *name, "Name of the " + kind.name)->required();
   seek
     ->add_option("--to", *to,
                  "OFFSET, earliest, latest or a time such as "

@@ -7,12 +7,12 @@
 
 namespace eventd::eventctl {
 
-/// The exit code of a command that does several things, one after the other.
+/// Computes the exit code of a command that does several things in turn.
 class tally {
 public:
   void succeeded() { some_succeeded_ = true; }
 
-  /// @returns whether the next thing is worth trying: not without a server
+  /// @returns whether to continue; false if the server is unreachable
   bool failed(tools::exit_code code) {
     code_ = code;
     return code != tools::exit_code::unreachable;
@@ -25,7 +25,7 @@ public:
   }
 
 private:
-  tools::exit_code code_ = tools::exit_code::ok; ///< Of the last failure.
+  tools::exit_code code_ = tools::exit_code::ok; ///< From the last failure.
   bool some_succeeded_ = false;
 };
 

@@ -16,7 +16,7 @@ namespace {
 
 namespace ce = runtime::cloudevents;
 
-/// The user's JSON, and what the server wraps around it.
+/// The depth of the user's JSON, plus the levels that the server adds.
 constexpr size_t answer_depth_max = limits::json_depth_max + 8;
 
 } // namespace
@@ -54,7 +54,7 @@ std::string document_of(std::string_view object, output_format format) {
   line += '\n';
   if (format != output_format::yaml)
     return line;
-  // JSON that is too deep for a tree is valid YAML as it stands.
+  // JSON that is too deep to parse is printed as it is, which is valid YAML.
   auto tree = parse_answer(object);
   return "---\n" + (tree ? to_yaml(*tree) : line);
 }

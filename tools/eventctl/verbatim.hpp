@@ -9,21 +9,22 @@
 
 #include "tools/eventctl/globals.hpp"
 
-/// Answers that contain a user's own JSON. No tree is built of them, because
-/// that would round large numbers and turn 0.3 into 3E-1. Pure; any thread.
+/// Reads answers that contain a user's own JSON. It does not parse them into a
+/// tree, because that would round large numbers and turn 0.3 into 3E-1. Pure;
+/// any thread.
 namespace eventd::eventctl {
 
-/// A member of a JSON object as it is written; empty if it is missing.
+/// Returns a member of a JSON object as it is written, or an empty text.
 std::string_view raw_at(std::string_view object, std::string_view name);
 
-/// The same for a table: on one line, and a string without its quotes.
+/// The same for a table cell: on one line, and without the quotes of a string.
 std::string cell_at(std::string_view object, std::string_view name);
 
-/// The elements of a member that is an array.
+/// Returns the elements of a member that is an array.
 std::vector<std::string_view> elements_at(std::string_view object,
                                           std::string_view name);
 
-/// JSON as one line or as a YAML document, with a line feed at the end.
+/// Returns the JSON as one line or as a YAML document, ending in a line feed.
 std::string document_of(std::string_view object, output_format format);
 
 } // namespace eventd::eventctl

@@ -25,8 +25,8 @@ namespace {
 namespace json = boost::json;
 using tools::exit_code;
 
-/// The version after which an object's next change comes. A Table has it in
-/// its rows.
+/// Returns the resourceVersion from which to continue after this change. A
+/// Table has it in its rows.
 std::string version_of(const json::value& x) {
   auto rows = find_at(x, {"rows"});
   if (rows && rows->is_array() && !rows->get_array().empty())
@@ -37,8 +37,8 @@ std::string version_of(const json::value& x) {
   return text_at(x, {"metadata", "resourceVersion"});
 }
 
-/// Prints objects one after the other. Columns keep their places as long as
-/// they are wide enough.
+/// Prints objects one after the other. A column keeps its width unless a cell
+/// needs more.
 class change_printer {
 public:
   change_printer(const globals& shared, const listing& what, row_style style,
@@ -62,7 +62,8 @@ private:
   void print_rows(const std::string& type, const json::value& x) {
     auto rows = rows_.read(x, now_ms());
     if (rows.empty())
-      return; // The header comes with the first row, and fits it.
+      // Print the header with the first row, so that their widths match.
+      return;
     if (with_type_)
       for (auto& row : rows)
         row.insert(row.begin(), type);
@@ -96,7 +97,7 @@ private:
   std::vector<size_t> widths_;
 };
 
-/// One watch, from its list on.
+/// Lists the objects, and then follows their changes.
 class watcher {
 public:
   watcher(tools::http_client server, listing what, change_printer printer)
@@ -112,7 +113,7 @@ public:
         continue;
       }
       auto why = done.error();
-      // Without a list there was no answer yet: the address may be wrong.
+      // If the first list has never arrived, the address may be wrong.
       if (!has_listed_ || !again_.wait_after(why))
         return why;
     }
@@ -138,7 +139,7 @@ private:
       return after(begun.error());
     for (;;) {
       auto lines = stream_.next();
-      // A silent server is asked again, which tells whether it is there.
+      // After a silence we ask again, which shows whether the server is alive.
       if (!lines && lines.error() == ec::timeout)
         return {};
       if (!lines)
@@ -164,7 +165,8 @@ private:
     auto type = text_at(*change, {"type"});
     auto object = find_at(*change, {"object"});
     if (object == nullptr)
-      return failure{ec::internal, "the server sent a change of nothing"};
+      return failure{ec::internal,
+                     "the server sent a change without an object"};
     if (type == "ERROR")
       return tools::failure_of(
         static_cast<unsigned>(
@@ -177,12 +179,13 @@ private:
     return {};
   }
 
-  /// Makes up for changes that the server has forgotten.
+  /// Starts over with a new list if the server no longer has the changes.
+  /// Returns any other failure.
   result<void> after(const failure& why) {
     if (why != ec::offset_trimmed)
       return why;
-    std::cerr << "the server has forgotten the changes since the last one; "
-                 "listing all again\n";
+    std::cerr
+      << "the server no longer has the missed changes; listing all again\n";
     version_.clear();
     return {};
   }
@@ -190,7 +193,7 @@ private:
   tools::event_stream stream_;
   listing what_;
   change_printer printer_;
-  std::string version_; ///< After which changes are wanted; empty: list first.
+  std::string version_; ///< Where the watch continues. If empty, list first.
   bool has_listed_ = false;
   tools::retry again_;
 };
@@ -203,7 +206,7 @@ exit_code watch(const globals& shared, tools::http_client server,
   watcher all{std::move(server), what,
               change_printer{shared, what, style, with_type}};
   auto why = all.run();
-  // Ctrl-C is how watching ends.
+  // Ctrl-C is the normal way to end a watch.
   return tools::interrupted() ? exit_code::ok : tools::report(why);
 }
 

@@ -10,10 +10,10 @@
 
 namespace eventd::eventctl {
 
-/// Prints some objects, and then each change of one, until a signal comes. Goes
-/// on after a restart of the server.
-/// @param with_type says what happened to each: ADDED, MODIFIED or DELETED
-/// Threads: main. Blocking: until the end.
+/// Prints some objects, and then each change to them, until a signal comes. It
+/// continues after a restart of the server. Threads: main. Blocking: until
+/// then.
+/// @param with_type also prints ADDED, MODIFIED or DELETED for each change
 tools::exit_code watch(const globals& shared, tools::http_client server,
                        const listing& what, row_style style, bool with_type);
 

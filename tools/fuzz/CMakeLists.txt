@@ -23,25 +23,22 @@ set(fuzzers
 # Clang 14 cannot compile the coroutines of eventd::runtime, so these are only
 # its parsers. Every build checks that the files exist.
 file(GLOB parsers CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/runtime/text/*.cpp
-  ${CMAKE_SOURCE_DIR}/runtime/cloudevents/*.cpp
-  ${CMAKE_SOURCE_DIR}/runtime/gateway/api/*.cpp)
+  ${CMAKE_SOURCE_DIR}/runtime/cloudevents/*.cpp)
 foreach(name access/identity access/jwt access/token_file api/protobuf
-    api/reviews api/selector cluster/frame cluster/hello gateway/problem
-    gateway/read_query gateway/response gateway/router group/call_text
-    group/member_text net/framing_guard net/url rancher/bus_event
+    api/reviews api/selector cluster/frame cluster/hello bus/problem
+    bus/read_query net/response http/router bus/call_text
+    bus/member_text net/framing_guard net/url rancher/bus_event
     session/client_message session/frames api/object_options
-    api/request)
+    api/request api/openapi_schema api/discovery api/discovery_groups)
   list(APPEND parsers ${CMAKE_SOURCE_DIR}/runtime/${name}.cpp)
 endforeach()
 add_library(eventd_fuzzed STATIC EXCLUDE_FROM_ALL ${parsers})
 target_link_libraries(eventd_fuzzed PUBLIC eventd::actors Boost::json Boost::url
   OpenSSL::Crypto PkgConfig::cjose simdjson::simdjson spdlog::spdlog yaml-cpp)
 eventd_unity(eventd_fuzzed)
-set_source_files_properties(${CMAKE_SOURCE_DIR}/runtime/gateway/router.cpp
-  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 if(NOT EVENTD_SANITIZE MATCHES fuzzer)
-  add_library(eventd_fuzzers OBJECT ${fuzzers})
+  add_library(eventd_fuzzers OBJECT ${fuzzers} routes.hpp)
   target_link_libraries(eventd_fuzzers PRIVATE eventd::runtime)
   return()
 endif()
@@ -52,11 +49,4 @@ foreach(source IN LISTS fuzzers)
   target_link_libraries(${program} PRIVATE eventd_fuzzed)
   target_compile_options(${program} PRIVATE -fsanitize=fuzzer)
   target_link_options(${program} PRIVATE -fsanitize=fuzzer)
-endforeach()
-
-# The router's table names the handlers, which are coroutines. No fuzzer calls
-# one, so they stay unresolved.
-foreach(program fuzz_http_guard fuzz_manifest)
-  target_link_options(${program} PRIVATE
-    -no-pie LINKER:--unresolved-symbols=ignore-all)
 endforeach()

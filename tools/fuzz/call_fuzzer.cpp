@@ -15,7 +15,7 @@
 #include "actors/link/link.hpp"
 #include "actors/protocol/atoms.hpp"
 #include "actors/protocol/registration.hpp"
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;

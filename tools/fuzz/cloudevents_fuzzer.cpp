@@ -17,8 +17,9 @@
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/cloudevents/validate.hpp"
 #include "runtime/cloudevents/wire.hpp"
-#include "runtime/gateway/response.hpp"
+#include "runtime/net/response.hpp"
 #include "runtime/text/unicode.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/limits.hpp"
 
@@ -142,8 +143,8 @@ void check_event(const event_view& event) {
     require(value_problem(event.version(), x) == nullptr);
   }
   for (const auto& x : event.headers()) {
-    require(is_forwarded_header(x.name) || equals_lowered(x.name, "traceparent")
-            || equals_lowered(x.name, "tracestate"));
+    require(is_forwarded_header(x.name) || ascii::iequals(x.name, "traceparent")
+            || ascii::iequals(x.name, "tracestate"));
     require(is_safe_value(x.value));
   }
 }
@@ -263,7 +264,7 @@ void check_shown(const event_view& event) {
   if (read)
     require(read->size() == 1 && (*read)[0].id() == event.id());
   else
-    require(read.error().detail.find("there twice") == std::string::npos
+    require(read.error().detail.find("appears twice") == std::string::npos
             && read.error().detail.find("the server") == std::string::npos);
 }
 

@@ -16,7 +16,8 @@ using namespace eventd::actors;
 
 namespace {
 
-/// Lines follow each other inside the piece, and what is called text is UTF-8.
+/// Checks that the lines follow each other inside the piece, and that all text
+/// is UTF-8.
 void check_lines(const text_piece& piece) {
   auto found = split_lines(piece);
   size_t end = 0;

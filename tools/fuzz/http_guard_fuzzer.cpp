@@ -13,15 +13,16 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/bus/problem.hpp"
 #include "runtime/cloudevents/json_reader.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/config/gateway_limits.hpp"
-#include "runtime/gateway/problem.hpp"
-#include "runtime/gateway/response.hpp"
-#include "runtime/gateway/router.hpp"
 #include "runtime/net/framing_guard.hpp"
 #include "runtime/net/message_parser.hpp"
+#include "runtime/net/response.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
+#include "tools/fuzz/routes.hpp"
 
 using namespace eventd;
 using namespace eventd::runtime;
@@ -86,8 +87,8 @@ void check_framing(const message& request, const message_parser<true>& parser,
                    const framing& passed) {
   auto fields = request.fields();
   auto n = std::count_if(fields.begin(), fields.end(), [](const auto& x) {
-    return iequals(x.name, "content-length")
-           || iequals(x.name, "transfer-encoding");
+    return ascii::iequals(x.name, "content-length")
+           || ascii::iequals(x.name, "transfer-encoding");
   });
   require(n == (passed.kind == body_framing::none ? 0 : 1));
   require(parser.chunked() == (passed.kind == body_framing::chunked));
@@ -251,7 +252,8 @@ private:
     }
     check_header(raw, request_, *passed);
     check_framing(request_, *parser_, *passed);
-    auto to = route(request_.method(), passed->target, passed->host);
+    auto to
+      = fuzzed_routes().route(request_.method(), passed->target, passed->host);
     check_route(request_.method(), *passed, to);
     check_answer({ec::not_found, std::string{passed->target}},
                  find_field(request_.fields(), "webhook-request-origin"),

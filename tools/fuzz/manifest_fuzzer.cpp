@@ -17,13 +17,14 @@
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/object/metadata.hpp"
+#include "actors/registry/registry.hpp"
 #include "actors/store/edit.hpp"
 #include "runtime/api/object_options.hpp"
-#include "runtime/gateway/api/yaml.hpp"
-#include "runtime/gateway/router.hpp"
 #include "runtime/net/url.hpp"
+#include "runtime/text/yaml.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
+#include "tools/fuzz/routes.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;
@@ -142,7 +143,7 @@ void check_api(std::string_view text) {
   auto [method, target] = call_of(text);
   if (!target.starts_with("/apis/"))
     return;
-  auto to = runtime::route(method, target, {});
+  auto to = runtime::fuzzed_routes().route(method, target, {});
   if (!to.is_allowed || to.request.kind == nullptr || method == "GET")
     return;
   for (std::string_view type :

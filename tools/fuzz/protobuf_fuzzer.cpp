@@ -25,7 +25,7 @@ void require(bool x) {
     std::abort();
 }
 
-/// A message that can hold itself: its depth is bounded by the decoder alone.
+/// A message that can contain itself. Only the decoder bounds its depth.
 extern const schema nested;
 constexpr schema number_or_text{value_type::number_or_text};
 const schema many{value_type::list, {}, &nested};
@@ -52,8 +52,8 @@ void check(const result<boost::json::object>& made) {
 
 } // namespace
 
-/// Called by libFuzzer with each input: no bytes crash the decoder, and what it
-/// makes of them is a document that can be stored and read again.
+/// libFuzzer calls this with each input. The decoder must not crash, and must
+/// return a document that can be stored and read again.
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   std::string_view bytes{reinterpret_cast<const char*>(data), size};
   check(runtime::decode_protobuf(bytes));

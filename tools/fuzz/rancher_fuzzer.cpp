@@ -23,8 +23,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       || again->data != x->data || again->time_ms != x->time_ms)
     std::abort();
   constexpr size_t any_depth = 1'000;
-  for (const auto& text :
-       {rancher::cloud_event_of(*x, "type"), rancher::answer_of(*x).body.bytes})
+  auto said = rancher::answer_of(*x, "token");
+  const auto* answer = std::get_if<actors::group_verb::answer>(&said);
+  const auto& body
+    = answer ? answer->body : std::get<actors::group_verb::progress>(said).body;
+  for (const auto& text : {rancher::cloud_event_of(*x, "type"), body.bytes})
     if (!cloudevents::is_json_text(text, any_depth))
       std::abort();
   return 0;

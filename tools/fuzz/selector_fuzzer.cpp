@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "actors/kind/kind.hpp"
+#include "actors/registry/registry.hpp"
 #include "runtime/api/selector.hpp"
 
 using namespace eventd;

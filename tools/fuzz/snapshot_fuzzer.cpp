@@ -10,10 +10,10 @@
 #include <string>
 #include <string_view>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/crc32c.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/state/copy.hpp"
 #include "storage/state/shard_state.hpp"
@@ -57,7 +57,10 @@ std::string well_formed(std::string_view input) {
     else if (rest.empty())
       rest = "x";
     put_string(out, state_key(static_cast<state_row>(kind), shard) + rest);
-    put_string(out, seal_row(input.empty() ? input : take_short()));
+    std::string row{input.empty() ? input : take_short()};
+    if (kind == 'a')
+      row.resize(sizeof(uint64_t));
+    put_string(out, seal_row(row));
   }
   return with_crc(std::move(out));
 }
@@ -114,6 +117,9 @@ void take(std::string_view bytes) {
   if (!loaded)
     return;
   auto given = read_state(*store.db, shard);
+  // A channel's row under another key looks like one that was just deleted.
+  if (!given && given.error() == ec::conflict)
+    return;
   require(given.has_value());
   require(given->applied == loaded->applied());
   auto again = rows_of_state(shard, given->bytes);

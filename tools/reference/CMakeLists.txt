@@ -1,5 +1,5 @@
-# Writes the pages in docs/ that are made from the code: errors.md and
-# reference.md. The test says whether they are up to date.
+# Writes the pages in docs/reference that are made from the code: errors.md and
+# kinds.md. The test says whether they are up to date.
 add_executable(eventd-reference errors_page.cpp kinds_page.cpp main.cpp
   pages.hpp)
 target_link_libraries(eventd-reference PRIVATE eventd_rules eventd::runtime)

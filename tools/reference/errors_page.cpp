@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "runtime/gateway/status.hpp"
+#include "runtime/net/status.hpp"
 #include "storage/model/error.hpp"
 #include "tools/reference/pages.hpp"
 
@@ -12,7 +12,7 @@ namespace eventd::reference {
 
 namespace {
 
-/// What stands after `///<` at an enumerator of error.hpp.
+/// Returns the comment of an enumerator in error.hpp.
 std::string meaning_of(std::string_view header, std::string_view name) {
   auto enumerator = "\n  " + std::string{name} + ",";
   std::ranges::replace(enumerator, '-', '_');
@@ -37,7 +37,7 @@ std::string errors_page(std::string_view header) {
          " part of `type` in\nproblem+json, and the tools print it in brackets."
          " *Repeat* says whether the same call may\nsucceed later. The "
          "*reason* is"
-         " for [clients of Kubernetes](protocol-http.md#errors).\n\n"
+         " for [clients of Kubernetes](http.md#errors).\n\n"
          "| name | HTTP | reason | repeat | meaning |\n|---|---|---|---|---|\n";
   for (const auto& row : error_table) {
     if (row.code == ec::none)
@@ -49,8 +49,8 @@ std::string errors_page(std::string_view header) {
         << meaning_of(header, row.name) << " |\n";
   }
   out << "\n`eventd-reference` makes this page from"
-         " [error.hpp](../storage/model/error.hpp) and\n"
-         "[status.hpp](../runtime/gateway/status.hpp). The test `reference`"
+         " [error.hpp](../../storage/model/error.hpp) and\n"
+         "[status.hpp](../../runtime/net/status.hpp). The test `reference`"
          " fails if it is out of date.\n";
   return out.str();
 }

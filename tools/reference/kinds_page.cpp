@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/kind/kind.hpp"
+#include "actors/registry/registry.hpp"
 #include "runtime/api/openapi_schema.hpp"
 #include "tools/reference/pages.hpp"
 
@@ -34,14 +35,14 @@ std::string code(std::string_view text) {
   return '`' + std::string{text} + '`';
 }
 
-/// Null: the schema has no name of its own.
+/// Returns null if the schema has no name of its own.
 const common_schema* find_common(const schema& x) {
   auto all = runtime::common_schemas();
   auto found = std::ranges::find(all, &x, &common_schema::fields);
   return found == all.end() ? nullptr : &*found;
 }
 
-/// "Destination" of "dev.knative.duck.v1.Destination".
+/// Returns "Destination" for "dev.knative.duck.v1.Destination".
 std::string title(const common_schema& x) {
   return std::string{x.name.substr(x.name.rfind('.') + 1)};
 }
@@ -97,7 +98,7 @@ std::string type_of(const schema& x) {
   return "number or text";
 }
 
-/// A row for each field, and for those of the objects in it.
+/// Writes a row for each field, and for the fields of nested objects.
 void add_rows(std::ostream& out, const schema& x, const std::string& prefix) {
   for (const auto& row : x.fields) {
     auto path = prefix + std::string{row.name};
@@ -150,8 +151,8 @@ void add_kind(std::ostream& out, const resource_kind& kind) {
   add_fields(out, *kind.fields);
 }
 
-/// All kinds in one table. Kinds of two groups can have the same name; then a
-/// number tells their headings apart, as on GitHub.
+/// Writes one table of all kinds. Kinds of two API groups can have the same
+/// name. A number then tells their headings apart, as on GitHub.
 void add_contents(std::ostream& out) {
   out << "| kind | group | meaning |\n|---|---|---|\n";
   std::map<std::string_view, int> seen;
@@ -182,7 +183,8 @@ std::string kinds_page() {
       add_fields(out, *x.fields);
     }
   out << "\n`eventd-reference` makes this page from the code of the kinds in\n"
-         "[actors/kind](../actors/kind/kind.hpp). The test `reference` fails if"
+         "[actors/kind](../../actors/kind/kind.hpp). The test `reference` "
+         "fails if"
          " it is out of date.\n";
   return out.str();
 }

@@ -19,8 +19,8 @@ std::string read_all(const std::string& path) {
 
 } // namespace
 
-/// Writes the pages in docs/ that are made from the code, for the project at
-/// ROOT; with `--check`, only says whether they are up to date.
+/// Writes the generated pages in docs/ of the project at ROOT. With `--check`,
+/// it only says whether they are up to date.
 int main(int argc, char** argv) {
   bool check = argc == 3 && std::string_view{argv[2]} == "--check";
   if (argc != 2 && !check) {
@@ -30,9 +30,10 @@ int main(int argc, char** argv) {
   const std::string root{argv[1]};
   int code = 0;
   const std::pair<std::string, std::string> pages[]{
-    {root + "/docs/errors.md", eventd::reference::errors_page(
-                                 read_all(root + "/storage/model/error.hpp"))},
-    {root + "/docs/reference.md", eventd::reference::kinds_page()},
+    {root + "/docs/reference/errors.md",
+     eventd::reference::errors_page(
+       read_all(root + "/storage/model/error.hpp"))},
+    {root + "/docs/reference/kinds.md", eventd::reference::kinds_page()},
   };
   for (const auto& [path, text] : pages) {
     if (text == read_all(path))

@@ -9,11 +9,11 @@
 /// Pages of docs/ that are made from the code.
 namespace eventd::reference {
 
-/// docs/errors.md.
+/// docs/reference/errors.md.
 /// @param header the text of storage/model/error.hpp
 std::string errors_page(std::string_view header);
 
-/// docs/reference.md: every kind of object, with its fields and columns.
+/// docs/reference/kinds.md: every kind of object, with its fields and columns.
 std::string kinds_page();
 
 } // namespace eventd::reference

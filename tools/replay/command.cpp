@@ -32,22 +32,24 @@ void add_replay(CLI::App& app, tools::action& chosen) {
   auto raw = std::make_shared<raw_options>();
   app.footer(examples);
   tools::add_server_flags(app, raw->server);
-  app.add_option("--data-dir", raw->data_dir,
-                 "Read the files of a stopped node instead");
+  app.add_option(
+    "--data-dir", raw->data_dir,
+    "Read the data directory of a stopped node, instead of asking a server");
   app.add_option("--channel", raw->channel, "Channel to read: NAMESPACE/NAME")
     ->required();
   app.add_option("--from", raw->from,
                  "First event: earliest (default), latest, OFFSET, "
                  "EPOCH:OFFSET or a time such as 2026-01-31T12:00:00Z");
   app.add_option("--to", raw->to,
-                 "End, exclusive: OFFSET or time; default: the end of the log "
-                 "at the start");
+                 "Stop before this OFFSET or time; default: the end of the "
+                 "channel when the replay starts");
   app.add_option("--filter", raw->filter,
-                 "Only events that match this CloudEvents SQL, such as "
-                 "\"type = 'order.paid' AND data.total > 100\"");
+                 "Replay only the events that match this CloudEvents SQL, such "
+                 "as \"type = 'order.paid' AND data.total > 100\"");
   app
-    .add_option("--speed", raw->speed,
-                "max, original, FACTORx (2x, 0.5x) or N/s")
+    .add_option(
+      "--speed", raw->speed,
+      "How fast to send: max, original, a factor (2x, 0.5x) or a rate (1000/s)")
     ->capture_default_str();
   app.add_option("--sink", raw->sink, "POST each event to this URL");
   app.add_option("--into", raw->into,
@@ -55,8 +57,8 @@ void add_replay(CLI::App& app, tools::action& chosen) {
   app.add_option("--output", raw->output,
                  "Write NDJSON to this file, - for stdout");
   app.add_option("--resume", raw->resume,
-                 "File of the resume token: kept while there is more to do, "
-                 "continued from where it exists");
+                 "Keep the progress in this file until the replay is complete. "
+                 "If the file exists, continue from there");
   app.callback([raw, &chosen] {
     chosen = [raw] {
       auto checked = check(*raw);

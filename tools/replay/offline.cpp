@@ -7,8 +7,8 @@
 #include <future>
 #include <utility>
 
-#include "runtime/gateway/event_text.hpp"
-#include "runtime/gateway/read_query.hpp"
+#include "runtime/bus/read_query.hpp"
+#include "runtime/http/event_text.hpp"
 #include "storage/model/limits.hpp"
 #include "tools/client/command_line.hpp"
 

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <thread>
 
+#include "storage/model/backoff.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/event_stream.hpp"
@@ -18,6 +19,7 @@ namespace {
 /// Connections that broke one after the other without an event between.
 constexpr int attempts_max = 8;
 constexpr std::chrono::milliseconds pause_first{100};
+constexpr std::chrono::milliseconds pause_max{12'800}; ///< The eighth.
 
 class online_source final : public event_source {
 public:
@@ -52,7 +54,7 @@ public:
   }
 
   result<std::string_view> next_page() override {
-    auto pause = pause_first;
+    uint64_t pauses = 0;
     for (int attempt = 0;; ++attempt) {
       auto page = finished() ? std::string_view{} : stream_.next();
       if (page && page->empty() && !finished())
@@ -68,8 +70,7 @@ public:
         return why;
       if (next_) {
         range_.from = std::to_string(*next_);
-        std::this_thread::sleep_for(pause);
-        pause *= 2;
+        std::this_thread::sleep_for(backoff(pause_first, pause_max, pauses++));
       }
       if (auto begun = begin(); !begun && !(begun.error() == ec::unreachable))
         return begun.error();

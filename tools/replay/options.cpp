@@ -42,8 +42,7 @@ result<void> read_target(const raw_options& raw, options& out) {
            + int(!raw.output.empty());
   if (n != 1)
     return failure{ec::invalid_config,
-                   "one of --sink, --into and --output must be given, and only "
-                   "one"};
+                   "give exactly one of --sink, --into and --output"};
   if (!raw.sink.empty()) {
     auto url = tools::parse_url(raw.sink);
     if (!url)
@@ -56,8 +55,8 @@ result<void> read_target(const raw_options& raw, options& out) {
       return channel.error();
     if (channel->text() == raw.channel)
       return failure{ec::invalid_config,
-                     "--into names the channel that is read: the replay would "
-                     "feed itself"};
+                     "--into names the channel that is being read, so the "
+                     "replay would feed itself"};
     out.into = std::move(*channel);
   }
   out.output = raw.output;
@@ -86,11 +85,11 @@ result<options> check(const raw_options& raw) {
     return failure{ec::invalid_config, places.error().detail};
   if (!raw.data_dir.empty() && !raw.server.url.empty())
     return failure{ec::invalid_config,
-                   "--server and --data-dir exclude each other"};
+                   "--server and --data-dir cannot be used together"};
   if (!raw.data_dir.empty() && out.into)
     return failure{ec::invalid_config,
-                   "--into publishes to a running server and so can not be "
-                   "used with --data-dir: use --sink with the channel's URL"};
+                   "--into publishes to a running server, so it cannot be used "
+                   "with --data-dir: use --sink with the channel's URL"};
   out.data_dir = raw.data_dir;
   if (out.data_dir.empty()) {
     auto server = tools::choose_server(raw.server);

@@ -91,7 +91,7 @@ result<resume_token> token_from_json(std::string_view text) {
   if (from.contains("duplicates"))
     x.done.duplicates = number_at("duplicates");
   if (!bad.empty())
-    return failure{ec::invalid_config, "the resume token has no good " + bad,
+    return failure{ec::invalid_config, "the resume token has no valid " + bad,
                    bad};
   return x;
 }
@@ -108,8 +108,8 @@ result<void> check_matches(const resume_token& token, const options& now) {
   auto differs = [](const char* what, const std::string& a,
                     const std::string& b) {
     return failure{ec::invalid_config,
-                   std::string{"the resume token is of another "} + what + ": "
-                     + a + ", not " + b + "; remove the file to begin anew"};
+                   std::string{"the resume token is for another "} + what + ": "
+                     + a + ", not " + b + "; remove the file to start over"};
   };
   auto& source = now.data_dir.empty() ? now.server.name : now.data_dir;
   if (token.channel != now.channel.text())

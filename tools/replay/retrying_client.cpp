@@ -7,6 +7,7 @@
 #include <charconv>
 #include <thread>
 
+#include "storage/model/backoff.hpp"
 #include "tools/client/command_line.hpp"
 
 namespace eventd::replay {
@@ -34,7 +35,8 @@ bool pause(milliseconds length) {
 
 milliseconds pause_after(const retry_options& how, int attempt,
                          std::string_view retry_after) {
-  auto wait = how.pause_first * (int64_t{1} << std::min(attempt, 20));
+  auto wait
+    = backoff(how.pause_first, how.pause_max, static_cast<uint64_t>(attempt));
   int64_t asked_s = 0;
   std::from_chars(retry_after.data(), retry_after.data() + retry_after.size(),
                   asked_s);

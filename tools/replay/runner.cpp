@@ -237,10 +237,10 @@ private:
               << " failures in " << static_cast<double>(ms) / 1'000 << " s ("
               << short_number(rate) << " events/s)\n";
     if (all.duplicates > 0)
-      std::cerr << "dropped as duplicates: " << all.duplicates
-                << "; the channel has stored the same source and id within its "
-                   "dedup window, and does not deliver them again until that "
-                   "has passed\n";
+      std::cerr
+        << "dropped as duplicates: " << all.duplicates
+        << "; the channel has already stored events with the same source and "
+           "id, and drops them until its dedup window has passed\n";
     if (outcome && all.events + all.duplicates == 0
         && !options_.filter.takes_all())
       std::cerr << "an event also does not match if it lacks something that "
@@ -254,7 +254,7 @@ private:
                : tools::exit_code_of(outcome.error().code);
     }
     if (auto why = source_->incomplete()) {
-      std::cerr << "not all was replayed: " << *why << '\n';
+      std::cerr << "not all events were replayed: " << *why << '\n';
       return exit_code::partial;
     }
     if (all.failures > 0)

@@ -42,7 +42,8 @@ public:
     auto why = answer ? tools::failure_of(answer->status, answer->body)
                       : answer.error();
     if (why == ec::unauthorized)
-      why.detail = "the sink answered 401, and a sink never gets a token";
+      why.detail
+        = "the sink answered 401; replay never sends a token to a sink";
     // A refusal shows that the target lives.
     if (answer && !is_retriable(answer->status)) {
       end_row();

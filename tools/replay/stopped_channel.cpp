@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "storage/log/offline.hpp"
+#include "storage/read/offline.hpp"
 #include "tools/replay/offline.hpp"
 
 namespace eventd::replay {

@@ -84,16 +84,60 @@ bool is_posix(std::string_view path) {
 /// Whether the folder, or one that it lies in, may include the path.
 bool allowed(const layer_map& layers, std::string_view folder,
              std::string_view path, bool ours) {
+  auto found = false;
   for (const auto& [layer, words] : layers) {
     if (!covers(layer, folder))
       continue;
-    if (ours && covers(layer, path))
-      return true;
-    for (const auto& word : words)
-      if (word == "posix" ? is_posix(path) : covers(word, path))
-        return true;
+    found = found || (ours && covers(layer, path));
+    for (std::string_view word : words) {
+      if (word.starts_with('-') && covers(word.substr(1), path))
+        return false;
+      found = found || (word == "posix" ? is_posix(path) : covers(word, path));
+    }
   }
-  return false;
+  return found;
+}
+
+/// The first two folders of a path. `second` is empty if it has only one.
+struct place {
+  std::string top;
+  std::string second;
+};
+
+place place_of(std::string_view path) {
+  auto folder = folder_of(path);
+  auto slash = folder.find('/');
+  if (slash == std::string_view::npos)
+    return {std::string{folder}, {}};
+  auto rest = folder.substr(slash + 1);
+  return {std::string{folder.substr(0, slash)},
+          std::string{rest.substr(0, rest.find('/'))}};
+}
+
+/// Where a second-level folder stands in the line "top/*". None if there is no
+/// such line, or if the line lacks the folder.
+std::optional<size_t> rank_of(const layer_map& layers, const place& x) {
+  auto order = layers.find(x.top + "/*");
+  if (order == layers.end())
+    return {};
+  const auto& names = order->second;
+  auto found = std::find(names.begin(), names.end(), x.second);
+  if (found == names.end())
+    return {};
+  return static_cast<size_t>(found - names.begin());
+}
+
+bool lacks_rank(const layer_map& layers, const place& x) {
+  return !x.second.empty() && layers.contains(x.top + "/*")
+         && !rank_of(layers, x);
+}
+
+/// Files directly in a top folder, such as main.cpp, come after all its
+/// folders.
+bool points_up(const layer_map& layers, const place& from, const place& to) {
+  auto own = rank_of(layers, from);
+  return own && from.top == to.top
+         && (to.second.empty() || rank_of(layers, to) > own);
 }
 
 std::string offence(const tree& files, const layer_map& layers,
@@ -105,6 +149,8 @@ std::string offence(const tree& files, const layer_map& layers,
   if (!x.ours && is_standard(x.path, in_c))
     return {};
   auto folder = folder_of(source);
+  if (x.ours && points_up(layers, place_of(source), place_of(name)))
+    return std::string{folder} + " comes before " + name + " (layers.txt)";
   if (allowed(layers, folder, x.path, x.ours))
     return {};
   return std::string{folder} + " may not include " + name + " (layers.txt)";
@@ -118,6 +164,8 @@ findings check_layers(const tree& files, std::string_view layers) {
   for (const auto& [path, text] : files) {
     if (!is_source(path))
       continue;
+    if (lacks_rank(rules, place_of(path)))
+      found.push_back({"layer", path, 0, "layers.txt lacks its folder"});
     size_t line_number = 0;
     for (auto line : lines_of(text)) {
       ++line_number;

@@ -39,6 +39,15 @@ bool lists(std::string_view cmake, std::string_view name) {
   return false;
 }
 
+/// Whether a CMake text names the file, or a folder above it. "." is the folder
+/// of the text itself.
+bool builds(std::string_view cmake, std::string_view path) {
+  for (; !path.empty(); path = folder_of(path))
+    if (lists(cmake, path))
+      return true;
+  return lists(cmake, "FOLDERS .");
+}
+
 /// The nearest CMakeLists.txt at or above `path`, or null; `relative` becomes
 /// the path as it would stand there.
 const std::string* nearest_cmake(const tree& files, std::string_view path,
@@ -178,7 +187,7 @@ findings check_listed(const tree& files) {
       continue;
     std::string relative;
     auto* cmake = nearest_cmake(files, path, relative);
-    if (!cmake || !lists(*cmake, relative))
+    if (!cmake || !builds(*cmake, relative))
       found.push_back(
         {"listed", path, 0, "not in the CMakeLists.txt above it"});
   }

@@ -31,7 +31,9 @@ inline constexpr size_t line_columns_max = 80;
 // -----------------
 
 /// Rule "layer": a source includes only what `layers` allows its folder, and of
-/// ours only what exists, by its path from the root. Format: layers.txt.
+/// ours only what exists, by its path from the root. Second-level folders have
+/// an order and include only earlier ones, so there is no cycle. Format:
+/// layers.txt.
 findings check_layers(const tree& files, std::string_view layers);
 
 /// Rules "length" (lines of a file), "function" (lines of a function, from its
@@ -41,7 +43,7 @@ findings check_shape(const tree& files);
 /// Rule "licence": two lines on top of each source say whose it is.
 findings check_licence(const tree& files);
 
-/// Rule "listed": each source stands in the nearest CMakeLists.txt above it.
+/// Rule "listed": the nearest CMakeLists.txt names each source, or its folder.
 findings check_listed(const tree& files);
 
 /// Rule "test": each noun (a header with a source) of storage, actors and

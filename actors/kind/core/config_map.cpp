@@ -13,9 +13,13 @@ namespace {
 namespace config_map_parts {
 
 constexpr auto fields = std::to_array<field>({
-  {"data", &schemas::text_map, "Texts by their names.", 2},
-  {"binaryData", &schemas::bytes_map, "Bytes by their names, in base64.", 3},
-  {"immutable", &schemas::boolean, "Whether nothing can be changed any more.",
+  {"data", &schemas::text_map,
+   "The entries, as strings. A key may have letters, digits, '-', '_' and '.'.",
+   2},
+  {"binaryData", &schemas::bytes_map,
+   "Entries with binary values, in base64. A key cannot also be in data.", 3},
+  {"immutable", &schemas::boolean,
+   "If true, the entries cannot be changed, and this field cannot be unset.",
    4},
 });
 constexpr schema whole{value_type::object, fields};
@@ -29,7 +33,7 @@ constexpr auto columns = std::to_array<column>({
 
 } // namespace config_map_parts
 
-/// Whether a key can be the name of a file, as Kubernetes wants it.
+/// Whether the key is a valid file name, as Kubernetes requires.
 bool is_entry_name(std::string_view x) {
   return !x.empty() && x.size() <= 253 && x != "." && !x.starts_with("..")
          && std::ranges::all_of(x, [](char c) {
@@ -44,7 +48,8 @@ result<void> admit_config_map(const json::object& given,
   for (const auto& [key, value] : object_at(given, "binaryData"))
     if (object_at(given, "data").contains(key)) {
       auto path = path_to("binaryData", key);
-      return failure{ec::invalid_resource, path + ": is in data, too", path};
+      return failure{ec::invalid_resource,
+                     path + ": the same key is also in data", path};
     }
   return admit_entries(given, current, {"data", "binaryData"});
 }
@@ -66,7 +71,7 @@ result<void> admit_entries(const json::object& given,
         return failure{ec::invalid_resource,
                        path
                          + ": the name must be letters, digits, '-', '_' or "
-                           "'.', at most 253",
+                           "'.', and at most 253 characters long",
                        path};
       }
     if (is_fixed && object_at(given, field) != object_at(*current, field))
@@ -94,7 +99,8 @@ const resource_kind config_map_kind{
   .name = "ConfigMap",
   .plural = "configmaps",
   .singular = "configmap",
-  .about = "Texts that others read by name.",
+  .about
+  = "Holds configuration as keys and values, which other objects can refer to.",
   .short_names = config_map_parts::short_names,
   .fields = &config_map_parts::whole,
   .columns = config_map_parts::columns,

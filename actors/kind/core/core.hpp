@@ -5,8 +5,9 @@
 
 #include "actors/kind/kind.hpp"
 
-/// Kinds of Kubernetes' core group, `v1`. Nothing runs them: others look them
-/// up, and manifests that have them can be applied.
+/// The kinds of Kubernetes' core group, `v1`. eventd runs nothing for them. It
+/// stores them so that other objects can refer to them, and so that manifests
+/// that contain them can be applied.
 namespace eventd::actors {
 
 extern const resource_kind config_map_kind;
@@ -16,15 +17,15 @@ extern const resource_kind secret_kind;
 extern const resource_kind service_account_kind;
 extern const resource_kind service_kind;
 
-/// What a ConfigMap and a Secret have in common: the keys of these fields may
-/// be file names, and nothing changes if `immutable` is set.
+/// Checks the rules that ConfigMaps and Secrets share. The keys of `fields`
+/// must be valid file names, and nothing may change once `immutable` is set.
 /// @errors `ec::invalid_resource`, `ec::immutable_field` with the field's path,
 ///   and never with a value
 result<void> admit_entries(const json::object& given,
                            const json::object* current,
                            std::initializer_list<std::string_view> fields);
 
-/// The number of entries of `data`, as tables show it.
+/// Returns the number of entries in `data` and `binaryData`, for tables.
 std::string count_entries(const json::object& document);
 
 } // namespace eventd::actors

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "actors/kind/core/core.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
 
@@ -16,57 +17,60 @@ constexpr auto object_fields = std::to_array<field>({
   {"kind", &schemas::text, "Kind of the object.", 1},
   {"namespace", &schemas::text, "Namespace of the object.", 2},
   {"name", &schemas::text, "Name of the object.", 3},
-  {"uid", &schemas::text, "The object's metadata.uid.", 4},
-  {"apiVersion", &schemas::text, "Version of its kind.", 5},
-  {"resourceVersion", &schemas::text, "Which version of it is meant.", 6},
-  {"fieldPath", &schemas::text, "Which part of it is meant.", 7},
+  {"uid", &schemas::text, "The metadata.uid of the object.", 4},
+  {"apiVersion", &schemas::text, "API group and version of the object.", 5},
+  {"resourceVersion", &schemas::text,
+   "The version of the object that the Event is about.", 6},
+  {"fieldPath", &schemas::text,
+   "The field of the object that the Event is about.", 7},
 });
 constexpr schema object{value_type::object, object_fields};
 constexpr auto source_fields = std::to_array<field>({
-  {"component", &schemas::text, "The program.", 1},
-  {"host", &schemas::text, "The machine.", 2},
+  {"component", &schemas::text, "The program that reported the Event.", 1},
+  {"host", &schemas::text, "The machine on which that program runs.", 2},
 });
 constexpr schema source{value_type::object, source_fields};
 
 constexpr auto fields = std::to_array<field>({
-  {"involvedObject", &object, "The object that the Event tells about.", 2,
-   true},
+  {"involvedObject", &object, "The object that the Event is about.", 2, true},
   {"reason", &schemas::text, "What happened, in one word.", 3},
   {"message", &schemas::text, "What happened, in a sentence.", 4},
-  {"source", &source, "Who says so.", 5},
-  {"firstTimestamp", &schemas::time, "When it happened first.", 6},
-  {"lastTimestamp", &schemas::time, "When it happened last.", 7},
-  {"count", &schemas::integer, "How often it happened.", 8},
+  {"source", &source, "The component that reported the Event.", 5},
+  {"firstTimestamp", &schemas::time, "When it first happened.", 6},
+  {"lastTimestamp", &schemas::time, "When it last happened.", 7},
+  {"count", &schemas::integer, "How many times it has happened.", 8},
   {"type", &schemas::text, "Normal or Warning.", 9},
-  {"eventTime", &schemas::time, "When it happened first, more precisely.", 10},
-  {"series", &schemas::open_object, "What goes on for some time.", 11},
-  {"action", &schemas::text, "What was done about it.", 12},
-  {"related", &object, "A second object.", 13},
-  {"reportingComponent", &schemas::text, "Who says so.", 14},
-  {"reportingInstance", &schemas::text, "Which one of them.", 15},
+  {"eventTime", &schemas::time,
+   "When it first happened, with fractions of a second.", 10},
+  {"series", &schemas::open_object,
+   "Describes the series, if the Event keeps recurring.", 11},
+  {"action", &schemas::text, "The action that was taken, or that failed.", 12},
+  {"related", &object, "A second object that was involved.", 13},
+  {"reportingComponent", &schemas::text,
+   "The controller that reported the Event.", 14},
+  {"reportingInstance", &schemas::text, "The instance of that controller.", 15},
 });
 constexpr schema whole{value_type::object, fields};
 
-/// "channel/orders"
+/// Returns a text such as "channel/orders".
 std::string show_object(const json::object& document) {
-  std::string kind{string_at(document, "involvedObject.kind")};
-  for (auto& c : kind)
-    c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return kind + '/' + std::string{string_at(document, "involvedObject.name")};
+  return ascii::lower(string_at(document, "involvedObject.kind")) + '/'
+         + std::string{string_at(document, "involvedObject.name")};
 }
 
 constexpr auto short_names = std::to_array<std::string_view>({"ev"});
 constexpr auto columns = std::to_array<column>({
-  {"Last Seen", "lastTimestamp", "When it happened last.", false, true},
+  {"Last Seen", "lastTimestamp", "When it last happened.", false, true},
   {"Type", "type", "Normal or Warning."},
   {"Reason", "reason", "What happened, in one word."},
-  {"Object", "involvedObject.name", "The object that the Event tells about.",
+  {"Object", "involvedObject.name", "The object that the Event is about.",
    false, false, show_object},
-  {"Subobject", "involvedObject.fieldPath", "Which part of it.", true},
-  {"Source", "source.component", "Who says so.", true},
+  {"Subobject", "involvedObject.fieldPath",
+   "The field of the object that the Event is about.", true},
+  {"Source", "source.component", "The program that reported the Event.", true},
   {"Message", "message", "What happened, in a sentence."},
-  {"First Seen", "firstTimestamp", "When it happened first.", true, true},
-  {"Count", "count", "How often it happened.", true},
+  {"First Seen", "firstTimestamp", "When it first happened.", true, true},
+  {"Count", "count", "How many times it has happened.", true},
   {"Name", "metadata.name", "Name of the Event.", true},
 });
 
@@ -81,11 +85,10 @@ const resource_kind event_kind{
   .plural = "events",
   .singular = "event",
   .about
-  = "Something that happened to an object, as kubectl describe tells it.",
+  = "Records something that happened to an object. kubectl describe shows it.",
   .short_names = event_parts::short_names,
   .fields = &event_parts::whole,
   .columns = event_parts::columns,
-  .role = kind_role::story,
 };
 
 } // namespace eventd::actors

@@ -14,15 +14,16 @@ namespace {
 namespace namespace_parts {
 
 constexpr auto spec_fields = std::to_array<field>({
-  {"finalizers", &schemas::texts, "Kept, but without an effect.", 1},
+  {"finalizers", &schemas::texts, "Stored, but has no effect.", 1},
 });
 constexpr schema spec{value_type::object, spec_fields};
 constexpr auto status_fields = std::to_array<field>({
-  {"phase", &schemas::text, "Active, or Terminating while it is deleted.", 1},
+  {"phase", &schemas::text,
+   "Active, or Terminating while the namespace is being deleted.", 1},
 });
 constexpr schema status{value_type::object, status_fields};
 constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "Has no effect.", 2},
+  {"spec", &spec, "Stored, but has no effect.", 2},
   shapes::status(status, 3),
 });
 constexpr schema whole{value_type::object, fields};
@@ -30,13 +31,15 @@ constexpr schema whole{value_type::object, fields};
 constexpr auto short_names = std::to_array<std::string_view>({"ns"});
 constexpr auto columns = std::to_array<column>({
   name_column,
-  {"Status", "status.phase", "Active, or Terminating while it is deleted."},
+  {"Status", "status.phase",
+   "Active, or Terminating while the namespace is being deleted."},
   age_column,
 });
 
 } // namespace namespace_parts
 
-/// A name that is a route of ours would make its channels unreachable.
+/// A namespace that is named like one of our routes would have unreachable
+/// channels.
 result<void> admit_namespace(const json::object& given, const json::object*) {
   auto name = std::string{string_at(given, "metadata.name")};
   if (!is_reserved_namespace(name))
@@ -60,13 +63,12 @@ const resource_kind namespace_kind{
   .name = "Namespace",
   .plural = "namespaces",
   .singular = "namespace",
-  .about = "A room for names. It is there as soon as something is in it.",
+  .about = "A scope for names. eventd creates it with its first object.",
   .short_names = namespace_parts::short_names,
   .is_namespaced = false,
   .names = name_form::label,
   .fields = &namespace_parts::whole,
   .columns = namespace_parts::columns,
-  .role = kind_role::space,
   .admit = admit_namespace,
   .judge = judge_namespace,
 };

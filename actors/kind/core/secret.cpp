@@ -14,11 +14,15 @@ namespace {
 namespace secret_parts {
 
 constexpr auto fields = std::to_array<field>({
-  {"data", &schemas::bytes_map, "Secret values by their names, in base64.", 2},
+  {"data", &schemas::bytes_map, "The entries, with their values in base64.", 2},
   {"stringData", &schemas::text_map,
-   "The same as plain text. The server moves it to data.", 4},
-  {"type", &schemas::text, "What the Secret is for; by default Opaque.", 3},
-  {"immutable", &schemas::boolean, "Whether nothing can be changed any more.",
+   "Entries with their values as plain strings. The server encodes them, and "
+   "moves them to data.",
+   4},
+  {"type", &schemas::text,
+   "What the Secret is for. The default is Opaque. It cannot be changed.", 3},
+  {"immutable", &schemas::boolean,
+   "If true, the entries cannot be changed, and this field cannot be unset.",
    5},
 });
 constexpr schema whole{value_type::object, fields};
@@ -41,13 +45,13 @@ void complete_secret(json::object& given) {
     auto data = object_at(given, "data");
     for (const auto& [key, value] : plain->get_object()) {
       if (!value.is_string())
-        return; // The check says what is wrong.
+        return; // The schema check will refuse it.
       data[key] = to_base64(value.get_string());
     }
     given["data"] = std::move(data);
     given.erase("stringData");
   }
-  // Manifests break long lines; whoever reads the value later need not know.
+  // Manifests may break long lines. Join them, so that readers need not.
   if (auto* data = given.if_contains("data"); data && data->is_object())
     for (auto& entry : data->get_object())
       if (auto* text = entry.value().if_string())
@@ -72,7 +76,8 @@ const resource_kind secret_kind{
   .name = "Secret",
   .plural = "secrets",
   .singular = "secret",
-  .about = "Passwords and keys that others read by name.",
+  .about
+  = "Holds passwords, tokens and keys, which other objects can refer to.",
   .fields = &secret_parts::whole,
   .columns = secret_parts::columns,
   .secret_field = "data",

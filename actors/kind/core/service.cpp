@@ -19,11 +19,14 @@ constexpr auto protocols
 constexpr schema protocol{value_type::text, {}, nullptr, {}, protocols};
 constexpr auto port_fields = std::to_array<field>({
   {"name", &schemas::text, "Name of the port.", 1},
-  {"protocol", &protocol, "TCP, UDP or SCTP; by default TCP.", 2},
+  {"protocol", &protocol, "TCP, UDP or SCTP. The default is TCP.", 2},
   {"port", &schemas::integer, "Number of the port.", 3, true},
-  {"targetPort", &target_port, "The port of the program behind it.", 4},
-  {"nodePort", &schemas::integer, "The port on each machine.", 5},
-  {"appProtocol", &schemas::text, "What is spoken on the port.", 6},
+  {"targetPort", &target_port,
+   "The port on the Pods to which Kubernetes would forward.", 4},
+  {"nodePort", &schemas::integer,
+   "The port that Kubernetes would open on each node.", 5},
+  {"appProtocol", &schemas::text,
+   "The application protocol of the port, such as http.", 6},
 });
 constexpr schema port{
   .type = value_type::object, .fields = port_fields, .is_open = true};
@@ -34,24 +37,29 @@ constexpr auto types = std::to_array<std::string_view>(
 constexpr schema type{value_type::text, {}, nullptr, {}, types};
 constexpr auto spec_fields = std::to_array<field>({
   {"ports", &ports, "Ports of the Service.", 1},
-  {"selector", &schemas::text_map, "Labels of the Pods behind it.", 2},
-  {"clusterIP", &schemas::text, "Its address in a cluster.", 3},
-  {"type", &type, "How Kubernetes makes it reachable.", 4},
-  {"externalIPs", &schemas::texts, "Further addresses.", 5},
-  {"externalName", &schemas::text, "A name outside of the cluster.", 10},
+  {"selector", &schemas::text_map,
+   "Labels of the Pods to which Kubernetes would forward.", 2},
+  {"clusterIP", &schemas::text,
+   "The IP address of the Service in a Kubernetes cluster.", 3},
+  {"type", &type, "How Kubernetes would expose the Service.", 4},
+  {"externalIPs", &schemas::texts,
+   "More IP addresses at which Kubernetes would expose it.", 5},
+  {"externalName", &schemas::text,
+   "The DNS name for which the Service is an alias.", 10},
 });
 constexpr schema spec{
   .type = value_type::object, .fields = spec_fields, .is_open = true};
 
 constexpr auto status_fields = std::to_array<field>({
-  {"address", &shapes::address, "Where events for it are sent, if known."},
+  {"address", &shapes::address,
+   "Where eventd sends the events for this Service, if it knows."},
   {"loadBalancer", &schemas::open_object, "Always empty.", 1},
 });
 constexpr schema status{value_type::object, status_fields};
 constexpr auto fields = std::to_array<field>({
   {"spec", &spec,
-   "Kept, but without an effect: the annotation eventd.dev/url says where "
-   "events for the Service are sent.",
+   "Stored, but has no effect. To say where events for the Service go, set the "
+   "annotation eventd.dev/url.",
    2},
   shapes::status(status, 3),
 });
@@ -73,7 +81,7 @@ std::string show_external(const json::object& document) {
   return text_or(string_at(document, "spec.externalName"), "<none>");
 }
 
-/// "80/TCP,443:30443/TCP"
+/// Returns a text such as "80/TCP,443:30443/TCP".
 std::string show_ports(const json::object& document) {
   std::string made;
   const auto* list = find_path(document, "spec.ports");
@@ -89,7 +97,7 @@ std::string show_ports(const json::object& document) {
   return text_or(made, "<none>");
 }
 
-/// "app=shop,tier=web"
+/// Returns a text such as "app=shop,tier=web".
 std::string show_selector(const json::object& document) {
   std::string made;
   for (const auto& [key, value] : object_at(document, "spec.selector"))
@@ -103,16 +111,19 @@ constexpr auto short_names = std::to_array<std::string_view>({"svc"});
 constexpr auto categories = std::to_array<std::string_view>({"all"});
 constexpr auto columns = std::to_array<column>({
   name_column,
-  {"Type", "spec.type", "How Kubernetes makes it reachable.", false, false,
-   show_type},
-  {"Cluster-IP", "spec.clusterIP", "Its address in a cluster.", false, false,
+  {"Type", "spec.type", "How Kubernetes would expose the Service.", false,
+   false, show_type},
+  {"Cluster-IP", "spec.clusterIP",
+   "The IP address of the Service in a Kubernetes cluster.", false, false,
    show_cluster_ip},
-  {"External-IP", "spec.externalName", "A name outside of the cluster.", false,
-   false, show_external},
+  {"External-IP", "spec.externalName",
+   "The DNS name for which the Service is an alias.", false, false,
+   show_external},
   {"Port(s)", "spec.ports[*].port", "Ports of the Service.", false, false,
    show_ports},
   age_column,
-  {"Selector", "spec.selector", "Labels of the Pods behind it.", true, false,
+  {"Selector", "spec.selector",
+   "Labels of the Pods to which Kubernetes would forward.", true, false,
    show_selector},
 });
 
@@ -146,7 +157,8 @@ const resource_kind service_kind{
   .name = "Service",
   .plural = "services",
   .singular = "service",
-  .about = "A name for a program that takes events.",
+  .about = "Gives a name to a program that receives events, so that other "
+           "objects can refer to it.",
   .short_names = service_parts::short_names,
   .categories = service_parts::categories,
   .names = name_form::label,

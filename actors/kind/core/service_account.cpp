@@ -20,12 +20,12 @@ constexpr schema secrets{value_type::list, {}, &reference, {}, {}, "name"};
 
 constexpr auto fields = std::to_array<field>({
   {"secrets", &secrets,
-   "Secrets of the account. Sources that watch a Kubernetes API use the first "
-   "of the type kubernetes.io/service-account-token.",
+   "The Secrets of the account. Sources that watch a Kubernetes API use the "
+   "first one of type kubernetes.io/service-account-token.",
    2},
-  {"imagePullSecrets", &secrets, "Kept, but without an effect.", 3},
+  {"imagePullSecrets", &secrets, "Stored, but has no effect.", 3},
   {"automountServiceAccountToken", &schemas::boolean,
-   "Kept, but without an effect.", 4},
+   "Stored, but has no effect.", 4},
 });
 constexpr schema whole{value_type::object, fields};
 
@@ -52,7 +52,7 @@ const resource_kind service_account_kind{
   .name = "ServiceAccount",
   .plural = "serviceaccounts",
   .singular = "serviceaccount",
-  .about = "A name for a program that uses the server.",
+  .about = "An identity for a program that uses eventd.",
   .short_names = service_account_parts::short_names,
   .fields = &service_account_parts::whole,
   .columns = service_account_parts::columns,

@@ -19,14 +19,14 @@ namespace broker_parts {
 
 constexpr auto spec_fields = std::to_array<field>({
   {"config", &shapes::reference,
-   "Where Knative finds the options of the Broker, in any namespace. It has no "
-   "effect here, and cannot be changed."},
+   "The object in which Knative finds the options of the Broker. It may be in "
+   "any namespace. It has no effect in eventd, and cannot be changed."},
   {"delivery", &shapes::delivery,
-   "What holds for the Triggers that have no delivery of their own."},
+   "The default delivery options for the Triggers of this Broker."},
 });
 constexpr schema spec{value_type::object, spec_fields};
 constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "What the Broker should be."},
+  {"spec", &spec, "The settings of the Broker."},
   shapes::status(shapes::addressable),
 });
 constexpr schema whole{value_type::object, fields};
@@ -68,7 +68,7 @@ const resource_kind broker_kind{
   .name = "Broker",
   .plural = "brokers",
   .singular = "broker",
-  .about = "A stream of events from which Triggers pick what they want.",
+  .about = "Receives and stores events. Its Triggers select and deliver them.",
   .categories = shapes::eventing_categories,
   .aliases = broker_parts::aliases,
   .names = name_form::label,

@@ -18,21 +18,25 @@ namespace old_channel_parts {
 constexpr auto provisioner_fields = std::to_array<field>({
   {"apiVersion", &schemas::text, "eventing.knative.dev/v1alpha1."},
   {"kind", &schemas::text, "ClusterChannelProvisioner."},
-  {"name", &schemas::text, "in-memory-channel, or in-memory.", 0, true},
+  {"name", &schemas::text,
+   "in-memory-channel or in-memory. A Channel with any other provisioner does "
+   "not become ready.",
+   0, true},
 });
 constexpr schema provisioner{value_type::object, provisioner_fields};
 constexpr auto spec_fields = std::to_array<field>({
   {"provisioner", &provisioner,
-   "What keeps the events. By default, and as in-memory-channel, eventd does."},
+   "The backend that stores the events. eventd stores them itself if this is "
+   "not set, or names in-memory-channel."},
   {"arguments", &schemas::open_object,
-   "Options of the provisioner. Kept, but without an effect."},
+   "Options for the provisioner. Stored, but has no effect."},
   {"generation", &schemas::integer, "Not used.", 0, false, true},
   {"subscribable", &schemas::any, "Not used. Create Subscriptions instead.", 0,
    false, true},
 });
 constexpr schema spec{value_type::object, spec_fields};
 constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "What the Channel should be."},
+  {"spec", &spec, "The settings of the Channel."},
   shapes::status(shapes::addressable),
 });
 constexpr schema whole{value_type::object, fields};
@@ -42,20 +46,20 @@ constexpr auto condition_names = std::to_array<resource_kind::renamed>({
   {"BackingChannelReady", "Provisioned"},
 });
 
-/// Provisioners whose Channels are logs of eventd.
+/// The provisioners for which eventd stores the events itself.
 constexpr auto own
   = std::to_array<std::string_view>({"", "in-memory", "in-memory-channel"});
 
 } // namespace old_channel_parts
 
-/// Why eventd does not keep the events of a Channel; empty: it does.
+/// Returns why eventd cannot store the Channel's events, or an empty text.
 std::string problem_of_provisioner(const json::object& document) {
   auto name = string_at(document, "spec.provisioner.name");
   const auto& own = old_channel_parts::own;
   if (std::ranges::find(own, name) != own.end())
     return {};
   return "eventd has no backend for the provisioner '" + std::string{name}
-         + "' yet; use in-memory-channel, whose events it keeps itself";
+         + "' yet; use in-memory-channel, whose events eventd stores itself";
 }
 
 result<channel_manifest> read_old_channel(const json::object& document) {
@@ -98,7 +102,7 @@ const resource_kind old_channel_kind{
   .name = "Channel",
   .plural = "channels",
   .singular = "channel",
-  .about = "A Channel in the form of 2019, which names a provisioner.",
+  .about = "A Channel in Knative's format of 2019, which names a provisioner.",
   .short_names = old_channel_parts::short_names,
   .categories = shapes::eventing_categories,
   .names = name_form::label,

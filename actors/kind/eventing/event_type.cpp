@@ -20,32 +20,39 @@ namespace event_type_parts {
 
 constexpr auto attribute_fields = std::to_array<field>({
   {"name", &schemas::text, "Name of the attribute, such as type.", 0, true},
-  {"required", &schemas::boolean, "Whether every such event has it."},
-  {"value", &schemas::text, "Its value, or a template such as /shops/{id}."},
+  {"required", &schemas::boolean,
+   "Whether every event of this type has the attribute."},
+  {"value", &schemas::text,
+   "The value of the attribute, or a template such as /shops/{id}."},
 });
 constexpr schema attribute{value_type::object, attribute_fields};
 constexpr schema attributes{value_type::list, {}, &attribute};
 
-/// The fields of all versions together.
+/// The fields of all API versions together.
 constexpr auto spec_fields = std::to_array<field>({
   {"type", &schemas::text,
-   "The type of the events. Required, unless attributes has it."},
-  {"source", &schemas::text, "Their source."},
-  {"schema", &schemas::text, "The URI of the schema of their data."},
-  {"schemaData", &schemas::text, "That schema itself."},
-  {"attributes", &attributes, "Their attributes, as v1beta3 lists them."},
-  {"reference", &shapes::reference, "The Broker or Channel that has them."},
-  {"broker", &schemas::text, "The name of a Broker, instead of reference."},
+   "The CloudEvents type of the events. Required, unless attributes lists it."},
+  {"source", &schemas::text, "The CloudEvents source of the events."},
+  {"schema", &schemas::text,
+   "The URI of the schema that the data of the events follows."},
+  {"schemaData", &schemas::text, "The text of that schema."},
+  {"attributes", &attributes,
+   "The attributes of the events, as a list. This is the format of v1beta3."},
+  {"reference", &shapes::reference,
+   "The Broker or Channel that carries the events."},
+  {"broker", &schemas::text,
+   "The name of the Broker that carries the events. Use this or reference."},
   {"description", &schemas::text, "What the events mean."},
 });
 constexpr schema spec{value_type::object, spec_fields};
 constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "What the events look like, and where they are."},
+  {"spec", &spec, "Describes the events, and says where to find them."},
   shapes::status(shapes::judged),
 });
 constexpr schema whole{value_type::object, fields};
 
-/// What either version says of an attribute.
+/// Returns the value of an attribute from its own field at `path`, or else from
+/// the list `spec.attributes`.
 std::string value_of(const json::object& x, std::string_view path,
                      std::string_view name) {
   const auto* list = find_path(x, "spec.attributes");
@@ -98,14 +105,17 @@ result<void> admit(const json::object& x, const json::object*) {
 constexpr auto columns = std::to_array<column>({
   name_column,
   {"Type", "spec.type", "The type of the events.", false, false, type_of},
-  {"Source", "spec.source", "Their source.", false, false, source_of},
-  {"Reference", "spec.reference.name", "Where they are.", false, false,
+  {"Source", "spec.source", "The source of the events.", false, false,
+   source_of},
+  {"Reference", "spec.reference.name",
+   "The Broker or Channel that carries the events.", false, false,
    reference_of},
   age_column,
   ready_column,
   reason_column,
-  {"Schema", "spec.schema", "Their schema.", true, false, schema_of},
-  {"Description", "spec.description", "What they mean.", true},
+  {"Schema", "spec.schema", "The URI of the schema of their data.", true, false,
+   schema_of},
+  {"Description", "spec.description", "What the events mean.", true},
 });
 
 constexpr auto aliases
@@ -154,7 +164,7 @@ const resource_kind event_type_kind{
   .name = "EventType",
   .plural = "eventtypes",
   .singular = "eventtype",
-  .about = "Describes a type of events that a Broker or Channel has.",
+  .about = "Describes one type of event that a Broker or Channel carries.",
   .categories = shapes::eventing_categories,
   .aliases = event_type_parts::aliases,
   .since = flows_protocol,

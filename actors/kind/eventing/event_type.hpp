@@ -8,8 +8,8 @@
 #include "actors/kind/kind.hpp"
 #include "storage/model/event.hpp"
 
-/// The kind EventType of `eventing.knative.dev`: an entry of a catalogue, which
-/// is never enforced. Pure; never blocks.
+/// The kind EventType of `eventing.knative.dev`. An EventType only describes
+/// events; eventd never checks events against it. Pure; never blocks.
 namespace eventd::actors {
 
 extern const resource_kind event_type_kind;
@@ -18,10 +18,11 @@ extern const resource_kind event_type_kind;
 /// A longer type gets no EventType; a longer source or schema is left out.
 inline constexpr size_t event_type_text_max = 1'024;
 
-/// The name of the EventType that is created when a Broker sees this type.
+/// Returns the name of the EventType that eventd creates when a Broker sees
+/// this type.
 std::string event_type_name(std::string_view broker, std::string_view type);
 
-/// Its manifest, from the first event of the type.
+/// Returns the manifest of that EventType, given the first event of the type.
 json::object event_type_of(const json::object& broker, const event_view& event);
 
 } // namespace eventd::actors

@@ -5,8 +5,8 @@
 
 #include "actors/kind/kind.hpp"
 
-/// Kinds of `eventing.knative.dev`. Those of `v1alpha1` are from 2019: a
-/// Channel names a provisioner, which keeps its events.
+/// The kinds of `eventing.knative.dev`. Those of `v1alpha1` date from 2019,
+/// when a Channel named the provisioner that stored its events.
 namespace eventd::actors {
 
 extern const resource_kind broker_kind;

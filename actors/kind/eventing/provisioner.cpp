@@ -13,12 +13,12 @@ namespace {
 namespace provisioner_parts {
 
 constexpr auto fields = std::to_array<field>({
-  {"spec", &schemas::open_object, "Kept, but without an effect."},
+  {"spec", &schemas::open_object, "Stored, but has no effect."},
   shapes::status(shapes::judged),
 });
 constexpr schema whole{value_type::object, fields};
 constexpr auto short_names = std::to_array<std::string_view>({"ccp"});
-/// It has no other condition than `Ready`.
+/// `Ready` is its only condition.
 constexpr auto condition_names
   = std::to_array<resource_kind::renamed>({{"Provisioned", ""}});
 
@@ -36,9 +36,11 @@ const resource_kind provisioner_kind{
   .name = "ClusterChannelProvisioner",
   .plural = "clusterchannelprovisioners",
   .singular = "clusterchannelprovisioner",
-  .about = "What kept the events of a Channel in 2019. It has no effect.",
+  .about = "Names a backend for Channels in Knative's format of 2019. It has "
+           "no effect.",
   .short_names = provisioner_parts::short_names,
-  // Not in "all", which users of a single namespace ask for.
+  // It is left out of "all", because users who may see only one namespace ask
+  // for that category.
   .categories = std::span{shapes::eventing_categories}.subspan(1),
   .is_namespaced = false,
   .fields = &provisioner_parts::whole,

@@ -15,14 +15,14 @@ namespace old_subscription_parts {
 
 constexpr auto subscriber_fields = std::to_array<field>({
   {"ref", &shapes::reference,
-   "An object of the same namespace that takes events."},
+   "An object in the same namespace that receives the events."},
   {"dnsName", &schemas::text,
-   "A host that takes events on port 80, or an absolute URL."},
-  {"uri", &schemas::uri, "An absolute URL that takes events."},
+   "A host that receives the events on port 80, or an absolute URL."},
+  {"uri", &schemas::uri, "An absolute URL that receives the events."},
 });
 constexpr schema subscriber{value_type::object, subscriber_fields};
 constexpr auto reply_fields = std::to_array<field>({
-  {"channel", &shapes::reference, "The Channel that gets the answers.", 0,
+  {"channel", &shapes::reference, "The Channel that receives the replies.", 0,
    true},
 });
 constexpr schema reply{value_type::object, reply_fields};
@@ -30,13 +30,13 @@ constexpr auto spec_fields = std::to_array<field>({
   {"channel", &shapes::reference,
    "The Channel whose events are delivered. It cannot be changed.", 0, true},
   {"subscriber", &subscriber,
-   "Where the events are sent. Without it they go to the reply as they are."},
-  {"reply", &reply, "Where the answers of the subscriber go."},
+   "Where the events are sent. If it is not set, they go to reply unchanged."},
+  {"reply", &reply, "Where the subscriber's replies are sent."},
   {"generation", &schemas::integer, "Not used.", 0, false, true},
 });
 constexpr schema spec{value_type::object, spec_fields};
 constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "What is delivered, and to whom."},
+  {"spec", &spec, "Which events to deliver, and where."},
   shapes::status(shapes::followed),
 });
 constexpr schema whole{value_type::object, fields};
@@ -48,7 +48,7 @@ constexpr auto condition_names = std::to_array<resource_kind::renamed>({
 
 } // namespace old_subscription_parts
 
-/// Reads `spec.subscriber`: one of a reference, a host and a URL.
+/// Reads `spec.subscriber`, which is a reference, a host or a URL.
 std::optional<destination> read_subscriber(strict_reader fields,
                                            std::string_view own_namespace) {
   auto host = fields.string("dnsName").value_or("");
@@ -106,7 +106,7 @@ const resource_kind old_subscription_kind{
   .name = "Subscription",
   .plural = "subscriptions",
   .singular = "subscription",
-  .about = "A Subscription in the form of 2019.",
+  .about = "A Subscription in Knative's format of 2019.",
   .categories = shapes::eventing_categories,
   .fields = &old_subscription_parts::whole,
   .columns = shapes::knative_columns,

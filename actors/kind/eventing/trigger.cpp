@@ -21,42 +21,50 @@ namespace trigger_parts {
 
 constexpr auto spec_fields = std::to_array<field>({
   {"broker", &schemas::text,
-   "Name of the Broker whose events are delivered; by default, default. It "
-   "cannot be changed."},
-  {"brokerRef", &shapes::reference, "The same Broker, as a reference."},
+   "The name of the Broker whose events are delivered. If it is not set, the "
+   "Broker named default is used. It cannot be changed."},
+  {"brokerRef", &shapes::reference,
+   "The Broker as a reference. If broker is also set, both must name the same "
+   "one."},
   {"filter", &schemas::attribute_filter,
-   "Which events are delivered, if there are no filters."},
+   "Selects events by the exact values of attributes. It is ignored if filters "
+   "is set."},
   {"filters", &schemas::filter_list,
-   "Which events are delivered: those that match all of these."},
+   "Selects events. An event is delivered if it matches all of these filters."},
   {"subscriber", &shapes::destination,
-   "Where the events are sent. Its replies go back into the Broker.", 0, true},
+   "Where the events are sent. The subscriber's replies go back into the "
+   "Broker.",
+   0, true},
   {"delivery", &shapes::delivery,
-   "Retries, time limits and the dead letter sink; by default, the Broker's."},
+   "Retries, timeouts and the dead letter sink. If it is not set, the Broker's "
+   "options apply."},
 });
 constexpr schema spec{value_type::object, spec_fields};
 
 constexpr auto status_fields = std::to_array<field>({
-  {"conditions", &shapes::conditions, "What is ready, and what is not."},
-  {"subscriberUri", &schemas::uri, "Where the events are sent."},
+  {"conditions", &shapes::conditions,
+   "Whether the Trigger is ready, and if not, why."},
+  {"subscriberUri", &schemas::uri, "The URL to which the events are sent."},
   {"deadLetterSinkUri", &schemas::uri,
-   "Where events go that could not be delivered."},
+   "The URL that receives the events that could not be delivered."},
   {"observedGeneration", &schemas::integer,
-   "The newest metadata.generation that was carried out."},
+   "The latest metadata.generation that eventd has applied."},
   {"eventd", &schemas::open_object,
-   "Figures of the delivery: offset, lag, counts."},
+   "The progress of the delivery: offset, lag and counters."},
 });
 constexpr schema status{value_type::object, status_fields};
 
 constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "What is delivered, and to whom."},
+  {"spec", &spec, "Which events to deliver, and where."},
   shapes::status(status),
 });
 constexpr schema whole{value_type::object, fields};
 
 constexpr auto columns = std::to_array<column>({
   name_column,
-  {"Broker", "spec.broker", "Whose events are delivered."},
-  {"Subscriber_URI", "status.subscriberUri", "Where they are sent."},
+  {"Broker", "spec.broker", "The Broker whose events are delivered."},
+  {"Subscriber_URI", "status.subscriberUri",
+   "The URL to which the events are sent."},
   age_column,
   ready_column,
   reason_column,

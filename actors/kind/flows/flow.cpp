@@ -35,7 +35,7 @@ json::object options_of(const json::object& flow,
   return made;
 }
 
-/// A document that has only these options of the flow.
+/// Returns a document that has nothing but these options of the flow.
 json::object only_options(const json::object& flow,
                           std::span<const std::string_view> names) {
   json::object made;
@@ -43,7 +43,7 @@ json::object only_options(const json::object& flow,
   return made;
 }
 
-/// The kinds of the parts judge the values.
+/// Checks the values by the rules of Channels and Subscriptions.
 result<void> admit_options(const json::object& given,
                            const json::object* current) {
   std::optional<failure> problem;
@@ -95,8 +95,8 @@ flow_part subscription_part(const json::object& flow, std::string name,
                  options_of(flow, subscription_options)};
   if (knative_ordering(flow) == delivery_ordering::ordered)
     made.options.emplace("eventd.dev/ordering", "ordered");
-  // The rule of `inherit`. The Channel cannot carry these defaults, because its
-  // spec can never be changed.
+  // This follows the rule of `inherit`. The Channel cannot carry these
+  // defaults, because its spec can never be changed.
   const auto& shared = object_at(flow, "spec.channelTemplate.spec.delivery");
   if (link.delivery.empty())
     link.delivery = shared;

@@ -9,22 +9,24 @@
 
 #include "actors/kind/shapes.hpp"
 
-/// Sequence and Parallel of `flows.knative.dev`. Nothing runs a flow: it stands
-/// for Channels and Subscriptions, its parts. Pure; never blocks.
+/// Sequence and Parallel of `flows.knative.dev`. No actor runs a flow. eventd
+/// creates Channels and Subscriptions for it, which are called its parts. Pure;
+/// never blocks.
 namespace eventd::actors {
 
 extern const resource_kind sequence_kind;
 extern const resource_kind parallel_kind;
 
-/// Steps or branches of one flow, which its status lists. More are refused.
+/// The most steps or branches in one flow, because its status lists them all. A
+/// flow with more is refused.
 inline constexpr size_t flow_steps_max = 100;
 
-/// The name of a Channel has at most 63 characters, and "-kn-sequence-99" takes
-/// 15 of them. A longer name is refused.
+/// The longest name of a flow. A Channel's name has at most 63 characters, and
+/// "-kn-sequence-99" takes 15 of them. A longer name is refused.
 inline constexpr size_t flow_name_max = 48;
 
-/// What may be copied into each part: the reply, the template and the options.
-/// That is room for a chain of certificates. More is refused.
+/// The most bytes that may be copied into each part: the reply, the template
+/// and the options. A chain of certificates fits. A larger flow is refused.
 inline constexpr size_t flow_shared_bytes_max = size_t{32} << 10;
 
 /// Where the status of a flow shows a part: at `list[index].member`. Either
@@ -39,22 +41,22 @@ struct status_slot {
 struct flow_part {
   const resource_kind* kind = nullptr;
   std::string name;
-  std::string field; ///< What it serves, for messages: "spec.steps[1]".
+  std::string field; ///< Its origin, for messages: "spec.steps[1]".
   status_slot slot;
   json::object options = {}; ///< The annotations that it gets from the flow.
   json::object spec = {};
-  /// It shares its Channel with other Subscriptions. If it is added later, the
-  /// older events in that Channel are not meant for it.
+  /// True if it shares its Channel with other Subscriptions. If it is added
+  /// later, it must not get the events that the Channel already has.
   bool is_fork = false;
 };
 
-/// The names of the parts of a flow begin with this: "orders-kn-sequence".
+/// Returns the prefix of the names of all parts: "orders-kn-sequence".
 std::string stem_of_parts(const json::object& flow);
 
 flow_part channel_part(const json::object& flow, std::string name,
                        std::string field, status_slot slot);
 
-/// What a Subscription of a flow does. An empty object is not set.
+/// The spec of one Subscription of a flow. An empty object means not set.
 struct flow_link {
   std::string channel;
   json::object subscriber;
@@ -66,49 +68,53 @@ flow_part subscription_part(const json::object& flow, std::string name,
                             std::string field, status_slot slot,
                             flow_link link);
 
-/// A Destination that names a Channel.
+/// Returns a Destination that refers to this Channel.
 json::object to_channel(const std::string& name);
 
-/// The steps or branches in `spec.<list>`.
+/// Returns the steps or branches in `spec.<list>`.
 std::vector<json::object> steps_of(const json::object& flow,
                                    std::string_view list);
 
 /// Checks the Destinations of one step or branch.
 using step_check = void (*)(strict_reader& step, std::string_view space);
 
-/// The rules of both kinds.
+/// Checks the rules that Sequences and Parallels share.
 /// @errors `ec::invalid_resource`, `ec::immutable_field` with the field's path
 result<void> admit_flow(const json::object& given, const json::object* current,
                         std::string_view list, step_check check_step);
 
-/// The address of the first Channel, once the flow owns it.
+/// Returns the address of the first Channel, once the flow owns that Channel.
 resolution flow_address(const json::object& flow, const service_map& services);
 
-/// The parts, as references.
+/// Returns a reference to each part.
 std::vector<reference> flow_references(const json::object& flow);
 
 namespace flow_shapes {
 
 inline constexpr auto template_spec_fields = std::to_array<field>({
   {"delivery", &shapes::delivery,
-   "Applies to each step or branch that has no delivery of its own."},
+   "The default delivery options for all steps or branches."},
 });
 inline constexpr schema template_spec{
   .type = value_type::object, .fields = template_spec_fields, .is_open = true};
 inline constexpr auto template_fields = std::to_array<field>({
-  {"apiVersion", &schemas::text, "Version of the kind.", 0, true},
-  {"kind", &schemas::text, "Kind of channel that Knative would make.", 0, true},
-  {"spec", &template_spec, "Its options."},
+  {"apiVersion", &schemas::text,
+   "API group and version of that kind of channel.", 0, true},
+  {"kind", &schemas::text, "The kind of channel that Knative would create.", 0,
+   true},
+  {"spec", &template_spec, "The options for those channels."},
 });
 inline constexpr schema template_type{value_type::object, template_fields};
 inline constexpr field channel_template{
   "channelTemplate", &template_type,
-  "Only its delivery has an effect: eventd always creates Channels."};
+  "A template for the channels of the flow. eventd uses only its "
+  "spec.delivery, and always creates objects of the kind Channel."};
 
 inline constexpr auto part_fields = std::to_array<field>({
-  {"channel", &shapes::reference, "Which Channel it is, if it is one."},
-  {"subscription", &shapes::reference, "Which Subscription, if it is one."},
-  {"ready", &shapes::condition, "Whether it is ready, or why not."},
+  {"channel", &shapes::reference, "The Channel, if this part is a Channel."},
+  {"subscription", &shapes::reference,
+   "The Subscription, if this part is a Subscription."},
+  {"ready", &shapes::condition, "Whether the part is ready, and if not, why."},
 });
 inline constexpr schema part{value_type::object, part_fields};
 

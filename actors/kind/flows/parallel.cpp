@@ -13,46 +13,51 @@ namespace parallel_parts {
 
 constexpr auto branch_fields = std::to_array<field>({
   {"filter", &shapes::destination,
-   "Gets each event first. Only its replies go on to the subscriber."},
+   "A service that gets each event first. Only its replies go on to the "
+   "subscriber."},
   {"subscriber", &shapes::destination, "Where the events are sent.", 0, true},
-  {"reply", &shapes::destination, "Where the replies of the subscriber go."},
+  {"reply", &shapes::destination, "Where the subscriber's replies are sent."},
   {"delivery", &shapes::delivery,
-   "Retries, time limits and the dead letter sink of filter and subscriber."},
+   "Retries, timeouts and the dead letter sink, for both the filter and the "
+   "subscriber."},
 });
 constexpr schema branch{value_type::object, branch_fields};
 constexpr schema branches{value_type::list, {}, &branch};
 
 constexpr auto spec_fields = std::to_array<field>({
-  {"branches", &branches, "Each branch gets every event.", 0, true},
+  {"branches", &branches, "The branches. Each of them gets every event.", 0,
+   true},
   {"reply", &shapes::destination,
-   "Where the replies of a branch go that has no reply of its own."},
+   "Where replies are sent, for each branch that does not set its own reply."},
   flow_shapes::channel_template,
 });
 constexpr schema spec{value_type::object, spec_fields};
 
 constexpr auto branch_status_fields = std::to_array<field>({
   {"filterSubscriptionStatus", &flow_shapes::part,
-   "The Subscription of the filter."},
+   "The Subscription that delivers to the filter."},
   {"filterChannelStatus", &flow_shapes::part,
-   "The Channel between filter and subscriber."},
+   "The Channel between the filter and the subscriber."},
   {"subscriberSubscriptionStatus", &flow_shapes::part,
-   "The Subscription of the subscriber."},
+   "The Subscription that delivers to the subscriber."},
 });
 constexpr schema branch_status{value_type::object, branch_status_fields};
 constexpr schema branch_statuses{value_type::list, {}, &branch_status};
 constexpr auto status_fields = std::to_array<field>({
-  {"address", &shapes::address, "Where the Parallel takes events."},
+  {"address", &shapes::address, "Where to send events for the Parallel."},
   shapes::judged_fields[0],
   shapes::judged_fields[1],
   {"ingressChannelStatus", &flow_shapes::part,
-   "The Channel that all branches follow."},
-  {"branchStatuses", &branch_statuses, "The parts of each branch."},
-  {"eventd", &schemas::open_object, "Where each branch began to follow."},
+   "The Channel from which all branches read."},
+  {"branchStatuses", &branch_statuses,
+   "The Channel and the Subscriptions of each branch."},
+  {"eventd", &schemas::open_object,
+   "The position from which each branch began to read."},
 });
 constexpr schema status{value_type::object, status_fields};
 
 constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "The ways that events take."},
+  {"spec", &spec, "The branches, and where their replies go."},
   shapes::status(status),
 });
 constexpr schema whole{value_type::object, fields};
@@ -72,7 +77,7 @@ result<void> admit_parallel(const json::object& given,
 }
 
 /// A branch has the same parts with and without a filter, so that it keeps its
-/// place when a filter is added or removed.
+/// position when somebody adds or removes the filter.
 void add_branch(std::vector<flow_part>& out, const json::object& flow,
                 const json::object& branch, size_t i) {
   constexpr std::string_view list = "branchStatuses";
@@ -98,7 +103,7 @@ void add_branch(std::vector<flow_part>& out, const json::object& flow,
     {list, i, "filterSubscriptionStatus"}, std::move(link));
   fork.is_fork = true;
   if (!has_filter)
-    fork.spec.erase("delivery"); // A mere copy is never given up.
+    fork.spec.erase("delivery"); // A plain copy is retried until it succeeds.
   out.push_back(std::move(fork));
 }
 
@@ -120,7 +125,7 @@ const resource_kind parallel_kind{
   .name = "Parallel",
   .plural = "parallels",
   .singular = "parallel",
-  .about = "Passes each event to several branches, side by side.",
+  .about = "Sends each event to several branches, which run independently.",
   .categories = flow_shapes::categories,
   .aliases = flow_shapes::aliases,
   .names = name_form::label,

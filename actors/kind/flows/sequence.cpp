@@ -17,7 +17,7 @@ constexpr auto step_fields = [] {
   std::array<field, shapes::destination_fields.size() + 1> made{};
   std::ranges::copy(shapes::destination_fields, made.begin());
   made.back() = {"delivery", &shapes::delivery,
-                 "Retries, time limits and the dead letter sink of this step."};
+                 "Retries, timeouts and the dead letter sink for this step."};
   return made;
 }();
 constexpr schema step{value_type::object, step_fields};
@@ -25,16 +25,17 @@ constexpr schema steps{value_type::list, {}, &step};
 
 constexpr auto spec_fields = std::to_array<field>({
   {"steps", &steps,
-   "The subscribers, in their order. Each gets the replies of the one before.",
-   0, true},
-  {"reply", &shapes::destination, "Where the replies of the last step go."},
+   "The subscribers, in order. Each gets the replies of the previous one.", 0,
+   true},
+  {"reply", &shapes::destination,
+   "Where the replies of the last step are sent."},
   flow_shapes::channel_template,
 });
 constexpr schema spec{value_type::object, spec_fields};
 
 constexpr schema parts{value_type::list, {}, &flow_shapes::part};
 constexpr auto status_fields = std::to_array<field>({
-  {"address", &shapes::address, "Where the first step takes events."},
+  {"address", &shapes::address, "Where to send events for the Sequence."},
   shapes::judged_fields[0],
   shapes::judged_fields[1],
   {"channelStatuses", &parts, "The Channel of each step."},
@@ -43,7 +44,7 @@ constexpr auto status_fields = std::to_array<field>({
 constexpr schema status{value_type::object, status_fields};
 
 constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "The way that events take."},
+  {"spec", &spec, "The steps, and where the last reply goes."},
   shapes::status(status),
 });
 constexpr schema whole{value_type::object, fields};
@@ -58,7 +59,7 @@ result<void> admit_sequence(const json::object& given,
                     });
 }
 
-/// Each step follows a Channel of its own, and replies to that of the next.
+/// Each step reads from its own Channel, and replies to that of the next step.
 std::vector<flow_part> read_sequence(const json::object& flow) {
   std::vector<flow_part> made;
   auto stem = stem_of_parts(flow) + '-';

@@ -17,28 +17,30 @@ namespace eventd::actors {
 
 namespace {
 
-/// Named, because the kinds of a folder may be compiled as one.
+/// The namespace has a name because a folder may be compiled as one unit.
 namespace channel_parts {
 
 constexpr auto template_fields = std::to_array<field>({
-  {"apiVersion", &schemas::text, "Version of the kind.", 0, true},
-  {"kind", &schemas::text, "Kind of channel that Knative would make.", 0, true},
-  {"spec", &schemas::open_object, "Its options."},
+  {"apiVersion", &schemas::text,
+   "API group and version of that kind of channel.", 0, true},
+  {"kind", &schemas::text, "The kind of channel that Knative would create.", 0,
+   true},
+  {"spec", &schemas::open_object, "The options for that channel."},
 });
 constexpr schema channel_template{value_type::object, template_fields};
 
 constexpr auto spec_fields = std::to_array<field>({
   {"channelTemplate", &channel_template,
-   "What Knative makes the channel of. Stored, but without an effect: all "
-   "channels are logs of eventd."},
+   "The backend that Knative would use. Stored, but has no effect: eventd "
+   "stores all channels itself."},
   {"delivery", &shapes::delivery,
-   "What holds for the Subscriptions of the Channel that have no delivery of "
-   "their own."},
+   "The default delivery options for the Subscriptions of this Channel."},
   shapes::subscribers,
 });
 constexpr schema channel_spec{value_type::object, spec_fields};
 constexpr auto fields = std::to_array<field>({
-  {"spec", &channel_spec, "What the Channel should be. It cannot be changed."},
+  {"spec", &channel_spec,
+   "The settings of the Channel. They cannot be changed."},
   shapes::status(shapes::addressable),
 });
 constexpr schema channel_fields{value_type::object, fields};
@@ -60,7 +62,7 @@ channel_settings read_settings(annotation_reader& own) {
   return made;
 }
 
-/// A spec field with what means "not set" taken away.
+/// Returns a field of the spec; null if it is missing or an empty object.
 json::value spec_field(const json::object& document, std::string_view key) {
   auto* x = find_path(document, "spec." + std::string{key});
   if (!x || x->is_null() || (x->is_object() && x->get_object().empty()))
@@ -125,7 +127,7 @@ result<void> admit_log(const json::object& given, const json::object* current) {
 
 void drop_exported(json::object& given) {
   auto* spec = given.if_contains("spec");
-  // An empty list stays, or sending an object back would change it.
+  // An empty list stays. Otherwise, writing an object back would change it.
   const auto* list = find_path(given, "spec.subscribers");
   if (list && *list != json::array{} && find_path(given, "metadata.uid"))
     spec->get_object().erase("subscribers");

@@ -16,41 +16,43 @@ namespace other_channel_parts {
 
 constexpr field delivery{
   "delivery", &shapes::delivery,
-  "What holds for the Subscriptions of the channel that have no delivery of "
-  "their own."};
+  "The default delivery options for the Subscriptions of this channel."};
 constexpr auto in_memory_spec_fields
   = std::to_array<field>({delivery, shapes::subscribers});
 constexpr schema in_memory_spec{value_type::object, in_memory_spec_fields};
 constexpr auto in_memory_fields = std::to_array<field>({
-  {"spec", &in_memory_spec, "What the channel should be."},
+  {"spec", &in_memory_spec, "The settings of the channel."},
   shapes::status(shapes::addressable),
 });
 constexpr schema in_memory{value_type::object, in_memory_fields};
 
 constexpr auto kafka_spec_fields = std::to_array<field>({
   {"numPartitions", &schemas::integer, "Number of partitions."},
-  {"replicationFactor", &schemas::integer, "Number of copies."},
+  {"replicationFactor", &schemas::integer,
+   "Number of replicas of each partition."},
   {"retentionDuration", &schemas::duration, "How long events are kept."},
   delivery,
   shapes::subscribers,
 });
 constexpr schema kafka_spec{value_type::object, kafka_spec_fields};
 constexpr auto kafka_fields = std::to_array<field>({
-  {"spec", &kafka_spec, "Kept, but without an effect."},
+  {"spec", &kafka_spec, "Stored, but has no effect."},
   shapes::status(shapes::addressable),
 });
 constexpr schema kafka{value_type::object, kafka_fields};
 
 constexpr auto nats_spec_fields = std::to_array<field>({
-  {"stream", &schemas::open_object, "Options of the stream."},
-  {"consumerConfigTemplate", &schemas::open_object, "Options of consumers."},
-  {"deploymentSpecTemplate", &schemas::open_object, "Options of the program."},
+  {"stream", &schemas::open_object, "Options for the JetStream stream."},
+  {"consumerConfigTemplate", &schemas::open_object,
+   "Options for its consumers."},
+  {"deploymentSpecTemplate", &schemas::open_object,
+   "Options for Knative's dispatcher."},
   delivery,
   shapes::subscribers,
 });
 constexpr schema nats_spec{value_type::object, nats_spec_fields};
 constexpr auto nats_fields = std::to_array<field>({
-  {"spec", &nats_spec, "Kept, but without an effect."},
+  {"spec", &nats_spec, "Stored, but has no effect."},
   shapes::status(shapes::addressable),
 });
 constexpr schema nats{value_type::object, nats_fields};
@@ -74,7 +76,7 @@ resolution find_no_backend(const json::object& document, const service_map&) {
           "BackendNotSupported",
           "eventd has no backend for a "
             + std::string{string_at(document, "kind")}
-            + " yet; use a Channel or an InMemoryChannel, which it keeps "
+            + " yet; use a Channel or an InMemoryChannel, which eventd stores "
               "itself"};
 }
 
@@ -92,7 +94,8 @@ const resource_kind in_memory_channel_kind{
   .name = "InMemoryChannel",
   .plural = "inmemorychannels",
   .singular = "inmemorychannel",
-  .about = "A Channel by another name: its events are stored like all others.",
+  .about = "Another name for a Channel. Despite the name, eventd stores its "
+           "events on disk by default.",
   .short_names = other_channel_parts::in_memory_names,
   .categories = shapes::channel_categories,
   .aliases = other_channel_parts::v1beta1,
@@ -113,7 +116,8 @@ const resource_kind kafka_channel_kind{
   .name = "KafkaChannel",
   .plural = "kafkachannels",
   .singular = "kafkachannel",
-  .about = "A channel in Apache Kafka. It has no backend yet.",
+  .about = "A channel in Apache Kafka. eventd accepts it, but it does not "
+           "become ready yet.",
   .short_names = other_channel_parts::kafka_names,
   .categories = shapes::channel_categories,
   .aliases = other_channel_parts::v1beta1,
@@ -132,7 +136,8 @@ const resource_kind nats_jet_stream_channel_kind{
   .name = "NatsJetStreamChannel",
   .plural = "natsjetstreamchannels",
   .singular = "natsjetstreamchannel",
-  .about = "A channel in NATS JetStream. It has no backend yet.",
+  .about = "A channel in NATS JetStream. eventd accepts it, but it does not "
+           "become ready yet.",
   .short_names = other_channel_parts::nats_names,
   .categories = shapes::channel_categories,
   .names = name_form::label,

@@ -5,14 +5,15 @@
 
 #include "actors/kind/kind.hpp"
 
-/// Channels of `messaging.knative.dev` that name what keeps their events.
+/// The channels of `messaging.knative.dev` whose kind names a backend.
 namespace eventd::actors {
 
-/// eventd keeps the events itself, as those of a Channel. The name is
-/// Knative's: they are stored as durably as all others.
+/// The name is Knative's. eventd stores its events just like those of a
+/// Channel, and just as durably.
 extern const resource_kind in_memory_channel_kind;
 
-/// Accepted, so that manifests apply, but never ready.
+/// eventd accepts these so that manifests can be applied, but they never become
+/// ready.
 extern const resource_kind kafka_channel_kind;
 extern const resource_kind nats_jet_stream_channel_kind;
 

@@ -10,10 +10,10 @@
 #include <string>
 
 #include "actors/filter/filter.hpp"
-#include "actors/group/hints.hpp"
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/shapes.hpp"
+#include "actors/protocol/group_hints.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
@@ -22,22 +22,22 @@ namespace eventd::actors {
 
 namespace {
 
-/// Named, because the kinds of a folder may be compiled as one.
+/// The namespace has a name because a folder may be compiled as one unit.
 namespace subscription_parts {
 
 constexpr auto spec_fields = std::to_array<field>({
   {"channel", &shapes::reference,
    "The Channel whose events are delivered. It cannot be changed.", 0, true},
   {"subscriber", &shapes::destination, "Where the events are sent.", 0, true},
-  {"reply", &shapes::destination,
-   "Where the events are sent that the subscriber answers with."},
+  {"reply", &shapes::destination, "Where the subscriber's replies are sent."},
   {"delivery", &shapes::delivery,
-   "Retries, time limits and the dead letter sink."},
+   "Retries, timeouts and the dead letter sink. If it is not set, the "
+   "Channel's options apply."},
 });
 constexpr schema spec{value_type::object, spec_fields};
 
 constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "What is delivered, and to whom."},
+  {"spec", &spec, "Which events to deliver, and where."},
   shapes::status(shapes::followed),
 });
 constexpr schema subscription_fields{value_type::object, fields};
@@ -61,8 +61,8 @@ void read_start(annotation_reader& own, subscription_spec& made) {
     made.start_value = static_cast<int64_t>(*offset);
     return;
   }
-  // The text is stored, and nodes of every version must be able to read it: so
-  // a time in another form is not taken, but shown as it has to be written.
+  // The text is stored, and nodes of every version must be able to read it. So
+  // a time in another form is refused, and the error shows it in RFC 3339.
   if (auto at = parse_rfc3339(*text); at && *at >= 0) {
     made.start = start_kind::time;
     made.start_value = *at;
@@ -215,7 +215,7 @@ admit_follower(result<subscription_manifest> (*read)(const json::object&),
   if (start_of(given) != start_of(*current))
     return immutable("metadata.annotations[eventd.dev/start]",
                      start_of(*current),
-                     start_of(given) + "; seek moves a subscription");
+                     start_of(given) + "; use seek to move a subscription");
   return {};
 }
 

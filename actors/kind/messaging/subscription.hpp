@@ -5,7 +5,7 @@
 
 #include "actors/kind/kind.hpp"
 
-/// The kind Subscription of `messaging.knative.dev/v1`. events.md 2.1.
+/// The kind Subscription of `messaging.knative.dev/v1`.
 namespace eventd::actors {
 
 extern const resource_kind subscription_kind;
@@ -14,25 +14,25 @@ extern const resource_kind subscription_kind;
 /// @errors `ec::invalid_resource` with the path of the first wrong field
 result<subscription_manifest> read_subscription(const json::object& document);
 
-/// Reads what is the same in each form of a Subscription: its names, and the
-/// options among its annotations.
+/// Reads what all kinds of subscriptions share: their names, and the options in
+/// their annotations.
 void read_options(const json::object& document, std::optional<failure>& problem,
                   subscription_manifest& made);
 
-/// The rules that hold for each form: the channel stays, and so does the start,
-/// because `seek` moves a subscription.
+/// Checks the rules for all kinds of subscriptions. The channel cannot be
+/// changed. Neither can the start; `seek` is the way to move a subscription.
 /// @errors as `read`; `ec::immutable_field` with the field's path
 result<void>
 admit_follower(result<subscription_manifest> (*read)(const json::object&),
                const json::object& given, const json::object* current);
 
-/// A Subscription with all its references looked up.
+/// A Subscription whose references have all been looked up.
 struct resolved_subscription {
   resolution subscriber;
-  resolution reply;       ///< Resolved and empty where there is none.
+  resolution reply;       ///< If there is none, it is resolved and empty.
   resolution dead_letter; ///< Its own, or its Channel's.
-  /// About `spec.channel`, filled in by who looks it up: whether the kind is
-  /// one of logs, and whether there is such an object.
+  /// The caller fills these in when it looks up `spec.channel`: whether that
+  /// kind has a log, and whether the object exists.
   bool channel_known = false;
   bool channel_exists = false;
   subscription_spec spec; ///< Complete, if `ok()` and the channel exists.
@@ -42,11 +42,11 @@ struct resolved_subscription {
   }
 };
 
-/// Looks up where the Subscription sends to and joins its delivery options with
-/// its Channel's. The channel itself is left to the caller. Without a
-/// subscriber, each event goes to `reply` as it is.
-/// @param inherited options of the Channel that it follows; null: it has none,
-///   or there is no such Channel
+/// Looks up the destinations of a Subscription, and combines its delivery
+/// options with those of its Channel. The caller looks up the channel itself.
+/// If there is no subscriber, each event goes to `reply` unchanged.
+/// @param inherited the options of its Channel; null if the Channel has none,
+///   or does not exist
 resolved_subscription resolve(const subscription_manifest& manifest,
                               const delivery_fields* inherited,
                               const target_finder& find);

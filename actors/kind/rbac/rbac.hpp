@@ -5,8 +5,8 @@
 
 #include "actors/kind/kind.hpp"
 
-/// Kinds of `rbac.authorization.k8s.io`: who may do what. runtime/access
-/// enforces them.
+/// The kinds of `rbac.authorization.k8s.io`, which say who may do what.
+/// runtime/access enforces them.
 namespace eventd::actors {
 
 extern const resource_kind cluster_role_binding_kind;

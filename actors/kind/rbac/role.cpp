@@ -12,14 +12,18 @@ namespace {
 namespace role_parts {
 
 constexpr auto rule_fields = std::to_array<field>({
-  {"verbs", &schemas::texts, "What may be done: get, list, create… or *.", 1,
-   true},
+  {"verbs", &schemas::texts,
+   "The allowed verbs, such as get, list or create. * allows all.", 1, true},
   {"apiGroups", &schemas::texts,
-   "Groups of the resources; an empty name is the core group.", 2},
-  {"resources", &schemas::texts, "Kinds in the plural: channels, secrets.", 3},
-  {"resourceNames", &schemas::texts, "Only objects with these names.", 4},
+   "The API groups of the resources. An empty string is the core group.", 2},
+  {"resources", &schemas::texts,
+   "The resources, by their plural names, such as channels or secrets.", 3},
+  {"resourceNames", &schemas::texts,
+   "If set, the rule applies only to the objects with these names.", 4},
   {"nonResourceURLs", &schemas::texts,
-   "Paths that are no objects. Only a ClusterRole has them.", 5},
+   "URL paths that do not belong to a resource. Only a ClusterRole can have "
+   "them.",
+   5},
 });
 constexpr schema rule{value_type::object, rule_fields};
 constexpr schema rules{value_type::list, {}, &rule};
@@ -31,7 +35,8 @@ constexpr schema whole{value_type::object, fields};
 constexpr auto cluster_fields = std::to_array<field>({
   {"rules", &rules, "What the ClusterRole allows.", 2},
   {"aggregationRule", &schemas::open_object,
-   "Selects ClusterRoles whose rules belong to this one, too.", 3},
+   "Selects other ClusterRoles by label. Their rules are added to this one.",
+   3},
 });
 constexpr schema cluster_whole{value_type::object, cluster_fields};
 
@@ -48,14 +53,14 @@ bool has_items(const json::object& rule, std::string_view key) {
   return x && x->is_array() && !x->get_array().empty();
 }
 
-/// Says what is wrong with one rule; empty: nothing.
+/// Returns the wrong field of a rule and the reason, or two empty texts.
 std::pair<std::string_view, std::string_view>
 problem_of_rule(const json::object& rule, bool is_namespaced) {
   auto has_urls = has_items(rule, "nonResourceURLs");
   if (!has_items(rule, "verbs"))
     return {"verbs", "must have at least one verb"};
   if (has_urls && is_namespaced)
-    return {"nonResourceURLs", "can only stand in a ClusterRole"};
+    return {"nonResourceURLs", "is allowed only in a ClusterRole"};
   if (has_urls)
     return {};
   if (!has_items(rule, "apiGroups"))
@@ -92,7 +97,7 @@ const resource_kind role_kind{
   .name = "Role",
   .plural = "roles",
   .singular = "role",
-  .about = "What may be done in one namespace.",
+  .about = "A set of permissions in one namespace.",
   .aliases = role_parts::aliases,
   .names = name_form::segment,
   .fields = &role_parts::whole,
@@ -106,7 +111,8 @@ const resource_kind cluster_role_kind{
   .name = "ClusterRole",
   .plural = "clusterroles",
   .singular = "clusterrole",
-  .about = "What may be done in all namespaces.",
+  .about
+  = "A set of permissions that can be granted in any namespace, or in all.",
   .aliases = role_parts::aliases,
   .is_namespaced = false,
   .names = name_form::segment,

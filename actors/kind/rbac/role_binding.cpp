@@ -17,10 +17,11 @@ constexpr auto subject_kinds
 constexpr schema subject_kind{value_type::text, {}, nullptr, {}, subject_kinds};
 constexpr auto subject_fields = std::to_array<field>({
   {"kind", &subject_kind, "User, Group or ServiceAccount.", 1, true},
-  {"apiGroup", &schemas::text, "Group of the kind. It can be left out.", 2},
+  {"apiGroup", &schemas::text, "API group of the kind. Optional.", 2},
   {"name", &schemas::text, "Name of the user, group or ServiceAccount.", 3,
    true},
-  {"namespace", &schemas::text, "Namespace of a ServiceAccount.", 4},
+  {"namespace", &schemas::text,
+   "The namespace, if the subject is a ServiceAccount.", 4},
 });
 constexpr schema subject{value_type::object, subject_fields};
 constexpr schema subjects{value_type::list, {}, &subject};
@@ -29,15 +30,16 @@ constexpr auto role_kinds
   = std::to_array<std::string_view>({"Role", "ClusterRole"});
 constexpr schema role_name{value_type::text, {}, nullptr, {}, role_kinds};
 constexpr auto role_fields = std::to_array<field>({
-  {"apiGroup", &schemas::text, "Group of the kind. It can be left out.", 1},
+  {"apiGroup", &schemas::text, "API group of the kind. Optional.", 1},
   {"kind", &role_name, "Role or ClusterRole.", 2, true},
   {"name", &schemas::text, "Name of the role.", 3, true},
 });
 constexpr schema role{value_type::object, role_fields};
 
 constexpr auto fields = std::to_array<field>({
-  {"subjects", &subjects, "Who gets the role.", 2},
-  {"roleRef", &role, "The role that they get. It cannot be changed.", 3, true},
+  {"subjects", &subjects,
+   "The users, groups and ServiceAccounts that get the role.", 2},
+  {"roleRef", &role, "The role to grant. It cannot be changed.", 3, true},
 });
 constexpr schema whole{value_type::object, fields};
 
@@ -46,7 +48,7 @@ std::string show_role(const json::object& document) {
          + std::string{string_at(document, "roleRef.name")};
 }
 
-/// Names of the subjects of one kind: "ann, bob".
+/// Returns the names of the subjects of one kind: "ann, bob".
 std::string names_of(const json::object& document, std::string_view kind) {
   std::string made;
   const auto* list = document.if_contains("subjects");
@@ -79,12 +81,13 @@ std::string show_accounts(const json::object& document) {
 constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
 constexpr auto columns = std::to_array<column>({
   name_column,
-  {"Role", "roleRef.name", "The role that they get.", false, false, show_role},
+  {"Role", "roleRef.name", "The role that is granted.", false, false,
+   show_role},
   age_column,
-  {"Users", "subjects", "Users who get it.", true, false, show_users},
-  {"Groups", "subjects", "Groups that get it.", true, false, show_groups},
-  {"ServiceAccounts", "subjects", "Programs that get it.", true, false,
-   show_accounts},
+  {"Users", "subjects", "Users who get the role.", true, false, show_users},
+  {"Groups", "subjects", "Groups that get the role.", true, false, show_groups},
+  {"ServiceAccounts", "subjects", "ServiceAccounts that get the role.", true,
+   false, show_accounts},
 });
 
 } // namespace role_binding_parts
@@ -97,7 +100,7 @@ result<void> admit_binding(const json::object& given,
   bool is_namespaced = string_at(given, "kind") == "RoleBinding";
   if (!is_namespaced && string_at(given, "roleRef.kind") != "ClusterRole")
     return refuse("roleRef.kind",
-                  "a ClusterRoleBinding can only give a ClusterRole");
+                  "a ClusterRoleBinding can only grant a ClusterRole");
   const auto* subjects = given.if_contains("subjects");
   size_t i = 0;
   for (const auto& x : subjects && subjects->is_array() ? subjects->get_array()
@@ -123,7 +126,7 @@ const resource_kind role_binding_kind{
   .name = "RoleBinding",
   .plural = "rolebindings",
   .singular = "rolebinding",
-  .about = "Gives a role in one namespace.",
+  .about = "Grants a role in one namespace.",
   .aliases = role_binding_parts::aliases,
   .names = name_form::segment,
   .fields = &role_binding_parts::whole,
@@ -137,7 +140,7 @@ const resource_kind cluster_role_binding_kind{
   .name = "ClusterRoleBinding",
   .plural = "clusterrolebindings",
   .singular = "clusterrolebinding",
-  .about = "Gives a role in all namespaces.",
+  .about = "Grants a ClusterRole in all namespaces.",
   .aliases = role_binding_parts::aliases,
   .is_namespaced = false,
   .names = name_form::segment,

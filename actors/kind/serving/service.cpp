@@ -15,26 +15,31 @@ namespace knative_service_parts {
 
 constexpr schema targets{value_type::list, {}, &schemas::open_object};
 constexpr auto spec_fields = std::to_array<field>({
-  {"template", &schemas::open_object, "The program. Kept, but not started."},
-  {"traffic", &targets, "Kept, but without an effect."},
+  {"template", &schemas::open_object,
+   "The program that Knative would run. eventd stores this, but does not start "
+   "it."},
+  {"traffic", &targets, "Stored, but has no effect."},
   {"runLatest", &schemas::open_object,
-   "The program, as v1alpha1 had it in 2019. Kept, but not started."},
+   "The same as template, in the format of v1alpha1. eventd does not start "
+   "it."},
 });
 constexpr schema spec{
   .type = value_type::object, .fields = spec_fields, .is_open = true};
 
 constexpr auto status_fields = std::to_array<field>({
-  {"address", &shapes::address, "Where events for it are sent."},
-  {"url", &schemas::uri, "The same."},
-  {"conditions", &shapes::conditions, "What is ready, and what is not."},
+  {"address", &shapes::address,
+   "Where eventd sends the events for this Service."},
+  {"url", &schemas::uri, "The same URL as address.url."},
+  {"conditions", &shapes::conditions,
+   "Whether the Service is ready, and if not, why."},
   {"observedGeneration", &schemas::integer,
-   "The newest metadata.generation that was looked at."},
+   "The latest metadata.generation that eventd has seen."},
 });
 constexpr schema status{value_type::object, status_fields};
 constexpr auto fields = std::to_array<field>({
   {"spec", &spec,
-   "Kept, but without an effect: the annotation eventd.dev/url says where "
-   "events for the Service are sent."},
+   "Stored, but has no effect. To say where events for the Service go, set the "
+   "annotation eventd.dev/url."},
   shapes::status(status),
 });
 constexpr schema whole{value_type::object, fields};
@@ -46,7 +51,7 @@ constexpr auto categories
 constexpr auto aliases = std::to_array<std::string_view>({"v1alpha1"});
 constexpr auto columns = std::to_array<column>({
   name_column,
-  {"URL", "status.url", "Where events for it are sent."},
+  {"URL", "status.url", "Where eventd sends the events for this Service."},
   {"LatestCreated", "status.latestCreatedRevisionName", "Always empty."},
   {"LatestReady", "status.latestReadyRevisionName", "Always empty."},
   ready_column,
@@ -73,7 +78,8 @@ const resource_kind knative_service_kind{
   .name = "Service",
   .plural = "services",
   .singular = "service",
-  .about = "A program that takes events. It runs elsewhere.",
+  .about = "Gives a name to a program that receives events. eventd does not "
+           "run that program.",
   .short_names = knative_service_parts::short_names,
   .categories = knative_service_parts::categories,
   .aliases = knative_service_parts::aliases,

@@ -5,8 +5,8 @@
 
 #include "actors/kind/kind.hpp"
 
-/// Kinds of `serving.knative.dev`. eventd starts no programs; it only has to
-/// know where they are.
+/// The kinds of `serving.knative.dev`. eventd does not start the program of a
+/// Service; it only has to know its address.
 namespace eventd::actors {
 
 extern const resource_kind knative_service_kind;

@@ -15,10 +15,10 @@ namespace json = boost::json;
 
 namespace {
 
-/// The branch that stands for the field itself, if it has others.
+/// Stands for the field itself, if the field also has inner branches.
 constexpr std::string_view itself = ".";
 
-/// ".name", "[port=80]" or "[=\"x\"]".
+/// Returns ".name", "[port=80]" or "[=\"x\"]".
 std::string step_of(const std::string& branch) {
   auto text = branch.substr(2);
   if (branch.starts_with("f:"))

@@ -18,12 +18,12 @@ namespace eventd::actors {
 
 namespace {
 
-/// Kubernetes' bound, too. Past it: `ec::invalid_request`.
+/// Kubernetes has the same limit. More is refused with `ec::invalid_request`.
 constexpr size_t operations_max = 10'000;
 
-/// Bytes that all operations of a patch copy, and list elements that they push
-/// aside. Ten copies of a whole into itself would make a thousand of it. Past
-/// it: `ec::invalid_request`.
+/// The most bytes that a patch may copy, plus the list elements that it shifts.
+/// Without a limit, ten copies of a document into itself would make it a
+/// thousand times as large. More is refused with `ec::invalid_request`.
 constexpr size_t work_max = size_t{16} << 20;
 
 /// The names and indexes of a JSON Pointer (RFC 6901).
@@ -60,7 +60,7 @@ std::optional<pointer> parse_pointer(std::string_view text) {
   return made;
 }
 
-/// An index below `end`. A negative one counts back from there.
+/// Parses an index below `end`. A negative one counts back from `end`.
 std::optional<size_t> index_of(std::string_view token, size_t end) {
   auto is_negative = token.starts_with('-');
   token.remove_prefix(is_negative ? 1 : 0);
@@ -72,8 +72,8 @@ std::optional<size_t> index_of(std::string_view token, size_t end) {
 }
 
 struct extent {
-  size_t depth = 1; ///< 1: it has no members.
-  size_t bytes = 0; ///< In memory, about.
+  size_t depth = 1; ///< 1 if it has no members.
+  size_t bytes = 0; ///< An estimate of its size in memory.
 };
 
 extent measure(const json::value& x) {
@@ -96,14 +96,14 @@ extent measure(const json::value& x) {
   return made;
 }
 
-/// JSON has one type of numbers: 1 is 1.0.
+/// JSON has only one type of number, so 1 equals 1.0.
 bool is_same(const json::value& x, const json::value& y) {
   if (x.is_number() && y.is_number())
     return x == y || x.to_number<double>() == y.to_number<double>();
   return x == y;
 }
 
-/// One operation on the document, with the names of its members.
+/// Applies one operation to the document.
 class json_operation {
 public:
   json_operation(json::value& document, size_t number, size_t& work)
@@ -135,7 +135,7 @@ public:
     if (op_ == "test")
       return (place ? is_same(*place, *value) : value->is_null())
                ? result<void>{}
-               : unfit("the value is another one");
+               : unfit("the field has a different value");
     if (!place)
       return put(*path, *value);
     if (auto ok = spend(*path, *value); !ok)
@@ -175,7 +175,7 @@ private:
     return std::move(*made);
   }
 
-  /// Where the first `n` names of the path lead; null: to nothing.
+  /// Returns the value at the first `n` names of the path, or null.
   json::value* find(const pointer& path, size_t n) {
     auto* x = &document_;
     for (size_t i = 0; x && i < n; ++i) {
@@ -195,7 +195,7 @@ private:
     return parent && parent->is_object();
   }
 
-  /// Counts what it costs to put a value there.
+  /// Charges the work of putting this value at the path.
   result<void> spend(const pointer& path, const json::value& x) {
     auto size = measure(x);
     if (path.size() + size.depth > limits::json_depth_max)
@@ -207,12 +207,12 @@ private:
   result<void> spend(size_t work) {
     work_ += work;
     if (work_ > work_max)
-      return wrong("the patch copies or moves too much; write the object whole "
-                   "instead");
+      return wrong(
+        "the patch copies or moves too much; replace the whole object instead");
     return {};
   }
 
-  /// Takes the value there out of the document.
+  /// Removes the value at the path from the document, and returns it.
   result<json::value> take(const pointer& path) {
     if (path.empty())
       return unfit("the whole object cannot be removed by a patch");
@@ -245,7 +245,8 @@ private:
       return {};
     }
     if (!parent || !parent->is_array())
-      return unfit("there is nothing that could have this field");
+      return unfit(
+        "the parent of this field is missing, or is not an object or a list");
     auto& list = parent->get_array();
     auto at = path.back() == "-" ? list.size()
                                  : index_of(path.back(), list.size() + 1);
@@ -294,7 +295,7 @@ result<void> apply_json_patch(json::value& document,
                    "a JSON Patch must be a list of operations"};
   const auto& all = operations.get_array();
   if (all.size() > operations_max)
-    return failure{ec::invalid_request, "a JSON Patch can have "
+    return failure{ec::invalid_request, "a JSON Patch can have at most "
                                           + std::to_string(operations_max)
                                           + " operations"};
   size_t work = 0;

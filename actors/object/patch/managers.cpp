@@ -19,10 +19,11 @@ namespace {
 
 constexpr std::string_view joined_name = "ancient-changes";
 
-/// Fields that the description of a conflict names. Past it, it counts them.
+/// The most fields that a conflict names. It only counts the others.
 constexpr size_t paths_shown_max = 50;
 
-/// As kubectl shows it: "kubectl-edit" using v1 at 2026-01-02T03:04:05Z.
+/// Returns a text as kubectl shows it: "kubectl-edit" using v1 at
+/// 2026-01-02T03:04:05Z.
 std::string described(const field_manager& x) {
   auto made = json::serialize(json::string{x.name});
   if (!x.subresource.empty())
@@ -37,7 +38,7 @@ struct field_conflict {
   std::vector<std::string> paths;
 };
 
-/// What Kubernetes says, because people search for it.
+/// The words are those of Kubernetes, because people search for them.
 failure describe(const std::vector<field_conflict>& all) {
   size_t count = 0;
   std::string text;
@@ -71,7 +72,7 @@ std::optional<field_manager> read_one(const json::value& x) {
   auto read = from_fields_v1(*fields);
   if (!read)
     return {};
-  read->has_itself = false; // An object has no manager as a whole.
+  read->has_itself = false; // The object as a whole has no manager.
   return field_manager{std::string{string_at(members, "manager")},
                        operation == "Apply",
                        std::string{string_at(members, "subresource")},
@@ -189,7 +190,7 @@ void field_managers::enter(field_manager who) {
 }
 
 void field_managers::join_oldest() {
-  // Those that apply come last, so the first two have changed something.
+  // Managers that apply are sorted last, so the first two are updates.
   while (all_.size() > count_max && !all_[1].applies) {
     auto joined = std::move(all_[1]);
     joined.fields.add(all_[0].fields);

@@ -17,15 +17,15 @@
 
 namespace eventd::actors {
 
-/// Somebody who has set fields of an object: an entry of
+/// A client that has set fields of an object: one entry of
 /// `metadata.managedFields`.
 struct field_manager {
   std::string name;
-  /// Says with each request which fields it wants (server-side apply). Else it
-  /// has changed some, at some time. The same name can do both.
+  /// True for server-side apply, where each request lists all fields that the
+  /// client wants. False for ordinary updates. The same name can do both.
   bool applies = false;
   std::string subresource = {}; ///< "status", or empty.
-  std::string api_version = {}; ///< In which its fields are named.
+  std::string api_version = {}; ///< The version that its field names refer to.
   std::string time = {};        ///< Of its last change, in RFC 3339.
   field_set fields = {};
 
@@ -35,41 +35,45 @@ struct field_manager {
   }
 };
 
-/// Who has set which fields of one object, as Kubernetes defines it for
+/// Tracks who has set which fields of one object, as Kubernetes defines it for
 /// server-side apply. A field can have several managers if they agree on its
 /// value. Pure.
 class field_managers {
 public:
-  /// Past it, the managers that have changed something longest ago become one,
-  /// "ancient-changes". One more that applies is refused.
+  /// Beyond this many managers, those with the oldest updates are merged into
+  /// one, "ancient-changes". If all of them apply, one more that applies is
+  /// refused.
   static constexpr size_t count_max = 50;
 
-  field_managers() = default; ///< Nobody.
-  /// Reads `managedFields`. None: it is no such thing.
+  field_managers() = default;
+  /// Reads `managedFields`. Returns none if it is not valid.
   static std::optional<field_managers> read(const boost::json::value& list);
   boost::json::array write() const;
 
   bool empty() const { return all_.empty(); }
 
-  /// Notes what `who` has changed. It alone manages these fields now.
+  /// Records an update. `who` becomes the only manager of the changed fields.
   void update(field_manager who, const difference& changes);
 
-  /// Merges what `who` wants into the object. What it wanted before, wants no
-  /// more, and nobody else manages goes out of the object.
-  /// @param live, wanted only fields that can have a manager, and no null
-  /// @param free fields that can be taken from others, whoever they are
-  /// @param force takes all fields from others
-  /// @errors `ec::conflict`: others manage these fields, with another value;
-  ///   `ec::invalid_request`: there are `count_max` already
+  /// Merges `wanted` into the object. A field that `who` has applied before and
+  /// now leaves out is removed, unless somebody else manages it.
+  /// @param live, wanted contain only fields that can have a manager, and no
+  ///   null
+  /// @param free fields that may be taken from other managers without a
+  ///   conflict
+  /// @param force allows that for all fields
+  /// @errors `ec::conflict` if others manage these fields with another value;
+  ///   `ec::invalid_request` if `count_max` managers apply already
   result<boost::json::value> apply(field_manager who, const schema& shape,
                                    const boost::json::value& live,
                                    const boost::json::value& wanted,
                                    const field_set& free, bool force);
 
 private:
-  /// Takes the fields from everybody but `who`.
+  /// Takes the changed fields away from everybody but `who`.
   void take_from_others(const field_manager& who, const difference& changes);
-  /// Enters `who` with its fields, and keeps the time if they are the same.
+  /// Stores `who` with its fields. Keeps the old time if the fields are the
+  /// same.
   void enter(field_manager who);
   void join_oldest();
 

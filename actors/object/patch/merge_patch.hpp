@@ -7,9 +7,9 @@
 
 namespace eventd::actors {
 
-/// Changes `target` as a JSON Merge Patch says (RFC 7396): objects are merged,
-/// null takes a member away, and everything else is replaced. {"a": null,
-/// "b": {"c": 1}} makes {"b": {"c": 1, "d": 2}} of {"a": 3, "b": {"d": 2}}.
+/// Applies a JSON Merge Patch (RFC 7396) to `target`. Objects are merged, null
+/// removes a member, and everything else is replaced. The patch {"a": null,
+/// "b": {"c": 1}} turns {"a": 3, "b": {"d": 2}} into {"b": {"c": 1, "d": 2}}.
 void apply_merge_patch(boost::json::value& target,
                        const boost::json::value& patch);
 

@@ -30,7 +30,7 @@ std::map<std::string_view, const part*> by_branch(const std::vector<part>& x) {
   return made;
 }
 
-/// Elements of a list, if each has a key of its own.
+/// Returns the elements of a list, or none unless each has a unique key.
 std::vector<part> elements_of(const schema& shape, const json::array& list) {
   std::vector<part> made;
   for (const auto& x : list) {
@@ -42,7 +42,7 @@ std::vector<part> elements_of(const schema& shape, const json::array& list) {
   return by_branch(made).size() == made.size() ? made : std::vector<part>{};
 }
 
-/// Fields of one part; an element is a field itself.
+/// Returns the fields of one part. A list element also counts as a field.
 field_set fields_of_part(const part& x) {
   auto made = fields_of(*x.shape, *x.value);
   made.has_itself = made.has_itself || is_element(x);
@@ -54,7 +54,7 @@ bool is_empty(const json::value& x) {
          || (x.is_array() && x.get_array().empty());
 }
 
-/// Puts parts together again to what `like` is.
+/// Builds an object or a list from parts, depending on the type of `like`.
 class assembly {
 public:
   explicit assembly(const json::value& like) {
@@ -163,7 +163,7 @@ json::value merged(const schema& shape, const json::value& x,
   auto given = parts_of(shape, more);
   bool is_alike = x.kind() == more.kind();
   if (given.empty())
-    // An empty object asks for nothing of an object that has fields.
+    // An empty object does not remove the fields that are already there.
     return is_alike && !old.empty() && is_empty(more) ? x : more;
   if (!is_alike || (old.empty() && !is_empty(x)))
     return more;

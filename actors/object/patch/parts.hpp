@@ -13,13 +13,14 @@
 #include "actors/object/patch/field_set.hpp"
 #include "actors/object/schema.hpp"
 
-/// How a document falls into parts that different people can set. An object
-/// has its fields, and a list with a `merge_key` or `is_set` its elements. All
-/// else is one value: a text, a number, another list, and what is empty.
+/// Splits a document into parts that different managers can set. The parts of
+/// an object are its fields. Those of a list with a `merge_key` or `is_set` are
+/// its elements. Everything else is a single value: a text, a number, any other
+/// list, and an empty object or list.
 /// Pure; a document is nested at most `limits::json_depth_max` deep.
 namespace eventd::actors {
 
-/// The schema of a whole document: of the fields of a kind, and of those that
+/// The schema of a whole document: the fields of its kind, plus those that
 /// every object has.
 class document_schema {
 public:
@@ -34,43 +35,45 @@ private:
   schema all_;
 };
 
-/// The schema of a field; `schemas::any` if `shape` does not have it.
+/// Returns the schema of a field, or `schemas::any` if `shape` lacks it.
 const schema& schema_of(const schema& shape, std::string_view field);
 
-/// The schema of all elements of a list, or values of a map.
+/// Returns the schema of the elements of a list, or the values of a map.
 const schema& items_of(const schema& shape);
 
-/// Name of a list element in a `field_set`: "k:{\"port\":80}" or "v:\"x\"".
-/// None: the list is one value, or the element has no key.
+/// Returns the name of a list element in a `field_set`: "k:{\"port\":80}" or
+/// "v:\"x\"". Returns none if the list is a single value, or the element has no
+/// key.
 std::optional<std::string> branch_of(const schema& list,
                                      const boost::json::value& element);
 
 struct part {
-  std::string branch; ///< In a `field_set`.
+  std::string branch; ///< Its name in a `field_set`.
   const boost::json::value* value;
   const schema* shape;
 };
 
-/// The parts of `x`; empty if it is one value.
+/// Returns the parts of `x`; none if it is a single value.
 std::vector<part> parts_of(const schema& shape, const boost::json::value& x);
 
-/// All fields that are set in `x`.
+/// Returns all fields that are set in `x`.
 field_set fields_of(const schema& shape, const boost::json::value& x);
 
 struct difference {
-  field_set set;  ///< New, or another value.
-  field_set gone; ///< Not there any more.
+  field_set set;  ///< Added or changed.
+  field_set gone; ///< Removed.
 };
 difference compare(const schema& shape, const boost::json::value& was,
                    const boost::json::value& is);
 
-/// `x` with all that `more` sets. An element of a list stays in its place, and
-/// a new one comes last.
+/// Returns `x` with everything that `more` sets. An existing list element keeps
+/// its position, and a new one comes last.
 boost::json::value merged(const schema& shape, const boost::json::value& x,
                           const boost::json::value& more);
 
-/// `x` without the fields in `gone`. What is empty then goes, too. What is in
-/// `kept` stays: an element of which something is kept also keeps its key.
+/// Returns `x` without the fields in `gone`, and without objects and lists that
+/// this leaves empty. The fields in `kept` stay, and so does the key of an
+/// element that has such a field.
 boost::json::value pruned(const schema& shape, const boost::json::value& x,
                           const field_set& gone, const field_set& kept);
 

@@ -37,7 +37,8 @@ bool is_merged(const schema& list) {
   return list.is_set || !list.merge_key.empty();
 }
 
-/// Where the elements of a list stand. Of two with one key, the first counts.
+/// Returns the index of each element by its key. If two elements have the same
+/// key, the first counts.
 std::map<std::string, size_t> places_of(const schema& shape,
                                         const json::array& list) {
   std::map<std::string, size_t> made;
@@ -47,13 +48,13 @@ std::map<std::string, size_t> places_of(const schema& shape,
   return made;
 }
 
-/// An element, and where it stood before the patch.
+/// An element, and its index before the patch.
 struct placed {
   json::value value;
   std::optional<size_t> before;
 };
 
-/// Merges two sorted lists. What is new goes as far to the front as it can.
+/// Merges two sorted lists. A new element goes as far to the front as it can.
 json::array joined(std::vector<placed> left, std::vector<placed> right) {
   json::array made;
   auto i = left.begin();
@@ -220,7 +221,7 @@ private:
     list = std::move(left);
   }
 
-  /// The elements that `order` names, in its order, among the others.
+  /// Sorts the elements that `order` names, and merges them with the others.
   static json::array sorted(const schema& shape, json::array list,
                             const std::map<std::string, size_t>& before,
                             const json::array& order) {

@@ -12,23 +12,23 @@
 
 namespace eventd::actors {
 
-/// Kubernetes takes strategic merge patches only for the kinds that it has
-/// itself, and clients know that.
-/// @param group of the kind; empty: the core group
+/// Whether the kinds of a group accept strategic merge patches. Kubernetes
+/// accepts them only for its built-in kinds, and clients expect that.
+/// @param group is empty for the core group
 bool takes_strategic_patches(std::string_view group);
 
-/// Changes `target` as Kubernetes' strategic merge patch says. It is a merge
-/// patch, but a list with a `merge_key` or `is_set` is merged, too:
-/// {"ports": [{"port": 80, "name": "web"}]} names the port 80 and leaves the
-/// others alone. These members of a patch say more:
+/// Applies Kubernetes' strategic merge patch to `target`. It works like a merge
+/// patch, but also merges each list with a `merge_key` or `is_set`:
+/// {"ports": [{"port": 80, "name": "web"}]} sets the name of port 80, and keeps
+/// the other ports. A patch may also have these directives:
 ///
-/// | `$patch: delete` | takes the object or list element away |
+/// | `$patch: delete` | removes the object or list element |
 /// | `$patch: replace` | replaces the object or list |
-/// | `$retainKeys: [a]` | takes all fields away but `a` |
+/// | `$retainKeys: [a]` | removes all fields but `a` |
 /// | `$setElementOrder/ports: [{"port": 80}]` | sorts the list |
-/// | `$deleteFromPrimitiveList/finalizers: [x]` | takes elements out of a set |
+/// | `$deleteFromPrimitiveList/finalizers: [x]` | removes elements of a set |
 ///
-/// @param target after a failure, some of it may be changed
+/// @param target may be partly changed after a failure
 /// @errors `ec::invalid_request` with the path of the first wrong field
 result<void> apply_strategic_patch(boost::json::object& target,
                                    const boost::json::object& patch,

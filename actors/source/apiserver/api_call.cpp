@@ -16,8 +16,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// Asks for metadata only, and takes whole objects of a server that knows no
-/// other.
+/// Asks for metadata only, but accepts whole objects from a server that cannot
+/// leave out the rest.
 constexpr std::string_view metadata_form
   = ";g=meta.k8s.io;v=v1, application/json";
 
@@ -55,7 +55,7 @@ int64_t pause_asked_by_api(const http_reply& reply) {
   return std::max(retry_after_in(reply), static_cast<int64_t>(seconds) * 1'000);
 }
 
-/// All answers can be long, so they are read in pieces.
+/// Any answer can be long, so the lane reads it in pieces.
 http_call call(const watch_order& order, const std::string& target,
                std::string accept) {
   http_call made;
@@ -95,21 +95,18 @@ result<api_resource> find_resource(const watch_order& order,
   if (!document)
     return document.error();
   auto name = order.pattern.api_version + ' ' + order.pattern.kind;
-  const auto* all = find_path(*document, "resources");
-  if (all && all->is_array())
-    for (const auto& x : all->get_array()) {
-      const auto* resource = x.if_object();
-      if (!resource || string_at(*resource, "kind") != order.pattern.kind)
-        continue;
-      api_resource made{std::string{string_at(*resource, "name")}, true};
-      if (made.plural.empty() || made.plural.find('/') != made.plural.npos)
-        continue; // "pods/status" is a part of the same kind.
-      if (!can_watch(*resource))
-        return failure{ec::invalid_request, name + " cannot be watched"};
-      const auto* scope = resource->if_contains("namespaced");
-      made.is_namespaced = !scope || *scope != false;
-      return made;
-    }
+  for (const auto* resource : objects_at(*document, "resources")) {
+    if (string_at(*resource, "kind") != order.pattern.kind)
+      continue;
+    api_resource made{std::string{string_at(*resource, "name")}, true};
+    if (made.plural.empty() || made.plural.find('/') != made.plural.npos)
+      continue; // "pods/status" is a subresource with the same kind.
+    if (!can_watch(*resource))
+      return failure{ec::invalid_request, name + " cannot be watched"};
+    const auto* scope = resource->if_contains("namespaced");
+    made.is_namespaced = !scope || *scope != false;
+    return made;
+  }
   return failure{ec::not_found,
                  "there is no kind " + name + " at " + order.access.api.url};
 }
@@ -141,7 +138,7 @@ http_call version_call(const watch_order& order, const api_resource& resource,
 
 http_call lookup_call(const watch_order& order, const api_resource& resource,
                       const json::object& object) {
-  // A field selector gives these characters a meaning of their own.
+  // These characters are special in a field selector.
   std::string selector = "metadata.name=";
   for (auto c : string_at(object, "metadata.name"))
     selector.append(c == '\\' || c == ',' || c == '=' ? "\\" : "").push_back(c);

@@ -11,7 +11,7 @@
 #include "actors/source/apiserver/object_event.hpp"
 #include "actors/source/plan.hpp"
 
-/// Calls of a Kubernetes API, and what its refusals mean. Pure; never blocks.
+/// Builds the calls to a Kubernetes API, and explains its errors. Pure.
 namespace eventd::actors {
 
 /// Where the API is, and who calls it.
@@ -22,24 +22,25 @@ struct api_access {
 
 /// What one lane watches.
 struct watch_order {
-  std::string lane; ///< What its marks begin with.
+  std::string lane; ///< The prefix of the lane's marks.
   api_access access;
   event_pattern pattern;
   wanted_owner owner;
-  std::string namespace_name; ///< Empty: all of them.
-  std::string labels;         ///< Selects objects; empty: all.
-  /// Selects namespaces; empty: all. Only if all of them are watched.
+  std::string namespace_name; ///< If empty, all namespaces.
+  std::string labels;         ///< Selects objects. If empty, all.
+  /// Selects namespaces if `namespace_name` is empty. If empty, all.
   std::string namespace_labels;
-  /// Are there events of the objects that exist when the watch begins?
-  bool tells_existing = false;
-  /// The API is that of this eventd. A restore takes the source's position
-  /// back with it, so a lower version only comes from another node.
+  /// The lane also sends events for the objects that exist when it first
+  /// starts.
+  bool sends_existing = false;
+  /// The API is that of this eventd. A restore also resets the position of the
+  /// source, so a lower version can only come from another node.
   bool is_own_api = false;
 };
 
 /// How the API names a kind of objects.
 struct api_resource {
-  std::string plural; ///< "pods"; empty: not known yet.
+  std::string plural; ///< "pods". Empty until discovery has answered.
   bool is_namespaced = true;
 };
 
@@ -64,13 +65,13 @@ http_call version_call(const watch_order& order, const api_resource& resource,
                        const std::string& version);
 
 /// Asks for the object with the namespace and name of `object`, whatever its
-/// labels are. The answer is a list, so the call needs no further right. It is
-/// no stream, and leaves a watch open.
+/// labels are. The call is a list, so it needs no further right. It is not a
+/// stream, so an open watch stays open.
 http_call lookup_call(const watch_order& order, const api_resource& resource,
                       const json::object& object);
 
-/// How long a server keeps a watch open. It is short, so that a connection that
-/// is dead is soon noticed. Unit: s.
+/// How many seconds the server keeps a watch open. This is short, so that the
+/// lane soon notices a dead connection.
 inline constexpr int64_t watch_s = 120;
 
 /// Asks for all changes after a version.
@@ -81,11 +82,11 @@ http_call watch_call(const watch_order& order, const api_resource& resource,
 inline constexpr int64_t answer_wait_ms = 30'000;
 inline constexpr int64_t watch_wait_ms = watch_s * 1'000 + answer_wait_ms;
 
-/// Does the refusal mean that the version is not known any more, or not yet?
-/// Then all objects have to be listed.
+/// Whether the error means that the API no longer knows the version, or does
+/// not know it yet. The lane then has to list all objects.
 bool is_version_lost(const http_reply& reply);
 
-/// What to tell the user of a refusal.
+/// Turns an error of the API into a reason and a message for the user.
 /// @param verb "list" or "watch"
 /// @param what "pods"
 give_up refusal(const watch_order& order, std::string_view verb,

@@ -1,15 +1,16 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include <algorithm>
 #include <array>
 #include <utility>
 
 #include "actors/filter/dialects.hpp"
+#include "actors/kind/sink.hpp"
 #include "actors/source/apiserver/apiserver.hpp"
 #include "actors/source/apiserver/label_selector.hpp"
 #include "actors/source/apiserver/watch_plan.hpp"
-#include "actors/source/sink.hpp"
+#include "actors/source/parsing.hpp"
+#include "actors/source/plan.hpp"
 
 namespace eventd::actors {
 
@@ -24,9 +25,10 @@ constexpr field kind{"kind", &schemas::text,
                      "Kind of the objects, such as Deployment.", 0, true};
 constexpr field account{
   "serviceAccountName", &schemas::text,
-  "Whose token is used: a ServiceAccount whose secrets name a Secret of the "
-  "type kubernetes.io/service-account-token. Without a name, it is what eventd "
-  "is configured with."};
+  "The ServiceAccount whose token the source uses. Its secrets must name a "
+  "Secret of the type kubernetes.io/service-account-token. By default, the "
+  "account default. If that has no token and eventd does not check callers, "
+  "the source uses the credentials that eventd is configured with."};
 
 constexpr auto resource_fields = std::to_array<field>({
   api_version,
@@ -48,17 +50,17 @@ constexpr auto modes
 constexpr schema mode{value_type::text, {}, nullptr, {}, modes};
 
 constexpr auto spec_fields = std::to_array<field>({
-  {"resources", &resources, "What is watched.", 0, true},
+  {"resources", &resources, "The kinds of objects to watch.", 0, true},
   {"mode", &mode,
-   "What an event has as its data: the whole object (Resource), or only where "
-   "it is (Reference, the default)."},
-  {"owner", &owner, "Only objects that are controlled by such an object."},
+   "The data of each event: the whole object (Resource), or only a reference "
+   "to it (Reference, the default)."},
+  {"owner", &owner, "Selects only objects that such an owner controls."},
   {"namespaceSelector", &shapes::label_selector,
-   "Labels of the namespaces that are watched. An empty one selects all. By "
-   "default, it is the namespace of the source."},
+   "Selects the namespaces to watch by their labels. An empty selector selects "
+   "all. By default, the source watches its own namespace."},
   account,
   {"filters", &schemas::filter_list,
-   "Only events that match all of these are sent."},
+   "The source sends only events that match all of these filters."},
   shapes::sink,
   shapes::overrides,
 });
@@ -71,11 +73,11 @@ constexpr auto status_fields = std::to_array<field>({
   shapes::source_status_fields[3],
   shapes::source_status_fields[4],
   {"namespaces", &schemas::texts,
-   "The namespaces that are watched. An empty name stands for all."},
+   "The namespaces that the source watches. An empty name means all."},
 });
 constexpr schema status{value_type::object, status_fields};
 constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "What is watched, and where the events go."},
+  {"spec", &spec, "Which objects to watch, and where the events go."},
   shapes::status(status),
 });
 constexpr schema whole{value_type::object, fields};
@@ -89,28 +91,27 @@ constexpr auto old_resource_fields = std::to_array<field>({
   {"labelSelector", &shapes::label_selector,
    "Labels that the objects must have."},
   {"controllerSelector", &owner,
-   "Only objects that are controlled by such an object."},
+   "Selects only objects that such an owner controls."},
   {"controller", &schemas::boolean,
-   "With the mode Ref: whether an event refers to what controls the object."},
+   "In the mode Ref: whether an event refers to the controller of the object "
+   "instead."},
 });
 constexpr schema old_resource{value_type::object, old_resource_fields};
 constexpr schema old_resources{value_type::list, {}, &old_resource};
 constexpr auto old_modes = std::to_array<std::string_view>({"Ref", "Resource"});
 constexpr schema old_mode{value_type::text, {}, nullptr, {}, old_modes};
 constexpr auto old_spec_fields = std::to_array<field>({
-  {"resources", &old_resources, "What is watched.", 0, true},
+  {"resources", &old_resources, "The kinds of objects to watch.", 0, true},
   {"mode", &old_mode,
-   "What an event has as its data: the whole object (Resource), or only where "
-   "it is (Ref, the default)."},
+   "The data of each event: the whole object (Resource), or only a reference "
+   "to it (Ref, the default)."},
   account,
   shapes::old_sink,
   shapes::overrides,
 });
 constexpr schema old_spec{value_type::object, old_spec_fields};
-constexpr auto old_fields = std::to_array<field>({
-  {"spec", &old_spec, "What is watched, and where the events go."},
-  shapes::status(shapes::source_status),
-});
+constexpr auto old_fields = shapes::source_document(
+  old_spec, "Which objects to watch, and where the events go.");
 constexpr schema old_whole{value_type::object, old_fields};
 
 } // namespace api_server_parts
@@ -120,18 +121,14 @@ wanted_owner read_owner(strict_reader fields) {
           fields.string("kind").value_or("")};
 }
 
-/// One of `spec.resources`, in both forms.
+/// Reads one element of `spec.resources`, in the old or the new form.
 void read_resource(strict_reader fields, watch_order& order) {
   order.pattern.api_version = fields.string("apiVersion").value_or("");
   if (!is_api_version(order.pattern.api_version))
     fields.refuse("apiVersion", "'" + order.pattern.api_version
                                   + "' is not a version, such as apps/v1");
   order.pattern.kind = fields.string("kind").value_or("");
-  if (order.pattern.kind.empty()
-      || !std::ranges::all_of(order.pattern.kind, [](char c) {
-           return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-                  || (c >= '0' && c <= '9');
-         }))
+  if (!is_alnum_or(order.pattern.kind, ""))
     fields.refuse("kind", "'" + order.pattern.kind
                             + "' is not a kind, such as Deployment");
   for (const auto* key : {"selector", "labelSelector"})
@@ -162,16 +159,12 @@ result<std::vector<watch_order>> read_orders(const json::object& document) {
     return filter.error();
   common.pattern.filter = *filter;
   std::vector<watch_order> made;
-  const auto* resources = spec.any("resources");
-  if (resources && resources->is_array())
-    for (const auto& x : resources->get_array()) {
-      auto path
-        = spec.path_of("resources") + '[' + std::to_string(made.size()) + ']';
-      read_resource(strict_reader::open(x, path, problem),
-                    made.emplace_back(common));
-    }
+  for_each_object(spec, "resources", [&](strict_reader x) {
+    read_resource(std::move(x), made.emplace_back(common));
+  });
   if (made.empty())
-    spec.refuse("resources", "are required: which objects should be watched?");
+    spec.refuse("resources",
+                "are required: list the kinds of objects to watch");
   if (problem)
     return *problem;
   return made;
@@ -190,7 +183,7 @@ read_api_server(const json::object& document, const source_context& in) {
   auto orders = read_orders(document);
   if (!orders)
     return orders.error();
-  // Which namespaces have the right labels is not known yet.
+  // With a selector, the namespaces are not known before the source runs.
   json::object status;
   if (orders->front().namespace_labels.empty())
     status["namespaces"] = json::array{orders->front().namespace_name};
@@ -230,7 +223,7 @@ const resource_kind old_api_server_source_kind{
   .name = "ApiServerSource",
   .plural = "apiserversources",
   .singular = "apiserversource",
-  .about = "An ApiServerSource in the form of 2019.",
+  .about = "An ApiServerSource as Knative defined it in 2019.",
   .categories = shapes::source_categories,
   .since = sources_protocol,
   .fields = &api_server_parts::old_whole,

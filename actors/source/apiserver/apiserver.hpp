@@ -5,7 +5,7 @@
 
 #include "actors/kind/kind.hpp"
 
-/// Sources of events about the objects of a Kubernetes API.
+/// Sources that send events about the objects of a Kubernetes API.
 namespace eventd::actors {
 
 /// `ApiServerSource` of `sources.knative.dev/v1`.

@@ -9,8 +9,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// How old the stored position gets while nothing happens. Kubernetes remembers
-/// changes for 5 minutes at least.
+/// The stored position gets at most this old while nothing happens. Kubernetes
+/// remembers changes for at least 5 minutes.
 constexpr int64_t unstored_ms_max = 4 * 60'000;
 
 } // namespace
@@ -19,7 +19,8 @@ change_tracker::change_tracker(std::shared_ptr<const watch_order> order,
                                const source_marks& marks, int64_t now_ms,
                                std::function<void(std::string)> warn)
   : order_(std::move(order)), warn_(std::move(warn)),
-    position_(order_->lane, order_->pattern.form != event_form::story, marks),
+    position_(order_->lane,
+              order_->pattern.form != event_form::kubernetes_event, marks),
     now_ms_(now_ms), stored_ms_(now_ms) {}
 
 std::optional<emit_events> change_tracker::take_portion() {
@@ -77,14 +78,14 @@ void change_tracker::take_item(const json_item& item) {
   if (!is_wanted(item.value))
     return position_.ignore(x);
   auto pass = [&] { position_.pass(x, list_version_); };
-  if (position_.version().empty() && !order_->tells_existing)
+  if (position_.version().empty() && !order_->sends_existing)
     return pass();
   auto news = position_.compare(x);
   if (!news.replaced.empty())
-    tell(change_type::remove,
-         remains_of({x.key, news.replaced, position_.version(), 0}), [] {});
+    emit(change_type::remove,
+         last_known({x.key, news.replaced, position_.version(), 0}), [] {});
   if (news.change)
-    tell(*news.change, item, pass);
+    emit(*news.change, item, pass);
   else
     pass();
 }
@@ -92,9 +93,9 @@ void change_tracker::take_item(const json_item& item) {
 void change_tracker::end_list() {
   for (const auto& x : position_.gone()) {
     if (order_->labels.empty() && !has_nameless_)
-      tell_removed(remains_of(x), false);
+      emit_removed(last_known(x), false);
     else
-      doubts_.push_back(remains_of(x));
+      doubts_.push_back(last_known(x));
   }
   if (doubts_.empty())
     finish_list();
@@ -114,9 +115,9 @@ void change_tracker::take_change(change_type change, const json_item& item) {
     position_.ignore(x);
     position_.skip_to(x.version, now_ms_);
   } else if (change != change_type::remove) {
-    tell(change, item, [&] { position_.take(change, x, now_ms_); });
+    emit(change, item, [&] { position_.take(change, x, now_ms_); });
   } else if (order_->labels.empty()) {
-    tell_removed(item, false);
+    emit_removed(item, false);
   } else {
     doubts_.push_back(item);
   }
@@ -137,7 +138,7 @@ const json::object* change_tracker::in_doubt() const {
 }
 
 void change_tracker::settle(bool exists) {
-  tell_removed(doubts_.front(), exists);
+  emit_removed(doubts_.front(), exists);
   doubts_.pop_front();
   if (doubts_.empty() && !list_version_.empty())
     finish_list();
@@ -145,7 +146,7 @@ void change_tracker::settle(bool exists) {
     flush();
 }
 
-void change_tracker::tell_removed(const json_item& item, bool exists) {
+void change_tracker::emit_removed(const json_item& item, bool exists) {
   auto x = seen(item.value);
   auto advance = [&] {
     if (list_version_.empty())
@@ -156,13 +157,13 @@ void change_tracker::tell_removed(const json_item& item, bool exists) {
   if (exists)
     advance();
   else
-    tell(change_type::remove, item, advance);
+    emit(change_type::remove, item, advance);
 }
 
 // -- events -------------------------------------------------------------------
 
-/// @param advance makes the position count the change
-void change_tracker::tell(change_type change, const json_item& item,
+/// @param advance moves the position past the change
+void change_tracker::emit(change_type change, const json_item& item,
                           const std::function<void()>& advance) {
   auto event = event_of(order_->pattern, change, item.value, now_ms_);
   // A reference needs no more than the key members.
@@ -209,8 +210,8 @@ seen_object change_tracker::seen(const json::object& object) const {
     parse_rfc3339(string_at(object, "metadata.creationTimestamp")).value_or(0)};
 }
 
-/// Returns what is known of an object that nobody saw go.
-json_item change_tracker::remains_of(const seen_object& x) const {
+/// Returns what is known of an object whose deletion the watch has missed.
+json_item change_tracker::last_known(const seen_object& x) const {
   auto slash = x.key.find('/');
   auto has_space = slash != x.key.npos;
   json::object meta{{"name", has_space ? x.key.substr(slash + 1) : x.key},

@@ -43,11 +43,11 @@ public:
 
   // -- namespaces -------------------------------------------------------------
 
-  /// Do only some namespaces count?
+  /// Whether a selector limits the namespaces.
   bool selects_namespaces() const;
   void set_namespaces(const std::vector<json_item>& selected);
-  /// Returns true, once, if it is not known whether the namespace of the object
-  /// counts.
+  /// Returns true if it is not known whether the object's namespace is
+  /// selected. It does so only once for each namespace.
   bool meets_namespace(const json::object& object);
 
   // -- a list -----------------------------------------------------------------
@@ -75,13 +75,13 @@ public:
 private:
   void take_item(const json_item& item);
   void finish_list();
-  void tell(change_type change, const json_item& item,
+  void emit(change_type change, const json_item& item,
             const std::function<void()>& advance);
-  void tell_removed(const json_item& item, bool exists);
+  void emit_removed(const json_item& item, bool exists);
   bool has_name(const json_item& item);
   bool is_wanted(const json::object& object) const;
   seen_object seen(const json::object& object) const;
-  json_item remains_of(const seen_object& x) const;
+  json_item last_known(const seen_object& x) const;
 
   std::shared_ptr<const watch_order> order_;
   std::function<void(std::string)> warn_;
@@ -91,12 +91,13 @@ private:
   int64_t stored_ms_; ///< When the position was last stored.
 
   api_resource resource_;
-  /// For each namespace that was met, whether it is selected.
+  /// For each known namespace, whether it is selected.
   std::map<std::string, bool, std::less<>> namespaces_;
 
-  std::string list_version_;  ///< Empty: no list is being read.
+  std::string list_version_;  ///< Empty unless a list is being read.
   bool has_nameless_ = false; ///< The list has an item without a readable name.
-  /// One of a watch, or at most all that the position knows.
+  /// Holds one object during a watch. After a list, it holds at most all that
+  /// the position knows.
   std::deque<json_item> doubts_;
 };
 

@@ -12,26 +12,26 @@
 
 namespace eventd::actors {
 
-/// Events in the portions in which SOURCE takes them. Each portion has the
-/// marks that hold after its last event, so that none is told again.
+/// Splits events into portions that SOURCE accepts. Each portion has the marks
+/// that hold after its last event, so that a restart repeats no event.
 class event_portions {
 public:
-  /// Makes room for an event.
-  /// @param position does not count the event yet
+  /// Ends the current portion if the event does not fit into it.
+  /// @param position must not count the event yet
   void prepare(const source_event& next, watch_position& position);
   /// @pre `prepare` was called for it
   void add(source_event next);
-  /// Ends the portion, if it has events.
-  /// @param only_marks ends it also without events
+  /// Ends the current portion, if it has events.
+  /// @param only_marks ends it even without events
   void end(watch_position& position, bool only_marks = false);
 
-  /// The next complete portion; none: there is none.
+  /// Returns the next complete portion, if there is one.
   std::optional<emit_events> take();
 
 private:
   std::deque<emit_events> ready_;
   emit_events open_;
-  size_t bytes_ = 0; ///< Of the open one.
+  size_t bytes_ = 0; ///< The size of `open_`.
 };
 
 } // namespace eventd::actors

@@ -4,9 +4,10 @@
 #include <array>
 #include <utility>
 
+#include "actors/kind/sink.hpp"
 #include "actors/source/apiserver/apiserver.hpp"
 #include "actors/source/apiserver/watch_plan.hpp"
-#include "actors/source/sink.hpp"
+#include "actors/source/plan.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -19,15 +20,13 @@ constexpr auto spec_fields = std::to_array<field>({
   {"namespace", &schemas::text, "The namespace whose Events are sent.", 0,
    true},
   {"serviceAccountName", &schemas::text,
-   "Whose token is used, as with an ApiServerSource."},
+   "The ServiceAccount whose token the source uses, as in an ApiServerSource."},
   shapes::old_sink,
   shapes::overrides,
 });
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "What is watched, and where the events go."},
-  shapes::status(shapes::source_status),
-});
+constexpr auto fields = shapes::source_document(
+  spec, "Which objects to watch, and where the events go.");
 constexpr schema whole{value_type::object, fields};
 
 } // namespace event_source_parts
@@ -46,11 +45,11 @@ result<void> admit_event_source(const json::object& given,
 result<std::shared_ptr<const source_plan>>
 read_event_source(const json::object& document, const source_context& in) {
   watch_order order;
-  order.pattern.form = event_form::story;
+  order.pattern.form = event_form::kubernetes_event;
   order.pattern.api_version = "v1";
   order.pattern.kind = "Event";
   order.namespace_name = string_at(document, "spec.namespace");
-  order.tells_existing = true;
+  order.sends_existing = true;
   return make_watch_plan({std::move(order)}, document, in);
 }
 
@@ -62,8 +61,8 @@ const resource_kind kubernetes_event_source_kind{
   .name = "KubernetesEventSource",
   .plural = "kuberneteseventsources",
   .singular = "kuberneteseventsource",
-  .about = "Sends the Events of a namespace, which kubectl describe shows, in "
-           "the form of 2019.",
+  .about = "Sends the Events of a namespace, which kubectl describe shows. "
+           "Knative had this kind in 2019.",
   .categories = shapes::source_categories,
   .since = sources_protocol,
   .fields = &event_source_parts::whole,

@@ -3,21 +3,19 @@
 
 #include "actors/source/apiserver/label_selector.hpp"
 
-#include <algorithm>
+#include <utility>
+
+#include "actors/source/parsing.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// Whether a text has only what keys and values of labels can have, so that it
-/// cannot be read as more than one word.
+/// Whether the text has only characters that a label allows. Others could
+/// change the meaning of the query.
 bool is_label_text(std::string_view x, bool is_key) {
-  return x.size() <= 253 + 1 + 63 && !(is_key && x.empty())
-         && std::ranges::all_of(x, [&](char c) {
-              return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-                     || (c >= '0' && c <= '9') || c == '-' || c == '_'
-                     || c == '.' || (is_key && c == '/');
-            });
+  return x.size() <= 253 + 1 + 63
+         && (x.empty() ? !is_key : is_alnum_or(x, is_key ? "-_./" : "-_."));
 }
 
 void check_label(strict_reader& fields, std::string_view field,
@@ -27,7 +25,7 @@ void check_label(strict_reader& fields, std::string_view field,
                            + (is_key ? "name" : "value") + " of a label");
 }
 
-/// "(a,b)"
+/// Returns the values as "(a,b)".
 std::string read_values(strict_reader& rule) {
   std::string made;
   const auto* values = rule.any("values");
@@ -70,13 +68,8 @@ std::string read_label_selector(strict_reader fields) {
     check_label(fields, "matchLabels", value, false);
     add(std::string{x.key()} + '=' + std::string{value});
   }
-  if (const auto* rules = fields.any("matchExpressions");
-      rules && rules->is_array())
-    for (size_t i = 0; i < rules->get_array().size(); ++i)
-      add(read_rule(strict_reader::open(rules->get_array()[i],
-                                        fields.path_of("matchExpressions") + '['
-                                          + std::to_string(i) + ']',
-                                        fields.problem())));
+  for_each_object(fields, "matchExpressions",
+                  [&](strict_reader x) { add(read_rule(std::move(x))); });
   return made;
 }
 

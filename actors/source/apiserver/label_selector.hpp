@@ -10,10 +10,11 @@
 
 namespace eventd::actors {
 
-/// Kubernetes' LabelSelector as a query has it: {"matchLabels": {"a": "b"},
-/// "matchExpressions": [{"key": "c", "operator": "Exists"}]} is "a=b,c". Empty:
-/// it selects everything, or is absent.
-/// Refuses what is no label, operator or value, with its path.
+/// Returns a LabelSelector of Kubernetes in the form of a query. For example,
+/// {"matchLabels": {"a": "b"}, "matchExpressions": [{"key": "c", "operator":
+/// "Exists"}]} becomes "a=b,c". The result is empty if the selector is absent
+/// or selects everything. Refuses a wrong label, operator or value with its
+/// path.
 std::string read_label_selector(strict_reader fields);
 
 namespace shapes {
@@ -25,7 +26,8 @@ inline constexpr schema label_operator{
 inline constexpr auto label_rule_fields = std::to_array<field>({
   {"key", &schemas::text, "Name of the label.", 0, true},
   {"operator", &label_operator, "How the label is compared.", 0, true},
-  {"values", &schemas::texts, "What In and NotIn compare it with."},
+  {"values", &schemas::texts,
+   "The values with which In and NotIn compare the label."},
 });
 inline constexpr schema label_rule{value_type::object, label_rule_fields};
 inline constexpr schema label_rules{value_type::list, {}, &label_rule};

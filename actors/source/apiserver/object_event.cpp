@@ -10,20 +10,14 @@
 
 #include "actors/object/owner.hpp"
 #include "actors/source/event_text.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-std::string lower_case(std::string_view x) {
-  std::string made{x};
-  for (auto& c : made)
-    c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return made;
-}
-
-/// As Kubernetes' clients guess it.
+/// Guesses the plural as Kubernetes' clients do.
 std::string plural_of(const std::string& word) {
   if (word.ends_with("endpoints"))
     return word;
@@ -33,7 +27,7 @@ std::string plural_of(const std::string& word) {
                              : word + 's';
 }
 
-/// The members of an ObjectReference, in the order of Kubernetes.
+/// Returns an ObjectReference, with its members in Kubernetes' order.
 std::string reference_text(const event_pattern& pattern,
                            const json::object& object) {
   auto api_version = std::string_view{pattern.api_version};
@@ -53,7 +47,7 @@ std::string reference_text(const event_pattern& pattern,
   return json::serialize(made);
 }
 
-/// Objects in a list do not say what they are.
+/// Adds `apiVersion` and `kind`, because the objects in a list lack them.
 std::string resource_text(const event_pattern& pattern,
                           const json::object& object) {
   json::object made{{"apiVersion", pattern.api_version},
@@ -64,7 +58,7 @@ std::string resource_text(const event_pattern& pattern,
   return json::serialize(made);
 }
 
-/// The same change has the same id, however the watch has come to know it.
+/// A change has the same id whether it comes from a list or from a watch.
 std::string id_of(const event_pattern& pattern, change_type change,
                   const json::object& object) {
   std::string id{string_at(object, "metadata.uid")};
@@ -72,12 +66,12 @@ std::string id_of(const event_pattern& pattern, change_type change,
     id += ".deleted";
   if (change != change_type::remove || pattern.is_selective)
     id.append(".").append(string_at(object, "metadata.resourceVersion"));
-  // So that a channel takes the events of both modes.
+  // The ids of the two modes differ, so that one channel can store both.
   return pattern.form == event_form::reference ? id + ".ref" : id;
 }
 
-source_event story_of(const event_pattern& pattern,
-                      const json::object& object) {
+source_event kubernetes_event_of(const event_pattern& pattern,
+                                 const json::object& object) {
   source_event made;
   made.id = string_at(object, "metadata.uid");
   auto api_version
@@ -88,9 +82,9 @@ source_event story_of(const event_pattern& pattern,
     api_version += "/versionUnknown";
   made.source = "/apis/" + api_version + "/namespaces/"
                 + std::string{string_at(object, "involvedObject.namespace")}
-                + '/' + lower_case(string_at(object, "involvedObject.kind"))
+                + '/' + ascii::lower(string_at(object, "involvedObject.kind"))
                 + "s/" + std::string{string_at(object, "involvedObject.name")};
-  made.type = type_of(event_form::story, change_type::add);
+  made.type = type_of(event_form::kubernetes_event, change_type::add);
   if (auto time = string_at(object, "metadata.creationTimestamp");
       !time.empty())
     made.attributes.emplace_back("time", time);
@@ -129,7 +123,7 @@ source_event change_of(const event_pattern& pattern, change_type change,
 std::string type_of(event_form form, change_type change) {
   constexpr auto verbs
     = std::to_array<std::string_view>({"add", "update", "delete"});
-  if (form == event_form::story)
+  if (form == event_form::kubernetes_event)
     return "dev.knative.k8s.event";
   return std::string{"dev.knative.apiserver."}
          + (form == event_form::reference ? "ref." : "resource.")
@@ -150,18 +144,18 @@ std::string path_of_object(std::string_view api_version, std::string_view kind,
                            std::string_view namespace_name,
                            std::string_view name) {
   return "/apis/" + std::string{api_version} + "/namespaces/"
-         + std::string{namespace_name} + '/' + plural_of(lower_case(kind)) + '/'
-         + std::string{name};
+         + std::string{namespace_name} + '/' + plural_of(ascii::lower(kind))
+         + '/' + std::string{name};
 }
 
 std::optional<source_event> event_of(const event_pattern& pattern,
                                      change_type change,
                                      const json::object& object,
                                      int64_t now_ms) {
-  if (pattern.form == event_form::story) {
+  if (pattern.form == event_form::kubernetes_event) {
     if (change == change_type::remove)
       return {};
-    return story_of(pattern, object);
+    return kubernetes_event_of(pattern, object);
   }
   auto made = change_of(pattern, change, object, now_ms);
   if (!pattern.filter.takes_all()

@@ -3,9 +3,9 @@
 
 #include "actors/source/apiserver/position.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include "actors/source/parsing.hpp"
 #include "storage/model/words.hpp"
 
 // A lane has these marks:
@@ -19,14 +19,6 @@ namespace {
 
 /// Earlier than the version of any object.
 constexpr std::string_view rewound_version = "0";
-
-/// Takes the text up to a space from the front, and the space too.
-std::string_view take_word(std::string_view& text) {
-  auto at = std::min(text.find(' '), text.size());
-  auto word = text.substr(0, at);
-  text.remove_prefix(std::min(at + 1, text.size()));
-  return word;
-}
 
 } // namespace
 
@@ -63,7 +55,7 @@ void watch_position::object_names::drop(std::string_view key) {
   uids.erase(found);
 }
 
-/// Goes over to other names.
+/// Replaces the known objects, and marks the differences.
 void watch_position::know(object_names now) {
   for (const auto& [key, uid] : known_.uids)
     if (!now.uids.contains(key))
@@ -97,11 +89,9 @@ watch_position::watch_position(std::string lane, bool needs_names,
     time_ms_ = static_cast<int64_t>(parse_number(take_word(text)).value_or(0));
     known_.is_complete = needs_names && text.empty();
   }
-  if (auto list = marks.find(lane_ + " list"); list != marks.end()) {
-    std::string_view text{list->second};
-    passed_version_ = take_word(text);
-    passed_key_ = text;
-  }
+  auto list = mark_value(marks, lane_ + " list");
+  passed_version_ = take_word(list);
+  passed_key_ = list;
   auto prefix = lane_ + '/';
   for (auto x = marks.lower_bound(prefix);
        x != marks.end() && x->first.starts_with(prefix); ++x)
@@ -144,11 +134,11 @@ watch_position::news watch_position::compare(const seen_object& x) const {
         : version_;
   auto known = known_.uids.find(x.key);
   auto is_other = known != known_.uids.end() && known->second != x.uid;
-  // In a cluster that was made anew, another object can have an old version.
+  // If the cluster was created again, a new object can have an old version.
   if (!is_later_version(x.version, told) && !(is_other && x.key > passed_key_))
     return {};
   if (!known_.is_complete) {
-    // Times of creation are whole seconds.
+    // Creation times are whole seconds.
     auto is_new = x.created_ms + 1'000 > time_ms_;
     return {is_new ? change_type::add : change_type::update, {}};
   }
@@ -203,7 +193,7 @@ void watch_position::take(change_type change, const seen_object& x,
 
 void watch_position::skip_to(const std::string& version, int64_t now_ms) {
   if (version.empty())
-    return; // Without one, the watch would begin anew.
+    return; // Without a version, the watch would start from scratch.
   version_ = version;
   time_ms_ = now_ms;
   mark_version();

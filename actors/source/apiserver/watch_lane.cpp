@@ -17,13 +17,13 @@ namespace eventd::actors {
 
 namespace {
 
-/// Between the begins of two watches, in case the server ends each at once.
+/// The least time between two watches, in case the server ends each at once.
 constexpr int64_t watch_pause_ms = 1'000;
 
-/// After so many cuts within the same change, the lane counts as failed.
+/// The lane fails if its watch is cut this often within the same change.
 constexpr uint32_t watch_stalls_max = 3;
 
-/// What is read of a refusal.
+/// How much of an error's body the lane reads.
 constexpr size_t refusal_bytes_max = size_t{64} << 10;
 
 /// The members of lists and changes that a position and a reference need.
@@ -50,7 +50,7 @@ std::optional<change_type> change_of_watch(std::string_view type) {
   return {};
 }
 
-/// As a Role names it: "pods", "deployments.apps".
+/// Returns the resource as a Role names it: "pods", "deployments.apps".
 std::string name_in_roles(const watch_order& order,
                           const api_resource& resource) {
   const auto& version = order.pattern.api_version;
@@ -81,9 +81,9 @@ source_step watch_lane::next(int64_t now_ms) {
   if (failed_)
     return *failed_;
   if (const auto* object = tracker_.in_doubt())
-    return outside_request{lookup_call(*order_, tracker_.resource(), *object)};
+    return host_request{lookup_call(*order_, tracker_.resource(), *object)};
   if (is_open_)
-    return outside_request{
+    return host_request{
       next_piece{asked_ == question::changes ? watch_wait_ms : answer_wait_ms}};
   return ask_next(now_ms);
 }
@@ -99,7 +99,7 @@ source_step watch_lane::ask_next(int64_t now_ms) {
     return ask(question::namespaces, namespaces_call(*order_));
   if (must_list_) {
     auto only_metadata = order_->pattern.form == event_form::reference
-                         || (version.empty() && !order_->tells_existing);
+                         || (version.empty() && !order_->sends_existing);
     return ask(question::page, list_call(*order_, resource, page_,
                                          page_objects_, only_metadata));
   }
@@ -115,17 +115,17 @@ source_step watch_lane::ask(question what, http_call call) {
   close();
   asked_ = what;
   items_ = what == question::changes ? change_reader() : list_reader();
-  return outside_request{std::move(call)};
+  return host_request{std::move(call)};
 }
 
-/// Drops the answer, and ignores whatever else comes of it.
+/// Drops the answer, and ignores the rest of it.
 void watch_lane::close() {
   is_open_ = false;
   reply_ = {};
   items_ = list_reader();
 }
 
-void watch_lane::take(outside_answer answer) {
+void watch_lane::take(host_answer answer) {
   auto* reply = std::get_if<http_reply>(&answer);
   EVENTD_ASSERT(reply);
   if (tracker_.in_doubt()) {
@@ -157,7 +157,7 @@ bool watch_lane::recover(const failure& why, int64_t) {
   return stalls_ < watch_stalls_max;
 }
 
-// -- what came ----------------------------------------------------------------
+// -- answers ------------------------------------------------------------------
 
 void watch_lane::read() {
   if (reply_.status != 200) {
@@ -208,7 +208,7 @@ void watch_lane::read_resource() {
 }
 
 void watch_lane::read_lookup(const http_reply& reply) {
-  if (reply.status == 404) // Its whole kind is gone.
+  if (reply.status == 404) // The whole kind is gone.
     return tracker_.settle(false);
   if (reply.status != 200) {
     failed_ = refusal(*order_, "list",
@@ -219,7 +219,7 @@ void watch_lane::read_lookup(const http_reply& reply) {
   found.add(reply.body);
   if (auto list = found.frame(); !list)
     return fail("AnswerNotUnderstood",
-                "has a list that cannot be read: " + list.error().detail);
+                "sent a list that cannot be read: " + list.error().detail);
   auto uid = string_at(*tracker_.in_doubt(), "metadata.uid");
   tracker_.settle(std::ranges::any_of(found.items(), [&](const auto& x) {
     return string_at(x.value, "metadata.uid") == uid;
@@ -228,7 +228,7 @@ void watch_lane::read_lookup(const http_reply& reply) {
 
 // -- a list -------------------------------------------------------------------
 
-/// What is told already stays told: the position knows how far the list was
+/// This repeats no events, because the position knows how far the list was
 /// read.
 void watch_lane::begin_list_again() {
   must_list_ = true;
@@ -248,14 +248,14 @@ void watch_lane::read_list() {
   auto list = items_.frame();
   if (!list)
     return fail("AnswerNotUnderstood",
-                "has a list that cannot be read: " + list.error().detail);
+                "sent a list that cannot be read: " + list.error().detail);
   if (asked_ == question::namespaces) {
     tracker_.set_namespaces(items_.items());
     knows_namespaces_ = true;
   } else if (asked_ == question::page) {
     read_page(*list);
   } else {
-    // Some servers, such as eventd, do not refuse a version of the future.
+    // Some servers, such as eventd, do not refuse a future version.
     must_list_ = is_later_version(tracker_.position().version(),
                                   string_at(*list, "metadata.resourceVersion"));
     knows_version_ = true;
@@ -266,7 +266,7 @@ void watch_lane::read_page(const json::object& list) {
   if (page_.empty()) {
     std::string version{string_at(list, "metadata.resourceVersion")};
     if (version.empty())
-      return fail("AnswerNotUnderstood", "has a list without a version");
+      return fail("AnswerNotUnderstood", "sent a list without a version");
     tracker_.begin_list(version);
   }
   tracker_.take_page(items_.items());
@@ -284,7 +284,7 @@ void watch_lane::read_page(const json::object& list) {
 void watch_lane::read_changes() {
   auto text = std::exchange(reply_.body, {});
   std::string_view rest{text};
-  // A change can end the watch, or has to wait for a lookup.
+  // A change can end the watch, or can have to wait for a lookup.
   while (!rest.empty() && reply_.status == 200 && !tracker_.in_doubt()) {
     auto end = rest.find('\n');
     items_.add(rest.substr(0, end));
@@ -305,7 +305,7 @@ void watch_lane::read_change() {
   auto frame = line.frame();
   if (!frame || line.items().empty())
     return warn("a change of the kind " + order_->pattern.kind
-                + " was skipped: it is no JSON with a type and an object");
+                + " was skipped: it is not JSON with a type and an object");
   const auto& item = line.items().front();
   auto type = string_at(*frame, "type");
   auto change = change_of_watch(type);

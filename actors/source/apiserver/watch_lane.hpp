@@ -24,8 +24,9 @@ namespace eventd::actors {
 /// version just stays silent, so the lane checks the version before it resumes.
 class watch_lane : public source_lane {
 public:
-  /// Of an answer, what is held at once. A longer page is asked for again with
-  /// fewer objects. A single object that is larger cannot be read.
+  /// The most bytes of an answer that the lane holds at once. If a page is
+  /// longer, it asks again for fewer objects. It cannot read a single object
+  /// that is larger.
   static constexpr size_t answer_bytes_max = size_t{8} << 20;
   static constexpr size_t page_objects_max = 500;
 
@@ -34,11 +35,11 @@ public:
   watch_lane(const watch_lane&) = delete;
   watch_lane& operator=(const watch_lane&) = delete;
 
-  /// Removes a mark that belongs to no lane any more, with its next events.
+  /// Removes a mark that no lane owns, together with the next events.
   void drop_mark(const std::string& name) { tracker_.drop_mark(name); }
 
   source_step next(int64_t now_ms) override;
-  void take(outside_answer answer) override;
+  void take(host_answer answer) override;
   bool recover(const failure& why, int64_t now_ms) override;
   bool is_at_work() const override { return is_at_work_; }
 
@@ -55,7 +56,7 @@ private:
   source_step ask(question what, http_call call);
   void close();
 
-  // All of them read what came.
+  // These read the answers.
   void read();
   void read_refusal(const http_reply& reply);
   void read_resource();
@@ -72,20 +73,20 @@ private:
   change_tracker tracker_;
   std::optional<give_up> failed_;
 
-  bool knows_namespaces_ = false; ///< They are as of a moment ago.
-  bool knows_version_ = false;    ///< The API had the version a moment ago.
+  bool knows_namespaces_ = false; ///< The lane has just listed them.
+  bool knows_version_ = false;    ///< The lane has just checked the version.
   bool must_list_;
-  std::string page_; ///< Where the next page begins; empty: with the first.
+  std::string page_; ///< The token for the next page. Empty for the first.
   size_t page_objects_ = page_objects_max;
   int64_t watched_ms_ = 0; ///< When the last watch began.
   /// How many watches in a row were cut in the middle of the same change.
   uint32_t stalls_ = 0;
 
-  bool is_at_work_ = false; ///< The server tells it of changes.
+  bool is_at_work_ = false; ///< The server has accepted a watch.
   question asked_ = question::resource;
   bool is_open_ = false; ///< More of the answer may come.
   bool has_news_ = false;
-  http_reply reply_; ///< Its body is what came and is not read yet.
+  http_reply reply_; ///< Its body has the bytes that are not read yet.
   json_items items_; ///< The list, or the line of a watch, so far.
   /// The answer about an object in doubt. The watch stays open meanwhile.
   std::optional<http_reply> lookup_;

@@ -28,7 +28,7 @@ public:
     std::vector<std::unique_ptr<source_lane>> lanes;
     for (const auto& order : orders_) {
       auto lane = std::make_unique<watch_lane>(order, marks, now_ms);
-      // Left over from resources that the object does not name any more.
+      // Removes the marks of resources that the object no longer names.
       if (lanes.empty())
         for (const auto& [name, value] : marks)
           if (!has_owner(name))
@@ -38,11 +38,12 @@ public:
     return lanes;
   }
 
-  /// The source of a `KubernetesEventSource`'s event is what happened to.
+  /// A `KubernetesEventSource` has none, because the source of each event is
+  /// the object that the Event is about.
   std::vector<std::pair<std::string, std::string>> attributes() const override {
     const auto& pattern = orders_.front()->pattern;
     std::vector<std::pair<std::string, std::string>> made;
-    if (pattern.form != event_form::story)
+    if (pattern.form != event_form::kubernetes_event)
       for (auto change :
            {change_type::add, change_type::update, change_type::remove})
         made.emplace_back(type_of(pattern.form, change), pattern.source);
@@ -67,13 +68,10 @@ std::optional<std::string> token_of(const source_context& in,
                                     const std::string& namespace_name,
                                     const std::string& account) {
   auto found = in.find({"v1", "ServiceAccount", namespace_name, account});
-  const auto* names = found ? found->if_contains("secrets") : nullptr;
-  if (!names || !names->is_array())
+  if (!found)
     return {};
-  for (const auto& x : names->get_array()) {
-    if (!x.is_object())
-      continue;
-    std::string name{string_at(x.get_object(), "name")};
+  for (const auto* x : objects_at(*found, "secrets")) {
+    std::string name{string_at(*x, "name")};
     auto secret = in.find({"v1", "Secret", namespace_name, name});
     if (secret && string_at(*secret, "type") == token_secret)
       return name;
@@ -81,8 +79,8 @@ std::optional<std::string> token_of(const source_context& in,
   return {};
 }
 
-/// The API as its events name it. Each node has another address for eventd's
-/// own API, but an event must be the same wherever the source runs.
+/// Returns the `source` of the events. Each node has a different address for
+/// eventd's own API, but an event must be the same wherever the source runs.
 std::string source_of(const source_context& in) {
   if (!in.cluster.url.empty())
     return in.cluster.url;
@@ -110,14 +108,14 @@ result<api_access> access_of(const source_context& in,
     return made;
   }
   auto secret = token_of(in, namespace_name, name);
-  // If callers are checked, not each of them may act as eventd itself.
+  // If eventd checks its callers, they must not borrow its own credentials.
   if (!secret && (!account.empty() || in.tokens))
     return failure{ec::invalid_resource,
                    made.account
                      + " has no token here: put its token and ca.crt into a "
                        "Secret of the type "
                      + std::string{token_secret}
-                     + ", and name that in the secrets of the account",
+                     + ", and list that Secret in the secrets of the account",
                    "TokenNotFound"};
   if (!secret) {
     made.account = "the account that eventd is configured with";
@@ -133,7 +131,7 @@ result<api_access> access_of(const source_context& in,
   made.api.token_file.clear();
   if (auto ca = secret_value(in, namespace_name, {*secret, "ca.crt"}))
     made.api.trust.ca = std::move(*ca);
-  // A certificate would count more than the token.
+  // The server would prefer a client certificate to the token.
   made.api.trust.certificate.clear();
   made.api.trust.key.clear();
   return made;

@@ -12,15 +12,15 @@
 
 namespace eventd::actors {
 
-/// Of `serviceAccountName`, as in Kubernetes.
+/// The default of `serviceAccountName`, as in Kubernetes.
 inline constexpr std::string_view default_account = "default";
 
-/// Which API a source watches, and who it is there. That is the Kubernetes API
-/// of the configuration, or eventd's own if there is none. A ServiceAccount
-/// must name a Secret with its token, for else its source would have the rights
-/// of the configuration.
-/// @param account name of a ServiceAccount of this namespace; empty: the object
-///   names none, and gets the token of `default` or else the configuration's
+/// Returns the API that a source watches, and its credentials there. That is
+/// the configured Kubernetes API, or eventd's own if there is none. A
+/// ServiceAccount must name a Secret with its token, or else its source would
+/// get the rights of the configuration.
+/// @param account a ServiceAccount of this namespace. If empty, the source gets
+///   the token of `default`, or else that of the configuration.
 /// @errors `ec::invalid_resource`; `field` is the reason of a condition
 result<api_access> access_of(const source_context& in,
                              const std::string& namespace_name,
@@ -33,7 +33,7 @@ result<std::shared_ptr<const source_plan>>
 make_watch_plan(std::vector<watch_order> orders, const json::object& document,
                 const source_context& in, json::object status = {});
 
-/// Is it like "v1" or "apps/v1"?
+/// Whether the text has the form of "v1" or "apps/v1".
 bool is_api_version(std::string_view text);
 
 } // namespace eventd::actors

@@ -4,10 +4,11 @@
 #include <array>
 
 #include "actors/kind/shapes.hpp"
+#include "actors/kind/sink.hpp"
 #include "actors/source/container/container.hpp"
 #include "actors/source/container/program_order.hpp"
 #include "actors/source/container/program_plan.hpp"
-#include "actors/source/sink.hpp"
+#include "actors/source/plan.hpp"
 
 namespace eventd::actors {
 
@@ -15,11 +16,11 @@ namespace {
 
 namespace container_parts {
 
-constexpr std::string_view no_effect = "Kept, but without an effect.";
+constexpr std::string_view no_effect = "Accepted, but has no effect.";
 
 constexpr auto key_fields = std::to_array<field>({
   {"name", &schemas::text, "Name of the object.", 0, true},
-  {"key", &schemas::text, "Which of its values.", 0, true},
+  {"key", &schemas::text, "Key of the value in it.", 0, true},
   {"optional", &schemas::boolean,
    "Whether the program may run without the value."},
 });
@@ -39,8 +40,8 @@ constexpr schema origin{value_type::object, origin_fields};
 constexpr auto variable_fields = std::to_array<field>({
   {"name", &schemas::text, "Name of the variable.", 0, true},
   {"value", &schemas::text,
-   "Its value. $(NAME) in it stands for another variable."},
-  {"valueFrom", &origin, "Where its value is, if it is not here."},
+   "Its value. eventd replaces $(NAME) in it with the value of that variable."},
+  {"valueFrom", &origin, "Where to look up its value, instead of value."},
 });
 constexpr schema variable{value_type::object, variable_fields};
 constexpr schema variables{value_type::list, {}, &variable, {}, {}, "name"};
@@ -52,7 +53,7 @@ constexpr auto all_fields = std::to_array<field>({
 });
 constexpr schema all_reference{value_type::object, all_fields};
 constexpr auto group_fields = std::to_array<field>({
-  {"prefix", &schemas::text, "What the names of the variables begin with."},
+  {"prefix", &schemas::text, "Prefix for the names of the variables."},
   {"secretRef", &all_reference, "All values of a Secret."},
   {"configMapRef", &all_reference, "All values of a ConfigMap."},
 });
@@ -61,8 +62,8 @@ constexpr schema groups{value_type::list, {}, &group};
 
 constexpr auto resource_fields = std::to_array<field>({
   {"limits", &schemas::open_object,
-   "memory: what each process of the program may allocate, such as 256Mi. By "
-   "default, that is 512Mi. Others are kept, but without an effect."},
+   "The key memory limits what each process of the program may allocate, such "
+   "as 256Mi. By default, 512Mi. Other keys have no effect."},
   {"requests", &schemas::open_object, no_effect},
   {"claims", &schemas::any, no_effect},
 });
@@ -70,11 +71,12 @@ constexpr schema resources{value_type::object, resource_fields};
 
 constexpr field image{
   "image", &schemas::text,
-  "Kept, but without an effect: eventd runs programs, not images."};
+  "Accepted, but has no effect: eventd runs programs, not images."};
 constexpr field command{
   "command", &schemas::texts,
-  "The program, as an absolute path below --program-dir, and arguments. No "
-  "shell reads them. $(NAME) in them stands for a variable."};
+  "The program, as an absolute path below --program-dir, and its arguments. No "
+  "shell reads them. eventd replaces $(NAME) in them with the value of that "
+  "variable."};
 constexpr field arguments{"args", &schemas::texts,
                           "More arguments, after those in command."};
 constexpr field environment{
@@ -88,14 +90,15 @@ constexpr auto container_fields = std::to_array<field>({
   command,
   arguments,
   environment,
-  {"envFrom", &groups, "Variables from all values of an object."},
+  {"envFrom", &groups,
+   "Secrets and ConfigMaps whose values all become variables."},
   {"workingDir", &schemas::text,
-   "Folder in which the program begins, below --program-dir. By default, that "
-   "is the folder of the program."},
+   "Working directory of the program, below --program-dir. By default, the "
+   "directory that holds the program."},
   {"resources", &resources, "What the program may use."},
   {"securityContext", &schemas::open_object,
-   "Cannot give the program more rights than eventd has. Otherwise kept, but "
-   "without an effect."},
+   "Cannot give the program more rights than eventd has. Other settings have "
+   "no effect."},
   {"imagePullPolicy", &schemas::text, no_effect},
   {"lifecycle", &schemas::any, "Cannot be set: its hooks would not be run."},
   {"livenessProbe", &schemas::any, no_effect},
@@ -117,7 +120,8 @@ constexpr schema container{value_type::object, container_fields};
 constexpr schema containers{value_type::list, {}, &container, {}, {}, "name"};
 
 constexpr auto pod_fields = std::to_array<field>({
-  {"containers", &containers, "One program.", 0, true},
+  {"containers", &containers,
+   "The program. The list must have exactly one element.", 0, true},
 });
 /// A pod has many fields that only choose or prepare its machine.
 constexpr schema pod{
@@ -125,8 +129,8 @@ constexpr schema pod{
 constexpr auto template_fields = std::to_array<field>({
   {"metadata", &schemas::open_object, no_effect},
   {"spec", &pod,
-   "The program, as in a pod. Volumes and initContainers cannot be set. "
-   "Other fields are kept, but without an effect.",
+   "The program, as in a pod. Volumes and initContainers cannot be set. Other "
+   "fields have no effect.",
    0, true},
 });
 constexpr schema pod_template{value_type::object, template_fields};
@@ -138,33 +142,31 @@ constexpr auto spec_fields = std::to_array<field>({
   shapes::node_name,
 });
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "Which program sends events, and where to."},
-  shapes::status(shapes::source_status),
-});
+constexpr auto fields = shapes::source_document(
+  spec, "Which program sends events, and to which sink.");
 constexpr schema whole{value_type::object, fields};
 
 constexpr auto old_spec_fields = std::to_array<field>({
   image,
   {"command", &schemas::texts,
-   "Not in the form of 2019, but needed here: the program, as an absolute path "
-   "below --program-dir."},
+   "The program, as an absolute path below --program-dir. Knative did not have "
+   "this field, but eventd needs it."},
   {"args", &schemas::texts,
-   "Arguments. --sink=URL is added if none of them begins so."},
+   "Arguments of the program. eventd adds --sink=URL unless one of them begins "
+   "with --sink=."},
   {"env", &variables,
    "Variables of the program. It also gets K_SINK and SINK, the URL to send "
    "events to, and K_CE_OVERRIDES."},
-  {"template", &pod_template, "The same as in the newer form."},
+  {"template", &pod_template,
+   "The program, as in a ContainerSource of sources.knative.dev."},
   shapes::old_sink,
   shapes::overrides,
   shapes::node_name,
-  {"serviceAccountName", &schemas::text, no_effect},
+  shapes::unused_account,
 });
 constexpr schema old_spec{value_type::object, old_spec_fields};
-constexpr auto old_fields = std::to_array<field>({
-  {"spec", &old_spec, "Which program sends events, and where to."},
-  shapes::status(shapes::source_status),
-});
+constexpr auto old_fields = shapes::source_document(
+  old_spec, "Which program sends events, and to which sink.");
 constexpr schema old_whole{value_type::object, old_fields};
 
 constexpr auto aliases
@@ -176,12 +178,7 @@ constexpr auto condition_names = std::to_array<resource_kind::renamed>({
 
 } // namespace container_parts
 
-result<void> admit_container(const json::object& given,
-                             const json::object* current) {
-  if (auto read = read_program(given); !read)
-    return read.error();
-  return admit_source(given, current);
-}
+constexpr auto admit_container = admit_after<read_program>;
 
 result<std::shared_ptr<const source_plan>>
 plan_container(const json::object& document, const source_context& in) {
@@ -218,7 +215,7 @@ const resource_kind old_container_source_kind{
   .name = "ContainerSource",
   .plural = "containersources",
   .singular = "containersource",
-  .about = "Runs a program that sends events, in the form of 2019.",
+  .about = "A ContainerSource as Knative defined it in 2019.",
   .categories = shapes::source_categories,
   .since = sources_protocol,
   .fields = &container_parts::old_whole,

@@ -11,16 +11,14 @@ namespace eventd::actors {
 
 namespace {
 
-/// The entries of a Secret or ConfigMap.
+/// Returns the decoded entries of a Secret or ConfigMap.
 variable_map entries_of(const json::object& document) {
   variable_map made;
   auto is_secret = string_at(document, "kind") == "Secret";
   for (const auto& [key, value] : object_at(document, "data"))
-    if (const auto* text = value.if_string()) {
-      std::string room(text->size(), '\0');
-      made[key] = is_secret ? decode_base64(*text, room.data()).value_or("")
-                            : std::string_view{*text};
-    }
+    if (const auto* text = value.if_string())
+      made[key]
+        = is_secret ? from_base64(*text).value_or("") : std::string{*text};
   return made;
 }
 
@@ -49,7 +47,7 @@ result<void> look_up(const program_variable& x, const source_context& in,
   return {};
 }
 
-/// All that the program finds in its environment.
+/// Returns the whole environment of the program.
 result<variable_map> variables_of(const program_spec& x,
                                   const source_context& in) {
   variable_map made{
@@ -73,11 +71,11 @@ result<variable_map> variables_of(const program_spec& x,
     made[name] = value;
   for (const auto& [name, value] : made)
     if (value.find('\0') != value.npos)
-      return failure{ec::invalid_resource,
-                     "the value of " + name
-                       + " has a character with the number 0, which no "
-                         "variable can have",
-                     "BadVariable"};
+      return failure{
+        ec::invalid_resource,
+        "the value of " + name
+          + " contains a NUL character, which a variable cannot hold",
+        "BadVariable"};
   return made;
 }
 

@@ -11,10 +11,10 @@ namespace eventd::actors {
 
 namespace {
 
-/// Of the last line of a program, what stands in a condition.
+/// How much of the program's last line a condition shows.
 constexpr size_t last_line_bytes_max = 200;
 
-/// The last line that is not empty.
+/// Returns the last line that is not empty.
 std::string last_line(std::string output) {
   output.erase(output.find_last_not_of(" \t\n") + 1);
   output.erase(0, output.rfind('\n') + 1);
@@ -28,15 +28,15 @@ public:
 
   source_step next(int64_t) override {
     if (!is_started_)
-      return outside_request{program_};
+      return host_request{program_};
     if (!end_)
-      return outside_request{next_piece{}};
+      return host_request{next_piece{}};
     auto line = last_line(output_);
     return give_up{"ProgramEnded", "the program has ended: " + *end_
                                      + (line.empty() ? "" : "; " + line)};
   }
 
-  void take(outside_answer answer) override {
+  void take(host_answer answer) override {
     auto* news = std::get_if<program_news>(&answer);
     if (!news)
       return;
@@ -51,7 +51,7 @@ public:
 private:
   run_program program_;
   bool is_started_ = false;
-  std::string output_; ///< Its last lines.
+  std::string output_; ///< The last lines of the program.
   std::optional<std::string> end_;
 };
 

@@ -5,13 +5,14 @@
 
 #include <memory>
 
-#include "actors/source/outside_program.hpp"
+#include "actors/host/program_requests.hpp"
 #include "actors/source/plan.hpp"
 
 namespace eventd::actors {
 
-/// Runs a program as long as the source exists. It sends its events itself, so
-/// there are no marks. A program that ends is started again by SOURCE.
+/// Returns a plan that runs a program as long as the source exists. The program
+/// sends its events itself, so there are no marks. If it ends, SOURCE starts it
+/// again.
 std::shared_ptr<const source_plan> plan_program(run_program what);
 
 } // namespace eventd::actors

@@ -8,16 +8,17 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/source/outside_program.hpp"
+#include "actors/host/program_requests.hpp"
+#include "actors/source/parsing.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// Variables with which a loader, a shell, an interpreter or its libraries run
-/// other code than the program that was allowed. BASH_ENV can even hold that
-/// code itself. '*' stands for any end: new versions bring new names.
+/// These variables make a loader, a shell, an interpreter or its libraries run
+/// code other than the allowed program. BASH_ENV can even hold that code
+/// itself. '*' matches any ending, because new versions bring new names.
 constexpr auto unsafe_variables = std::to_array<std::string_view>({
   "ASPNETCORE_HOSTINGSTARTUP*",
   "AWKLIBPATH",
@@ -75,7 +76,7 @@ constexpr auto unsafe_variables = std::to_array<std::string_view>({
   "npm_config_*",
 });
 
-/// Those of them that many set, and that are harmless.
+/// Exceptions from that list, which are common and harmless.
 constexpr auto safe_variables = std::to_array<std::string_view>({
   "DOTNET_ENVIRONMENT",
   "PYTHONDONTWRITEBYTECODE",
@@ -100,7 +101,7 @@ struct refused_field {
   std::string_view why;
 };
 constexpr auto refused_in_pod = std::to_array<refused_field>({
-  {"initContainers", "only one program is run; let it do that first"},
+  {"initContainers", "eventd runs only one program; let it do this work first"},
   {"volumes", "a program sees the files of its node, and no volumes"},
 });
 constexpr auto refused_in_container = std::to_array<refused_field>({
@@ -114,7 +115,7 @@ constexpr auto refused_rights = std::to_array<refused_field>({
   {"runAsUser", "a program runs as the user of eventd"},
 });
 
-/// Whether a member asks for something: not null, false, {} or [].
+/// Whether a member is set to something other than null, false, {} or [].
 bool asks(const json::value* x) {
   if (!x || x->is_null() || *x == false)
     return false;
@@ -140,44 +141,21 @@ void check_rights(strict_reader from) {
 }
 
 std::vector<std::string> texts(strict_reader& from, std::string_view key) {
-  std::vector<std::string> made;
-  const auto* list = from.any(key);
-  if (!list || !list->is_array())
-    return made;
-  for (const auto& x : list->get_array())
-    if (const auto* text = x.if_string())
-      made.emplace_back(*text);
+  auto made = strings_in(from.any(key));
   for (const auto& x : made)
     if (x.find('\0') != x.npos)
-      from.refuse(key, "has a character with the number 0");
+      from.refuse(key, "cannot contain a NUL character");
   return made;
-}
-
-/// Calls `f` with a reader for each element of a list of objects.
-template <class F>
-void for_each(strict_reader& from, std::string_view key, F f) {
-  const auto* list = from.any(key);
-  if (!list || !list->is_array())
-    return;
-  size_t i = 0;
-  for (const auto& x : list->get_array())
-    f(strict_reader::open(
-      x, from.path_of(key) + '[' + std::to_string(i++) + ']', from.problem()));
 }
 
 // -- variables ----------------------------------------------------------------
 
-/// Names as Kubernetes allows them. Shells take others for functions.
+/// Whether Kubernetes allows the name. A shell could take others for functions.
 bool is_variable(std::string_view x) {
-  return !x.empty() && !(x[0] >= '0' && x[0] <= '9')
-         && std::ranges::all_of(x, [](char c) {
-              return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-                     || (c >= '0' && c <= '9') || c == '_' || c == '-'
-                     || c == '.';
-            });
+  return is_alnum_or(x, "_-.") && !(x[0] >= '0' && x[0] <= '9');
 }
 
-/// A `secretKeyRef`, `configMapRef` and so on.
+/// Reads a `secretKeyRef`, a `configMapRef` or the like.
 void read_origin(strict_reader& from, std::string_view field,
                  const std::string& space, program_variable& made) {
   auto to = from.object(field);
@@ -222,7 +200,7 @@ program_variable read_variable(strict_reader from,
 void read_variables(strict_reader& from, const json::object& document,
                     program_spec& made) {
   auto space = std::string{string_at(document, "metadata.namespace")};
-  for_each(from, "envFrom", [&](strict_reader x) {
+  for_each_object(from, "envFrom", [&](strict_reader x) {
     program_variable all;
     all.name = x.string("prefix").value_or("");
     for (const auto* key : {"secretRef", "configMapRef"})
@@ -231,7 +209,7 @@ void read_variables(strict_reader& from, const json::object& document,
       x.refuse("must have a secretRef or configMapRef");
     made.variables.push_back(std::move(all));
   });
-  for_each(from, "env", [&](strict_reader x) {
+  for_each_object(from, "env", [&](strict_reader x) {
     made.variables.push_back(read_variable(std::move(x), document));
   });
 }
@@ -256,7 +234,7 @@ program_spec read_container(strict_reader from, const json::object& document) {
   made.command = texts(from, "command");
   made.arguments = texts(from, "args");
   if (made.command.empty() && !from.string("image"))
-    from.refuse("command", "is required: which program is to run?");
+    from.refuse("command", "is required: name the program to run");
   made.folder = from.string("workingDir").value_or("");
   read_memory(from.object("resources").object("limits"), made);
   read_variables(from, document, made);
@@ -267,10 +245,10 @@ program_spec read_container(strict_reader from, const json::object& document) {
 
 std::string problem_of_variable(std::string_view name) {
   if (!is_variable(name))
-    return "must be letters, digits, '_', '-' and '.', without a digit in "
-           "front";
+    return "must be letters, digits, '_', '-' and '.', and cannot begin with a "
+           "digit";
   if (name == mark_variable)
-    return "is set by eventd, which finds by it what a program has started";
+    return "is set by eventd, which uses it to find the processes of a program";
   if (runs_other_code(name))
     return "can make a program run other code; set it in a script that starts "
            "the program";
@@ -285,7 +263,7 @@ result<program_spec> read_program(const json::object& document) {
     refuse_all(pod, refused_in_pod);
     check_rights(pod.object("securityContext"));
     size_t containers = 0;
-    for_each(pod, "containers", [&](strict_reader x) {
+    for_each_object(pod, "containers", [&](strict_reader x) {
       if (containers++ == 0)
         made = read_container(std::move(x), document);
     });

@@ -6,10 +6,10 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/shapes.hpp"
+#include "actors/kind/sink.hpp"
 #include "actors/source/container/container.hpp"
 #include "actors/source/container/program_spec.hpp"
 #include "actors/source/plan.hpp"
-#include "actors/source/sink.hpp"
 
 namespace eventd::actors {
 
@@ -25,19 +25,17 @@ constexpr auto subject_fields = std::to_array<field>({
   {"namespace", &schemas::text,
    "Its namespace. It must be that of the SinkBinding, which is the default."},
   {"selector", &schemas::open_object,
-   "Labels of the objects, if they are not named."},
+   "Selects the objects by their labels, instead of by name."},
 });
 constexpr schema subject{value_type::object, subject_fields};
 constexpr auto spec_fields = std::to_array<field>({
-  {"subject", &subject, "What sends the events.", 0, true},
+  {"subject", &subject, "The workload that sends the events.", 0, true},
   shapes::sink,
   shapes::overrides,
 });
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "What is to know about which sink."},
-  shapes::status(shapes::source_status),
-});
+constexpr auto fields = shapes::source_document(
+  spec, "Which workload sends events, and to which sink.");
 constexpr schema whole{value_type::object, fields};
 
 constexpr auto aliases
@@ -58,14 +56,14 @@ result<void> admit_sink_binding(const json::object& given,
   auto space = string_at(given, "metadata.namespace");
   if (subject.string("namespace").value_or(std::string{space}) != space)
     subject.refuse("namespace", "must be '" + std::string{space}
-                                  + "', as that of the SinkBinding");
+                                  + "', the namespace of the SinkBinding");
   if (problem)
     return *problem;
   return admit_source(given, current);
 }
 
-/// There is never a plan: what the subject needs, eventd cannot set from
-/// outside. So the condition says what is left to do.
+/// Never returns a plan, because eventd cannot set variables in a workload that
+/// it does not run. The condition tells the user what to do instead.
 result<std::shared_ptr<const source_plan>>
 plan_binding(const json::object& document, const source_context& in) {
   const auto& subject = object_at(document, "spec.subject");

@@ -13,6 +13,7 @@
 
 #include "actors/source/file/file_name.hpp"
 #include "actors/source/file/problem_list.hpp"
+#include "actors/source/parsing.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 
@@ -20,7 +21,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// What tells whether a file is still the one that it was.
+/// If none of these has changed, the file is still the same.
 struct file_state {
   uint64_t size = 0;
   int64_t changed_ms = 0;
@@ -46,20 +47,15 @@ constexpr size_t digest_digits = 16;
 /// How often to ask whether an upload is still open for writing.
 constexpr int64_t upload_retry_ms = 1'000;
 
-/// "5120 1767323045678 131 0f3a5c7e9b1d2f40"
+/// Returns a mark such as "5120 1767323045678 131 0f3a5c7e9b1d2f40".
 std::string mark_text(const sent_file& x) {
   return std::to_string(x.state.size) + ' ' + std::to_string(x.state.changed_ms)
          + ' ' + std::to_string(x.state.inode) + ' ' + x.digest;
 }
 
-/// None: the mark is of another mode.
+/// Returns none if the mode Lines has written the mark.
 std::optional<sent_file> sent_file_of(std::string_view mark) {
-  std::vector<std::string_view> words;
-  for (size_t at = 0; at <= mark.size();) {
-    auto end = std::min(mark.find(' ', at), mark.size());
-    words.push_back(mark.substr(at, end - at));
-    at = end + 1;
-  }
+  auto words = split_at(mark, " ");
   if (words.size() != 4)
     return {};
   auto size = parse_number(words[0]);
@@ -104,7 +100,7 @@ public:
     return await_change{spec_->directory, wait_ms, seen_};
   }
 
-  void take(outside_answer answer) override {
+  void take(host_answer answer) override {
     if (auto* listing = std::get_if<folder_listing>(&answer))
       listing_ = std::move(*listing);
     else if (auto* piece = std::get_if<file_piece>(&answer))
@@ -149,7 +145,7 @@ private:
     }
   }
 
-  /// Lists what is complete, the oldest last.
+  /// Puts the complete files into `due_`, the oldest last.
   void find_due(int64_t now_ms) {
     for (const auto& [name, file] : new_)
       if (file.due_ms <= now_ms)
@@ -159,7 +155,7 @@ private:
     });
   }
 
-  /// How much of the next file is sent with its event.
+  /// Returns how many bytes of the next file go into its event.
   uint64_t content_bytes() const {
     auto size = new_.at(due_.back()).state.size;
     return spec_->content && size <= file_content_max ? size : 0;
@@ -190,7 +186,7 @@ private:
     new_.erase(name);
     sent_file sent{state, piece.sha256.substr(0, digest_digits)};
     auto& before = sent_[name];
-    // A file system that gives out new inodes has not brought a new file.
+    // Some file systems change inodes, so a new inode alone is not a new file.
     auto is_same = before.digest == sent.digest
                    && before.state.size == state.size
                    && before.state.changed_ms == state.changed_ms;
@@ -227,14 +223,14 @@ private:
   std::shared_ptr<const file_spec> spec_;
   std::map<std::string, sent_file> sent_;
   std::map<std::string, new_file> new_;
-  std::vector<std::string> due_; ///< Names among `new_`; the last is next.
+  std::vector<std::string> due_; ///< Names in `new_`. The last is read next.
   problem_list problems_;
   problem_list uploads_; ///< Files that wait for their writers.
   uint64_t seen_ = 0;
   std::optional<folder_listing> listing_;
   std::optional<file_piece> piece_;
   emit_events made_; ///< The next batch.
-  size_t bytes_ = 0; ///< Of data in it.
+  size_t bytes_ = 0; ///< The size of the data in `made_`.
 };
 
 } // namespace

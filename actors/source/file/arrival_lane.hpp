@@ -14,11 +14,11 @@ namespace eventd::actors {
 inline constexpr std::string_view arrival_event_type
   = "dev.eventd.file.arrived";
 
-/// The largest file whose content is sent with its event, because other servers
-/// take no larger events either. The event of a larger one has no data.
+/// The largest file whose content goes into its event. Other servers do not
+/// accept larger events either. The event of a larger file has no data.
 inline constexpr uint64_t file_content_max = uint64_t{1} << 20;
 
-/// Sends an event for each file that is complete in a folder. Pure.
+/// Returns a lane that sends an event for each complete file in a folder. Pure.
 std::unique_ptr<source_lane>
 make_arrival_lane(std::shared_ptr<const file_spec> spec,
                   const source_marks& marks);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 #include <utility>
 
 #include <fnmatch.h>
@@ -16,7 +17,8 @@
 #include <openssl/sha.h>
 
 #include "actors/text/utf8.hpp"
-#include "storage/codec/bytes.hpp"
+#include "storage/model/ascii.hpp"
+#include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
 
@@ -97,13 +99,7 @@ std::string short_digest(std::initializer_list<std::string_view> texts) {
   std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
   ::SHA256(reinterpret_cast<const unsigned char*>(all.data()), all.size(),
            digest.data());
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string out;
-  for (size_t i = 0; i < 8; ++i) {
-    out += digits[digest[i] >> 4U];
-    out += digits[digest[i] & 15U];
-  }
-  return out;
+  return ascii::hex(std::span{digest}.first(8));
 }
 
 } // namespace eventd::actors

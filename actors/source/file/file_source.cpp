@@ -6,11 +6,12 @@
 #include <array>
 #include <utility>
 
+#include "actors/kind/sink.hpp"
 #include "actors/object/duration.hpp"
 #include "actors/source/file/arrival_lane.hpp"
 #include "actors/source/file/line_lane.hpp"
 #include "actors/source/file/line_text.hpp"
-#include "actors/source/sink.hpp"
+#include "actors/source/plan.hpp"
 
 namespace eventd::actors {
 
@@ -23,37 +24,35 @@ constexpr schema mode{value_type::text, {}, nullptr, {}, modes};
 
 constexpr auto spec_fields = std::to_array<field>({
   {"directory", &schemas::text,
-   "Absolute path of the directory to look in. Directories below it are left "
-   "alone. It must be in one that eventd may read: --file-dir.",
+   "Absolute path of the directory to watch. It must be in a directory that "
+   "--file-dir allows. eventd ignores its subdirectories.",
    0, true},
   {"pattern", &schemas::text,
-   "Names of the files, as in a shell: *.csv, app.log, data-[0-9]*. By "
-   "default, all but those that begin with a dot."},
+   "Pattern for the names of the files, as in a shell: *.csv, app.log, "
+   "data-[0-9]*. By default, all but those that begin with a dot."},
   {"mode", &mode,
-   "Arrival, the default: an event for each file that is complete. Lines: an "
-   "event for each line, also of those that are added later."},
+   "Arrival, the default, sends an event for each complete file. Lines sends "
+   "an event for each line, including those that are added later."},
   {"content", &schemas::boolean,
-   "Of Arrival: whether events have the content of the file as their data, if "
-   "it has at most 1 MiB. By default, they only tell about it."},
+   "In the mode Arrival: whether the event carries the content of the file, if "
+   "that has at most 1 MiB. By default, it only describes the file."},
   {"contentType", &schemas::text,
    "Media type of the data. By default, application/octet-stream for a file, "
    "and text/plain for a line."},
   {"encoding", &schemas::text,
-   "Of Lines: encoding of the files, such as Shift_JIS; see iconv --list. By "
-   "default, UTF-8 or UTF-16 as their byte-order mark says. Without a mark, a "
-   "line is UTF-8 or else Windows-1252."},
+   "In the mode Lines: the encoding of the files, such as Shift_JIS; see iconv "
+   "--list. By default, UTF-8 or UTF-16 as their byte-order mark says. Without "
+   "a mark, a line is UTF-8 or else Windows-1252."},
   {"settle", &schemas::duration,
-   "A file that has not changed for so long is complete, and so is a last line "
-   "without an end. By default, PT2S."},
+   "A file counts as complete once it has not changed for this long. So does a "
+   "last line without a line end. By default, PT2S."},
   shapes::sink,
   shapes::overrides,
   shapes::node_name,
 });
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "Which files are read, and where the events go."},
-  shapes::status(shapes::source_status),
-});
+constexpr auto fields = shapes::source_document(
+  spec, "Which files are read, and where the events go.");
 constexpr schema whole{value_type::object, fields};
 
 constexpr auto columns = std::to_array<column>({
@@ -71,7 +70,8 @@ constexpr size_t pattern_bytes_max = 255;
 
 } // namespace file_parts
 
-/// "/srv/in" of "/srv/in/"; empty if the path is not absolute or has a "..".
+/// Returns "/srv/in" for "/srv/in/". Returns an empty text if the path is not
+/// absolute or has a "..".
 std::string clean_directory(std::string path) {
   while (path.size() > 1 && path.ends_with('/'))
     path.pop_back();
@@ -90,8 +90,8 @@ void read_text_fields(strict_reader& spec, file_spec& made) {
   if (made.encoding.empty())
     return;
   if (!made.lines)
-    spec.refuse("encoding", "is only for mode Lines: without it, the content "
-                            "of a file stays as it is");
+    spec.refuse("encoding", "is only for mode Lines: mode Arrival does not "
+                            "convert the content of a file");
   else if (!form_of_encoding(made.encoding))
     spec.refuse("encoding", "'" + made.encoding
                               + "' is not an encoding that eventd can read "
@@ -162,11 +162,7 @@ plan_files(const json::object& document, const source_context&) {
   return std::make_shared<const file_plan>(std::move(*spec));
 }
 
-result<void> admit_files(const json::object& given,
-                         const json::object* current) {
-  auto spec = read_file_spec(given);
-  return spec ? admit_source(given, current) : result<void>{spec.error()};
-}
+constexpr auto admit_files = admit_after<read_file_spec>;
 
 } // namespace
 

@@ -7,7 +7,7 @@
 
 namespace eventd::actors {
 
-/// FileSource: files that arrive in a folder, or the lines that they get.
+/// FileSource sends events for the files in a folder, or for their lines.
 extern const resource_kind file_source_kind;
 
 } // namespace eventd::actors

@@ -8,25 +8,26 @@
 
 namespace eventd::actors {
 
-/// What a FileSource is to do, as its object has it.
+/// The settings of a FileSource.
 struct file_spec {
-  std::string uid;       ///< Of the object. Part of each event's id.
-  std::string source;    ///< Of each event.
+  std::string uid;       ///< The object's uid, part of each event's id.
+  std::string source;    ///< The `source` of each event.
   std::string directory; ///< Absolute, without a slash at the end.
   std::string pattern = "*";
   bool lines = false;   ///< An event for each line, not for each file.
   bool content = false; ///< The events of files have their content.
   int64_t settle_ms = 2'000;
-  /// Of lines, as iconv names it; empty: what `text_decoder` makes of it.
+  /// The encoding of lines, as iconv names it. If empty, `text_decoder`
+  /// guesses.
   std::string encoding;
-  std::string content_type; ///< Of the data; empty: the default of the mode.
+  std::string content_type; ///< If empty, the default of the mode.
 };
 
-/// How often a folder is looked at even if nothing tells of a change, as on
-/// network file systems. Unit: ms.
+/// How often a lane lists its folder even if no change is reported, as happens
+/// on network file systems.
 inline constexpr int64_t folder_wait_ms = 5'000;
 
-/// When a file that could not be read is tried again at the latest. Unit: ms.
+/// The longest pause before a lane tries again to read a file.
 inline constexpr int64_t file_retry_ms = 30'000;
 
 } // namespace eventd::actors

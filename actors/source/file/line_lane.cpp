@@ -20,18 +20,19 @@ namespace eventd::actors {
 
 namespace {
 
-/// All that was read of a log is compared at each read up to the first size.
-/// Up to the second, it is compared if there is a reason for doubt.
+/// Up to the first size, each read checks that all bytes read so far are
+/// unchanged. Up to the second, it checks that only if there is reason for
+/// doubt.
 constexpr uint64_t always_compared_bytes = uint64_t{64} << 10;
 constexpr uint64_t doubt_compared_bytes = uint64_t{64} << 20;
 
-/// A lane that is behind lists its folder so often, to release files.
+/// How often a lane that is behind lists its folder, to release files.
 constexpr int64_t busy_listing_ms = 1'000;
 
-/// How often a file is looked at that may be an incomplete copy.
+/// How often the lane checks a file that may be an incomplete copy.
 constexpr int64_t copy_retry_ms = 500;
 
-/// So many marks of other files may be stored with the events of a log.
+/// The most marks of other files that are stored with the events of a log.
 constexpr size_t marks_with_events_max = 100;
 
 class line_lane final : public source_lane {
@@ -64,7 +65,7 @@ public:
     return read();
   }
 
-  void take(outside_answer answer) override {
+  void take(host_answer answer) override {
     if (auto* listing = std::get_if<folder_listing>(&answer))
       listing_ = std::move(*listing);
     else if (auto* piece = std::get_if<file_piece>(&answer))
@@ -104,8 +105,8 @@ private:
     logs_.update(listing, now_ms);
   }
 
-  /// Asks for the next piece of the log, and for what shows that the file still
-  /// begins with what was read: of itself, or of the log that it may copy.
+  /// Asks for the next piece of the log, and for checksums. They show whether
+  /// the file begins with what was read of it, or of the log that it may copy.
   read_file read() {
     const auto& file = log_->file;
     const auto& at = trials_.empty() ? log_->at : trials_.back().at;
@@ -129,7 +130,7 @@ private:
     return made;
   }
 
-  /// True if the file of this piece begins with what `at` counts.
+  /// True if the file of this piece begins with the bytes that `at` describes.
   static bool fits(const log_position& at, const file_piece& piece) {
     auto tail = std::string_view{piece.bytes}.substr(0, at.tail_bytes());
     return tail.size() == at.tail_bytes() && storage::crc32c(tail) == at.tail
@@ -143,7 +144,7 @@ private:
     read_ms_ = now_ms;
     if (log.is_wanted)
       problems_.set(log.file.name, piece.problem);
-    // The name may stand for another file by now. A listing will tell.
+    // The name may belong to another file by now. The next listing shows that.
     if (!piece.problem.empty() || piece.inode != log.file.inode)
       return leave(now_ms + problems_.retry_ms());
     if (file_version now{piece.size, piece.changed_ms}; now != log.version) {
@@ -189,7 +190,8 @@ private:
     } else if (trial.is_early) {
       auto* original = trial.original;
       leave(now_ms + copy_retry_ms);
-      // If it was emptied, its copy need not wait, and stays in its order.
+      // If the original was emptied, its copy need not wait, and stays in
+      // order.
       if (original->looked != original->version && now_ms >= original->retry_ms)
         log_ = original;
     }
@@ -226,10 +228,10 @@ private:
            && split_lines(text_of(piece, at, at.tail_bytes())).lines.empty();
   }
 
-  /// The file goes on where the original was left.
+  /// Continues in this file where reading of the original has stopped.
   void adopt(log_file& original, log_position at) {
     auto& log = *log_;
-    // Two files that both can grow must not make the same ids.
+    // Two files that can both grow must not produce the same ids.
     if (!original.is_lost || original.is_copied)
       at.stamp = stamp_of(at.stamp);
     log.at = std::move(at);
@@ -264,7 +266,7 @@ private:
 
   bool has_rest() const { return piece_->hole_end >= piece_->size; }
 
-  /// @param used the bytes of the piece up to `at`
+  /// @param used how many bytes of the piece lie before `at`
   text_piece text_of(const file_piece& piece, const log_position& at,
                      size_t used) const {
     text_piece made;
@@ -280,11 +282,11 @@ private:
     return made;
   }
 
-  /// The next events of the piece. None: it has no more.
+  /// Returns the next events of the piece, or none if it has no more lines.
   emit_events take_lines() {
     auto& log = *log_;
     auto text = text_of(*piece_, log.at, at_);
-    // The sink may have been slow, so it counts when the piece was read.
+    // The sink may have been slow, so use the time when the piece was read.
     text.is_last = has_rest() && logs_.is_settled(log, read_ms_);
     auto found = split_lines(text);
     log.at.mark = found.mark;
@@ -294,7 +296,7 @@ private:
       copies_.remember(log.key, log.at.offset, log.at.whole);
       made.events.push_back(event_of(std::move(line)));
     }
-    // A byte-order mark alone makes no stamp: the first line does.
+    // The stamp comes from the first line, not from a byte-order mark alone.
     if (log.at.offset > 0 || found.end > size_of(found.mark))
       move_on(found.end, "");
     if (made.events.empty())
@@ -344,7 +346,7 @@ private:
     return made;
   }
 
-  /// The piece has no more lines.
+  /// Called when the piece has no more lines.
   void finish(bool has_half, bool is_last) {
     auto& log = *log_;
     if (has_rest()) {
@@ -368,16 +370,16 @@ private:
   log_files logs_;
   log_copies copies_;
   problem_list problems_;
-  problem_list skipped_; ///< What is not sent although it can be read.
+  problem_list skipped_; ///< What the lane can read, but does not send.
   size_t not_open_ = 0;
   uint64_t seen_ = 0;
   int64_t listed_ms_ = 0;
   std::optional<folder_listing> listing_;
   std::optional<file_piece> answer_;
 
-  // What is being read:
-  log_file* log_ = nullptr;        ///< Null: nothing.
-  std::vector<copy_trial> trials_; ///< If it is new. The last is next.
+  // These describe what is being read.
+  log_file* log_ = nullptr;        ///< Null between two files.
+  std::vector<copy_trial> trials_; ///< For a new file. The last is next.
   std::optional<file_piece> piece_;
   int64_t read_ms_ = 0;
   std::string subject_;

@@ -13,10 +13,10 @@ namespace eventd::actors {
 
 inline constexpr std::string_view line_event_type = "dev.eventd.file.line";
 
-/// Bytes of a log that are read at a time. More than its longest line.
+/// How many bytes of a log are read at a time. This exceeds the longest line.
 inline constexpr size_t log_piece_bytes = size_t{1} << 20;
 
-/// Sends each line that is written to the files of a folder. Pure.
+/// Returns a lane that sends each line of the files in a folder. Pure.
 std::unique_ptr<source_lane>
 make_line_lane(std::shared_ptr<const file_spec> spec,
                const source_marks& marks);

@@ -13,6 +13,7 @@
 #include <boost/json/parse.hpp>
 
 #include "actors/text/utf8.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
 
@@ -22,7 +23,7 @@ size_t width_of(line_form form) {
   return form == line_form::one_byte ? 1 : 2;
 }
 
-/// The character that begins at `i`; of UTF-16 one half of a pair.
+/// Returns the code unit that begins at `i`.
 uint16_t unit_at(std::string_view x, size_t i, line_form form) {
   auto byte = [&](size_t at) { return static_cast<unsigned char>(x[at]); };
   if (form == line_form::one_byte)
@@ -48,8 +49,8 @@ size_t find_line_feed(std::string_view x, line_form form) {
   return x.npos;
 }
 
-/// Where a line that is too long is cut: not inside a character, nor between CR
-/// and LF.
+/// Returns where to cut a line that is too long. That is never inside a
+/// character, nor between CR and LF.
 size_t cut_of(std::string_view x, line_form form) {
   auto at = line_bytes_max;
   if (form == line_form::one_byte) {
@@ -97,7 +98,7 @@ std::optional<found_line> find_line(std::string_view bytes, line_form form,
 
 namespace {
 
-/// What `iconv_open` answers for an encoding that it does not know.
+/// Whether `iconv_open` has failed, as it does for an unknown encoding.
 bool is_refused(iconv_t x) {
   return reinterpret_cast<intptr_t>(x) == -1;
 }
@@ -163,9 +164,8 @@ std::optional<std::string> text_decoder::decode(std::string_view text,
 }
 
 bool is_json_type(std::string_view content_type) {
-  std::string type;
-  for (auto c : content_type.substr(0, content_type.find_first_of("; \t")))
-    type += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  auto type
+    = ascii::lower(content_type.substr(0, content_type.find_first_of("; \t")));
   return type.ends_with("json") || type.ends_with("jsonl")
          || type.ends_with("jsonlines");
 }
@@ -221,7 +221,7 @@ public:
 private:
   void read_mark() {
     made_.mark = piece_.mark;
-    // Behind a hole, the program writes on in the encoding that it had.
+    // After a hole, the program continues in the encoding that it had before.
     if (piece_.is_file_begin && made_.end == 0 && !bytes_.empty()
         && !bytes_.starts_with(std::string_view{"\0\0", 2})) {
       made_.mark = text_mark_of(bytes_);
@@ -276,7 +276,7 @@ private:
     return true;
   }
 
-  /// Where the first hole begins, at the border of a character.
+  /// Returns where the first hole begins, rounded up to a whole code unit.
   size_t find_hole(std::string_view x) const {
     static constexpr std::array<char, hole_bytes_min> zeros{};
     auto at = x.find(std::string_view{zeros.data(), zeros.size()});
@@ -287,7 +287,8 @@ private:
     return text && text->find_first_not_of(json_spaces) == text->npos;
   }
 
-  /// If not, an empty line here is only the late end of the line before it.
+  /// If this is false, an empty line here is only the late end of the line
+  /// before it.
   bool is_line_begin() const {
     return (piece_.is_file_begin && made_.end == size_of(made_.mark))
            || ends_with(bytes_.substr(0, made_.end), '\n', form_);
@@ -299,7 +300,7 @@ private:
   line_form form_ = line_form::one_byte;
   text_decoder decoder_;
   text_lines made_;
-  size_t size_ = 0; ///< Of all data in `made_`.
+  size_t size_ = 0; ///< The size of all data in `made_`.
 };
 
 } // namespace

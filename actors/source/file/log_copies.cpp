@@ -11,8 +11,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// If the lines that both have were read from both, they would be sent twice.
-/// So the original is read first, and the copy has to be complete.
+/// Lines that are in both files must not be sent twice. So the lane reads the
+/// original first, and waits until the copy is complete.
 bool is_too_early(const log_file& file, const log_file& original,
                   int64_t now_ms) {
   auto has_more = original.looked != original.version
@@ -26,7 +26,7 @@ bool is_too_early(const log_file& file, const log_file& original,
 bool may_begin_as(const log_file& file, uint32_t head, const copy_trial& trial,
                   int64_t now_ms) {
   const auto& at = trial.original->at;
-  // No copy takes long to get its first KiB, so a file that does is none.
+  // A copy gets its first KiB quickly, so a file that stays shorter is not one.
   if (file.version.first < at.head_bytes())
     return !trial.is_early || now_ms - file.found_ms < 2 * copy_quiet_ms;
   return !at.has_sums || head == at.head;
@@ -53,7 +53,7 @@ log_copies::trials(const log_file& file,
     trial.needs_quiet = may_wait && log->is_listed() && !trial.is_early;
     trial.is_short = !trial.is_early && size < log->at.offset;
     if (trial.is_short) {
-      // Only of a name like app.log.1 is it safe to assume that.
+      // That assumption is safe only for a name like app.log.1.
       if (file.file.name == log->file.name
           || !file.file.name.starts_with(log->file.name))
         continue;

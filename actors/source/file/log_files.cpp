@@ -16,9 +16,10 @@ namespace eventd::actors {
 
 namespace {
 
-/// A long mark is named by this and the key of its log. No file has such a
-/// name, and it sorts behind the names of files, which the status shows. A node
-/// of protocol version 3 removes these marks, and goes on from the short ones.
+/// The name of a long mark is this prefix and the key of its log. No file has
+/// such a name. It sorts after the names of files, which the status shows. A
+/// node of protocol version 3 removes these marks, and continues from the short
+/// ones.
 constexpr std::string_view long_mark_prefix = "~/";
 
 std::string long_mark_name(const log_file& x) {
@@ -33,7 +34,7 @@ bool is_same_file(const folder_entry& known, const folder_entry& file) {
              || known.born_ms == file.born_ms);
 }
 
-/// What may be missing of a lost log; empty: nothing.
+/// Returns a warning if lines of a lost log may be missing, or an empty text.
 std::string loss_of(const log_file& x) {
   if (!x.is_wanted || x.is_copied)
     return {};
@@ -44,8 +45,8 @@ std::string loss_of(const log_file& x) {
   if (x.is_released || (x.at.offset == 0 && x.looked == x.version))
     return {};
   return name + " was emptied or removed after " + offset
-         + " bytes had been read, and there is no copy to go on with: any "
-           "lines behind them were not sent";
+         + " bytes had been read, and there is no copy to continue with: any "
+           "later lines were not sent";
 }
 
 } // namespace
@@ -148,12 +149,12 @@ void log_files::add(const folder_entry& file, int64_t now_ms) {
   if (listings_ == 1 && is_missed_archive(file))
     losses_.push_back("'" + shown_name(file.name)
                       + "' was written and compressed while eventd was not "
-                        "looking: its lines were not sent");
+                        "watching: its lines were not sent");
   note(add(std::move(made)));
 }
 
-/// True if a log has got a new file and was rotated again before anybody
-/// looked, so that this file has lines of it which were never seen.
+/// True if a log was rotated twice between two listings, so that this file has
+/// lines which the lane has never seen.
 bool log_files::is_missed_rotation(const folder_entry& file) const {
   for (const auto& name : names_before_rotation(file.name))
     for (auto [x, end] = by_name_.equal_range(name); x != end; ++x) {
@@ -280,7 +281,7 @@ log_file* log_files::next(int64_t now_ms) {
   return first;
 }
 
-/// When a log that was read to its end may be closed.
+/// Returns when HOST may close a log that was read to its end.
 int64_t log_files::release_ms(const log_file& x) const {
   if (x.is_listed() || is_partial_ || x.file.writers == file_writers::some)
     return std::numeric_limits<int64_t>::max();

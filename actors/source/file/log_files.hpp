@@ -15,41 +15,42 @@
 #include "actors/source/file/log_position.hpp"
 #include "actors/source/plan.hpp"
 
-/// Which file of a folder is which log, and how far each was read. Pure.
+/// Tracks which file of a folder is which log, and how far each was read. Pure.
 namespace eventd::actors {
 
-/// A log that has left the folder stays open until it has been quiet for so
-/// long, if nobody can tell whether a program still writes to it. Unit: ms.
+/// A log that has left the folder stays open until it has been quiet for this
+/// long, if HOST cannot tell whether a program still writes to it.
 inline constexpr int64_t departed_quiet_ms = 60'000;
 
-/// How long it may take to tell whether a new file is a copy. Past it, eventd
-/// decides by what it knows. Unit: ms.
+/// How long the lane waits to see whether a new file is a copy. After that, it
+/// decides with what it knows.
 inline constexpr int64_t copy_wait_ms_max = 300'000;
 
-/// The size of a file, and when it was written last.
+/// The size of a file, and when it was last written.
 using file_version = std::pair<uint64_t, int64_t>;
 
-/// One text, and the file that holds it. A file that is emptied holds a new
-/// text from then on.
+/// One log, and the file that holds it. If the file is emptied, it holds a new
+/// log from then on.
 struct log_file : log_record {
-  uint64_t key = 0;        ///< Names its mark. It stays when the file moves.
-  bool is_wanted = false;  ///< Its lines are events.
-  bool is_older = false;   ///< Than the log that has its first name now.
+  uint64_t key = 0;       ///< Names its mark. It stays when the file moves.
+  bool is_wanted = false; ///< The lane sends its lines.
+  /// It is older than the log that now has its first name.
+  bool is_older = false;
   bool is_checked = false; ///< It was compared with `at` since the start.
-  bool is_copied = false;  ///< Another file goes on where it was left.
+  bool is_copied = false;  ///< Another file continues this log.
   bool is_released = false;
-  bool has_half = false; ///< It ends with something that is no line yet.
-  bool is_done = false;  ///< Waiting longer makes no line of that.
+  bool has_half = false; ///< It ends with an incomplete line.
+  bool is_done = false;  ///< Waiting longer would not yield another line.
 
   file_version version;               ///< The newest that is known.
   std::optional<file_version> looked; ///< The last that was read to its end.
   int64_t found_ms = 0;
-  int64_t grown_ms = 0; ///< When `version` was seen to change.
-  int64_t retry_ms = 0; ///< Not to be read before.
-  /// Numbers of the listings in which it appeared, and in which it had left.
+  int64_t grown_ms = 0; ///< When the lane saw `version` change.
+  int64_t retry_ms = 0; ///< The lane does not read it before this time.
+  /// The numbers of the listings in which it appeared, and disappeared.
   uint64_t found_in = 0;
   uint64_t left_in = 0;
-  std::string shown; ///< The name of its short mark; empty: it has none.
+  std::string shown; ///< The name of its short mark, if it has one.
 
   bool is_listed() const {
     return !is_lost && file.place == file_place::listed;
@@ -57,13 +58,13 @@ struct log_file : log_record {
 };
 
 /// All files of the folder, and the logs that have left it. A file is the same
-/// as before if it has the same inode and was made at the same time. A name
-/// only tells which logs a new file has to be compared with.
+/// as before if it has the same inode and creation time. Its name only decides
+/// with which logs a new file is compared.
 class log_files {
 public:
   log_files(std::shared_ptr<const file_spec> spec, const source_marks& marks);
 
-  /// Takes over what is in the folder now.
+  /// Applies a new listing of the folder.
   void update(const folder_listing& listing, int64_t now_ms);
 
   /// True if nothing may be read before the next `update`.
@@ -72,34 +73,36 @@ public:
   /// True if the last listing had only the files that are open.
   bool is_partial() const { return is_partial_; }
 
-  /// Of those that have something to read, the one that was written to first,
-  /// so that lines stay in their order when a log gets a new file. Null: none.
+  /// Returns the log to read next, or null. It picks the one with the oldest
+  /// change, so that lines stay in order when a log gets a new file.
   log_file* next(int64_t now_ms);
-  /// When to call `next` again even if no file has changed.
+  /// Returns when to call `next` again even if no file has changed.
   int64_t next_ms(int64_t now_ms) const;
 
   bool is_settled(const log_file& x, int64_t now_ms) const {
     return now_ms - x.grown_ms >= spec_->settle_ms;
   }
 
-  /// The logs of which a new file may be a copy: those whose name it has with
-  /// the changes of a rotation, and those that it has replaced.
+  /// Returns the logs of which a new file may be a copy. These are the logs
+  /// that rotation could have given its name, and those that it has replaced.
   std::vector<log_file*> originals_of(const log_file& x);
 
-  /// The file holds another text than before, which is read from its start.
+  /// Starts a new log in the same file, because its content was replaced.
   void start_over(log_file& x, int64_t now_ms);
 
-  /// Forgets the lost logs, once no new file can be a copy of one. Returns a
-  /// sentence for each of which lines may be missing. Pointers to them end.
+  /// Forgets the lost logs, once no new file can be a copy of one. Pointers to
+  /// them become invalid. Returns a warning for each log that may have lost
+  /// lines.
   std::vector<std::string> forget_lost(int64_t now_ms);
 
-  /// What OUTSIDE has to know to close files.
+  /// Returns the files that were read to their end, so that HOST can close
+  /// them.
   std::vector<finished_file> finished(int64_t now_ms);
 
-  /// Its record has changed.
+  /// Updates the marks of a log whose record has changed.
   void note(log_file& x);
   size_t changed_marks() const { return marks_.size(); }
-  /// The marks that have changed since the last call.
+  /// Returns the marks that have changed since the last call.
   source_marks take_marks() { return std::exchange(marks_, {}); }
 
 private:
@@ -123,7 +126,7 @@ private:
   std::shared_ptr<const file_spec> spec_;
   std::map<uint64_t, log_file> files_;            ///< By key.
   std::multimap<std::string, named_log> by_name_; ///< Only the wanted ones.
-  std::map<std::string, uint64_t> shown_;         ///< Whose each short mark is.
+  std::map<std::string, uint64_t> shown_; ///< The log of each short mark.
   source_marks marks_;
   std::vector<std::string> losses_; ///< For `forget_lost` to return.
   uint64_t next_key_ = 1;

@@ -8,6 +8,7 @@
 #include <system_error>
 
 #include "actors/source/file/file_name.hpp"
+#include "actors/source/parsing.hpp"
 #include "storage/codec/crc32c.hpp"
 
 namespace eventd::actors {
@@ -18,16 +19,9 @@ constexpr unsigned has_sums_flag = 1;
 constexpr unsigned is_lost_flag = 2;
 constexpr unsigned has_fitting_name_flag = 4;
 
-/// Takes a word off the text.
-std::string_view word_of(std::string_view& text) {
-  auto word = text.substr(0, text.find(' '));
-  text.remove_prefix(std::min(text.size(), word.size() + 1));
-  return word;
-}
-
 template <class Number>
 bool read_number(std::string_view& text, Number& to) {
-  auto word = word_of(text);
+  auto word = take_word(text);
   auto [end, problem]
     = std::from_chars(word.data(), word.data() + word.size(), to);
   return problem == std::errc{} && end == word.data() + word.size();
@@ -80,7 +74,7 @@ std::string long_mark_of(const log_record& x) {
 std::optional<log_record> log_record_of(std::string_view mark) {
   log_record made;
   auto has_offset = read_number(mark, made.at.offset);
-  made.at.stamp = word_of(mark);
+  made.at.stamp = take_word(mark);
   auto code = 0U;
   if (!has_offset || !read_number(mark, made.at.tail)
       || !read_number(mark, made.file.inode) || !read_number(mark, code)
@@ -98,8 +92,8 @@ std::optional<log_record> log_record_of(std::string_view mark) {
   made.at.has_sums = (flags & has_sums_flag) != 0;
   made.is_lost = (flags & is_lost_flag) != 0;
   made.has_fitting_name = (flags & has_fitting_name_flag) != 0;
-  made.past = word_of(mark);
-  made.file.name = from_url_part(word_of(mark));
+  made.past = take_word(mark);
+  made.file.name = from_url_part(take_word(mark));
   return made;
 }
 

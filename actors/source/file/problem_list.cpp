@@ -12,7 +12,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// So many files cost little if they are tried at every look at the folder.
+/// Up to this many failing files are cheap enough to retry at every listing.
 constexpr size_t few_problems_max = 100;
 
 } // namespace

@@ -12,32 +12,32 @@
 
 namespace eventd::actors {
 
-/// Files that cannot be read, and why. They do not keep a source from the
-/// others, so this is what tells the user of them.
+/// The files that a source cannot read, and why. The source continues with the
+/// other files, and shows this list to the user.
 class problem_list {
 public:
-  /// @param problem empty: there is none any more
+  /// An empty `problem` removes the file from the list.
   void set(const std::string& name, const std::string& problem);
 
   /// Forgets files that are not in the folder any more.
   void forget_missing(const folder_listing& listing);
 
-  /// The same, and adds the refused names that fit the pattern.
+  /// Calls `forget_missing`, and adds the refused names that match the pattern.
   void update(const folder_listing& listing, const std::string& pattern);
 
-  /// When to try a file again. The more files fail, the longer the pause.
+  /// Returns the pause before a file is tried again. It is longer if many fail.
   int64_t retry_ms() const;
 
-  /// The first problem, if every name that fits the pattern has one; else
-  /// empty.
+  /// Returns the first problem if every matching file has one, or an empty
+  /// text.
   std::string obstacle() const;
 
-  /// "a.log: Permission denied", a line for each file.
+  /// Returns a line for each file, such as "a.log: Permission denied".
   std::string text(size_t bytes_max = note_bytes_max) const;
 
 private:
   std::map<std::string, std::string> problems_;
-  std::vector<std::string> matching_; ///< Names of the last listing.
+  std::vector<std::string> matching_; ///< The matches of the last listing.
 };
 
 } // namespace eventd::actors

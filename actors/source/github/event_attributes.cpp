@@ -10,14 +10,14 @@ namespace eventd::actors {
 
 namespace {
 
-/// Longer values are cut: an event leaves as headers, which have a limit.
+/// Longer values are cut, because attributes are delivered as HTTP headers.
 constexpr size_t attribute_bytes_max = 1'024;
 
 namespace github_tables {
 
 struct subject_row {
   std::string_view event;
-  std::string_view path; ///< Where the subject stands in the payload.
+  std::string_view path; ///< Where the subject is in the payload.
   bool is_url = false;   ///< Only what follows the last slash.
 };
 
@@ -87,7 +87,7 @@ constexpr auto extensions = std::to_array<extension_row>({
 
 } // namespace github_tables
 
-/// How many bytes of a control character `text` begins with.
+/// Returns the size of the control character at the start of `text`, or 0.
 size_t control_bytes(std::string_view text) {
   auto first = static_cast<unsigned char>(text[0]);
   if (first < 0x20 || first == 0x7f)
@@ -97,8 +97,8 @@ size_t control_bytes(std::string_view text) {
   return is_c1 ? 2 : 0;
 }
 
-/// Takes out control characters, which no attribute can have (CloudEvents 1.0,
-/// 3.1), and cuts the rest between two characters.
+/// Removes control characters, which an attribute cannot have (CloudEvents 1.0,
+/// "Type System"). Cuts a long text between two characters.
 std::string attribute_text(std::string_view text) {
   std::string made;
   while (!text.empty()) {
@@ -116,7 +116,7 @@ std::string attribute_text(std::string_view text) {
   return made;
 }
 
-/// A string, number or boolean; anything else is empty.
+/// Returns a string, number or boolean as text. Anything else becomes empty.
 std::string scalar_at(const json::object& payload, std::string_view path) {
   const auto* found = find_path(payload, path);
   if (found == nullptr)
@@ -132,16 +132,12 @@ std::string scalar_at(const json::object& payload, std::string_view path) {
   return {};
 }
 
-/// The wiki pages that a `gollum` event is about: "Home,Install".
+/// Returns the wiki pages that a `gollum` event is about: "Home,Install".
 std::string pages_of(const json::object& payload) {
   std::string names;
-  const auto* pages = payload.if_contains("pages");
-  if (pages == nullptr || !pages->is_array())
-    return {};
-  for (const auto& page : pages->get_array())
-    if (page.is_object())
-      names.append(names.empty() ? "" : ",")
-        .append(string_at(page.get_object(), "page_name"));
+  for (const auto* page : objects_at(payload, "pages"))
+    names.append(names.empty() ? "" : ",")
+      .append(string_at(*page, "page_name"));
   return attribute_text(names);
 }
 

@@ -10,17 +10,17 @@
 
 #include "actors/object/document.hpp"
 
-/// What a GitHub event is about, as attributes of a CloudEvent. Pure.
+/// Derives the attributes of a CloudEvent from a GitHub event. Pure.
 namespace eventd::actors {
 
-/// What Knative's adapter takes for the subject: "4" of an issue, "main" of a
-/// branch. For events that it does not know, the `id` of the member that has
-/// the event's name, such as `workflow_run`; empty if there is none.
-/// @param event "pull_request", as `X-GitHub-Event` has it
+/// Returns the same subject as Knative's adapter: "4" for an issue, "main" for
+/// a branch. For events that Knative does not know, it returns the `id` of the
+/// member with the event's name, such as `workflow_run`, or an empty text.
+/// @param event the value of `X-GitHub-Event`, such as "pull_request"
 std::string subject_of(std::string_view event, const json::object& payload);
 
-/// The extensions `owner`, `repository`, `sender`, `action` and so on, as far
-/// as the payload has them.
+/// Returns the extensions `owner`, `repository`, `sender`, `action` and so on,
+/// if the payload has them.
 std::vector<std::pair<std::string, std::string>>
 extensions_of(const json::object& payload);
 

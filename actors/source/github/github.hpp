@@ -5,10 +5,10 @@
 
 #include "actors/kind/kind.hpp"
 
-/// GitHubSource: what happens at GitHub, as events.
+/// GitHubSource turns the calls of a GitHub webhook into events.
 namespace eventd::actors {
 
 extern const resource_kind github_source_kind;
-extern const resource_kind old_github_source_kind; ///< As in 2019.
+extern const resource_kind old_github_source_kind; ///< The kind of 2019.
 
 } // namespace eventd::actors

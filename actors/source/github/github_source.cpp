@@ -1,16 +1,17 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include <algorithm>
 #include <array>
 #include <utility>
 
 #include "actors/kind/shapes.hpp"
+#include "actors/kind/sink.hpp"
 #include "actors/source/github/github.hpp"
 #include "actors/source/github/registration.hpp"
 #include "actors/source/github/webhook.hpp"
+#include "actors/source/parsing.hpp"
+#include "actors/source/plan.hpp"
 #include "actors/source/secret_value.hpp"
-#include "actors/source/sink.hpp"
 
 namespace eventd::actors {
 
@@ -19,75 +20,53 @@ namespace {
 namespace github_parts {
 
 constexpr auto token_fields = std::to_array<field>({
-  {"secretKeyRef", &shapes::secret_key, "The Secret that has it.", 0, true},
+  {"secretKeyRef", &shapes::secret_key,
+   "The Secret and key that hold the token.", 0, true},
 });
 constexpr schema token{value_type::object, token_fields};
 
-constexpr field origin{
-  "ownerAndRepository", &schemas::text,
-  "Where the events come from: owner/repository, or the name of an "
-  "organization for all of its repositories.",
-  0, true};
-constexpr field event_types{
-  "eventTypes", &schemas::texts,
-  "Names of webhook events at GitHub, such as pull_request. * stands for all. "
-  "GitHub also sends a ping for each new webhook.",
-  0, true};
-constexpr field secret_token{
-  "secretToken", &token,
-  "The secret of the webhook, with which GitHub signs what it sends. Nothing "
-  "is taken without a signature.",
-  0, true};
-constexpr field access_token{
-  "accessToken", &token,
-  "A token for GitHub's API. With it, and with --public-url, eventd creates "
-  "the webhook and removes it again. Without it, create the webhook by hand: "
-  "its URL is that of eventd with the path /NAMESPACE/githubsources/NAME."};
-constexpr field api_url{
-  "githubAPIURL", &schemas::uri,
-  "The API of a GitHub Enterprise server, such as "
-  "https://github.example.com/api/v3/. By default, https://api.github.com."};
-constexpr field secure{
-  "secure", &schemas::boolean,
-  "Whether GitHub calls eventd by https or http. By default, as --public-url "
-  "says."};
-constexpr field account{"serviceAccountName", &schemas::text,
-                        "Kept, but without an effect."};
+/// The two forms differ only in their sink.
+constexpr auto fields_with(const field& sink) {
+  return std::to_array<field>({
+    {"ownerAndRepository", &schemas::text,
+     "Where the events come from: owner/repository, or the name of an "
+     "organization for all of its repositories.",
+     0, true},
+    {"eventTypes", &schemas::texts,
+     "Names of webhook events at GitHub, such as pull_request. * selects all. "
+     "GitHub also sends a ping for each new webhook.",
+     0, true},
+    {"secretToken", &token,
+     "The secret of the webhook, with which GitHub signs its requests. eventd "
+     "refuses requests without a signature.",
+     0, true},
+    {"accessToken", &token,
+     "A token for GitHub's API. With it, and with --public-url, eventd creates "
+     "the webhook and removes it again. Without it, create the webhook by "
+     "hand. Its URL is that of eventd with the path "
+     "/NAMESPACE/githubsources/NAME."},
+    {"githubAPIURL", &schemas::uri,
+     "The API of a GitHub Enterprise server, such as "
+     "https://github.example.com/api/v3/. By default, https://api.github.com."},
+    {"secure", &schemas::boolean,
+     "Whether GitHub calls eventd with https instead of http. By default, the "
+     "scheme of --public-url."},
+    sink,
+    shapes::overrides,
+    shapes::unused_account,
+  });
+}
 
-constexpr auto spec_fields = std::to_array<field>({
-  origin,
-  event_types,
-  secret_token,
-  access_token,
-  api_url,
-  secure,
-  shapes::sink,
-  shapes::overrides,
-  account,
-});
+constexpr auto spec_fields = fields_with(shapes::sink);
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "Which events come in, and where they go."},
-  shapes::status(shapes::source_status),
-});
+constexpr auto fields
+  = shapes::source_document(spec, "Which events come in, and where they go.");
 constexpr schema whole{value_type::object, fields};
 
-constexpr auto old_spec_fields = std::to_array<field>({
-  origin,
-  event_types,
-  secret_token,
-  access_token,
-  api_url,
-  secure,
-  shapes::old_sink,
-  shapes::overrides,
-  account,
-});
+constexpr auto old_spec_fields = fields_with(shapes::old_sink);
 constexpr schema old_spec{value_type::object, old_spec_fields};
-constexpr auto old_fields = std::to_array<field>({
-  {"spec", &old_spec, "Which events come in, and where they go."},
-  shapes::status(shapes::source_status),
-});
+constexpr auto old_fields = shapes::source_document(
+  old_spec, "Which events come in, and where they go.");
 constexpr schema old_whole{value_type::object, old_fields};
 
 } // namespace github_parts
@@ -96,18 +75,13 @@ constexpr schema old_whole{value_type::object, old_fields};
 struct github_spec {
   webhook_rules rules; ///< Without the secret.
   secret_key secret_token;
-  secret_key access_token; ///< Without a name: there is none.
+  secret_key access_token; ///< Its name is empty if there is none.
   std::string api;
   std::optional<bool> is_secure;
 };
 
 bool is_github_name(std::string_view x) {
-  return !x.empty() && x != "." && x != ".."
-         && std::ranges::all_of(x, [](char c) {
-              return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-                     || (c >= '0' && c <= '9') || c == '-' || c == '_'
-                     || c == '.';
-            });
+  return x != "." && x != ".." && is_alnum_or(x, "-_.");
 }
 
 void read_github_rules(strict_reader& spec, webhook_rules& made) {
@@ -121,11 +95,7 @@ void read_github_rules(strict_reader& spec, webhook_rules& made) {
     spec.refuse("ownerAndRepository",
                 "'" + origin
                   + "' must be owner/repository, or an organization");
-  const auto* types = spec.any("eventTypes");
-  if (types != nullptr && types->is_array())
-    for (const auto& x : types->get_array())
-      if (x.is_string())
-        made.event_types.emplace_back(std::string_view{x.get_string()});
+  made.event_types = strings_in(spec.any("eventTypes"));
   if (made.event_types.empty())
     spec.refuse("eventTypes", "is required: write ['*'] for all events");
 }
@@ -144,8 +114,7 @@ result<github_spec> read_github(const json::object& document) {
     made.api = "https://api.github.com";
   if (auto why = problem_of_url(made.api); !why.empty())
     spec.refuse("githubAPIURL", why);
-  while (made.api.ends_with('/'))
-    made.api.pop_back();
+  made.api = without_end_slashes(made.api);
   const auto* secure = spec.any("secure");
   if (secure != nullptr && secure->is_bool())
     made.is_secure = secure->get_bool();
@@ -189,10 +158,10 @@ public:
 
 private:
   webhook_rules rules_;
-  std::shared_ptr<const webhook_registration> registration_; ///< Null: none.
+  std::shared_ptr<const webhook_registration> registration_; ///< May be null.
 };
 
-/// Where GitHub is to send the events; empty if nobody knows.
+/// Returns the URL that GitHub calls, or an empty text without a public URL.
 std::string webhook_url(const json::object& document, const source_context& in,
                         std::optional<bool> is_secure) {
   auto colon = in.public_url.find("://");
@@ -201,10 +170,7 @@ std::string webhook_url(const json::object& document, const source_context& in,
   auto scheme = !is_secure   ? in.public_url.substr(0, colon)
                 : *is_secure ? "https"
                              : "http";
-  auto rest = in.public_url.substr(colon);
-  while (rest.ends_with('/'))
-    rest.pop_back();
-  return scheme + rest + '/'
+  return scheme + without_end_slashes(in.public_url.substr(colon)) + '/'
          + std::string{string_at(document, "metadata.namespace")}
          + "/githubsources/"
          + std::string{string_at(document, "metadata.name")};
@@ -233,11 +199,7 @@ plan_github(const json::object& document, const source_context& in) {
                                              std::move(registration));
 }
 
-result<void> admit_github(const json::object& given,
-                          const json::object* current) {
-  auto spec = read_github(given);
-  return spec ? admit_source(given, current) : spec.error();
-}
+constexpr auto admit_github = admit_after<read_github>;
 
 } // namespace
 
@@ -263,7 +225,7 @@ const resource_kind old_github_source_kind{
   .name = "GitHubSource",
   .plural = "githubsources",
   .singular = "githubsource",
-  .about = "A GitHubSource in the form of 2019.",
+  .about = "A GitHubSource as Knative defined it in 2019.",
   .categories = shapes::source_categories,
   .since = sources_protocol,
   .fields = &github_parts::old_whole,

@@ -20,7 +20,7 @@ constexpr int64_t check_interval_ms = 12LL * 3'600'000;
 /// GitHub asks for this pause if a rate limit names none.
 constexpr int64_t rate_limit_pause_ms = 60'000;
 
-/// Redirects of one call. The next one counts as a refusal.
+/// The most redirects of one call. One more counts as an error.
 constexpr uint32_t github_redirects_max = 3;
 
 http_call call_github(const webhook_registration& to, std::string method,
@@ -37,14 +37,14 @@ http_call call_github(const webhook_registration& to, std::string method,
   return made;
 }
 
-/// Where the webhooks of the repository or organization are.
+/// Returns the URL of the webhooks of the repository or organization.
 std::string hooks_url(const webhook_registration& x) {
   auto is_organization = x.rules.repository.empty();
   return x.api + (is_organization ? "/orgs/" : "/repos/") + x.rules.origin()
          + "/hooks";
 }
 
-/// The webhook as GitHub is to have it.
+/// Returns the body that creates or updates the webhook.
 std::string hook_text(const webhook_registration& x) {
   json::array events(x.rules.event_types.begin(), x.rules.event_types.end());
   return json::serialize(json::object{{"name", "web"},
@@ -61,41 +61,38 @@ std::string hook_text(const webhook_registration& x) {
 bool is_rate_limit(const http_reply& x) {
   return x.status == 429
          || (x.status == 403
-             && (!header_in(x, "retry-after").empty()
-                 || header_in(x, "x-ratelimit-remaining") == "0"
+             && (!header_in(x.headers, "retry-after").empty()
+                 || header_in(x.headers, "x-ratelimit-remaining") == "0"
                  || x.body.find("rate limit") != std::string::npos));
 }
 
 int64_t pause_of_rate_limit(const http_reply& x, int64_t now_ms) {
   if (auto asked = retry_after_in(x); asked > 0)
     return asked;
-  auto reset_s = parse_number(header_in(x, "x-ratelimit-reset")).value_or(0);
+  auto reset_s
+    = parse_number(header_in(x.headers, "x-ratelimit-reset")).value_or(0);
   auto reset_ms
     = static_cast<int64_t>(std::min<uint64_t>(reset_s, UINT32_MAX)) * 1'000;
-  if (header_in(x, "x-ratelimit-remaining") == "0" && reset_ms > now_ms)
+  if (header_in(x.headers, "x-ratelimit-remaining") == "0" && reset_ms > now_ms)
     return reset_ms - now_ms;
   return rate_limit_pause_ms;
 }
 
-std::string github_answer(const http_reply& x) {
-  return " (GitHub answered " + std::to_string(x.status) + quoted_reason(x.body)
-         + ")";
-}
-
 give_up refusal_of(const http_reply& x, const webhook_registration& by,
                    int64_t now_ms) {
-  auto answer = github_answer(x);
+  auto answer = quoted_answer("GitHub", x);
   if (is_rate_limit(x))
     return {"RateLimited",
-            "the webhook is set up when the rate limit is over" + answer, false,
-            pause_of_rate_limit(x, now_ms)};
+            "eventd will set up the webhook when the rate limit is over"
+              + answer,
+            false, pause_of_rate_limit(x, now_ms)};
   if (x.status == 401)
     return {"Unauthorized", "the access token is not valid" + answer};
   if (x.status == 403 || x.status == 404)
-    return {"Forbidden",
-            "the access token does not allow to manage the webhooks of "
-              + by.rules.origin() + ", or there is no such owner or repository"
-              + answer};
+    return {"Forbidden", "the access token may not manage the webhooks of "
+                           + by.rules.origin()
+                           + ", or there is no such owner or repository"
+                           + answer};
   return {"WebhookFailed", "the webhook could not be set up" + answer, false,
           retry_after_in(x)};
 }
@@ -104,10 +101,8 @@ give_up refusal_of(const http_reply& x, const webhook_registration& by,
 /// result is empty unless the URL belongs to the API.
 std::string url_in_mark(const webhook_registration& x,
                         const source_marks& marks, std::string_view name) {
-  auto found = marks.find(name);
-  return found != marks.end() && found->second.starts_with(x.api + '/')
-           ? found->second
-           : std::string{};
+  auto url = mark_value(marks, name);
+  return std::string{url.starts_with(x.api + '/') ? url : ""};
 }
 
 class registration_lane final : public source_lane {
@@ -145,15 +140,15 @@ public:
     return rest(now_ms);
   }
 
-  void take(outside_answer answer) override {
+  void take(host_answer answer) override {
     auto& reply = std::get<http_reply>(answer);
     if (follow(reply))
       return;
-    auto is_ok = reply.status >= 200 && reply.status < 300;
+    auto is_ok = is_success(reply);
     if (step_ == step::leave && !is_rate_limit(reply)) {
       if (!is_ok && reply.status != 404)
         warn("the old webhook " + old_hook_ + " could not be removed"
-             + github_answer(reply));
+             + quoted_answer("GitHub", reply));
       old_hook_.clear();
       step_ = step::keep;
     } else if (step_ == step::keep && !hook_.empty() && reply.status == 404
@@ -177,8 +172,9 @@ public:
 private:
   enum class step : uint8_t {
     find,
-    leave, ///< Removes the webhook of the repository that was set before.
-    keep,  ///< Creates or updates the webhook.
+    /// Removes the webhook from the repository that the spec named before.
+    leave,
+    keep, ///< Creates or updates the webhook.
     rest,
   };
 
@@ -190,7 +186,7 @@ private:
 
   /// GitHub redirects the calls of a repository that was renamed.
   bool follow(const http_reply& reply) {
-    auto to = header_in(reply, "location");
+    auto to = header_in(reply.headers, "location");
     if (reply.status / 100 != 3 || !to.starts_with(wanted_->api + '/')
         || redirects_ == github_redirects_max)
       return false;
@@ -216,7 +212,7 @@ private:
     step_ = old_hook_.empty() ? step::keep : step::leave;
   }
 
-  /// The webhook is as it should be.
+  /// Called when GitHub has created or updated the webhook.
   void keep(std::string_view body) {
     auto moved = redirect_;
     if (hook_.empty()) {
@@ -250,14 +246,14 @@ private:
   }
 
   std::shared_ptr<const webhook_registration> wanted_;
-  std::string hooks_;    ///< URL of all webhooks.
-  std::string hook_;     ///< URL of ours; empty: there is none.
-  std::string moved_;    ///< Where GitHub redirects that; empty: nowhere.
-  std::string old_hook_; ///< In another repository; empty: there is none.
-  source_marks news_;    ///< Not stored yet.
+  std::string hooks_;    ///< The URL of the list of webhooks.
+  std::string hook_;     ///< The URL of our webhook, if it exists.
+  std::string moved_;    ///< Where GitHub redirects `hook_`, if it does.
+  std::string old_hook_; ///< Our webhook in the previous repository, if any.
+  source_marks news_;    ///< Marks that are not stored yet.
   step step_ = step::keep;
-  bool has_missed_ = false; ///< It looks for a missing webhook only once.
-  std::string redirect_;    ///< Where the call goes instead; empty: nowhere.
+  bool has_missed_ = false; ///< The lane looks for a missing webhook only once.
+  std::string redirect_;    ///< If set, the next call goes here instead.
   uint32_t redirects_ = 0;
   std::optional<int64_t> checked_ms_;
   std::optional<http_reply> refusal_;

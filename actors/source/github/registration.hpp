@@ -10,15 +10,15 @@
 #include "actors/source/github/webhook.hpp"
 #include "actors/source/plan.hpp"
 
-/// Creates the webhook at GitHub, keeps it as the source wants it, and removes
-/// it. https://docs.github.com/en/rest/repos/webhooks
+/// Creates the webhook at GitHub, keeps it up to date, and removes it.
+/// https://docs.github.com/en/rest/repos/webhooks
 namespace eventd::actors {
 
-/// Where the webhook is to be, and what it is to do.
+/// The webhook that a source wants, and the API that manages it.
 struct webhook_registration {
   std::string api; ///< "https://api.github.com", without a slash at its end.
   std::string token;
-  std::string url; ///< Of the source; empty: there is no public URL.
+  std::string url; ///< The source's address. Empty without a public URL.
   webhook_rules rules;
 };
 
@@ -29,13 +29,14 @@ inline constexpr std::string_view webhook_mark = "webhook";
 /// after the repository was renamed.
 inline constexpr std::string_view moved_webhook_mark = "moved webhook";
 
-/// Finds the webhook with the source's URL, or creates it. It looks again twice
-/// a day: a webhook that somebody removed or changed is restored.
+/// Returns a lane that finds the webhook with the source's URL, or creates it.
+/// It checks twice a day, and restores a webhook that somebody has removed or
+/// changed.
 std::unique_ptr<source_lane>
 make_registration(std::shared_ptr<const webhook_registration> wanted,
                   const source_marks& marks);
 
-/// Removes the webhook; none: there is none that this source knows of.
+/// Returns the call that removes the webhook, if the source knows of one.
 std::optional<http_call> remove_webhook(const webhook_registration& wanted,
                                         const source_marks& marks);
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <span>
 
 #include <boost/url/parse_query.hpp>
 #include <openssl/crypto.h>
@@ -13,35 +14,21 @@
 #include <openssl/hmac.h>
 
 #include "actors/source/github/event_attributes.hpp"
+#include "actors/source/origin_reply.hpp"
+#include "actors/source/parsing.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-char lower_letter(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
-
-/// GitHub's names are the same in upper and lower case.
-bool is_same_name(std::string_view x, std::string_view y) {
-  return std::ranges::equal(x, y, {}, lower_letter, lower_letter);
-}
-
-/// The value of a header; empty if the request does not have it.
-std::string_view header_of(const hook_request& x, std::string_view name) {
-  for (const auto& [given, value] : x.headers)
-    if (is_same_name(given, name))
-      return value;
-  return {};
-}
-
-/// The JSON in the body. A webhook can be set to send it as a form with the
+/// Returns the JSON in the body. A webhook can also send it as a form with the
 /// field `payload`.
 std::optional<std::string> payload_of(const hook_request& x) {
   constexpr std::string_view form = "application/x-www-form-urlencoded";
-  auto type = header_of(x, "Content-Type");
-  if (!is_same_name(type.substr(0, form.size()), form))
+  auto type = header_in(x.headers, "Content-Type");
+  if (!ascii::iequals(type.substr(0, form.size()), form))
     return x.body;
   auto fields = boost::urls::parse_query(x.body);
   if (!fields)
@@ -52,22 +39,23 @@ std::optional<std::string> payload_of(const hook_request& x) {
   return {};
 }
 
-/// Whose event is it? Some, such as `security_advisory`, are nobody's.
-/// @returns "owner/repository", "owner" or nothing
+/// Returns "owner/repository" or "owner". The result is empty for events that
+/// have no owner, such as `security_advisory`.
 std::string origin_of(const json::object& payload) {
   if (auto name = string_at(payload, "repository.full_name"); !name.empty())
     return std::string{name};
   return std::string{string_at(payload, "organization.login")};
 }
 
+/// GitHub ignores the case of names.
 bool is_from(const webhook_rules& rules, std::string_view origin) {
   if (origin.empty())
     return true;
   auto slash = std::min(origin.find('/'), origin.size());
-  if (!is_same_name(origin.substr(0, slash), rules.owner))
+  if (!ascii::iequals(origin.substr(0, slash), rules.owner))
     return false;
   return rules.repository.empty() || slash == origin.size()
-         || is_same_name(origin.substr(slash + 1), rules.repository);
+         || ascii::iequals(origin.substr(slash + 1), rules.repository);
 }
 
 /// The mark is "NAME ID", and " NEW-NAME" after a rename. NAME is as in the
@@ -89,14 +77,13 @@ hook_answer check_origin(const webhook_rules& rules,
                          const source_marks& marks) {
   auto origin = origin_of(payload);
   auto id = origin_id_of(rules, payload);
-  auto found = marks.find(origin_mark);
-  auto known = found == marks.end() ? std::string{} : found->second;
+  std::string known{mark_value(marks, origin_mark)};
   auto mark = rules.origin() + ' ' + std::to_string(id);
   hook_answer made;
   if (!is_from(rules, origin)) {
     if (!(known + ' ').starts_with(mark + ' '))
       return {403,
-              "this source takes events of " + rules.origin() + ", not of "
+              "this source accepts events of " + rules.origin() + ", not of "
                 + origin + "; after a rename, change ownerAndRepository",
               {}};
     auto name
@@ -113,13 +100,13 @@ hook_answer check_origin(const webhook_rules& rules,
 
 /// The gateway passes on only the headers of a request that is too large.
 bool has_lost_body(const hook_request& x) {
-  auto length = header_of(x, "Content-Length");
+  auto length = header_in(x.headers, "Content-Length");
   return x.body.empty()
-         && (!header_of(x, "Transfer-Encoding").empty()
+         && (!header_in(x.headers, "Transfer-Encoding").empty()
              || (!length.empty() && length != "0"));
 }
 
-/// GitHub sends a `ping` for each new webhook, whatever it is to send later.
+/// GitHub sends a `ping` for each new webhook, whichever events it selects.
 bool is_wanted(const webhook_rules& rules, std::string_view event) {
   return event == "ping"
          || std::ranges::any_of(rules.event_types, [&](const auto& x) {
@@ -131,18 +118,16 @@ hook_answer lacks(const std::string& header) {
   return {400, "header " + header + " is missing", {}};
 }
 
-/// Takes the same time wherever the first difference is, so that nobody finds a
-/// signature byte by byte.
+/// Compares in constant time, so that nobody can guess a signature byte by
+/// byte.
 bool is_equal(std::string_view x, std::string_view y) {
   return x.size() == y.size()
          && CRYPTO_memcmp(x.data(), y.data(), x.size()) == 0;
 }
 
-/// No signature covers the headers, and an event takes values from them.
-bool is_word(std::string_view x) {
-  return x.size() <= 100
-         && std::ranges::all_of(x, [](char c) { return c > ' ' && c < 0x7f; });
-}
+/// The longest id or event name. No signature covers the headers that have
+/// them, so they are checked before an event takes them.
+constexpr size_t github_word_bytes_max = 100;
 
 } // namespace
 
@@ -167,13 +152,7 @@ std::string signature_of(std::string_view body, std::string_view secret) {
            code.data(), &size);
   if (made == nullptr)
     return {};
-  std::string text = "sha256=";
-  for (unsigned i = 0; i < size; ++i) {
-    constexpr std::string_view digits = "0123456789abcdef";
-    text += digits[code[i] >> 4U];
-    text += digits[code[i] & 15U];
-  }
-  return text;
+  return "sha256=" + ascii::hex(std::span{code}.first(size));
 }
 
 hook_answer answer_webhook(const webhook_rules& rules,
@@ -181,8 +160,8 @@ hook_answer answer_webhook(const webhook_rules& rules,
                            const source_marks& marks) {
   if (has_lost_body(request))
     return {
-      413, "its body is larger than eventd takes: see body-bytes-max", {}};
-  auto signature = header_of(request, "X-Hub-Signature-256");
+      413, "its body is larger than eventd accepts: see body-bytes-max", {}};
+  auto signature = header_in(request.headers, "X-Hub-Signature-256");
   if (signature.empty())
     return {400,
             "header X-Hub-Signature-256 is missing: give the webhook the "
@@ -193,11 +172,11 @@ hook_answer answer_webhook(const webhook_rules& rules,
             "the signature is wrong: give the webhook the secret of this "
             "source",
             {}};
-  auto event = header_of(request, "X-GitHub-Event");
-  if (event.empty() || !is_word(event))
+  auto event = header_in(request.headers, "X-GitHub-Event");
+  if (!is_printable_word(event, github_word_bytes_max))
     return lacks("X-GitHub-Event");
-  auto id = header_of(request, "X-GitHub-Delivery");
-  if (id.empty() || !is_word(id))
+  auto id = header_in(request.headers, "X-GitHub-Delivery");
+  if (!is_printable_word(id, github_word_bytes_max))
     return lacks("X-GitHub-Delivery");
   if (!is_wanted(rules, event))
     return {

@@ -13,28 +13,28 @@
 /// Turns the requests of a GitHub webhook into events. Pure.
 namespace eventd::actors {
 
-/// Which requests a source takes.
+/// Which requests a source accepts.
 struct webhook_rules {
   std::string owner;
-  std::string repository;               ///< Empty: all of the owner's.
-  std::vector<std::string> event_types; ///< "push"; "*" stands for all.
+  std::string repository;               ///< If empty, all of the owner's.
+  std::vector<std::string> event_types; ///< Such as "push", or "*" for all.
   std::string secret;                   ///< Not empty.
 
-  /// "octokit/rest.js" or "octokit", as the user wrote it.
+  /// Returns "octokit/rest.js" or "octokit", as the user wrote it.
   std::string origin() const;
 };
 
-/// What the events of a source have as their type and source.
+/// Return the `type` and the `source` of the events.
 std::string github_event_type(std::string_view event);
 std::string github_event_source(const webhook_rules& rules);
 
-/// "sha256=" and 64 hex digits: how somebody who knows the secret signs a body,
-/// as `X-Hub-Signature-256` has it. Empty, and so never right, if OpenSSL
-/// cannot use the secret.
+/// Returns the value that `X-Hub-Signature-256` must have: "sha256=" and 64 hex
+/// digits. If OpenSSL cannot use the secret, it returns an empty text, which
+/// matches no request.
 std::string signature_of(std::string_view body, std::string_view secret);
 
-/// Checks a request and makes its event. Neither the secret nor a signature is
-/// in the answer.
+/// Checks a request and makes its event. The answer contains neither the secret
+/// nor a signature.
 /// @param marks those of earlier answers. They hold GitHub's id of the
 ///   repository or organization, which stays the same if it is renamed.
 hook_answer answer_webhook(const webhook_rules& rules,

@@ -11,6 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/source/parsing.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -32,10 +34,11 @@ constexpr auto weekday_names = std::to_array<std::string_view>(
 /// One field of an expression.
 struct cron_part {
   std::string_view name;
-  std::string_view allowed; ///< What one number can be, for errors.
+  std::string_view allowed; ///< The valid values, for error messages.
   uint64_t first;
   uint64_t last;
-  std::span<const std::string_view> names = {}; ///< Of `first`, and so on.
+  /// The names of `first` and the numbers after it.
+  std::span<const std::string_view> names = {};
 };
 
 constexpr auto parts = std::to_array<cron_part>({
@@ -57,28 +60,9 @@ failure wrong(const cron_part& part, std::string_view text,
                + why);
 }
 
-std::string lowered(std::string_view text) {
-  std::string out{text};
-  for (auto& c : out)
-    if (c >= 'A' && c <= 'Z')
-      c = static_cast<char>(c + ('a' - 'A'));
-  return out;
-}
-
-std::vector<std::string_view> split(std::string_view text,
-                                    std::string_view between) {
-  std::vector<std::string_view> out;
-  for (size_t at = 0; at != text.npos;) {
-    auto end = text.find_first_of(between, at);
-    out.push_back(text.substr(at, end - at));
-    at = end == text.npos ? end : end + 1;
-  }
-  return out;
-}
-
 std::optional<uint64_t> read_number(const cron_part& part,
                                     std::string_view text) {
-  auto named = std::ranges::find(part.names, lowered(text));
+  auto named = std::ranges::find(part.names, ascii::lower(text));
   auto number
     = named == part.names.end()
         ? parse_number(text)
@@ -120,7 +104,7 @@ result<uint64_t> read_range(const cron_part& part, std::string_view text) {
 
 result<uint64_t> read_part(const cron_part& part, std::string_view text) {
   uint64_t made = 0;
-  for (auto element : split(text, ",")) {
+  for (auto element : split_at(text, ",")) {
     auto range = read_range(part, element);
     if (!range)
       return range;
@@ -129,9 +113,9 @@ result<uint64_t> read_part(const cron_part& part, std::string_view text) {
   return made;
 }
 
-/// Whether a field leaves all days open. "*/2" does not.
+/// Whether a field allows every day. "*/2" does not.
 bool is_open(std::string_view text) {
-  return std::ranges::any_of(split(text, ","), [](std::string_view x) {
+  return std::ranges::any_of(split_at(text, ","), [](std::string_view x) {
     return x == "*" || x == "?" || x == "*/1" || x == "?/1";
   });
 }
@@ -154,7 +138,7 @@ std::string_view expression_of(std::string_view word) {
   return found == table.end() ? std::string_view{} : found->expression;
 }
 
-/// Whether one of the months has one of the days, as February has no 30th.
+/// Whether any of the months has any of the days. February has no 30th.
 bool has_a_day(const cron_times& x) {
   constexpr auto lengths
     = std::to_array<int>({0, 31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31});
@@ -176,12 +160,13 @@ bool is_due(const cron_times& x, int64_t day) {
   return x.is_either_day ? is_day || is_weekday : is_day && is_weekday;
 }
 
-/// The first number of a set from `from` on; 64: there is none.
+/// Returns the first number of the set from `from` on, or 64 if there is none.
 int next_in(uint64_t set, int from) {
   return from > 63 ? 64 : std::countr_zero(set >> from << from);
 }
 
-/// The first time of a day from `from_s` on. Both are seconds since midnight.
+/// Returns the first matching time of a day from `from_s` on. Both are seconds
+/// since midnight.
 std::optional<int64_t> next_in_day(const cron_times& x, int from_s) {
   auto hour = next_in(x.hours, from_s / 3600);
   auto rest = hour == from_s / 3600 ? from_s % 3600 : 0;
@@ -198,7 +183,8 @@ std::optional<int64_t> next_in_day(const cron_times& x, int from_s) {
   return {};
 }
 
-/// The same over days. Both are seconds since 1970 on the clock of the zone.
+/// Like `next_in_day`, but across days. Both times are seconds since 1970 on
+/// the clock of the zone.
 std::optional<int64_t> next_on_clock(const cron_times& x, int64_t from_s) {
   auto day = from_s / day_s - (from_s % day_s < 0 ? 1 : 0);
   auto second = static_cast<int>(from_s - day * day_s);
@@ -212,7 +198,7 @@ std::optional<int64_t> next_on_clock(const cron_times& x, int64_t from_s) {
 } // namespace
 
 result<cron_times> parse_cron(std::string_view text) {
-  auto words = split(text, " \t\r\n");
+  auto words = split_at(text, " \t\r\n");
   std::erase(words, "");
   if (!words.empty() && words[0].starts_with('@')) {
     auto expression
@@ -247,7 +233,7 @@ result<cron_times> parse_cron(std::string_view text) {
                   !is_open(words[3]) && !is_open(words[5])};
   if (!has_a_day(made))
     return wrong("'" + std::string{text}
-                 + "' never comes: no month that it names has this day");
+                 + "' never comes: none of its months has this day");
   return made;
 }
 

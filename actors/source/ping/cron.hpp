@@ -14,7 +14,7 @@
 /// robfig/cron. Pure; any thread.
 namespace eventd::actors {
 
-/// The times that an expression names. Bit n of a set stands for the number n.
+/// The times that an expression matches. Bit n of a set means the number n.
 struct cron_times {
   uint64_t seconds = 1;
   uint64_t minutes = 0;
@@ -32,10 +32,10 @@ struct cron_times {
 ///   what it can be. An expression that names no time at all is wrong, too.
 result<cron_times> parse_cron(std::string_view text);
 
-/// The first tick after `after_s`: the next moment at which the clocks of the
-/// zone show one of the times. So a time that they skip in spring has no tick,
-/// and one that they show twice in autumn has two.
-/// @returns seconds since 1970; none if there is no tick within eight years
+/// Returns the first tick after `after_s`, in seconds since 1970, or none if
+/// there is no tick within eight years. A tick is a moment at which the clocks
+/// of the zone show one of the times. So a time that they skip in spring has no
+/// tick, and one that they repeat in autumn has two.
 std::optional<int64_t> next_tick(const cron_times& times,
                                  const zone_clock& zone, int64_t after_s);
 

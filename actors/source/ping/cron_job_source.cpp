@@ -7,9 +7,10 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/shapes.hpp"
+#include "actors/kind/sink.hpp"
 #include "actors/source/ping/ping.hpp"
 #include "actors/source/ping/tick_spec.hpp"
-#include "actors/source/sink.hpp"
+#include "actors/source/plan.hpp"
 
 namespace eventd::actors {
 
@@ -23,18 +24,16 @@ constexpr auto spec_fields = std::to_array<field>({
    "month, month, day of week.",
    0, true},
   {"data", &schemas::text,
-   "Data of each event. A JSON object is sent as it is; other text is sent as "
+   "Data of each event. A JSON object is sent as it is. Other text is sent as "
    "{\"body\": \"text\"}."},
   shapes::old_sink,
   shapes::overrides,
-  {"serviceAccountName", &schemas::text, "Kept, but without an effect."},
-  {"resources", &schemas::open_object, "Kept, but without an effect."},
+  shapes::unused_account,
+  {"resources", &schemas::open_object, "Accepted, but has no effect."},
 });
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "What is sent, when, and where to."},
-  shapes::status(shapes::source_status),
-});
+constexpr auto fields = shapes::source_document(
+  spec, "What the source sends, when, and to which sink.");
 constexpr schema whole{value_type::object, fields};
 
 } // namespace cron_job_parts
@@ -61,10 +60,7 @@ plan_cron_job(const json::object& document, const source_context&) {
   return plan_of(read_cron_job(document));
 }
 
-result<void> admit_cron_job(const json::object& given,
-                            const json::object* current) {
-  return admit_ticks(read_cron_job(given), given, current);
-}
+constexpr auto admit_cron_job = admit_after<read_cron_job>;
 
 } // namespace
 
@@ -74,7 +70,7 @@ const resource_kind cron_job_source_kind{
   .name = "CronJobSource",
   .plural = "cronjobsources",
   .singular = "cronjobsource",
-  .about = "A PingSource in the form of 2019.",
+  .about = "A PingSource as Knative defined it in 2019.",
   .categories = shapes::source_categories,
   .since = sources_protocol,
   .fields = &cron_job_parts::whole,

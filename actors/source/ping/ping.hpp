@@ -9,6 +9,6 @@
 namespace eventd::actors {
 
 extern const resource_kind ping_source_kind;
-extern const resource_kind cron_job_source_kind; ///< The same in 2019.
+extern const resource_kind cron_job_source_kind; ///< Its predecessor of 2019.
 
 } // namespace eventd::actors

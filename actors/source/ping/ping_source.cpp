@@ -5,9 +5,10 @@
 #include <utility>
 
 #include "actors/kind/shapes.hpp"
+#include "actors/kind/sink.hpp"
 #include "actors/source/ping/ping.hpp"
 #include "actors/source/ping/tick_spec.hpp"
-#include "actors/source/sink.hpp"
+#include "actors/source/plan.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::actors {
@@ -21,28 +22,27 @@ constexpr std::string_view default_schedule = "* * * * *";
 constexpr auto spec_fields = std::to_array<field>({
   {"schedule", &schemas::text,
    "When events are sent, as a cron expression: minute, hour, day of month, "
-   "month, day of week; or six fields with the second first. Also @hourly, "
-   "@daily, @weekly, @monthly and @yearly. By default, each minute. Ticks that "
-   "could not be sent are sent later, one after the other, if none of them is "
-   "older than ten minutes; otherwise, only the newest is."},
+   "month, day of week. An optional field in front gives the seconds. @hourly, "
+   "@daily, @weekly, @monthly and @yearly work too. By default, each minute. "
+   "eventd sends missed events later, in order. If one is older than ten "
+   "minutes, it sends only the newest."},
   {"timezone", &schemas::text,
    "Time zone of the schedule, such as Europe/Berlin. By default, UTC. A time "
-   "that the clocks skip in spring has no event; one that they show twice in "
+   "that the clocks skip in spring has no event. A time that they repeat in "
    "autumn has two."},
   {"contentType", &schemas::text,
    "Media type of the data, such as application/json. By default, none."},
   {"data", &schemas::text, "Data of each event, at most 512 KiB."},
   {"dataBase64", &schemas::bytes,
-   "The same as base64, for data that is not text. Set only one of them."},
+   "Data of each event in base64, if it is not text. Set only one of data and "
+   "dataBase64."},
   shapes::sink,
   shapes::overrides,
   shapes::node_name,
 });
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "What is sent, when, and where to."},
-  shapes::status(shapes::source_status),
-});
+constexpr auto fields = shapes::source_document(
+  spec, "What the source sends, when, and to which sink.");
 constexpr schema whole{value_type::object, fields};
 
 constexpr auto columns = std::to_array<column>({
@@ -63,13 +63,13 @@ void read_data(strict_reader& spec, source_event& event) {
   auto encoded = spec.string("dataBase64").value_or("");
   const auto* key = encoded.empty() ? "data" : "dataBase64";
   if (!text.empty() && !encoded.empty())
-    spec.refuse("dataBase64", "cannot stand beside data; set only one of them");
+    spec.refuse("dataBase64",
+                "cannot be used together with data; set only one of them");
   if (!encoded.empty()) {
-    text.resize(encoded.size());
-    auto bytes = decode_base64(encoded, text.data());
+    auto bytes = from_base64(encoded);
     if (!bytes)
       spec.refuse(key, "must be base64 with padding, without line ends");
-    text.resize(bytes ? bytes->size() : 0);
+    text = bytes.value_or("");
   }
   check_data_size(spec, key, text);
   if (text.empty())
@@ -98,15 +98,11 @@ plan_ping(const json::object& document, const source_context&) {
   return plan_of(read_ping(document));
 }
 
-result<void> admit_ping(const json::object& given,
-                        const json::object* current) {
-  return admit_ticks(read_ping(given), given, current);
-}
+constexpr auto admit_ping = admit_after<read_ping>;
 
 void complete_ping(json::object& given) {
   auto* spec = given.if_contains("spec");
-  if (spec && spec->is_object() && string_at(given, "spec.schedule").empty()
-      && !find_path(given, "spec.schedule"))
+  if (spec && spec->is_object() && !find_path(given, "spec.schedule"))
     spec->get_object()["schedule"] = ping_parts::default_schedule;
 }
 

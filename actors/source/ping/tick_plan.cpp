@@ -16,8 +16,8 @@ namespace {
 constexpr std::string_view tick_mark = "tick";
 constexpr std::string_view schedule_mark = "schedule";
 
-/// The last tick that is not after `now_s`.
-/// @param tick_s a tick that is not after it either
+/// Returns the last tick that is not after `now_s`.
+/// @param tick_s any tick that is not after `now_s`
 int64_t newest_tick(const tick_spec& spec, int64_t tick_s, int64_t now_s) {
   for (auto end = now_s; tick_s < end;) { // No tick is after `end`.
     auto middle = tick_s + (end - tick_s) / 2;
@@ -32,7 +32,8 @@ int64_t newest_tick(const tick_spec& spec, int64_t tick_s, int64_t now_s) {
 
 class tick_lane final : public source_lane {
 public:
-  /// @param done_s ticks up to here were sent; none: it is to start from now
+  /// @param done_s the last tick that was sent. Without it, the lane starts
+  ///   from now.
   tick_lane(std::shared_ptr<const tick_spec> spec,
             std::optional<int64_t> done_s)
     : spec_(std::move(spec)),
@@ -54,11 +55,11 @@ public:
     return send(tick_s);
   }
 
-  void take(outside_answer) override {}
+  void take(host_answer) override {}
 
 private:
-  /// Stores from when on ticks are to be sent, so that a restart before the
-  /// first one does not miss it.
+  /// Stores the start time, so that a restart before the first tick does not
+  /// miss that tick.
   emit_events start(int64_t now_s) {
     done_s_ = now_s;
     due_s_.reset();
@@ -82,8 +83,8 @@ private:
   std::shared_ptr<const tick_spec> spec_;
   int64_t delay_ms_;
   std::optional<int64_t> done_s_;
-  std::optional<int64_t>
-    due_s_; ///< The tick after `done_s_`, once it is known.
+  /// The tick after `done_s_`, once it is known.
+  std::optional<int64_t> due_s_;
 };
 
 class tick_plan final : public source_plan {
@@ -94,11 +95,8 @@ public:
   std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
                                                   int64_t) const override {
     std::optional<int64_t> done_s;
-    auto schedule = marks.find(schedule_mark);
-    auto tick = marks.find(tick_mark);
-    if (schedule != marks.end() && schedule->second == spec_->schedule
-        && tick != marks.end())
-      if (auto done_ms = parse_rfc3339(tick->second))
+    if (mark_value(marks, schedule_mark) == spec_->schedule)
+      if (auto done_ms = parse_rfc3339(mark_value(marks, tick_mark)))
         done_s = *done_ms / 1'000;
     std::vector<std::unique_ptr<source_lane>> lanes;
     lanes.push_back(std::make_unique<tick_lane>(spec_, done_s));

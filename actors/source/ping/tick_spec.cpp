@@ -7,13 +7,14 @@
 #include <optional>
 #include <string>
 
-#include "actors/source/sink.hpp"
+#include "actors/kind/sink.hpp"
+#include "actors/source/plan.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// Takes "CRON_TZ=Europe/Berlin " off the text, and returns the name.
+/// Removes a prefix such as "CRON_TZ=Europe/Berlin", and returns the zone.
 std::optional<std::string_view> take_zone(std::string_view& text) {
   for (std::string_view prefix : {"CRON_TZ=", "TZ="}) {
     if (!text.starts_with(prefix))
@@ -71,12 +72,6 @@ plan_of(const result<tick_spec>& spec) {
   if (!spec)
     return failure{ec::invalid_resource, spec.error().detail, "InvalidSpec"};
   return make_tick_plan(*spec);
-}
-
-result<void> admit_ticks(const result<tick_spec>& spec,
-                         const json::object& given,
-                         const json::object* current) {
-  return spec ? admit_source(given, current) : result<void>{spec.error()};
 }
 
 } // namespace eventd::actors

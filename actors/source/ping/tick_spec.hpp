@@ -10,23 +10,20 @@
 
 namespace eventd::actors {
 
-/// The largest data of an event that a source sends on a schedule. Unit: bytes.
+/// The most bytes of data in an event that a source sends on a schedule.
 inline constexpr size_t tick_data_max = size_t{512} << 10;
 
-/// What both kinds have in common: uid, schedule and zone, and the source of
-/// the events. Refuses what is wrong.
+/// Reads what both kinds have in common: the uid, the schedule, the zone and
+/// the source of the events. Reports wrong fields through `spec`.
 tick_spec read_ticks(const json::object& document, strict_reader& spec,
                      std::string_view plural);
 
-/// Refuses data that is too large.
+/// Refuses data that is larger than `tick_data_max`.
 void check_data_size(strict_reader& spec, std::string_view key,
                      std::string_view data);
 
-/// The answer of a `plan_reader`, and of `admit`.
+/// Returns the plan, or the error with the reason "InvalidSpec".
 result<std::shared_ptr<const source_plan>>
 plan_of(const result<tick_spec>& spec);
-result<void> admit_ticks(const result<tick_spec>& spec,
-                         const json::object& given,
-                         const json::object* current);
 
 } // namespace eventd::actors

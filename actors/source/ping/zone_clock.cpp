@@ -10,18 +10,16 @@
 
 #include <date/tz.h>
 
+#include "storage/model/ascii.hpp"
+
 namespace eventd::actors {
 
 namespace {
 
-char lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c;
-}
-
-/// What to write instead of "europe/berlin" or "New York".
+/// Returns advice for a misspelt name such as "europe/berlin" or "New York".
 std::string hint_for(std::string_view name) {
   auto is_same = [](char x, char y) {
-    return lower(x) == lower(y) || (x == '_' && y == ' ');
+    return ascii::lower(x) == ascii::lower(y) || (x == '_' && y == ' ');
   };
   for (const auto& x : date::get_tzdb().zones) {
     std::string_view whole{x.name()};
@@ -54,7 +52,7 @@ result<zone_clock> zone_clock::find(std::string_view name) {
     // There are no zones, or this one cannot be read.
   }
   return failure{ec::not_found,
-                 "'" + std::string{name} + "' is no time zone; " + hint};
+                 "'" + std::string{name} + "' is not a time zone; " + hint};
 }
 
 zone_period zone_clock::at(int64_t utc_s) const {

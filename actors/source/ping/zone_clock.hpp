@@ -14,27 +14,27 @@ class time_zone;
 
 namespace eventd::actors {
 
-/// A stretch of time in which the clocks of a zone keep their distance to UTC.
+/// A period in which a zone has the same offset from UTC.
 struct zone_period {
-  int64_t end_s = INT64_MAX; ///< Where the next one begins. s since 1970.
-  int64_t offset_s = 0;      ///< What is added to UTC.
+  int64_t end_s = INT64_MAX; ///< When the next begins, in s since 1970.
+  int64_t offset_s = 0;      ///< Local time minus UTC.
 };
 
-/// What clocks show in a time zone. A cheap value; any thread. The rules of a
-/// zone are read from the system once for the whole process.
+/// The rules of a time zone. It is cheap to copy, and any thread may use it.
+/// The process reads the rules of each zone from the system only once.
 class zone_clock {
 public:
   zone_clock() = default; ///< UTC.
 
   /// Finds a zone by its IANA name, such as "Europe/Berlin". "UTC" needs no
   /// rules. Blocks while it reads a zone for the first time.
-  /// @errors `ec::not_found`: the detail is what to write instead
+  /// @errors `ec::not_found`: the detail says what to write instead
   static result<zone_clock> find(std::string_view name);
 
   zone_period at(int64_t utc_s) const;
 
 private:
-  const date::time_zone* rules_ = nullptr; ///< Null: UTC.
+  const date::time_zone* rules_ = nullptr; ///< Null for UTC.
 };
 
 } // namespace eventd::actors

@@ -4,14 +4,16 @@
 #include "actors/source/pubsub/google_key.hpp"
 
 #include <memory>
+#include <vector>
 
 #include <boost/json/serialize.hpp>
+#include <cjose/cjose.h>
 #include <openssl/bio.h>
+#include <openssl/bn.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 
 #include "actors/object/document.hpp"
-#include "storage/model/base64.hpp"
 
 namespace eventd::actors {
 
@@ -19,20 +21,48 @@ namespace {
 
 constexpr int64_t token_life_s = 3'600; // The longest that Google allows.
 
-template <class T, void (*Free)(T*)>
-struct freed_by {
-  void operator()(T* x) const { Free(x); }
-};
+template <class T, class Free>
+std::unique_ptr<T, Free> freed_by(Free release, T* x) {
+  return {x, release};
+}
 
-using private_key_ptr
-  = std::unique_ptr<EVP_PKEY, freed_by<EVP_PKEY, EVP_PKEY_free>>;
-using digest_ptr
-  = std::unique_ptr<EVP_MD_CTX, freed_by<EVP_MD_CTX, EVP_MD_CTX_free>>;
-using text_ptr = std::unique_ptr<BIO, freed_by<BIO, BIO_free_all>>;
-
-/// Instead of a question on the terminal.
+/// Keeps OpenSSL from asking for a password on the terminal.
 int no_password(char*, int, int, void*) {
   return -1;
+}
+
+/// Returns one number of an RSA key, with its highest byte first.
+std::vector<uint8_t> rsa_number(const EVP_PKEY* key, const char* name) {
+  BIGNUM* number = nullptr;
+  if (EVP_PKEY_get_bn_param(key, name, &number) != 1)
+    return {};
+  std::vector<uint8_t> bytes(static_cast<size_t>(BN_num_bytes(number)));
+  BN_bn2bin(number, bytes.data());
+  BN_clear_free(number);
+  return bytes;
+}
+
+/// cjose cannot read PEM, so OpenSSL does that and hands over the numbers.
+/// Returns null if the text is not a private RSA key.
+cjose_jwk_t* read_rsa_key(const std::string& pem) {
+  auto text = freed_by(
+    BIO_free_all, BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
+  auto key
+    = freed_by(EVP_PKEY_free, PEM_read_bio_PrivateKey(text.get(), nullptr,
+                                                      no_password, nullptr));
+  if (!key || EVP_PKEY_base_id(key.get()) != EVP_PKEY_RSA)
+    return nullptr;
+  auto n = rsa_number(key.get(), "n");
+  auto e = rsa_number(key.get(), "e");
+  auto d = rsa_number(key.get(), "d");
+  cjose_jwk_rsa_keyspec numbers{};
+  numbers.n = n.data();
+  numbers.nlen = n.size();
+  numbers.e = e.data();
+  numbers.elen = e.size();
+  numbers.d = d.data();
+  numbers.dlen = d.size();
+  return cjose_jwk_create_RSA_spec(&numbers, nullptr);
 }
 
 failure bad_key(const std::string& why) {
@@ -45,7 +75,7 @@ failure bad_key(const std::string& why) {
 result<google_key> read_google_key(std::string_view text) {
   auto document = parse_document(text);
   if (!document)
-    return bad_key("is not the JSON file that Google Cloud makes");
+    return bad_key("is not a JSON key file of Google Cloud");
   auto member
     = [&](const char* name) { return std::string{string_at(*document, name)}; };
   google_key made{member("client_email"), member("private_key_id"),
@@ -60,31 +90,21 @@ result<google_key> read_google_key(std::string_view text) {
 }
 
 result<std::string> sign_token(const google_key& key, std::string_view claims) {
-  text_ptr pem{BIO_new_mem_buf(key.private_key.data(),
-                               static_cast<int>(key.private_key.size()))};
-  private_key_ptr secret{
-    PEM_read_bio_PrivateKey(pem.get(), nullptr, no_password, nullptr)};
-  if (!secret || EVP_PKEY_base_id(secret.get()) != EVP_PKEY_RSA)
-    return bad_key("has no private_key of the kind RSA");
-  auto text = to_url_base64(json::serialize(json::object{
-                {"alg", "RS256"}, {"typ", "JWT"}, {"kid", key.id}}))
-              + '.' + to_url_base64(claims);
-  digest_ptr digest{EVP_MD_CTX_new()};
-  const auto* bytes = reinterpret_cast<const unsigned char*>(text.data());
-  size_t size = 0;
-  if (EVP_DigestSignInit(digest.get(), nullptr, EVP_sha256(), nullptr,
-                         secret.get())
-        != 1
-      || EVP_DigestSign(digest.get(), nullptr, &size, bytes, text.size()) != 1)
+  auto secret = freed_by(cjose_jwk_release, read_rsa_key(key.private_key));
+  if (!secret)
+    return bad_key("has no RSA key in private_key");
+  auto header = freed_by(cjose_header_release, cjose_header_new(nullptr));
+  cjose_header_set(header.get(), "alg", "RS256", nullptr);
+  cjose_header_set(header.get(), "typ", "JWT", nullptr);
+  cjose_header_set(header.get(), "kid", key.id.c_str(), nullptr);
+  const auto* bytes = reinterpret_cast<const uint8_t*>(claims.data());
+  auto token = freed_by(
+    cjose_jws_release,
+    cjose_jws_sign(secret.get(), header.get(), bytes, claims.size(), nullptr));
+  const char* text = nullptr;
+  if (!token || !cjose_jws_export(token.get(), &text, nullptr))
     return bad_key("cannot sign");
-  std::string signature(size, '\0');
-  if (EVP_DigestSign(digest.get(),
-                     reinterpret_cast<unsigned char*>(signature.data()), &size,
-                     bytes, text.size())
-      != 1)
-    return bad_key("cannot sign");
-  signature.resize(size);
-  return text + '.' + to_url_base64(signature);
+  return std::string{text};
 }
 
 std::string own_token(const google_key& key, std::string_view audience,

@@ -7,10 +7,10 @@
 #include <string>
 #include <string_view>
 
-#include "actors/source/outside.hpp"
+#include "actors/host/host_request.hpp"
 #include "storage/model/error.hpp"
 
-/// How a program proves to Google's APIs which account it has.
+/// Authenticates a service account to Google's APIs.
 /// https://developers.google.com/identity/protocols/oauth2/service-account
 namespace eventd::actors {
 
@@ -22,21 +22,22 @@ struct google_key {
   std::string token_url;
 };
 
-/// @errors `ec::invalid_resource`: not such a JSON file, or its private key
-///   cannot sign; the detail shows nothing of it
+/// @errors `ec::invalid_resource`: the text is not a JSON key file, or its
+///   private key cannot sign. The detail never quotes the text.
 result<google_key> read_google_key(std::string_view text);
 
-/// A JSON Web Token (RFC 7519) with these claims, signed with RS256.
+/// Returns a JSON Web Token (RFC 7519) with these claims, signed with RS256.
 /// @errors `ec::invalid_resource`: the private key cannot sign
 result<std::string> sign_token(const google_key& key, std::string_view claims);
 
-// For keys that `read_google_key` has made:
+// The functions below need a key that `read_google_key` has returned.
 
-/// Asks for an access token; the answer has `access_token` and `expires_in`.
+/// Returns the call that asks for an access token. Google answers with
+/// `access_token` and `expires_in`.
 http_call ask_for_token(const google_key& key, int64_t now_ms);
 
-/// A token that needs no answer first. Google advises the other one for more
-/// than a single call.
+/// Returns a self-signed token, which needs no call first. For more than a
+/// single call, Google advises an access token.
 std::string own_token(const google_key& key, std::string_view audience,
                       int64_t now_ms);
 

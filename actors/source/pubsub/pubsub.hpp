@@ -5,7 +5,7 @@
 
 #include "actors/kind/kind.hpp"
 
-/// GcpPubSubSource: messages of Google Cloud Pub/Sub, as events.
+/// GcpPubSubSource turns the messages of Google Cloud Pub/Sub into events.
 namespace eventd::actors {
 
 extern const resource_kind pubsub_source_kind;

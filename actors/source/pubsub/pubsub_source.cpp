@@ -1,17 +1,19 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include <algorithm>
 #include <array>
 #include <utility>
 
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/shapes.hpp"
+#include "actors/kind/sink.hpp"
+#include "actors/source/parsing.hpp"
+#include "actors/source/plan.hpp"
 #include "actors/source/pubsub/pubsub.hpp"
 #include "actors/source/pubsub/pull_lane.hpp"
 #include "actors/source/secret_value.hpp"
-#include "actors/source/sink.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
 
@@ -28,20 +30,17 @@ constexpr auto spec_fields = std::to_array<field>({
    "ID of the topic, such as orders. eventd creates a subscription of its own.",
    0, true},
   {"gcpCredsSecret", &shapes::secret_key,
-   "The key of a service account, as the JSON file that Google Cloud makes. "
-   "The "
-   "account needs the role Pub/Sub Editor. Only a source with the annotation "
-   "eventd.dev/pubsub-url can do without it: the URL of an emulator, such as "
+   "The key of a service account, as a JSON key file of Google Cloud. The "
+   "account needs the role Pub/Sub Editor. This field is required unless the "
+   "annotation eventd.dev/pubsub-url has the URL of an emulator, such as "
    "http://127.0.0.1:8085."},
   shapes::old_sink,
   shapes::overrides,
-  {"serviceAccountName", &schemas::text, "Kept, but without an effect."},
+  shapes::unused_account,
 });
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "Which messages come in, and where they go."},
-  shapes::status(shapes::source_status),
-});
+constexpr auto fields
+  = shapes::source_document(spec, "Which messages come in, and where they go.");
 constexpr schema whole{value_type::object, fields};
 
 constexpr auto condition_names = std::to_array<resource_kind::renamed>({
@@ -54,23 +53,19 @@ constexpr auto condition_names = std::to_array<resource_kind::renamed>({
 /// The object, before its Secret is looked up.
 struct pubsub_spec {
   pull_order order;   ///< Without the key.
-  secret_key account; ///< Without a name: there is none.
+  secret_key account; ///< Its name is empty if there is none.
 };
 
-/// Names in the API: the first is a letter, and none can leave the path.
+/// Whether the API allows the name. Such a name cannot escape the URL's path.
 bool is_google_name(std::string_view x) {
-  auto is_letter
-    = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); };
-  return x.size() >= 3 && x.size() <= 255 && is_letter(x[0])
-         && std::ranges::all_of(x, [&](char c) {
-              return is_letter(c) || (c >= '0' && c <= '9') || c == '-'
-                     || c == '_' || c == '.' || c == '~' || c == '+';
-            });
+  auto first = x.empty() ? '\0' : ascii::lower(x[0]);
+  return x.size() >= 3 && x.size() <= 255 && first >= 'a' && first <= 'z'
+         && is_alnum_or(x, "-_.~+");
 }
 
 std::string read_google_name(strict_reader& spec, std::string_view key) {
   auto name = spec.string(key).value_or("");
-  // Projects of companies: "example.com:shop".
+  // A project can have a domain as its prefix: "example.com:shop".
   auto end = key == "topic" ? name.npos : name.find(':');
   if (!is_google_name(name.substr(end == name.npos ? 0 : end + 1)))
     spec.refuse(key, "'" + name + "' must be an ID, such as "
@@ -95,14 +90,13 @@ result<pubsub_spec> read_pubsub(const json::object& document) {
   order.api = url.value_or(std::string{pubsub_parts::google_url});
   if (auto why = problem_of_url(order.api); !why.empty())
     own.refuse("pubsub-url", why);
-  while (order.api.ends_with('/'))
-    order.api.pop_back();
+  order.api = without_end_slashes(order.api);
   if (auto account = spec.object("gcpCredsSecret"); account.present())
     made.account = read_secret_key(account);
   else if (!url)
-    spec.refuse("gcpCredsSecret",
-                "is required: which Secret has the key of the "
-                "service account?");
+    spec.refuse(
+      "gcpCredsSecret",
+      "is required: name the Secret that has the key of the service account");
   if (problem)
     return *problem;
   return made;
@@ -151,7 +145,7 @@ plan_pubsub(const json::object& document, const source_context& in) {
   return std::make_shared<const pubsub_plan>(std::move(spec->order));
 }
 
-/// The subscription belongs to one topic for good.
+/// The topic of a subscription cannot change.
 result<void> admit_pubsub(const json::object& given,
                           const json::object* current) {
   auto spec = read_pubsub(given);

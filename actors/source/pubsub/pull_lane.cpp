@@ -9,43 +9,35 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/source/origin_reply.hpp"
+#include "storage/model/backoff.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// How long Pub/Sub waits before it sends a message again. What the sink has
-/// not taken by `held_ms_max` is dropped, because it comes again.
+/// How long Pub/Sub waits before it sends a message again. The lane drops
+/// messages that it has held for `held_ms_max`, because they come again.
 constexpr int64_t acknowledge_s = 60;
 constexpr int64_t held_ms_max = 50'000;
 
 /// Pub/Sub keeps a pull open while there is no message.
 constexpr int64_t pull_timeout_ms = 180'000;
 
-/// If it answers at once instead.
+/// The pause between empty pulls, if the server answers them at once.
 constexpr int64_t first_pull_pause_ms = 500;
 constexpr int64_t pull_pause_ms_max = 10'000;
 
-/// A pull that fails after so long was waiting for messages, and was cut.
+/// A pull that fails after this long was waiting for messages, and was cut.
 constexpr int64_t cut_pull_ms = 1'000;
 
-/// The least time between two looks at the subscription.
+/// The least time between two checks of the subscription.
 constexpr int64_t inspect_pause_ms = 5'000;
 
-/// What is kept of the body of a refusal.
+/// How much of an error's body the lane keeps.
 constexpr size_t google_refusal_bytes_max = size_t{64} << 10;
 
-/// A token is renewed so long before its end.
+/// The lane renews a token this long before it expires.
 constexpr int64_t token_reserve_ms = 60'000;
-
-bool is_success(const http_reply& x) {
-  return x.status >= 200 && x.status < 300;
-}
-
-std::string google_answer(const http_reply& x) {
-  return " (it answered " + std::to_string(x.status) + quoted_reason(x.body)
-         + ")";
-}
 
 } // namespace
 
@@ -61,7 +53,7 @@ source_step pull_lane::next(int64_t now_ms) {
     return next_piece{pull_timeout_ms};
   if (order_->key && now_ms >= token_ends_ms_ - token_reserve_ms) {
     asked_ = question::token;
-    token_ends_ms_ = now_ms; // The answer says how much later it is.
+    token_ends_ms_ = now_ms; // `take_token` adds the token's lifetime.
     return ask_for_token(*order_->key, now_ms);
   }
   if (!has_subscription_)
@@ -88,7 +80,7 @@ source_step pull_lane::next(int64_t now_ms) {
   return held_.empty() ? pull() : emit();
 }
 
-void pull_lane::take(outside_answer answer) {
+void pull_lane::take(host_answer answer) {
   auto& reply = std::get<http_reply>(answer);
   switch (asked_) {
   case question::token:
@@ -100,7 +92,7 @@ void pull_lane::take(outside_answer answer) {
   case question::unsubscribe:
     has_subscription_ = false;
     return is_success(reply) || reply.status == 404 ? void() : refuse(reply);
-  case question::acknowledge: // 400: too late. The messages come again.
+  case question::acknowledge: // 400 means too late. The messages come again.
     stored_.clear();
     sent_.end_acknowledgement(is_success(reply));
     return is_success(reply) || reply.status == 400 ? void() : refuse(reply);
@@ -184,7 +176,7 @@ void pull_lane::take_pull(http_reply& reply) {
   if (!is_success(reply_)) {
     reply_.body += piece;
     has_more_ = has_more_ && reply_.body.size() < google_refusal_bytes_max;
-    // 504: a proxy, or Pub/Sub itself, has lost patience with a quiet pull.
+    // 504 means that a proxy, or Pub/Sub itself, has timed out a quiet pull.
     if (!has_more_ && (reply_.status != 504 || !take_cut()))
       refuse(reply_);
   } else if (messages_max_ > 1
@@ -224,8 +216,8 @@ void pull_lane::take_messages(const json_items& answer) {
   messages_max_ = std::min(2 * messages_max_, pulled_messages_max);
 }
 
-/// Returns true if the pull was only cut while it waited. If Pub/Sub is away,
-/// the look at the subscription that follows fails.
+/// Returns true if the pull was only cut while it waited. If Pub/Sub is down,
+/// the check of the subscription that follows fails.
 bool pull_lane::take_cut() {
   if (now_ms_ < pulled_ms_ + cut_pull_ms)
     return false;
@@ -238,7 +230,8 @@ bool pull_lane::take_cut() {
 
 void pull_lane::end_empty_pull(bool is_drained) {
   is_drained_ = is_drained && now_ms_ >= redelivered_ms_;
-  pause_ms_ = std::clamp(2 * pause_ms_, first_pull_pause_ms, pull_pause_ms_max);
+  pause_ms_
+    = std::max(first_pull_pause_ms, backoff(pause_ms_, pull_pause_ms_max, 1));
 }
 
 // -- the subscription ---------------------------------------------------------
@@ -249,10 +242,10 @@ void pull_lane::take_subscribed(const http_reply& reply) {
     return refuse(reply);
   if (!exists && !is_orphan_ && !sent_.empty())
     warn("the subscription " + order_->subscription
-         + " was gone and is made again; messages may be missing");
+         + " was gone and has been created again; messages may be missing");
   has_subscription_ = true;
   must_inspect_ = exists;
-  // What an earlier lane has pulled and not acknowledged comes again by then.
+  // Messages that an earlier lane has not acknowledged come again by then.
   if (exists)
     redelivered_ms_ = now_ms_ + acknowledge_s * 1'000;
   inspected_ms_ = now_ms_;
@@ -268,7 +261,7 @@ void pull_lane::take_subscription(const http_reply& reply) {
     if (!std::exchange(has_warned_, true))
       warn("the source cannot notice if its topic is deleted, because Pub/Sub "
            "does not show the subscription"
-           + google_answer(reply));
+           + quoted_answer("it", reply));
     return;
   }
   if (!is_success(reply))
@@ -307,14 +300,14 @@ void pull_lane::refuse(const http_reply& reply) {
     {404, "NotFound", "there is no such topic or subscription"},
     {429, "RateLimited", "Google limits the calls of this project"},
   };
-  give_up why{"PubSubFailed", "Pub/Sub does not work"};
-  // OAuth refuses a key that was revoked with 400.
+  give_up why{"PubSubFailed", "a call to Pub/Sub failed"};
+  // OAuth answers 400 for a revoked key.
   auto status
     = asked_ == question::token && reply.status == 400 ? 401 : reply.status;
   for (const auto& x : rows)
     if (x.status == status)
       why = {x.reason, x.message};
-  why.message += google_answer(reply);
+  why.message += quoted_answer("it", reply);
   why.pause_ms = retry_after_in(reply);
   refusal_ = std::move(why);
 }

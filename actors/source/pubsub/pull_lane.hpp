@@ -19,33 +19,33 @@
 /// https://cloud.google.com/pubsub/docs/reference/rest
 namespace eventd::actors {
 
-/// Messages of one pull.
+/// The most messages of one pull.
 inline constexpr size_t pulled_messages_max = 100;
 
 struct pull_order {
   std::string api;               ///< "https://pubsub.googleapis.com"
   std::string topic;             ///< "projects/shop/topics/orders"
   std::string subscription;      ///< "projects/shop/subscriptions/eventd-1"
-  std::string source;            ///< Of the events.
-  std::optional<google_key> key; ///< None: the server wants no account.
+  std::string source;            ///< The `source` of the events.
+  std::optional<google_key> key; ///< None for an emulator without accounts.
 };
 
-/// Removes the subscription: nobody will pull from it.
+/// Returns the call that deletes the subscription.
 http_call remove_subscription(const pull_order& order, int64_t now_ms);
 
-/// Creates the subscription if there is none, then pulls. A message is
-/// acknowledged when its event is stored: one that was not comes again, with
+/// Creates the subscription if there is none, then pulls. The lane acknowledges
+/// a message when its event is stored. Otherwise the message comes again, with
 /// the same id.
 ///
 /// A subscription outlives its topic, and never gets a message of a new topic
-/// with the same name. Its pulls are just empty, so the lane looks at it after
-/// an empty pull, and replaces it if its topic is gone.
+/// with the same name. Its pulls are just empty. So the lane checks the
+/// subscription after an empty pull, and replaces it if its topic is gone.
 class pull_lane final : public source_lane {
 public:
   pull_lane(std::shared_ptr<const pull_order> order, const source_marks& marks);
 
   source_step next(int64_t now_ms) override;
-  void take(outside_answer answer) override;
+  void take(host_answer answer) override;
   bool recover(const failure& why, int64_t now_ms) override;
   bool is_at_work() const override;
 
@@ -75,28 +75,30 @@ private:
   std::shared_ptr<const pull_order> order_;
   std::optional<give_up> refusal_;
   int64_t now_ms_ = 0;
-  question asked_ = question::subscribe; ///< With the last call.
+  question asked_ = question::subscribe; ///< What the last call asked.
   std::string token_;
   int64_t token_ends_ms_ = 0;
 
   bool has_subscription_ = false;
   bool must_inspect_ = false;
-  int64_t inspected_ms_ = 0;   ///< When the subscription was last looked at.
-  bool has_warned_ = false;    ///< That it cannot be looked at.
+  int64_t inspected_ms_ = 0;   ///< When the lane last checked the subscription.
+  bool has_warned_ = false;    ///< The lane has warned that it may not check.
   bool is_orphan_ = false;     ///< Its topic was deleted.
-  bool is_drained_ = false;    ///< It has no message left.
+  bool is_drained_ = false;    ///< The subscription has no message left.
   int64_t redelivered_ms_ = 0; ///< When all dropped messages have come again.
 
-  http_reply reply_;      ///< Of a pull; it has a body only if it is a refusal.
-  json_items answer_;     ///< Of a pull: the pieces so far.
+  /// The reply to the pull. It has a body only if it is an error.
+  http_reply reply_;
+  json_items answer_;     ///< The pieces of the pull's answer so far.
   bool has_more_ = false; ///< There are further pieces.
-  size_t messages_max_ = pulled_messages_max; ///< Of the next pull.
-  int64_t pulled_ms_ = 0;                     ///< When the last pull began.
-  int64_t pause_ms_ = 0; ///< The least time between two pulls.
+  /// How many messages the next pull asks for.
+  size_t messages_max_ = pulled_messages_max;
+  int64_t pulled_ms_ = 0; ///< When the last pull began.
+  int64_t pause_ms_ = 0;  ///< The least time between two pulls.
 
   std::deque<pulled_message> held_; ///< Pulled, and not emitted yet.
-  std::optional<int64_t> held_ms_;  ///< Since when.
-  std::vector<std::string> stored_; ///< To be acknowledged.
+  std::optional<int64_t> held_ms_;  ///< When `held_` was filled.
+  std::vector<std::string> stored_; ///< The ack ids to acknowledge.
   sent_messages sent_;
 };
 

@@ -3,18 +3,18 @@
 
 #include "actors/source/pubsub/pulled_message.hpp"
 
-#include <algorithm>
 #include <array>
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/source/parsing.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// The member, or null if it is missing: as Go writes an empty value.
+/// Returns the member, or null if it is missing, as Go writes an empty value.
 json::value or_null(const json::object& x, std::string_view name) {
   const auto* found = x.if_contains(name);
   return found ? *found : json::value{};
@@ -23,22 +23,17 @@ json::value or_null(const json::object& x, std::string_view name) {
 constexpr auto pulled_keys = std::to_array<std::string_view>(
   {"receivedMessages", "ackId", "message", "messageId"});
 
-/// Can it be the id or the type of an event?
-bool is_plain_word(std::string_view x) {
-  return !x.empty() && x.size() <= 256
-         && std::ranges::all_of(x, [](char c) { return c > ' ' && c < 0x7f; });
-}
+/// The longest id or type that an event takes from a message.
+constexpr size_t message_word_bytes_max = 256;
 
 source_event event_of(const json::object& message, const std::string& source) {
   source_event made;
   made.id = string_at(message, "messageId");
   made.source = source;
-  const auto& attributes = object_at(message, "attributes");
-  const auto* type = attributes.if_contains("ce-type");
-  auto is_typed
-    = type && type->is_string() && is_plain_word(type->get_string());
-  made.type = is_typed ? std::string{std::string_view{type->get_string()}}
-                       : std::string{pubsub_event_type};
+  auto type = string_at(message, "attributes.ce-type");
+  made.type = is_printable_word(type, message_word_bytes_max)
+                ? type
+                : pubsub_event_type;
   auto time = string_at(message, "publishTime");
   if (parse_rfc3339(time))
     made.attributes.emplace_back("time", time);
@@ -63,7 +58,7 @@ pulled_message read_message(const json_item& item, const std::string& source) {
   std::string id{string_at(message, "messageId")};
   pulled_message made;
   made.ack_id = string_at(item.value, "ackId");
-  if (!is_plain_word(id)) {
+  if (!is_printable_word(id, message_word_bytes_max)) {
     made.problem
       = "a message was skipped: "
         + (item.problem.empty() ? "it has no usable messageId" : item.problem);

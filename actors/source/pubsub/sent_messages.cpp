@@ -4,10 +4,10 @@
 #include "actors/source/pubsub/sent_messages.hpp"
 
 #include <algorithm>
-#include <sstream>
 #include <string_view>
 #include <utility>
 
+#include "actors/source/parsing.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -21,14 +21,10 @@ constexpr std::string_view published_mark = "published";
 } // namespace
 
 sent_messages::sent_messages(const source_marks& marks) {
-  if (auto mark = marks.find(messages_mark); mark != marks.end()) {
-    std::istringstream ids{mark->second};
-    for (std::string id; ids >> id;)
-      all_.push_back({id});
-  }
-  if (auto mark = marks.find(published_mark); mark != marks.end())
-    published_ms_
-      = static_cast<int64_t>(parse_number(mark->second).value_or(0));
+  for (auto ids = mark_value(marks, messages_mark); !ids.empty();)
+    all_.push_back({std::string{take_word(ids)}});
+  published_ms_ = static_cast<int64_t>(
+    parse_number(mark_value(marks, published_mark)).value_or(0));
 }
 
 source_marks sent_messages::marks() const {

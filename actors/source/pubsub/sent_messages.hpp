@@ -18,7 +18,7 @@ namespace eventd::actors {
 /// send them again because their acknowledgement did not arrive. Pure.
 class sent_messages {
 public:
-  /// Past it, the oldest are forgotten, and would be sent twice.
+  /// Beyond this, the oldest are forgotten, and may be sent twice.
   static constexpr size_t count_max = 500;
   /// Pub/Sub repeats a message after a minute; this leaves it much more time.
   static constexpr int64_t remembered_ms = 10 * 60'000;
@@ -31,7 +31,8 @@ public:
   /// Returns true if the event of this message is stored already. The next
   /// acknowledgement then covers it.
   bool comes_again(const pulled_message& x);
-  /// Its event is being stored, and the next acknowledgement covers it.
+  /// Records a message whose event is being stored. The next acknowledgement
+  /// covers it.
   void add(const pulled_message& x, int64_t now_ms);
   void end_acknowledgement(bool has_arrived);
   /// Forgets the messages that Pub/Sub will not send again.
@@ -43,11 +44,11 @@ private:
   struct message {
     std::string id;
     phase state = phase::unacknowledged;
-    std::optional<int64_t> since_ms = {}; ///< None: it came from the marks.
+    std::optional<int64_t> since_ms = {}; ///< None if read from the marks.
   };
 
   std::deque<message> all_;
-  int64_t published_ms_ = 0; ///< Of the newest; 0: unknown.
+  int64_t published_ms_ = 0; ///< When the newest was published, or 0.
 };
 
 } // namespace eventd::actors

@@ -8,8 +8,8 @@
 #include <string>
 #include <utility>
 
+#include "actors/kind/sink.hpp"
 #include "actors/source/plan.hpp"
-#include "actors/source/sink.hpp"
 
 namespace eventd::examples {
 
@@ -38,7 +38,7 @@ public:
     return call;
   }
 
-  void take(outside_answer answer) override {
+  void take(host_answer answer) override {
     for (const auto& [name, value] : std::get<http_reply>(answer).headers)
       if (name == "etag")
         version_ = value;

@@ -19,7 +19,7 @@ TEST_CASE("a page that has changed is an event, and one that has not is none",
   auto& lane = lanes.at(0);
   auto look = [&](int64_t now_ms, const char* version) {
     auto call = lane->next(now_ms);
-    CHECK(std::holds_alternative<outside_request>(call));
+    CHECK(std::holds_alternative<host_request>(call));
     lane->take(http_reply{200, {{"etag", version}}, ""});
     return lane->next(now_ms);
   };

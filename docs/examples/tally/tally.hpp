@@ -24,7 +24,7 @@ using tally_actor = caf::typed_actor<
 struct tally_state {
   static constexpr const char* name = "eventd.tally";
 
-  tally_state() = default; // Not an aggregate: docs/decisions/0004.
+  tally_state() = default; // Not an aggregate: see decision 4 in the docs.
 
   uint64_t count = 0;     ///< Events counted. At most `count_max`.
   uint64_t count_max = 0; ///< Past it a batch is refused.

@@ -18,7 +18,7 @@ namespace {
 constexpr int64_t hour_ms = 3'600'000;
 
 struct clock_fixture : node_fixture {
-  /// The time that a reader is told of one event.
+  /// Returns the time that a reader gets for one event.
   int64_t stored_at(const channel_info& channel, uint64_t offset) {
     auto page = read(channel, offset, 1);
     REQUIRE(page);
@@ -60,7 +60,7 @@ TEST_CASE_METHOD(clock_fixture,
   check();
   restart();
   check();
-  // From the disk, and beyond what the wrong clock once showed.
+  // Again from the disk, and after the time that the wrong clock once showed.
   advance(2 * hour_ms);
   publish(orders, {"4"});
   check();
@@ -95,7 +95,8 @@ TEST_CASE_METHOD(clock_fixture,
   CHECK(at(orders, first + 30'000) == 3);
 }
 
-TEST_CASE_METHOD(clock_fixture, "a clock that is trimmed keeps times in order",
+TEST_CASE_METHOD(clock_fixture,
+                 "a small correction of the clock keeps times in order",
                  "[actors][channel][clock]") {
   start();
   auto orders = open("orders");

@@ -17,8 +17,8 @@ event_interest interest_in(const std::string& text) {
   return *made;
 }
 
-/// One event for each letter, which is its key; "-" has none.
-/// @returns how many of them would wake somebody
+/// Adds one event for each letter, which is its key. "-" adds one without.
+/// @returns how many of them would wake a reader
 size_t add_keys(event_index& index, std::string_view letters) {
   std::vector<uint64_t> hits;
   for (auto letter : letters) {

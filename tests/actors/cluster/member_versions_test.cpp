@@ -26,7 +26,7 @@ node_view member(uint64_t node, uint32_t protocol, std::string version) {
   return x;
 }
 
-node_view outsider(uint64_t node) {
+node_view non_member(uint64_t node) {
   auto x = member(node, 1, "0.1.0");
   x.member = false;
   return x;
@@ -38,19 +38,19 @@ member_versions versions(std::vector<node_view> nodes) {
 
 } // namespace
 
-TEST_CASE("what is new is accepted when every member knows it, and the node "
-          "to upgrade is named otherwise",
+TEST_CASE("a new feature is accepted if every member knows it, and otherwise "
+          "the error names the node to upgrade",
           "[actors][cluster][versions]") {
   struct row {
     const char* what;
     member_versions versions;
-    std::string refusal; ///< Empty: accepted.
+    std::string refusal; ///< Empty if it is accepted.
   };
   const row rows[]{
     {"alone", member_versions{}, ""},
     {"all know it", versions({member(1, 2, "0.2.0"), member(2, 3, "0.3.0")}),
      ""},
-    {"a removed node is old", versions({member(1, 2, "0.2.0"), outsider(2)}),
+    {"a removed node is old", versions({member(1, 2, "0.2.0"), non_member(2)}),
      ""},
     {"a member is old",
      versions({member(1, 2, "0.2.0"), member(3, 1, "0.1.0")}),
@@ -85,7 +85,7 @@ TEST_CASE("a refusal says what is new", "[actors][cluster][versions]") {
 
 TEST_CASE("a node that is not known speaks version 1",
           "[actors][cluster][versions]") {
-  auto two = versions({member(1, 2, "0.2.0"), outsider(2)});
+  auto two = versions({member(1, 2, "0.2.0"), non_member(2)});
   CHECK(two.version_of(1) == 2);
   CHECK(two.version_of(2) == 1);
   CHECK(two.version_of(9) == 1);

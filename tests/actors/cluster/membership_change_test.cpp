@@ -16,7 +16,7 @@ using namespace eventd::tests;
 
 namespace {
 
-bool is_transfer(const std::string& step) {
+bool is_handover(const std::string& step) {
   return step.starts_with("transfer");
 }
 
@@ -135,7 +135,7 @@ TEST_CASE_METHOD(membership_world,
   CHECK(cluster->calls[0].kind == call_target::membership);
   advance(1'000);
   CHECK(std::none_of(cluster->steps.begin(), cluster->steps.end(),
-                     [](const auto& y) { return !is_transfer(y); }));
+                     [](const auto& y) { return !is_handover(y); }));
 }
 
 TEST_CASE_METHOD(membership_world,

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/actors/controller/runner_world.hpp"
+#include "tests/actors/runner/runner_world.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;
@@ -59,7 +59,7 @@ TEST_CASE_METHOD(runner_world,
   auto all = ask<list>(atom::subs_v);
   REQUIRE(all.code() == ec::none);
   CHECK(uids(all.value()) == std::vector<std::string>{"here", "there"});
-  // A node that is silent has none.
+  // A silent node contributes no reports.
   log->link_answers = false;
   auto some = ask<list>(atom::subs_v);
   CHECK_FALSE(some.answered());

@@ -10,18 +10,19 @@
 #include <boost/json/serialize.hpp>
 #include <catch2/catch_test_macros.hpp>
 
-#include "actors/controller/source_runner.hpp"
+#include "actors/controller/controller.hpp"
 #include "tests/actors/kind/manifests.hpp"
 
 namespace eventd::actors {
 
 TEST_CASE("a change concerns the nodes that run or use its object",
           "[resource][effect]") {
-  constexpr size_t shards = 8;
-  object_table table;
+  controller_state state;
+  auto& core = state.core;
+  core.replicas.resize(8);
   uint64_t version = 0;
   auto put = [&](const std::string& key, const std::string& text) {
-    table.put(key, std::make_shared<const std::string>(text), ++version);
+    core.table.put(key, std::make_shared<const std::string>(text), ++version);
     return key;
   };
   auto put_log = [&](const std::string& name, uint64_t shard) {
@@ -52,8 +53,8 @@ TEST_CASE("a change concerns the nodes that run or use its object",
     {orders, {shard_id{3}}, false, false},
     {audit, {shard_id{3}}, true, false},
     {answers, {shard_id{3}, shard_id{5}}, false, false},
-    {ping, {home_of("prod", "free", shards)}, false, false},
-    {pings + "gone", {home_of("prod", "gone", shards)}, false, false},
+    {ping, {core.home_of("prod", "free")}, false, false},
+    {pings + "gone", {core.home_of("prod", "gone")}, false, false},
     {bound, {}, false, true},
     {bound, {}, true, false},
     {binding, {}, true, true},
@@ -64,7 +65,7 @@ TEST_CASE("a change concerns the nodes that run or use its object",
   for (const auto& x : rows) {
     INFO(x.key << (x.is_new ? ", new" : ""));
     effect_scope scope;
-    scope.add(table, shards, x.key, x.is_new);
+    scope.add(core, x.key, x.is_new);
     CHECK((scope.shards == x.shards));
     CHECK(scope.everywhere == x.everywhere);
   }

@@ -39,7 +39,7 @@ inline const std::string orders_key
 inline const std::string audit_key
   = "subscriptions.messaging.knative.dev/prod/audit";
 
-/// Status and reason of a condition: "True", "False/ChannelNotFound".
+/// Returns the status and reason of a condition: "False/ChannelNotFound".
 inline std::string condition_of(const boost::json::object& shown,
                                 std::string_view type) {
   auto* list = actors::find_path(shown, "status.conditions");
@@ -161,7 +161,7 @@ public:
     return condition_of(show(plural, name), "Ready");
   }
 
-  /// Applies a manifest and answers what became of it.
+  /// Applies a manifest, and returns the stored object.
   boost::json::object made(const boost::json::object& body) {
     auto plural = actors::string_at(body, "kind") == "Channel"
                     ? "channels"
@@ -182,7 +182,7 @@ private:
     auto x = inquire<actors::resource_response>(system, resources, xs...);
     run();
     for (int ticks = 0; !x.answered() && ticks < 100; ++ticks)
-      advance(actors::keeper_tick_ms);
+      advance(actors::controller_tick_ms);
     REQUIRE(x.answered());
     if (x.code() != ec::none)
       return x.answer().error();

@@ -28,16 +28,17 @@ bool is_like_by_definition(std::span<const std::string> text,
 } // namespace
 
 TEST_CASE("LIKE agrees with its definition on random patterns", "[filter]") {
-  tests::text_dice dice;
+  tests::text_generator generator;
   for (int i = 0; i < 20'000; ++i) {
-    std::vector<std::string> characters(dice.next() % 7);
-    std::vector<std::string> signs(dice.next() % 7);
+    std::vector<std::string> characters(generator.next() % 7);
+    std::vector<std::string> signs(generator.next() % 7);
     std::string text;
     std::string pattern;
     for (auto& x : characters)
-      text += x = dice.one_of({"a", "a", "€", "€", "%", "_"});
+      text += x = generator.one_of({"a", "a", "€", "€", "%", "_"});
     for (auto& x : signs)
-      pattern += x = dice.one_of({"a", "€", "%", "%", "_", "_", "\\%", "\\_"});
+      pattern += x
+        = generator.one_of({"a", "€", "%", "%", "_", "_", "\\%", "\\_"});
     INFO(text << " LIKE " << pattern);
     size_t steps = 1'000;
     REQUIRE(is_like(text, pieces_of(pattern), steps)

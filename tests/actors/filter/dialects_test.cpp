@@ -16,14 +16,14 @@ namespace {
 
 using dialect_rows = std::initializer_list<std::array<const char*, 2>>;
 
-std::string awkward_text(tests::text_dice& dice) {
+std::string awkward_text(tests::text_generator& generator) {
   std::string out;
-  for (auto n = 1 + dice.next() % 3; n > 0; --n)
-    out += dice.one_of({"\\", "\\", "'", "%", "é"});
+  for (auto n = 1 + generator.next() % 3; n > 0; --n)
+    out += generator.one_of({"\\", "\\", "'", "%", "é"});
   return out;
 }
 
-/// One condition in two dialects, and what it must say about an event.
+/// One condition in two dialects, and whether the event must match it.
 struct dialect_sample {
   json::object filter;
   std::string cesql;
@@ -32,10 +32,10 @@ struct dialect_sample {
 
 /// The event has the awkward texts as the attributes `not` and `other`. That
 /// lets the CESQL be written without quoting them.
-dialect_sample random_leaf(tests::text_dice& dice, const std::string& has,
-                           const std::string& other) {
-  auto dialect = dice.one_of({"exact", "prefix", "suffix"});
-  auto name = dice.one_of({"not", "not", "other", "absent"});
+dialect_sample random_leaf(tests::text_generator& generator,
+                           const std::string& has, const std::string& other) {
+  auto dialect = generator.one_of({"exact", "prefix", "suffix"});
+  auto name = generator.one_of({"not", "not", "other", "absent"});
   const auto& text = name == "not" ? has : other;
   dialect_sample made{{}, '`' + name + '`', text == other};
   made.filter[dialect].emplace_object()[name] = other;
@@ -48,21 +48,22 @@ dialect_sample random_leaf(tests::text_dice& dice, const std::string& has,
   }
   made.matches = made.matches && name != "absent";
   made.cesql += " = other";
-  if (dice.next() % 4 == 0)
+  if (generator.next() % 4 == 0)
     made.filter = {{"cesql", made.cesql}};
   made.cesql = "TRY(" + made.cesql + ')';
   return made;
 }
 
-dialect_sample random_dialect(tests::text_dice& dice, const std::string& has,
-                              const std::string& other, int depth) {
-  auto dialect = dice.one_of({"all", "any", "not", ""});
+dialect_sample random_dialect(tests::text_generator& generator,
+                              const std::string& has, const std::string& other,
+                              int depth) {
+  auto dialect = generator.one_of({"all", "any", "not", ""});
   if (depth == 0 || dialect.empty())
-    return random_leaf(dice, has, other);
-  auto a = random_dialect(dice, has, other, depth - 1);
+    return random_leaf(generator, has, other);
+  auto a = random_dialect(generator, has, other, depth - 1);
   if (dialect == "not")
     return {{{"not", a.filter}}, "NOT " + a.cesql, !a.matches};
-  auto b = random_dialect(dice, has, other, depth - 1);
+  auto b = random_dialect(generator, has, other, depth - 1);
   bool is_all = dialect == "all";
   return {{{dialect, json::array{a.filter, b.filter}}},
           '(' + a.cesql + (is_all ? " AND " : " OR ") + b.cesql + ')',
@@ -109,13 +110,13 @@ TEST_CASE("a wrong dialect is refused with its path", "[filter]") {
 
 TEST_CASE("the dialects agree with CESQL and with their definition",
           "[filter]") {
-  tests::text_dice dice;
+  tests::text_generator generator;
   for (int i = 0; i < 2'000; ++i) {
-    auto has = awkward_text(dice);
-    auto other = awkward_text(dice);
+    auto has = awkward_text(generator);
+    auto other = awkward_text(generator);
     auto batch
       = tests::order_event({{"not", has, {}, {}}, {"other", other, {}, {}}});
-    auto x = random_dialect(dice, has, other, 3);
+    auto x = random_dialect(generator, has, other, 3);
     json::object spec;
     spec["filters"].emplace_array().push_back(x.filter);
     INFO(json::serialize(spec) << " on " << has);

@@ -17,7 +17,7 @@ namespace {
 constexpr auto order_data = R"({"n": 100, "total": 100.5, "a.b": true,
   "nil": null, "big": 9007199254740993, "items": [0, {"and_so": "\u00e9"}]})";
 
-/// The value, with quotes if it is a string, or the kind of the error.
+/// Returns the value, with quotes if it is a string, or the kind of the error.
 std::string outcome_of(std::string_view text,
                        std::string_view data = order_data) {
   constexpr std::array errors{"",        "math",     "cast",
@@ -50,39 +50,40 @@ void check_outcomes(std::initializer_list<std::array<const char*, 2>> rows) {
 }
 
 /// Each `#` of a form is replaced with another expression.
-std::string random_expression(tests::text_dice& dice, int depth) {
+std::string random_expression(tests::text_generator& generator, int depth) {
   if (depth == 0)
-    return dice.one_of({"0", "2", "-1", "-2147483648", "1.5", "TRUE", "false",
-                        "''", "'ü''s'", "'4'", "id", "hops", "urgent", "absent",
-                        "data.n", "data['a.b']", "EXISTS `in`"});
-  auto form = dice.one_of({"# AND #",
-                           "# or #",
-                           "# XOR #",
-                           "# = #",
-                           "# <> #",
-                           "# <= #",
-                           "# + #",
-                           "#-#",
-                           "# * #",
-                           "# / #",
-                           "# % #",
-                           "NOT #",
-                           "-#",
-                           "# LIKE '%_'",
-                           "# NOT IN (#, #)",
-                           "ABS(#)",
-                           "TRY(#)",
-                           "LENGTH(#)",
-                           "UPPER(#)",
-                           "TRIM(#)",
-                           "RIGHT(#, #)",
-                           "SUBSTRING(#, #, #)",
-                           "CONCAT_WS(#, #, #)"});
+    return generator.one_of({"0", "2", "-1", "-2147483648", "1.5", "TRUE",
+                             "false", "''", "'ü''s'", "'4'", "id", "hops",
+                             "urgent", "absent", "data.n", "data['a.b']",
+                             "EXISTS `in`"});
+  auto form = generator.one_of({"# AND #",
+                                "# or #",
+                                "# XOR #",
+                                "# = #",
+                                "# <> #",
+                                "# <= #",
+                                "# + #",
+                                "#-#",
+                                "# * #",
+                                "# / #",
+                                "# % #",
+                                "NOT #",
+                                "-#",
+                                "# LIKE '%_'",
+                                "# NOT IN (#, #)",
+                                "ABS(#)",
+                                "TRY(#)",
+                                "LENGTH(#)",
+                                "UPPER(#)",
+                                "TRIM(#)",
+                                "RIGHT(#, #)",
+                                "SUBSTRING(#, #, #)",
+                                "CONCAT_WS(#, #, #)"});
   std::string out;
   for (auto c : form)
-    out += c == '#' ? random_expression(dice, dice.next() % depth)
+    out += c == '#' ? random_expression(generator, generator.next() % depth)
                     : std::string{c};
-  return dice.next() % 2 ? '(' + out + ')' : out;
+  return generator.next() % 2 ? '(' + out + ')' : out;
 }
 
 } // namespace
@@ -308,9 +309,9 @@ TEST_CASE("an evaluation that costs too much ends with an error", "[filter]") {
 }
 
 TEST_CASE("random expressions print, evaluate and short-circuit", "[filter]") {
-  tests::text_dice dice;
+  tests::text_generator generator;
   for (int i = 0; i < 2'000; ++i) {
-    auto text = '(' + random_expression(dice, 5) + ')';
+    auto text = '(' + random_expression(generator, 5) + ')';
     INFO(text);
     auto root = parse(text).value();
     REQUIRE((parse(print(root)).value() == root));

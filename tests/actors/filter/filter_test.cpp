@@ -64,7 +64,7 @@ TEST_CASE("a wrong filter is refused with the position", "[filter]") {
          {"", "a value at position 1"},
          {"'é' == id", "a value at position 6"},
          {"id = AND", "a value at position 6"},
-         {"id = 'a\\'", "closes the text at position 6"},
+         {"id = 'a\\'", "no closing quote at position 6"},
          {"id = 1 id", "an operator at position 8"},
          {"(id = 1", "expected ) at position 8"},
          {"id LIKE 1", "in quotes at position 9"},

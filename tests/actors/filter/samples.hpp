@@ -9,7 +9,7 @@
 
 namespace eventd::tests {
 
-/// An event of the type "order.paid" with more attributes.
+/// Returns an event of the type "order.paid", with these additional attributes.
 inline event_batch order_event(const std::vector<attribute_view>& more,
                                std::string_view data = "") {
   std::string records;
@@ -24,8 +24,8 @@ inline event_batch order_event(const std::vector<attribute_view>& more,
   return open_events(std::move(records), 1);
 }
 
-/// The same choices in every run.
-struct text_dice {
+/// Picks random texts, the same ones in every run.
+struct text_generator {
   std::mt19937 next{18};
 
   std::string one_of(std::initializer_list<const char*> xs) {

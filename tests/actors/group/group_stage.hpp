@@ -23,7 +23,7 @@ inline group_member session_named(const std::string& id, uint32_t room = 8) {
 
 /// A `group_core` whose log and clock do what the test says.
 struct group_stage : group_world {
-  /// It is `ec::none` until it has come.
+  /// It is `ec::none` until the answer has come.
   template <class T>
   using later = std::shared_ptr<result<T>>;
 
@@ -63,9 +63,9 @@ struct group_stage : group_world {
     now = end;
   }
 
-  later<group_answer> ask(group_request x, bool syncs = true) {
+  later<group_answer> ask(group_verb::any x, bool syncs = true) {
     auto out = std::make_shared<result<group_answer>>(failure{ec::none});
-    core->ask(std::move(x), [out](result<group_answer> answer) {
+    core->ask({"shop/g", std::move(x)}, [out](result<group_answer> answer) {
       CHECK(out->error() == ec::none); // Nobody is answered twice.
       *out = std::move(answer);
     });
@@ -74,29 +74,43 @@ struct group_stage : group_world {
     return out;
   }
 
-  static group_request of(const std::string& id, group_verb verb,
-                          std::string token = {}) {
-    group_request x{verb, "shop/g", std::move(token), session_named(id, 1)};
-    x.status = 200;
-    x.timeout_ms = 1'000;
-    x.wait_ms = group_wait_ms_max;
+  /// Returns a request of the session `id`, or for it.
+  /// @param token of a job, or else the id of a call, the name of a
+  /// subscription or the previous lease
+  template <class Verb>
+  static Verb of(const std::string& id, const std::string& token = {}) {
+    Verb x;
+    if constexpr (std::is_same_v<Verb, group_verb::join>)
+      x = {session_named(id, 1), token};
+    else if constexpr (requires { x.member; })
+      x.member = {id, id};
+    if constexpr (requires { x.token; })
+      x.token = token;
+    if constexpr (requires { x.id; })
+      x.id = token;
+    if constexpr (requires { x.subscription; })
+      x.subscription = token;
+    if constexpr (requires { x.status; })
+      x.status = 200;
+    if constexpr (requires { x.timeout_ms; })
+      x.timeout_ms = 1'000;
+    if constexpr (requires { x.wait_ms; })
+      x.wait_ms = group_wait_ms_max;
     return x;
   }
 
   std::vector<group_job> jobs_of(const std::string& id) {
-    return ask(of(id, group_verb::take))->value().jobs;
+    return ask(of<group_verb::take>(id))->value().jobs;
   }
 
   /// Joins a session that asks for its jobs.
   void join(const group_member& member) {
-    auto x = of(member.id, group_verb::join);
-    x.member = member;
-    ask(x);
-    ask(of(member.id, group_verb::take));
+    ask(group_verb::join{member});
+    ask(of<group_verb::take>(member.id));
   }
 
   void leave(const std::string& id, const char* reason) {
-    auto x = of(id, group_verb::leave);
+    auto x = of<group_verb::leave>(id);
     x.reason = reason;
     ask(x);
   }

@@ -30,7 +30,7 @@ TEST_CASE_METHOD(
   }
   int calls = 0;
   for (const char* resource : {"1", "1", "2"}) {
-    auto x = of("", group_verb::call, std::to_string(++calls));
+    auto x = of<group_verb::call>("", std::to_string(++calls));
     x.body.bytes
       = R"({"name":"b.x","resourceId":")" + std::string{resource} + R"("})";
     ask(x);
@@ -38,7 +38,7 @@ TEST_CASE_METHOD(
   auto jobs = jobs_of("b");
   REQUIRE(jobs.size() == 2);
   CHECK(jobs[0].body.bytes != jobs[1].body.bytes);
-  ask(of("b", group_verb::answer, jobs[0].token));
+  ask(of<group_verb::answer>("b", jobs[0].token));
   CHECK(jobs_of("b").size() == 2);
   CHECK(jobs_of("a").empty());
 }

@@ -9,7 +9,7 @@ namespace eventd::actors {
 
 TEST_CASE_METHOD(group_stage, "nobody sees a member before it is stored",
                  "[group]") {
-  auto joined = ask(of("a", group_verb::join), false);
+  auto joined = ask(of<group_verb::join>("a"), false);
   CHECK(joined->error() == ec::none);
   CHECK(ask({}, false)->value().members.empty());
   std::exchange(writing, {})(failure{ec::no_space});
@@ -23,10 +23,10 @@ TEST_CASE_METHOD(
   group_stage,
   "a lease begins again after a renewal, a failover or a standstill",
   "[group]") {
-  ask(of("a", group_verb::join));
+  ask(of<group_verb::join>("a"));
   pass(5'999);
   SECTION("renewal") {
-    ask(of("a", group_verb::renew), false);
+    ask(of<group_verb::renew>("a"), false);
     CHECK_FALSE(writing);
   }
   SECTION("failover") {
@@ -39,16 +39,16 @@ TEST_CASE_METHOD(
   CHECK(size() == 1);
   pass(1);
   CHECK(size() == 0);
-  CHECK(ask(of("a", group_verb::renew))->value().reason == "lease-expired");
+  CHECK(ask(of<group_verb::renew>("a"))->value().reason == "lease-expired");
 }
 
 TEST_CASE_METHOD(group_stage, "a slow disk takes nothing of a new lease",
                  "[group]") {
-  auto join = of("a", group_verb::join);
+  auto join = of<group_verb::join>("a");
   SECTION("the first one") {}
   SECTION("a later one") {
     ask(join);
-    join.token = std::exchange(join.member.lease, "next");
+    join.previous_lease = std::exchange(join.member.lease, "next");
   }
   ask(join, false);
   now = 6'000;
@@ -64,7 +64,7 @@ TEST_CASE_METHOD(group_stage, "a slow disk takes nothing of a new lease",
 TEST_CASE_METHOD(group_stage,
                  "a will outlives a failover until it is published",
                  "[group]") {
-  auto join = of("a", group_verb::join);
+  auto join = of<group_verb::join>("a");
   join.member.will = {"alarms", tests::one_event("will")};
   ask(join);
   pass(6'000);
@@ -83,33 +83,33 @@ TEST_CASE_METHOD(group_stage,
 TEST_CASE_METHOD(group_stage,
                  "a session that was replaced cannot come back with its lease",
                  "[group]") {
-  auto join = of("a", group_verb::join);
+  auto join = of<group_verb::join>("a");
   ask(join);
   join.member.lease = "successor";
   CHECK(ask(join)->has_value());
   fail_over();
   join.member.lease = "back";
-  join.token = "a";
+  join.previous_lease = "a";
   CHECK(ask(join)->error() == ec::fenced);
 }
 
 TEST_CASE_METHOD(group_stage,
                  "a lost connection is a leave only after the grace",
                  "[group]") {
-  auto back = of("a", group_verb::join);
+  auto back = of<group_verb::join>("a");
   ask(back);
-  auto cut = of("a", group_verb::miss);
-  cut.timeout_ms = GENERATE(2'000, 60'000);
+  auto cut = of<group_verb::miss>("a");
+  cut.grace_ms = GENERATE(2'000, 60'000);
   ask(cut);
-  ask(of("a", group_verb::renew));
-  pass(std::min<int64_t>(cut.timeout_ms, 6'000) - 1);
+  ask(of<group_verb::renew>("a"));
+  pass(std::min<int64_t>(cut.grace_ms, 6'000) - 1);
   CHECK(size() == 1);
   SECTION("it stays away") {
     pass(1);
-    CHECK(ask(of("a", group_verb::renew))->value().reason == "disconnected");
+    CHECK(ask(of<group_verb::renew>("a"))->value().reason == "disconnected");
   }
   SECTION("it comes back") {
-    back.token = std::exchange(back.member.lease, "next");
+    back.previous_lease = std::exchange(back.member.lease, "next");
     ask(back);
     pass(5'999);
     CHECK(ask({})->value().mark.revision == 1);
@@ -131,7 +131,7 @@ TEST_CASE_METHOD(group_stage, "a socket of Rancher ends with its process",
   CHECK(size() == 3);
   fail_over();
   CHECK(size() == 2);
-  ask(of("there-again", group_verb::take));
+  ask(of<group_verb::take>("there-again"));
   pass(3'000);
   REQUIRE(size() == 1);
   CHECK(ask({})->value().mark.holder == "there-again");

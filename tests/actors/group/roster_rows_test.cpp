@@ -28,10 +28,10 @@ TEST_CASE("a roster is stored as these bytes", "[group]") {
 TEST_CASE_METHOD(group_stage,
                  "a join stores as much in a large group as in a small one",
                  "[group]") {
-  ask(of("m1000", group_verb::join));
+  ask(of<group_verb::join>("m1000"));
   auto first = written_bytes;
   for (int i = 1'001; i < 1'400; ++i)
-    ask(of("m" + std::to_string(i), group_verb::join));
+    ask(of<group_verb::join>("m" + std::to_string(i)));
   CHECK(written_bytes < first + 10);
   fail_over();
   CHECK(size() == 400);
@@ -51,15 +51,15 @@ TEST_CASE_METHOD(
   };
   has_slots = false;
   for (const char* id : {"c", "b", "a"})
-    ask(of(id, group_verb::join));
+    ask(of<group_verb::join>(id));
   CHECK(rows.size() == 1);
   CHECK(ids() == "cba");
   has_slots = true;
-  ask(of("d", group_verb::join));
+  ask(of<group_verb::join>("d"));
   CHECK(ids() == "cbad");
-  ask(of("c", group_verb::leave), false);
+  ask(of<group_verb::leave>("c"), false);
   std::exchange(writing, {})(failure{ec::no_space});
-  ask(of("e", group_verb::join));
+  ask(of<group_verb::join>("e"));
   pass(1'000);
   CHECK(ids() == "bade");
   CHECK(roster_rows::slots_of(rows.at("")).size() == 4);

@@ -12,7 +12,7 @@
 /// Tables of what a kind accepts and refuses.
 namespace eventd::tests {
 
-/// An object `prod/shop` of any kind. `members` stand beside its metadata.
+/// Returns an object `prod/shop` of any kind, with these top-level `members`.
 inline boost::json::object object_of(const actors::resource_kind& kind,
                                      std::string_view members = "",
                                      std::string_view annotations = "{}") {
@@ -27,7 +27,7 @@ inline boost::json::object object_of(const actors::resource_kind& kind,
   return made;
 }
 
-/// What the store does with a manifest before it keeps it.
+/// Completes and checks a manifest, as the store does before it stores one.
 inline result<void> admitted(const actors::resource_kind& kind,
                              boost::json::object given,
                              const boost::json::object* current = nullptr) {

@@ -91,7 +91,7 @@ TEST_CASE("a destination that can not be reached says why",
           "RefNotFound", "prod/gone does not exist"},
          {R"({"ref": {"apiVersion": "messaging.knative.dev/v1",
              "kind": "Channel", "name": "orders"}, "uri": "audit"})",
-          "BadURI", "a Channel takes events at / only"},
+          "BadURI", "a Channel accepts events only at the path /"},
        }) {
     INFO(subscriber);
     auto found = resolved(with_subscriber(subscriber));

@@ -16,8 +16,9 @@ const service_map services{{"prod/shop", "http://10.0.0.7"}};
 
 } // namespace
 
-TEST_CASE("a Service is where its annotation says, else where the flag says",
-          "[kind][service]") {
+TEST_CASE(
+  "a Service's address comes from its annotation, or else from the flag",
+  "[kind][service]") {
   auto plain = object_of(service_kind);
   CHECK(service_address(plain, services).uri == "http://10.0.0.7");
   auto noted = object_of(service_kind, "", R"({"eventd.dev/url": "http://a"})");

@@ -5,7 +5,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 #include "tests/actors/link/link_world.hpp"
 
 using namespace eventd;

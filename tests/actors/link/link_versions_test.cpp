@@ -62,7 +62,7 @@ TEST_CASE_METHOD(store_world,
   CHECK(refused.answer().error().detail
         == "node 2 runs an older eventd, which does not know this request; "
            "upgrade it first");
-  // What it has always known, it is still sent.
+  // The older node still gets the requests that it knows.
   spawn_channel();
   auto known = append("a");
   pump();
@@ -79,7 +79,7 @@ TEST_CASE_METHOD(store_world, "a node that is away is not called old",
   one.outlet.up = false;
   auto x = change("colours");
   REQUIRE(x.code() == ec::not_leader);
-  CHECK(x.answer().error().detail == "node 2 can not be reached at the moment");
+  CHECK(x.answer().error().detail == "node 2 cannot be reached at the moment");
 }
 
 TEST_CASE_METHOD(store_world,

@@ -65,7 +65,8 @@ TEST_CASE_METHOD(mender_world,
   CHECK(mend(place).code() == ec::corrupt_record);
   CHECK_FALSE(is_whole(place));
   CHECK(stats->mended_records == 0);
-  CHECK(lines.at(0).find("no other node has it whole") != std::string::npos);
+  CHECK(lines.at(0).find("no other node has an intact copy")
+        != std::string::npos);
 }
 
 TEST_CASE_METHOD(mender_world, "what is not applied here is not mended",

@@ -23,7 +23,7 @@
 #include "actors/mender/mender.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
-#include "storage/log/channel_reader.hpp"
+#include "storage/log/records.hpp"
 #include "storage/state/mend.hpp"
 #include "tests/fixtures/node_fixture.hpp"
 #include "tests/fixtures/print.hpp"

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/kind/kind.hpp"
+#include "actors/registry/registry.hpp"
 #include "storage/model/words.hpp"
 #include "tests/actors/kind/manifests.hpp"
 

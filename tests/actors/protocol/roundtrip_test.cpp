@@ -296,7 +296,8 @@ TEST_CASE_METHOD(roundtrip_world,
                          filled<delivery_origin>()});
   check(delivery_outcome{
     202, "why", 3, "body", some_events(), {{"a", "b"}}, "no", "receipt"});
-  CHECK(same(roundtrip(filled<group_request>()), filled<group_request>()));
+  group_request asked{"shop/g", filled<group_verb::answer>()};
+  CHECK(encode(roundtrip(asked)) == encode(asked));
   CHECK(same(roundtrip(filled<group_answer>()), filled<group_answer>()));
   check(some_undelivered());
   check(some_subscription_status());

@@ -19,10 +19,10 @@
 #include "storage/raft/message_codec.hpp"
 #include "storage/state/command.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
-#include "tests/fixtures/told_resources.hpp"
 #include "tests/fixtures/inquiry.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/test_events.hpp"
+#include "tests/fixtures/told_resources.hpp"
 #include "tests/simulation/replica_node.hpp"
 
 namespace eventd::tests {

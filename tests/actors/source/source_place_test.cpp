@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// SOURCE with real channels and shards. No channel here drops duplicates.
+// Tests SOURCE with real channels and shards. No channel here drops duplicates.
 
 #include <functional>
 #include <memory>
@@ -37,7 +37,7 @@ public:
         return emit_events{{{n, "/test", "test.number"}}, {{n, "sent"}}};
     return sleep_until{now_ms + 10};
   }
-  void take(outside_answer) override {}
+  void take(host_answer) override {}
 
 private:
   source_marks marks_;
@@ -87,14 +87,14 @@ public:
     order.channel = sink.name;
     order.generation = generation;
     sources.push_back(system.spawn(actors::source, wiring, order));
-    advance(20); // Less than a cursor waits for its write.
+    advance(20); // Less than the delay before a cursor is written.
   }
   void kill_sources() {
     for (const auto& x : std::exchange(sources, {}))
       caf::anon_send_exit(x, caf::exit_reason::kill);
     run();
   }
-  /// The cursors that wait are lost.
+  /// Cursors that are not written yet get lost.
   void crash_all() {
     kill_sources();
     restart();

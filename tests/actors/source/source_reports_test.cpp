@@ -13,7 +13,7 @@
 #include "actors/source/source.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 
-/// A namespace of its own: its short names stand in other tests, too.
+/// Other tests use the same short names, so these have their own namespace.
 namespace eventd::actors::reports {
 
 namespace {
@@ -37,7 +37,7 @@ public:
     script_->steps.pop_front();
     return step;
   }
-  void take(outside_answer) override {}
+  void take(host_answer) override {}
   bool recover(const failure& why, int64_t) override {
     if (script_->recovers)
       warn(why.detail);
@@ -72,10 +72,10 @@ replica_actor::behavior_type empty_home(replica_actor::pointer) {
   };
 }
 
-outside_actor::behavior_type cut_outside(outside_actor::pointer) {
+host_actor::behavior_type cut_host(host_actor::pointer) {
   return {
     [](atom::call, const std::string&,
-       const outside_request&) -> caf::result<outside_answer> {
+       const host_request&) -> caf::result<host_answer> {
       return to_caf(failure{ec::unreachable, "it was cut"});
     },
     [](atom::stop, const std::string&) {},
@@ -100,7 +100,7 @@ public:
     world->steps = std::move(steps);
     source_wiring wiring;
     wiring.home = system.spawn(empty_home);
-    wiring.outside = system.spawn(cut_outside);
+    wiring.host = system.spawn(cut_host);
     wiring.watcher = system.spawn(watcher, world);
     wiring.wall_ms = [this] { return 1'000'000 + now_ms(); };
     source_order order;
@@ -142,7 +142,7 @@ TEST_CASE_METHOD(scripted_source,
                  "a lane that recovers stays Ready, and its warnings show",
                  "[actors][source][reports]") {
   world->recovers = true;
-  const source_step call = outside_request{http_call{}};
+  const source_step call = host_request{http_call{}};
   start({call, call, call});
   advance(2'000);
   CHECK(world->report.standing == source_standing::running);

@@ -21,17 +21,17 @@ namespace {
 
 using namespace eventd::actors;
 
-/// What the test sees of the world around SOURCE, and how it answers.
+/// What the fakes around SOURCE have received, and how they answer.
 struct source_world {
   std::vector<event_batch> stored; ///< In the channel.
   log_offset end;
-  std::vector<ec> refusals;      ///< Of the next appends.
-  bool store_and_forget = false; ///< The next append is stored, and unanswered.
+  std::vector<ec> refusals;      ///< The errors for the next appends.
+  bool store_and_forget = false; ///< Stores the next append, without an answer.
   std::map<std::string, std::string> cursors;
   bool refuses_cursors = false;
   std::vector<std::string> asked;     ///< URLs that were called.
-  std::vector<delivery_request> sent; ///< To a URL.
-  std::vector<int32_t> statuses;      ///< Of the next deliveries; then 202.
+  std::vector<delivery_request> sent; ///< The deliveries to a URL.
+  std::vector<int32_t> statuses;      ///< For the next deliveries, then 202.
   source_report report;
   int64_t now_ms = 1'000'000;
 };
@@ -123,15 +123,15 @@ dispatcher_actor::behavior_type fake_sink(dispatcher_actor::pointer,
 }
 
 /// Answers with the number that follows the last one of the URL, or not at all.
-outside_actor::behavior_type fake_outside(outside_actor::pointer, world_ptr w) {
+host_actor::behavior_type fake_host(host_actor::pointer, world_ptr w) {
   return {
     [w](atom::call, const std::string&,
-        const outside_request& x) -> caf::result<outside_answer> {
+        const host_request& x) -> caf::result<host_answer> {
       const auto& url = std::get<http_call>(x).url;
       w->asked.push_back(url);
       if (url == "http://away/")
         return to_caf(failure{ec::unreachable, "no connection to away:80"});
-      return outside_answer{http_reply{200, {}, url, true}};
+      return host_answer{http_reply{200, {}, url, true}};
     },
     [](atom::stop, const std::string&) {},
   };
@@ -144,8 +144,7 @@ source_watcher_actor::behavior_type fake_watcher(source_watcher_actor::pointer,
   }};
 }
 
-/// Asks outside, sends an event with the next number, and so on up to a last
-/// one.
+/// Asks HOST for the next number and sends it as an event, up to a last number.
 class counter : public source_lane {
 public:
   counter(int from, int upto, std::string url)
@@ -157,14 +156,14 @@ public:
     if (!asked_) {
       http_call call;
       call.url = url_;
-      return outside_request{call};
+      return host_request{call};
     }
     asked_ = false;
     auto n = std::to_string(next_++);
     return emit_events{{{n, "/test", "test.count", {{"subject", n}}}},
                        {{"n", n}}};
   }
-  void take(outside_answer) override { asked_ = true; }
+  void take(host_answer) override { asked_ = true; }
 
 private:
   int next_;
@@ -206,7 +205,7 @@ public:
     wiring.directory = system.spawn(fake_directory, channel);
     wiring.home = system.spawn(fake_home, world);
     wiring.dispatcher = system.spawn(fake_sink, world);
-    wiring.outside = system.spawn(fake_outside, world);
+    wiring.host = system.spawn(fake_host, world);
     wiring.watcher = system.spawn(fake_watcher, world);
     wiring.wall_ms = [this] { return world->now_ms + now_ms(); };
     // As during an upgrade. source_place_test.cpp has channels with claims.
@@ -235,7 +234,7 @@ public:
     run();
   }
 
-  /// Ids of all events that the channel has, in their order.
+  /// Returns the ids of all events in the channel, in order.
   std::vector<std::string> ids() const {
     std::vector<std::string> made;
     for (const auto& batch : world->stored)
@@ -262,7 +261,7 @@ TEST_CASE_METHOD(source_fixture,
   auto first = start(std::make_shared<counter_plan>(3));
   CHECK(ids() == strings{"1", "2", "3"});
   end(first);
-  // As it was before the first event: a crash came before the next write.
+  // Reset the cursors, as if a crash had come before their next write.
   world->cursors = before;
   auto second = start(std::make_shared<counter_plan>(5));
   CHECK(ids() == strings{"1", "2", "3", "4", "5"});

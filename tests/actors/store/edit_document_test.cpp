@@ -16,7 +16,7 @@ using tests::stored_world;
 
 namespace {
 
-/// A Subscription with these finalizers.
+/// Returns a Subscription with these finalizers.
 json::object guarded(json::array finalizers) {
   auto made = tests::subscription();
   made["metadata"].get_object()["finalizers"] = std::move(finalizers);
@@ -31,7 +31,7 @@ object_request finalizers(const char* list) {
 
 } // namespace
 
-TEST_CASE("an object with finalizers goes with the last of them",
+TEST_CASE("an object with finalizers is removed with the last of them",
           "[edit][finalizers]") {
   stored_world x;
   auto given = guarded({"example.com/a", "example.com/b"});
@@ -52,7 +52,7 @@ TEST_CASE("an object with finalizers goes with the last of them",
   CHECK_FALSE(x.document.has_value());
 }
 
-TEST_CASE("an object that is being removed takes no change", "[edit]") {
+TEST_CASE("an object that is being removed cannot be changed", "[edit]") {
   stored_world x;
   check_done(
     x.ask(stored_world::with(object_verb::create, tests::subscription())));
@@ -89,7 +89,7 @@ TEST_CASE("a manifest leaves finalizers and owners alone that it does not name",
              .at("x");
   stored_world x;
   check_done(x.ask(stored_world::with(object_verb::create, given)));
-  // One that does not say what it is can own nothing.
+  // An incomplete owner reference is dropped.
   CHECK(find_path(*x.document, "metadata.ownerReferences")->get_array().size()
         == 1);
   CHECK_FALSE(is_old_protocol_safe(*x.document));
@@ -100,7 +100,7 @@ TEST_CASE("a manifest leaves finalizers and owners alone that it does not name",
   check_done(x.ask(stored_world::patch(patch_kind::manifest, cleared)));
   CHECK(x.at("metadata.finalizers") == "");
   CHECK(x.at("metadata.ownerReferences") != "");
-  // A replacement is all that there is.
+  // A replacement removes whatever it does not name.
   check_done(x.ask(stored_world::with(object_verb::replace, bare)));
   CHECK(x.at("metadata.ownerReferences") == "");
   CHECK(is_old_protocol_safe(*x.document));
@@ -144,7 +144,7 @@ TEST_CASE("only a request for the status changes it, and nothing else",
   patch.subresource = "status";
   check_done(x.ask(patch));
   CHECK(x.at("status") == R"({"eventd":{"id":5}})");
-  // Who manages which field is not a part of the status.
+  // The managed fields are not a part of the status.
   patch.body = R"({"metadata": {"managedFields": [{}]}})";
   check_done(x.ask(patch), edit_action::none);
   CHECK(x.at("metadata.managedFields") != "");
@@ -197,7 +197,7 @@ TEST_CASE("a Secret takes texts by every kind of change", "[edit]") {
     check_done(x.ask(stored_world::patch(how, body, "bob")));
     CHECK(x.at("data") == R"({"a":"eA=="})");
     CHECK(x.at("stringData") == "");
-    // The default of a field is no wish to change it.
+    // Leaving a field out does not reset it to its default.
     CHECK(x.at("type") == "example.com/mine");
     check_done(x.ask(stored_world::patch(how, body, "bob")), edit_action::none);
   }

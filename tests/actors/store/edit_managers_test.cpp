@@ -15,7 +15,7 @@ using tests::stored_world;
 
 namespace {
 
-/// The Subscription `prod/audit` with more fields of its spec.
+/// Returns the Subscription `prod/audit`, with more fields in its spec.
 json::object manifest(const std::string& more = "") {
   auto made = tests::subscription(more);
   made["metadata"].get_object().erase("uid");
@@ -29,7 +29,7 @@ object_request applied(const json::object& body,
   return made;
 }
 
-/// "kubectl:Apply edit:Update"
+/// Returns a text such as "kubectl:Apply edit:Update".
 std::string managers(const stored_world& x) {
   std::string made;
   auto* list = find_path(*x.document, "metadata.managedFields");
@@ -46,18 +46,18 @@ constexpr auto retry_5 = R"(, "delivery": {"retry": 5})";
 
 } // namespace
 
-TEST_CASE("an object that nobody names a manager for has none",
+TEST_CASE("an object has no managers until a request names one",
           "[edit][managers]") {
   stored_world x;
   check_done(x.ask(stored_world::with(object_verb::create, manifest())));
   CHECK(managers(x) == "");
   check_done(
     x.ask(stored_world::patch(patch_kind::manifest, manifest(retry_3))));
-  // As in Kubernetes: who changes one field does not begin the management.
+  // As in Kubernetes, changing one field does not start the tracking.
   check_done(x.ask(stored_world::patch(
     patch_kind::merge, R"({"metadata": {"labels": {"a": "x"}}})", "edit")));
   CHECK(managers(x) == "");
-  // An apply without a manager is the manifest of `eventctl apply`.
+  // An apply without a manager is what `eventctl apply` sends.
   check_done(x.ask(applied(manifest(), "")));
   CHECK(managers(x) == "");
   CHECK(x.at("metadata.labels") == "");
@@ -79,8 +79,9 @@ TEST_CASE("server-side apply creates an object, and the same again does "
   CHECK(x.at("metadata.generation") == "2");
 }
 
-TEST_CASE("what another manager has set is a conflict, until it is forced",
-          "[edit][managers]") {
+TEST_CASE(
+  "a field that another manager has set is a conflict, until it is forced",
+  "[edit][managers]") {
   stored_world x;
   check_done(x.ask(applied(manifest(retry_3), "ann")));
   check_refused(x.ask(applied(manifest(retry_5), "bob")), ec::conflict,
@@ -118,8 +119,7 @@ TEST_CASE("each finalizer and owner has managers of its own",
   CHECK(owners[0].at("name") == "b");
 }
 
-TEST_CASE("what was there before the first apply belongs to nobody the user "
-          "knows",
+TEST_CASE("fields from before the first apply belong to before-first-apply",
           "[edit][managers]") {
   stored_world x;
   check_done(x.ask(stored_world::with(object_verb::create, manifest(retry_3))));
@@ -145,7 +145,7 @@ TEST_CASE("a user changes from kubectl apply to kubectl apply --server-side",
                   "spec.delivery.retry");
     check_done(x.ask(applied(manifest(retry_5))));
     CHECK(x.at("spec.delivery.retry") == "5");
-    // The annotation stays true, for those who change back.
+    // The annotation stays current, for users who return to client-side apply.
     auto& annotations = object_at(*x.document, "metadata.annotations");
     auto& kept
       = annotations.at("kubectl.kubernetes.io/last-applied-configuration");
@@ -176,7 +176,7 @@ TEST_CASE("a user changes from kubectl apply to kubectl apply --server-side",
   }
 }
 
-TEST_CASE("a client can end the management, but not by accident",
+TEST_CASE("a client can turn off the tracking of managers, but not by accident",
           "[edit][managers]") {
   stored_world x;
   check_done(x.ask(applied(manifest())));
@@ -193,7 +193,7 @@ TEST_CASE("a client can end the management, but not by accident",
   CHECK(managers(x) == "");
 }
 
-TEST_CASE("who changes a managed object without a name is unknown",
+TEST_CASE("a client without a name becomes the manager called unknown",
           "[edit][managers]") {
   stored_world x;
   check_done(x.ask(applied(manifest(retry_3))));

@@ -7,6 +7,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/registry/registry.hpp"
 #include "tests/actors/kind/manifests.hpp"
 
 namespace eventd::actors {
@@ -15,7 +16,7 @@ using tests::check_refused;
 
 namespace {
 
-const resource_kind& channels() {
+const resource_kind& edited_kind() {
   return kind_of(kind_role::log);
 }
 
@@ -37,7 +38,7 @@ object_request asks(object_verb verb, const json::object& body,
 
 result<object_request> prepared(const object_request& request,
                                 std::string_view uid = "uid-1") {
-  return prepare(channels(), request, uid);
+  return prepare(edited_kind(), request, uid);
 }
 
 result<edit> edited(const object_request& request, const json::object* current,
@@ -45,7 +46,7 @@ result<edit> edited(const object_request& request, const json::object* current,
   auto wanted = prepared(request);
   if (!wanted)
     return wanted.error();
-  return plan(channels(), *wanted, {current, version}, "uid-1", 1'000);
+  return plan(edited_kind(), *wanted, {current, version}, "uid-1", 1'000);
 }
 
 result<edit> edited(object_verb verb, const json::object& body,

@@ -21,7 +21,7 @@ namespace {
 constexpr auto json_patch = patch_kind::json;
 constexpr auto merge_patch = patch_kind::merge;
 
-/// A world with the Subscription `prod/audit`.
+/// Returns a store that holds the Subscription `prod/audit`.
 stored_world subscribed() {
   stored_world made;
   check_done(
@@ -158,7 +158,7 @@ TEST_CASE("unknown fields are refused, or dropped with or without a warning",
   check_done(silent);
   CHECK(silent->warnings.empty());
   CHECK(silent->document == warned->document);
-  // Each warning becomes a header, so there are not many.
+  // Each warning becomes a header, so their number is limited.
   for (int i = 0; i < 100; ++i)
     given["x" + std::to_string(i)] = i;
   warned = ask(field_validation::warn);
@@ -184,7 +184,7 @@ TEST_CASE("an export of another server can be applied again and again",
              edit_action::none);
   CHECK(x.at("metadata.uid") == "u-1");
   CHECK(x.at("metadata.managedFields") == managers);
-  // Others mean it as a condition.
+  // For other clients, the version is a precondition.
   check_refused(x.ask(stored_world::patch(merge_patch, given, "kubectl-edit")),
                 ec::conflict, "metadata.resourceVersion");
 }
@@ -205,10 +205,10 @@ TEST_CASE("an object that no node could read again is refused",
   };
   check_done(x.ask(status(50)));
   CHECK(parse_document(json::serialize(*x.document)).has_value());
-  // Who has set it would be nested deeper than it is itself.
+  // Its entry in managedFields would be nested deeper than the field itself.
   check_refused(x.ask(status(62)), ec::invalid_resource, "");
 
-  // Each patch is small enough, but not what they make together.
+  // Each patch is small enough, but the object that they build is not.
   for (auto name : {"a", "b", "c"}) {
     auto more = status(0);
     json::object large{{name, std::string(size_t{900} << 10, 'x')}};

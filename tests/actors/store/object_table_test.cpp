@@ -30,7 +30,7 @@ struct table_fixture {
               ++version);
   }
 
-  /// "+name", "-name" and "~name" of the changes after a version.
+  /// Returns the changes after a version, as "+name", "-name" and "~name".
   std::string changes(uint64_t after, const object_query& what) const {
     auto found = table.changes_after(what, after);
     if (!found)
@@ -75,7 +75,8 @@ TEST_CASE_METHOD(table_fixture,
   CHECK(table.find_log("prod", "orders") == nullptr);
 }
 
-TEST_CASE_METHOD(table_fixture, "changes are told in order, from any version",
+TEST_CASE_METHOD(table_fixture,
+                 "changes are returned in order, from any version",
                  "[store][table]") {
   put(orders, tests::channel());
   put(bills, tests::channel());
@@ -87,14 +88,15 @@ TEST_CASE_METHOD(table_fixture, "changes are told in order, from any version",
   CHECK(changes(version, channels).empty());
   CHECK(changes(0, {&channel_kind, "prod", "bills"}) == "+bills -bills ");
   CHECK(changes(0, {&channel_kind, "test", {}}).empty());
-  // The same entry of the log again is no change.
+  // Applying the same log entry again is not a change.
   table.put(orders, std::make_shared<const std::string>("{}"), 4);
   CHECK(changes(version, channels).empty());
 }
 
-TEST_CASE_METHOD(table_fixture,
-                 "who is further behind than a table remembers has to list",
-                 "[store][table]") {
+TEST_CASE_METHOD(
+  table_fixture,
+  "a watch that is further behind than the table remembers has to list again",
+  "[store][table]") {
   put(orders, tests::channel());
   table.begin_reload();
   put(orders, tests::channel());
@@ -110,7 +112,8 @@ TEST_CASE_METHOD(table_fixture,
         == limits::watched_changes_max);
 }
 
-TEST_CASE_METHOD(table_fixture, "what is not told again is gone",
+TEST_CASE_METHOD(table_fixture,
+                 "a reload removes the objects that it does not put again",
                  "[store][table]") {
   put(orders, tests::channel());
   put(bills, tests::channel());

@@ -11,19 +11,20 @@
 #include <boost/json/serialize.hpp>
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/registry/registry.hpp"
 #include "actors/store/edit.hpp"
 #include "tests/actors/kind/manifests.hpp"
 
 namespace eventd::tests {
 
-/// One stored object, and what clients do with it.
+/// Holds one stored object, and carries out requests on it.
 class stored_world {
 public:
   explicit stored_world(const actors::resource_kind& of
                         = actors::kind_of(actors::kind_role::subscription))
     : kind(of) {}
 
-  /// Carries a request out. What is refused changes nothing.
+  /// Carries out a request. A refused one changes nothing.
   result<actors::edit> ask(actors::object_request request) {
     auto wanted = actors::prepare(kind, std::move(request), "u-1");
     if (!wanted)
@@ -40,7 +41,7 @@ public:
     return made;
   }
 
-  /// A patch of `audit` in `prod`; `manager` may be empty.
+  /// Returns a patch for `audit` in `prod`. `manager` may be empty.
   static actors::object_request patch(actors::patch_kind how, std::string body,
                                       std::string manager = "") {
     actors::object_request made;
@@ -65,7 +66,7 @@ public:
     return made;
   }
 
-  /// The text at this path, or the JSON.
+  /// Returns the string at this path, or else its JSON.
   std::string at(std::string_view path) const {
     REQUIRE(document);
     auto* x = actors::find_path(*document, path);
@@ -76,7 +77,7 @@ public:
   }
 
   const actors::resource_kind& kind;
-  std::optional<actors::json::object> document; ///< None: it does not exist.
+  std::optional<actors::json::object> document; ///< None if it does not exist.
   uint64_t version = 6;
   int64_t now_ms = 1'000;
 };

@@ -16,7 +16,7 @@ using namespace eventd::actors;
 
 namespace {
 
-/// An event with these attributes, and with these headers.
+/// Returns an event with these attributes and headers.
 event_batch event_having(const header_list& attributes,
                          const header_list& headers) {
   std::string records;
@@ -32,7 +32,7 @@ event_batch event_having(const header_list& attributes,
   return tests::open_events(std::move(records), 1);
 }
 
-/// The headers of the reply of subscription `uid` to an event with `headers`.
+/// Returns the headers of a reply by `uid` to an event with `headers`.
 header_list replied_by(reply_marker& marker, const std::string& uid,
                        const header_list& headers, uint64_t offset = 0) {
   subscription_spec spec;

@@ -16,7 +16,7 @@ using namespace eventd::actors;
 
 namespace {
 
-using kind = next_move::kind;
+using move_kind = next_move::kind;
 
 delivery_policy with_backoff(backoff_policy shape, int64_t delay_ms,
                              uint32_t retry) {
@@ -143,15 +143,16 @@ TEST_CASE("the default schedule doubles from 0.5 s to 30 s and stays there",
 TEST_CASE("neither retry nor sink retries a retriable outcome for ever",
           "[actors][retry_policy]") {
   delivery_policy none;
-  CHECK(after_failure(none, no_sink, failed(0)) == next_move{kind::retry, 500});
+  CHECK(after_failure(none, no_sink, failed(0))
+        == next_move{move_kind::retry, 500});
   CHECK(after_failure(none, no_sink, failed(503, 1'000'000))
-        == next_move{kind::retry, 30'000});
+        == next_move{move_kind::retry, 30'000});
 }
 
 TEST_CASE("neither retry nor sink gives up what is not retriable",
           "[actors][retry_policy]") {
-  CHECK(after_failure({}, no_sink, failed(400)).what == kind::give_up);
-  CHECK(after_failure({}, no_sink, failed(301)).what == kind::give_up);
+  CHECK(after_failure({}, no_sink, failed(400)).what == move_kind::give_up);
+  CHECK(after_failure({}, no_sink, failed(301)).what == move_kind::give_up);
 }
 
 TEST_CASE("chance moves the default schedule by at most a tenth",
@@ -177,7 +178,7 @@ TEST_CASE("a sink without retry gets the event after one attempt",
           "[actors][retry_policy]") {
   auto leg = GENERATE(delivery_leg::subscriber, delivery_leg::reply);
   CHECK(after_failure({}, sink, failed(500, 1, leg))
-        == next_move{kind::dead_letter, 0});
+        == next_move{move_kind::dead_letter, 0});
 }
 
 TEST_CASE("retry N makes N + 1 attempts, then the sink or nothing",
@@ -185,24 +186,26 @@ TEST_CASE("retry N makes N + 1 attempts, then the sink or nothing",
   delivery_policy policy;
   policy.retry = 2;
   auto leg = GENERATE(delivery_leg::subscriber, delivery_leg::reply);
-  CHECK(after_failure(policy, sink, failed(500, 2, leg)).what == kind::retry);
+  CHECK(after_failure(policy, sink, failed(500, 2, leg)).what
+        == move_kind::retry);
   CHECK(after_failure(policy, sink, failed(500, 3, leg)).what
-        == kind::dead_letter);
+        == move_kind::dead_letter);
   CHECK(after_failure(policy, no_sink, failed(500, 3, leg)).what
-        == kind::give_up);
+        == move_kind::give_up);
 }
 
 TEST_CASE("retry 0 makes one attempt", "[actors][retry_policy]") {
   delivery_policy policy;
   policy.retry = 0;
-  CHECK(after_failure(policy, no_sink, failed(500)).what == kind::give_up);
+  CHECK(after_failure(policy, no_sink, failed(500)).what == move_kind::give_up);
 }
 
 TEST_CASE("what is not retriable goes to the sink with retries left",
           "[actors][retry_policy]") {
   auto policy = with_backoff(backoff_policy::linear, 1'000, 5);
   auto status = GENERATE(100, 302, 400, 410);
-  CHECK(after_failure(policy, sink, failed(status)).what == kind::dead_letter);
+  CHECK(after_failure(policy, sink, failed(status)).what
+        == move_kind::dead_letter);
 }
 
 TEST_CASE("a sink is retried by the policy first, then for ever",
@@ -211,13 +214,13 @@ TEST_CASE("a sink is retried by the policy first, then for ever",
   auto leg = delivery_leg::dead_letter;
   auto status = GENERATE(0, 400, 410, 500);
   CHECK(after_failure(policy, sink, failed(status, 1, leg))
-        == next_move{kind::retry, 1'000});
+        == next_move{move_kind::retry, 1'000});
   CHECK(after_failure(policy, sink, failed(status, 2, leg))
-        == next_move{kind::retry, 2'000});
+        == next_move{move_kind::retry, 2'000});
   CHECK(after_failure(policy, sink, failed(status, 3, leg))
-        == next_move{kind::retry, 500});
+        == next_move{move_kind::retry, 500});
   CHECK(after_failure(policy, sink, failed(status, 1'000, leg))
-        == next_move{kind::retry, 30'000});
+        == next_move{move_kind::retry, 30'000});
 }
 
 TEST_CASE("Retry-After of 429 and 503 makes the wait longer, never shorter",

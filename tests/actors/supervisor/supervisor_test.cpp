@@ -204,7 +204,7 @@ TEST_CASE_METHOD(supervisor_world,
         == ec::none);
 }
 
-// -- death (R-48) -------------------------------------------------------------
+// -- death --------------------------------------------------------------------
 
 TEST_CASE_METHOD(supervisor_world,
                  "a subscription that dies goes on where its cursor stands",

@@ -7,7 +7,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-TEST_CASE("no token comes twice", "[text]") {
+TEST_CASE("no token is generated twice", "[text]") {
   std::set<std::string> seen;
   for (int i = 0; i < 1'000; ++i)
     seen.insert(eventd::actors::new_token());

@@ -7,7 +7,7 @@
 
 using namespace eventd::actors;
 
-TEST_CASE("well-formed UTF-8 is told from all else", "[text]") {
+TEST_CASE("only well-formed UTF-8 is accepted", "[text]") {
   CHECK(is_utf8(""));
   CHECK(is_utf8("é€😀"));
   for (const auto* bad : {"\xc0\xa0", "\xe0\x80\x80", "\xed\xa0\x80", "\xff",

@@ -8,7 +8,7 @@
 
 #include "actors/kind/rbac/rbac.hpp"
 #include "runtime/access/caller.hpp"
-#include "runtime/node/clock.hpp"
+#include "runtime/net/clock.hpp"
 
 using namespace eventd;
 using namespace eventd::runtime::access;

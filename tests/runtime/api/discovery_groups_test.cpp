@@ -7,6 +7,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/registry/registry.hpp"
+
 namespace eventd::tests {
 
 namespace {

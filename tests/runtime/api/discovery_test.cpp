@@ -17,7 +17,7 @@ namespace {
 
 namespace json = boost::json;
 
-/// What a client learns of each resource: one line.
+/// What a client learns about each resource, one line for each.
 using facts = std::set<std::string>;
 
 void add_fact(facts& to, const json::value& version, const json::value& name,

@@ -9,7 +9,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "runtime/gateway/router.hpp"
+#include "runtime/node/route_list.hpp"
 
 using namespace eventd;
 using namespace eventd::runtime;
@@ -27,7 +27,7 @@ const std::string orders = channels + "/orders";
 result<read_options> read(const std::string& query,
                           std::string_view accept = "") {
   auto target = channels + "?" + query;
-  auto found = route("GET", target, "x");
+  auto found = all_routes().route("GET", target, "x");
   return read_options_of(found.request, accept);
 }
 
@@ -35,7 +35,7 @@ result<actors::object_request> asked(std::string_view method,
                                      std::string_view target,
                                      std::string_view type = "",
                                      std::string_view body = "") {
-  auto found = route(method, target, "x");
+  auto found = all_routes().route(method, target, "x");
   REQUIRE(found.request.kind != nullptr);
   return change_of(found.request, type, body);
 }

@@ -10,6 +10,7 @@
 
 #include <boost/json/array.hpp>
 
+#include "actors/registry/registry.hpp"
 #include "runtime/api/discovery.hpp"
 
 namespace eventd::tests {

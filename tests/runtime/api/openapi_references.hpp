@@ -11,8 +11,8 @@
 
 namespace eventd::tests {
 
-/// The references in `x` that lead to none of `schemas`, each with a space
-/// behind it.
+/// Returns the references in `x` that are not in `schemas`, each followed by a
+/// space.
 inline std::string dead_references(const boost::json::value& x,
                                    std::string_view place,
                                    const boost::json::object& schemas) {

@@ -94,8 +94,8 @@ TEST_CASE("a field is described with its type, and with how it is merged",
           R"({"description": "Names, labels and annotations.", "allOf": [
               {"$ref": "#/components/schemas/)"
           R"(io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta"}]})"},
-         // What only the server writes is described, but kubectl 1.20 must
-         // take whatever stands there in a manifest.
+         // Fields that only the server writes are described, but kubectl 1.20
+         // must accept any value for them in a manifest.
          {"status", openapi::v3,
           R"({"description": "The server's.", "readOnly": true,
               "type": "object", "required": ["port"], "properties": {

@@ -12,6 +12,7 @@
 
 #include <boost/json/parse.hpp>
 
+#include "storage/model/ascii.hpp"
 #include "tests/runtime/api/openapi_references.hpp"
 
 namespace eventd::tests {
@@ -48,7 +49,8 @@ std::vector<proto_field> read(std::string_view message) {
     proto_field x{tag >> 3, read_number(message), {}};
     if ((tag & 7) == 2) {
       x.bytes = message.substr(0, x.value);
-      message.remove_prefix(x.value); // Throws nothing: `at` finds what lacks.
+      // Does not throw: `at` reports missing bytes.
+      message.remove_prefix(x.value);
     } else if ((tag & 7) != 0) {
       throw std::runtime_error{"a type of field that the file does not have"};
     }
@@ -57,7 +59,7 @@ std::vector<proto_field> read(std::string_view message) {
   return made;
 }
 
-/// The only field of a message, which must have this number.
+/// Returns the only field of a message, which must have this number.
 std::string_view inner(uint64_t number, std::string_view message) {
   auto all = read(message);
   if (all.size() != 1 || all[0].number != number)
@@ -232,3 +234,13 @@ TEST_CASE("the document of OpenAPI 2 has all schemas that it refers to",
 } // namespace
 
 } // namespace eventd::tests
+
+TEST_CASE("an empty part of the document is written as an empty message",
+          "[api][openapi]") {
+  boost::json::object document{{"swagger", "2.0"},
+                               {"info", {{"title", "t"}, {"version", "v"}}}};
+  document["paths"].emplace_object();
+  document["definitions"].emplace_object();
+  CHECK(eventd::ascii::hex(eventd::runtime::openapi_v2_protobuf(document))
+        == "0a03322e3012060a017412017642004a00");
+}

@@ -5,6 +5,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/registry/registry.hpp"
 #include "tests/runtime/api/openapi_references.hpp"
 
 namespace eventd::tests {

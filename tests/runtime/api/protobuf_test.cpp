@@ -13,6 +13,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/kind/kind.hpp"
+#include "actors/registry/registry.hpp"
 
 using namespace eventd;
 using namespace eventd::runtime;
@@ -29,7 +30,7 @@ std::string from_hex(std::string_view text) {
   return made;
 }
 
-/// A field with bytes; at most 127 of them.
+/// Returns a field with at most 127 bytes.
 std::string with_bytes(int number, std::string_view bytes) {
   std::string made{static_cast<char>(number * 8 + 2),
                    static_cast<char>(bytes.size())};
@@ -196,6 +197,9 @@ TEST_CASE("a damaged message is refused with the place of the damage",
          row{std::string(11, '\xff'), ""},         // An endless number.
          row{with_bytes(0, "a"), ""},              // A field 0.
          row{"\x0b", ""},                          // A group.
+         row{"\x0a\x81\x80\x80\x80\x10z", ""},     // A length of 2^32 + 1.
+         row{"\x88\x80\x80\x80\x10\x01", ""},      // A tag beyond 32 bits.
+         row{"\x59z", ""},                         // A fixed number, cut.
          row{with_bytes(1, "\xff"), "text"},       // Not UTF-8.
          row{with_number(1, 5), "text"},           // A number for a text,
          row{with_bytes(2, "5"), "number"},        // and the reverse.
@@ -212,7 +216,7 @@ TEST_CASE("a damaged message is refused with the place of the damage",
 
 TEST_CASE("a body that was cut is refused, and so is a kind without numbers",
           "[api][protobuf]") {
-  // The message stands between the names of its type and two empty fields.
+  // The message lies between the names of its type and two empty fields.
   constexpr size_t begin = 56;
   for (size_t size = 0; size < can_i.size() - 4; ++size) {
     INFO(size);
@@ -235,4 +239,17 @@ TEST_CASE("a kind that has a protobuf form has all of its fields there",
     CHECK((std::ranges::all_of(fields, has_number)
            || std::ranges::none_of(fields, has_number)));
   }
+}
+
+TEST_CASE("DeleteOptions have Kubernetes' field numbers", "[api][protobuf]") {
+  auto options
+    = with_number(1, 9) + with_bytes(2, with_bytes(1, "u") + with_bytes(2, "7"))
+      + with_number(3, 1) + with_bytes(4, "Orphan") + with_bytes(5, "All");
+  auto type = with_bytes(1, "v1") + with_bytes(2, "DeleteOptions");
+  auto made = decode_protobuf(from_hex("6b387300") + with_bytes(1, type)
+                              + with_bytes(2, options));
+  REQUIRE(made.has_value());
+  CHECK(*made == json::parse(R"({"apiVersion":"v1","kind":"DeleteOptions",
+    "gracePeriodSeconds":9,"preconditions":{"uid":"u","resourceVersion":"7"},
+    "orphanDependents":true,"propagationPolicy":"Orphan","dryRun":["All"]})"));
 }

@@ -65,7 +65,7 @@ TEST_CASE("a label selector selects what Kubernetes selects",
          row{"app=shop,example.com/team=blue", false},
          row{"app!=web", true},
          row{"app!=shop", false},
-         row{"other!=web", true}, // What has no such label is selected, too.
+         row{"other!=web", true}, // It also selects objects without the label.
          row{"app in (web, shop)", true},
          row{"app in (web)", false},
          row{"other in (web)", false},

@@ -10,6 +10,7 @@
 
 #include "actors/kind/kind.hpp"
 #include "actors/object/document.hpp"
+#include "actors/registry/registry.hpp"
 
 using namespace eventd;
 using namespace eventd::runtime;

@@ -13,6 +13,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/object/document.hpp"
+#include "actors/registry/registry.hpp"
 #include "storage/model/calendar.hpp"
 
 using namespace eventd;

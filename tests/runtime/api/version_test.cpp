@@ -21,7 +21,7 @@ TEST_CASE("the version is one of Kubernetes, and has all that eventd says",
           .as_string()
           .starts_with("v1." + std::string{runtime::kubernetes_minor}
                        + ".0+eventd."));
-  // The client for Python refuses an answer without one of these.
+  // The client for Python refuses an answer that lacks any of these.
   for (auto name : {"buildDate", "compiler", "gitCommit", "gitTreeState",
                     "gitVersion", "goVersion", "major", "minor", "platform"})
     CHECK(body.at(name).is_string());

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <algorithm>
-#include <cctype>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +13,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "runtime/cloudevents/cloudevents.hpp"
+#include "storage/model/ascii.hpp"
 
 /// Short ways to write requests and look at what became of them.
 namespace eventd::tests {
@@ -97,12 +97,8 @@ inline std::string value_of(const event_view& event, std::string_view name) {
 
 inline std::string header_of(const cloudevents::message& x,
                              std::string_view name) {
-  auto same = [](char a, char b) {
-    return std::tolower(static_cast<unsigned char>(a))
-           == std::tolower(static_cast<unsigned char>(b));
-  };
   for (const auto& [key, value] : x.headers)
-    if (std::equal(key.begin(), key.end(), name.begin(), name.end(), same))
+    if (ascii::iequals(key, name))
       return value;
   return "(none)";
 }

@@ -15,8 +15,6 @@ TEST_CASE("a field value holds no control character",
 }
 
 TEST_CASE("names compare without regard to case", "[runtime][cloudevents]") {
-  CHECK(equals_lowered("Content-TYPE", "content-type"));
-  CHECK_FALSE(equals_lowered("content-typ", "content-type"));
   CHECK(starts_with_lowered("CE-id", "ce-"));
   CHECK_FALSE(starts_with_lowered("c", "ce-"));
   CHECK(trimmed(" \ta b\t ") == "a b");
@@ -32,4 +30,10 @@ TEST_CASE("an arena's memory stays in its place", "[runtime][cloudevents]") {
     *memory.take(100) = 'y';
   CHECK(*first == 'x');
   CHECK(memory.take(0) != memory.take(0));
+}
+
+TEST_CASE("a list is taken apart at its marks", "[cloudevents]") {
+  std::string_view rest = "a,,b";
+  for (std::string_view part : {"a", "", "b", ""})
+    CHECK(eventd::runtime::cloudevents::take_until(rest, ',') == part);
 }

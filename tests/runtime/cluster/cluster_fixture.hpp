@@ -26,7 +26,7 @@
 #include "tests/fixtures/free_port.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"
-#include "tests/runtime/gateway/raw_socket.hpp"
+#include "tests/runtime/http/raw_socket.hpp"
 
 /// Nodes of a cluster with their databases, and without any actors.
 namespace eventd::tests::clusters {

@@ -19,7 +19,7 @@ struct versions_fixture : cluster_fixture {
     return {};
   }
 
-  /// What node 3 says when it is started again as an older eventd.
+  /// The hello of node 3 after it restarts as an older eventd.
   runtime::hello downgraded() {
     runtime::hello x;
     auto before = who(3);

@@ -113,7 +113,7 @@ TEST_CASE("a peer that starts later is connected then", "[runtime][dialer]") {
   }
   link_node a{1};
   a.dial(2, port);
-  REQUIRE(a.warns("can not be used"));
+  REQUIRE(a.warns("cannot be used"));
   link_node b{2, [port](transport_options& x) { x.port = port; }};
   CHECK(a.connects());
 }

@@ -146,7 +146,7 @@ TEST_CASE_METHOD(formation_fixture,
   older.empty = false;
   see(older);
   see(empty(3));
-  CHECK(reason(1) == "node 2 has data of no cluster yet");
+  CHECK(reason(1) == "node 2 has no data of a cluster yet");
   CHECK(reason(3).find("node 1") != std::string::npos);
 }
 

@@ -11,7 +11,7 @@
 
 using namespace eventd;
 using namespace eventd::runtime;
-using kind = link_message::kind;
+using message_kind = link_message::kind;
 
 namespace {
 
@@ -45,7 +45,7 @@ std::string header_of(uint32_t size, uint8_t flags) {
   return out + std::string(4, '\0') + static_cast<char>(flags);
 }
 
-bool is_refused(const std::string& bytes, std::string_view why) {
+bool is_bad_frame(const std::string& bytes, std::string_view why) {
   reading x{bytes};
   return x.error && *x.error == ec::invalid_request
          && x.error->detail.find(why) != std::string::npos;
@@ -74,12 +74,12 @@ TEST_CASE("messages come whole however their bytes are cut",
     reading x{bytes, size};
     REQUIRE(!x.error);
     REQUIRE(x.messages.size() == 6);
-    CHECK(x.messages[0].what == kind::hello);
+    CHECK(x.messages[0].what == message_kind::hello);
     CHECK(x.messages[0].bytes == "me");
     CHECK(x.messages[1].bytes == "one");
-    CHECK(x.messages[2].what == kind::ping);
-    CHECK(x.messages[3].what == kind::pong);
-    CHECK(x.messages[4].what == kind::data);
+    CHECK(x.messages[2].what == message_kind::ping);
+    CHECK(x.messages[3].what == message_kind::pong);
+    CHECK(x.messages[4].what == message_kind::data);
     CHECK(x.messages[4].bytes == "two");
     CHECK(x.messages[5].bytes.empty());
     CHECK(x.reader.at_start());
@@ -111,10 +111,10 @@ TEST_CASE("a length is refused from its header alone", "[runtime][frame]") {
   auto hello_max = static_cast<uint32_t>(limits::link_hello_bytes_max);
   auto frame_max = static_cast<uint32_t>(limits::link_frame_bytes_max);
   CHECK(!reading{header_of(hello_max, frame_hello)}.error);
-  CHECK(is_refused(header_of(hello_max + 1, frame_hello), "are allowed"));
+  CHECK(is_bad_frame(header_of(hello_max + 1, frame_hello), "are allowed"));
   CHECK(!reading{greeting + header_of(frame_max, 0)}.error);
-  CHECK(is_refused(greeting + header_of(frame_max + 1, 0), "are allowed"));
-  CHECK(is_refused(header_of(UINT32_MAX, frame_hello), "4294967295"));
+  CHECK(is_bad_frame(greeting + header_of(frame_max + 1, 0), "are allowed"));
+  CHECK(is_bad_frame(header_of(UINT32_MAX, frame_hello), "4294967295"));
 }
 
 TEST_CASE("a message beyond its bound is refused before its last frame",
@@ -140,13 +140,15 @@ TEST_CASE("a message beyond its bound is refused before its last frame",
 }
 
 TEST_CASE("frames that break the rules are refused", "[runtime][frame]") {
-  CHECK(is_refused(encode_frame(0, "x"), "not a hello"));
-  CHECK(is_refused(encode_frame(frame_ping), "not a hello"));
-  CHECK(is_refused(greeting + greeting, "second hello"));
-  CHECK(is_refused(encode_frame(frame_hello | frame_more, "x"), "stand alone"));
-  CHECK(is_refused(greeting + encode_frame(frame_ping, "x"), "not empty"));
-  CHECK(is_refused(greeting + encode_frame(frame_ping | frame_pong), "kinds"));
-  CHECK(is_refused(greeting + encode_frame(16, "x"), "not known"));
-  CHECK(is_refused(greeting + encode_frame(frame_more), "empty frame"));
-  CHECK(is_refused("GET / HTTP/1.1\r\n\r\n", "are allowed"));
+  CHECK(is_bad_frame(encode_frame(0, "x"), "not a hello"));
+  CHECK(is_bad_frame(encode_frame(frame_ping), "not a hello"));
+  CHECK(is_bad_frame(greeting + greeting, "second hello"));
+  CHECK(
+    is_bad_frame(encode_frame(frame_hello | frame_more, "x"), "whole message"));
+  CHECK(is_bad_frame(greeting + encode_frame(frame_ping, "x"), "not empty"));
+  CHECK(
+    is_bad_frame(greeting + encode_frame(frame_ping | frame_pong), "kinds"));
+  CHECK(is_bad_frame(greeting + encode_frame(16, "x"), "not known"));
+  CHECK(is_bad_frame(greeting + encode_frame(frame_more), "empty frame"));
+  CHECK(is_bad_frame("GET / HTTP/1.1\r\n\r\n", "are allowed"));
 }

@@ -81,7 +81,7 @@ TEST_CASE_METHOD(tls_world,
     link_node x{1, with("x", "ours")};
     x.dial(2, b->port());
     CHECK(b.warns("failed its TLS handshake"));
-    CHECK(x.warns("can not be used"));
+    CHECK(x.warns("cannot be used"));
     CHECK(x.told().connected.empty());
   }
   SECTION("as the side that is dialed") {
@@ -106,7 +106,7 @@ TEST_CASE_METHOD(tls_world,
   }
   link_node plain{1};
   plain.dial(2, b->port());
-  CHECK(plain.warns("can not be used"));
+  CHECK(plain.warns("cannot be used"));
   CHECK(plain.is_refused(2, "one side uses TLS and the other does not"));
   CHECK(b.warns("was closed: one side uses TLS and the other does not"));
   CHECK(plain.told().connected.empty());

@@ -104,7 +104,7 @@ TEST_CASE("a node may begin alone, with no peers or only itself",
   }
 }
 
-TEST_CASE("flags of a cluster come together", "[runtime][config]") {
+TEST_CASE("flags of a cluster must be set together", "[runtime][config]") {
   auto no_listen = three_nodes();
   no_listen.listen.clear();
   check_refused(no_listen, "--cluster-listen", "--node-id");
@@ -129,15 +129,15 @@ TEST_CASE("peers that can not be read are refused", "[runtime][config]") {
   check_peers_refused("2=127.0.0.2", "'127.0.0.2' is not HOST:PORT");
   check_peers_refused("2=127.0.0.2:0", "has no port");
   check_peers_refused("2=::1:7001", "brackets");
-  check_peers_refused("2=0.0.0.0:7001", "can not be dialed");
+  check_peers_refused("2=0.0.0.0:7001", "cannot be dialed");
 }
 
 TEST_CASE("peers that contradict each other or this node are refused",
           "[runtime][config]") {
   check_peers_refused("2=127.0.0.2:7001,2=127.0.0.3:7001",
-                      "node 2 stands there twice");
+                      "node 2 is listed twice");
   check_peers_refused("1=127.0.0.1:7001,1=127.0.0.1:7001",
-                      "node 1 stands there twice");
+                      "node 1 is listed twice");
   check_peers_refused("2=127.0.0.2:7001,3=127.0.0.2:7001",
                       "nodes 2 and 3 have the same address");
   check_peers_refused("2=[::1]:7001,3=[0::1]:7001",
@@ -193,17 +193,17 @@ TEST_CASE("TLS takes all three files, and each must be there",
   tests::temp_dir dir;
   auto no_key = with_tls(dir);
   no_key.tls_key.clear();
-  check_refused(no_key, "--cluster-tls-key", "come together");
+  check_refused(no_key, "--cluster-tls-key", "must be set together");
   auto only_ca = with_tls(dir);
   only_ca.tls_cert.clear();
   only_ca.tls_key.clear();
-  check_refused(only_ca, "--cluster-tls-cert", "come together");
+  check_refused(only_ca, "--cluster-tls-cert", "must be set together");
   auto lost = with_tls(dir);
   lost.tls_ca = dir / "none.pem";
-  check_refused(lost, "--cluster-tls-ca", "none.pem can not be read");
+  check_refused(lost, "--cluster-tls-ca", "none.pem cannot be read");
   auto folder = with_tls(dir);
   folder.tls_cert = dir.path();
-  check_refused(folder, "--cluster-tls-cert", "can not be read");
+  check_refused(folder, "--cluster-tls-cert", "cannot be read");
 }
 
 TEST_CASE("a heartbeat is less than half of the election's timeout",

@@ -29,3 +29,17 @@ TEST_CASE("a directory is made with its parents, but not through a file",
 }
 
 } // namespace eventd::runtime
+
+TEST_CASE("a file is read whole, and a directory is an error", "[config]") {
+  using eventd::runtime::read_whole_file;
+  eventd::tests::temp_dir dir;
+  std::string bytes;
+  CHECK(read_whole_file(dir / "a", bytes)
+        == std::errc::no_such_file_or_directory);
+  CHECK(read_whole_file(dir.path(), bytes) == std::errc::is_a_directory);
+  for (std::string text : {"one\r\n two", ""}) {
+    std::ofstream{dir / "a"} << text;
+    CHECK(!read_whole_file(dir / "a", bytes));
+    CHECK(bytes == text);
+  }
+}

@@ -11,6 +11,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "runtime/config/config.hpp"
+#include "storage/model/ascii.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
 using namespace eventd;
@@ -18,7 +19,7 @@ using namespace eventd::runtime;
 
 namespace {
 
-result<command_line> parse(const std::vector<std::string>& flags) {
+result<command_line> parse_limits(const std::vector<std::string>& flags) {
   std::vector<const char*> words{"eventd"};
   for (const auto& flag : flags)
     words.push_back(flag.c_str());
@@ -71,8 +72,8 @@ std::string help_of(const std::string& page, const std::string& flag) {
 TEST_CASE("each limit of clients has the default of the contract, and --help "
           "shows it",
           "[runtime][config]") {
-  auto usual = parse({});
-  auto help = parse({"--help"});
+  auto usual = parse_limits({});
+  auto help = parse_limits({"--help"});
   REQUIRE(usual.has_value());
   REQUIRE((help.has_value() && help->print.has_value()));
   for (const auto& x : options) {
@@ -89,7 +90,7 @@ TEST_CASE("each limit of clients may be set to its ends and no further",
   for (const auto& x : options) {
     INFO(x.name);
     for (auto value : {x.min, x.max}) {
-      auto set = parse({flag_of(x), std::to_string(value)});
+      auto set = parse_limits({flag_of(x), std::to_string(value)});
       REQUIRE(set.has_value());
       CHECK(x.value(set->settings.bounds) == value);
     }
@@ -97,7 +98,7 @@ TEST_CASE("each limit of clients may be set to its ends and no further",
     if (x.min > 0)
       wrong.push_back(std::to_string(x.min - 1));
     for (const auto& value : wrong) {
-      auto set = parse({flag_of(x) + "=" + value});
+      auto set = parse_limits({flag_of(x) + "=" + value});
       INFO(value);
       REQUIRE(set.has_error());
       CHECK(set.error().code == ec::invalid_config);
@@ -114,19 +115,19 @@ TEST_CASE("each limit of clients comes from its variable and from the file",
     INFO(x.name);
     auto value = x.max - 1;
     std::ofstream{path} << x.name << ": " << value << "\n";
-    auto of_file = parse({"--config", path});
+    auto of_file = parse_limits({"--config", path});
     REQUIRE(of_file.has_value());
     CHECK(x.value(of_file->settings.bounds) == value);
     std::ofstream{path} << x.name << ": " << x.max + 1 << "\n";
-    auto wrong = parse({"--config", path});
+    auto wrong = parse_limits({"--config", path});
     REQUIRE(wrong.has_error());
     CHECK(wrong.error().detail.find(":1:1: " + flag_of(x))
           != std::string::npos);
     std::string variable = "EVENTD_";
     for (const char* c = x.name; *c != '\0'; ++c)
-      variable += *c == '-' ? '_' : static_cast<char>(*c - 'a' + 'A');
+      variable += *c == '-' ? '_' : eventd::ascii::upper(*c);
     ::setenv(variable.c_str(), std::to_string(value).c_str(), 1);
-    auto of_variable = parse({});
+    auto of_variable = parse_limits({});
     ::unsetenv(variable.c_str());
     REQUIRE(of_variable.has_value());
     CHECK(x.value(of_variable->settings.bounds) == value);
@@ -139,14 +140,14 @@ TEST_CASE("a size may have a unit, and a time with one is refused with the "
   tests::temp_dir dir;
   auto path = std::string{dir.path()} + "/eventd.yaml";
   std::ofstream{path} << "body-bytes-max: 2 MiB\n";
-  auto of_file = parse({"--config", path, "--header-bytes-max", "8Ki"});
+  auto of_file = parse_limits({"--config", path, "--header-bytes-max", "8Ki"});
   REQUIRE(of_file.has_value());
   CHECK(of_file->settings.bounds.body_bytes_max == 2'097'152);
   CHECK(of_file->settings.bounds.header.bytes_max == 8'192);
-  CHECK(parse({"--body-bytes-max", "17 MiB"}).has_error());
-  CHECK(parse({"--batch-events-max", "1k"}).has_error());
+  CHECK(parse_limits({"--body-bytes-max", "17 MiB"}).has_error());
+  CHECK(parse_limits({"--batch-events-max", "1k"}).has_error());
   for (const char* flag : {"--header-timeout", "--idle-timeout"}) {
-    auto refused = parse({flag, "10s"});
+    auto refused = parse_limits({flag, "10s"});
     REQUIRE(refused.has_error());
     CHECK(refused.error().detail
           == std::string{flag}

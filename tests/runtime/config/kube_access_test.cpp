@@ -60,7 +60,7 @@ TEST_CASE("a kubeconfig says where the API is, and who asks",
                        "token: old, tokenFile: t");
   REQUIRE(x);
   CHECK(x->trust.is_unchecked);
-  // The file may change, so it counts more than a token of today.
+  // The file may change, so it takes precedence over a fixed token.
   CHECK(x->token.empty());
   CHECK(x->token_file == std::string{dir / "t"});
 }

@@ -20,7 +20,7 @@ namespace {
 
 using texts = std::vector<std::string>;
 
-result<web_config> parse(const texts& flags) {
+result<web_config> parse_web(const texts& flags) {
   std::vector<const char*> words{"eventd"};
   for (const auto& flag : flags)
     words.push_back(flag.c_str());
@@ -43,7 +43,7 @@ TEST_CASE("an allowed origin is kept as browsers write it",
     {"http://10.0.0.7:3000", "http://10.0.0.7:3000"}};
   for (const auto& [given, kept] : all) {
     INFO(given);
-    auto x = parse({"--allow-origin", given});
+    auto x = parse_web({"--allow-origin", given});
     REQUIRE(x.has_value());
     CHECK(x->origins == texts{kept});
   }
@@ -56,42 +56,42 @@ TEST_CASE("what is no origin is refused by its flag", "[runtime][config]") {
         "http://a?b", "http://a#b", "http://me@a", "http://a%20b", "http://a b",
         "http://a\r\nb"}) {
     INFO(text);
-    auto x = parse({"--allow-origin", text});
+    auto x = parse_web({"--allow-origin", text});
     REQUIRE(x.has_error());
     CHECK(x.error().code == ec::invalid_config);
     CHECK(x.error().detail.starts_with("--allow-origin: "));
   }
-  CHECK(parse({"--public-url", "events.example.com"}).has_error());
+  CHECK(parse_web({"--public-url", "events.example.com"}).has_error());
   texts many;
   for (size_t i = 0; i <= allowed_origins_max; ++i) {
     many.push_back("--allow-origin");
     many.push_back("http://a" + std::to_string(i));
   }
-  CHECK(parse(many).has_error());
+  CHECK(parse_web(many).has_error());
   many.resize(many.size() - 2);
-  CHECK(parse(many).has_value());
+  CHECK(parse_web(many).has_value());
 }
 
 TEST_CASE("a public URL may have a path, and its pages are eventd's own",
           "[runtime][config]") {
-  auto x = parse({"--public-url", "https://Example.com/events/",
-                  "--allow-origin", "http://a"});
+  auto x = parse_web({"--public-url", "https://Example.com/events/",
+                      "--allow-origin", "http://a"});
   REQUIRE(x.has_value());
   CHECK(x->public_url == "https://example.com/events");
   CHECK(x->origins == texts{"http://a", "https://example.com"});
-  CHECK(parse({})->public_url.empty());
-  CHECK(parse({})->origins.empty());
+  CHECK(parse_web({})->public_url.empty());
+  CHECK(parse_web({})->origins.empty());
 }
 
 TEST_CASE(
   "several origins are flags, a list with commas, or a list of the file",
   "[runtime][config]") {
   const texts both{"http://a", "http://b"};
-  CHECK(
-    parse({"--allow-origin", "http://a", "--allow-origin", "http://b"})->origins
-    == both);
+  CHECK(parse_web({"--allow-origin", "http://a", "--allow-origin", "http://b"})
+          ->origins
+        == both);
   ::setenv("EVENTD_ALLOW_ORIGIN", "http://a, http://b", 1);
-  auto from_environment = parse({});
+  auto from_environment = parse_web({});
   ::unsetenv("EVENTD_ALLOW_ORIGIN");
   CHECK(from_environment->origins == both);
   tests::temp_dir dir;
@@ -101,15 +101,15 @@ TEST_CASE(
                            "allow-origin: http://a,http://b\n"}) {
     INFO(text);
     std::ofstream{path} << text;
-    auto x = parse({"--config", path});
+    auto x = parse_web({"--config", path});
     REQUIRE(x.has_value());
     CHECK(x->origins == both);
   }
   std::ofstream{path} << "allow-origin: []\n";
-  CHECK(parse({"--config", path})->origins.empty());
+  CHECK(parse_web({"--config", path})->origins.empty());
   for (const auto* text :
        {"allow-origin: [[http://a]]\n", "listen: [127.0.0.1:1]\n"}) {
     std::ofstream{path} << text;
-    CHECK(parse({"--config", path}).has_error());
+    CHECK(parse_web({"--config", path}).has_error());
   }
 }

@@ -17,7 +17,7 @@
 
 #include "runtime/net/client.hpp"
 #include "runtime/net/url.hpp"
-#include "tests/runtime/gateway/raw_socket.hpp"
+#include "tests/runtime/http/raw_socket.hpp"
 
 namespace eventd::tests {
 

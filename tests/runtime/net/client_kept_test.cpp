@@ -28,7 +28,7 @@ TEST_CASE_METHOD(client_fixture,
     peer.is_at_end();
   }}};
   CHECK(exchange(server.url(), 1'000).has_value());
-  // The first one's time is over in its middle.
+  // The deadline of the first exchange passes during this one.
   CHECK(exchange(server.url(), 10'000).has_value());
   CHECK(exchange(server.url(), 10'000).has_value());
   auto begin = std::chrono::steady_clock::now();

@@ -31,7 +31,7 @@ struct proxy_fixture : client_fixture {
     return out;
   }
 
-  /// Opens a way to `server`, and notes what it was asked for.
+  /// Opens a tunnel to `server`, and records the request for it.
   scripted_server::script leads_to(const scripted_server& server) {
     return [this, port = server.port()](raw_socket& peer) {
       asked = peer.read_until("\r\n\r\n");

@@ -36,7 +36,7 @@ struct stream_fixture : client_fixture {
     return run(x.next(timeout_ms));
   }
 
-  /// All that comes, up to the end or a failure.
+  /// Returns the rest of the stream, up to its end or a failure.
   std::string rest_of(client_stream& x) {
     std::string all;
     for (;;) {

@@ -70,7 +70,7 @@ TEST_CASE_METHOD(secret_fixture,
       peer.send(ok);
     }),
     side.runs([&](raw_socket& peer) {
-      peer.send_at_once(); // Else the second answer may wait for an ACK.
+      peer.send_at_once(); // Otherwise the second answer may wait for an ACK.
       peer.read_request();
       peer.send(ok);
       peer.send("HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n");

@@ -9,14 +9,14 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/protocol/atoms.hpp"
-#include "tests/runtime/gateway/gateway_fixture.hpp"
+#include "tests/runtime/node/gateway_fixture.hpp"
 
 using namespace eventd;
 using namespace eventd::runtime;
 
 namespace {
 
-/// Answers a text with the same text, and forgets what is empty.
+/// Answers a text with the same text, and never answers an empty one.
 class echo final : public io_actor {
 public:
   echo(caf::actor_config& config, net::io_context& context)
@@ -41,7 +41,7 @@ struct echo_fixture {
 
   void close() { static_cast<echo*>(actor->get())->close(); }
 
-  /// Asks, lets the context work, and gives the answer or the error's name.
+  /// Asks, runs the context, and returns the answer or the error's name.
   std::string ask(const std::string& text) {
     std::string out;
     caf::scoped_actor self{system};

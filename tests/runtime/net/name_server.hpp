@@ -22,7 +22,7 @@
 namespace eventd::tests {
 
 /// A DNS server on a port of its own. It knows the names that a test gives it,
-/// says of others that they do not exist, and nothing at all of `silent` ones.
+/// and says that others do not exist. It never answers for `silent` names.
 class name_server {
 public:
   struct host {
@@ -47,7 +47,7 @@ public:
   name_server& operator=(const name_server&) = delete;
   ~name_server() {
     stops_ = true;
-    // Wakes it: a datagram socket knows no other end.
+    // Sends a datagram to wake the thread, because nothing else would.
     sockaddr_in at{};
     at.sin_family = AF_INET;
     at.sin_port = htons(port_);
@@ -57,7 +57,7 @@ public:
     ::close(socket_);
   }
 
-  /// As `resolver` wants it.
+  /// Returns the address in the form that `resolver` takes.
   std::string address() const { return "127.0.0.1:" + std::to_string(port_); }
 
   /// How often a name was asked for, for IPv4.

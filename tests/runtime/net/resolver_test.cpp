@@ -22,14 +22,14 @@ using namespace std::chrono_literals;
 
 namespace {
 
-using answer = result<resolver::addresses>;
+using lookup = result<resolver::addresses>;
 
-/// A resolver that asks only our own name server, and who asks it.
-struct world {
+/// A resolver that asks only our own name server, and its callers.
+struct resolver_fixture {
   /// Asks, and does not wait.
-  std::shared_ptr<std::optional<answer>>
+  std::shared_ptr<std::optional<lookup>>
   ask(const std::string& name, std::chrono::milliseconds patience = 10s) {
-    auto out = std::make_shared<std::optional<answer>>();
+    auto out = std::make_shared<std::optional<lookup>>();
     net::co_spawn(
       context,
       [this, name, patience, out]() -> task<> {
@@ -39,7 +39,7 @@ struct world {
     return out;
   }
 
-  answer wait(const std::shared_ptr<std::optional<answer>>& x) {
+  lookup wait(const std::shared_ptr<std::optional<lookup>>& x) {
     context.restart();
     while (!*x && context.run_one_for(10s) > 0) {
     }
@@ -47,7 +47,7 @@ struct world {
     return **x;
   }
 
-  /// Their texts, with a space between.
+  /// Returns the addresses, with spaces between them.
   std::string find(const std::string& name) {
     auto found = wait(ask(name));
     if (!found)
@@ -71,7 +71,7 @@ struct world {
 } // namespace
 
 TEST_CASE("a name is found by both kinds of address", "[gateway][resolver]") {
-  world x;
+  resolver_fixture x;
   CHECK(x.find("four.test") == "192.0.2.4");
   CHECK(x.find("six.test") == "2001:db8::6");
   auto both = x.find("both.test");
@@ -84,7 +84,7 @@ TEST_CASE("a name is found by both kinds of address", "[gateway][resolver]") {
 
 TEST_CASE("an address and localhost are asked of nobody",
           "[gateway][resolver]") {
-  world x;
+  resolver_fixture x;
   CHECK(x.find("192.0.2.1") == "192.0.2.1");
   CHECK(x.find("2001:db8::1") == "2001:db8::1");
   CHECK(x.find("LocalHost") == "127.0.0.1 ::1");
@@ -93,7 +93,7 @@ TEST_CASE("an address and localhost are asked of nobody",
 
 TEST_CASE("a lookup does not wait for one that gets no answer",
           "[gateway][resolver]") {
-  world x;
+  resolver_fixture x;
   auto slow = x.ask("slow.test");
   auto slow2 = x.ask("slow2.test");
   auto begin = resolver::clock::now();
@@ -107,7 +107,7 @@ TEST_CASE("a lookup does not wait for one that gets no answer",
 TEST_CASE("who asks for the same name shares a lookup, and each leaves in its "
           "own time",
           "[gateway][resolver]") {
-  world x;
+  resolver_fixture x;
   auto patient = x.ask("slow.test", 400ms);
   auto hasty = x.ask("slow.test", 50ms);
   CHECK(x.wait(hasty).error() == ec::timeout);
@@ -119,7 +119,7 @@ TEST_CASE("who asks for the same name shares a lookup, and each leaves in its "
 
 TEST_CASE("a resolver that closes ends what is under way",
           "[gateway][resolver]") {
-  world x;
+  resolver_fixture x;
   auto slow = x.ask("slow.test");
   x.find("four.test");
   REQUIRE(x.names.lookups() == 1);
@@ -131,16 +131,16 @@ TEST_CASE("a resolver that closes ends what is under way",
 
 TEST_CASE("past the bound a new name is refused, and a known one is shared",
           "[gateway][resolver]") {
-  world x;
+  resolver_fixture x;
   std::map<std::string, tests::name_server::host> silent;
   auto name = [](size_t i) { return "s" + std::to_string(i) + ".test"; };
   for (size_t i = 0; i < lookups_max; ++i)
     silent[name(i)].silent = true;
   tests::name_server server{silent};
   resolver names{x.context, server.address()};
-  std::vector<std::shared_ptr<std::optional<answer>>> waiting;
+  std::vector<std::shared_ptr<std::optional<lookup>>> waiting;
   auto ask = [&](const std::string& host) {
-    waiting.push_back(std::make_shared<std::optional<answer>>());
+    waiting.push_back(std::make_shared<std::optional<lookup>>());
     net::co_spawn(
       x.context,
       [&names, host, out = waiting.back()]() -> task<> {

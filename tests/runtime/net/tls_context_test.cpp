@@ -24,7 +24,7 @@ TEST_CASE("certificates that cannot be used are refused in words",
   struct row {
     std::string ca;
     tests::identity own;
-    const char* words; ///< Empty: it can be used.
+    const char* words; ///< Empty if it can be used.
   };
   const tests::identity none{};
   for (const auto& [ca, shown, words] : std::vector<row>{

@@ -22,7 +22,7 @@ const std::string this_machine = "DNS:localhost,IP:127.0.0.1";
 struct tls_fixture : client_fixture {
   tls_fixture() { trust = trust_in(ours.ca()); }
 
-  /// What a server that shows this answers; or the reason why there is none.
+  /// Returns the answer of a server with this certificate, or the error.
   std::string ask(tls_side& shown, const std::string& host = "127.0.0.1") {
     scripted_server server{{shown.runs(answers({ok}))}};
     auto out
@@ -86,7 +86,7 @@ TEST_CASE_METHOD(tls_fixture,
     REQUIRE_FALSE(out.has_value());
     CHECK(out.error() == ec::unreachable);
     CHECK(out.error().detail == words);
-    // Who is asked not to look trusts all of them.
+    // A client that does not check certificates accepts all of them.
     actors::http_trust any;
     any.is_unchecked = true;
     fresh.trust = std::make_shared<const actors::http_trust>(any);

@@ -13,9 +13,9 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
-#include "actors/source/outside.hpp"
+#include "actors/host/host_request.hpp"
 #include "tests/fixtures/certificates.hpp"
-#include "tests/runtime/gateway/raw_socket.hpp"
+#include "tests/runtime/http/raw_socket.hpp"
 
 /// The server's side of TLS for tests: each script of a `scripted_server` can
 /// speak it.
@@ -31,11 +31,12 @@ trust_in(std::string ca, const identity& own = {}) {
   return std::make_shared<const actors::http_trust>(std::move(made));
 }
 
-/// What a server shows and asks for, and what it saw. Outlives its servers.
+/// A server's certificate and settings, and what it has seen. It must outlive
+/// its servers.
 class tls_side {
 public:
-  /// @param client_ca in PEM form: clients must show a certificate that it
-  ///   signed; empty: none is asked for
+  /// @param client_ca in PEM form. Clients must show a certificate that it has
+  ///   signed, unless it is empty
   explicit tls_side(const identity& own, const std::string& client_ca = {})
     : context_(SSL_CTX_new(TLS_server_method()), &SSL_CTX_free) {
     auto* x = context_.get();
@@ -98,7 +99,7 @@ private:
   }
 
   bool accept(raw_socket& peer) {
-    // OpenSSL writes to a client that is gone, and this thread is to live on.
+    // OpenSSL may write to a client that is gone, and this thread must survive.
     sigset_t pipe;
     sigemptyset(&pipe);
     sigaddset(&pipe, SIGPIPE);
@@ -107,7 +108,7 @@ private:
     SSL_set_fd(made->ssl.get(), peer.fd());
     if (SSL_accept(made->ssl.get()) != 1) {
       ERR_clear_error();
-      // Closing the socket earlier could take the reason away from the client.
+      // If the socket closed earlier, the client might not get the reason.
       while (peer.receive()) {
       }
       return false;

@@ -34,13 +34,16 @@ TEST_CASE("a Rancher event that a client could not read is refused",
 TEST_CASE("a Rancher reply is an answer, progress or a failure", "[rancher]") {
   bus_event x;
   x.internal_message = "why";
-  CHECK(answer_of(x).status == 200);
-  CHECK(answer_of(x).body.bytes == "{}");
+  auto answer
+    = [&] { return std::get<actors::group_verb::answer>(answer_of(x, "t")); };
+  CHECK(answer().status == 200);
+  CHECK(answer().body.bytes == "{}");
   x.transitioning = "yes";
-  CHECK(answer_of(x).verb == actors::group_verb::progress);
+  CHECK(
+    std::holds_alternative<actors::group_verb::progress>(answer_of(x, "t")));
   x.transitioning = "error";
-  CHECK(answer_of(x).status == 422);
-  CHECK(answer_of(x).body.bytes == R"({"message":"why"})");
+  CHECK(answer().status == 422);
+  CHECK(answer().body.bytes == R"({"message":"why"})");
 }
 
 } // namespace eventd::runtime::rancher

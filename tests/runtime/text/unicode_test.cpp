@@ -34,7 +34,7 @@ TEST_CASE("a text is read in each encoding that editors save",
   CHECK(text_of("\xef\xbb\xbf{}") == "{}");
   CHECK(text_of("\xff\xfe{\0}\0"s) == "{}");
   CHECK(text_of("\xfe\xff\0{\0}"s) == "{}");
-  // Without a mark, by the first character.
+  // Without a mark, the first character shows the byte order.
   CHECK(text_of("{\0\x3d\xd8\0\xde}\0"s) == "{😀}");
   CHECK(text_of("\0{\x20\xac\0}"s) == "{€}");
   CHECK(text_of("").empty());

@@ -9,8 +9,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/crc32c.hpp"
+#include "storage/model/bytes.hpp"
 #include "tests/fixtures/golden.hpp"
 #include "tests/fixtures/print.hpp"
 

@@ -28,16 +28,16 @@ TEST_CASE("a clock that never went back leaves all events to be searched",
   CHECK(steps.empty());
 }
 
-TEST_CASE("a time that the corrected clock has shown is looked for behind the "
-          "correction",
-          "[storage][clock_steps]") {
+TEST_CASE(
+  "a time that the corrected clock has shown is searched after the correction",
+  "[storage][clock_steps]") {
   clock_steps steps;
   steps.went_back(log_offset{10}, log_time{500}, log_time{900});
   check_range(steps, 499, 0, 10);
   check_range(steps, 500, 10, no_end);
   check_range(steps, 950, 10, no_end);
-  // A clock that stays behind the old one did not return to it, nor did one
-  // that had passed it before the node was down for a while.
+  // The clock has not returned to the old one if it stays behind it, or if it
+  // had already passed it before the node was down.
   CHECK_FALSE(steps.went_ahead(log_offset{12}, log_time{9'000}, log_time{901}));
   CHECK_FALSE(steps.went_ahead(log_offset{12}, log_time{899}, log_time{600}));
   steps.went_back(log_offset{20}, log_time{700}, log_time{950});
@@ -55,7 +55,7 @@ TEST_CASE("a clock that returns to where it was hides no older event",
   check_range(steps, 500, 0, 10);
   check_range(steps, 904, 0, 10);
   check_range(steps, 905, 12, no_end);
-  // It returns once.
+  // It can return only once.
   CHECK_FALSE(steps.went_ahead(log_offset{13}, log_time{2'000}, log_time{906}));
 }
 

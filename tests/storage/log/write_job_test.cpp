@@ -6,7 +6,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "storage/codec/key.hpp"
-#include "storage/log/channel_reader.hpp"
+#include "storage/log/records.hpp"
 #include "tests/fixtures/golden.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"

@@ -19,8 +19,7 @@ TEST_CASE("an RFC 3339 time is read with its zone and fraction",
   CHECK(parse_rfc3339("1969-12-31T23:59:59Z") == -1'000);
 }
 
-TEST_CASE("what programs must not write is no RFC 3339 time",
-          "[model][calendar]") {
+TEST_CASE("a malformed RFC 3339 time is refused", "[model][calendar]") {
   for (const char* bad :
        {"", "1970", "2026-01-02", "2026-01-02T03:04:05", "2026-01-02 03:04:05Z",
         "2026-13-02T03:04:05Z", "2026-02-30T03:04:05Z", "2026-01-02T24:00:00Z",
@@ -75,7 +74,7 @@ TEST_CASE("a time is understood as people copy it", "[model][calendar]") {
   CHECK(*parse_time("Fri Jan  2 03:04:05 PM UTC 2026") == second + 12 * hour);
 }
 
-TEST_CASE("a time that could mean several is refused with what to write",
+TEST_CASE("an ambiguous time is refused, with advice on what to write",
           "[model][calendar]") {
   struct row {
     const char* text;

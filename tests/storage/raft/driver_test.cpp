@@ -5,7 +5,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "storage/log/channel_reader.hpp"
+#include "storage/log/records.hpp"
 #include "storage/raft/shim.h"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"
@@ -15,7 +15,7 @@ using namespace eventd::storage;
 
 namespace {
 
-constexpr shard_id shard{0};
+constexpr shard_id driven_shard{0};
 
 log_record record(std::string payload) {
   return {entry_type::command,
@@ -33,7 +33,7 @@ struct driver_fixture {
   int64_t now = 1'000;
 
   driver_fixture() {
-    put(bootstrap_job(shard, {{1, "1"}}).value());
+    put(bootstrap_job(driven_shard, {{1, "1"}}).value());
     restart();
   }
 
@@ -47,7 +47,7 @@ struct driver_fixture {
   void restart() {
     driver.reset();
     waiting.clear();
-    auto raft = load_raft(*db, shard);
+    auto raft = load_raft(*db, driven_shard);
     REQUIRE(raft);
     REQUIRE(*raft);
     auto started = raft_driver::start({}, **raft, now, waiting);
@@ -92,7 +92,7 @@ struct driver_fixture {
   /// A restart that finds a term later than the log's, as an election leaves.
   void next_term() {
     write_job job;
-    job.rows.push_back(hard_state_row(shard, driver->term() + 1, 1));
+    job.rows.push_back(hard_state_row(driven_shard, driver->term() + 1, 1));
     put(job);
     restart();
   }
@@ -166,7 +166,7 @@ TEST_CASE_METHOD(driver_fixture,
     records.push_back(record(std::to_string(i)));
   REQUIRE(driver->submit(std::move(records), ++now, waiting));
   write_all();
-  auto stored = read_records(*db, shard, first, driver->last());
+  auto stored = read_records(*db, driven_shard, first, driver->last());
   REQUIRE(stored);
   REQUIRE(stored->size() == 100);
   for (int i = 0; i < 100; ++i)
@@ -177,7 +177,7 @@ TEST_CASE_METHOD(driver_fixture, "a driver that does not lead takes nothing",
                  "[storage][driver]") {
   raft_driver::options stranger;
   stranger.id = 2;
-  auto raft = load_raft(*db, shard);
+  auto raft = load_raft(*db, driven_shard);
   auto other = raft_driver::start(stranger, **raft, now, waiting);
   REQUIRE(other);
   CHECK(other->role() == raft_role::follower);
@@ -202,7 +202,7 @@ TEST_CASE_METHOD(
   CHECK(driver->last() >= tail);
   lead();
   CHECK(driver->visible() > tail);
-  auto stored = read_records(*db, shard, tail, tail);
+  auto stored = read_records(*db, driven_shard, tail, tail);
   REQUIRE(stored);
   CHECK(*(*stored)[0].payload == "written");
 }
@@ -217,7 +217,7 @@ TEST_CASE_METHOD(driver_fixture,
   CHECK(driver->visible() < index);
   restart_and_lead();
   CHECK(driver->visible() >= index);
-  CHECK(*read_records(*db, shard, index, index)->front().payload
+  CHECK(*read_records(*db, driven_shard, index, index)->front().payload
         == "unreported");
 }
 
@@ -272,7 +272,7 @@ TEST_CASE_METHOD(driver_fixture,
   CHECK(driver->visible() == last);
   restart_and_lead();
   CHECK(driver->start().index == to);
-  CHECK(*read_records(*db, shard, last, last)->front().payload == "e");
+  CHECK(*read_records(*db, driven_shard, last, last)->front().payload == "e");
 }
 
 TEST_CASE_METHOD(driver_fixture,
@@ -314,7 +314,7 @@ TEST_CASE_METHOD(
     term = driver->term();
     REQUIRE(driver->configuration() == configuration);
   }
-  auto all = read_records(*db, shard, raft_index{1}, driver->last());
+  auto all = read_records(*db, driven_shard, raft_index{1}, driver->last());
   REQUIRE(all);
   for (size_t i = 1; i < all->size(); ++i)
     REQUIRE((*all)[i - 1].term <= (*all)[i].term);

@@ -7,7 +7,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "storage/codec/bytes.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/raft/server_id.hpp"
 #include "tests/fixtures/golden.hpp"
 #include "tests/fixtures/print.hpp"

@@ -56,7 +56,8 @@ struct one_block {
     return tests::bytes_of(table).substr(all.back().begin, all.back().size);
   }
 
-  /// How many records can not be read, and how many fail their own check.
+  /// Returns how many records cannot be read, and how many fail their own
+  /// check.
   static std::pair<int, int> losses(const database& db) {
     std::pair<int, int> out;
     for (uint64_t i = 1; i <= entries; ++i) {
@@ -81,7 +82,7 @@ TEST_CASE_METHOD(one_block,
   if (GENERATE(true, false)) {
     CHECK(losses(*db) == std::pair{0, 1});
   } else {
-    // The one that meets it fails, and the next goes on.
+    // The compaction that meets the damage fails, and the next one succeeds.
     CHECK_FALSE(db->compact(where, "", std::string(9, '\xff')));
   }
   CHECK(db->compact(where, "", std::string(9, '\xff')));
@@ -121,7 +122,7 @@ TEST_CASE_METHOD(one_block,
   auto good = block();
   CHECK(damaged_values(good, *rows, newest) == 0);
   CHECK_FALSE(damaged_values("", *rows, newest));
-  // All changes are older than that.
+  // No sequence number may be above the newest one.
   CHECK_FALSE(damaged_values(good, *rows, 0));
   auto in_value = good.find("event 7");
   size_t resealed = 0;
@@ -162,7 +163,8 @@ TEST_CASE_METHOD(one_block, "other damage leaves the table as it is",
     reseal_block(env, rocksdb::Status::IOError("failed"), *rows, newest));
 }
 
-TEST_CASE_METHOD(one_block, "a flipped bit behind a block costs nothing",
+TEST_CASE_METHOD(one_block,
+                 "a flipped bit in a block's trailer loses no record",
                  "[storage][block_seal]") {
   auto good = tests::bytes_of(table);
   auto end = block().size();
@@ -199,7 +201,8 @@ TEST_CASE("a damaged row of idx hides no later damage of a key",
   tests::flip(block[block.find(values.back()) + values.back().size() - 1]);
   const auto& rows = *resealed_rows("idx");
   CHECK(damaged_values(block, rows, newest) == 1);
-  // Between the values: lengths, a key, its kind, and 7 bytes that say when.
+  // Between the values lie lengths, a key, its kind, and a 7-byte sequence
+  // number.
   size_t begin = 0;
   for (size_t i = 0; i + 1 < values.size(); ++i) {
     auto value = block.find(values[i], begin);

@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr shard_id shard{0};
+constexpr shard_id framed_shard{0};
 constexpr channel_id channel{1};
 
 std::string bytes_of(const fs::path& file) {
@@ -57,9 +57,10 @@ struct image_fixture {
     auto files = std::make_shared<tests::crash_file_system>(dir / "attic");
     auto node = std::move(
       tests::storage_node::open({dir / "data", 1, true, files}).value());
-    REQUIRE(node->commit(shard, tests::open_payload(channel)));
+    REQUIRE(node->commit(framed_shard, tests::open_payload(channel)));
     for (size_t i = 0; i < events; ++i)
-      REQUIRE(node->append(shard, channel, {std::string(event_bytes, 'x')}));
+      REQUIRE(
+        node->append(framed_shard, channel, {std::string(event_bytes, 'x')}));
     files->power_cut(dir / "data", image);
   }
 
@@ -134,7 +135,7 @@ TEST_CASE_METHOD(
   write_file(path, good);
   auto node = tests::storage_node::open({image, 1, true, {}});
   REQUIRE(node);
-  CHECK((*node)->read_all(shard, channel)->size() == events);
+  CHECK((*node)->read_all(framed_shard, channel)->size() == events);
 }
 
 TEST_CASE_METHOD(
@@ -205,7 +206,7 @@ TEST_CASE_METHOD(
         REQUIRE(node.error().detail.find(name) != std::string::npos);
         continue;
       }
-      auto all = (*node)->read_all(shard, channel);
+      auto all = (*node)->read_all(framed_shard, channel);
       if (!all) {
         ++reported;
         REQUIRE(all.error() == ec::corrupt_record);

@@ -16,7 +16,7 @@ using namespace eventd::storage;
 
 namespace {
 
-/// What a file with these records notes, one index after the other.
+/// Returns the contents that a file would list for these consecutive records.
 log_contents noted(const std::vector<std::string>& records) {
   std::unique_ptr<rocksdb::TablePropertiesCollector> collector{
     log_contents_noted()->CreateTablePropertiesCollector({})};
@@ -82,9 +82,9 @@ TEST_CASE("channels past the bound are counted together",
   CHECK(found.unlisted_bytes == 2 * found.channels[0].bytes);
 }
 
-TEST_CASE("a note of another version, or with a byte too much or too few, is "
-          "no note",
-          "[storage][log_contents]") {
+TEST_CASE(
+  "contents of another version, or of the wrong length, are not decoded",
+  "[storage][log_contents]") {
   log_contents x;
   x.channels.push_back({channel_id{1}, log_offset{2}, log_offset{300}, 4'000});
   auto text = x.encode();

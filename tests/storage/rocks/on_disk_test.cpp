@@ -20,8 +20,8 @@ namespace fs = std::filesystem;
 
 namespace {
 
-result<std::unique_ptr<database>> open(const std::string& path,
-                                       uint32_t shards) {
+result<std::unique_ptr<database>> try_open(const std::string& path,
+                                           uint32_t shards) {
   return database::open({path, shards, false, {}});
 }
 
@@ -36,7 +36,7 @@ TEST_CASE("a folder that is empty or not there has no shards yet",
   CHECK_FALSE(none->has_value());
   fs::create_directory(dir / "data");
   CHECK_FALSE(shards_on_disk(options, dir / "data", false)->has_value());
-  REQUIRE(open(dir / "data", 3));
+  REQUIRE(try_open(dir / "data", 3));
   CHECK(shards_on_disk(options, dir / "data", false)->value() == 3);
 }
 
@@ -49,7 +49,7 @@ TEST_CASE("a database that is not eventd's is refused and left as it is",
   REQUIRE(rocksdb::DB::Open(options, dir / "data", &other).ok());
   REQUIRE(other->Put({}, "theirs", "1").ok());
   delete other;
-  auto refused = open(dir / "data", 2);
+  auto refused = try_open(dir / "data", 2);
   REQUIRE_FALSE(refused);
   CHECK(refused.error() == ec::invalid_config);
   CHECK(refused.error().detail.find("not eventd's") != std::string::npos);
@@ -61,9 +61,9 @@ TEST_CASE("a database that is not eventd's is refused and left as it is",
 TEST_CASE("a lost CURRENT is refused, never answered with a new database",
           "[storage][on_disk]") {
   auto dir = tests::temp_dir::in_memory();
-  REQUIRE(open(dir / "data", 2));
+  REQUIRE(try_open(dir / "data", 2));
   fs::remove(dir / "data/CURRENT");
-  auto refused = open(dir / "data", 2);
+  auto refused = try_open(dir / "data", 2);
   REQUIRE_FALSE(refused);
   CHECK(refused.error() == ec::corrupt_store);
   CHECK(refused.error().detail.find("CURRENT") != std::string::npos);
@@ -71,7 +71,7 @@ TEST_CASE("a lost CURRENT is refused, never answered with a new database",
 
 TEST_CASE("a damaged CURRENT is named", "[storage][on_disk]") {
   auto dir = tests::temp_dir::in_memory();
-  REQUIRE(open(dir / "data", 2));
+  REQUIRE(try_open(dir / "data", 2));
   std::ifstream in{dir / "data/CURRENT"};
   std::string good;
   std::getline(in, good);
@@ -80,13 +80,13 @@ TEST_CASE("a damaged CURRENT is named", "[storage][on_disk]") {
     auto bad = good;
     bad[bit / 8] = static_cast<char>(bad[bit / 8] ^ (1 << (bit % 8)));
     std::ofstream{dir / "data/CURRENT"} << bad;
-    auto refused = open(dir / "data", 2);
+    auto refused = try_open(dir / "data", 2);
     if (refused)
       FAIL("bit " << bit << " passed");
     CHECK(refused.error().detail.find("CURRENT") != std::string::npos);
   }
   std::ofstream{dir / "data/CURRENT"} << good;
-  CHECK(open(dir / "data", 2));
+  CHECK(try_open(dir / "data", 2));
 }
 
 TEST_CASE("a power cut at any step of making a database harms nothing",
@@ -105,7 +105,7 @@ TEST_CASE("a power cut at any step of making a database harms nothing",
   CHECK(images.size() > 20);
   for (const auto& image : images) {
     INFO(image);
-    auto again = open(image, 3);
+    auto again = try_open(image, 3);
     REQUIRE(again);
     CHECK((*again)->shards() == 3);
     REQUIRE(bootstrap(**again, 1));

@@ -10,11 +10,11 @@ using namespace eventd::storage;
 
 namespace {
 
-constexpr shard_id shard{3};
+constexpr shard_id planned_shard{3};
 constexpr uint64_t mib = uint64_t{1} << 20;
 
-/// Files of 16 MiB with 100 entries each, of which so many sixteenths are
-/// hidden; 16: all of it.
+/// Returns files of 16 MiB with 100 entries each. `hidden` says how many
+/// sixteenths of each are hidden.
 std::vector<log_file> files(const std::vector<uint64_t>& hidden,
                             int level = 1) {
   std::vector<log_file> out;
@@ -29,15 +29,15 @@ std::vector<log_file> files(const std::vector<uint64_t>& hidden,
 
 TEST_CASE("files without hidden events are left alone",
           "[storage][reclaim_plan]") {
-  CHECK(plan_reclaim(shard, {}).empty());
-  CHECK(plan_reclaim(shard, files({0, 0, 0})).empty());
+  CHECK(plan_reclaim(planned_shard, {}).empty());
+  CHECK(plan_reclaim(planned_shard, files({0, 0, 0})).empty());
 }
 
 TEST_CASE("neighbours that are hidden as a whole are dropped as one range",
           "[storage][reclaim_plan]") {
-  auto steps = plan_reclaim(shard, files({16, 16, 0, 16}));
+  auto steps = plan_reclaim(planned_shard, files({16, 16, 0, 16}));
   REQUIRE(steps.size() == 2);
-  CHECK(steps[0].shard == shard);
+  CHECK(steps[0].shard == planned_shard);
   CHECK(steps[0].drops);
   CHECK(steps[0].needs == 0);
   CHECK(steps[0].gains == 32 * mib);
@@ -46,9 +46,10 @@ TEST_CASE("neighbours that are hidden as a whole are dropped as one range",
   CHECK(steps[1].first == raft_index{301});
 }
 
-TEST_CASE("what can not be dropped is rewritten", "[storage][reclaim_plan]") {
+TEST_CASE("a file that cannot be dropped is rewritten",
+          "[storage][reclaim_plan]") {
   SECTION("in RocksDB's first level") {
-    auto steps = plan_reclaim(shard, files({16}, 0));
+    auto steps = plan_reclaim(planned_shard, files({16}, 0));
     REQUIRE(steps.size() == 1);
     CHECK_FALSE(steps[0].drops);
   }
@@ -56,7 +57,7 @@ TEST_CASE("what can not be dropped is rewritten", "[storage][reclaim_plan]") {
     auto both = files({16, 0});
     both[1].first = raft_index{100};
     both[1].level = 2;
-    auto steps = plan_reclaim(shard, both);
+    auto steps = plan_reclaim(planned_shard, both);
     REQUIRE(steps.size() == 1);
     CHECK_FALSE(steps[0].drops);
     CHECK(steps[0].first == raft_index{1});
@@ -66,7 +67,8 @@ TEST_CASE("what can not be dropped is rewritten", "[storage][reclaim_plan]") {
 
 TEST_CASE("a step leaves no more than the disk's reserve has room for",
           "[storage][reclaim_plan]") {
-  auto steps = plan_reclaim(shard, files(std::vector<uint64_t>(100, 8)));
+  auto steps
+    = plan_reclaim(planned_shard, files(std::vector<uint64_t>(100, 8)));
   CHECK(steps.size() == 25);
   for (const auto& x : steps) {
     CHECK(x.pays);
@@ -80,7 +82,7 @@ TEST_CASE("a file with little to gain is rewritten on a full disk only",
   for (auto [hidden, planned, pays] :
        {std::tuple{0u, false, false}, {1u, true, false}, {4u, true, true}}) {
     CAPTURE(hidden);
-    auto steps = plan_reclaim(shard, files({hidden}));
+    auto steps = plan_reclaim(planned_shard, files({hidden}));
     REQUIRE(steps.size() == (planned ? 1 : 0));
     if (planned)
       CHECK(steps[0].pays == pays);
@@ -92,16 +94,16 @@ TEST_CASE("many small neighbours are joined, few are not",
   auto small = files(std::vector<uint64_t>(20, 0));
   for (auto& x : small)
     x.bytes = mib;
-  auto steps = plan_reclaim(shard, small);
+  auto steps = plan_reclaim(planned_shard, small);
   REQUIRE(steps.size() == 1);
   CHECK(steps[0].last == raft_index{2'000});
   small.resize(7);
-  CHECK(plan_reclaim(shard, small).empty());
+  CHECK(plan_reclaim(planned_shard, small).empty());
 }
 
-TEST_CASE("first goes what is only dropped, then what gains most",
+TEST_CASE("steps that only drop come first, then those that gain most",
           "[storage][reclaim_plan]") {
-  auto steps = plan_reclaim(shard, files({4, 0, 12, 0, 16}));
+  auto steps = plan_reclaim(planned_shard, files({4, 0, 12, 0, 16}));
   sort_steps(steps);
   REQUIRE(steps.size() == 3);
   CHECK(steps[0].drops);

@@ -20,15 +20,15 @@ constexpr shard_id shard{0};
 constexpr channel_id a{1};
 constexpr channel_id b{2};
 
-std::string record_of(std::string_view payload,
-                      entry_type type = entry_type::command) {
+std::string log_record_of(std::string_view payload,
+                          entry_type type = entry_type::command) {
   return encode_record_header({type, raft_term{1}}, payload)
          + std::string{payload};
 }
 
 /// Two events of channel `a` at 10 and 11.
 std::string events_record() {
-  return record_of(
+  return log_record_of(
     tests::events_payload(a, incarnation{1}, log_offset{10}, 1, {"x", "y"}));
 }
 
@@ -67,12 +67,12 @@ TEST_CASE("commands, barriers and configurations go below the start",
           "[storage][reclaim]") {
   reclaim_rules rules{1};
   rules.set_raft_start(shard, raft_index{5});
-  CHECK(
-    rules.removable(shard, raft_index{4}, record_of(tests::open_payload(a))));
-  CHECK(
-    rules.removable(shard, raft_index{4}, record_of("", entry_type::barrier)));
   CHECK(rules.removable(shard, raft_index{4},
-                        record_of("conf", entry_type::change)));
+                        log_record_of(tests::open_payload(a))));
+  CHECK(rules.removable(shard, raft_index{4},
+                        log_record_of("", entry_type::barrier)));
+  CHECK(rules.removable(shard, raft_index{4},
+                        log_record_of("conf", entry_type::change)));
 }
 
 TEST_CASE("a damaged record is kept for who reads it", "[storage][reclaim]") {

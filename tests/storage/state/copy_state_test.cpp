@@ -5,9 +5,9 @@
 
 #include <utility>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/crc32c.hpp"
 #include "storage/codec/entry.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/raft/rows.hpp"
 #include "tests/storage/state/copy_fixture.hpp"
 
@@ -218,4 +218,27 @@ TEST_CASE_METHOD(copy_fixture,
   write_state(state());
   CHECK(text_of(load_other().channel(one))
         == text_of(node->state(shard).channel(one)));
+}
+
+TEST_CASE_METHOD(copy_fixture,
+                 "a channel keeps its end if retention empties it between the "
+                 "copy of the state and that of the entries",
+                 "[storage][copy]") {
+  commit(open_payload(one));
+  commit(open_payload(two));
+  append(one, {"copied"});
+  copy_entries(no_bound);
+  append(one, {"hidden", "hidden"});
+  append(two, {"hidden"});
+  auto taken = state();
+  auto before = node->state(shard);
+  trim_to(*before.channel(one));
+  commit(encode(close_channel{two}));
+  copy_entries(no_bound);
+  write_state(taken);
+  auto copy = load_other();
+  CHECK(text_of(copy.channel(one)) == text_of(before.channel(one)));
+  CHECK(text_of(copy.channel(two)) == text_of(before.channel(two)));
+  CHECK(other->get(state_family, before.applied_row().key).value()
+        == before.applied_row().value);
 }

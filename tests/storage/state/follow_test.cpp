@@ -5,11 +5,9 @@
 
 #include "storage/state/mend.hpp"
 #include "tests/fixtures/damage.hpp"
-#include "tests/storage/log/channel_fixture.hpp"
+#include "tests/storage/read/channel_fixture.hpp"
 
-using namespace eventd;
-using namespace eventd::storage;
-using namespace eventd::tests::channels;
+namespace eventd::tests::channels {
 
 namespace {
 
@@ -49,7 +47,7 @@ TEST_CASE_METHOD(follow_fixture, "whole rows are followed to the one asked for",
   CHECK_FALSE(follow(all)->last);
 }
 
-TEST_CASE_METHOD(follow_fixture, "damaged rows are made as they were",
+TEST_CASE_METHOD(follow_fixture, "damaged rows are rebuilt as they were",
                  "[storage][follow]") {
   for (uint64_t start : {0, 20}) {
     if (start > 0)
@@ -89,7 +87,7 @@ TEST_CASE_METHOD(follow_fixture,
   auto index = decode_idx_row(given->front().value)->index;
   overwrite(index, "damaged");
   CHECK_FALSE(shard_state::load(node->db(), shard));
-  // Else the channel would seem to end before it.
+  // Otherwise the channel would seem to end before that entry.
   overwrite(index, std::nullopt);
   CHECK_FALSE(shard_state::load(node->db(), shard));
   CHECK(rows_from_own_log(node->db(), {shard, index, channel, {}, 0}).error()
@@ -123,20 +121,21 @@ TEST_CASE("the log is read once for all channels that end in an unreadable "
       REQUIRE(node->append(shard, id, {"a", "b"}));
     }
     REQUIRE(node->db().flush());
-    // Its row is elsewhere, and tells whose the damaged record is.
+    // Its row is in another block, and shows which channel the damaged record
+    // belongs to.
     REQUIRE(node->commit(shard, tests::open_payload(other)));
     REQUIRE(node->append(shard, other, {"a", "b"}));
     overwrite(node->db(), other, [](auto& x) { tests::flip(x.back()); });
   }
   auto tables = tests::tables_of(dir / "data", "idx");
   REQUIRE(tables.size() == 1);
-  // In the first key, behind three lengths.
+  // In the first key, after three lengths.
   tests::flip_bit(tables[0], 3 + idx_key_bytes - 1);
   {
     auto node = open();
     for (const auto& [id, row] : node->state(shard).channels())
       CHECK(row.end == log_offset{2});
-    // Not needed again.
+    // The log is not needed again.
     overwrite(node->db(), last, [](auto& x) { x = "damaged"; });
   }
   auto node = open();
@@ -144,3 +143,5 @@ TEST_CASE("the log is read once for all channels that end in an unreadable "
   for (auto id : {channel_id{1}, last, other})
     CHECK(node->append(shard, id, {"c"}).value() == log_offset{2});
 }
+
+} // namespace eventd::tests::channels

@@ -7,9 +7,9 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/raft/server_id.hpp"
 #include "tests/fixtures/golden.hpp"

@@ -4,7 +4,7 @@
 #include "storage/state/mend.hpp"
 
 #include "storage/codec/entry.hpp"
-#include "storage/log/channel_reader.hpp"
+#include "storage/log/records.hpp"
 #include "storage/model/limits.hpp"
 #include "tests/fixtures/damage.hpp"
 #include "tests/storage/state/copy_fixture.hpp"

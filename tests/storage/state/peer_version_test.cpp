@@ -1,14 +1,15 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// What a directory remembers of the versions of other nodes, also if an older
-// eventd, which remembers only their starts, has used it in between.
+// A data directory remembers the versions of other nodes. This must also work
+// if an older eventd, which remembers only their starts, has used it in
+// between.
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/state/identity.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"
@@ -40,7 +41,7 @@ struct peer_version_fixture {
   }
 };
 
-/// The row of a start as every eventd writes it.
+/// Returns the row of a start, as every version of eventd writes it.
 std::string start_row(uint64_t counter, uint64_t id) {
   std::string body;
   storage::put_fixed(body, counter);
@@ -51,7 +52,7 @@ std::string start_row(uint64_t counter, uint64_t id) {
 } // namespace
 
 TEST_CASE_METHOD(peer_version_fixture,
-                 "what a peer ran is known after a restart",
+                 "a peer's version is known after a restart",
                  "[storage][identity][versions]") {
   const storage::peer_boot seen{3, 33, 2, "0.2.0"};
   REQUIRE(storage::store_peer_boot(*db, peer, seen));
@@ -60,10 +61,10 @@ TEST_CASE_METHOD(peer_version_fixture,
   CHECK(load() == seen);
 }
 
-TEST_CASE_METHOD(peer_version_fixture,
-                 "what a peer ran is forgotten when an older eventd has seen "
-                 "it start again",
-                 "[storage][identity][versions]") {
+TEST_CASE_METHOD(
+  peer_version_fixture,
+  "a peer's version is forgotten when an older eventd has seen it start again",
+  "[storage][identity][versions]") {
   put(storage::state_row::peer_boot, start_row(3, 33));
   CHECK(load() == storage::peer_boot{3, 33, 0, ""});
   REQUIRE(storage::store_peer_boot(*db, peer, {3, 33, 2, "0.2.0"}));

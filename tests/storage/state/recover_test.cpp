@@ -5,9 +5,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "storage/codec/bytes.hpp"
 #include "storage/codec/key.hpp"
-#include "storage/log/channel_reader.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/rocks/reclaim.hpp"
 #include "tests/fixtures/golden.hpp"
 #include "tests/fixtures/print.hpp"
@@ -19,7 +18,7 @@ using namespace eventd::storage;
 
 namespace {
 
-constexpr shard_id shard{1};
+constexpr shard_id its_shard{1};
 constexpr channel_id channel{1};
 
 struct recover_fixture {
@@ -29,7 +28,7 @@ struct recover_fixture {
 
   result<recovered_shard> recover_shard() {
     raft_driver::options options;
-    options.shard = shard;
+    options.shard = its_shard;
     return recover(*db, options, 1'000);
   }
 
@@ -49,7 +48,7 @@ struct recover_fixture {
     std::string body;
     put_fixed(body, index);
     write_batch batch{*db};
-    batch.put(state_family, state_key(state_row::applied, shard),
+    batch.put(state_family, state_key(state_row::applied, its_shard),
               seal_row(body));
     REQUIRE(db->write(batch, false));
   }
@@ -74,7 +73,7 @@ TEST_CASE_METHOD(recover_fixture, "bootstrap makes all shards, once",
   CHECK(first->state.applied() == raft_index{0});
   CHECK(first->unapplied.size() == 1);
   run_node([](tests::storage_node& node) {
-    REQUIRE(node.commit(shard, tests::open_payload(channel)));
+    REQUIRE(node.commit(its_shard, tests::open_payload(channel)));
   });
   REQUIRE(bootstrap(*db, 1));
   auto again = recover_shard();
@@ -97,11 +96,11 @@ TEST_CASE_METHOD(recover_fixture,
                  "[storage][recover]") {
   raft_index last;
   run_node([&](tests::storage_node& node) {
-    REQUIRE(node.commit(shard, tests::open_payload(channel)));
-    last = node.driver(shard).last();
+    REQUIRE(node.commit(its_shard, tests::open_payload(channel)));
+    last = node.driver(its_shard).last();
     for (auto* data : {"a", "b", "c"})
       REQUIRE(node.write_half(
-        shard,
+        its_shard,
         tests::events_payload(channel, incarnation{1},
                               log_offset{uint64_t(data[0] - 'a')}, 1, {data})));
   });
@@ -112,9 +111,9 @@ TEST_CASE_METHOD(recover_fixture,
   CHECK(recovered->driver.last() >= last + 3);
   // All that is persisted on the only voter gets committed.
   run_node([](tests::storage_node& node) {
-    CHECK(node.read_all(shard, channel).value()
+    CHECK(node.read_all(its_shard, channel).value()
           == std::vector<std::string>{"a", "b", "c"});
-    CHECK(node.append(shard, channel, {"d"}).value() == log_offset{3});
+    CHECK(node.append(its_shard, channel, {"d"}).value() == log_offset{3});
   });
 }
 
@@ -122,10 +121,10 @@ TEST_CASE_METHOD(recover_fixture, "an applied index outside the log is refused",
                  "[storage][recover]") {
   raft_index last;
   run_node([&](tests::storage_node& node) {
-    REQUIRE(node.commit(shard, tests::open_payload(channel)));
-    REQUIRE(node.move_start(shard));
-    REQUIRE(node.append(shard, channel, {"x"}));
-    last = node.driver(shard).last();
+    REQUIRE(node.commit(its_shard, tests::open_payload(channel)));
+    REQUIRE(node.move_start(its_shard));
+    REQUIRE(node.append(its_shard, channel, {"x"}));
+    last = node.driver(its_shard).last();
   });
   REQUIRE(recover_shard());
   for (auto bad : {last.value + 1, uint64_t{1}}) {
@@ -141,12 +140,12 @@ TEST_CASE_METHOD(recover_fixture,
                  "[storage][recover]") {
   raft_index last;
   run_node([&](tests::storage_node& node) {
-    REQUIRE(node.commit(shard, tests::open_payload(channel)));
-    last = node.driver(shard).last();
-    REQUIRE(node.write_half(shard, tests::open_payload(channel_id{3})));
+    REQUIRE(node.commit(its_shard, tests::open_payload(channel)));
+    last = node.driver(its_shard).last();
+    REQUIRE(node.write_half(its_shard, tests::open_payload(channel_id{3})));
   });
   write_batch batch{*db};
-  batch.remove(log_family(shard), log_key(last + 1));
+  batch.remove(log_family(its_shard), log_key(last + 1));
   REQUIRE(db->write(batch, false));
   auto recovered = recover_shard();
   REQUIRE_FALSE(recovered);
@@ -159,18 +158,18 @@ TEST_CASE_METHOD(recover_fixture,
                  "[storage][recover]") {
   std::string record;
   run_node([&](tests::storage_node& node) {
-    REQUIRE(node.commit(shard, tests::open_payload(channel)));
-    REQUIRE(node.append(shard, channel, {"x"}));
-    record
-      = **node.db().get(log_family(shard), log_key(node.driver(shard).last()));
-    REQUIRE(
-      node.commit(shard, encode(trim_channel{channel, log_offset{1}, 100})));
-    REQUIRE(node.move_start(shard));
+    REQUIRE(node.commit(its_shard, tests::open_payload(channel)));
+    REQUIRE(node.append(its_shard, channel, {"x"}));
+    record = **node.db().get(log_family(its_shard),
+                             log_key(node.driver(its_shard).last()));
+    REQUIRE(node.commit(its_shard,
+                        encode(trim_channel{channel, log_offset{1}, 100})));
+    REQUIRE(node.move_start(its_shard));
   });
-  CHECK_FALSE(db->rules().removable(shard, raft_index{3}, record));
+  CHECK_FALSE(db->rules().removable(its_shard, raft_index{3}, record));
   auto recovered = recover_shard();
   REQUIRE(recovered);
-  CHECK(db->rules().removable(shard, raft_index{3}, record));
+  CHECK(db->rules().removable(its_shard, raft_index{3}, record));
   CHECK_FALSE(
-    db->rules().removable(shard, recovered->driver.start().index, record));
+    db->rules().removable(its_shard, recovered->driver.start().index, record));
 }

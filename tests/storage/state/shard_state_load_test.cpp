@@ -8,7 +8,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "storage/log/channel_reader.hpp"
+#include "storage/read/channel_reader.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/storage_node.hpp"
 #include "tests/fixtures/temp_dir.hpp"
@@ -20,7 +20,7 @@ using eventd::tests::open_payload;
 
 namespace {
 
-constexpr shard_id shard{1};
+constexpr shard_id loaded_shard{1};
 
 /// All of a state as text: two states with one text are one state.
 std::string text_of(const shard_state& x) {
@@ -119,12 +119,12 @@ TEST_CASE("what is loaded equals what was applied, for 40 000 random commands",
     wipe.remove_range(idx_family, std::string_view{"\0", 1},
                       std::string(12, '\xff'));
     REQUIRE(db->write(wipe, false));
-    auto state = shard_state::load(*db, shard);
+    auto state = shard_state::load(*db, loaded_shard);
     REQUIRE(state);
     command_dice dice{std::mt19937_64{seed}};
     for (int i = 0; i < 2'000; ++i) {
       write_job job;
-      job.shard = shard;
+      job.shard = loaded_shard;
       REQUIRE(state->apply(state->applied() + 1, entry_type::command,
                            dice.next(*state), job.rows));
       job.rows.push_back(state->applied_row());
@@ -133,7 +133,7 @@ TEST_CASE("what is loaded equals what was applied, for 40 000 random commands",
       REQUIRE(db->write(batch, false));
       if (i % 50 != 0)
         continue;
-      auto loaded = shard_state::load(*db, shard);
+      auto loaded = shard_state::load(*db, loaded_shard);
       REQUIRE(loaded);
       REQUIRE(text_of(*loaded) == text_of(*state));
     }
@@ -145,9 +145,9 @@ TEST_CASE("what is loaded equals what was applied, for 40 000 random commands",
 TEST_CASE("a damaged row of the state is refused", "[storage][shard_state]") {
   tests::temp_dir dir;
   auto db = std::move(database::open({dir / "data", 2, false, {}}).value());
-  shard_state state = shard_state::load(*db, shard).value();
+  shard_state state = shard_state::load(*db, loaded_shard).value();
   write_job job;
-  job.shard = shard;
+  job.shard = loaded_shard;
   for (const auto& payload :
        {open_payload(channel_id{1}),
         events_payload(channel_id{1}, incarnation{1}, log_offset{0}, 1, {"x"}),
@@ -168,7 +168,7 @@ TEST_CASE("a damaged row of the state is refused", "[storage][shard_state]") {
     batch.clear();
     batch.put(row.where, row.key, bad);
     REQUIRE(db->write(batch, false));
-    auto loaded = shard_state::load(*db, shard);
+    auto loaded = shard_state::load(*db, loaded_shard);
     REQUIRE_FALSE(loaded);
     CHECK(loaded.error() == ec::corrupt_record);
     batch.clear();
@@ -177,5 +177,5 @@ TEST_CASE("a damaged row of the state is refused", "[storage][shard_state]") {
     ++damaged;
   }
   CHECK(damaged == 6);
-  CHECK(shard_state::load(*db, shard));
+  CHECK(shard_state::load(*db, loaded_shard));
 }

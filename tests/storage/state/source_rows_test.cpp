@@ -17,7 +17,7 @@ namespace eventd::tests {
 
 namespace {
 
-/// The first entry of channel 1, with one event for each position.
+/// Returns the first entry of channel 1, with one event for each position.
 std::string entry_with_positions(const std::vector<std::string>& positions) {
   storage::events_header header;
   header.channel = channel_id{1};

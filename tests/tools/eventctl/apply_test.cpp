@@ -22,7 +22,7 @@ constexpr auto two_objects
 constexpr auto secret_path = "/api/v1/namespaces/shop/secrets/a";
 constexpr auto shop_path = "/api/v1/namespaces/shop";
 
-/// What changed something, of all that a server was asked.
+/// Returns the requests to the server that change something.
 std::vector<std::string> changes_at(const fake_server& server) {
   auto all = server.seen();
   std::erase_if(all, [](auto& x) { return x.starts_with("GET "); });
@@ -31,7 +31,7 @@ std::vector<std::string> changes_at(const fake_server& server) {
 
 } // namespace
 
-TEST_CASE("a namespace is applied before what stands in it",
+TEST_CASE("a namespace is applied before the objects in it",
           "[eventctl][apply]") {
   auto server = api_server({{"PATCH " + std::string{secret_path}, "{}"},
                             {"PATCH " + std::string{shop_path}, "{}"}});
@@ -44,7 +44,7 @@ TEST_CASE("a namespace is applied before what stands in it",
           "PATCH " + std::string{secret_path} + "?fieldValidation=Strict"});
 }
 
-TEST_CASE("a namespace is deleted after what stands in it",
+TEST_CASE("a namespace is deleted after the objects in it",
           "[eventctl][delete]") {
   auto server = api_server({{"DELETE " + std::string{secret_path}, "{}"},
                             {"DELETE " + std::string{shop_path}, "{}"}});
@@ -57,8 +57,9 @@ TEST_CASE("a namespace is deleted after what stands in it",
   CHECK(again.out.empty());
 }
 
-TEST_CASE("an unknown kind is told with its line, and the others are applied",
-          "[eventctl][apply]") {
+TEST_CASE(
+  "an unknown kind is reported with its line, and the others are applied",
+  "[eventctl][apply]") {
   auto server = api_server({{"PATCH " + std::string{shop_path}, "{}"}});
   auto x = run_command(server, {"apply", "-f", "-"},
                        "apiVersion: v1\nkind: Secrets\nmetadata: {name: a}\n"
@@ -69,7 +70,7 @@ TEST_CASE("an unknown kind is told with its line, and the others are applied",
   CHECK(x.err.starts_with("error: stdin: line 2: secrets/a: "));
 }
 
-TEST_CASE("a Status is told like a problem, with the line of its field",
+TEST_CASE("a Status is reported like a problem, with the line of its field",
           "[eventctl][apply]") {
   fake_server server{[](auto& asked) {
     auto is_change = asked.method_string() == "PATCH";
@@ -89,7 +90,7 @@ TEST_CASE("a Status is told like a problem, with the line of its field",
            "not a field (invalid_resource)\n");
 }
 
-TEST_CASE("the server's warnings are told", "[eventctl][apply]") {
+TEST_CASE("the server's warnings are printed", "[eventctl][apply]") {
   fake_server server{[](auto& asked) {
     auto is_change = asked.method_string() == "PATCH";
     return fake_server::reply{fake_server::answer(

@@ -23,7 +23,7 @@
 /// Runs commands of eventctl in the test's process.
 namespace eventd::tests {
 
-/// What a stream writes or reads, for the length of one test.
+/// Redirects a stream to a string while this object lives.
 class redirected {
 public:
   redirected(std::ios& stream, const std::string& input = {})
@@ -79,8 +79,8 @@ inline fake_server answering(unsigned status, const std::string& body) {
   }};
 }
 
-/// What a server with the Kubernetes API answers to "METHOD path", beside its
-/// discovery. Everything else is not found.
+/// The answers of a server with the Kubernetes API, by "METHOD path". It also
+/// serves discovery, and answers everything else with 404.
 using api_answers = std::map<std::string, std::string>;
 
 namespace discovery_answers {

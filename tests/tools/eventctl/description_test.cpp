@@ -20,7 +20,7 @@ auto described_channel = json::parse(
 
 } // namespace
 
-TEST_CASE("a description tells conditions with their reasons",
+TEST_CASE("a description shows conditions with their reasons",
           "[eventctl][description]") {
   auto text = description_of(described_channel, nullptr, 5'000, false);
   CHECK(text.find("Name:        orders\n") != text.npos);
@@ -41,7 +41,7 @@ TEST_CASE("a description shows the output of a program line by line",
         != text.npos);
 }
 
-TEST_CASE("a description tells the Events in their order",
+TEST_CASE("a description shows the Events in their order",
           "[eventctl][description]") {
   auto events = json::parse(
     R"({"items":[{"type":"Warning","reason":"Refused","message":"it says 500",)"

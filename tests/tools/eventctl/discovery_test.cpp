@@ -12,7 +12,7 @@ using eventctl::discovery;
 
 namespace {
 
-/// The paths of the kinds that some words mean, one a line.
+/// Returns the paths of the kinds that the words select, one per line.
 std::string paths_of(discovery& kinds, std::string_view words) {
   auto found = kinds.find(words);
   if (!found)
@@ -59,7 +59,7 @@ TEST_CASE("a kind is found by the words that the server knows",
     INFO(words);
     CHECK(paths_of(kinds, words) == paths);
   }
-  // Once each: the groups, and the kinds of three versions.
+  // One request for the groups, and one for each of three versions.
   CHECK(server.seen().size() == 4);
 }
 
@@ -104,7 +104,7 @@ TEST_CASE("a server without discovery has the first two kinds",
   CHECK(server.seen().size() == 1);
 }
 
-TEST_CASE("a server that fails is no server without discovery",
+TEST_CASE("a failing server is not mistaken for one without discovery",
           "[eventctl][discovery]") {
   auto server = tests::answering(503, "");
   tools::http_client client{server.address()};

@@ -114,7 +114,7 @@ TEST_CASE("a long list comes in pages and is shown as one", "[eventctl][get]") {
              + "?labelSelector=a%3Db&limit=500&continue=b%2F1");
 }
 
-TEST_CASE("what cannot be meant is refused before the server is asked",
+TEST_CASE("contradictory arguments are refused before the server is asked",
           "[eventctl][get]") {
   auto server = api_server({});
   for (const std::vector<std::string>& words :

@@ -90,11 +90,11 @@ TEST_CASE("a document without a name is refused by file and line",
   CHECK_FALSE(read_manifests("a: [", "x.yaml").has_value());
 }
 
-TEST_CASE("what YAML reads as a number or boolean, and must be text, is told",
+TEST_CASE("a text that YAML reads as a number or boolean is reported",
           "[eventctl][manifest]") {
   struct row {
     const char* metadata;
-    const char* words; ///< Empty: taken.
+    const char* words; ///< Empty if it is accepted.
   };
   for (auto& [metadata, words] : std::initializer_list<row>{
          {"{name: 2026}", "metadata.name must be text, but YAML reads this as "
@@ -129,8 +129,9 @@ TEST_CASE("a field that a merge key brings is found where it stands",
   CHECK(place_of(x->front(), "spec.two.other") == "x.yaml: line 7: ");
 }
 
-TEST_CASE("a folder is read by name, and those in it only when that is meant",
-          "[eventctl][manifest]") {
+TEST_CASE(
+  "a folder is read in the order of names, and its subfolders only if asked",
+  "[eventctl][manifest]") {
   tests::temp_dir dir;
   auto folder = std::filesystem::path{dir.path()};
   std::filesystem::create_directories(folder / "more.yaml");
@@ -155,7 +156,7 @@ TEST_CASE("a folder is read by name, and those in it only when that is meant",
   CHECK(names(true) == "abc");
   auto none = load_manifests({{(folder / "empty.yaml").string()}, false});
   REQUIRE_FALSE(none.has_value());
-  CHECK(none.error().detail.ends_with("empty.yaml: no resource in it"));
+  CHECK(none.error().detail.ends_with("empty.yaml: contains no resource"));
   CHECK(load_manifests({{(folder / "gone").string()}, false}).error()
         == ec::not_found);
 }

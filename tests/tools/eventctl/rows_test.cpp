@@ -58,7 +58,7 @@ TEST_CASE("a Table has the server's columns, all of them only when asked for",
   CHECK(wide.read(table, 0)
         == std::vector<table_row>{{"shop", "thing.a.b/a", "3", ""}});
   CHECK(wide.header() == table_row{"NAMESPACE", "NAME", "SIZE", "WHY"});
-  // A watch names them once.
+  // A watch sends the columns only once.
   auto next = json::parse(
     R"({"kind":"Table","columnDefinitions":null,"rows":[{"cells":["b",4]}]})");
   CHECK(narrow.read(next, 0) == std::vector<table_row>{{"b", "4"}});

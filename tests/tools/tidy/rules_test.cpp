@@ -61,6 +61,24 @@ TEST_CASE("a source may not include upwards, foreign, or what is not there",
            "layer storage/b.cpp:5\n");
 }
 
+TEST_CASE("a cycle between folders, or a folder without a place, is found",
+          "[tools][tidy]") {
+  tree files{{"runtime/main.cpp", "#include \"runtime/http/h.hpp\"\n"},
+             {"runtime/http/h.hpp", "#include \"runtime/bus/b.hpp\"\n"
+                                    "#include <boost/beast.hpp>\n"},
+             {"runtime/bus/b.hpp", "#include <boost/asio.hpp>\n"},
+             {"runtime/bus/deep/c.cpp", "#include \"runtime/bus/b.hpp\"\n"
+                                        "#include \"runtime/http/h.hpp\"\n"
+                                        "#include <boost/beast.hpp>\n"},
+             {"runtime/new/n.hpp", ""}};
+  CHECK(places(check_layers(files, "runtime/*: bus http\n"
+                                   "runtime: boost\n"
+                                   "runtime/bus: -boost/beast\n"))
+        == "layer runtime/bus/deep/c.cpp:2\n"
+           "layer runtime/bus/deep/c.cpp:3\n"
+           "layer runtime/new/n.hpp:0\n");
+}
+
 TEST_CASE("a file, a function and a line may be as large as their caps",
           "[tools][tidy]") {
   auto function = "void f(int x)\n{\n" + repeat("  g({1, 2});\n", 57) + "}\n";

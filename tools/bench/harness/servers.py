@@ -80,16 +80,24 @@ class Server:
 
 
 class Eventd(Server):
+    """The one launcher of eventd in Python. With `plain`, which is a second
+    address, the node speaks TLS at its own and plain HTTP at that one."""
+
     def __init__(self, stage, bin_dir, io_threads=1, host="127.0.0.1",
-                 name="eventd", more=()):
-        self.bin_dir = bin_dir
+                 name="eventd", more=(), file="eventd", plain=None):
+        self.bin_dir, self.plain = bin_dir, plain
         self.data = stage.path / f"{name}.data"
         address = f"{host}:{free_port(host)}"
+        tls = ["--tls", "--plain-listen", plain] if plain else []
         super().__init__(stage, name, address, [
-            bin_dir / "eventd", "--listen", address, "--data-dir", self.data,
-            "--log-level", "warn", "--io-threads", io_threads, *more])
+            bin_dir / file, "--listen", address, "--data-dir", self.data,
+            "--log-level", "warn", "--io-threads", io_threads, *tls, *more])
 
     def is_ready(self):
+        if self.plain:
+            # The line comes after the administrator's token is written.
+            log = self.stage.path / f"{self.name}.log"
+            return "ready https" in log.read_text()
         return http_get(self.address, "/readyz")[0] == 200
 
     def apply(self, manifests, lanes=1):

@@ -1,15 +1,15 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Calls beside request/reply of nats-server. Each server gets one caller and one
-// member of a group, which reads the JSON of a call and sends it back.
+// Compares calls with request/reply of nats-server. Each server gets one caller
+// and one member of a group, which reads the JSON of a call and sends it back.
 
 import { payload, Session } from './session.mjs';
 import {
   cleanups, cpuMs, npmPackage, quantile, start, startEventd,
-} from './stage.mjs';
+} from './servers.mjs';
 
-/** @import { Plan } from './stage.mjs' */
+/** @import { Plan } from './servers.mjs' */
 /**
  * @typedef {object} Contender
  * @property {string} name

@@ -7,10 +7,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 import { Session } from './session.mjs';
 import {
-  clearStage, cpuMs, create, residentKiB, spread, startEventd,
-} from './stage.mjs';
+  cleanUp, cpuMs, create, residentKiB, spread, startEventd,
+} from './servers.mjs';
 
-/** @import { Plan, Server } from './stage.mjs' */
+/** @import { Plan, Server } from './servers.mjs' */
 
 const channel = 'bench';
 // More could overflow the server's queue of new connections.
@@ -67,7 +67,7 @@ export async function idle(plan) {
       '% of a core': percent,
       '% without them': emptyPercent,
     });
-    await clearStage();
+    await cleanUp();
   }
   return rows;
 }

@@ -4,15 +4,15 @@
 // How soon a group reacts when members come and go.
 
 import { once } from 'node:events';
-import { createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-import { Session } from './session.mjs';
-import { create, spread, start, startEventd } from './stage.mjs';
+import { startNodes } from '../launcher.mjs';
 
-/** @import { AddressInfo } from 'node:net' */
-/** @import { Plan, Server } from './stage.mjs' */
+import { Session } from './session.mjs';
+import { create, spread, start, startEventd } from './servers.mjs';
+
+/** @import { Plan, Server } from './servers.mjs' */
 
 const holderScript = fileURLToPath(new URL('holder.mjs', import.meta.url));
 const joinsPerRound = 12;
@@ -62,22 +62,9 @@ export async function takeover(plan) {
   return rows;
 }
 
-/** @param {string} host */
-async function freeAddress(host) {
-  const server = createServer().listen(0, host);
-  await once(server, 'listening');
-  const { port } = /** @type {AddressInfo} */ (server.address());
-  await once(server.close(), 'close');
-  return `${host}:${port}`;
-}
-
-/** Waits until it is healthy, or the part's time is over. @param {Plan} plan */
+/** Waits until the cluster is healthy. The caller limits the time. @param {Plan} plan */
 async function startCluster(plan) {
-  const links
-    = await Promise.all([1, 2, 3].map((id) => freeAddress(`127.0.0.${id}`)));
-  const peers = links.map((link, i) => `${i + 1}=${link}`).join();
-  const nodes = await Promise.all(links.map((link, i) => startEventd(plan,
-    '--node-id', String(i + 1), '--cluster-listen', link, '--peers', peers)));
+  const nodes = await startNodes((flags) => startEventd(plan, ...flags));
   for (;; await sleep(50)) {
     const answer = await fetch(`${nodes[0].url}/v1/cluster`);
     const { shards }

@@ -7,12 +7,14 @@ import { cpus, loadavg } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 
+import { inTime } from '../launcher.mjs';
+
 import { calls } from './calls.mjs';
 import { fanout, idle } from './crowd.mjs';
 import { presence, takeover } from './groups.mjs';
-import { clearStage, inTime } from './stage.mjs';
+import { cleanUp } from './servers.mjs';
 
-/** @import { Plan, Row } from './stage.mjs' */
+/** @import { Plan, Row } from './servers.mjs' */
 
 const usage = `usage: tools/bench/sessions [OPTION]... [PROGRAMS]
 
@@ -109,8 +111,8 @@ async function run({ help, names, plan }) {
   /** @type {Record<string, Row[]>} */
   const figures = {};
   for (const name of names) {
-    figures[name] = await inTime(parts[name](plan), name, patienceS);
-    await clearStage();
+    figures[name] = await inTime(parts[name](plan), name, 1000 * patienceS);
+    await cleanUp();
     console.log(`${name}\n\n${tableOf(figures[name])}\n`);
   }
   console.log(JSON.stringify({ machine, plan, ...figures }));
@@ -121,7 +123,7 @@ process.on('uncaughtException', (error) => {
   console.error(`sessions: ${error.message}`);
   process.exit(failureCode);
 });
-// The handler of 'exit' stops the servers.
+// The launcher stops the servers when this process exits.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
   process.on(signal, () => process.exit(1));
 const asked = readCommandLine();

@@ -8,7 +8,7 @@ import { randomUUID } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { constants, deflateRawSync } from 'node:zlib';
 
-import { cleanups, npmPackage } from './stage.mjs';
+import { cleanups, npmPackage } from './servers.mjs';
 
 /** The data of each event, call and answer: 128 bytes of JSON. */
 export const payload = { text: 'x'.repeat(117) };

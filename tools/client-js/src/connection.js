@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Keeps one WebSocket open to one of the nodes, and knows that node's clock.
+// Keeps one WebSocket open to one of the nodes, and tracks that node's clock.
 
 /** @import { Message } from './messages.js' */
 import { problem } from './messages.js';
@@ -46,11 +46,11 @@ export class Connection {
   #hello;
   /** How far the node's clock was ahead of `now()` at the last pings. */
   #leadsMs = [0];
-  /** Counts the attempts that are over. */
+  /** Counts the finished attempts to connect. */
   #turn = 0;
   #failures = 0;
   #timer = 0;
-  /** Closes the socket that `move` has left. */
+  /** Closes the socket that `move` has left open. */
   #retire = () => {};
 
   /**
@@ -76,13 +76,14 @@ export class Connection {
     return !!this.#hello;
   }
 
-  /** A ping that was read late makes the clock seem slow, hence the maximum. */
+  /** Takes the maximum, because a late ping makes the clock seem slow. */
   get time() {
     return now() + Math.max(...this.#leadsMs);
   }
 
   /**
-   * Partly random, so that the clients of a node do not all return at once.
+   * Returns the pause before a retry. It is partly random, so that the clients
+   * of a node do not all return at once.
    * @param {number} failures
    */
   pauseMs(failures) {
@@ -124,9 +125,10 @@ export class Connection {
   }
 
   /**
-   * Leaves a node that does not answer, if there is another. The socket stays
-   * open for so long: if only the group has no leader, the members must not be
-   * seen to leave before they have joined again.
+   * Leaves a node that does not answer, if there is another. The old socket
+   * stays open for `lingerMs`. The node may be fine while the group has no
+   * leader, and then it must not report that the members have left before they
+   * have joined again.
    * @param {number} lingerMs
    */
   move(lingerMs) {
@@ -154,7 +156,7 @@ export class Connection {
         return;
       if (this.#hello && now() - began > steadyMs)
         this.#failures = 0;
-      this.close(4008); // 1000 would say that its members leave on purpose.
+      this.close(4008); // With 1000, its members would leave their groups.
       this.#after(this.pauseMs(this.#failures++), () => this.#dial());
       this.#onStatus(false, url, cause?.message ?? cause?.reason);
     };
@@ -180,7 +182,7 @@ export class Connection {
       protocolOf(this.#options.token).then(open).catch(drop);
     else
       open();
-    // The user's function may have closed the client.
+    // The user's token function may have closed the client.
     if (turn === this.#turn)
       this.#after(helloMsMax, drop);
   }

@@ -20,8 +20,8 @@ const rememberedMax = 4096;
  */
 
 /**
- * Returns the function that takes a delivery. Its signal is aborted once the
- * delivery can no longer be acknowledged.
+ * Returns the function that handles a delivery. The caller aborts its signal
+ * once the delivery can no longer be acknowledged.
  * @param {import('./session.js').Session} session
  * @param {import('../types.js').JoinOptions['onEvent']} onEvent
  */

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// The streams that only read: the events of a channel, the members of a group.
+// The streams that only read: a channel's events, and a group's members.
 
 /** @import { Session } from './session.js' */
 /** @import { SubscribeOptions, WatchOptions } from '../types.js' */

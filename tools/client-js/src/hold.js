@@ -26,7 +26,7 @@ export function trackHold(session, onHold) {
   /** @type {(fence: number, sid: number, leaseMs: number) => Promise<void>} */
   const beat = async (fence, sid, leaseMs) => {
     const grant = grants;
-    // The rest of the lease is the holder's time to stop its work.
+    // The holder needs the last quarter of the lease to stop its work.
     const until = now() + leaseMs * 3 / 4;
     const { status } = await new Request(session, { op: 'beat', sid },
       { timeoutMs: Math.min(leaseMs / 2, 30_000) }).answer.catch((x) => x);
@@ -43,9 +43,9 @@ export function trackHold(session, onHold) {
     }
   };
   return {
-    // After a pause of the process, a timer would tell it too late.
+    // Checks the clock, because a timer fires late if the process was paused.
     fence: () => now() < sureUntil ? told : 0,
-    /** Takes the fence that eventd has granted, or 0; no sid: it is away. */
+    /** Records the granted fence, or 0. Without a sid, it stops asking. */
     grant(fence = 0, sid = 0, leaseMs = 0) {
       ++grants;
       clearTimeout(beatTimer);

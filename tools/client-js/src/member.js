@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// A member of a group: it keeps its place, and runs its handlers.
+// A member of a group. It rejoins when necessary, and runs its handlers.
 
 /** @import { Message } from './messages.js' */
 /** @import { Session } from './session.js' */
@@ -42,7 +42,7 @@ async function answer(stream, onCall, message, signal) {
  */
 export function join(session, group, options = {}) {
   const { onEvent, onCall, onHold, onEnd, ...fields } = options;
-  // eventd refuses other slips, but JSON would leave a function out.
+  // eventd refuses other wrong options, but JSON would drop a function.
   if ([options, ...Object.values(fields)].some((x) => typeof x === 'function'))
     throw new TypeError('join takes { onEvent, onCall, onHold, onEnd }');
   /** @type {Message} */

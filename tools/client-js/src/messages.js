@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Errors and events, as they travel in `eventd.v1`.
+// Errors and events in the form of the protocol `eventd.v1`.
 
 /** @typedef {Record<string, any>} Message */
 
@@ -31,7 +31,7 @@ export function failureOf(error) {
   const status = error?.eventdStatus;
   return {
     status: /^[45]\d\d$/.test(status) ? Number(status) : 500,
-    // eventd keeps no more, and would refuse half of a surrogate pair.
+    // eventd stores no more than this, and refuses half of a surrogate pair.
     message: String(error?.message ?? error).slice(0, 1024)
       .replace(/\p{Cs}/gu, '?'),
   };

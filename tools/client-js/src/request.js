@@ -7,7 +7,7 @@
 import { now } from './connection.js';
 import { EventdError, problem } from './messages.js';
 
-// eventd's own answer to a late call says more, so give it time to arrive.
+// eventd's own timeout error has more details, so give it time to arrive.
 const graceMs = 2000;
 
 export class Request {

@@ -35,7 +35,7 @@ export class Session {
   constructor(urls, options) {
     this.report = options.onError ?? console.error;
     this.link = new Connection(urls, options, (message) => {
-      // In a change of presence, `id` names the member.
+      // In a presence message, `id` is the name of a member.
       const id = typeof message.id === 'number' ? message.id : message.sid;
       if (!id && message.op === 'error')
         this.report(new EventdError(message));
@@ -68,7 +68,7 @@ export class Session {
   }
 
   /**
-   * Runs a callback of the user, whose errors must not break the client.
+   * Runs one of the user's callbacks. Its errors must not break the client.
    * @param {Function | undefined} callback
    * @param {unknown[]} values
    */

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// A stream that outlives connections: it opens again, each time with a new sid.
+// A stream that survives lost connections. Each time, it gets a new sid.
 
 /** @import { Message } from './messages.js' */
 import { EventdError, problem } from './messages.js';
@@ -28,7 +28,7 @@ export class Stream {
   #reject = () => {};
   hasEnded = false;
 
-  /** @type {import('../types.js').Stream} What the user gets. */
+  /** @type {import('../types.js').Stream} The object for the user. */
   handle = {
     ready: new Promise((resolve, reject) => {
       this.#resolve = resolve;

@@ -49,7 +49,7 @@ TEST_CASE("immutable can be set, but not unset", "[kind][core]") {
   }
 }
 
-TEST_CASE("a Secret keeps its values as base64, and never tells them",
+TEST_CASE("a Secret stores its values as base64, and no error shows them",
           "[kind][core]") {
   auto given = object_of(secret_kind, R"("data": {"a": "YW\n55\n", "b": "eA=="},
     "stringData": {"b": "any", "c": ""})");

@@ -88,7 +88,7 @@ TEST_CASE("a Subscription of 2019 names its subscriber in one of three ways",
          {R"(, "subscriber": {"ref": {"kind": "Service", "name": "shop",
              "apiVersion": "serving.knative.dev/v1alpha1"}})",
           "http://shop.example", ""},
-         // Each event is its own answer.
+         // Without a subscriber, each event goes to the reply.
          {reply, orders, ""}}) {
     INFO(more);
     auto given = object_of(old_subscription_kind, spec_of(more));

@@ -12,7 +12,7 @@ using tests::check_accepted;
 using tests::check_refused;
 using tests::object_of;
 
-TEST_CASE("a role says what may be done with what", "[kind][rbac]") {
+TEST_CASE("a role lists verbs and resources", "[kind][rbac]") {
   constexpr auto rule = R"("rules": [{"verbs": ["get"], "apiGroups": [""],
     "resources": ["secrets"], "resourceNames": ["a"]}])";
   constexpr auto urls
@@ -34,7 +34,8 @@ TEST_CASE("a role says what may be done with what", "[kind][rbac]") {
                  {R"("aggregationRule": {})", "aggregationRule"}});
 }
 
-TEST_CASE("a binding gives one role, and never another", "[kind][rbac]") {
+TEST_CASE("a binding grants one role, which cannot be changed",
+          "[kind][rbac]") {
   constexpr auto role = R"("roleRef": {"kind": "Role", "name": "reader"})";
   constexpr auto cluster_role = R"("roleRef": {"kind": "ClusterRole",
     "apiGroup": "rbac.authorization.k8s.io", "name": "reader"})";
@@ -61,8 +62,7 @@ TEST_CASE("a binding gives one role, and never another", "[kind][rbac]") {
                 ec::immutable_field, "roleRef");
 }
 
-TEST_CASE("a role may have a name with colons, but with no slash",
-          "[kind][rbac]") {
+TEST_CASE("the name of a role may have colons, but no slash", "[kind][rbac]") {
   auto named = [](const char* name) {
     auto given = object_of(cluster_role_kind);
     given["metadata"].get_object()["name"] = name;

@@ -16,7 +16,7 @@ namespace {
 
 namespace json = boost::json;
 
-/// A document, a patch, and what becomes of it. Null: it is refused.
+/// A document, a patch, and the result, which is null if the patch is refused.
 struct json_patch_row {
   const char* document;
   const char* patch;
@@ -94,7 +94,7 @@ TEST_CASE("a JSON patch does what the examples of RFC 6902 do",
 TEST_CASE("a JSON patch that does not fit is refused", "[patch][json]") {
   constexpr auto bad = ec::invalid_request;
   for (const auto& row : std::vector<json_patch_row>{
-         // What the document does not have.
+         // Paths that the document does not have.
          {"{}", R"([{"op": "remove", "path": "/a"}])", nullptr},
          {"{}", R"([{"op": "replace", "path": "/a/b", "value": 1}])", nullptr},
          {"[]", R"([{"op": "replace", "path": "/0", "value": 1}])", nullptr},
@@ -112,7 +112,7 @@ TEST_CASE("a JSON patch that does not fit is refused", "[patch][json]") {
          {R"({"a": {}})", R"([{"op": "move", "from": "/a", "path": "/a/b"}])",
           nullptr},
          {"{}", R"([{"op": "remove", "path": ""}])", nullptr},
-         // What is no patch.
+         // Malformed patches.
          {"{}", R"([{"op": "add", "path": "/a"}])", nullptr, bad},
          {"{}", R"([{"op": "merge", "path": "/a", "value": 1}])", nullptr, bad},
          {"{}", R"([{"op": "add", "value": 1}])", nullptr, bad},
@@ -155,7 +155,7 @@ TEST_CASE("a JSON patch reads null and numbers as values", "[patch][json]") {
          R"({"a": 1})"});
 }
 
-TEST_CASE("no value of the document stands in an error", "[patch][json]") {
+TEST_CASE("no error shows a value of the document", "[patch][json]") {
   auto document = json::parse(R"({"data": {"password": "hunter2"}})");
   auto done = apply_json_patch(
     document,

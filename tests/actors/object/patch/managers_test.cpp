@@ -22,14 +22,14 @@ namespace json = boost::json;
 /// An object that several users change.
 class managed_object {
 public:
-  /// A user changes the whole object.
+  /// A user replaces the whole object.
   void update(const std::string& who, const char* becomes) {
     auto next = json::parse(becomes);
     managers.update(user(who, false), compare(tests::shape, document, next));
     document = next;
   }
 
-  /// A user applies this manifest. Answers why it is refused.
+  /// A user applies this manifest. Returns the error, or an empty text.
   std::string apply(const std::string& who, const char* wanted,
                     bool force = false, const char* free = "{}") {
     auto before = managers;
@@ -50,7 +50,7 @@ public:
     return document == json::parse(expected);
   }
 
-  /// The fields of one user as text: ".size .tags[=\"a\"]".
+  /// Returns the fields of one user as text: ".size .tags[=\"a\"]".
   std::string of(const std::string& who) const {
     std::string made;
     for (const auto& x : managers.write())
@@ -73,7 +73,7 @@ private:
 
 } // namespace
 
-TEST_CASE("two who apply different fields do not disturb each other",
+TEST_CASE("two managers that apply different fields do not disturb each other",
           "[patch][managers]") {
   managed_object x;
   CHECK(x.apply("ann", R"({"size": 1, "ports": [{"port": 80}]})") == "");
@@ -81,7 +81,7 @@ TEST_CASE("two who apply different fields do not disturb each other",
   CHECK(x.is(R"({"size": 1, "tags": ["b"],
                  "ports": [{"port": 80}, {"port": 81}]})"));
   CHECK(x.of("ann") == ".ports[port=80] .ports[port=80].port .size");
-  // What ann wants no more goes. What is bob's stays.
+  // The fields that ann leaves out are removed, but bob's stay.
   CHECK(x.apply("ann", R"({"size": 2})") == "");
   CHECK(x.is(R"({"size": 2, "tags": ["b"], "ports": [{"port": 81}]})"));
   CHECK(x.apply("ann", "{}") == "");
@@ -123,7 +123,7 @@ TEST_CASE("a conflict names some of the fields, and counts the others",
   CHECK(refused.size() < 2'000);
 }
 
-TEST_CASE("a field that two agree on goes when both have given it up",
+TEST_CASE("a shared field is removed when both managers have given it up",
           "[patch][managers]") {
   managed_object x;
   x.apply("ann", R"({"size": 1, "tags": ["a"]})");
@@ -134,7 +134,7 @@ TEST_CASE("a field that two agree on goes when both have given it up",
   CHECK(x.is(R"({"tags": ["a"]})"));
 }
 
-TEST_CASE("who changes a field without applying it owns it from then on",
+TEST_CASE("a manager that updates a field owns it from then on",
           "[patch][managers]") {
   managed_object x;
   x.apply("ann", R"({"size": 1, "labels": {"a": "x"}})");
@@ -144,14 +144,14 @@ TEST_CASE("who changes a field without applying it owns it from then on",
   CHECK(x.apply("ann", R"({"size": 1, "labels": {"a": "x"}})")
         == "Apply failed with 1 conflict: conflict with \"edit\" using v1 at "
            "1970-01-01T00:00:02Z: .size");
-  // ann leaves the size to the other, and takes the label away with its object.
+  // The size stays, because the other user owns it. ann's label is removed.
   CHECK(x.apply("ann", "{}") == "");
   CHECK(x.is(R"({"size": 3, "labels": {"b": "y"}})"));
   x.update("edit", R"({"size": 3})");
   CHECK(x.of("edit") == ".size");
 }
 
-TEST_CASE("the same name can apply and change", "[patch][managers]") {
+TEST_CASE("the same manager can apply and update", "[patch][managers]") {
   managed_object x;
   x.apply("ann", R"({"size": 1})");
   x.update("ann", R"({"size": 2})");
@@ -160,7 +160,7 @@ TEST_CASE("the same name can apply and change", "[patch][managers]") {
   CHECK(x.managers.write().size() == 1);
 }
 
-TEST_CASE("to apply the same again changes nothing, not even a time",
+TEST_CASE("applying the same manifest again changes nothing, not even a time",
           "[patch][managers]") {
   managed_object x;
   x.apply("ann", R"({"size": 1})");
@@ -199,8 +199,7 @@ TEST_CASE("the number of managers is bounded", "[patch][managers]") {
   CHECK(y.apply("user-0", "{}") == "");
 }
 
-TEST_CASE("what is no list of managers is not read as one",
-          "[patch][managers]") {
+TEST_CASE("a malformed list of managers is refused", "[patch][managers]") {
   for (auto text :
        {"{}", "[1]", "[{}]", R"([{"manager": "a", "operation": "Apply"}])",
         R"([{"manager": "a", "operation": "Own", "fieldsV1": {}}])",

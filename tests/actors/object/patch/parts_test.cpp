@@ -27,7 +27,7 @@ std::string text(const std::vector<std::string>& paths) {
 
 } // namespace
 
-TEST_CASE("what belongs together is one field", "[patch][parts]") {
+TEST_CASE("a value that cannot be split is one field", "[patch][parts]") {
   struct row {
     const char* document;
     const char* fields;
@@ -37,7 +37,8 @@ TEST_CASE("what belongs together is one field", "[patch][parts]") {
          {R"({"ports": [{"port": 80}]})",
           ".ports[port=80] .ports[port=80].port"},
          {R"({"tags": ["a"]})", R"(.tags[="a"])"},
-         // One value: it has no key, is empty, or nobody knows its key.
+         // Single values: a list without a key, an empty one, or an unknown
+         // one.
          {R"({"steps": ["a"]})", ".steps"},
          {R"({"ports": [{"name": "a"}]})", ".ports"},
          {R"({"ports": [{"port": 1}, {"port": 1}]})", ".ports"},
@@ -77,7 +78,8 @@ TEST_CASE("a comparison tells set fields from those that are gone",
   }
 }
 
-TEST_CASE("what is merged is set, and nothing else changes", "[patch][parts]") {
+TEST_CASE("a merge sets the given fields, and changes nothing else",
+          "[patch][parts]") {
   struct row {
     const char* x;
     const char* more;
@@ -103,7 +105,7 @@ TEST_CASE("what is merged is set, and nothing else changes", "[patch][parts]") {
   }
 }
 
-TEST_CASE("what is pruned is gone, unless somebody keeps it",
+TEST_CASE("pruning removes a field, unless another manager keeps it",
           "[patch][parts]") {
   struct row {
     const char* x;
@@ -127,7 +129,7 @@ TEST_CASE("what is pruned is gone, unless somebody keeps it",
     auto all = fields_of(tests::shape, parse(gone));
     CHECK(pruned(tests::shape, parse(x), all, {}) == parse(expected));
   }
-  // Somebody else has named the port, so it stays, with its number.
+  // Somebody else has set the port's name, so the port and its number stay.
   auto all = fields_of(tests::shape, parse(R"({"ports": [{"port": 1}]})"));
   auto name = fields_of(tests::shape, parse(port));
   name.remove(all);

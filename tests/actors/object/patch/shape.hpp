@@ -7,7 +7,7 @@
 
 #include "actors/object/schema.hpp"
 
-/// A kind that has each sort of field, for tests of patches.
+/// A schema with every type of field, for the tests of patches.
 namespace eventd::tests {
 
 inline constexpr auto port_fields = std::to_array<actors::field>({

@@ -82,7 +82,7 @@ TEST_CASE("directives of a strategic patch delete, replace, retain and sort",
     {R"({"tags": ["a", "b", "a"]})",
      R"({"$deleteFromPrimitiveList/tags": ["a"], "tags": ["c"]})",
      R"({"tags": ["b", "c"]})"},
-    // As `kubectl apply` writes it: the user's order, among what others added.
+    // As `kubectl apply` sends it: the user's order, plus what others added.
     {R"({"ports": [{"port": 80}, {"port": 99}]})",
      R"({"$setElementOrder/ports": [{"port": 81}, {"port": 80}],
          "ports": [{"port": 81}]})",

@@ -25,7 +25,7 @@ std::string watch_spec_of(const std::string& members) {
   return R"("spec": {)" + members + '}';
 }
 
-/// What the first lane asks for, up to its query, after it has found the kind.
+/// Returns the path that the first lane lists once it has found the kind.
 std::string first_list(const resource_kind& kind, const std::string& members) {
   source_context in;
   in.own_url = "http://own";
@@ -40,7 +40,7 @@ std::string first_list(const resource_kind& kind, const std::string& members) {
                                           {"name": "events", "kind": "Event"}]
                             })"});
   auto step = lane->next(0);
-  return std::get<http_call>(std::get<outside_request>(step)).url;
+  return std::get<http_call>(std::get<host_request>(step)).url;
 }
 
 } // namespace

@@ -5,7 +5,7 @@
 
 #include "tests/actors/source/apiserver/watch_world.hpp"
 
-/// The tracker is driven by its lane here, as it is in a source.
+/// These tests drive the tracker through its lane, as a source does.
 namespace eventd::actors::tracking {
 
 using namespace tests;
@@ -24,7 +24,7 @@ watch_order blue_pods() {
   return made;
 }
 
-/// A pod whose first member has this value.
+/// Returns a pod whose first member has this value.
 std::string pod_with(const std::string& value, const std::string& name,
                      int version) {
   return R"({"data":)" + value + ',' + pod(name, version).substr(1);

@@ -9,7 +9,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// Tells `n` events of `bytes` each, with the versions 1 to n.
+/// Adds `n` events of `bytes` each, with the versions 1 to n.
 event_portions portions_of(int n, size_t bytes) {
   watch_position at{"lane", false, {}};
   event_portions made;
@@ -55,7 +55,7 @@ TEST_CASE(
   }
 }
 
-TEST_CASE("a position is told without events only if somebody wants it",
+TEST_CASE("a position is stored without events only on request",
           "[source][apiserver][portions]") {
   watch_position at{"lane", false, {}};
   event_portions all;

@@ -11,7 +11,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// The selector, or the field that is wrong.
+/// Returns the selector, or the path of the wrong field.
 std::string selector_of(std::string_view text) {
   std::optional<failure> problem;
   auto document = parse_document(text);

@@ -11,7 +11,7 @@ namespace eventd::actors {
 
 namespace {
 
-/// As Kubernetes has it in a list: without apiVersion and kind.
+/// A pod as Kubernetes lists it, without apiVersion and kind.
 const auto web_pod = *parse_document(R"({
   "metadata": {"name": "web-1", "namespace": "shop", "uid": "6c5d",
                "resourceVersion": "41", "ownerReferences": [
@@ -83,16 +83,16 @@ TEST_CASE("each change has an id of its own, and always the same",
   CHECK(id(event_form::reference, change_type::add) == "6c5d.41.ref");
 }
 
-TEST_CASE("an Event of Kubernetes is told in the form of 2019",
+TEST_CASE("an Event of Kubernetes is sent in the form of 2019",
           "[source][apiserver][event]") {
-  auto story = *parse_document(R"({"metadata": {"uid": "dbb7",
+  auto object = *parse_document(R"({"metadata": {"uid": "dbb7",
     "creationTimestamp": "2019-03-14T21:48:09Z"}, "count": 2,
     "involvedObject": {"apiVersion": "v1", "kind": "Pod", "name": "busybox",
                        "namespace": "default"}})");
-  auto pattern = pattern_of(event_form::story);
+  auto pattern = pattern_of(event_form::kubernetes_event);
   pattern.kind = "Event";
   for (auto change : {change_type::add, change_type::update}) {
-    auto x = event_of(pattern, change, story, 5);
+    auto x = event_of(pattern, change, object, 5);
     REQUIRE(x);
     CHECK(x->id == "dbb7");
     CHECK(x->type == "dev.knative.k8s.event");
@@ -101,9 +101,9 @@ TEST_CASE("an Event of Kubernetes is told in the form of 2019",
           == attribute_rows{{"time", "2019-03-14T21:48:09Z"},
                             {"datacontenttype", "application/json"}});
   }
-  CHECK_FALSE(event_of(pattern, change_type::remove, story, 5));
-  story["involvedObject"].as_object()["apiVersion"] = "serving.knative.dev";
-  CHECK(event_of(pattern, change_type::add, story, 5)->source
+  CHECK_FALSE(event_of(pattern, change_type::remove, object, 5));
+  object["involvedObject"].as_object()["apiVersion"] = "serving.knative.dev";
+  CHECK(event_of(pattern, change_type::add, object, 5)->source
         == "/apis/serving.knative.dev/versionUnknown/namespaces/default/pods/"
            "busybox");
 }

@@ -14,7 +14,7 @@ namespace {
 const std::string pod_lane = "v1/Pod default";
 constexpr int64_t noon_ms = 1'700'000'000'000;
 
-/// Reads a whole list. Answers what is told of it: "add a-1 update b-1".
+/// Reads a whole list, and returns its changes: "add a-1 update b-1".
 std::string told_of_list(watch_position& at,
                          const std::vector<seen_object>& all,
                          const std::string& version) {
@@ -37,7 +37,7 @@ std::string told_of_list(watch_position& at,
   return told;
 }
 
-/// A position that has seen a and b, and then has gone through its marks.
+/// Returns the marks of a position that has seen a and b.
 source_marks marks_with_a_and_b() {
   watch_position at{pod_lane, true, {}};
   told_of_list(at, {{"a", "a-1", "5", 0}, {"b", "b-1", "9", 0}}, "10");
@@ -60,7 +60,7 @@ TEST_CASE("a list after an absence tells what is new, changed and gone",
           .empty());
 }
 
-TEST_CASE("changes that a watch has told are not told by a later list",
+TEST_CASE("changes that a watch has sent are not sent by a later list",
           "[source][apiserver][position]") {
   source_marks marks = marks_with_a_and_b();
   watch_position at{pod_lane, true, marks};
@@ -86,7 +86,7 @@ TEST_CASE("a list that was not finished goes on where it was",
   {
     watch_position at{pod_lane, true, marks};
     at.begin_list();
-    at.pass({"a", "a-1", "15", 0}, "20"); // It was told as changed.
+    at.pass({"a", "a-1", "15", 0}, "20"); // Its update was emitted.
     update(marks, at.take_marks());
   }
   watch_position at{pod_lane, true, marks};

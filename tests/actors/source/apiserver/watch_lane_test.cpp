@@ -65,7 +65,7 @@ TEST_CASE("a watch that ends goes on, but not in a hurry",
   watch_world x;
   x.begin_watch(10);
   auto begun = x.now_ms;
-  // The last line was cut off: it comes again.
+  // The last line was cut off, so it comes again.
   x.answer(change("ADDED", pod("b", 11))
            + change("ADDED", pod("c", 12)).substr(0, 20));
   CHECK(x.take_told() == "add b-uid.11.ref");
@@ -74,7 +74,7 @@ TEST_CASE("a watch that ends goes on, but not in a hurry",
   CHECK(x.now_ms == begun + 1'000);
 }
 
-TEST_CASE("after a 410 all is listed, and only what was missed is told",
+TEST_CASE("after a 410 all is listed, and only what was missed is sent",
           "[source][apiserver][lane]") {
   struct row {
     const char* how;
@@ -182,7 +182,7 @@ TEST_CASE("a watch that is cut is no failure, unless it gets nowhere",
     x.answer(piece, false);
     REQUIRE(x.lane->recover(cut, x.now_ms));
     x.go_on();
-    CHECK_FALSE(x.lane->recover(cut, x.now_ms)); // The server would be away.
+    CHECK_FALSE(x.lane->recover(cut, x.now_ms)); // The server seems to be down.
     x.confirm_version();
     CHECK(x.asked == watch_from + "10&timeoutSeconds=120");
   }
@@ -247,11 +247,11 @@ TEST_CASE("a quiet watch stores its position now and then",
   CHECK(x.marks.at("v1/Pod shop").starts_with("20 "));
 }
 
-TEST_CASE("Events that are there already are told, and removals are not",
+TEST_CASE("Events that are there already are sent, and removals are not",
           "[source][apiserver][lane]") {
   auto order = pods_in_shop();
-  order.pattern.form = event_form::story;
-  order.tells_existing = true;
+  order.pattern.form = event_form::kubernetes_event;
+  order.sends_existing = true;
   watch_world x{order};
   x.answer(watch_world::pods_of_core);
   x.answer(page(10, {pod("a", 5)}));

@@ -110,11 +110,11 @@ TEST_CASE("each resource has a lane with marks of its own",
     lane.next(10'000);
     lane.take(http_reply{200, {}, page(9, {})});
     auto step = lane.next(10'000);
-    auto call = std::get<http_call>(std::get<outside_request>(step));
+    auto call = std::get<http_call>(std::get<host_request>(step));
     CHECK(call.url.find("resourceVersion=" + std::string{version} + '&')
           != std::string::npos);
   }
-  // Nobody needs the marks of an earlier resource.
+  // The lane removes the marks of an earlier resource.
   lanes[0]->take(http_reply{200, {}, change("ADDED", pod("a", 10)), false});
   auto news = std::get<emit_events>(lanes[0]->next(20'000)).marks;
   CHECK(news.at("v1/Node *").empty());

@@ -14,7 +14,7 @@
 #include "actors/source/apiserver/watch_lane.hpp"
 #include "actors/source/event_text.hpp"
 
-/// Plays SOURCE and an API for one lane.
+/// Stands in for SOURCE and the API in tests of one lane.
 namespace eventd::tests {
 
 inline actors::watch_order pods_in_shop() {
@@ -30,7 +30,7 @@ inline actors::watch_order pods_in_shop() {
   return made;
 }
 
-/// A pod as the API has it. Its uid is its name, with `-uid`.
+/// Returns a pod as the API sends it. Its uid is its name with `-uid`.
 inline std::string pod(const std::string& name, int version,
                        const std::string& space = "shop") {
   return R"({"metadata":{"name":")" + name + R"(","namespace":")" + space
@@ -73,7 +73,7 @@ struct watch_world {
     go_on();
   }
 
-  /// Until it asks for something outside, or gives up.
+  /// Runs the lane until it sends a request to HOST, or gives up.
   void go_on() {
     asked.clear();
     for (;;) {
@@ -92,7 +92,7 @@ struct watch_world {
         problem = *why;
         return;
       } else {
-        auto& what = std::get<actors::outside_request>(step);
+        auto& what = std::get<actors::host_request>(step);
         if (auto* call = std::get_if<actors::http_call>(&what)) {
           asked = call->url.substr(order->access.api.url.size());
           last = *call;
@@ -115,7 +115,7 @@ struct watch_world {
     go_on();
   }
 
-  /// Up to an open watch, with these pods.
+  /// Answers the lane with these pods until its watch is open.
   void begin_watch(int version, const std::vector<std::string>& objects = {}) {
     answer(pods_of_core);
     answer(page(version, objects));
@@ -129,7 +129,7 @@ struct watch_world {
     answer(page(1'000'000, {}));
   }
 
-  /// What was told since this was last asked.
+  /// Returns the events that the lane has emitted since the last call.
   std::string take_told() { return std::exchange(told, {}); }
 
   std::shared_ptr<const actors::watch_order> order;

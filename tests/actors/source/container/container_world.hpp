@@ -12,10 +12,10 @@
 
 namespace eventd::tests {
 
-/// A ContainerSource `prod/clock`.
+/// Returns the ContainerSource `prod/clock`.
 /// @param container members of its container
 /// @param spec more members of its `spec`, after a comma
-/// @param pod the same of the pod
+/// @param pod more members of the pod, in the same form
 inline boost::json::object source_with(const std::string& container,
                                        const std::string& spec = "",
                                        const std::string& pod = "") {

@@ -15,7 +15,7 @@ using texts = std::vector<std::string>;
 
 namespace {
 
-/// A namespace with one Secret and one ConfigMap.
+/// Returns a context with one Secret and one ConfigMap.
 source_context context() {
   source_context made;
   made.sink_url = "http://127.0.0.1:8080/prod/orders";
@@ -41,7 +41,7 @@ result<run_program> made_from(const json::object& source) {
   return read ? make_program(*read, context()) : read.error();
 }
 
-/// The value of a variable, or "none".
+/// Returns the value of a variable, or "none".
 std::string variable(const run_program& x, const std::string& name) {
   for (const auto& each : x.environment)
     if (each.starts_with(name + '='))

@@ -15,7 +15,7 @@ T next_of(source_lane& lane) {
   if constexpr (std::is_same_v<T, give_up>)
     return std::get<give_up>(step);
   else
-    return std::get<T>(std::get<outside_request>(step));
+    return std::get<T>(std::get<host_request>(step));
 }
 
 } // namespace

@@ -14,7 +14,7 @@ TEST_CASE("what would surprise in a container is refused with its path",
   struct {
     const char* container;
     const char* pod;
-    const char* field; ///< Below spec.template.spec; null: it is accepted.
+    const char* field; ///< The wrong field below spec.template.spec, or null.
   } constexpr table[]{
     {R"("volumeMounts": [], "tty": true, "securityContext": {
         "privileged": false, "capabilities": {"drop": ["ALL"]}})",

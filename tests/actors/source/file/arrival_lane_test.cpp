@@ -15,7 +15,7 @@ using namespace eventd::tests;
 
 namespace {
 
-/// Names of the files that have arrived.
+/// Returns the names of the files that have arrived.
 std::string names_of(const std::vector<source_event>& events) {
   std::string out;
   for (const auto& x : events)

@@ -22,7 +22,7 @@
 
 namespace eventd::tests {
 
-/// A folder in memory, and a lane that reads it as SOURCE and OUTSIDE let it.
+/// A folder in memory. It stands in for SOURCE and HOST in tests of a lane.
 class fake_folder {
 public:
   struct file {
@@ -32,9 +32,9 @@ public:
     int64_t born_ms = 0;
     std::string problem;
     actors::file_writers writers = actors::file_writers::none;
-    bool is_refused = false; ///< A listing cannot look at it.
+    bool is_refused = false; ///< A listing cannot inspect it.
   };
-  /// A file that OUTSIDE has open.
+  /// A file that HOST has open.
   struct held_file {
     file last;
     std::string name;
@@ -68,13 +68,13 @@ public:
     files.insert(std::move(x));
   }
 
-  /// The node ends, and another goes on from the marks.
+  /// Starts a new lane from the marks, as after a restart.
   void restart() {
     lane_.reset();
     held.clear();
   }
 
-  /// OUTSIDE looks at the folder, while the lane waits for its sink.
+  /// Lets HOST check the folder while the lane waits for its sink.
   void follow() {
     for (const auto& [name, x] : files) {
       if (actors::matches(spec.pattern, name) || held.contains(x.inode))
@@ -85,7 +85,7 @@ public:
   std::string note() const { return lane_->note(); }
   std::string obstacle() const { return lane_->obstacle(); }
 
-  /// Runs the lane until it waits for a change, and says what came.
+  /// Runs the lane until it waits for a change, and returns its events.
   std::vector<actors::source_event> look() {
     if (!lane_)
       lane_ = make_(std::make_shared<const actors::file_spec>(spec), marks);
@@ -120,13 +120,13 @@ public:
     return all;
   }
 
-  /// The same after some time.
+  /// Lets time pass, and then runs the lane.
   std::vector<actors::source_event> look_after(int64_t ms) {
     now_ms += ms;
     return look();
   }
 
-  /// The data of the events, with a bar behind each.
+  /// Returns the data of the events, with a bar after each.
   static std::string text_of(const std::vector<actors::source_event>& events) {
     std::string out;
     for (const auto& x : events)
@@ -145,15 +145,15 @@ public:
   int64_t wait_ms = 0; ///< How long the lane waits for a change.
   uint64_t next_inode = 100;
   int batches = 0;
-  /// The next events get to their sink, and then the node dies.
+  /// The next events reach their sink, and then the node dies.
   bool loses_next_marks = false;
-  /// Happens once between a listing and the next read.
+  /// Called once between a listing and the next read.
   std::function<void()> before_read;
 
 private:
-  static actors::outside_request* request_of(actors::source_step& step) {
-    static actors::outside_request none = actors::http_call{};
-    auto* found = std::get_if<actors::outside_request>(&step);
+  static actors::host_request* request_of(actors::source_step& step) {
+    static actors::host_request none = actors::http_call{};
+    auto* found = std::get_if<actors::host_request>(&step);
     return found ? found : &none;
   }
 
@@ -231,7 +231,7 @@ private:
   std::unique_ptr<actors::source_lane> lane_;
 };
 
-/// An attribute of an event; empty: it has none.
+/// Returns an attribute of an event, or an empty text.
 inline std::string attribute_of(const actors::source_event& event,
                                 std::string_view name) {
   for (const auto& [key, value] : event.attributes)

@@ -15,7 +15,7 @@ using namespace eventd::actors;
 
 namespace {
 
-/// A FileSource with these members of its spec, beside the sink.
+/// Returns a FileSource whose spec has a sink and these members.
 json::object file_source_with(const std::string& members) {
   auto made = parse_document(
     R"({"apiVersion": "eventd.dev/v1", "kind": "FileSource",

@@ -45,7 +45,7 @@ TEST_CASE("a last line without an end counts once nothing follows it",
   CHECK(in.lines_after(1'999) == "");
   CHECK(in.lines_after(1) == "two|");
   CHECK(in.wait_ms == folder_wait_ms);
-  // Its end comes late: that is no empty line.
+  // The line's end comes late, which does not make an empty line.
   in.append("a", "\n");
   CHECK(in.lines() == "");
   in.append("a", "\nthree\n");
@@ -89,7 +89,7 @@ TEST_CASE("a log may be renamed, emptied or replaced, and no line is lost or "
       in.write("app.log", "13\n");
       CHECK(in.lines() == "13|");
       pause();
-      auto inode = in.files["app.log"].inode; // The next file gets the same.
+      auto inode = in.files["app.log"].inode; // The next file reuses it.
       in.files.erase("app.log");
       in.write("app.log", "14\n15\n16\n17\n");
       in.files["app.log"].inode = inode;
@@ -104,7 +104,7 @@ TEST_CASE("a log may be renamed, emptied or replaced, and no line is lost or "
   }
 }
 
-TEST_CASE("a log that is renamed just before it is read keeps its place",
+TEST_CASE("a log that is renamed just before it is read keeps its position",
           "[source][files]") {
   for (auto has_next : {false, true}) {
     fake_folder in{make_line_lane};
@@ -278,7 +278,7 @@ TEST_CASE("the same line has the same id after a crash, a new one has its own",
   crash();
   in.append("a", "x\n");
   crash();
-  in.write("a", "x\n"); // Emptied, and the same once more.
+  in.write("a", "x\n"); // Emptied, then written with the same text.
   crash();
   in.files.erase("a");
   CHECK(in.lines_after(2'000) == "");
@@ -335,7 +335,7 @@ TEST_CASE("a line that is too long comes in parts", "[source][files]") {
   CHECK(events[3].data == "end");
 }
 
-TEST_CASE("long logs come in batches, each with its place", "[source][files]") {
+TEST_CASE("long logs come in batches, each with its marks", "[source][files]") {
   fake_folder in{make_line_lane};
   std::string line(99, 'x');
   std::string all;

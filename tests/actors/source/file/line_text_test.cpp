@@ -12,7 +12,7 @@ using namespace std::string_literals;
 
 namespace {
 
-/// All lines with a bar behind each, then what is left.
+/// Returns all lines with a bar after each, then what is left.
 std::string lines_of(std::string_view bytes, line_form form, bool is_last) {
   std::string out;
   while (auto line = find_line(bytes, form, is_last)) {

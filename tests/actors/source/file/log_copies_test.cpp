@@ -62,7 +62,7 @@ TEST_CASE("a copy that is still being written is not taken for a new log",
   in.append("app.log", "4\n");
   in.write("app.log.1", "1\n2\n3\n4\n");
   CHECK(in.lines_after(1'000) == "4|");
-  // What only has a similar name is read after a while.
+  // A file that only has a similar name is read after a while.
   in.write("app.log.new", "a\n");
   CHECK(in.lines_after(100) == "");
   CHECK(in.lines_after(copy_quiet_ms) == "a|");

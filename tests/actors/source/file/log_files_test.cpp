@@ -14,14 +14,14 @@ using namespace eventd::actors;
 
 namespace {
 
-/// Logs of a source that was at the given places.
+/// Returns the logs of a source that has these marks.
 log_files logs_of(const source_marks& marks, std::string pattern = "*") {
   file_spec spec;
   spec.pattern = std::move(pattern);
   return {std::make_shared<const file_spec>(std::move(spec)), marks};
 }
 
-/// The pattern fits all these files.
+/// Lists these files, all of which match the pattern.
 void list_files(log_files& logs, std::vector<folder_entry> files) {
   for (auto& x : files)
     x.is_match = true;
@@ -30,7 +30,7 @@ void list_files(log_files& logs, std::vector<folder_entry> files) {
   logs.update(listing, 0);
 }
 
-/// Reads all of the next file that is due; empty: there is none.
+/// Reads all of the next file that is due, and returns its name, if any.
 std::string read_next(log_files& logs, int64_t now_ms) {
   auto* next = logs.next(now_ms);
   if (!next)
@@ -40,7 +40,7 @@ std::string read_next(log_files& logs, int64_t now_ms) {
   return next->file.name;
 }
 
-/// The marks that a node of protocol version 3 can read.
+/// Returns the marks that a node of protocol version 3 can read.
 source_marks take_short_marks(log_files& logs) {
   auto marks = logs.take_marks();
   std::erase_if(marks, [](const auto& x) { return x.first.starts_with("~/"); });

@@ -11,7 +11,8 @@
 
 using namespace eventd::actors;
 
-TEST_CASE("problems of files are told until they are over", "[source][files]") {
+TEST_CASE("problems of files are shown until they are over",
+          "[source][files]") {
   problem_list x;
   x.set("b", "Permission denied");
   x.set("a\n", "Input/output error");
@@ -39,7 +40,8 @@ TEST_CASE("a source is blind only if none of its files can be read",
   CHECK(x.obstacle() == "");
 }
 
-TEST_CASE("as many problems are told as there is room for", "[source][files]") {
+TEST_CASE("as many problems are shown as there is room for",
+          "[source][files]") {
   problem_list x;
   for (auto i = 0; i < 1'000; ++i)
     x.set("file-" + std::to_string(i), "Permission denied");

@@ -9,7 +9,7 @@
 #include "storage/model/base64.hpp"
 #include "tests/actors/kind/admission.hpp"
 
-/// A namespace of its own: its short names stand in other tests, too.
+/// Other tests use the same short names, so these have their own namespace.
 namespace eventd::actors::github_objects {
 
 namespace {
@@ -22,7 +22,8 @@ std::string spec(const std::string& members) {
   return R"("spec":{)" + members + ',' + rest + '}';
 }
 
-/// Has the Secret `github` with the values `secret` and `token`.
+/// Returns a context with the Secret `github` and its keys `secret` and
+/// `token`.
 source_context context_of(std::string public_url) {
   source_context in;
   in.public_url = std::move(public_url);
@@ -47,14 +48,14 @@ json::object source_of(const std::string& members,
 const std::string with_token
   = R"(,"accessToken":{"secretKeyRef":{"name":"github","key":"token"}})";
 
-/// The URL that GitHub is told.
+/// Returns the URL that the source registers at GitHub.
 std::string told_url(const source_plan& plan) {
   auto lanes = plan.begin({}, 0);
   REQUIRE(lanes.size() == 1);
   lanes[0]->next(0);
   lanes[0]->take(http_reply{200, {}, "[]", true});
   auto step = lanes[0]->next(0);
-  auto call = std::get<http_call>(std::get<outside_request>(step));
+  auto call = std::get<http_call>(std::get<host_request>(step));
   return std::string{string_at(*parse_document(call.body), "config.url")};
 }
 

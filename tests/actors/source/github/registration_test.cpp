@@ -7,7 +7,7 @@
 
 #include "actors/object/document.hpp"
 
-/// A namespace of its own: its short names stand in other tests, too.
+/// Other tests use the same short names, so these have their own namespace.
 namespace eventd::actors::registrations {
 
 namespace {
@@ -23,9 +23,9 @@ std::shared_ptr<webhook_registration> wanted() {
                          {"octo", "hello", {"push", "issues"}, "hush"}});
 }
 
-/// "GET https://…", or what else the lane wants.
+/// Describes a step of the lane, such as "GET https://…".
 std::string call_of(const source_step& step) {
-  if (const auto* request = std::get_if<outside_request>(&step))
+  if (const auto* request = std::get_if<host_request>(&step))
     if (const auto* call = std::get_if<http_call>(request))
       return call->method + ' ' + call->url;
   if (std::holds_alternative<emit_events>(step))
@@ -34,15 +34,15 @@ std::string call_of(const source_step& step) {
 }
 
 std::string body_of(const source_step& step) {
-  return std::get<http_call>(std::get<outside_request>(step)).body;
+  return std::get<http_call>(std::get<host_request>(step)).body;
 }
 
 http_reply reply(int32_t status, std::string body = {}) {
   return {status, {}, std::move(body), true};
 }
 
-/// What the lane does when GitHub answers like this, one after the other.
-std::vector<std::string> story_of(source_lane& lane,
+/// Returns the steps of the lane when GitHub gives these answers in order.
+std::vector<std::string> calls_of(source_lane& lane,
                                   const std::vector<http_reply>& replies) {
   std::vector<std::string> calls;
   for (const auto& x : replies) {
@@ -53,7 +53,7 @@ std::vector<std::string> story_of(source_lane& lane,
   return calls;
 }
 
-using story = std::vector<std::string>;
+using call_list = std::vector<std::string>;
 
 } // namespace
 
@@ -85,7 +85,7 @@ TEST_CASE("a webhook that is there is used again", "[source][github]") {
   struct row {
     std::string mark;
     std::vector<http_reply> replies;
-    story calls;
+    call_list calls;
   };
   const row table[]{
     {"",
@@ -111,7 +111,7 @@ TEST_CASE("a webhook that is there is used again", "[source][github]") {
     source_marks marks;
     if (!x.mark.empty())
       marks["webhook"] = x.mark;
-    CHECK(story_of(*make_registration(wanted(), marks), x.replies) == x.calls);
+    CHECK(calls_of(*make_registration(wanted(), marks), x.replies) == x.calls);
   }
 }
 
@@ -186,18 +186,18 @@ TEST_CASE("the webhook of a renamed repository is kept and removed at its new "
   };
   auto lane = make_registration(wanted(), {{"webhook", hooks + "/3"}});
   SECTION("within the API") {
-    CHECK(story_of(*lane, {redirect(moved)}).back() == "PATCH " + moved);
+    CHECK(calls_of(*lane, {redirect(moved)}).back() == "PATCH " + moved);
     lane->take(reply(200, "{}"));
     auto marks = std::get<emit_events>(lane->next(0)).marks;
     CHECK(lane->take_warnings().count == 1);
     CHECK(remove_webhook(*wanted(), marks).value_or(http_call{}).url == moved);
   }
   SECTION("but not at another server") {
-    CHECK(story_of(*lane, {redirect("https://other.example/")}).back()
+    CHECK(calls_of(*lane, {redirect("https://other.example/")}).back()
           == "give up");
   }
   SECTION("and not without end") {
-    CHECK(story_of(*lane, std::vector(4, redirect(moved))).back() == "give up");
+    CHECK(calls_of(*lane, std::vector(4, redirect(moved))).back() == "give up");
   }
 }
 

@@ -77,7 +77,7 @@ TEST_CASE("a source takes the events that it is for", "[source][github]") {
   struct row {
     webhook_rules rules;
     const char* event = "";
-    const char* origin = ""; ///< Of the payload.
+    const char* origin = ""; ///< The origin in the payload.
     int status = 0;
     size_t events = 0;
   };

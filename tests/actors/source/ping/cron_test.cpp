@@ -112,7 +112,7 @@ TEST_CASE("a word stands for an expression", "[source][ping][cron]") {
   });
 }
 
-/// As robfig/cron documents and tests it.
+/// The cases follow the documentation and the tests of robfig/cron.
 TEST_CASE("a time that clocks skip has no tick, and a repeated one has two",
           "[source][ping][cron]") {
   check_ticks({

@@ -31,12 +31,12 @@ int64_t ms(const char* time) {
   return *parse_rfc3339(time);
 }
 
-/// Does what SOURCE does with a lane, in a time of its own.
+/// Runs a lane as SOURCE does, in virtual time.
 struct ticking {
   explicit ticking(const char* now) : now_ms(ms(now)) {}
 
-  /// Runs the source until a moment, as after a restart.
-  /// @returns the times of its events
+  /// Restarts the source, runs it until a given moment, and returns the times
+  /// of its events.
   std::vector<std::string> run(const tick_spec& spec, const char* until) {
     auto lanes = make_tick_plan(spec)->begin(marks, now_ms);
     REQUIRE(lanes.size() == 1);
@@ -143,7 +143,7 @@ TEST_CASE("a clock that is set back repeats no tick", "[source][ping]") {
   world.now_ms = ms("2026-01-01T10:10:00Z");
   CHECK(world.run(spec, "2026-01-01T11:40:00Z")
         == texts{"2026-01-01T11:30:00Z"});
-  // It was wrong by years: to wait for it again would be worse.
+  // The clock was wrong by years, so the source must not wait for it.
   world.now_ms = ms("2020-01-01T10:10:00Z");
   CHECK(world.run(spec, "2020-01-01T10:40:00Z")
         == texts{"2020-01-01T10:30:00Z"});
@@ -156,7 +156,7 @@ TEST_CASE("sources send at different moments of half a second",
     ticking world{"2026-01-01T00:00:30Z"};
     world.run(tick_spec_of("* * * * *", "uid-" + std::to_string(i)),
               "2026-01-01T00:03:30Z");
-    REQUIRE(world.delays_ms.size() == 1); // Always the same of one source.
+    REQUIRE(world.delays_ms.size() == 1); // One source has one delay.
     all.insert(*world.delays_ms.begin());
   }
   CHECK(*all.begin() >= 0);

@@ -27,7 +27,7 @@ json::object source(const resource_kind& kind, const std::string& more) {
   return made;
 }
 
-/// The event that a source sends first.
+/// Returns the first event that a source sends.
 source_event first_event(const resource_kind& kind, const std::string& more) {
   auto document = source(kind, more);
   auto plan = kind.read_source(document, {});
@@ -120,7 +120,7 @@ TEST_CASE("each mistake in a source with a schedule names its field",
   struct row {
     const resource_kind* kind;
     std::string more;
-    const char* field; ///< Null: it is accepted.
+    const char* field; ///< The wrong field, or null.
   };
   const auto large = std::string(tick_data_max + 1, 'a');
   for (const auto& [kind, more, field] : std::vector<row>{

@@ -18,7 +18,7 @@ TEST_CASE("a zone knows its offset, and until when it holds",
     const char* zone;
     const char* at;
     int64_t offset_s;
-    const char* end; ///< Null: it does not matter.
+    const char* end; ///< Null if it does not matter.
   };
   for (const auto& [zone, at, offset_s, end] : std::vector<row>{
          {"UTC", "2026-07-01T00:00:00Z", 0, nullptr},

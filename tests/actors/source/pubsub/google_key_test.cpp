@@ -17,16 +17,15 @@ namespace eventd::actors::google_keys {
 
 namespace {
 
-/// The claims of a token, if its signature is right.
+/// Checks the signature of a token, and returns its claims.
 json::object claims_of(const std::string& token) {
   auto first = token.find('.');
   auto second = token.rfind('.');
   REQUIRE(first < second);
   auto signature = *from_url_base64(token.substr(second + 1));
   CHECK(tests::is_signed_by_test_key(token.substr(0, second), signature));
-  auto header = parse_document(*from_url_base64(token.substr(0, first)));
-  CHECK(string_at(*header, "alg") == "RS256");
-  CHECK(string_at(*header, "kid") == "key-1");
+  CHECK(*from_url_base64(token.substr(0, first))
+        == R"({"alg":"RS256","typ":"JWT","kid":"key-1"})");
   return *parse_document(
     *from_url_base64(token.substr(first + 1, second - first - 1)));
 }

@@ -9,7 +9,7 @@
 #include "tests/actors/kind/admission.hpp"
 #include "tests/actors/source/pubsub/test_key.hpp"
 
-/// A namespace of its own: its short names stand in other tests, too.
+/// Other tests use the same short names, so these have their own namespace.
 namespace eventd::actors::pubsub_objects {
 
 namespace {
@@ -79,7 +79,7 @@ TEST_CASE("a GcpPubSubSource reads the key of its account",
     auto lanes = (*plan)->begin({}, 0);
     REQUIRE(lanes.size() == 1);
     auto step = lanes[0]->next(0);
-    return std::get<http_call>(std::get<outside_request>(step)).url;
+    return std::get<http_call>(std::get<host_request>(step)).url;
   };
   CHECK(first_url(tests::test_key_file("http://t/")) == "http://t/");
   CHECK(first_url("{}") == "InvalidKey");

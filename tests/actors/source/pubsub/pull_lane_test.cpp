@@ -7,7 +7,7 @@
 
 #include "tests/actors/source/pubsub/test_key.hpp"
 
-/// A namespace of its own: its short names stand in other tests, too.
+/// Other tests use the same short names, so these have their own namespace.
 namespace eventd::actors::pulls {
 
 namespace {
@@ -35,9 +35,9 @@ std::string messages(const std::vector<std::string>& ids, size_t bytes = 4) {
   return R"({"receivedMessages":[)" + text + "]}";
 }
 
-/// "POST …:pull {…}", "emit 1,2", "sleep 500", or what else the lane wants.
+/// Describes a step of the lane: "POST …:pull {…}", "emit 1,2", "sleep 500".
 std::string told(const source_step& step) {
-  if (const auto* request = std::get_if<outside_request>(&step)) {
+  if (const auto* request = std::get_if<host_request>(&step)) {
     const auto* call = std::get_if<http_call>(request);
     if (call == nullptr)
       return "more";
@@ -56,7 +56,7 @@ std::string told(const source_step& step) {
 }
 
 std::string body_of(const source_step& step) {
-  return std::get<http_call>(std::get<outside_request>(step)).body;
+  return std::get<http_call>(std::get<host_request>(step)).body;
 }
 
 const std::string subscribe = "PUT subscriptions/eventd-1";
@@ -66,7 +66,7 @@ const std::string acknowledge = "POST subscriptions/eventd-1:acknowledge";
 
 const std::string attached = R"({"topic":"projects/shop/topics/orders"})";
 
-/// A lane that has subscribed and waits for its first pull.
+/// Returns a lane that has subscribed and waits for its first pull.
 pull_lane pulling_lane() {
   auto lane = lane_of();
   lane.next(0);
@@ -85,7 +85,7 @@ TEST_CASE("a message is acknowledged after its event is stored",
   CHECK(
     body_of(step)
     == R"({"topic":"projects/shop/topics/orders","ackDeadlineSeconds":60})");
-  lane.take(reply(409)); // It is there already.
+  lane.take(reply(409)); // The subscription exists.
   CHECK_FALSE(lane.is_at_work());
   CHECK(told(lane.next(0)) == inspect);
   lane.take(reply(200, attached));
@@ -133,7 +133,7 @@ TEST_CASE("an empty subscription is asked less and less often",
   lane.next(0);
   lane.take(reply(200));
   int64_t now_ms = 1'000'000;
-  // What it does apart from a look at its subscription.
+  // Returns the next step, but skips checks of the subscription.
   auto next = [&](int64_t at_ms) {
     auto step = told(lane.next(at_ms));
     if (step != inspect)
@@ -192,23 +192,23 @@ TEST_CASE("the subscription of a deleted topic is emptied, then replaced",
   const std::string orphan = R"({"topic":"_deleted-topic_"})";
   auto lane = lane_of();
   lane.next(0);
-  std::vector<std::pair<http_reply, std::string>> story;
+  std::vector<std::pair<http_reply, std::string>> exchanges;
   SECTION("while the source runs") {
-    story = {{reply(200), pull}, {reply(200, "{}"), inspect}};
-    story.emplace_back(reply(200, orphan), "DELETE subscriptions/eventd-1");
+    exchanges = {{reply(200), pull}, {reply(200, "{}"), inspect}};
+    exchanges.emplace_back(reply(200, orphan), "DELETE subscriptions/eventd-1");
   }
   SECTION("while it was away") {
-    story = {{reply(409), inspect},
-             {reply(200, orphan), pull},
-             {reply(200, messages({"1"})), "emit 1"},
-             {reply(200), pull}};
+    exchanges = {{reply(409), inspect},
+                 {reply(200, orphan), pull},
+                 {reply(200, messages({"1"})), "emit 1"},
+                 {reply(200), pull}};
     // Messages that the last lane has pulled are held back for a minute.
-    story.insert(story.end(), 2, {reply(200, "{}"), pull});
-    story.emplace_back(reply(200, "{}"), "DELETE subscriptions/eventd-1");
+    exchanges.insert(exchanges.end(), 2, {reply(200, "{}"), pull});
+    exchanges.emplace_back(reply(200, "{}"), "DELETE subscriptions/eventd-1");
   }
-  story.emplace_back(reply(200), subscribe);
+  exchanges.emplace_back(reply(200), subscribe);
   int64_t now_ms = 0;
-  for (const auto& [answer, step] : story) {
+  for (const auto& [answer, step] : exchanges) {
     lane.take(answer);
     now_ms += 10'000;
     REQUIRE(told(lane.next(now_ms)) == step);
@@ -255,7 +255,7 @@ TEST_CASE("a service account gets a new token before the old one ends",
   lane.take(reply(200, R"({"access_token":"t0ken","expires_in":3599})"));
   auto step = lane.next(0);
   CHECK(told(step) == subscribe);
-  const auto& call = std::get<http_call>(std::get<outside_request>(step));
+  const auto& call = std::get<http_call>(std::get<host_request>(step));
   CHECK(
     call.headers.back()
     == std::pair<std::string, std::string>{"Authorization", "Bearer t0ken"});

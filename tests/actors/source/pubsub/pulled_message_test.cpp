@@ -25,7 +25,7 @@ std::vector<pulled_message> messages_in(std::string_view answer,
 
 TEST_CASE("a message becomes the event that Knative makes of it",
           "[source][pubsub]") {
-  // As the emulator of Google Cloud answers.
+  // This is how the emulator of Google Cloud answers.
   auto made = messages_in(
     R"({"receivedMessages":[{"ackId":"projects/p/subscriptions/s:1",)"
     R"("message":{)"

@@ -6,10 +6,10 @@
 #include <string>
 #include <string_view>
 
-/// A key of a service account that is made when it is first asked for.
+/// The key of a service account for tests. It is generated on first use.
 namespace eventd::tests {
 
-/// The JSON file of the account eventd@shop.example.
+/// Returns the JSON key file of the account eventd@shop.example.
 std::string test_key_file(std::string_view token_url);
 
 bool is_signed_by_test_key(std::string_view text, std::string_view signature);

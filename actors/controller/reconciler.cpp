@@ -1,0 +1,297 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// How objects are changed. reconciler_complete.cpp carries out what they ask
+// for, reconciler_effect.cpp waits for the other nodes, and
+// reconciler_remove.cpp deletes them.
+
+#include "actors/controller/reconciler.hpp"
+
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/core/core.hpp"
+#include "actors/object/metadata.hpp"
+#include "actors/protocol/error.hpp"
+#include "actors/registry/registry.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+reconciler::reconciler(controller_core& core, uint64_t ids_end) : core_(core) {
+  channel_ids_end = ids_end;
+  core_.leader = this;
+}
+
+reconciler::~reconciler() {
+  core_.leader = nullptr;
+  ++core_.term;
+  for (auto* x : core_.runners)
+    x->forget_reports();
+}
+
+void reconciler::end() {
+  ended_ = true;
+  work_.clear(); // So that the answers below start no waiting change.
+  for (const auto& [number, what] : std::exchange(open_, {}))
+    what->then(failure{ec::timeout, "another node leads shard 0 now; the "
+                                    "outcome is unknown"});
+}
+
+/// The replica reports the change before it answers, so `then` sees it in the
+/// table.
+void reconciler::write(const std::string& key, const json::object& document,
+                       const done_handler& then) {
+  core_.propose(
+    shard_id{0},
+    storage::put_resource{key, json::serialize(document), channel_ids_end},
+    then);
+}
+
+// -- changes ------------------------------------------------------------------
+
+void reconciler::change(object_request request, answer then) {
+  auto kind = find_kind(request.group, request.version, request.plural);
+  if (!kind) {
+    then(kind.error());
+    return;
+  }
+  if (auto ok = core_.wiring.members.all_speak((*kind)->since); !ok) {
+    then(ok.error());
+    return;
+  }
+  auto what = std::make_shared<step>();
+  what->kind = *kind;
+  what->uid = core_.wiring.new_uid();
+  auto wanted = prepare(**kind, std::move(request), what->uid);
+  if (!wanted) {
+    then(wanted.error());
+    return;
+  }
+  what->request = std::move(*wanted);
+  what->key = (*kind)->key(what->request.namespace_name, what->request.name);
+  what->then = std::move(then);
+  what->scope.emplace();
+  what->plan = [this, x = what.get()](const stored_document& current) {
+    return plan(*x->kind, x->request, current, x->uid, core_.now());
+  };
+  submit(std::move(what));
+}
+
+void reconciler::change(const std::string& key, planner plan,
+                        next_step on_stored, answer then) {
+  auto what = std::make_shared<step>();
+  what->kind = kind_of_key(key);
+  what->key = key;
+  what->plan = std::move(plan);
+  what->on_stored = std::move(on_stored);
+  what->then = std::move(then);
+  what->scope.emplace();
+  submit(std::move(what));
+}
+
+/// Starts a change, or lets it wait for the one before it.
+void reconciler::submit(step_ptr what) {
+  what->end_tick = ticks + effect_ticks;
+  auto& x = work_[what->key];
+  if (!x.busy) {
+    open_[what->number = ++steps_] = what;
+    x.busy = true;
+    start(what);
+    return;
+  }
+  if (x.waiting.size() >= limits::resource_queue_max) {
+    what->then(failure{ec::overloaded,
+                       "too many changes of '" + what->key + "' are waiting"});
+    return;
+  }
+  open_[what->number = ++steps_] = what;
+  x.waiting.push_back(std::move(what));
+}
+
+/// Returns a handler that treats "not found" as a success.
+reconciler::answer reconciler::unless_gone(done_handler then) {
+  return [then = std::move(then)](const result<object_response>& x) {
+    then(x || x.error() == ec::not_found ? result<void>{} : x.error());
+  };
+}
+
+/// Calls `then` when all steps have ended, with one of their failures.
+void reconciler::submit_all(std::vector<step_ptr> all,
+                            const done_handler& then) {
+  answer_counter answers{[this, then](const result<void>& done) {
+    if (!ended_)
+      then(done);
+  }};
+  for (auto& what : all) {
+    what->then = unless_gone(answers.expect());
+    submit(std::move(what));
+  }
+  answers.close();
+}
+
+void reconciler::start(const step_ptr& what) {
+  const auto* row = core_.table.find(what->key);
+  // A user can still create a namespace that exists only implicitly.
+  if (row && row->implied && what->request.verb == object_verb::create)
+    row = nullptr;
+  stored_document current;
+  result<json::object> document{json::object{}};
+  if (row) {
+    what->made.body = row->object->document();
+    what->made.version = row->object->version;
+    document = parse_document(row->object->document());
+    if (!document)
+      return close(what, document.error());
+    current = {&*document, row->object->version};
+  }
+  auto planned = what->plan(current);
+  if (!planned)
+    return refuse(what, planned.error());
+  if (planned->action == edit_action::remove && what->kind == &namespace_kind
+      && what->request.name == "default")
+    return close(what, failure{ec::conflict,
+                               "the namespace default cannot be deleted; "
+                               "delete the objects in it"});
+  what->made.warnings = planned->warnings;
+  what->made.created = planned->created;
+  if (what->request.dry_run) {
+    what->made.gone = planned->action == edit_action::remove;
+    what->made.body = json::serialize(planned->document);
+    return close(what, {});
+  }
+  what->is_new = planned->created;
+  if (what->scope)
+    what->scope->add(core_, what->key, !row);
+  // The request may repeat a change that was stored but not yet in effect.
+  if (planned->action == edit_action::none)
+    return what->scope ? conclude(what) : close(what, {});
+  if (what->request.verb == object_verb::remove && row && !row->deleting
+      && what->request.dependents == propagation::orphan)
+    return orphan(what->key, string_at(*document, "metadata.uid"),
+                  [this, what, next = *planned](result<void> done) {
+                    if (!done)
+                      return close(what, done.error());
+                    carry_out(what, next);
+                  });
+  // An earlier request has marked it for deletion, but has not finished.
+  if (planned->action == edit_action::remove && row && row->deleting
+      && !has_finalizers(*document))
+    return conclude(what);
+  carry_out(what, std::move(*planned));
+}
+
+/// Writes the planned document, carries it out, and then answers.
+void reconciler::carry_out(const step_ptr& what, edit planned) {
+  auto& document = planned.document;
+  if (planned.created)
+    if (auto ok = prepare_new(*what->kind, document); !ok)
+      return close(what, ok.error());
+  if (auto ok = fit_members(document); !ok)
+    return close(what, ok.error());
+  auto before = object_at(document, "status");
+  if (what->request.subresource != "status") {
+    auto status = status_now(*what->kind, document);
+    if (!status.empty())
+      document["status"] = std::move(status);
+  }
+  auto now = object_at(document, "status");
+  write(what->key, document,
+        [this, what, before = std::move(before),
+         now = std::move(now)](result<void> done) {
+          if (!done) {
+            if (done.error() == ec::timeout)
+              retry_.insert(what->key); // It may have been written.
+            return close(what, done.error());
+          }
+          record_readiness(what->key, before, now);
+          note_stored(*what);
+          conclude(what);
+        });
+}
+
+/// Checks that a new object may be created, and lets its runner fill it in.
+result<void> reconciler::prepare_new(const resource_kind& kind,
+                                     json::object& document) {
+  if (core_.table.size() >= limits::resources_max)
+    return failure{ec::overloaded, "there are "
+                                     + std::to_string(limits::resources_max)
+                                     + " objects already; remove some first"};
+  auto space = string_at(document, "metadata.namespace");
+  if (const auto* row = core_.table.find(namespace_kind.key("", space));
+      row && row->deleting)
+    return failure{ec::conflict, "namespace '" + std::string{space}
+                                   + "' is being deleted; try again when it is "
+                                     "gone"};
+  auto* its_runner = core_.runner_of(kind);
+  return its_runner ? its_runner->prepare(kind, document) : result<void>{};
+}
+
+/// Refuses or removes the fields that an older member would lose.
+result<void> reconciler::fit_members(json::object& document) const {
+  if (object_at(document, "metadata.annotations").contains("eventd.dev/mode"))
+    return core_.wiring.members.all_speak(groups_protocol, "groups");
+  for (auto key : {"eventd.dev/token-secret", "eventd.dev/signing-secret"})
+    if (object_at(document, "metadata.annotations").contains(key))
+      return core_.wiring.members.all_speak(groups_protocol, key);
+  if (object_at(document, "metadata.annotations").contains("eventd.dev/filter"))
+    return core_.wiring.members.all_speak(filters_protocol, "filters");
+  auto all
+    = core_.wiring.members.all_speak(objects_protocol, "finalizers and owners");
+  if (all)
+    return {};
+  if (!is_old_protocol_safe(document))
+    return all;
+  document["metadata"].get_object().erase("managedFields");
+  return {};
+}
+
+/// If the object is gone, the answer keeps its last stored form.
+void reconciler::note_stored(step& what) const {
+  const auto* row = core_.table.find(what.key);
+  what.made.gone = !row || row->implied;
+  if (what.made.gone)
+    return;
+  what.made.body = row->object->document();
+  what.made.version = row->object->version;
+}
+
+/// Answers a change, and starts the next change of the same object.
+void reconciler::close(const step_ptr& what, result<void> done) {
+  if (!done) {
+    if (open_.erase(what->number) != 0)
+      what->then(done.error());
+    finish(what->key);
+    return;
+  }
+  if (!what->request.dry_run)
+    note_stored(*what);
+  if (open_.erase(what->number) != 0)
+    what->then(std::move(what->made));
+  finish(what->key);
+}
+
+void reconciler::finish(const std::string& key) {
+  auto place = work_.find(key);
+  if (place == work_.end())
+    return;
+  auto& x = place->second;
+  if (!x.waiting.empty()) {
+    auto next = std::move(x.waiting.front());
+    x.waiting.pop_front();
+    start(next);
+    return;
+  }
+  x.busy = false;
+  if (std::exchange(x.stale, false))
+    dirty_.insert(key);
+  auto exists = core_.table.find(key) != nullptr;
+  if (!exists)
+    starting.erase(key); // Its creation may have failed.
+  if (!x.problem || !exists)
+    work_.erase(place);
+  pump();
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,127 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/delivery/channel_target.hpp"
+
+#include <algorithm>
+
+#include <boost/url/parse.hpp>
+#include <boost/url/url_view.hpp>
+
+#include "actors/kind/destination.hpp"
+#include "actors/kind/kind.hpp"
+#include "actors/object/metadata.hpp"
+#include "actors/registry/registry.hpp"
+#include "storage/model/ascii.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// Removes `end` from `x` if it is there, in upper or lower case.
+bool remove_end(std::string_view& x, std::string_view end) {
+  if (x.size() < end.size()
+      || !ascii::iequals(x.substr(x.size() - end.size()), end))
+    return false;
+  x.remove_suffix(end.size());
+  return true;
+}
+
+/// Returns what follows `base` and a slash in `url`, or else nothing.
+std::string_view path_below(std::string_view url, std::string_view base) {
+  return url.starts_with(base) && url.substr(base.size()).starts_with('/')
+           ? url.substr(base.size() + 1)
+           : std::string_view{};
+}
+
+/// Returns the `channel_url` for a path at which the gateway takes events:
+/// "namespace/name" or "namespace/resource/name". Otherwise it is empty.
+std::string channel_url_of_path(std::string_view path) {
+  remove_end(path, "?");
+  remove_end(path, "/");
+  auto first = path.find('/');
+  auto last = path.rfind('/');
+  if (first == path.npos || first == 0 || first + 1 == last
+      || last + 1 == path.size() || path.find('?') != path.npos
+      || is_reserved_namespace(path.substr(0, first)))
+    return {};
+  for (const auto* kind : kinds())
+    if (first == last
+          ? kind->role == kind_role::log
+          : (kind->role == kind_role::log || kind->role == kind_role::flow)
+              && kind->plural == path.substr(first + 1, last - first - 1))
+      return channel_url(path.substr(0, first),
+                         kind->run_name(path.substr(last + 1)));
+  return {};
+}
+
+} // namespace
+
+std::optional<std::string> channel_of_host(std::string_view host) {
+  constexpr std::string_view domain = ".svc.cluster.local";
+  host = host.substr(0, std::min(host.find(':'), host.size()));
+  if (host.size() > 253 || host.find('/') != host.npos
+      || !remove_end(host, domain))
+    return std::nullopt;
+  auto dot = host.find('.');
+  if (dot == host.npos || host.find('.', dot + 1) != host.npos)
+    return std::nullopt;
+  auto service = host.substr(0, dot);
+  auto space = host.substr(dot + 1);
+  auto is_broker = remove_end(service, "-kn-broker");
+  if (!is_broker && !remove_end(service, "-kn-channel")
+      && !remove_end(service, "-channel"))
+    return std::nullopt;
+  if (service.empty() || space.empty())
+    return std::nullopt;
+  std::string key;
+  key.reserve(space.size() + 1 + service.size());
+  key.append(space).append(is_broker ? "/brokers/" : "/").append(service);
+  for (auto& c : key)
+    c = ascii::lower(c);
+  return key;
+}
+
+std::optional<channel_target>
+channel_target_of(std::string_view url, std::span<const std::string> own_urls) {
+  std::string inside;
+  for (const auto& base : own_urls)
+    if (inside.empty())
+      inside = channel_url_of_path(path_below(url, base));
+  if (!inside.empty())
+    url = inside;
+  auto parsed = boost::urls::parse_uri({url.data(), url.size()});
+  // The HTTP client refuses these, and says why.
+  if (!parsed || parsed->has_userinfo() || parsed->has_fragment()
+      || (parsed->scheme_id() != boost::urls::scheme::http
+          && parsed->scheme_id() != boost::urls::scheme::https)
+      || (!parsed->port().empty() && parsed->port_number() == 0))
+    return std::nullopt;
+  std::string host = parsed->host_address();
+  auto key = channel_of_host(host);
+  if (!key || !is_host_name(host))
+    return std::nullopt;
+  std::string path{parsed->encoded_target()};
+  return channel_target{*key, path.starts_with('/') ? path : '/' + path};
+}
+
+bool may_be_channel(std::string_view url,
+                    std::span<const std::string> own_urls) {
+  for (const auto& base : own_urls)
+    if (!path_below(url, base).empty())
+      return true;
+  auto host = url.substr(std::min(url.find("://") + 3, url.size()));
+  host = host.substr(0, std::min(host.find('/'), host.find('?')));
+  return host.find('%') != host.npos || channel_of_host(host).has_value();
+}
+
+failure no_such_channel(const std::string& key) {
+  auto log = named_by(kind_role::log, key);
+  if (!log.kind)
+    return {ec::not_found, "there is no channel " + key};
+  return {ec::not_found, "there is no " + std::string{log.kind->singular} + ' '
+                           + std::string{log.namespace_name} + '/'
+                           + std::string{log.name}};
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,164 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/group/delivery_table.hpp"
+
+#include "actors/protocol/group_hints.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+result<delivery_outcome> outcome_of(job_news news) {
+  auto& x = news.outcome;
+  if (news.what == job_news::kind::lost)
+    return member_was_lost(news.member);
+  if (news.what == job_news::kind::gone && !x.error.empty())
+    return failure{ec::overloaded, x.error};
+  if (news.what == job_news::kind::gone || news.member.empty())
+    return failure{ec::no_responders, "no member of the group took the event"};
+  x.body.resize(std::min(x.body.size(), limits::error_data_bytes_max));
+  if (news.what == job_news::kind::timeout)
+    x.error = "member " + news.member + " gave no answer within the timeout";
+  return std::move(x);
+}
+
+delivery_outcome nobody_subscribed() {
+  delivery_outcome x;
+  x.status = 404;
+  x.error = x.body = "no member has subscribed to the name of the event";
+  add_hint(x.headers, hint::one_member);
+  return x;
+}
+
+delivery_outcome member_is_busy(uint64_t member) {
+  delivery_outcome x;
+  add_hint(x.headers, hint::busy, member);
+  return x;
+}
+
+} // namespace
+
+void delivery_table::deliver(delivery_request x,
+                             answer_to_group<delivery_outcome> reply) {
+  // A leader that was paused may still send events that its successor has
+  // finished.
+  auto* from
+    = x.origin.subscription.empty() ? nullptr : &senders_[x.origin.shard];
+  if (from && x.origin.term < from->term)
+    return reply(failure{ec::not_leader, "another node leads the shard now"});
+  if (from && std::exchange(from->term, x.origin.term) < x.origin.term)
+    for (auto id : std::exchange(from->jobs, {}))
+      jobs_.finish(id, {job_news::kind::gone});
+  job_order order;
+  order.bytes = x.event.records().size();
+  if (auto ok = jobs_.check_room(1, order.bytes); !ok)
+    return reply(ok.error());
+  auto before = ranks_.extract({x.origin.subscription, x.origin.offset});
+  auto turn = before ? before.mapped() : kept_rank{jobs_.next_id()};
+  auto& wish = order.wish;
+  if (jobs_.scheduler().has_names())
+    wish.label = label_of(x.event[0]);
+  // The event waits for a member with its name as long as for an answer.
+  auto now = world_.now_ms();
+  if (wish.label.name.empty()
+      || jobs_.scheduler().takes(job_kind::event, wish.label.name))
+    turn.unwanted_ms.reset();
+  else if (!turn.unwanted_ms)
+    turn.unwanted_ms = now;
+  else if (now - *turn.unwanted_ms >= x.timeout_ms)
+    return reply(nobody_subscribed());
+  wish.rank = turn.rank;
+  wish.mode = group_target_of(x.target).value_or(group_target{}).mode;
+  wish.key = x.origin.key;
+  wish.is_alone = has_hint(x.headers, hint::alone);
+  auto window = hinted_number(x.headers, hint::window);
+  wish.uses_share = window == uint64_t{window_of_members};
+  if (wish.mode == group_mode::by_key) {
+    wish.sender = x.origin.subscription;
+    wish.sender_max = (window.value_or(0) + 1) / 2;
+    if (auto backlog = hinted_number(x.headers, hint::backlog))
+      if (auto member = jobs_.scheduler().busy_member(wish, *backlog))
+        return reply(member_is_busy(*member));
+  }
+  remove_hints(x.headers);
+  order.timeout_ms = x.timeout_ms;
+  order.event = std::make_unique<delivery_request>(std::move(x));
+  add(std::move(order), from, turn, std::move(reply));
+}
+
+void delivery_table::add(job_order order, sender* from, kept_rank turn,
+                         answer_to_group<delivery_outcome> reply) {
+  auto id = jobs_.next_id();
+  event_key key{order.event->origin.subscription, order.event->origin.offset};
+  auto own = open_.try_emplace(key.first).first;
+  ++own->second.all;
+  ++own->second.waiting;
+  order.tell = [this, from, id, key, turn, own, reply](job_news news) mutable {
+    if (news.what == job_news::kind::started || news.member.empty())
+      --own->second.waiting;
+    if (news.what < job_news::kind::answered)
+      return;
+    if (--own->second.all == 0)
+      open_.erase(own);
+    auto outcome = outcome_of(std::move(news));
+    if (from)
+      from->jobs.erase(id);
+    turn.until_ms = world_.now_ms() + limits::event_wait_ms_max;
+    if (from && !outcome && ranks_.size() < limits::group_jobs_max)
+      ranks_[key] = turn;
+    reply(std::move(outcome));
+  };
+  if (from)
+    from->jobs.insert(id);
+  jobs_.add(std::move(order));
+}
+
+void delivery_table::room(const group_verb::room& x, group_reply reply) {
+  auto& waiting = rooms_[x.subscription];
+  if (waiting.reply)
+    waiting.reply(group_answer{});
+  waiting = {x.has_own_window, world_.now_ms() + x.wait_ms, std::move(reply)};
+  world_.wake_at(waiting.until_ms);
+}
+
+void delivery_table::flush() {
+  // The other half stays for calls, and for other subscriptions.
+  if (rooms_.empty()
+      || !jobs_.check_room(limits::group_jobs_max / 2,
+                           limits::group_job_bytes_max / 2))
+    return;
+  std::erase_if(rooms_, [&](const auto& entry) {
+    const auto& x = entry.second;
+    auto own = open_.find(entry.first);
+    if (own == open_.end()
+        || !jobs_.scheduler().wants_events(own->second.waiting > 0,
+                                           x.has_own_window))
+      return false;
+    group_answer answer;
+    answer.after = x.has_own_window ? own->second.waiting : own->second.all;
+    x.reply(std::move(answer));
+    return true;
+  });
+}
+
+void delivery_table::tick() {
+  auto now = world_.now_ms();
+  std::erase_if(ranks_, [&](const auto& x) {
+    return world_.is_due(x.second.until_ms, now);
+  });
+  std::erase_if(rooms_, [&](const auto& x) {
+    if (!world_.is_due(x.second.until_ms, now))
+      return false;
+    x.second.reply(group_answer{});
+    return true;
+  });
+}
+
+void delivery_table::close(const failure& why) {
+  for (const auto& [name, x] : std::exchange(rooms_, {}))
+    x.reply(why);
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,83 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/group/group_proxy.hpp"
+
+#include <caf/mailbox_element.hpp>
+#include <caf/make_actor.hpp>
+#include <caf/monitorable_actor.hpp>
+
+#include "actors/object/metadata.hpp"
+#include "actors/protocol/group_target.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+class group_proxy final : public caf::monitorable_actor {
+public:
+  group_proxy(caf::actor_config& config, forwarder_wiring wiring,
+              dispatcher_actor others)
+    : caf::monitorable_actor(config), wiring_(std::move(wiring)),
+      others_(caf::actor_cast<caf::actor>(others)) {}
+
+  const char* name() const override { return "eventd.group_proxy"; }
+
+  using caf::abstract_actor::enqueue;
+  void enqueue(caf::mailbox_element_ptr what,
+               caf::execution_unit* host) override {
+    const auto& content = what->content();
+    call_address to;
+    if (content.match_elements<atom::deliver, delivery_request>()) {
+      auto target = group_target_of(content.get_as<delivery_request>(1).target);
+      if (!target)
+        return others_->enqueue(std::move(what), host);
+      to.name = target->group;
+    } else if (content.match_elements<atom::call, group_request>()) {
+      const auto& x = content.get_as<group_request>(1);
+      to.name = x.group;
+      to.repeatable = x.is_repeatable();
+    } else {
+      return; // A system message.
+    }
+    pass_on(std::move(to), std::move(what), host);
+  }
+
+private:
+  void pass_on(call_address to, caf::mailbox_element_ptr what,
+               caf::execution_unit* host) {
+    to.kind = call_target::group;
+    to.shard = shard_id{stable_hash(to.name) % wiring_.map->shards()};
+    to.node = wiring_.map->owner(to.shard);
+    auto is_here = to.node == wiring_.map->self();
+    if (to.node != 0 && !is_here) {
+      auto message = caf::make_message(atom::call_v, std::move(to),
+                                       what->move_content_to_message());
+      wiring_.link->enqueue(what->sender, what->mid, std::move(message), host);
+    } else if (auto group = is_here ? wiring_.locals->find(to) : nullptr) {
+      group->enqueue(std::move(what), host);
+    } else if (what->sender && what->mid.is_request()) {
+      failure why{ec::not_leader,
+                  "the group " + to.name
+                    + " has had no member yet, or is moving to another node"};
+      what->sender->enqueue(ctrl(), what->mid.response_id(),
+                            caf::make_message(to_caf(why)), host);
+    }
+  }
+
+  const forwarder_wiring wiring_;
+  const caf::actor others_;
+};
+
+} // namespace
+
+group_actor make_group_proxy(caf::actor_system& system, forwarder_wiring wiring,
+                             dispatcher_actor others) {
+  caf::actor_config config;
+  return caf::actor_cast<group_actor>(
+    caf::make_actor<group_proxy, caf::strong_actor_ptr>(
+      system.next_actor_id(), system.node(), &system, config, std::move(wiring),
+      std::move(others)));
+}
+
+} // namespace eventd::actors

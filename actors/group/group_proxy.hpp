@@ -1,0 +1,22 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <caf/actor_system.hpp>
+
+#include "actors/cluster/forwarder.hpp"
+#include "actors/protocol/groups.hpp"
+
+namespace eventd::actors {
+
+/// Makes the GROUP PROXY of a node, which represents all groups. It passes each
+/// message to the GROUP that it names, here or on another node, and a delivery
+/// to any other target to `others`. So a SUBSCRIPTION need not know what its
+/// target is. The answer goes straight to the asker.
+///
+/// It has no mailbox, and works on the thread of the sender. Threads: any.
+group_actor make_group_proxy(caf::actor_system& system, forwarder_wiring wiring,
+                             dispatcher_actor others);
+
+} // namespace eventd::actors

@@ -1,0 +1,400 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/group/job_dispatcher.hpp"
+
+#include <algorithm>
+
+#include "actors/protocol/group_hints.hpp"
+#include "actors/text/token.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// The size of one answer to `take`. It has at least one job, of any size.
+constexpr size_t taken_bytes_max = size_t{256} << 10;
+
+/// A live session sends its next `take` sooner, unless its connection is full.
+constexpr int64_t session_silence_ms = 250;
+
+/// A member that keeps failing is tried this often.
+constexpr int64_t member_pause_ms = 1'000;
+
+job_news news_of(result<http_reply> reply) {
+  job_news news{job_news::kind::answered};
+  if (!reply) {
+    news.outcome.error = reply.error().detail;
+    return news;
+  }
+  news.outcome.status = reply->status;
+  news.outcome.body = std::move(reply->body);
+  for (const auto& [name, value] : reply->headers)
+    if (name == "content-type")
+      news.type = value;
+  return news;
+}
+
+} // namespace
+
+uint64_t kept_number_of(std::string_view token) {
+  auto dash = token.find('-');
+  return dash == token.npos ? 0
+                            : parse_number(token.substr(dash + 1)).value_or(0);
+}
+
+result<void> job_dispatcher::check_room(size_t jobs, size_t bytes) const {
+  if (jobs_.size() + receipts_.size() + jobs > limits::group_jobs_max
+      || bytes_ + bytes > limits::group_job_bytes_max)
+    return failure{ec::overloaded,
+                   "too many events and calls are open in the group"};
+  return {};
+}
+
+job_id job_dispatcher::add(job_order order) {
+  auto now = world_.now_ms();
+  auto& x = jobs_[++last_id_];
+  x.deadline_ms
+    = now + (order.event ? limits::event_wait_ms_max : order.timeout_ms);
+  x.cap_ms = now + order.timeout_ms * job_extensions_max;
+  x.order = std::move(order);
+  bytes_ += x.order.bytes;
+  world_.wake_at(x.deadline_ms);
+  scheduler_.add(last_id_, x.order.wish);
+  return last_id_;
+}
+
+void job_dispatcher::members_changed(const roster_update& news) {
+  // By lease: the last place in the outbox that may have reached the member.
+  std::unordered_map<std::string, uint64_t> lost;
+  for (const auto& x : news.gone) {
+    auto box = outboxes_.extract(x.lease);
+    if (box && box.mapped().taker)
+      box.mapped().taker(members_.farewell(x.ref()));
+    // If a session expires without a `miss`, it was its node that failed.
+    auto reason = members_.end_of(x.lease);
+    if (box ? box.mapped().is_missed && reason != leave_reason::left
+            : reason == leave_reason::expired)
+      lost[x.lease] = box ? box.mapped().sent : 0;
+  }
+  for (const auto* x : news.present)
+    if (x->is_session)
+      outboxes_.try_emplace(x->lease);
+  const auto& all = members_.stored();
+  for (auto id : scheduler_.update(all, news)) {
+    auto x = jobs_.find(id);
+    if (x == jobs_.end())
+      continue;
+    auto sent = lost.find(x->second.lease);
+    auto had_it = sent != lost.end() && x->second.place <= sent->second;
+    finish(id, {had_it ? job_news::kind::lost : job_news::kind::gone});
+  }
+  if (std::exchange(fence_, all.mark.fence) != all.mark.fence)
+    for (auto& [lease, box] : outboxes_)
+      hand_out(box);
+}
+
+void job_dispatcher::heard_of(const group_member& x) {
+  auto box = outboxes_.find(x.lease);
+  if (box == outboxes_.end())
+    scheduler_.set_silent(x.lease, false);
+  else if (std::exchange(box->second.is_missed, false))
+    scheduler_.set_silent(x.lease, box->second.is_stopping);
+}
+
+void job_dispatcher::miss(const member_ref& x) {
+  if (auto box = outboxes_.find(x.lease); box != outboxes_.end()) {
+    box->second.is_missed = true;
+    scheduler_.set_silent(x.lease, true);
+  }
+}
+
+// -- to the member ------------------------------------------------------------
+
+void job_dispatcher::flush() {
+  for (auto ids = scheduler_.take_started(); !ids.empty();
+       ids = scheduler_.take_started())
+    for (auto id : ids)
+      start(id);
+  for (const auto& lease : std::exchange(filled_, {}))
+    if (auto box = outboxes_.find(lease); box != outboxes_.end())
+      hand_out(box->second);
+}
+
+void job_dispatcher::start(job_id id) {
+  auto& x = jobs_.at(id);
+  auto now = world_.now_ms();
+  if (x.deadline_ms <= now)
+    return finish(id, {job_news::kind::timeout});
+  const auto& member = scheduler_.member_of(id);
+  x.token = new_token();
+  if (x.order.kept != 0)
+    x.token.append("-").append(std::to_string(x.order.kept));
+  x.member = member.id;
+  x.lease = member.lease;
+  tokens_[x.token] = id;
+  if (x.order.event) {
+    world_.wake_at(x.deadline_ms = now + x.order.timeout_ms);
+    x.cap_ms = now + x.order.timeout_ms * job_extensions_max;
+  }
+  if (x.order.wish.mode == group_mode::exclusive)
+    x.order.event->origin.fence = members_.stored().mark.fence;
+  if (member.is_session) {
+    outboxes_.at(x.lease).tokens[x.place = ++last_place_] = x.token;
+    filled_.push_back(x.lease);
+  } else {
+    post(id, x, member.url);
+  }
+  x.order.tell({job_news::kind::started, {}, {}, x.member});
+}
+
+void job_dispatcher::post(job_id id, const job& x, const std::string& url) {
+  if (x.order.event) {
+    auto request = *x.order.event;
+    request.target = url;
+    world_.post_event(std::move(request), [this, id](auto outcome) {
+      if (outcome)
+        return posted(id, {job_news::kind::answered, std::move(*outcome)});
+      job_news not_made{job_news::kind::gone};
+      not_made.outcome.error = outcome.error().detail;
+      finish(id, std::move(not_made));
+    });
+    return;
+  }
+  poster_.post(
+    {x.token, url, x.order.call, x.order.is_kept, x.deadline_ms, x.cap_ms,
+     [this, id](auto reply) { posted(id, news_of(std::move(reply))); },
+     x.order.kept});
+}
+
+void job_dispatcher::posted(job_id id, job_news news) {
+  if (auto x = jobs_.find(id); x != jobs_.end() && news.outcome.status == 0) {
+    scheduler_.set_silent(x->second.lease, true);
+    add_hint(news.outcome.headers, hint::broken);
+  }
+  finish(id, std::move(news));
+}
+
+void job_dispatcher::take(const group_verb::take& x, group_reply reply) {
+  auto found = outboxes_.find(x.member.lease);
+  if (found == outboxes_.end())
+    return reply(members_.farewell(x.member));
+  auto& box = found->second;
+  if (box.taker)
+    box.taker(failure{ec::timeout, "the session has asked again"});
+  if (x.life == life_)
+    box.tokens.erase(box.tokens.begin(), box.tokens.upper_bound(x.after));
+  box.taker = std::move(reply);
+  box.fence = x.fence;
+  box.asked_ms = world_.now_ms();
+  world_.wake_at(box.until_ms = box.asked_ms + x.wait_ms);
+  box.is_stopping = x.is_stopping;
+  scheduler_.set_silent(x.member.lease, box.is_avoided());
+  if (!box.tokens.empty() || box.fence != members_.stored().mark.fence)
+    hand_out(box);
+}
+
+group_job job_dispatcher::shown(const std::string& token, int64_t now) const {
+  group_job made;
+  made.kind = job_kind::cancel;
+  made.token = token;
+  auto found = tokens_.find(token);
+  if (found == tokens_.end())
+    return made;
+  const auto& x = jobs_.at(found->second);
+  made.kind = x.order.wish.kind;
+  made.timeout_ms = std::max<int64_t>(x.deadline_ms - now, 0);
+  made.is_kept = x.order.is_kept;
+  made.kept = x.order.kept;
+  if (const auto* request = x.order.event.get()) {
+    made.event = request->event;
+    made.origin = request->origin;
+    made.error = request->error.value_or(error_extensions{});
+  } else {
+    made.body = *x.order.call;
+  }
+  return made;
+}
+
+void job_dispatcher::hand_out(outbox& box) {
+  if (!box.taker)
+    return;
+  group_answer answer;
+  answer.mark = members_.stored().mark;
+  answer.life = life_;
+  auto now = world_.now_ms();
+  size_t bytes = 0;
+  for (const auto& [place, token] : box.tokens) {
+    if (bytes >= taken_bytes_max)
+      break;
+    auto x = shown(token, now);
+    bytes += x.body.bytes.size() + x.event.records().size();
+    if (x.timeout_ms > 0 || x.kind == job_kind::cancel)
+      answer.jobs.push_back(std::move(x));
+    answer.after = place;
+  }
+  answer.held_ms = now - box.asked_ms;
+  world_.wake_at(box.until_ms = now + session_silence_ms);
+  box.sent = std::max(box.sent, answer.after);
+  std::exchange(box.taker, {})(std::move(answer));
+}
+
+// -- from the member ----------------------------------------------------------
+
+result<job_id> job_dispatcher::find(const std::string& token,
+                                    const member_ref& member) {
+  if (auto found = tokens_.find(token); found != tokens_.end()) {
+    const auto& open = jobs_.at(found->second);
+    if ((member.lease.empty() || member.lease == open.lease)
+        && world_.now_ms() < open.deadline_ms)
+      return found->second;
+  }
+  return failure{ec::fenced,
+                 "this event or call is not open: it was answered, it has "
+                 "timed out, or it belongs to another member"};
+}
+
+void job_dispatcher::answer(group_verb::answer x, group_reply reply) {
+  auto id = find(x.token, x.member);
+  if (!id)
+    return reply(id.error());
+  job_news news{job_news::kind::answered, {}, std::move(x.body.type)};
+  auto& outcome = news.outcome;
+  outcome.status = x.status;
+  outcome.body = std::move(x.body.bytes);
+  outcome.reply = std::move(x.reply);
+  if (x.retry_after_ms > 0)
+    outcome.retry_after_ms = x.retry_after_ms;
+  auto is_good = x.status / 100 == 2;
+  if (!is_good)
+    outcome.error = "status " + std::to_string(x.status);
+  const auto& event = jobs_.at(*id).order.event;
+  if (x.wants_receipt && is_good && event
+      && !event->origin.subscription.empty()) {
+    outcome.receipt = x.token;
+    auto until_ms = world_.now_ms() + group_wait_ms_max;
+    receipts_[x.token] = {until_ms, std::move(reply)};
+    world_.wake_at(until_ms);
+  } else {
+    reply(group_answer{});
+  }
+  finish(*id, std::move(news));
+}
+
+void job_dispatcher::progress(group_verb::progress x, group_reply reply) {
+  auto id = find(x.token, x.member);
+  if (!id)
+    return reply(id.error());
+  auto& open = jobs_.at(*id);
+  open.deadline_ms
+    = std::min(world_.now_ms() + open.order.timeout_ms, open.cap_ms);
+  job_news news{job_news::kind::progress, {}, x.body.type, open.member};
+  news.outcome.body = std::move(x.body.bytes);
+  open.order.tell(std::move(news));
+  reply(group_answer{});
+}
+
+void job_dispatcher::receipt(const std::string& token) {
+  if (auto found = receipts_.extract(token))
+    found.mapped().reply(group_answer{});
+}
+
+// -- the end of a job ---------------------------------------------------------
+
+std::optional<job_dispatcher::job> job_dispatcher::extract(job_id id,
+                                                           bool cancels) {
+  auto found = jobs_.extract(id);
+  if (!found)
+    return {};
+  auto& x = found.mapped();
+  bytes_ -= x.order.bytes;
+  scheduler_.remove(id);
+  tokens_.erase(x.token);
+  cancels = cancels && x.order.call && !x.token.empty();
+  if (auto box = outboxes_.find(x.lease); box != outboxes_.end()) {
+    box->second.tokens.erase(x.place);
+    if (cancels && x.place <= box->second.sent) {
+      box->second.tokens[++last_place_] = x.token;
+      filled_.push_back(x.lease);
+    }
+  } else if (cancels && x.place == 0) {
+    poster_.stop(x.token);
+  }
+  return std::move(x);
+}
+
+/// Records whether the member has failed, before it gets its next event.
+void job_dispatcher::judge(const job& x, job_news& news) {
+  auto is_late = news.what == job_news::kind::timeout;
+  if (!x.order.event || (!is_late && news.what != job_news::kind::answered))
+    return;
+  auto status = news.outcome.status;
+  auto has_failed
+    = status == 0 || status == 404 || status == 429 || status >= 500;
+  auto has_others = scheduler_.judge(x.lease, has_failed);
+  if (has_failed && pauses_end_ms_ == 0)
+    world_.wake_at(pauses_end_ms_ = world_.now_ms() + member_pause_ms);
+  if (status / 100 != 2 && (has_others || is_late)
+      && x.order.wish.mode != group_mode::exclusive)
+    add_hint(news.outcome.headers, hint::one_member);
+}
+
+void job_dispatcher::finish(job_id id, job_news news) {
+  if (auto found = jobs_.find(id); found != jobs_.end())
+    judge(found->second, news);
+  if (auto x = extract(id, news.what != job_news::kind::answered)) {
+    news.member = std::move(x->member);
+    x->order.tell(std::move(news));
+  }
+}
+
+void job_dispatcher::expire(job_id id) {
+  const auto& x = jobs_.at(id);
+  auto box = outboxes_.find(x.lease);
+  if (box == outboxes_.end())
+    scheduler_.set_silent(x.lease, true);
+  // An event that has not reached its session does not count as an attempt.
+  auto is_unseen = x.order.event && box != outboxes_.end()
+                   && box->second.tokens.contains(x.place);
+  finish(id, {is_unseen ? job_news::kind::gone : job_news::kind::timeout});
+}
+
+void job_dispatcher::tick() {
+  auto now = world_.now_ms();
+  if (pauses_end_ms_ != 0 && world_.is_due(pauses_end_ms_, now)) {
+    pauses_end_ms_ = 0;
+    scheduler_.end_pauses();
+  }
+  std::vector<job_id> late;
+  for (const auto& [id, x] : jobs_)
+    if (world_.is_due(x.deadline_ms, now))
+      late.push_back(id);
+  for (auto id : late)
+    expire(id);
+  for (auto& [lease, box] : outboxes_) {
+    if (!world_.is_due(box.until_ms, now))
+      continue;
+    scheduler_.set_silent(lease, !box.taker || box.is_avoided());
+    hand_out(box);
+  }
+  std::erase_if(receipts_, [&](const auto& x) {
+    if (!world_.is_due(x.second.until_ms, now))
+      return false;
+    x.second.reply(failure{ec::outcome_unknown,
+                           "the subscription did not confirm the ack in time"});
+    return true;
+  });
+}
+
+void job_dispatcher::close(const failure& why) {
+  for (const auto& [lease, box] : std::exchange(outboxes_, {}))
+    if (box.taker)
+      box.taker(why);
+  for (const auto& [token, x] : std::exchange(receipts_, {}))
+    x.reply(failure{ec::outcome_unknown, why.detail});
+  while (!jobs_.empty())
+    finish(jobs_.begin()->first, {job_news::kind::gone});
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,166 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <map>
+#include <memory>
+#include <unordered_map>
+
+#include "actors/group/call_poster.hpp"
+#include "actors/group/job_scheduler.hpp"
+#include "actors/group/presence.hpp"
+
+namespace eventd::limits {
+
+/// Events and calls that are open in one group. More get `ec::overloaded`.
+inline constexpr size_t group_jobs_max = 16'384;
+inline constexpr size_t group_job_bytes_max = size_t{64} << 20;
+
+/// How long an event waits for a member. Then it goes back to its SUBSCRIPTION.
+/// That must happen before the SUBSCRIPTION counts the attempt as timed out.
+inline constexpr int64_t event_wait_ms_max = 3'000;
+
+} // namespace eventd::limits
+
+namespace eventd::actors {
+
+/// What has become of a job.
+struct job_news {
+  enum class kind : uint8_t {
+    started,
+    progress,
+    // These end the job:
+    answered, ///< With status 0 if its endpoint could not be reached.
+    timeout,
+    gone, ///< Its member has left, or never got it.
+    lost, ///< Its member has died or was cut off while it had the job.
+  };
+  kind what = kind::started;
+  delivery_outcome outcome = {}; ///< Its `body` is not cut short.
+  std::string type = {};         ///< The Content-Type of the body.
+  std::string member = {};       ///< Empty: it had not started.
+};
+
+struct job_order {
+  job_wish wish;
+  /// A call's time counts from now, an event's from when a member gets it.
+  int64_t timeout_ms = 0;
+  size_t bytes = 0; ///< What it adds to the memory that is held.
+  std::unique_ptr<delivery_request> event; ///< One of these two is set.
+  std::shared_ptr<const call_body> call;
+  bool is_kept = false; ///< As in `group_job`.
+  uint64_t kept = 0;
+  std::function<void(job_news)> tell;
+};
+
+/// Returns the number of the kept call with this token, or 0 for another job.
+uint64_t kept_number_of(std::string_view token);
+
+/// Sends jobs to members, and passes their answers back. It posts jobs to
+/// endpoints. Sessions fetch their jobs, so nothing piles up at a slow one.
+class job_dispatcher {
+public:
+  job_dispatcher(group_world& world, const presence& members, std::string life)
+    : world_(world), members_(members), life_(std::move(life)) {}
+
+  /// Call it after each change of `presence::stored`.
+  void members_changed(const roster_update& news);
+  void heard_of(const group_member& x);
+  /// A session's node has lost the client, or hears nothing of it. If the
+  /// member leaves before it is heard again, its jobs are `lost`.
+  void miss(const member_ref& x);
+
+  const job_scheduler& scheduler() const { return scheduler_; }
+
+  /// @errors `ec::overloaded`
+  result<void> check_room(size_t jobs, size_t bytes) const;
+
+  /// Queues a job. It starts in `flush` at the earliest.
+  job_id add(job_order order);
+  job_id next_id() const { return last_id_ + 1; }
+  bool is_open(const std::string& token) const {
+    return tokens_.contains(token);
+  }
+
+  /// Cancels a job that nobody waits for. Does nothing if it has ended.
+  void drop(job_id id) { extract(id, true); }
+
+  /// Ends a job, and passes the news to `job_order::tell`.
+  void finish(job_id id, job_news news);
+
+  void take(const group_verb::take& x, group_reply reply);
+  void answer(group_verb::answer x, group_reply reply);
+  void progress(group_verb::progress x, group_reply reply);
+  void receipt(const std::string& token);
+
+  /// Starts the jobs that have a member. Call it after each message to the
+  /// GROUP.
+  void flush();
+
+  void tick();
+
+  /// Fails all waiting requests, except those of callers.
+  void close(const failure& why);
+
+private:
+  struct job {
+    job_order order;
+    int64_t deadline_ms = 0;
+    int64_t cap_ms = 0;
+    // Once it has started:
+    std::string token;
+    std::string member;
+    std::string lease;
+    uint64_t place = 0; ///< In a session's outbox; 0: it was posted.
+  };
+
+  /// The jobs that a session has not confirmed yet. An answer to `take` can be
+  /// lost between two nodes, so the next `take` says what has arrived.
+  struct outbox {
+    /// Tokens by place. If its job has ended, the token cancels it.
+    std::map<uint64_t, std::string> tokens;
+    uint64_t sent = 0;  ///< The last place in an answer to `take`.
+    group_reply taker;  ///< The `take` that waits, if any.
+    uint64_t fence = 0; ///< As the taker knows it.
+    int64_t asked_ms = 0;
+    int64_t until_ms = 0; ///< Without a taker: when it counts as silent.
+    bool is_missed = false;
+    bool is_stopping = false; ///< The session's node is stopping.
+
+    bool is_avoided() const { return is_missed || is_stopping; }
+  };
+
+  struct open_receipt {
+    int64_t until_ms = 0;
+    group_reply reply;
+  };
+
+  void start(job_id id);
+  void post(job_id id, const job& x, const std::string& url);
+  void posted(job_id id, job_news news);
+  std::optional<job> extract(job_id id, bool cancels);
+  void judge(const job& x, job_news& news);
+  void expire(job_id id);
+  result<job_id> find(const std::string& token, const member_ref& member);
+  group_job shown(const std::string& token, int64_t now) const;
+  void hand_out(outbox& box);
+
+  group_world& world_;
+  const presence& members_;
+  const std::string life_;
+  job_scheduler scheduler_;
+  call_poster poster_{world_};
+  std::map<job_id, job> jobs_;
+  std::unordered_map<std::string, job_id> tokens_;
+  std::unordered_map<std::string, outbox> outboxes_; ///< By lease.
+  std::vector<std::string> filled_; ///< Leases of outboxes with news.
+  std::unordered_map<std::string, open_receipt> receipts_; ///< By token.
+  int64_t pauses_end_ms_ = 0; ///< For failing members; 0 if none pauses.
+  uint64_t fence_ = 0;
+  size_t bytes_ = 0;
+  job_id last_id_ = 0;
+  uint64_t last_place_ = 0;
+};
+
+} // namespace eventd::actors

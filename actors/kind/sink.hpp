@@ -1,0 +1,116 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <array>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/kind/kind.hpp"
+#include "actors/kind/shapes.hpp"
+
+/// The fields that all kinds of sources share.
+namespace eventd::actors {
+
+/// `spec.sink` and `spec.ceOverrides`.
+struct source_manifest {
+  destination sink;
+  /// Extensions to set on each event. They replace those that it has.
+  std::vector<std::pair<std::string, std::string>> overrides;
+  std::string node; ///< `spec.nodeName`. If empty, the leader of its shard.
+};
+
+/// Reads both forms of `sink`: a Destination, and the reference of 2019.
+/// @errors `ec::invalid_resource` with the path of the first wrong field
+result<source_manifest> read_sink(const json::object& document);
+
+/// Checks the rules that hold for every kind of source. A kind with more rules
+/// uses `admit_after`, or calls this from its own `admit`.
+result<void> admit_source(const json::object& given,
+                          const json::object* current);
+
+/// An `admit` that first refuses what the function `Read` cannot read.
+template <auto Read>
+result<void> admit_after(const json::object& given,
+                         const json::object* current) {
+  auto spec = Read(given);
+  return spec ? admit_source(given, current) : result<void>{spec.error()};
+}
+
+namespace shapes {
+
+inline constexpr field sink{"sink", &destination, "Where the events go.", 0,
+                            true};
+
+/// The sink in the kinds of 2019.
+inline constexpr auto old_sink_fields = std::to_array<field>({
+  {"apiVersion", &schemas::text, "Version of the object, such as v1."},
+  {"kind", &schemas::text, "Kind of the object, such as Channel."},
+  {"name", &schemas::text, "Name of the object."},
+  {"namespace", &schemas::text,
+   "Namespace of the object. It must be that of the source."},
+  {"ref", &reference, "The object, as newer manifests name it."},
+  {"uri", &schemas::uri, "An absolute URL that accepts events."},
+});
+inline constexpr schema old_sink_shape{value_type::object, old_sink_fields};
+inline constexpr field old_sink{"sink", &old_sink_shape, "Where the events go.",
+                                0, true};
+
+inline constexpr auto override_fields = std::to_array<field>({
+  {"extensions", &schemas::text_map,
+   "Extensions to set on each event, by name. They replace those that the "
+   "event has."},
+});
+inline constexpr schema override_shape{value_type::object, override_fields};
+inline constexpr field overrides{"ceOverrides", &override_shape,
+                                 "What eventd changes in each event."};
+
+/// For a source that needs something that only one machine has.
+inline constexpr field node_name{
+  "nodeName", &schemas::text,
+  "Number of the node that runs the source, as in --node-id. By default, the "
+  "cluster chooses one."};
+
+inline constexpr field unused_account{"serviceAccountName", &schemas::text,
+                                      "Accepted, but has no effect."};
+
+inline constexpr auto event_attribute_fields = std::to_array<field>({
+  {"type", &schemas::text, "Type of the events."},
+  {"source", &schemas::text, "Source of the events."},
+});
+inline constexpr schema event_attributes{value_type::object,
+                                         event_attribute_fields};
+inline constexpr schema event_attribute_list{
+  value_type::list, {}, &event_attributes};
+inline constexpr auto source_status_fields = std::to_array<field>({
+  {"conditions", &conditions, "What is ready, and what is not."},
+  {"observedGeneration", &schemas::integer,
+   "The newest metadata.generation that eventd has applied."},
+  {"sinkUri", &schemas::uri, "The URL of the sink."},
+  {"ceAttributes", &event_attribute_list,
+   "The types and sources of its events."},
+  {"eventd", &schemas::open_object,
+   "The position, the time of the last event, the last error, and counters."},
+});
+inline constexpr schema source_status{value_type::object, source_status_fields};
+
+/// Returns the top-level fields of a source: its `spec` and the usual status.
+constexpr auto source_document(const schema& spec, std::string_view about) {
+  return std::to_array<field>({{"spec", &spec, about}, status(source_status)});
+}
+
+inline constexpr auto source_columns = std::to_array<column>({
+  name_column,
+  {"Sink", "status.sinkUri", "Where the events go."},
+  age_column,
+  ready_column,
+  reason_column,
+});
+inline constexpr auto source_categories
+  = std::to_array<std::string_view>({"all", "knative", "sources"});
+
+} // namespace shapes
+
+} // namespace eventd::actors

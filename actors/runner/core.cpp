@@ -1,0 +1,90 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/runner/core.hpp"
+
+#include "actors/object/metadata.hpp"
+#include "actors/registry/registry.hpp"
+#include "actors/runner/runner.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::actors {
+
+target_finder controller_core::finder() const {
+  return [this](const reference& to) {
+    auto document = document_in(table.find_live(to));
+    return address_of(to, document ? &*document : nullptr, wiring.services);
+  };
+}
+
+runner* controller_core::runner_of(const resource_kind& kind) const {
+  for (auto* x : runners)
+    if (x->runs(&kind))
+      return x;
+  return nullptr;
+}
+
+std::vector<std::string>
+controller_core::users_of(const stored_object& x) const {
+  if (!x.kind || x.kind->role != kind_role::log)
+    return table.users_of(x.key);
+  std::vector<std::string> found;
+  for (const auto& log :
+       keys_of(kind_role::log, x.namespace_name(), x.kind->run_name(x.name())))
+    for (auto& key : table.users_of(log))
+      found.push_back(std::move(key));
+  return found;
+}
+
+shard_id controller_core::home_of(std::string_view namespace_name,
+                                  std::string_view name) const {
+  return shard_id{
+    stable_hash(std::string{namespace_name} + '/' + std::string{name})
+    % replicas.size()};
+}
+
+std::set<uint64_t> controller_core::leaders() const {
+  std::set<uint64_t> nodes{wiring.map->self()};
+  for (uint32_t i = 0; i < wiring.map->shards(); ++i)
+    nodes.insert(wiring.map->owner(shard_id{i}));
+  nodes.erase(0);
+  return nodes;
+}
+
+std::set<uint64_t> controller_core::reachable() const {
+  std::set<uint64_t> nodes{wiring.map->self()};
+  for (auto node : wiring.members.that_speak(sources_protocol, 0))
+    nodes.insert(node);
+  return nodes;
+}
+
+void controller_core::propose(shard_id shard, const storage::command& what,
+                              const done_handler& then) const {
+  if (shard.value >= replicas.size())
+    return then(failure{ec::internal, "this node has no shard "
+                                        + std::to_string(shard.value)});
+  // Shard 0 is written only here, so that a deposed leader writes nothing.
+  auto to = shard == shard_id{0}
+              ? caf::actor_cast<replica_actor>(wiring.shards[0])
+              : replicas[shard.value];
+  auto bytes = std::make_shared<const std::string>(storage::encode(what));
+  self
+    ->request(to, caf::infinite, atom::propose_v,
+              shared_bytes{std::move(bytes)})
+    .then(in_term<const proposed&>([then](const proposed&) { then({}); }),
+          in_term<const caf::error&>(
+            [then](const caf::error& why) { then(from_caf(why)); }));
+}
+
+result<json::object> document_in(const table_row* row) {
+  if (!row)
+    return failure{ec::not_found};
+  return parse_document(row->object->document());
+}
+
+std::string uid_in(const stored_object& x) {
+  auto document = parse_document(x.document());
+  return std::string{document ? string_at(*document, "metadata.uid") : ""};
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,205 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <caf/actor_cast.hpp>
+#include <caf/stateful_actor.hpp>
+#include <caf/typed_event_based_actor.hpp>
+
+#include "actors/cluster/forwarder.hpp"
+#include "actors/cluster/member_versions.hpp"
+#include "actors/host/host_actor.hpp"
+#include "actors/protocol/error.hpp"
+#include "actors/protocol/groups.hpp"
+#include "actors/protocol/node_interfaces.hpp"
+#include "actors/runner/answer_counter.hpp"
+#include "actors/source/plan.hpp"
+#include "actors/store/object_table.hpp"
+#include "storage/state/command.hpp"
+
+/// What the parts of CONTROLLER share.
+namespace eventd::actors {
+
+/// Each shard but the first has a cursor of this name. It holds the version of
+/// the objects that the shard's leader must know. So a change that was answered
+/// stays in effect if a node takes over that has not heard of it yet.
+inline constexpr const char* objects_cursor = "objects";
+
+/// The parts of this node that SOURCEs and GROUPs use.
+struct source_outlets {
+  dispatcher_actor dispatcher;
+  host_actor host;
+  /// "http://127.0.0.1:8080", as programs on this machine reach eventd.
+  std::string own_url;
+  std::string public_url;                     ///< `--public-url`; may be empty.
+  kube_access cluster;                        ///< As configured.
+  std::shared_ptr<const local_tokens> tokens; ///< Null: none are needed.
+};
+
+struct controller_wiring {
+  std::vector<shard_actor> shards; ///< The replicas of this node, by number.
+  supervisor_self_actor supervisor;
+  directory_actor directory;
+  group_actor groups; ///< The GROUP PROXY.
+  std::shared_ptr<shard_map> map;
+  forwarder_wiring forwarding;
+  member_versions members;
+  service_map services; ///< `--service`
+  source_outlets outlets;
+  std::function<int64_t()> wall_ms;             ///< Unit: ms since 1970.
+  std::function<std::string()> new_uid;         ///< A random UUID.
+  std::function<void(const std::string&)> note; ///< A line for the log.
+  std::function<void()> every_second;           ///< May be empty.
+};
+
+inline constexpr int64_t controller_tick_ms = 200;
+inline constexpr uint64_t ticks_a_second = 1'000 / controller_tick_ms;
+
+/// The stored status says that an object is starting only after this many
+/// ticks, so that a restart of the node writes nothing.
+inline constexpr int start_grace_ticks = 2 * ticks_a_second;
+
+/// The part of the reconciler that the runners use.
+class reconciler_base {
+public:
+  virtual ~reconciler_base() = default;
+
+  /// Notes that the status of an object may be out of date.
+  virtual void mark(const std::string& key) = 0;
+  /// Begins to reconcile the objects that are marked.
+  virtual void pump() = 0;
+  /// Records a Kubernetes Event about an object.
+  virtual void record(const std::string& key, bool is_bad, std::string reason,
+                      std::string message)
+    = 0;
+  /// Whether a change of this object is in progress.
+  virtual bool is_busy(const std::string& key) const = 0;
+
+  uint64_t ticks = 0;           ///< Since this node began to lead shard 0.
+  uint64_t channel_ids_end = 0; ///< All channel ids below it are used up.
+  /// The keys of the objects that are starting, and for how many more ticks
+  /// their status is held back.
+  std::map<std::string, int> starting;
+};
+
+class runner;
+
+struct controller_core {
+  controller_node_actor::pointer self = nullptr;
+  controller_wiring wiring;
+  object_table table;
+  /// By shard. They forward to its present leader, here or on another node.
+  std::vector<supervisor_actor> supervisors;
+  std::vector<replica_actor> replicas;
+  std::vector<runner*> runners;      ///< Each runner adds itself.
+  reconciler_base* leader = nullptr; ///< Null: another node leads shard 0.
+  uint64_t term = 0;                 ///< Grows each time that `leader` ends.
+
+  /// Returns null if nothing runs the objects of this kind.
+  runner* runner_of(const resource_kind& kind) const;
+
+  int64_t now() const { return wiring.wall_ms(); }
+  void note(const std::string& line) const {
+    if (wiring.note)
+      wiring.note(line);
+  }
+  /// Returns a function that finds the address of an object in the table.
+  target_finder finder() const;
+  /// Returns the keys of the objects that refer to this one. For a log, that
+  /// includes the users of the other objects that share it.
+  std::vector<std::string> users_of(const stored_object& x) const;
+  /// Returns the shard whose leader runs a source or a group.
+  shard_id home_of(std::string_view namespace_name,
+                   std::string_view name) const;
+  shard_id home_of(const stored_object& x) const {
+    return home_of(x.namespace_name(), x.name());
+  }
+
+  /// Whether the link to a node carries the messages of this version.
+  bool speaks(uint64_t node, uint32_t version) const {
+    auto own = wiring.map->self();
+    return node == own
+           || (wiring.members.version_of(node) >= version
+               && wiring.members.version_of(own) >= version);
+  }
+  /// Returns this node and those that lead a shard.
+  std::set<uint64_t> leaders() const;
+  /// Returns this node and the connected members that can run sources.
+  std::set<uint64_t> reachable() const;
+
+  /// Asks the SUPERVISOR or the CONTROLLER of a node. `patience` counts only
+  /// for other nodes, because the actors of this one always answer.
+  template <class Then, class Fail, class... Ts>
+  void ask(uint64_t node, call_target whom, std::chrono::milliseconds patience,
+           Then then, Fail fail, Ts... xs) const {
+    if (node == wiring.map->self()) {
+      auto here = whom == call_target::supervisor
+                    ? caf::actor_cast<caf::actor>(wiring.supervisor)
+                    : caf::actor_cast<caf::actor>(controller_actor{self});
+      self->request(here, caf::infinite, std::move(xs)...)
+        .then(std::move(then), std::move(fail));
+      return;
+    }
+    call_address to;
+    to.node = node;
+    to.kind = whom;
+    to.repeatable = true;
+    self
+      ->request(wiring.forwarding.link, patience, atom::call_v, to,
+                caf::make_message(std::move(xs)...))
+      .then(std::move(then), std::move(fail));
+  }
+
+  /// Sends a request whose answer has no value. CAF 0.17 needs an untyped
+  /// handle for that. `then` may be empty.
+  template <class Handle, class Duration, class... Ts>
+  void command(const Handle& whom, Duration patience, const done_handler& then,
+               Ts... xs) const {
+    self->request(caf::actor_cast<caf::actor>(whom), patience, std::move(xs)...)
+      .then(
+        [then] {
+          if (then)
+            then({});
+        },
+        [then](const caf::error& why) {
+          if (then)
+            then(from_caf(why));
+        });
+  }
+
+  /// Returns a continuation that does nothing once the present `leader` has
+  /// ended. The next leader finishes what this one has begun.
+  template <class... Ts, class F>
+  auto in_term(F f) const {
+    return [this, own = term, f = std::move(f)](Ts... xs) mutable {
+      if (term == own)
+        f(xs...);
+    };
+  }
+
+  /// Appends a command to the log of a shard. Only `leader` and its runners may
+  /// call it, and `then` is called only in the same term.
+  void propose(shard_id shard, const storage::command& what,
+               const done_handler& then) const;
+};
+
+/// Returns the parsed object.
+/// @errors `ec::not_found` if `row` is null
+result<json::object> document_in(const table_row* row);
+
+/// Returns `metadata.uid`.
+std::string uid_in(const stored_object& x);
+
+} // namespace eventd::actors

@@ -1,0 +1,106 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/runner/group_runner.hpp"
+
+#include <chrono>
+
+#include "actors/group/group.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+constexpr int64_t group_restart_ms = 800;
+
+/// Returns "namespace/name".
+std::string group_named_by(const std::string& key) {
+  return key.substr(key.find('/') + 1);
+}
+
+} // namespace
+
+void group_runner::changed(const stored_object& x, const table_row&) {
+  if (runs(x.kind))
+    refresh(x.key);
+}
+
+/// A GROUP also runs while it is being deleted: it removes its members itself.
+void group_runner::refresh(const std::string& key) {
+  const auto* row = core.table.find(key);
+  if (!row || !leads(core.home_of(*row->object)))
+    return stop(key);
+  auto uid = uid_in(*row->object);
+  if (auto x = groups_.find(key); x != groups_.end() && x->second.uid == uid)
+    return;
+  stop(key);
+  const auto& w = core.wiring;
+  group_wiring made;
+  made.namespace_name = row->object->namespace_name();
+  made.name = row->object->name();
+  made.home = core.home_of(*row->object);
+  made.replica = w.shards.at(made.home.value);
+  made.map = w.map;
+  made.dispatcher = w.outlets.dispatcher;
+  made.host = w.outlets.host;
+  made.wall_ms = w.wall_ms;
+  made.warn = w.note;
+  made.members = w.members;
+  auto actor
+    = caf::actor_cast<caf::actor>(spawn_group(core.self->system(), made));
+  watch(actor, key);
+  groups_[key] = {uid, actor, made.home};
+  w.forwarding.locals->set_group(group_named_by(key), actor);
+}
+
+void group_runner::stop(const std::string& key) {
+  auto x = groups_.extract(key);
+  if (!x)
+    return;
+  core.wiring.forwarding.locals->erase_group(group_named_by(x.key()));
+  unwatch(x.mapped().actor);
+  core.self->send_exit(x.mapped().actor, caf::exit_reason::user_shutdown);
+}
+
+void group_runner::let_go(shard_id shard) {
+  for (auto i = groups_.begin(); i != groups_.end();)
+    if (const auto& x = *i++; x.second.home == shard)
+      stop(x.first);
+}
+
+void group_runner::ended(const std::string& key, const caf::error&) {
+  stop(key);
+  restart_at(steady_ms() + group_restart_ms, key);
+}
+
+void group_runner::rest(shard_id shard, answer_counter& pending) {
+  // An actor that ends while it rests never answers.
+  constexpr std::chrono::milliseconds patience{call_rest_ms_max + 250};
+  for (const auto& [key, x] : groups_) {
+    if (x.home != shard)
+      continue;
+    auto done = pending.expect();
+    core.self
+      ->request(x.actor, patience, atom::call_v,
+                group_request{{}, group_verb::rest{}})
+      .then([done](const group_answer&) { done({}); },
+            [done](const caf::error&) { done({}); });
+  }
+}
+
+void group_runner::end() {
+  while (!groups_.empty())
+    stop(groups_.begin()->first);
+}
+
+/// The GROUP removes its members itself, so that it stores none afterwards.
+void group_runner::tear_down(const table_row& row, const done_handler& then) {
+  auto done = core.in_term<const result<void>&>(then);
+  core.self
+    ->request(core.wiring.groups, tear_down_patience, atom::call_v,
+              group_request{group_named_by(row.object->key), group_verb::end{}})
+    .then([done](const group_answer&) mutable { done({}); },
+          [done](const caf::error& why) mutable { done(from_caf(why)); });
+}
+
+} // namespace eventd::actors

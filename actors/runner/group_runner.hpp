@@ -1,0 +1,39 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "actors/runner/runner.hpp"
+
+namespace eventd::actors {
+
+/// Runs the GROUPs whose shard this node leads, and restarts those that end.
+class group_runner : public runner {
+public:
+  explicit group_runner(controller_core& shared)
+    : runner(shared, kind_role::group, lead_stage::elected) {}
+
+  void changed(const stored_object& x, const table_row& before) override;
+  void rest(shard_id shard, answer_counter& pending) override;
+  void end() override;
+  void tear_down(const table_row& row, const done_handler& then) override;
+
+private:
+  struct child {
+    std::string uid;
+    caf::actor actor;
+    shard_id home;
+  };
+
+  void refresh(const std::string& key) override;
+  void let_go(shard_id shard) override;
+  void ended(const std::string& key, const caf::error& why) override;
+  void stop(const std::string& key);
+
+  std::map<std::string, child> groups_; ///< By key.
+};
+
+} // namespace eventd::actors

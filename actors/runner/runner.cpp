@@ -1,0 +1,68 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/runner/runner.hpp"
+
+#include <chrono>
+
+namespace eventd::actors {
+
+runner::runner(controller_core& shared, kind_role role, lead_stage needs)
+  : core(shared), role_(role), needs_(needs) {
+  core.runners.push_back(this);
+}
+
+lead_stage runner::stage_of(shard_id shard) const {
+  auto found = stages_.find(shard);
+  return found == stages_.end() ? lead_stage::none : found->second;
+}
+
+void runner::lead(shard_id shard, lead_stage stage) {
+  stages_[shard] = stage;
+  if (stage == lead_stage::none)
+    let_go(shard);
+  else if (leads(shard))
+    take_over(shard);
+}
+
+void runner::take_over(shard_id shard) {
+  for (const auto& [key, row] : core.table.rows())
+    if (runs(row.object->kind) && core.home_of(*row.object) == shard)
+      refresh(key);
+}
+
+placement runner::where(const stored_object& x) const {
+  return {core.home_of(x)};
+}
+
+void runner::reports(const object_query&, const figures_handler& then) {
+  then(std::make_shared<object_figures>());
+}
+
+void runner::watch(const caf::actor& child, std::string id) {
+  core.self->monitor(child);
+  children_[child.address()] = std::move(id);
+}
+
+void runner::down(const caf::down_msg& x) {
+  if (auto child = children_.extract(x.source))
+    ended(child.mapped(), x.reason);
+}
+
+void runner::restart_at(int64_t due_ms, std::string id) {
+  restarts_.emplace(due_ms, std::move(id));
+}
+
+void runner::tick() {
+  auto now = steady_ms();
+  while (!restarts_.empty() && restarts_.begin()->first <= now)
+    restart(restarts_.extract(restarts_.begin()).value().second);
+}
+
+int64_t runner::steady_ms() const {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(
+           core.self->clock().now().time_since_epoch())
+    .count();
+}
+
+} // namespace eventd::actors

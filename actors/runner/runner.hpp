@@ -1,0 +1,154 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include <caf/system_messages.hpp>
+
+#include "actors/kind/status.hpp"
+#include "actors/runner/core.hpp"
+
+namespace eventd::actors {
+
+/// How far this node has come in taking a shard over.
+enum class lead_stage : uint8_t {
+  none,    ///< Another node leads it.
+  elected, ///< This node leads it, and is reading its `objects_cursor`.
+  behind,  ///< This node has missed changes of objects that concern the shard.
+  current,
+};
+
+/// Where an object runs. Nowhere if neither member is set.
+struct placement {
+  std::optional<shard_id> shard = {}; ///< On the leader of this shard.
+  bool is_bound = false;              ///< On a node that the object names.
+};
+
+/// How long `tear_down` waits for an actor to end.
+inline constexpr std::chrono::seconds tear_down_patience{10};
+
+using figures_handler
+  = std::function<void(std::shared_ptr<const object_figures>)>;
+
+/// Runs the objects of one role, as a part of CONTROLLER. This base tracks the
+/// shards that this node leads, the child actors, and their restarts.
+class runner {
+public:
+  /// Adds itself to `core.runners`.
+  /// @param needs the stage from which it runs the objects of a shard
+  runner(controller_core& shared, kind_role role, lead_stage needs);
+  virtual ~runner() = default;
+
+  runner(const runner&) = delete;
+  runner& operator=(const runner&) = delete;
+
+  bool runs(const resource_kind* kind) const {
+    return kind && kind->role == role_;
+  }
+
+  // -- on every node ----------------------------------------------------------
+
+  /// A shard has reached a new stage on this node.
+  void lead(shard_id shard, lead_stage stage);
+
+  /// An object of any known kind has changed in the table, or has left it.
+  virtual void changed(const stored_object& x, const table_row& before) = 0;
+
+  /// An actor has ended. It may be the child of another runner.
+  void down(const caf::down_msg& x);
+
+  /// Restarts the children that are due. Called every `controller_tick_ms`.
+  virtual void tick();
+
+  /// Another node is about to lead the shard. The runner lets its work there
+  /// finish, and adds what it waits for to `pending`.
+  virtual void rest(shard_id /*shard*/, answer_counter& /*pending*/) {}
+
+  /// Collects the live figures of some of its objects from all nodes.
+  virtual void reports(const object_query& what, const figures_handler& then);
+
+  /// Ends all children at once, because CONTROLLER ends.
+  virtual void end() {}
+
+  // -- on the leader of shard 0, for the reconciler ---------------------------
+
+  /// Adds what only the server can decide to a new object, or refuses it.
+  virtual result<void> prepare(const resource_kind& /*kind*/,
+                               json::object& /*document*/) {
+    return {};
+  }
+
+  /// Returns where an object runs. `x.text` is null if the object is gone.
+  virtual placement where(const stored_object& x) const;
+
+  /// Whether an object can name the node that runs it.
+  virtual bool can_bind() const { return false; }
+
+  /// Returns the uid that the leader of `shard` must run before a change of the
+  /// object is in effect. If it is empty, the leader only has to know of it.
+  virtual std::string awaited_uid(const std::string& /*key*/,
+                                  shard_id /*shard*/) const {
+    return {};
+  }
+
+  /// Returns the status to store, or nothing if the descriptor decides it.
+  /// `problem` says why the last step of the reconciler failed, if it did.
+  virtual std::optional<json::object> status(const status_frame& /*in*/,
+                                             const json::object& /*document*/,
+                                             const std::string& /*problem*/) {
+    return {};
+  }
+
+  /// Asks the nodes for their new reports, or with `wants_all` for all of them,
+  /// and marks the objects whose status they change.
+  virtual void poll(bool /*wants_all*/) {}
+
+  /// Drops all that `poll` has read, because the reconciler has ended.
+  virtual void forget_reports() {}
+
+  /// Ends what runs for a deleted object on any node, and removes its data.
+  /// After a failure the reconciler calls it again.
+  virtual void tear_down(const table_row& row, const done_handler& then) = 0;
+
+protected:
+  lead_stage stage_of(shard_id shard) const;
+  bool leads(shard_id shard) const { return stage_of(shard) >= needs_; }
+
+  /// Starts, changes or stops what runs for the object with this key.
+  virtual void refresh(const std::string& key) = 0;
+  /// Refreshes the objects that may run on this shard.
+  virtual void take_over(shard_id shard);
+  /// Stops what runs only because this node led the shard.
+  virtual void let_go(shard_id shard) = 0;
+
+  /// Calls `ended` with `id` when the actor ends, unless `unwatch` came first.
+  void watch(const caf::actor& child, std::string id);
+  void unwatch(const caf::actor& child) { children_.erase(child.address()); }
+  virtual void ended(const std::string& /*id*/, const caf::error& /*why*/) {}
+
+  /// Calls `restart` with `id` once `steady_ms` has reached `due_ms`.
+  void restart_at(int64_t due_ms, std::string id);
+  virtual void restart(const std::string& id) { refresh(id); }
+  int64_t steady_ms() const;
+
+  controller_core& core;
+
+private:
+  kind_role role_;
+  lead_stage needs_;
+  std::map<shard_id, lead_stage> stages_;
+  std::map<caf::actor_addr, std::string> children_;
+  std::set<std::pair<int64_t, std::string>> restarts_;
+};
+
+} // namespace eventd::actors

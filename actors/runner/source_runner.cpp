@@ -1,0 +1,300 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/runner/source_runner.hpp"
+
+#include <cstdlib>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+#include <caf/actor_cast.hpp>
+#include <caf/send.hpp>
+
+#include "actors/kind/sink.hpp"
+#include "actors/object/metadata.hpp"
+#include "actors/protocol/error.hpp"
+#include "actors/source/plan.hpp"
+#include "actors/store/edit.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// If the wall clock jumps by more, sources look at their schedules again.
+constexpr int64_t clock_jump_ms = 500;
+
+void mix(uint64_t& mark, std::string_view text) {
+  mark = mark * 1'099'511'628'211U ^ stable_hash(text);
+}
+
+source_report first_report(const source_order& order) {
+  source_report made;
+  made.uid = order.uid;
+  made.name = order.namespace_name + '/' + order.name;
+  made.kind = order.kind;
+  made.status["observedGeneration"] = order.generation;
+  return made;
+}
+
+source_context context_for(const source_order& order,
+                           const std::string& sink_uri,
+                           const source_outlets& node) {
+  source_context made{
+    {}, sink_uri, node.own_url, node.public_url, node.cluster};
+  made.tokens = node.tokens.get();
+  if (order.channel.empty())
+    return made;
+  auto key = order.namespace_name + '/' + order.channel;
+  made.sink_url = node.own_url + '/' + key;
+  if (made.tokens)
+    made.sink_token = made.tokens->for_sink(key);
+  return made;
+}
+
+} // namespace
+
+bool source_runner::is_ours(const child& x) const {
+  return x.node.empty() ? leads(x.home)
+                        : x.node == std::to_string(core.wiring.map->self());
+}
+
+void source_runner::let_go(shard_id) {
+  std::vector<std::string> gone;
+  for (const auto& [uid, x] : sources_)
+    if (!is_ours(x))
+      gone.push_back(uid);
+  for (const auto& uid : gone)
+    remove(uid);
+}
+
+void source_runner::changed(const stored_object& x, const table_row&) {
+  if (runs(x.kind)) {
+    if (!core.table.find(x.key))
+      heard_.erase(uid_in(x));
+    return refresh(x.key);
+  }
+  for (const auto& key : core.users_of(x))
+    if (const auto* row = core.table.find(key); row && runs(row->object->kind))
+      refresh(key);
+  std::vector<std::string> users;
+  for (auto i = users_.lower_bound({x.key, {}});
+       i != users_.end() && i->first == x.key; ++i)
+    users.push_back(sources_.at(i->second).key);
+  for (const auto& key : users)
+    refresh(key);
+}
+
+/// Compares what runs with what the object asks for.
+void source_runner::refresh(const std::string& key) {
+  const auto* row = core.table.find(key);
+  auto known = uids_.find(key);
+  auto document = document_in(row);
+  auto uid = document ? std::string{string_at(*document, "metadata.uid")}
+                      : std::string{};
+  if (known != uids_.end() && known->second != uid)
+    remove(std::string{known->second});
+  // `tear_down` ends a source that is being deleted.
+  if (!row || !document || row->deleting)
+    return;
+  child seen;
+  seen.home = core.home_of(*row->object);
+  seen.node = string_at(*document, "spec.nodeName");
+  if (!is_ours(seen))
+    return remove(uid);
+  auto& x = sources_[uid];
+  x.uid = uid;
+  x.key = key;
+  x.home = seen.home;
+  x.node = seen.node;
+  // The shard may have been lost and won again.
+  if (std::exchange(x.gone, false))
+    own_reports.put(key + ' ', x.report);
+  uids_[key] = uid;
+  order(x, *row->object->kind, *document);
+}
+
+/// Finds an object for a source, and notes that the source depends on it.
+std::optional<json::object>
+source_runner::look_up(child& x, const reference& to, uint64_t& mark) {
+  if (const auto* its_kind = kind_of_manifest(to.api_version, to.kind)) {
+    auto key = its_kind->key(to.namespace_name, to.name);
+    users_.emplace(key, x.uid);
+    x.asked.insert(std::move(key));
+  }
+  auto read = document_in(core.table.find_live(to));
+  mix(mark, read ? "found" : "none");
+  if (!read)
+    return {};
+  // A new label on a Secret is no reason to restart its users.
+  for (const auto& field : *read)
+    if (field.key() != "metadata" && field.key() != "status")
+      mix(mark, std::string{field.key()} + json::serialize(field.value()));
+  return std::move(*read);
+}
+
+/// Builds the order for the object, and restarts the SOURCE if it differs.
+void source_runner::order(child& x, const resource_kind& kind,
+                          const json::object& document) {
+  source_order made;
+  // The generation grows when the spec or an annotation `eventd.dev/…` changes.
+  made.generation = generation_of(document);
+  uint64_t mark = made.generation + 1;
+  made.uid = string_at(document, "metadata.uid");
+  made.namespace_name = string_at(document, "metadata.namespace");
+  made.name = string_at(document, "metadata.name");
+  made.kind = kind.name;
+  auto report = first_report(made);
+  auto refuse = [&](const std::string& reason, const std::string& message) {
+    report.standing = source_standing::broken;
+    report.reason = reason;
+    report.message = message;
+  };
+  auto manifest = read_sink(document);
+  auto sink = manifest ? resolve(manifest->sink, core.finder())
+                       : resolution{{}, "BadSink", manifest.error().detail};
+  mix(mark, sink.uri + sink.reason);
+  if (!sink.ok())
+    refuse(sink.reason, sink.message);
+  else if (manifest->sink.ref && manifest->sink.ref->is_channel())
+    made.channel = manifest->sink.ref->run_name();
+  auto context = context_for(made, sink.uri, core.wiring.outlets);
+  context.find = [&](const reference& to) { return look_up(x, to, mark); };
+  forget_asked(x);
+  x.asked.clear();
+  auto plan = kind.read_source(document, context);
+  if (plan)
+    x.plan = *plan;
+  if (sink.ok() && !plan)
+    refuse(plan.error().field.empty() ? "Invalid" : plan.error().field,
+           plan.error().detail);
+  if (x.mark == mark)
+    return;
+  x.mark = mark;
+  x.order.reset();
+  x.name = report.kind + ' ' + report.name;
+  set_report(x, encode(report));
+  if (sink.ok() && plan) {
+    made.sink_uri = sink.uri;
+    made.ca = std::make_shared<const std::string>(manifest->sink.ca_certs);
+    made.overrides = manifest->overrides;
+    made.plan = std::move(*plan);
+    x.order = std::move(made);
+  }
+  if (x.actor)
+    halt(x); // It starts again when it is down.
+  else
+    start(x);
+}
+
+void source_runner::start(child& x) {
+  if (!x.order || x.actor || is_stopped_)
+    return;
+  if (x.due_ms > steady_ms())
+    return restart_at(x.due_ms, x.uid);
+  source_wiring wiring;
+  wiring.directory = core.wiring.directory;
+  // With the replica of this node, a deposed leader cannot write a position.
+  wiring.home
+    = x.node.empty()
+        ? caf::actor_cast<replica_actor>(core.wiring.shards.at(x.home.value))
+        : core.replicas.at(x.home.value);
+  wiring.shards = core.replicas;
+  wiring.members = core.wiring.members;
+  wiring.dispatcher = core.wiring.outlets.dispatcher;
+  wiring.host = core.wiring.outlets.host;
+  wiring.watcher = source_watcher_actor{core.self};
+  wiring.wall_ms = core.wiring.wall_ms;
+  wiring.warn = core.wiring.note;
+  x.actor = core.self->spawn(source, std::move(wiring), *x.order);
+  watch(caf::actor_cast<caf::actor>(x.actor), x.uid);
+  x.ending = false;
+  x.policy.started(steady_ms());
+}
+
+void source_runner::remove(const std::string& uid) {
+  auto found = sources_.find(uid);
+  if (found == sources_.end())
+    return;
+  auto& x = found->second;
+  if (auto known = uids_.find(x.key);
+      known != uids_.end() && known->second == uid) {
+    uids_.erase(known);
+    own_reports.erase(x.key + ' ');
+  }
+  x.gone = true;
+  if (x.actor) {
+    halt(x);
+    return;
+  }
+  forget_asked(x);
+  sources_.erase(found);
+}
+
+void source_runner::forget_asked(const child& x) {
+  for (const auto& key : x.asked)
+    users_.erase({key, x.uid});
+}
+
+void source_runner::ended(const std::string& uid, const caf::error& why) {
+  auto found = sources_.find(uid);
+  if (found == sources_.end())
+    return;
+  auto& x = found->second;
+  x.actor = nullptr;
+  for (const auto& then : std::exchange(x.when_down, {}))
+    then({});
+  if (x.gone) {
+    forget_asked(x);
+    auto last = std::move(x);
+    sources_.erase(found);
+    if (auto then = std::exchange(last.when_ended, {}))
+      clean_up(std::move(last), std::move(then));
+    return;
+  }
+  if (!x.ending && x.order) {
+    auto delay = x.policy.died(steady_ms());
+    x.due_ms = steady_ms() + delay;
+    auto report = first_report(*x.order);
+    report.standing = source_standing::failing;
+    report.reason = "Died";
+    report.message = from_caf(why).detail;
+    set_report(x, encode(report));
+    core.note(x.name + " died (" + report.message + "), starts again in "
+              + std::to_string(delay) + " ms");
+  }
+  start(x);
+}
+
+void source_runner::restart(const std::string& uid) {
+  auto found = sources_.find(uid);
+  if (found != sources_.end() && !found->second.gone)
+    start(found->second);
+}
+
+void source_runner::tick() {
+  runner::tick();
+  // The runner watches the wall clock, so that sleeping sources need not.
+  auto offset = core.now() - steady_ms();
+  if (std::abs(offset - clock_offset_ms_) <= clock_jump_ms)
+    return;
+  clock_offset_ms_ = offset;
+  for (const auto& [uid, x] : sources_)
+    if (x.actor)
+      caf::anon_send(x.actor, atom::tick_v);
+}
+
+void source_runner::take(const std::string& uid, std::string report) {
+  auto found = sources_.find(uid);
+  // An actor that is ending may still report on its previous order.
+  if (found != sources_.end() && !found->second.ending)
+    set_report(found->second, std::move(report));
+}
+
+void source_runner::set_report(child& x, std::string report) {
+  x.report = std::move(report);
+  if (!x.gone)
+    own_reports.put(x.key + ' ', x.report);
+}
+
+} // namespace eventd::actors

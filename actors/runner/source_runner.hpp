@@ -1,0 +1,125 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/runner/report_reader.hpp"
+#include "actors/runner/runner.hpp"
+#include "actors/source/source.hpp"
+#include "actors/supervisor/report_table.hpp"
+#include "actors/supervisor/restart_policy.hpp"
+
+namespace eventd::actors {
+
+/// Runs the SOURCEs whose home shard this node leads, and those that are bound
+/// to this node. It restarts them when they die.
+class source_runner : public runner {
+public:
+  explicit source_runner(controller_core& shared)
+    : runner(shared, kind_role::source, lead_stage::current), reader(shared) {}
+  ~source_runner() override { source_runner::end(); }
+
+  void changed(const stored_object& x, const table_row& before) override;
+  void tick() override;
+  void rest(shard_id shard, answer_counter& pending) override;
+  void reports(const object_query& what, const figures_handler& then) override;
+  void end() override;
+  placement where(const stored_object& x) const override;
+  bool can_bind() const override { return true; }
+  std::optional<json::object> status(const status_frame& in,
+                                     const json::object& document,
+                                     const std::string& problem) override;
+  void poll(bool wants_all) override;
+  void forget_reports() override;
+  void tear_down(const table_row& row, const done_handler& then) override;
+
+  // These handle the messages of `controller_actor` that are about sources.
+  void take(const std::string& uid, std::string report);
+  caf::result<std::vector<std::string>> all_reports(bool of_all_nodes);
+  caf::result<std::string> hook(const std::string& key,
+                                const std::string& request);
+  /// With an empty uid, it stops all sources because the node stops.
+  caf::result<bool> stop(const std::string& uid);
+
+  /// The newest report of each source that runs here.
+  report_table<std::string> own_reports;
+  report_reader<std::string, atom::sources> reader;
+
+private:
+  struct child {
+    std::string uid;
+    std::string key;
+    uint64_t mark = 0; ///< A hash of all that its order was made of.
+    /// The keys of the objects that it has looked up, found or not.
+    std::set<std::string> asked;
+    std::optional<source_order> order; ///< Empty if it cannot run.
+    std::string node; ///< The node that it is bound to, if any.
+    shard_id home;
+    /// The last plan that could be read. It is kept while there is no sink.
+    std::shared_ptr<const source_plan> plan;
+    source_actor actor;
+    bool ending = false;              ///< The actor was told to end.
+    bool gone = false;                ///< It must not start again.
+    std::function<void()> when_ended; ///< Set if it ends for good.
+    std::vector<done_handler> when_down;
+    restart_policy policy;
+    int64_t due_ms = 0; ///< Its earliest start, by the steady clock.
+    std::string name;   ///< "PingSource default/tick", for the log.
+    std::string report; ///< As SOURCE encodes it.
+  };
+
+  /// What the leader of shard 0 has last heard of a source.
+  struct heard_report {
+    source_report last;
+    uint64_t node = 0; ///< The node that sent it.
+    std::string key;
+  };
+
+  void refresh(const std::string& key) override;
+  void let_go(shard_id shard) override;
+  void ended(const std::string& uid, const caf::error& why) override;
+  void restart(const std::string& uid) override;
+  bool is_ours(const child& x) const;
+  void order(child& x, const resource_kind& kind, const json::object& document);
+  std::optional<json::object> look_up(child& x, const reference& to,
+                                      uint64_t& mark);
+  void forget_asked(const child& x);
+  void start(child& x);
+  void remove(const std::string& uid);
+  void set_report(child& x, std::string report);
+
+  // source_runner_stop.cpp
+  void halt(child& x);
+  void halt_for_now(child& x, answer_counter& pending);
+  void retire(const std::string& uid, std::function<void()> then);
+  void clean_up(child x, std::function<void()> then);
+  void remove_position(const std::string& uid, shard_id home,
+                       const done_handler& then);
+
+  // source_runner_status.cpp
+  uint64_t node_of(const json::object& document) const;
+  bool may_run_on(const json::object& document, uint64_t node) const;
+  void hear(uint64_t node, const std::vector<std::string>& news,
+            bool is_complete);
+  void hear(uint64_t node, source_report now);
+
+  std::map<std::string, child> sources_;    ///< By uid.
+  std::map<std::string, std::string> uids_; ///< By key.
+  /// The key of an object, and the uid of a source that has looked it up.
+  std::set<std::pair<std::string, std::string>> users_;
+  std::map<std::string, heard_report, std::less<>> heard_; ///< By uid.
+  int64_t clock_offset_ms_ = 0; ///< The wall clock minus the steady one.
+  bool is_stopped_ = false;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,218 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Finds sources on any node: for their webhooks, figures and conditions.
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/sink.hpp"
+#include "actors/registry/registry.hpp"
+#include "actors/runner/source_runner.hpp"
+#include "actors/runner/source_status.hpp"
+#include "actors/source/hook_text.hpp"
+#include "actors/store/edit.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+bool has_same_conditions(const source_report& x, const source_report& y) {
+  return x.standing == y.standing && x.reason == y.reason
+         && x.message == y.message && x.status == y.status;
+}
+
+} // namespace
+
+/// Returns the node that runs a source now, or 0 if that is not known.
+uint64_t source_runner::node_of(const json::object& document) const {
+  if (auto bound = string_at(document, "spec.nodeName"); !bound.empty())
+    return parse_number(bound).value_or(0);
+  return core.wiring.map->owner(
+    core.home_of(string_at(document, "metadata.namespace"),
+                 string_at(document, "metadata.name")));
+}
+
+// -- on every node ------------------------------------------------------------
+
+/// Carries the request to the node where the source runs.
+caf::result<std::string> source_runner::hook(const std::string& key,
+                                             const std::string& request) {
+  const auto* row = core.table.find_live(key);
+  auto document = document_in(row && runs(row->object->kind) ? row : nullptr);
+  if (!document)
+    return to_caf(failure{ec::not_found, "there is no such source"});
+  // An error cannot be returned once there is a promise.
+  auto make_promise
+    = [this] { return core.self->make_response_promise<std::string>(); };
+  auto uid = uids_.find(key);
+  if (auto here
+      = uid == uids_.end() ? source_actor{} : sources_.at(uid->second).actor) {
+    auto read = decode_hook_request(request);
+    if (!read)
+      return to_caf(read.error());
+    auto promise = make_promise();
+    core.self->request(here, caf::infinite, atom::hook_v, std::move(*read))
+      .then(
+        [promise](const hook_answer& answer) mutable {
+          promise.deliver(encode(answer));
+        },
+        [promise](const caf::error& why) mutable { promise.deliver(why); });
+    return promise;
+  }
+  auto node = node_of(*document);
+  if (node == 0 || node == core.wiring.map->self()
+      || !core.wiring.forwarding.link)
+    return to_caf(failure{ec::not_leader, "the source does not run now"});
+  auto promise = make_promise();
+  call_address to;
+  to.node = node;
+  to.kind = call_target::controller;
+  core.self
+    ->request(core.wiring.forwarding.link, caf::infinite, atom::call_v, to,
+              caf::make_message(atom::hook_v, key, request))
+    .then(
+      [promise](const std::string& answer) mutable { promise.deliver(answer); },
+      [promise](const caf::error& why) mutable { promise.deliver(why); });
+  return promise;
+}
+
+caf::result<std::vector<std::string>>
+source_runner::all_reports(bool of_all_nodes) {
+  if (!of_all_nodes) {
+    std::vector<std::string> made;
+    made.reserve(sources_.size());
+    for (const auto& [uid, x] : sources_)
+      made.push_back(x.report);
+    return made;
+  }
+  auto promise = core.self->make_response_promise<std::vector<std::string>>();
+  reader.gather("", [promise](std::vector<std::string> found) mutable {
+    promise.deliver(std::move(found));
+  });
+  return promise;
+}
+
+void source_runner::reports(const object_query& what,
+                            const figures_handler& then) {
+  reader.gather(what.kind->key_prefix()
+                  + report_prefix(what.namespace_name, what.name),
+                [then](const std::vector<std::string>& found) {
+                  auto made = std::make_shared<object_figures>();
+                  for (const auto& text : found)
+                    if (auto x = decode_source_report(text))
+                      made->sources[x->uid] = json::serialize(x->figures);
+                  then(made);
+                });
+}
+
+// -- on the leader of shard 0 -------------------------------------------------
+
+placement source_runner::where(const stored_object& x) const {
+  auto document = parse_document(x.text ? x.document() : "{}");
+  return document && !string_at(*document, "spec.nodeName").empty()
+           ? placement{{}, true}
+           : runner::where(x);
+}
+
+std::optional<json::object> source_runner::status(const status_frame& in,
+                                                  const json::object& document,
+                                                  const std::string&) {
+  source_facts facts;
+  facts.deleting = is_deleting(document);
+  facts.generation = generation_of(document);
+  auto manifest = read_sink(document);
+  if (!manifest) {
+    facts.sink = {{}, "BadSink", manifest.error().detail};
+    return status_of(in, standing_of(facts), {});
+  }
+  facts.sink = resolve(manifest->sink, core.finder());
+  facts.node = manifest->node;
+  if (auto found = heard_.find(string_at(document, "metadata.uid"));
+      found != heard_.end() && may_run_on(document, found->second.node))
+    facts.report = found->second.last;
+  if (facts.sink.ok()
+      && (!facts.report || facts.report->standing == source_standing::starting))
+    core.leader->starting.try_emplace(
+      in.kind.key(string_at(document, "metadata.namespace"),
+                  string_at(document, "metadata.name")),
+      start_grace_ticks);
+  return status_of(in, standing_of(facts), {});
+}
+
+void source_runner::poll(bool wants_all) {
+  auto take_news = [this](uint64_t node, const std::vector<std::string>& news,
+                          bool is_complete) { hear(node, news, is_complete); };
+  auto has_objects = [this](const resource_kind* kind) {
+    if (!runs(kind))
+      return false;
+    const auto& rows = core.table.rows();
+    auto first = rows.lower_bound(kind->key_prefix());
+    return first != rows.end() && first->second.object->kind == kind;
+  };
+  if (wants_all)
+    reader.want_all();
+  if (std::ranges::any_of(kinds(), has_objects))
+    reader.poll(take_news);
+  // The sources of a silent node count as not running.
+  reader.drop_silent(take_news);
+}
+
+void source_runner::hear(uint64_t node, const std::vector<std::string>& news,
+                         bool is_complete) {
+  std::set<std::string> listed;
+  for (const auto& text : news)
+    if (auto now = decode_source_report(text)) {
+      listed.insert(now->uid);
+      hear(node, std::move(*now));
+    }
+  if (is_complete)
+    std::erase_if(heard_, [&](const auto& x) {
+      if (x.second.node != node || listed.contains(x.first))
+        return false;
+      core.leader->mark(x.second.key);
+      return true;
+    });
+  core.leader->pump();
+}
+
+void source_runner::hear(uint64_t node, source_report now) {
+  if (auto known = heard_.find(now.uid);
+      known != heard_.end() && known->second.node == node
+      && has_same_conditions(known->second.last, now))
+    return;
+  for (const auto* kind : kinds()) {
+    if (!runs(kind) || kind->name != now.kind)
+      continue;
+    auto key = kind->key_prefix() + now.name;
+    auto document = document_in(core.table.find(key));
+    if (!document || string_at(*document, "metadata.uid") != now.uid
+        || !may_run_on(*document, node))
+      continue;
+    if (now.standing != source_standing::starting)
+      core.leader->starting.erase(key);
+    core.leader->mark(key);
+    auto& known = heard_[now.uid];
+    known = {std::move(now), node, std::move(key)};
+    return;
+  }
+}
+
+/// While the shard of a source has no leader, any node may have run it last.
+bool source_runner::may_run_on(const json::object& document,
+                               uint64_t node) const {
+  auto wanted = node_of(document);
+  return wanted == node
+         || (wanted == 0 && string_at(document, "spec.nodeName").empty());
+}
+
+void source_runner::forget_reports() {
+  reader.clear();
+  heard_.clear();
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,61 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/runner/source_status.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// Whether the report describes the source as it was before an edit. Older
+/// nodes do not say which generation they run.
+bool is_outdated(const source_report& x, uint64_t generation) {
+  auto runs = number_at(x.status, "observedGeneration");
+  return runs != 0 && runs < generation;
+}
+
+condition runs(const source_facts& facts) {
+  condition made;
+  made.type = "Deployed";
+  auto set = [&made](condition_status status, std::string reason,
+                     std::string message) {
+    made.status = status;
+    made.reason = std::move(reason);
+    made.message = std::move(message);
+    return made;
+  };
+  if (facts.deleting)
+    return set(condition_status::no, "Deleting", "the source is being deleted");
+  if (!facts.sink.ok())
+    return set(condition_status::no, "SinkNotReady",
+               "the source waits for its sink");
+  const auto& report = facts.report;
+  if (!report || report->standing == source_standing::starting
+      || is_outdated(*report, facts.generation))
+    return set(condition_status::unknown, "Starting",
+               facts.node.empty() ? "the source is being started"
+                                  : "the source waits for node " + facts.node
+                                      + ", to which it is bound");
+  if (report->standing != source_standing::running)
+    return set(condition_status::no, report->reason, report->message);
+  return set(condition_status::yes, {}, {});
+}
+
+} // namespace
+
+standing standing_of(const source_facts& facts) {
+  standing made;
+  condition sink{"SinkProvided", condition_status::yes, {}, {}, false};
+  if (!facts.sink.ok())
+    sink = {"SinkProvided", condition_status::no, facts.sink.reason,
+            "spec.sink: " + facts.sink.message, false};
+  made.conditions = {sink, runs(facts)};
+  if (facts.report)
+    made.status = facts.report->status;
+  made.status.erase("observedGeneration");
+  if (facts.sink.ok())
+    made.status["sinkUri"] = facts.sink.uri;
+  return made;
+}
+
+} // namespace eventd::actors

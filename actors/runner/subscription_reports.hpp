@@ -1,0 +1,49 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <unordered_map>
+
+#include "actors/protocol/messages.hpp"
+
+namespace eventd::actors {
+
+/// Remembers the parts of each SUBSCRIPTION's last report that matter to its
+/// conditions and to an operator. Pure. Threads: one.
+class subscription_reports {
+public:
+  /// What to tell an operator about a report. The text may be empty.
+  struct news {
+    std::string text;
+    std::string reason; ///< The worst part of it, in one word.
+    bool is_bad = false;
+    bool changes_conditions = false;
+  };
+
+  /// The first report after a start is news only if it is bad.
+  news take(const subscription_status& now);
+
+  /// Returns the fields of the last report that conditions need, if any.
+  std::optional<subscription_status> last(const std::string& uid) const;
+
+  void forget(const std::string& uid) { seen_.erase(uid); }
+
+private:
+  struct entry {
+    uint64_t delivered = 0;
+    uint64_t given_up = 0;
+    uint64_t dead_lettered = 0;
+    std::string paused_reason;
+    bool ready = false;
+    bool paused = false;
+    bool stuck = false; ///< The operator was told that it cannot deliver.
+  };
+
+  std::unordered_map<std::string, entry> seen_; ///< By uid.
+};
+
+} // namespace eventd::actors

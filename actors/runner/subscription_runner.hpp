@@ -1,0 +1,76 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "actors/runner/report_reader.hpp"
+#include "actors/runner/runner.hpp"
+#include "actors/runner/subscription_reports.hpp"
+
+namespace eventd::actors {
+
+/// Returns what a Subscription has to do now, with its references looked up.
+/// @errors why it cannot be read, although it was valid when it was stored
+result<resolved_subscription> resolve(const controller_core& core,
+                                      const resource_kind& kind,
+                                      const json::object& document);
+
+/// Has SUPERVISOR run the subscriptions of the logs that this node leads. It
+/// must come after `log_runner`, because a subscription needs a running log.
+class subscription_runner : public runner {
+public:
+  explicit subscription_runner(controller_core& shared)
+    : runner(shared, kind_role::subscription, lead_stage::current),
+      reader(shared) {}
+
+  void changed(const stored_object& x, const table_row& before) override;
+  void rest(shard_id shard, answer_counter& pending) override;
+  void reports(const object_query& what, const figures_handler& then) override;
+  placement where(const stored_object& x) const override;
+  std::string awaited_uid(const std::string& key,
+                          shard_id shard) const override;
+  std::optional<json::object> status(const status_frame& in,
+                                     const json::object& document,
+                                     const std::string& problem) override;
+  void poll(bool wants_all) override;
+  void forget_reports() override;
+  void tear_down(const table_row& row, const done_handler& then) override;
+
+  /// Returns the SUBSCRIPTION "namespace/name", or a FORWARDER to it.
+  caf::result<subscription_actor> lookup(const std::string& name);
+
+  /// Returns the key of the subscription with this name. If there is none, it
+  /// returns the key that the first kind would give it.
+  std::string key_of(const std::string& namespace_name,
+                     const std::string& name) const;
+
+  /// Sends a SUBSCRIPTION its spec again, which ends a pause that it began.
+  void follow_again(const std::string& key);
+
+  report_reader<subscription_status, atom::subs> reader;
+
+private:
+  struct sent_spec {
+    uint64_t mark = 0; ///< A hash of the spec.
+    shard_id shard;
+  };
+
+  void refresh(const std::string& key) override;
+  void take_over(shard_id shard) override;
+  void let_go(shard_id shard) override;
+  void unfollow(const stored_object& x);
+  void take(const subscription_status& report);
+  const log_part* log_of(const stored_object& x) const;
+  std::optional<subscription_spec> running_spec(const std::string& key) const;
+
+  std::unordered_map<std::string, sent_spec> sent_; ///< By uid.
+  subscription_reports reports_;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,103 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/subscription/subscription_filter.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/channel/event_index.hpp"
+#include "storage/model/assert.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// How many events one read may scan beyond what the window asks for. It is
+/// limited because other actors wait for the thread.
+constexpr uint32_t scan_events_max = 4'096;
+
+/// Copies an event, so that it does not keep the whole log entry in memory.
+event_batch copy_of_event(const event_batch& batch, size_t i) {
+  auto made = event_batch::reopen(
+    std::make_shared<const std::string>(batch.slice(i, i + 1).records()), 0, 1);
+  EVENTD_ASSERT(made.has_value());
+  made->first_offset = batch.first_offset + i;
+  made->stored_at = batch.stored_at;
+  return std::move(*made);
+}
+
+void take_every_event(const read_result& read, delivery_window& window,
+                      event_buffer& buffer) {
+  std::vector<uint64_t> keys;
+  for (const auto& batch : read.batches) {
+    keys.assign(batch.size(), 0);
+    if (window.has_keys())
+      for (size_t i = 0; i < batch.size(); ++i)
+        keys[i] = window.key_of(batch[i]);
+    if (window.offer(batch.first_offset, keys))
+      buffer.add(batch, window.low());
+  }
+}
+
+} // namespace
+
+bool subscription_filter::configure(
+  std::shared_ptr<const event_filter> filter) {
+  if (filter && filter_ ? *filter == *filter_ : filter == filter_)
+    return false;
+  filter_ = std::move(filter);
+  interest_ = filter_ ? interest_of(*filter_) : nullptr;
+  missed_ = 0;
+  counted_end_ = {};
+  return true;
+}
+
+read_request
+subscription_filter::request_for(const delivery_window::read_plan& plan) const {
+  return {plan.from, plan.events_max + std::min(2 * missed_, scan_events_max),
+          missed_ > 0 ? limits::entry_bytes_max : limits::read_ahead_bytes_max,
+          interest_};
+}
+
+bool subscription_filter::matches(const event_view& event, log_offset offset) {
+  auto verdict = filter_->evaluate(event);
+  if (verdict == filter_verdict::error && offset >= counted_end_) {
+    ++errors_;
+    counted_end_ = offset + 1;
+  }
+  return verdict == filter_verdict::match;
+}
+
+void subscription_filter::take(const delivery_window::read_plan& plan,
+                               const read_result& read, delivery_window& window,
+                               event_buffer& buffer) {
+  if (!filter_)
+    return take_every_event(read, window, buffer);
+  auto unwanted_from = plan.from;
+  uint32_t taken = 0;
+  uint64_t bytes = 0;
+  missed_ = 0;
+  for (const auto& batch : read.batches) {
+    for (size_t i = 0; i < batch.size(); ++i) {
+      auto event = batch[i];
+      auto offset = batch.first_offset + i;
+      if (!matches(event, offset)) {
+        ++missed_;
+        continue;
+      }
+      if (window.offer_after(unwanted_from, offset, window.key_of(event)))
+        buffer.add(copy_of_event(batch, i), window.low());
+      unwanted_from = offset + 1;
+      bytes += event.record().size();
+      if (++taken >= plan.events_max || bytes >= limits::read_ahead_bytes_max)
+        return;
+    }
+  }
+  window.pass(unwanted_from, read.next);
+}
+
+} // namespace eventd::actors

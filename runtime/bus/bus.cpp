@@ -1,0 +1,250 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/bus/bus.hpp"
+
+#include <boost/json/serialize.hpp>
+#include <caf/send.hpp>
+
+#include "actors/delivery/channel_target.hpp"
+#include "actors/group/group_kind.hpp"
+#include "runtime/net/status.hpp"
+#include "storage/model/backoff.hpp"
+
+namespace eventd::runtime {
+
+using actors::group_answer, actors::group_request;
+namespace group_verb = actors::group_verb;
+
+namespace {
+
+/// Checks whether a group does not run because it does not exist, and creates
+/// it if the request may do so.
+task<result<void>> look_for_group(bus& on, const group_request& x) {
+  const auto& store = on.shared().wiring.store;
+  auto what = query_of_group(x.group);
+  auto found = co_await on.asks().ask(store, actors::atom::find_v, what);
+  if (!found || !found->objects.empty())
+    co_return result<void>{};
+  const auto* call = std::get_if<group_verb::call>(&x.verb);
+  if (!x.is<group_verb::join>() && !(call && call->keeps))
+    co_return failure{ec::not_found, "there is no group " + x.group};
+  actors::object_request create;
+  create.group = what.kind->group;
+  create.version = what.kind->version;
+  create.plural = what.kind->plural;
+  create.namespace_name = what.namespace_name;
+  create.body = boost::json::serialize(
+    boost::json::object{{"apiVersion", what.kind->api_version()},
+                        {"kind", what.kind->name},
+                        {"metadata", {{"name", what.name}}}});
+  auto made = co_await on.asks().ask(store, actors::atom::change_v, create);
+  if (made || made.error() == ec::already_exists || is_retryable(made.error()))
+    co_return result<void>{};
+  co_return made.error();
+}
+
+task<result<group_answer>> ask_once(bus& on, const group_request& x) {
+  auto& shared = on.shared();
+  const auto* join = std::get_if<group_verb::join>(&x.verb);
+  auto is_new = x.is<group_verb::call>() || x.is<group_verb::members>()
+                || (join && join->member.is_session);
+  if (is_new && shared.group_asks >= limits::group_asks_max)
+    co_return failure{ec::overloaded, "too many requests wait for groups"};
+  const auto& to = shared.wiring.groups;
+  if (x.wait_ms() == 0)
+    co_return co_await on.asks().ask(to, actors::atom::call_v, x);
+  ++shared.group_asks;
+  auto answer = co_await on.asks().wait_for(limits::ask_timeout_s, to,
+                                            actors::atom::call_v, x);
+  --shared.group_asks;
+  co_return answer;
+}
+
+task<> ask_and_forget(bus& on, group_request request) {
+  co_await on.ask_group(std::move(request));
+}
+
+/// Returns the field that says how much time the request has left, or null.
+int64_t* time_left_ms(group_request& x) {
+  if (auto* call = std::get_if<group_verb::call>(&x.verb))
+    return &call->timeout_ms;
+  if (auto* follow = std::get_if<group_verb::follow>(&x.verb))
+    return &follow->timeout_ms;
+  auto* miss = std::get_if<group_verb::miss>(&x.verb);
+  return miss ? &miss->grace_ms : nullptr;
+}
+
+} // namespace
+
+bus::bus(caf::actor_system& system, net::io_context& context,
+         bus_shared& shared, delivery_handler deliver)
+  : context_(context), shared_(shared), deliver_(std::move(deliver)),
+    bridge_(system, context, *this) {}
+
+void bus::start() {
+  caf::anon_send(shared_.wiring.directory, actors::atom::watch_v,
+                 bridge_.route_watcher());
+}
+
+void bus::pass_second() {
+  ++now_s_;
+  bridge_.sweep();
+}
+
+void bus::on_deliver(actors::delivery_request request,
+                     delivery_promise promise) {
+  if (deliver_)
+    deliver_(std::move(request), std::move(promise));
+}
+
+// -- channels -----------------------------------------------------------------
+
+void bus::on_route(const std::string& key,
+                   const actors::channel_actor& channel) {
+  auto& route = routes_[key];
+  route.channel = channel;
+  if (!route.counts)
+    route.counts = shared_.publishes.of(key).get();
+}
+
+const channel_route* bus::known(std::string_view channel) const {
+  auto found = routes_.find(channel);
+  return found == routes_.end() ? nullptr : &found->second;
+}
+
+task<result<channel_route>> bus::look_up(std::string_view channel) {
+  if (const auto* route = known(channel))
+    co_return *route;
+  std::string key{channel};
+  auto found = co_await bridge_.ask(shared_.wiring.directory,
+                                    actors::atom::lookup_v, key);
+  if (!found) {
+    if (found.error() == ec::not_found)
+      co_return actors::no_such_channel(key);
+    co_return found.error();
+  }
+  // It is not kept: the DIRECTORY withdraws only the routes that it announced.
+  co_return channel_route{*found, shared_.publishes.of(key).get()};
+}
+
+task<result<actors::append_result>>
+bus::publish(std::string_view channel,
+             std::span<const cloudevents::field> fields, std::string_view body,
+             size_t bytes) {
+  if (bytes > 0 && !shared_.bodies.take(bytes, limits::large_bodies_bytes_max))
+    co_return failure{ec::overloaded, "the node holds too many bytes"};
+  const auto* route = known(channel);
+  auto* counts = route ? route->counts : nullptr;
+  auto stored = co_await appends_.append(channel, fields, body);
+  if (bytes > 0)
+    shared_.bodies.give_back(bytes);
+  // To look it up first would let the next request overtake this one.
+  if (!counts) {
+    auto found = co_await look_up(channel);
+    counts = found ? found->counts : nullptr;
+  }
+  if (counts)
+    counts->count(stored ? 202 : http_status(stored.error().code));
+  co_return stored;
+}
+
+task<result<actors::channel_status>> bus::status_of(std::string channel) {
+  return ask_channel<actors::channel_status>(std::move(channel),
+                                             actors::atom::status_v);
+}
+
+task<result<actors::read_result>> bus::read(std::string channel,
+                                            actors::read_request what) {
+  return ask_channel<actors::read_result>(std::move(channel),
+                                          actors::atom::read_v, what);
+}
+
+task<result<log_offset>> bus::find_offset(std::string channel,
+                                          actors::channel_status status,
+                                          position at) {
+  switch (at.what) {
+  case position::kind::earliest:
+    co_return status.earliest;
+  case position::kind::latest:
+    co_return status.end;
+  case position::kind::offset:
+    co_return log_offset{at.value};
+  case position::kind::time:
+    break;
+  }
+  log_time time{at.value};
+  co_return co_await ask_channel<log_offset>(channel, actors::atom::locate_v,
+                                             time);
+}
+
+task<result<log_offset>> bus::wait_for_events(std::string_view channel,
+                                              log_offset next,
+                                              int64_t wait_ms) {
+  auto route = co_await look_up(channel);
+  if (!route)
+    co_return route.error();
+  auto timeout_s
+    = static_cast<uint64_t>(wait_ms) / 1'000 + limits::ask_timeout_s;
+  actors::await_request what{next, wait_ms};
+  co_return co_await bridge_.wait_for(timeout_s, route->channel,
+                                      actors::atom::await_v, what);
+}
+
+// -- objects ------------------------------------------------------------------
+
+task<result<actors::object_list>> bus::find_objects(actors::object_query what) {
+  co_return co_await find_owner<actors::object_list>(
+    [&]() -> task<result<actors::object_list>> {
+      co_return co_await bridge_.ask(shared_.wiring.store, actors::atom::find_v,
+                                     what);
+    });
+}
+
+task<result<actors::object_response>>
+bus::change_object(actors::object_request change) {
+  co_return co_await find_owner<actors::object_response>(
+    [&]() -> task<result<actors::object_response>> {
+      co_return co_await bridge_.ask(shared_.wiring.store,
+                                     actors::atom::change_v, change);
+    });
+}
+
+// -- groups -------------------------------------------------------------------
+
+actors::object_query query_of_group(const std::string& group) {
+  auto slash = group.find('/');
+  return {&actors::group_kind, group.substr(0, slash), group.substr(slash + 1)};
+}
+
+task<result<group_answer>> bus::ask_group(group_request request,
+                                          const bool* is_given_up) {
+  const auto& now_us = shared_.mono_us;
+  auto began_us = now_us();
+  auto* left_ms = time_left_ms(request);
+  auto timeout_ms = left_ms ? *left_ms : 0;
+  for (uint64_t tries = 0;; ++tries) {
+    auto answer = co_await ask_once(*this, request);
+    if (answer || !can_be_found_later(answer.error()))
+      co_return answer;
+    // The time is checked here, so that a group is asked once more even if it
+    // took long to create.
+    if ((now_us() - began_us) / 1'000 >= limits::owner_patience_ms)
+      co_return answer;
+    if (auto ok = co_await look_for_group(*this, request); !ok)
+      co_return ok.error();
+    // The pause grows, because thousands may wait for the same election.
+    co_await sleep_ms(backoff<int64_t>(5, 160, tries));
+    auto waited_ms = (now_us() - began_us) / 1'000;
+    if (timeout_ms > 0 && (*left_ms = timeout_ms - waited_ms) <= 0)
+      co_return answer;
+    if (is_given_up && *is_given_up)
+      co_return answer;
+  }
+}
+
+void bus::tell_group(group_request request) {
+  spawn(context_, ask_and_forget(*this, std::move(request)));
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,188 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+#include "actors/protocol/objects.hpp"
+#include "runtime/bus/append_joiner.hpp"
+#include "runtime/bus/bridge.hpp"
+#include "runtime/bus/bus_shared.hpp"
+#include "runtime/bus/channel_feed.hpp"
+#include "runtime/bus/owner.hpp"
+#include "runtime/bus/read_query.hpp"
+
+namespace eventd::limits {
+
+/// Requests of one node that wait at groups. Past it, new members, watches and
+/// calls fail with `ec::overloaded`.
+inline constexpr size_t group_asks_max = 16'384;
+
+} // namespace eventd::limits
+
+namespace eventd::runtime {
+
+/// Where the requests for a channel go, and where its publishes are counted.
+struct channel_route {
+  actors::channel_actor channel;
+  channel_publishes* counts = nullptr; ///< Lives as long as `bus_shared`.
+};
+
+/// What any protocol can do with a node. Each I/O thread has one bus. It knows
+/// no sockets and checks no rights: both are the job of the protocol.
+///
+/// A single request is a function of this class. What lasts longer is an object
+/// that is given the bus: `channel_follower`, `object_follower`,
+/// `session_member`, `member_watch` and `open_call`.
+///
+/// Channels and groups are named "namespace/name". A view that is passed in
+/// must stay valid until the task has ended. Unless a function says otherwise,
+/// it waits up to `limits::owner_patience_ms` for a change of leader.
+/// Threads: the I/O thread. Blocking: never.
+class bus final : bridge_roles {
+public:
+  using delivery_handler
+    = std::function<void(actors::delivery_request, delivery_promise)>;
+
+  /// @param deliver gets what actors send to `asks().dispatcher()`
+  bus(caf::actor_system& system, net::io_context& context, bus_shared& shared,
+      delivery_handler deliver = {});
+  ~bus() override { close(); }
+
+  net::io_context& context() { return context_; }
+  bus_shared& shared() { return shared_; }
+  channel_feed& feed() { return feed_; }
+
+  /// For questions to an actor that have no function here.
+  bridge& asks() { return bridge_; }
+
+  /// Returns how often `pass_second` was called.
+  uint64_t now_s() const { return now_s_; }
+  int64_t now_ms() const { return shared_.mono_us() / 1'000; }
+
+  // -- for its owner ----------------------------------------------------------
+
+  /// Begins to learn all channels. Call it when `bus_shared::wiring` is set.
+  /// Threads: any.
+  void start();
+
+  /// Call it once a second. Fails the requests that have waited too long.
+  void pass_second();
+
+  /// From now on, all long waits end with `ec::shutting_down`.
+  void drain() { bridge_.interrupt_waits(); }
+
+  /// From now on, all requests do. The context may then be destroyed.
+  void close() { bridge_.close(); }
+
+  // -- channels ---------------------------------------------------------------
+
+  /// Stores the events of one request, and returns when they are durable. Small
+  /// requests of one turn of the thread go to their channel together. Metrics
+  /// count the outcome.
+  /// @param fields say how to read the body, as in `cloudevents::parse_request`
+  /// @param bytes what to take from `bus_shared::bodies` meanwhile, if the
+  ///   caller has not done so
+  /// @errors those of the parser and of the channel; `ec::overloaded`
+  task<result<actors::append_result>>
+  publish(std::string_view channel, std::span<const cloudevents::field> fields,
+          std::string_view body, size_t bytes = 0);
+
+  /// The same for one event in JSON, or a list of them.
+  task<result<actors::append_result>> publish(std::string_view channel,
+                                              std::string_view json) {
+    return publish(channel, cloudevents::json_mode_of(json), json, json.size());
+  }
+
+  task<result<actors::channel_status>> status_of(std::string channel);
+
+  task<result<actors::read_result>> read(std::string channel,
+                                         actors::read_request what);
+
+  /// Returns the offset that a position means in a channel with this status. It
+  /// does not check whether that offset can be read.
+  task<result<log_offset>>
+  find_offset(std::string channel, actors::channel_status status, position at);
+
+  /// Returns the end of the log, as soon as it is past `next` or the time is
+  /// over. It does not wait for a leader.
+  task<result<log_offset>> wait_for_events(std::string_view channel,
+                                           log_offset next, int64_t wait_ms);
+
+  /// Returns the route if the DIRECTORY has announced the channel, or null.
+  const channel_route* known(std::string_view channel) const;
+
+  /// Also asks the DIRECTORY, because the announcement of a new channel may be
+  /// on its way. It does not wait for a leader.
+  /// @errors `ec::not_found`, `ec::not_leader`
+  task<result<channel_route>> look_up(std::string_view channel);
+
+  /// Sends any request to the CHANNEL, on whichever node it runs.
+  /// @errors what it answers; `ec::not_found`; `ec::not_leader` or
+  ///   `ec::unreachable` if it was not found in time
+  template <class T, class... Ts>
+  task<result<T>> ask_channel(std::string channel, Ts... xs) {
+    co_return co_await find_owner<T>([&]() -> task<result<T>> {
+      auto route = co_await look_up(channel);
+      if (!route) {
+        failure why = route.error();
+        co_return why;
+      }
+      co_return co_await bridge_.ask(route->channel, xs...);
+    });
+  }
+
+  // -- objects ----------------------------------------------------------------
+
+  task<result<actors::object_list>> find_objects(actors::object_query what);
+
+  task<result<actors::object_response>>
+  change_object(actors::object_request change);
+
+  // -- groups -----------------------------------------------------------------
+
+  /// Asks a GROUP. A join, or a call that is to be kept, creates the Group.
+  /// @param is_given_up once it is true, the request is not tried again
+  /// @errors what the GROUP answers; `ec::not_found` if there is no such Group
+  task<result<actors::group_answer>>
+  ask_group(actors::group_request request, const bool* is_given_up = nullptr);
+
+  /// The same without waiting. Use it where a failure does no harm, because a
+  /// lease or a deadline has the same effect later.
+  void tell_group(actors::group_request request);
+
+private:
+  struct text_hash {
+    using is_transparent = void;
+    size_t operator()(std::string_view x) const {
+      return std::hash<std::string_view>{}(x);
+    }
+  };
+
+  void on_deliver(actors::delivery_request request,
+                  delivery_promise promise) override;
+  void on_route(const std::string& key,
+                const actors::channel_actor& channel) override;
+  void on_unroute(const std::string& key) override { routes_.erase(key); }
+
+  net::io_context& context_;
+  bus_shared& shared_;
+  const delivery_handler deliver_;
+  std::unordered_map<std::string, channel_route, text_hash, std::equal_to<>>
+    routes_;
+  uint64_t now_s_ = 0;
+  bridge bridge_;
+  append_joiner appends_{*this};
+  channel_feed feed_{*this};
+};
+
+/// Returns the query for the Group "namespace/name".
+actors::object_query query_of_group(const std::string& group);
+
+} // namespace eventd::runtime

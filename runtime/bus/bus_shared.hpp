@@ -1,0 +1,65 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/protocol/groups.hpp"
+#include "actors/protocol/interfaces.hpp"
+#include "runtime/cloudevents/cloudevents.hpp"
+#include "runtime/net/byte_budget.hpp"
+#include "runtime/observe/metrics.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::runtime {
+
+/// The messages of the CONTROLLER that are about sources.
+using sources_actor = caf::typed_actor<
+  caf::replies_to<actors::atom::hook, std::string,
+                  std::string>::with<std::string>,
+  caf::replies_to<actors::atom::sources, bool>::with<std::vector<std::string>>>;
+
+/// The parts of the node that protocols may ask.
+struct bus_wiring {
+  actors::directory_actor directory;
+  actors::store_actor store; ///< All objects.
+  sources_actor sources;
+  actors::group_actor groups;
+  actors::resources_actor resources;   ///< Pauses and resumes subscriptions.
+  actors::supervisor_actor supervisor; ///< Of this node.
+  actors::supervisor_actor catalog;    ///< Of the whole cluster.
+  actors::cluster_actor cluster;       ///< Null on a single node.
+  /// Returns why the node cannot serve, if it cannot.
+  std::function<result<void>()> ready;
+  std::string version; ///< "0.1.0"
+};
+
+/// What the buses of all I/O threads share. Threads: any.
+struct bus_shared {
+  bus_shared(std::function<int64_t()> clock, cloudevents::parse_limits bounds)
+    : mono_us(std::move(clock)), event_bounds(bounds) {}
+
+  const std::function<int64_t()> mono_us; ///< A clock that never goes back.
+  const cloudevents::parse_limits event_bounds;
+  bus_wiring wiring; ///< Set once, before `serving`.
+  publish_stats publishes;
+  /// The bodies of all requests that the node is working on.
+  byte_budget bodies{limits::node_inflight_bytes_max};
+  std::atomic<size_t> group_asks{0}; ///< Requests that wait at groups.
+  std::atomic<size_t> open_calls{0}; ///< Calls that began on this node.
+  /// Until when members on this node may work on the jobs that they have.
+  std::atomic<int64_t> jobs_end_ms{0};
+
+  // The stages in the life of a node, in their order. None is ever reset.
+  std::atomic<bool> serving{false};
+  std::atomic<bool> resting{false};  ///< It begins no more calls.
+  std::atomic<bool> draining{false}; ///< It only finishes what has begun.
+};
+
+} // namespace eventd::runtime

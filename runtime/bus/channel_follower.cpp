@@ -1,0 +1,130 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/bus/channel_follower.hpp"
+
+#include "runtime/bus/bus.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// More than a connection can ever use, and far from an overflow.
+constexpr uint64_t endless_credit = uint64_t{1} << 62;
+
+/// Without credit, a follower keeps its page this long. After that it reads the
+/// events again.
+constexpr int64_t page_kept_ms = 1'000;
+
+} // namespace
+
+channel_follower::channel_follower(bus& on, std::string channel,
+                                   actors::event_filter filter,
+                                   std::optional<uint64_t> credit)
+  : bus_(on), at_{std::move(channel), {}, {}}, filter_(std::move(filter)),
+    credit_(credit.value_or(endless_credit)), wake_(on.context()) {}
+
+void channel_follower::add_credit(uint64_t events) {
+  if (credit_ == 0)
+    wake_.notify();
+  credit_ = std::min(credit_ + events, endless_credit);
+}
+
+void channel_follower::end() {
+  has_ended_ = true;
+  wake_.notify();
+}
+
+task<result<void>> channel_follower::open(position from,
+                                          std::optional<uint64_t> epoch) {
+  auto status = co_await bus_.status_of(at_.channel);
+  if (!status)
+    co_return status.error();
+  auto next = co_await bus_.find_offset(at_.channel, *status, from);
+  if (!next)
+    co_return next.error();
+  gap_ = epoch && *epoch != status->info.epoch.value ? "epoch"
+         : *next < status->earliest                  ? "trimmed"
+                                                     : "";
+  if (gap_.empty() && *next > status->end)
+    co_return beyond_the_end(*next, status->end);
+  at_.epoch = status->info.epoch;
+  at_.next = gap_.empty() ? *next : status->earliest;
+  co_return result<void>{};
+}
+
+void channel_follower::take_over(incarnation epoch, log_offset next,
+                                 log_offset stop, bool has_skipped) {
+  at_.epoch = epoch;
+  at_.next = next;
+  stop_ = stop;
+  has_skipped_ = has_skipped;
+}
+
+task<result<void>> channel_follower::run(downstream& to) {
+  for (;;) {
+    auto done = co_await run_until_failure(to);
+    if (done)
+      co_return done;
+    auto recovered = co_await recover(done.error());
+    if (!recovered)
+      co_return recovered;
+  }
+}
+
+task<result<void>> channel_follower::run_until_failure(downstream& to) {
+  while (!has_ended_ && at_.next < stop_ && to.is_open()) {
+    if (credit_ == 0) {
+      co_await wake_.wait();
+    } else if (!to.has_room()) {
+      co_await to.wait_for_room();
+    } else if (auto page = co_await bus_.feed().next(at_, wake_); !page) {
+      co_return page.error();
+    } else if (*page) {
+      co_await send(to, **page);
+      to.flush();
+    }
+  }
+  co_return result<void>{};
+}
+
+task<> channel_follower::send(downstream& to, feed_page& page) {
+  for (size_t i = 0; i < page.size() && !has_ended_ && at_.next < stop_; ++i) {
+    if (credit_ == 0)
+      co_await wake_.wait_ms(page_kept_ms);
+    if (credit_ == 0 || has_ended_ || !to.has_room())
+      co_return;
+    has_skipped_ = !filter_.matches(page.event(i));
+    if (!has_skipped_) {
+      --credit_;
+      on_event(page, i);
+    }
+    at_.next = at_.next + 1;
+  }
+  if (has_skipped_ && !has_ended_ && bus_.now_s() >= told_s_) {
+    told_s_ = bus_.now_s() + 1;
+    has_skipped_ = false;
+    on_skipped();
+  }
+  if (page.size() == 0 && !has_ended_)
+    on_idle();
+}
+
+task<result<void>> channel_follower::recover(failure why) {
+  if (why == ec::offset_trimmed || why == ec::epoch_mismatch
+      || why == ec::offset_out_of_range) {
+    position from{position::kind::offset, at_.next.value};
+    auto found = co_await open(from, at_.epoch.value);
+    if (found && !gap_.empty() && !has_ended_)
+      on_gap();
+    if (found)
+      co_return found;
+    why = found.error();
+  }
+  if (!is_retryable(why))
+    co_return why;
+  co_await wake_.wait_ms(limits::stream_retry_ms);
+  co_return result<void>{};
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,81 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+
+#include "runtime/bus/channel_feed.hpp"
+#include "runtime/bus/downstream.hpp"
+#include "runtime/bus/read_query.hpp"
+
+namespace eventd::runtime {
+
+/// Sends the events of a channel to a client, as fast as the client takes
+/// them. Its owner sets the functions that write them. Threads: the I/O thread.
+class channel_follower {
+public:
+  /// Sends event `i` of the page, which has the offset `place().next`.
+  std::function<void(feed_page& page, size_t i)> on_event;
+  /// Events were lost, and `gap` says why. The follower goes on unless this
+  /// function calls `end`.
+  std::function<void()> on_gap = [] {};
+  /// The filter has skipped the events before `place().next`.
+  std::function<void()> on_skipped = [] {};
+  /// No event has come for `limits::heartbeat_ms`.
+  std::function<void()> on_idle = [] {};
+
+  /// @param credit how many events it may send; without it there is no limit
+  channel_follower(bus& on, std::string channel,
+                   actors::event_filter filter = {},
+                   std::optional<uint64_t> credit = {});
+
+  /// Finds where to begin. If that place is gone, or belongs to another epoch,
+  /// it begins at the earliest event, and `gap` says why.
+  /// @errors `ec::not_found`, `ec::offset_out_of_range`, and those of a
+  /// failover
+  task<result<void>> open(position from, std::optional<uint64_t> epoch);
+
+  /// Instead of `open`: takes over from a read that has got as far as `next`.
+  /// @param stop it ends before this offset
+  /// @param has_skipped the filter has skipped the event before `next`
+  void take_over(incarnation epoch, log_offset next, log_offset stop,
+                 bool has_skipped);
+
+  /// Sends events until it has ended or the connection closes. It waits through
+  /// failovers, and jumps over gaps.
+  /// @errors `ec::not_found`, `ec::corrupt_record`
+  task<result<void>> run(downstream& to);
+
+  /// The same, but it returns the first failure. This suits clients that
+  /// connect again by themselves.
+  task<result<void>> run_until_failure(downstream& to);
+
+  void add_credit(uint64_t events);
+
+  /// None of the functions above is called afterwards.
+  void end();
+  bool has_ended() const { return has_ended_; }
+
+  const feed_place& place() const { return at_; }
+
+  /// Returns why the last `open` lost events: "trimmed", "epoch", or empty.
+  std::string_view gap() const { return gap_; }
+
+private:
+  task<> send(downstream& to, feed_page& page);
+  task<result<void>> recover(failure why);
+
+  bus& bus_;
+  feed_place at_;
+  log_offset stop_{~uint64_t{0}};
+  const actors::event_filter filter_;
+  uint64_t credit_;
+  wakeup wake_;
+  std::string_view gap_;
+  uint64_t told_s_ = 0; ///< When `on_skipped` may be called again.
+  bool has_skipped_ = false;
+  bool has_ended_ = false;
+};
+
+} // namespace eventd::runtime

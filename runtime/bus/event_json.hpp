@@ -1,0 +1,50 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <string>
+
+#include "runtime/cloudevents/cloudevents.hpp"
+#include "storage/model/calendar.hpp"
+
+namespace eventd::runtime {
+
+/// Replaces the line ends in `out` from `begin` on with spaces. JSON has none
+/// inside its strings, so it means the same afterwards.
+inline void join_lines(std::string& out, size_t begin) {
+  for (auto end : {'\n', '\r'})
+    for (auto i = out.find(end, begin); i != std::string::npos;
+         i = out.find(end, i + 1))
+      out[i] = ' ';
+}
+
+/// Writes stored events as all protocols show them: as CloudEvents in JSON with
+/// the extensions `eventdoffset` and `eventdtime`.
+class event_json {
+public:
+  /// @pre `events` outlives it
+  explicit event_json(const event_batch& events)
+    : events_(events), extra_{{"eventdoffset", {}},
+                              {"eventdtime", to_rfc3339(static_cast<int64_t>(
+                                               events.stored_at.value))}} {}
+
+  /// Appends event `i`. Its data keeps the white space that it came with.
+  void append(std::string& out, size_t i) {
+    extra_[0].second = std::to_string((events_.first_offset + i).value);
+    cloudevents::append_json(out, events_[i], extra_);
+  }
+
+  /// The same without any line end.
+  void append_line(std::string& out, size_t i) {
+    auto begin = out.size();
+    append(out, i);
+    join_lines(out, begin);
+  }
+
+private:
+  const event_batch& events_;
+  cloudevents::extra_attributes extra_;
+};
+
+} // namespace eventd::runtime

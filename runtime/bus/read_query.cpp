@@ -1,0 +1,190 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/bus/read_query.hpp"
+
+#include <algorithm>
+#include <limits>
+#include <string>
+#include <vector>
+
+#include "runtime/net/url.hpp"
+#include "storage/model/ascii.hpp"
+#include "storage/model/calendar.hpp"
+#include "storage/model/limits.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::runtime {
+
+result<std::vector<query_parameter>> split_query(std::string_view query) {
+  std::vector<query_parameter> out;
+  while (!query.empty()) {
+    auto end = std::min(query.find('&'), query.size());
+    auto pair = query.substr(0, end);
+    query.remove_prefix(std::min(end + 1, query.size()));
+    if (pair.empty())
+      continue;
+    auto equals = std::min(pair.find('='), pair.size());
+    auto name = percent_decoded(pair.substr(0, equals));
+    std::string raw{pair.substr(std::min(equals + 1, pair.size()))};
+    if (name == "filter")
+      std::replace(raw.begin(), raw.end(), '+', ' ');
+    auto value = percent_decoded(raw);
+    if (!name || !value)
+      return failure{ec::invalid_request,
+                     "a percent sign is not followed by two hex digits",
+                     std::string{pair.substr(0, equals)}};
+    auto same = [&](const query_parameter& x) { return x.name == *name; };
+    if (std::any_of(out.begin(), out.end(), same))
+      return failure{ec::invalid_request,
+                     "parameter " + *name + " is given twice", *name};
+    out.push_back({std::move(*name), std::move(*value)});
+  }
+  return out;
+}
+
+namespace {
+
+failure bad(const query_parameter& x, const std::string& what) {
+  return {ec::invalid_request,
+          "parameter " + x.name + " must be " + what + ", not \"" + x.value
+            + "\"",
+          x.name};
+}
+
+failure unknown(const query_parameter& x) {
+  return {ec::invalid_request, "unknown parameter " + x.name, x.name};
+}
+
+result<position> take_position(const query_parameter& x) {
+  auto at = parse_position(x.value);
+  if (!at)
+    return failure{at.error().code,
+                   "parameter " + x.name + ": " + at.error().detail, x.name};
+  return at;
+}
+
+result<void> take(const query_parameter& x, read_query& out) {
+  if (x.name == "from" || x.name == "to") {
+    auto at = take_position(x);
+    if (!at)
+      return at.error();
+    if (x.name == "from")
+      out.from = *at;
+    else
+      out.to = *at;
+    return {};
+  }
+  if (x.name == "filter") {
+    auto filter = actors::event_filter::parse(x.value);
+    if (!filter)
+      return filter.error();
+    out.filter = std::move(*filter);
+    return {};
+  }
+  auto number = parse_number(x.value);
+  if (x.name == "limit") {
+    if (!number || *number < 1 || *number > limits::read_events_max)
+      return bad(x, "a number from 1 to 10000");
+    out.limit = static_cast<uint32_t>(*number);
+  } else if (x.name == "wait") {
+    if (!number || *number > uint64_t{limits::wait_ms_max} / 1'000)
+      return bad(x, "a number of seconds from 0 to 60");
+    out.wait_ms = static_cast<int64_t>(*number) * 1'000;
+  } else if (x.name == "epoch") {
+    if (!number)
+      return bad(x, "a number");
+    out.epoch = *number;
+  } else {
+    return unknown(x);
+  }
+  return {};
+}
+
+} // namespace
+
+result<position> parse_position(std::string_view text) {
+  if (ascii::iequals(text, "earliest"))
+    return position{position::kind::earliest, 0};
+  if (ascii::iequals(text, "latest"))
+    return position{position::kind::latest, 0};
+  if (auto offset = parse_number(text))
+    return position{position::kind::offset, *offset};
+  auto ms = parse_time(text);
+  if (!ms)
+    return failure{ms.error().code, ms.error().detail
+                                      + "; a position can also be earliest, "
+                                        "latest or an offset"};
+  // Otherwise a typo in the year would select all events.
+  if (*ms < 0)
+    return failure{ec::invalid_request,
+                   "'" + std::string{text}
+                     + "' is before 1970: write earliest for the first event, "
+                       "or a time such as 2026-01-31T12:00:00Z"};
+  return position{position::kind::time, static_cast<uint64_t>(*ms)};
+}
+
+std::string to_string(const position& x) {
+  switch (x.what) {
+  case position::kind::earliest:
+    return "earliest";
+  case position::kind::latest:
+    return "latest";
+  case position::kind::offset:
+    return std::to_string(x.value);
+  case position::kind::time:
+    break;
+  }
+  auto ms = static_cast<int64_t>(x.value);
+  return ms % 1'000 == 0 ? format_time(ms) : to_rfc3339(ms);
+}
+
+failure beyond_the_end(log_offset at, log_offset end) {
+  // A smaller number is unlikely to be meant as a date or as seconds.
+  constexpr uint64_t least_date = 10'000'000;
+  auto text = "offset " + std::to_string(at.value)
+              + " is beyond the end of the log, " + std::to_string(end.value);
+  if (at.value >= least_date)
+    text += "; a time is written such as 2026-01-31T12:00:00Z, or as @ and the "
+            "seconds since 1970";
+  return {ec::offset_out_of_range, text, end.value};
+}
+
+result<read_query> parse_read_query(std::string_view query) {
+  auto parameters = split_query(query);
+  if (!parameters)
+    return parameters.error();
+  read_query out;
+  for (const auto& x : *parameters)
+    if (auto ok = take(x, out); !ok)
+      return ok.error();
+  return out;
+}
+
+result<position> parse_seek_query(std::string_view query) {
+  auto parameters = split_query(query);
+  if (!parameters)
+    return parameters.error();
+  for (const auto& x : *parameters)
+    if (x.name != "to")
+      return unknown(x);
+  if (parameters->empty())
+    return failure{ec::invalid_request, "parameter to is missing", "to"};
+  return take_position(parameters->front());
+}
+
+std::optional<event_id> parse_event_id(std::string_view text) {
+  auto colon = text.find(':');
+  if (colon == std::string_view::npos)
+    return std::nullopt;
+  auto epoch = parse_number(text.substr(0, colon));
+  auto last = text.substr(colon + 1);
+  if (epoch && last == "-1")
+    return event_id{*epoch, 0};
+  auto offset = parse_number(last);
+  if (!epoch || !offset || *offset == std::numeric_limits<uint64_t>::max())
+    return std::nullopt;
+  return event_id{*epoch, *offset + 1};
+}
+
+} // namespace eventd::runtime

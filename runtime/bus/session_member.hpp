@@ -1,0 +1,71 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "actors/protocol/groups.hpp"
+#include "runtime/bus/downstream.hpp"
+#include "runtime/net/wakeup.hpp"
+
+namespace eventd::runtime {
+
+class bus;
+
+/// Makes a connected client a member of a group. It fetches the client's jobs,
+/// and renews the lease for as long as it hears from the client. Its owner sets
+/// the functions that write to the client.
+/// Threads: the I/O thread.
+class session_member : public std::enable_shared_from_this<session_member> {
+public:
+  std::function<void(const actors::group_job&)> on_job;
+  /// Called at the start and on each change. It gets the fence if the member is
+  /// the holder, and 0 if not.
+  std::function<void(uint64_t)> on_role = [](uint64_t) {};
+
+  session_member(bus& on, std::shared_ptr<downstream> client, std::string group,
+                 actors::group_member member);
+
+  /// @param previous_lease lets the member keep its place; it may be empty
+  task<result<actors::group_mark>> join(std::string previous_lease);
+
+  /// Fetches jobs until the membership ends or the connection closes. Returns
+  /// the reason.
+  /// @pre it has joined
+  task<std::string> run();
+
+  /// Call it whenever the client shows that it is alive.
+  void heard();
+
+  void leave(const std::string& reason);
+
+  /// Call it when the connection has closed.
+  void end();
+
+  /// Returns a request in the name of this member.
+  actors::group_request request(actors::group_verb::any verb) const;
+
+  const std::string& group() const { return group_; }
+  const actors::group_member& settings() const { return member_; }
+
+private:
+  void send_leave();
+  task<> send_pings();
+  task<std::string> take_jobs();
+  void note_deadline(const actors::group_job& job);
+
+  bus& bus_;
+  const std::shared_ptr<downstream> client_;
+  const std::string group_;
+  const actors::group_member member_;
+  wakeup pause_;
+  std::string leaving_; ///< The reason, once it wants to leave.
+  int64_t renewed_ms_ = 0;
+  bool is_member_ = false;
+  bool has_ended_ = false; ///< The connection has closed.
+};
+
+} // namespace eventd::runtime

@@ -1,0 +1,168 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/delivery/dispatcher.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/post.hpp>
+
+#include "runtime/delivery/outgoing.hpp"
+#include "runtime/net/url.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// Targets that are known. Past it: only those with an attempt on the wire.
+constexpr size_t targets_max = 1'024;
+
+/// A subscription's status goes on with "from URL".
+failure unsent(failure why) {
+  why.detail += "; so there is no answer";
+  return why;
+}
+
+} // namespace
+
+dispatcher::dispatcher(net::io_context& context, dispatcher_options options)
+  : context_(context), options_(std::move(options)),
+    client_(context, options_.answers, options_.idle_connections_max, {},
+            options_.proxy, options_.guard) {}
+
+void dispatcher::deliver(actors::delivery_request request,
+                         delivery_promise promise) {
+  if (options_.draining)
+    return promise.answer(node_stops());
+  if (running_ >= options_.attempts_max)
+    return promise.answer(
+      failure{ec::overloaded, "too many deliveries are in progress"});
+  if (request.event.size() != 1)
+    return promise.answer(
+      failure{ec::internal, "a delivery holds exactly one event"});
+  auto to = target_of(request);
+  if (!to)
+    return promise.answer(outcome_of(to.error()));
+  share took{*to, request.event[0].record().size()};
+  if (auto ok = admit(took); !ok)
+    return promise.answer(ok.error());
+  ++running_;
+  ++options_.load.attempts;
+  net::co_spawn(context_, run(std::move(request), std::move(promise), took),
+                [this, took](std::exception_ptr thrown) {
+                  // Its promise was answered when it was destroyed.
+                  if (thrown)
+                    end(took);
+                });
+}
+
+/// Takes its share of the bounds. A target that has nothing on the wire gets
+/// what the others, which are slow, may not have.
+result<void> dispatcher::admit(const share& x) {
+  auto busy = x.to->attempts > 0;
+  if (busy
+      && (x.to->bytes + x.bytes > limits::target_bytes_max
+          || x.to->attempts >= target_attempts_max()))
+    return failure{ec::overloaded, "too many deliveries to it are in progress"};
+  auto upto = limits::delivery_bytes_max;
+  if (!options_.load.events.take(x.bytes, busy ? upto / 4 * 3 : upto))
+    return failure{ec::overloaded, "the deliveries in progress are too large"};
+  x.to->bytes += x.bytes;
+  ++x.to->attempts;
+  return {};
+}
+
+/// Where few files may be open one target does not take all attempts.
+size_t dispatcher::target_attempts_max() const {
+  return std::max<size_t>(options_.attempts_max / 2, 1);
+}
+
+task<> dispatcher::run(actors::delivery_request request,
+                       delivery_promise promise, share took) {
+  auto outcome = co_await attempt(request, *took.to);
+  if (ended_.empty())
+    net::post(context_, [this] { answer_all(); });
+  ended_.push_back({std::move(promise), std::move(outcome), std::move(took)});
+}
+
+/// What one turn of the I/O thread brings: a subscription that gets all of it
+/// at once is woken once. It counts the attempts.
+void dispatcher::answer_all() {
+  for (auto& x : std::exchange(ended_, {})) {
+    x.promise.answer(std::move(x.outcome));
+    end(x.took);
+  }
+}
+
+void dispatcher::end(const share& took) {
+  auto& to = *took.to;
+  to.bytes -= took.bytes;
+  if (--to.attempts == 0 && targets_.size() > targets_max)
+    targets_.erase(to.key);
+  options_.load.events.give_back(took.bytes);
+  --running_;
+  --options_.load.attempts;
+  options_.on_ended();
+}
+
+result<std::shared_ptr<dispatcher::target>>
+dispatcher::target_of(const actors::delivery_request& request) {
+  if (!request.ca || request.ca->empty())
+    return target_of(request.target, request.target, {});
+  return target_of(request.target + '\n' + *request.ca, request.target,
+                   *request.ca);
+}
+
+/// A few URLs are used over and over.
+result<std::shared_ptr<dispatcher::target>>
+dispatcher::target_of(const std::string& key, const std::string& url_text,
+                      const std::string& ca) {
+  if (auto found = targets_.find(key); found != targets_.end())
+    return found->second;
+  auto url = parse_http_url(url_text);
+  if (!url)
+    return url.error();
+  if (targets_.size() >= targets_max)
+    std::erase_if(targets_,
+                  [](const auto& x) { return x.second->attempts == 0; });
+  auto made = std::make_shared<target>(key, std::move(*url));
+  if (!ca.empty()) {
+    actors::http_trust trust;
+    trust.ca = ca;
+    trust.also_system = true;
+    made->trust = std::make_shared<const actors::http_trust>(std::move(trust));
+  }
+  return targets_[key] = std::move(made);
+}
+
+task<result<actors::delivery_outcome>>
+dispatcher::attempt(const actors::delivery_request& request, target& to) {
+  const auto& url = to.url;
+  result<delivery_proof> proof;
+  if (!request.secrets.empty())
+    proof = co_await proofs_.find(request);
+  if (!proof && is_retryable(proof.error()))
+    co_return proof.error();
+  if (!proof)
+    co_return outcome_of(unsent(proof.error()));
+  auto text = build_delivery(request, url, *proof);
+  auto timeout_ms = std::max<int64_t>(request.timeout_ms, 1);
+  auto answer = co_await client_.exchange(url, std::move(text), timeout_ms,
+                                          to.answers, to.trust);
+  if (answer)
+    co_return outcome_of(**answer, options_.wall_ms());
+  // Cut by ourselves: the event is delivered by the next start, and this
+  // attempt must not count against its subscriber.
+  if (is_closed_)
+    co_return node_stops();
+  // Others may be to blame: it is made again, and not counted either.
+  if (answer.error() == ec::overloaded)
+    co_return answer.error();
+  if (answer.error() == ec::forbidden)
+    co_return outcome_of(unsent(answer.error()));
+  co_return outcome_of(answer.error());
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,177 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/delivery/outgoing.hpp"
+
+#include <algorithm>
+#include <optional>
+
+#include "actors/registry/registry.hpp"
+#include "actors/subscription/dead_letter.hpp"
+#include "actors/subscription/inheritance.hpp"
+#include "runtime/cloudevents/media_type.hpp"
+#include "runtime/net/framing_guard.hpp"
+#include "runtime/net/request_head.hpp"
+#include "runtime/net/retry_after.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+using actors::delivery_format;
+using actors::delivery_leg;
+using actors::delivery_outcome;
+using actors::delivery_request;
+
+/// What a subscriber's server surely takes: many stop at 8 KiB or 100 fields,
+/// and ours come on top. A larger event goes in the body.
+constexpr size_t binary_header_bytes_max = size_t{8} << 10;
+constexpr size_t binary_header_fields_max = 90;
+
+constexpr size_t answer_mib_max = limits::answer_bytes_max >> 20;
+
+/// Whether the event can be sent in binary mode: not where the type of its data
+/// would be taken for another mode.
+bool fits_binary(const event_view& event) {
+  auto type = event.find("datacontenttype");
+  return !type || !cloudevents::names_mode(type->value);
+}
+
+bool fits_header(const cloudevents::message& content) {
+  size_t bytes = 0;
+  for (const auto& [name, value] : content.headers)
+    bytes += name.size() + value.size() + 4; // ": " and the line's end
+  return bytes <= binary_header_bytes_max
+         && content.headers.size() <= binary_header_fields_max;
+}
+
+void add_forwarded_headers(std::string& out, const delivery_request& request) {
+  auto event = request.event[0];
+  actors::trace_context trace{
+    actors::header_value(request.headers, "traceparent"),
+    actors::header_value(request.headers, "tracestate")};
+  if (trace.parent.empty())
+    trace = actors::trace_of(event);
+  if (!trace.parent.empty())
+    add_header(out, "traceparent", trace.parent);
+  if (!trace.state.empty())
+    add_header(out, "tracestate", trace.state);
+  auto add = [&out](std::string_view name, std::string_view value) {
+    if (cloudevents::is_forwarded_header(name))
+      add_header(out, name, value);
+  };
+  if (request.leg == delivery_leg::reply)
+    for (const auto& [name, value] : request.headers)
+      add(name, value);
+  else
+    for (const auto& x : event.headers())
+      add(x.name, x.value);
+}
+
+} // namespace
+
+std::string build_delivery(const delivery_request& request, const http_url& url,
+                           const delivery_proof& proof) {
+  auto event = request.event[0];
+  auto extra = actors::extra_attributes_of(request);
+  // A signature covers only the body.
+  auto in_body = request.format == delivery_format::structured
+                 || (proof.keys && request.format == delivery_format::unchanged)
+                 || !fits_binary(event);
+  auto content = in_body ? cloudevents::to_structured(event, extra)
+                         : cloudevents::to_binary(event, extra);
+  if (request.format == delivery_format::unchanged && !fits_header(content))
+    content = cloudevents::to_structured(event, extra);
+  std::string out;
+  out.reserve(512 + content.body.size());
+  begin_request(out, "POST", url.target, url.authority);
+  add_header(out, "User-Agent", "eventd");
+  for (const auto& [name, value] : content.headers)
+    add_header(out, name, value);
+  if (request.leg == delivery_leg::subscriber)
+    add_header(out, "Prefer", "reply");
+  if (!request.namespace_name.empty())
+    add_header(out, "Kn-Namespace", request.namespace_name);
+  if (request.origin.fence != 0)
+    add_header(out, "Eventd-Fence", request.origin.fence);
+  if (!proof.token.empty())
+    add_header(out, "Authorization", "Bearer " + proof.token);
+  if (proof.keys) {
+    add_header(out, "webhook-id", request.signed_id);
+    add_header(out, "webhook-timestamp", std::to_string(proof.now_s));
+    add_header(out, "webhook-signature",
+               proof.keys->sign(request.signed_id, proof.now_s, content.body));
+  }
+  add_forwarded_headers(out, request);
+  end_request(out, content.body);
+  return out;
+}
+
+namespace {
+
+/// The reply event of a 2xx answer, or an empty batch.
+result<event_batch> reply_in(client_answer& answer) {
+  auto fields = answer.content.fields();
+  // 202 says "accepted", whatever it holds.
+  if (answer.status == 202 || !cloudevents::says_event(fields))
+    return event_batch{};
+  if (answer.body_dropped)
+    return failure{ec::payload_too_large, "it is larger than "
+                                            + std::to_string(answer_mib_max)
+                                            + " MiB"};
+  // Some servers name a type in each answer, also where nothing follows.
+  if (answer.content.body().empty() && !cloudevents::has_attributes(fields))
+    return event_batch{};
+  return cloudevents::parse_reply(
+    fields, answer.content.body(),
+    {limits::batch_events_max, limits::json_depth_max});
+}
+
+/// The fields of an answer that go on with its reply.
+actors::header_list headers_of_answer(client_answer& answer) {
+  actors::header_list out;
+  auto fields = answer.content.fields();
+  for (const auto& field : fields)
+    if (cloudevents::is_forwarded_header(field.name))
+      out.emplace_back(field.name, field.value);
+  auto parent = find_field(fields, "traceparent");
+  if (!actors::is_traceparent(parent))
+    return out;
+  out.emplace_back("traceparent", parent);
+  if (auto state = find_field(fields, "tracestate");
+      !state.empty() && state.size() <= limits::trace_header_bytes_max)
+    out.emplace_back("tracestate", state);
+  return out;
+}
+
+} // namespace
+
+delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {
+  delivery_outcome out;
+  out.status = static_cast<int32_t>(answer.status);
+  auto fields = answer.content.fields();
+  if (answer.status == 429 || answer.status == 503)
+    out.retry_after_ms
+      = parse_retry_after(find_field(fields, "retry-after"), now_ms);
+  const auto& body = answer.content.body();
+  out.body = body.substr(0, limits::error_data_bytes_max);
+  if (answer.status / 100 == 2) {
+    if (auto reply = reply_in(answer))
+      out.reply = std::move(*reply);
+    else
+      out.reply_error = reply.error().detail;
+    out.headers = headers_of_answer(answer);
+  } else {
+    out.error = "HTTP status " + std::to_string(answer.status);
+  }
+  return out;
+}
+
+delivery_outcome outcome_of(const failure& why) {
+  delivery_outcome out;
+  out.error = why.detail.empty() ? std::string{name_of(why.code)} : why.detail;
+  return out;
+}
+
+} // namespace eventd::runtime

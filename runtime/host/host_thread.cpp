@@ -1,0 +1,310 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/host/host_thread.hpp"
+
+#include <chrono>
+#include <exception>
+#include <unordered_map>
+#include <utility>
+#include <variant>
+
+#include <pthread.h>
+
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/post.hpp>
+#include <caf/exit_reason.hpp>
+
+#include "runtime/host/file_reads.hpp"
+#include "runtime/host/http_calls.hpp"
+#include "runtime/host/program_runs.hpp"
+#include "runtime/net/io_actor.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+using actors::host_answer;
+using actors::host_request;
+
+/// Cancelled calls end within milliseconds, but a program may have to tidy up.
+/// It is killed after this time.
+constexpr std::chrono::seconds host_stop_timeout{3};
+
+/// Something that a lane waits for.
+struct host_call {
+  explicit host_call(io_promise<host_answer> x) : promise(std::move(x)) {}
+
+  io_promise<host_answer> promise;
+  net::cancellation_signal cut; ///< Cancels the coroutine of the call.
+};
+
+struct host_lane {
+  http_lane http;
+  bool has_program = false;
+  std::shared_ptr<host_call> asked; ///< Null if it waits for nothing.
+
+  bool is_quiet() const { return !asked && !http.stream && !has_program; }
+
+  /// Fails the open call and cancels its coroutine, which then releases what it
+  /// uses.
+  void cut(failure why) {
+    auto call = std::exchange(asked, nullptr);
+    if (!call)
+      return;
+    call->promise.answer(std::move(why));
+    call->cut.emit(net::cancellation_type::terminal);
+  }
+};
+
+template <class T>
+result<host_answer> to_answer(result<T> x) {
+  if (x)
+    return host_answer{std::move(*x)};
+  return x.error();
+}
+
+} // namespace
+
+/// Everything that lives on the I/O context of HOST.
+/// Threads: the I/O thread, unless a function says otherwise.
+class host_loop {
+public:
+  host_loop(caf::actor_system& system, host_options options);
+
+  /// The body of the thread.
+  void run();
+
+  /// Ends everything; `run` returns soon after. Threads: any, once.
+  void close();
+
+  void ask(const std::string& name, host_request what,
+           io_promise<host_answer> promise);
+  void end(const std::string& name);
+
+  actors::host_actor handle() const {
+    return caf::actor_cast<actors::host_actor>(actor_);
+  }
+
+private:
+  using lane_ptr = std::shared_ptr<host_lane>;
+
+  class receiver;
+
+  task<result<host_answer>> carry_out(std::string name, lane_ptr lane,
+                                      host_request what);
+  task<result<host_answer>> read_next(const std::string& name, host_lane& lane,
+                                      int64_t timeout_ms);
+  void finish(const std::string& name, host_lane& lane,
+              const std::shared_ptr<host_call>& asked,
+              result<host_answer> answer);
+  task<> sweep_each_second();
+
+  const host_options options_;
+  byte_budget held_;
+  std::unordered_map<std::string, lane_ptr> lanes_; ///< Without quiet ones.
+  // Destroyed before the members above, which its coroutines use.
+  net::io_context context_{1};
+  net::executor_work_guard<io_executor> work_;
+  steady_timer timer_;
+  http_calls http_;
+  file_reads files_;
+  std::unique_ptr<program_runs> programs_; ///< Must end on the I/O thread.
+  caf::strong_actor_ptr actor_;
+};
+
+/// The actor itself. Others may keep it for longer than the loop lives.
+class host_loop::receiver final : public io_actor {
+public:
+  receiver(caf::actor_config& config, net::io_context& context, host_loop& loop)
+    : io_actor(config, context), loop_(loop) {}
+
+  const char* name() const override { return "eventd.host"; }
+
+  void close() {
+    close_inbox();
+    cleanup(caf::exit_reason::normal, nullptr);
+  }
+
+private:
+  void handle(caf::mailbox_element& what) override {
+    auto& content = what.content();
+    if (content.match_elements<actors::atom::call, std::string, host_request>())
+      loop_.ask(content.get_as<std::string>(1),
+                content.move_if_unshared<host_request>(2),
+                {strong(), std::move(what.sender), what.mid});
+    else if (content.match_elements<actors::atom::stop, std::string>())
+      loop_.end(content.get_as<std::string>(1));
+  }
+
+  host_loop& loop_;
+};
+
+host_loop::host_loop(caf::actor_system& system, host_options options)
+  : options_(std::move(options)), held_(options_.bytes_max),
+    work_(context_.get_executor()), timer_(context_.get_executor()),
+    http_(context_, held_, options_.name_servers, options_.proxy,
+          options_.guard),
+    files_(context_, options_.allowed.file_dirs, options_.data_dir),
+    programs_(
+      std::make_unique<program_runs>(context_, options_.allowed.program_dirs)),
+    actor_(make_io_actor<receiver>(system, context_, *this)) {}
+
+void host_loop::run() {
+  ::pthread_setname_np(::pthread_self(), "eventd.host");
+  net::co_spawn(context_, sweep_each_second(), net::detached);
+  context_.run();
+  // `close` has cancelled everything. Lets the coroutines see that and end.
+  context_.restart();
+  context_.run_for(host_stop_timeout);
+  programs_ = nullptr;
+}
+
+task<> host_loop::sweep_each_second() {
+  while (work_.owns_work()) { // `close` may come before the first wait.
+    timer_.expires_after(std::chrono::seconds{1});
+    auto [cancelled] = co_await timer_.async_wait(no_throw);
+    if (cancelled)
+      co_return;
+    http_.sweep();
+  }
+}
+
+void host_loop::close() {
+  net::post(context_, [this] {
+    static_cast<receiver*>(actor_->get())->close();
+    for (auto lanes = std::exchange(lanes_, {}); auto& [name, lane] : lanes)
+      lane->cut(node_stops());
+    programs_->close();
+    http_.close();
+    files_.close();
+    timer_.cancel();
+    work_.reset();
+    context_.stop();
+  });
+}
+
+void host_loop::ask(const std::string& name, host_request what,
+                    io_promise<host_answer> promise) {
+  auto found = lanes_.find(name);
+  if (found != lanes_.end() && found->second->asked) {
+    // The lane has restarted, and nobody waits for the earlier answer.
+    end(name);
+    found = lanes_.end();
+  }
+  if (found == lanes_.end()) {
+    if (lanes_.size() >= options_.lanes_max)
+      return promise.answer(failure{
+        ec::overloaded,
+        "the sources of this node have " + std::to_string(options_.lanes_max)
+          + " calls, files and programs open, which is the limit"});
+    found = lanes_.emplace(name, std::make_shared<host_lane>()).first;
+  }
+  auto lane = found->second;
+  auto asked = std::make_shared<host_call>(std::move(promise));
+  lane->asked = asked;
+  net::co_spawn(
+    context_, carry_out(name, lane, std::move(what)),
+    net::bind_cancellation_slot(
+      asked->cut.slot(), [this, name, lane, asked](std::exception_ptr broken,
+                                                   result<host_answer> x) {
+        if (broken)
+          x = failure{ec::internal,
+                      "the request failed because of an internal error"};
+        finish(name, *lane, asked, std::move(x));
+      }));
+}
+
+task<result<host_answer>> host_loop::carry_out(std::string name, lane_ptr lane,
+                                               host_request what) {
+  if (auto* call = std::get_if<actors::http_call>(&what)) {
+    if (call->is_stream && std::exchange(lane->has_program, false))
+      programs_->end(name);
+    auto reply = co_await http_.call(*call, lane->http);
+    co_return to_answer(std::move(reply));
+  }
+  if (auto* next = std::get_if<actors::next_piece>(&what))
+    co_return co_await read_next(name, *lane, next->timeout_ms);
+  if (auto* program = std::get_if<actors::run_program>(&what)) {
+    lane->http.stream = nullptr;
+    auto news = co_await programs_->run(name, std::move(*program));
+    lane->has_program = news.has_value();
+    co_return to_answer(std::move(news));
+  }
+  if (auto* folder = std::get_if<actors::list_folder>(&what)) {
+    auto files = co_await files_.list(std::move(*folder));
+    co_return to_answer(std::move(files));
+  }
+  if (auto* change = std::get_if<actors::await_change>(&what)) {
+    auto files = co_await files_.await(std::move(*change), name);
+    co_return to_answer(std::move(files));
+  }
+  auto piece = co_await files_.read(std::get<actors::read_file>(what), name);
+  co_return to_answer(std::move(piece));
+}
+
+task<result<host_answer>> host_loop::read_next(const std::string& name,
+                                               host_lane& lane,
+                                               int64_t timeout_ms) {
+  if (lane.http.stream) {
+    auto reply = co_await http_.next(lane.http, timeout_ms);
+    co_return to_answer(std::move(reply));
+  }
+  if (!lane.has_program)
+    co_return failure{ec::invalid_request,
+                      "the source has no open stream or program"};
+  auto news = co_await programs_->more(name, timeout_ms);
+  lane.has_program = news && !news->end;
+  co_return to_answer(std::move(news));
+}
+
+void host_loop::finish(const std::string& name, host_lane& lane,
+                       const std::shared_ptr<host_call>& asked,
+                       result<host_answer> answer) {
+  if (lane.asked != asked)
+    return; // The lane has ended, and its call was answered then.
+  lane.asked = nullptr;
+  if (lane.is_quiet())
+    lanes_.erase(name);
+  asked->promise.answer(std::move(answer));
+}
+
+void host_loop::end(const std::string& name) {
+  files_.end(name);
+  auto found = lanes_.find(name);
+  if (found == lanes_.end())
+    return;
+  auto lane = std::move(found->second);
+  lanes_.erase(found);
+  programs_->end(name);
+  lane->cut({ec::shutting_down, "the source was stopped"});
+}
+
+// -- host_thread --------------------------------------------------------------
+
+host_thread::host_thread(caf::actor_system& system, host_options options)
+  : loop_(std::make_unique<host_loop>(system, std::move(options))),
+    handle_(loop_->handle()), thread_([x = loop_.get()] { x->run(); }) {}
+
+std::unique_ptr<host_thread> host_thread::start(caf::actor_system& system,
+                                                host_options options) {
+  return std::unique_ptr<host_thread>{
+    new host_thread{system, std::move(options)}};
+}
+
+host_thread::~host_thread() {
+  stop();
+}
+
+void host_thread::stop() {
+  if (!thread_.joinable())
+    return;
+  loop_->close();
+  thread_.join();
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,121 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <system_error>
+#include <thread>
+#include <type_traits>
+#include <utility>
+
+#include <boost/asio/post.hpp>
+
+#include "runtime/net/net.hpp"
+#include "storage/model/error.hpp"
+
+namespace eventd::runtime {
+
+/// Runs work that may block for ever, as on a network file system whose server
+/// is gone. Each job has a thread of its own. If that never ends, it is left
+/// behind: not even the destructor waits for it.
+/// Threads: the context's. Blocking: never.
+class slow_work {
+public:
+  explicit slow_work(net::io_context& context, std::chrono::milliseconds timeout
+                                               = std::chrono::seconds{60})
+    : context_(context), timeout_(timeout),
+      shared_(std::make_shared<shared_state>()) {
+    shared_->context = &context;
+  }
+  ~slow_work() {
+    std::lock_guard lock{shared_->mutex};
+    shared_->context = nullptr;
+  }
+  slow_work(const slow_work&) = delete;
+  slow_work& operator=(const slow_work&) = delete;
+
+  /// Calls `work` on another thread. It must own all that it uses.
+  /// @param place the folder that it works in. While a job hangs there, no
+  ///   other starts there, so that hanging threads do not add up
+  /// @errors `ec::timeout`: it takes too long, or another job hangs there;
+  ///   `ec::overloaded`: the system has no more threads
+  template <class Work>
+  task<result<std::invoke_result_t<Work&>>> run(std::string place, Work work) {
+    using answer = std::invoke_result_t<Work&>;
+    if (shared_->hanging.contains(place))
+      co_return hangs(place);
+    auto x = std::make_shared<state<answer>>();
+    steady_timer timer{context_, timeout_};
+    x->timer = &timer;
+    auto body = [x, place, shared = shared_, work = std::move(work)]() mutable {
+      auto made = std::make_shared<answer>(work());
+      shared->post([x, place, shared, made] {
+        x->made = std::move(*made);
+        if (x->timer)
+          x->timer->cancel();
+        else if (x->hangs)
+          shared->hanging.erase(shared->hanging.find(place));
+      });
+    };
+    if (!begin(std::move(body)))
+      co_return failure{ec::overloaded,
+                        "there are too many threads to read '" + place + "'"};
+    auto [is_cut] = co_await timer.async_wait(no_throw);
+    x->timer = nullptr;
+    if (x->made)
+      co_return std::move(*x->made);
+    if (!is_cut) {
+      x->hangs = true;
+      shared_->hanging.insert(place);
+    }
+    co_return hangs(place);
+  }
+
+private:
+  /// What a thread that was left behind may still use.
+  struct shared_state {
+    template <class Then>
+    void post(Then then) {
+      std::lock_guard lock{mutex};
+      if (context)
+        net::post(*context, std::move(then));
+    }
+
+    std::mutex mutex;
+    net::io_context* context = nullptr; ///< Null after the destructor.
+    std::multiset<std::string> hanging; ///< Used only on the context.
+  };
+
+  template <class T>
+  struct state {
+    std::optional<T> made;
+    steady_timer* timer = nullptr; ///< Null if nobody waits any more.
+    bool hangs = false;
+  };
+
+  static failure hangs(const std::string& place) {
+    return {ec::timeout, "the file system of '" + place + "' does not answer"};
+  }
+
+  template <class Body>
+  static bool begin(Body body) {
+    try {
+      std::thread{std::move(body)}.detach();
+      return true;
+    } catch (const std::system_error&) {
+      return false;
+    }
+  }
+
+  net::io_context& context_;
+  std::chrono::milliseconds timeout_;
+  std::shared_ptr<shared_state> shared_;
+};
+
+} // namespace eventd::runtime

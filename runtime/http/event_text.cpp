@@ -1,0 +1,150 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/http/event_text.hpp"
+
+#include <algorithm>
+#include <optional>
+
+#include "runtime/bus/event_json.hpp"
+#include "runtime/bus/problem.hpp"
+#include "runtime/cloudevents/text.hpp"
+#include "storage/model/ascii.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+using cloudevents::trimmed;
+
+std::optional<read_format> format_of(std::string_view range) {
+  if (ascii::iequals(range, "application/x-ndjson")
+      || ascii::iequals(range, "application/ndjson"))
+    return read_format::ndjson;
+  if (ascii::iequals(range, "text/event-stream"))
+    return read_format::sse;
+  if (ascii::iequals(range, "application/cloudevents-batch+json")
+      || ascii::iequals(range, "application/json")
+      || ascii::iequals(range, "application/*") || ascii::iequals(range, "*/*"))
+    return read_format::batch;
+  return std::nullopt;
+}
+
+/// Thousandths of a quality value: "0.5" is 500; what is no number is 1000.
+int quality(std::string_view parameters) {
+  while (!parameters.empty()) {
+    auto end = std::min(parameters.find(';'), parameters.size());
+    auto x = trimmed(parameters.substr(0, end));
+    parameters.remove_prefix(std::min(end + 1, parameters.size()));
+    if (x.size() < 3 || (x[0] != 'q' && x[0] != 'Q') || x[1] != '=')
+      continue;
+    int value = x[2] == '0' ? 0 : 1'000;
+    if (value == 1'000 || x.size() < 5 || x[3] != '.')
+      return value;
+    int scale = 100;
+    for (auto c : x.substr(4)) {
+      if (c < '0' || c > '9')
+        break;
+      value += (c - '0') * scale;
+      scale /= 10;
+    }
+    return value;
+  }
+  return 1'000;
+}
+
+} // namespace
+
+std::string_view media_type(read_format x) {
+  switch (x) {
+  case read_format::ndjson:
+    return "application/x-ndjson";
+  case read_format::sse:
+    return "text/event-stream";
+  case read_format::batch:
+    break;
+  }
+  return "application/cloudevents-batch+json";
+}
+
+result<read_format> negotiate_read(std::string_view accept) {
+  if (trimmed(accept).empty())
+    return read_format::batch;
+  std::optional<read_format> best;
+  int best_quality = 0;
+  while (!accept.empty()) {
+    auto end = std::min(accept.find(','), accept.size());
+    auto item = accept.substr(0, end);
+    accept.remove_prefix(std::min(end + 1, accept.size()));
+    auto semicolon = std::min(item.find(';'), item.size());
+    auto format = format_of(trimmed(item.substr(0, semicolon)));
+    auto weight = quality(item.substr(std::min(semicolon + 1, item.size())));
+    if (format && weight > best_quality) {
+      best = format;
+      best_quality = weight;
+    }
+  }
+  if (!best)
+    return failure{ec::invalid_request,
+                   "reads are answered as application/cloudevents-batch+json, "
+                   "application/x-ndjson or text/event-stream",
+                   "accept"};
+  return *best;
+}
+
+void append_events(std::string& out, read_format format,
+                   const event_batch& events, incarnation epoch) {
+  event_json json{events};
+  for (size_t i = 0; i < events.size(); ++i) {
+    switch (format) {
+    case read_format::batch:
+      if (!out.ends_with('['))
+        out += ',';
+      json.append(out, i);
+      break;
+    case read_format::ndjson:
+      json.append_line(out, i);
+      out += '\n';
+      break;
+    case read_format::sse:
+      out += "id: " + std::to_string(epoch.value) + ':'
+             + std::to_string((events.first_offset + i).value) + "\ndata: ";
+      json.append_line(out, i);
+      out += "\n\n";
+    }
+  }
+}
+
+void append_start(std::string& out, incarnation epoch, log_offset next,
+                  bool as_event) {
+  auto before = next.value == 0 ? "-1" : std::to_string(next.value - 1);
+  out += "id: " + std::to_string(epoch.value) + ':' + before + '\n';
+  if (as_event)
+    out += "event: start\ndata:\n";
+  out += '\n';
+}
+
+void append_sse(std::string& out, std::string_view id, std::string_view name,
+                std::string_view json) {
+  out.append("id: ").append(id);
+  if (!name.empty())
+    out.append("\nevent: ").append(name);
+  auto begin = out.append("\ndata: ").size();
+  join_lines(out.append(json), begin);
+  out += "\n\n";
+}
+
+void append_retry(std::string& out, unsigned wait_s) {
+  out += "retry: " + std::to_string(wait_s * 1'000) + "\n\n";
+}
+
+void append_heartbeat(std::string& out) {
+  out += ":\n\n";
+}
+
+void append_stream_error(std::string& out, const failure& why,
+                         unsigned status) {
+  out += "event: error\ndata: " + problem_json(why, status) + "\n\n";
+}
+
+} // namespace eventd::runtime

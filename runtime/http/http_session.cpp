@@ -1,0 +1,333 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/http/http_session.hpp"
+
+#include "actors/registry/registry.hpp"
+
+#include <cstring>
+
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <spdlog/spdlog.h>
+
+#include "runtime/http/page_guard.hpp"
+#include "runtime/http/worker.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// The buffer begins small, for clients that send little. When it is full it
+/// grows by one step, which is enough for most requests.
+constexpr size_t input_bytes_min = 2'048;
+constexpr size_t input_step_bytes = 4'096;
+
+/// The output buffer keeps this much memory between two requests.
+constexpr size_t output_bytes_kept = 1'024;
+
+/// Somebody who opens the URL of a channel in a browser wants to see its
+/// events.
+std::string wrong_method(std::string_view method, const routed& x) {
+  auto why = std::string{method} + " is not allowed here";
+  if (!x.row->takes_events || method != "GET")
+    return why;
+  const auto& to = x.request;
+  why += ", where events are published; read them at /v1/namespaces/";
+  why.append(to.namespace_name).append("/").append(to.resource).append("/");
+  return why.append(to.name).append("/events");
+}
+
+std::shared_ptr<access::caller> caller_at(server_socket& socket,
+                                          access::authority& node) {
+  boost::system::error_code is_gone;
+  auto from = socket.raw().remote_endpoint(is_gone).address();
+  return std::make_shared<access::caller>(
+    node, from.to_string(), plain_address(from).to_string(),
+    socket.tls() ? socket.tls()->native() : nullptr);
+}
+
+void log_exception(const std::exception_ptr& thrown) {
+  if (!thrown)
+    return;
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const std::exception& x) {
+    spdlog::error("a connection ended by an exception: {}", x.what());
+  }
+}
+
+} // namespace
+
+http_session::http_session(io_worker& worker, tcp_socket socket,
+                           connection_ticket ticket, bool is_tls)
+  : worker_(worker), ticket_(std::move(ticket)),
+    socket_(std::make_shared<server_socket>(
+      std::move(socket),
+      is_tls ? worker.shared().authority.now().trusted->tls.get() : nullptr)),
+    caller_(caller_at(*socket_, worker.shared().authority)),
+    pace_(bounds().body_bytes_per_s_min) {
+  ++worker_.shared().connections;
+}
+
+http_session::~http_session() {
+  end_request();
+  worker_.leave(this);
+  --worker_.shared().connections;
+  worker_.shared().one_ended();
+}
+
+bus& http_session::bus() {
+  return worker_.bus();
+}
+
+void http_session::start() {
+  net::co_spawn(worker_.context(), run(),
+                [self = shared_from_this()](std::exception_ptr thrown) {
+                  log_exception(thrown);
+                  self->close();
+                });
+}
+
+void http_session::set_deadline(uint64_t seconds) {
+  // Part of the current second is gone. One more makes `seconds` a lower bound.
+  deadline_s_ = worker_.now_s() + seconds + 1;
+}
+
+/// This is an upper bound. A client that sends slowly on purpose gets no extra
+/// second.
+void http_session::set_header_deadline() {
+  deadline_s_ = worker_.now_s() + bounds().header_timeout_s;
+}
+
+const gateway_limits& http_session::bounds() const {
+  return worker_.shared().options.bounds;
+}
+
+void http_session::close_if_late() {
+  check_again();
+  if (auto other = upgraded_.lock())
+    return other->pass_second();
+  auto now_s = worker_.now_s();
+  if ((deadline_s_ != 0 && now_s >= deadline_s_) || pace_.is_slow(now_s))
+    close();
+}
+
+void http_session::close_if_idle() {
+  if (auto other = upgraded_.lock())
+    return other->drain();
+  if (idle_)
+    close();
+}
+
+void http_session::close() {
+  if (auto other = upgraded_.lock())
+    return other->cut();
+  socket_->close();
+}
+
+// -- the way of a request -----------------------------------------------------
+
+task<> http_session::run() {
+  // GCC 12 breaks a coroutine that awaits in a condition and has no variable.
+  auto& socket = *socket_;
+  while (co_await read_header()) {
+    co_await serve();
+    end_request();
+    if (!keep_alive_ || !socket.is_open())
+      break;
+  }
+  if (lingers_ && socket.is_open())
+    co_await linger();
+}
+
+void http_session::end_request() {
+  is_admitted_ = is_change_ = is_dry_run_ = false;
+  worker_.shared().bodies.give_back(std::exchange(reserved_bytes_, 0));
+}
+
+/// Makes room behind the unread bytes, at most one step. It frees the memory
+/// that a larger request has needed before.
+void http_session::make_room() {
+  auto held = end_ - begin_;
+  auto size = input_.empty() ? input_bytes_min
+                             : (held / input_step_bytes + 1) * input_step_bytes;
+  auto fits = end_ < input_.size() && input_.size() <= size;
+  if (fits && held > 0)
+    return;
+  if (fits || input_.size() == size) {
+    std::memmove(input_.data(), input_.data() + begin_, held);
+  } else {
+    std::string other(size, '\0');
+    std::memcpy(other.data(), input_.data() + begin_, held);
+    input_.swap(other);
+  }
+  begin_ = 0;
+  end_ = held;
+}
+
+task<bool> http_session::receive() {
+  make_room();
+  auto [failed, n] = co_await socket_->async_read_some(
+    net::buffer(input_.data() + end_, input_.size() - end_), no_throw);
+  end_ += n;
+  co_return !failed;
+}
+
+bool http_session::had_fold(std::string_view bytes) {
+  if (bytes.empty())
+    return false;
+  auto begins_line = std::exchange(last_byte_, bytes.back()) == '\n';
+  return (begins_line && (bytes[0] == ' ' || bytes[0] == '\t'))
+         || bytes.find("\n ") != bytes.npos || bytes.find("\n\t") != bytes.npos;
+}
+
+task<bool> http_session::read_header() {
+  parser_.emplace(request_, bounds().body_bytes_max, bounds().header);
+  if (output_.capacity() > output_bytes_kept)
+    output_.shrink_to_fit();
+  header_bytes_ = 0;
+  status_ = 0;
+  last_byte_ = 0;
+  folded_ = false;
+  framing_ = {};
+  routed_ = {};
+  page_ = {};
+  idle_ = begin_ == end_;
+  keep_alive_ = true;
+  body_done_ = true;
+  // A handshake gets no more time than a header.
+  if (idle_ && !(socket_->tls() && input_.empty()))
+    set_deadline(bounds().idle_timeout_s);
+  else
+    set_header_deadline();
+  for (;;) {
+    if (begin_ < end_) {
+      boost::system::error_code failed;
+      auto used = parser_->put(
+        net::buffer(input_.data() + begin_, end_ - begin_), failed);
+      folded_ = had_fold(unread().substr(0, used)) || folded_;
+      header_bytes_ += used;
+      begin_ += used;
+      if (parser_->is_header_done() && !failed)
+        co_return true; // The framing guard checks the total size.
+      // The parser limits each field, so many small fields would pass.
+      if ((!failed || failed == http::error::need_more)
+          && header_bytes_ + (end_ - begin_) > bounds().header.bytes_max)
+        failed = http::error::header_limit;
+      if (header_bytes_ == 0 && lacks_version(unread()))
+        failed = http::error::bad_version;
+      if (failed && failed != http::error::need_more) {
+        keep_alive_ = false;
+        lingers_ = true;
+        auto large = failed == http::error::header_limit;
+        failure why{large ? ec::payload_too_large : ec::invalid_request,
+                    "the request's header: " + failed.message()
+                      + (large ? " (--header-bytes-max)" : "")};
+        co_await fail(why, large ? 431 : 400);
+        co_return false;
+      }
+    }
+    if (idle_ && worker_.shared().draining)
+      co_return false;
+    if (!co_await receive())
+      co_return false;
+    if (std::exchange(idle_, false))
+      set_header_deadline();
+  }
+}
+
+task<> http_session::serve() {
+  deadline_s_ = 0; // What a handler waits for has its own deadline.
+  auto passed
+    = framing_guard({request_.method(), request_.target(), request_.version(),
+                     request_.fields(), header_bytes_, folded_},
+                    bounds().header);
+  if (!passed) {
+    keep_alive_ = false;
+    lingers_ = true;
+    co_await fail(passed.error(),
+                  passed.error() == ec::payload_too_large ? 431 : 0);
+    co_return;
+  }
+  framing_ = *passed;
+  keep_alive_ = !framing_.close && !worker_.shared().draining;
+  body_done_ = framing_.kind == body_framing::none
+               || (framing_.kind == body_framing::length
+                   && framing_.content_length == 0);
+  routed_
+    = worker_.shared().routes.route(method(), framing_.target, framing_.host,
+                                    method() == "GET" && wants_websocket());
+  // This is checked here for all routes, so that no handler can forget it.
+  if (!framing_.from_browser || co_await admit_page())
+    co_await handle();
+  // Publishes are counted by channel. The status is 0 if the client has gone.
+  if (status_ != 0 && !routed_.row->takes_events)
+    worker_.shared().requests.count(routed_.row->pattern,
+                                    word_of(routed_.request.verb), status_);
+}
+
+/// Returns true if a browser's request may go on to its handler. Otherwise it
+/// has answered the request.
+task<bool> http_session::admit_page() {
+  const auto& shared = worker_.shared();
+  auto passed
+    = page_guard(method(), fields(), framing_.host, shared.own_urls,
+                 shared.options.web.origins, socket_->tls() != nullptr);
+  if (!passed) {
+    auto why = passed.error();
+    // The browser hides the answer from the page, and often from its user.
+    auto& silent_until_s = worker_.shared().pages_silent_until_s;
+    if (worker_.now_s() >= silent_until_s) {
+      silent_until_s = worker_.now_s() + refusal_silence_s;
+      spdlog::warn("a browser was refused: {}", why.detail);
+    }
+    co_await fail(why, 403);
+    co_return false;
+  }
+  page_ = header("origin");
+  if (!is_preflight(method(), fields()))
+    co_return true;
+  add_preflight_headers(begin(200), fields());
+  co_await finish({});
+  co_return false;
+}
+
+/// This is not a coroutine, because each publish would pay for its frame.
+task<> http_session::handle() {
+  const auto& row = *routed_.row;
+  if (!worker_.shared().serving && !row.always)
+    return refuse(worker_.shared().not_yet());
+  if (row.open_to != route_audience::everybody)
+    if (auto known = identify(); !known)
+      return handle_unidentified(known.error());
+  return handle_caller();
+}
+
+task<> http_session::handle_caller() {
+  const auto& row = *routed_.row;
+  if (row.open_to != route_audience::everybody)
+    if (auto ok = authorize(); !ok)
+      return refuse(ok.error());
+  if (!routed_.is_allowed)
+    return refuse({ec::method_not_allowed, wrong_method(method(), routed_)},
+                  "Allow: " + std::string{row.methods} + "\r\n");
+  return row.answer(*this);
+}
+
+task<> http_session::refuse(failure why, std::string headers) {
+  co_await fail(why, 0, headers);
+}
+
+task<> http_session::linger() {
+  socket_->end_sending();
+  set_deadline(limits::linger_timeout_s);
+  size_t read = 0;
+  for (; read < limits::linger_bytes_max; read += end_) {
+    begin_ = end_ = 0;
+    if (!co_await receive())
+      co_return;
+  }
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,216 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "runtime/access/caller.hpp"
+#include "runtime/http/body_pace.hpp"
+#include "runtime/http/connection_counter.hpp"
+#include "runtime/http/router.hpp"
+#include "runtime/net/framing_guard.hpp"
+#include "runtime/net/message_parser.hpp"
+#include "runtime/net/net.hpp"
+#include "runtime/net/server_socket.hpp"
+#include "storage/model/ascii.hpp"
+
+namespace eventd::runtime {
+
+class bus;
+class io_worker;
+
+/// Speaks another protocol on a connection that began with HTTP.
+class upgraded_connection {
+public:
+  virtual ~upgraded_connection() = default;
+  virtual void pass_second() = 0;
+  virtual void drain() = 0; ///< Closes politely, as the node stops.
+  /// Closes because the client's rights have ended.
+  virtual void lock_out(const failure& why) = 0;
+  virtual void cut() = 0;
+};
+
+/// One connection of a client. It reads a request and passes it to its handler.
+/// Then it goes on with the next, which may already be in the buffer. It lives
+/// as long as its coroutine. Threads: the I/O thread.
+class http_session : public std::enable_shared_from_this<http_session> {
+public:
+  http_session(io_worker& worker, tcp_socket socket, connection_ticket ticket,
+               bool is_tls);
+  ~http_session();
+  http_session(const http_session&) = delete;
+  http_session& operator=(const http_session&) = delete;
+
+  void start();
+  void close_if_late();
+  void close_if_idle();
+  void close();
+
+  // -- for the handlers: what was asked ---------------------------------------
+
+  io_worker& worker() { return worker_; }
+  runtime::bus& bus();
+  std::string_view method() const { return request_.method(); }
+  std::string_view target() const { return framing_.target; }
+  const api_request& request() const { return routed_.request; }
+  std::span<const cloudevents::field> fields() const {
+    return request_.fields();
+  }
+  std::string_view header(std::string_view name) const {
+    return find_field(fields(), name);
+  }
+  /// Returns a field that is a list. If it has several lines, they are joined.
+  std::string header_list(std::string_view name) const;
+  bool wants_websocket() const {
+    return ascii::iequals(header("upgrade"), "websocket");
+  }
+  /// Whether the client has sent more than the header.
+  bool has_unread() const { return !body_done_ || begin_ < end_; }
+  bool speaks_chunked() const { return request_.version() >= 11; }
+
+  /// Returns the URL at which the client reaches this node, without a final
+  /// slash. That is `--public-url`, or else it comes from the `Host` of the
+  /// request.
+  std::string base_url() const;
+
+  /// Reads the body. It first sends `100 Continue` if the client waits for
+  /// that. The view is valid until the request ends.
+  /// @errors `ec::payload_too_large`, `ec::overloaded` (the node holds too many
+  ///   bytes), `ec::invalid_request`, `ec::unreachable` (the client is gone)
+  task<result<std::string_view>> read_body(size_t bytes_max);
+
+  // -- for the handlers: who asks -------------------------------------------
+
+  const std::shared_ptr<access::caller>& caller() const { return caller_; }
+  /// Returns the request in the terms that roles use.
+  const access::action& action() const { return action_; }
+
+  /// Checks that the caller may make eventd send to this URL.
+  /// @errors `ec::forbidden`
+  result<void> check_target(std::string_view url);
+
+  /// Tells the audit log that the request changes nothing.
+  void mark_dry_run() { is_dry_run_ = true; }
+
+  // -- for the handlers: the answer -------------------------------------------
+
+  /// Starts the answer's head; add fields with `add_header`.
+  std::string& begin(unsigned status);
+
+  /// Ends the head, and sends it with the whole body.
+  /// @returns false if the client is gone
+  task<bool> finish(std::string_view body);
+
+  /// Sends the head of an answer without a length. Then `write` sends each
+  /// piece.
+  task<bool> begin_stream();
+  task<bool> write(std::string_view bytes);
+
+  /// Ends the stream. `trailer` may hold header lines. Without this call, the
+  /// client sees that the answer was cut off.
+  task<bool> end_stream(std::string_view trailer = {});
+
+  /// Answers with an error: a `Status` for Kubernetes clients, and a problem
+  /// for all others. An EventSource gives up for good on any status but 200. So
+  /// if it should try again, it gets a stream that only tells it when.
+  /// @param status 0 means the usual status of the error
+  /// @param headers whole lines
+  task<bool> fail(const failure& why, unsigned status = 0,
+                  std::string_view headers = {});
+
+  /// Sets the name of a new object, for errors and the audit log.
+  void name_object(std::string name);
+
+  /// Turns on TCP keepalive, which notices a lost client while nothing is sent.
+  void probe_client();
+
+  /// Whether the client has closed the connection. It does not wait.
+  bool has_client_left() { return socket_->has_ended(); }
+
+  /// Calls `then` when the client closes the connection. An empty function
+  /// cancels this. Pass one before you write the answer.
+  void when_client_leaves(std::function<void()> then);
+
+  /// Gives the connection to another protocol after a 101. It still counts as
+  /// this session's until the handler returns.
+  void hand_over(std::weak_ptr<upgraded_connection> to);
+  const std::shared_ptr<server_socket>& socket() { return socket_; }
+
+  /// Returns the status of the answer, or 0 if it has not begun.
+  unsigned status() const { return status_; }
+
+private:
+  task<> run();
+  task<bool> read_header();
+  task<> serve();
+  task<bool> admit_page();
+  task<> handle();
+  task<> handle_unidentified(failure why);
+  task<> handle_caller();
+  access::action action_of_request();
+  result<void> identify();
+  result<void> authorize();
+  void check_again();
+  task<> refuse(failure why, std::string headers = {});
+  task<bool> receive();
+  task<bool> send();
+  task<result<void>> continue_if_asked();
+  task<result<std::string_view>> read_known_length(size_t bytes_max);
+  task<result<std::string_view>> read_chunked(size_t bytes_max);
+  task<> linger();
+  result<void> reserve(size_t bytes, size_t body_bytes);
+  bool had_fold(std::string_view bytes);
+  void make_room();
+  void end_request();
+  bool is_event_source() const;
+  void skip_small_body();
+  void set_deadline(uint64_t seconds);
+  void set_header_deadline();
+  const gateway_limits& bounds() const;
+
+  std::string_view unread() const {
+    return std::string_view{input_}.substr(begin_, end_ - begin_);
+  }
+
+  io_worker& worker_;
+  connection_ticket ticket_;
+  const std::shared_ptr<server_socket> socket_;
+  const std::shared_ptr<access::caller> caller_;
+  std::weak_ptr<upgraded_connection> upgraded_;
+  std::function<void()> when_left_;
+  std::string input_; ///< Received and not yet used: [begin_, end_).
+  size_t begin_ = 0;
+  size_t end_ = 0;
+  std::string output_;
+  message request_;
+  std::optional<message_parser<true>> parser_;
+  framing framing_;
+  routed routed_;
+  access::action action_;
+  std::string query_;       ///< The query without its token, if it had one.
+  std::string object_name_; ///< Holds the name that `action_` refers to.
+  std::string_view page_;   ///< Origin of a web page that may read the answer.
+  body_pace pace_;
+  uint64_t deadline_s_ = 0;   ///< 0: none.
+  size_t reserved_bytes_ = 0; ///< Taken from the node's budget.
+  size_t header_bytes_ = 0;
+  unsigned status_ = 0;
+  char last_byte_ = 0;
+  bool folded_ = false;
+  bool idle_ = true;
+  bool body_done_ = true;
+  bool keep_alive_ = false;
+  bool lingers_ = false;
+  bool is_admitted_ = false; ///< `caller_` has identified this request.
+  bool is_change_ = false;   ///< The audit log waits for its status.
+  bool is_dry_run_ = false;
+};
+
+} // namespace eventd::runtime

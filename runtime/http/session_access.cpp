@@ -1,0 +1,115 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Checks who may use a route. Every request passes here before its handler.
+
+#include "actors/delivery/channel_target.hpp"
+#include "actors/kind/core/core.hpp"
+#include "runtime/access/access_updater.hpp"
+#include "runtime/api/object_options.hpp"
+#include "runtime/bus/read_query.hpp"
+#include "runtime/http/http_session.hpp"
+#include "runtime/http/worker.hpp"
+#include "runtime/net/url.hpp"
+
+namespace eventd::runtime {
+
+/// Returns the request in the terms that roles use: docs/reference/rights.md.
+access::action http_session::action_of_request() {
+  const auto& x = routed_.request;
+  access::action made{word_of(x.verb), x.group,          x.resource,
+                      x.subresource,   x.namespace_name, x.name};
+  auto reads = x.verb == request_verb::get;
+  if (x.resource == "operations") {
+    made = {"create", x.group,          "groups",
+            "calls",  x.namespace_name, x.name.substr(0, x.name.rfind('.'))};
+  } else if (x.subresource == "members") {
+    auto follows = is_event_source();
+    if (auto all = split_query(x.query))
+      for (const auto& given : *all)
+        follows |= given.name == "watch" && is_true(given.value);
+    made.verb = !reads ? "create" : follows ? "watch" : "get";
+  } else if (x.subresource == "events") {
+    auto follows = reads && (wants_websocket() || is_event_source());
+    made = access::on_events(follows ? "watch" : made.verb, x.key);
+  } else if (x.verb == request_verb::list || x.verb == request_verb::watch) {
+    // `kubectl get NAME -w` selects a name, which a role may be limited to.
+    if (auto options = read_options_of(x, {})) {
+      made.name = object_name_ = options->select.name();
+      made.verb = options->watch ? "watch" : "list";
+    }
+  } else if (x.kind == &actors::namespace_kind) {
+    made.namespace_name = x.name;
+  }
+  made.path = x.path;
+  return made;
+}
+
+result<void> http_session::identify() {
+  auto query
+    = target().substr(std::min(request().path.size() + 1, target().size()));
+  if (auto rest = access::without_token(query))
+    routed_.request.query = query_ = std::move(*rest);
+  action_ = action_of_request();
+  if (!caller_->is_checked())
+    return {};
+  return caller_->identify(access::read_credentials(fields(), query));
+}
+
+task<> http_session::handle_unidentified(failure why) {
+  auto* updater = worker_.shared().updater;
+  if (why.field == access::unknown_key) {
+    auto has_news = co_await updater->issuers().await_news();
+    auto known = has_news ? identify() : why;
+    if (known)
+      co_return co_await handle_caller();
+    why = known.error();
+  }
+  why = caller_->refuse(action_, std::move(why));
+  co_await fail(why);
+}
+
+result<void> http_session::authorize() {
+  if (auto ok = caller_->count(action_, 0); !ok)
+    return ok;
+  is_admitted_ = true;
+  if (routed_.row->open_to == route_audience::identified
+      || !routed_.is_allowed) {
+    const auto& who = caller_->who();
+    if (caller_->is_checked() && who.is_anonymous()
+        && !caller_->rights().has_binding(who))
+      return caller_->refuse(action_,
+                             {ec::forbidden, "the caller is anonymous"});
+    return {};
+  }
+  auto ok = caller_->hold(action_, weak_from_this());
+  const auto& below = action_.subresource;
+  is_change_ = ok && below != "events" && below != "members" && below != "calls"
+               && method() != "GET" && method() != "HEAD";
+  return ok;
+}
+
+result<void> http_session::check_target(std::string_view text) {
+  auto url = parse_http_url(text);
+  if (!url || actors::channel_target_of(text, worker_.shared().own_urls))
+    return {};
+  return caller_->check_target(action_, *url);
+}
+
+void http_session::check_again() {
+  caller_->catch_up();
+  // A change that is already being carried out still gets its answer.
+  if (!is_admitted_ || !caller_->is_checked()
+      || (method() != "GET" && body_done_))
+    return;
+  auto ok = caller_->check_again(action_);
+  if (ok)
+    return;
+  is_admitted_ = false;
+  if (auto other = upgraded_.lock())
+    other->lock_out(ok.error());
+  else
+    close();
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,203 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <cerrno>
+#include <utility>
+
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/write.hpp>
+
+#include "runtime/bus/problem.hpp"
+#include "runtime/http/error_status.hpp"
+#include "runtime/http/event_text.hpp"
+#include "runtime/http/http_session.hpp"
+#include "runtime/http/page_guard.hpp"
+#include "runtime/http/worker.hpp"
+#include "runtime/net/response.hpp"
+#include "runtime/net/status.hpp"
+#include "storage/model/ascii.hpp"
+
+/// How a session answers.
+namespace eventd::runtime {
+
+std::string& http_session::begin(unsigned status) {
+  skip_small_body();
+  if (!body_done_) {
+    // Without reading the body, nobody knows where the next request begins.
+    keep_alive_ = false;
+    lingers_ = true;
+  }
+  status_ = status;
+  if (std::exchange(is_change_, false))
+    caller_->note_change(action_, status, is_dry_run_ ? "dry run" : "");
+  output_.clear();
+  begin_response(output_, status, worker_.date());
+  if (framing_.from_browser)
+    add_page_headers(output_, page_);
+  return output_;
+}
+
+void http_session::skip_small_body() {
+  if (body_done_ || framing_.kind != body_framing::length
+      || framing_.expects_continue || framing_.content_length > end_ - begin_)
+    return;
+  begin_ += framing_.content_length;
+  body_done_ = true;
+}
+
+task<bool> http_session::send() {
+  set_deadline(bounds().idle_timeout_s);
+  auto [failed, n]
+    = co_await net::async_write(*socket_, net::buffer(output_), no_throw);
+  deadline_s_ = 0;
+  output_.clear();
+  if (output_.capacity() > limits::read_chunk_bytes_max)
+    output_.shrink_to_fit();
+  if (failed)
+    keep_alive_ = false;
+  co_return !failed;
+}
+
+std::string http_session::base_url() const {
+  const auto& shared = worker_.shared();
+  if (!shared.options.web.public_url.empty())
+    return shared.options.web.public_url;
+  if (!framing_.host.empty())
+    return (socket_->tls() ? "https://" : "http://")
+           + std::string{framing_.host};
+  return shared.own_urls.front();
+}
+
+task<bool> http_session::finish(std::string_view body) {
+  if (keep_alive_ && !speaks_chunked())
+    output_ += "Connection: keep-alive\r\n"; // HTTP/1.0 closes by default.
+  // A 304 has the length of the body, but not its bytes.
+  end_response(output_, body, keep_alive_,
+               method() == "HEAD" || status_ == 304);
+  co_return co_await send();
+}
+
+task<bool> http_session::begin_stream() {
+  if (speaks_chunked())
+    output_ += "Transfer-Encoding: chunked\r\n";
+  else
+    keep_alive_ = false;
+  if (!keep_alive_)
+    output_ += "Connection: close\r\n";
+  output_ += "\r\n";
+  co_return co_await send();
+}
+
+task<bool> http_session::write(std::string_view bytes) {
+  if (bytes.empty())
+    co_return true;
+  if (speaks_chunked())
+    append_chunk(output_, bytes);
+  else
+    output_ += bytes;
+  co_return co_await send();
+}
+
+task<bool> http_session::end_stream(std::string_view trailer) {
+  if (!speaks_chunked())
+    co_return true;
+  output_ += "0\r\n";
+  output_ += trailer;
+  output_ += "\r\n";
+  co_return co_await send();
+}
+
+bool http_session::is_event_source() const {
+  if (routed_.row == nullptr || !routed_.row->has_event_stream)
+    return false;
+  auto format = negotiate_read(header("accept"));
+  return format && *format == read_format::sse;
+}
+
+task<bool> http_session::fail(const failure& why, unsigned status,
+                              std::string_view headers) {
+  if (why == ec::unreachable && !socket_->is_open())
+    co_return false;
+  if (status == 0)
+    status = http_status(why.code);
+  auto wait_s = retry_after_s(status);
+  if (wait_s != 0 && is_event_source()) {
+    std::string text;
+    append_retry(text, wait_s);
+    add_header(begin(200), "Content-Type", media_type(read_format::sse));
+    add_header(output_, "Cache-Control", "no-cache");
+    co_return co_await finish(text);
+  }
+  auto& out = begin(status);
+  if (wait_s != 0)
+    add_header(out, "Retry-After", uint64_t{wait_s});
+  if (status == 401)
+    add_header(out, "WWW-Authenticate", "Bearer realm=\"eventd\"");
+  out += headers;
+  const auto& asked = routed_.request;
+  std::string text;
+  if (is_kubernetes_client(header("user-agent"), header("accept"),
+                           asked.query)) {
+    add_header(out, "Content-Type", "application/json");
+    text = status_json(why, status, asked);
+  } else {
+    add_header(out, "Content-Type", problem_media_type);
+    text = problem_json(why, status);
+  }
+  co_return co_await finish(text);
+}
+
+void http_session::probe_client() {
+  auto set = [&](int level, int option, int value) {
+    ::setsockopt(socket_->raw().native_handle(), level, option, &value,
+                 sizeof value);
+  };
+  // Probes begin after a minute of silence. Four without an answer end it.
+  set(IPPROTO_TCP, TCP_KEEPIDLE, 60);
+  set(IPPROTO_TCP, TCP_KEEPINTVL, 15);
+  set(IPPROTO_TCP, TCP_KEEPCNT, 4);
+  set(SOL_SOCKET, SO_KEEPALIVE, 1);
+}
+
+void http_session::when_client_leaves(std::function<void()> then) {
+  boost::system::error_code ignored;
+  when_left_ = std::move(then);
+  socket_->raw().cancel(ignored);
+  if (!when_left_)
+    return;
+  socket_->raw().async_wait(
+    tcp::socket::wait_read, [self = shared_from_this()](auto failed) {
+      if (!failed && self->when_left_ && self->has_client_left())
+        self->when_left_();
+    });
+}
+
+void http_session::hand_over(std::weak_ptr<upgraded_connection> to) {
+  upgraded_ = std::move(to);
+  status_ = 101;
+  keep_alive_ = false;
+  // Otherwise the kernel buffers megabytes, and pings and answers wait behind
+  // them.
+  int unsent_max = 64 << 10;
+  ::setsockopt(socket_->raw().native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT,
+               &unsent_max, sizeof unsent_max);
+}
+
+std::string http_session::header_list(std::string_view name) const {
+  std::string all;
+  for (const auto& x : fields())
+    if (ascii::iequals(x.name, name))
+      all.append(all.empty() ? "" : ", ").append(x.value);
+  return all;
+}
+
+void http_session::name_object(std::string name) {
+  object_name_ = std::move(name);
+  action_.name = routed_.request.name = object_name_;
+}
+
+} // namespace eventd::runtime

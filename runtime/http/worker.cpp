@@ -1,0 +1,114 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/http/worker.hpp"
+
+#include <functional>
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/post.hpp>
+
+#include "runtime/http/http_session.hpp"
+#include "storage/model/calendar.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+task<result<actors::object_list>>
+find_delivery_secret(gateway_shared& shared, bridge& asks,
+                     actors::object_query what) {
+  if (!shared.serving)
+    co_return failure{ec::overloaded, "the node does not know its Secrets yet"};
+  co_return co_await asks.ask(shared.wiring.store, actors::atom::find_v, what);
+}
+
+dispatcher_options dispatcher_options_of(gateway_shared& shared, bridge& asks) {
+  dispatcher_options x{shared.deliveries, shared.answers, shared.draining};
+  x.attempts_max = shared.options.bounds.deliveries_max;
+  x.idle_connections_max = shared.options.bounds.idle_connections_max;
+  x.proxy = shared.options.proxy;
+  x.guard = shared.authority.targets();
+  x.wall_ms = shared.options.wall_ms;
+  x.find_secret = [&shared, &asks](actors::object_query what) {
+    return find_delivery_secret(shared, asks, std::move(what));
+  };
+  x.on_ended = [&shared] { shared.one_ended(); };
+  return x;
+}
+
+} // namespace
+
+io_worker::io_worker(caf::actor_system& system, gateway_shared& shared)
+  : shared_(shared), work_(context_.get_executor()),
+    timer_(context_.get_executor()),
+    bus_(system, context_, shared,
+         std::bind_front(&io_worker::on_deliver, this)),
+    dispatcher_(context_, dispatcher_options_of(shared, bus_.asks())) {}
+
+void io_worker::run() {
+  date_ = to_http_date(shared_.options.wall_ms());
+  if (shared_.options.counts_seconds)
+    net::co_spawn(context_, count_seconds(), net::detached);
+  context_.run();
+}
+
+task<> io_worker::count_seconds() {
+  for (;;) {
+    timer_.expires_after(std::chrono::seconds{1});
+    auto [cancelled] = co_await timer_.async_wait(no_throw);
+    if (cancelled)
+      co_return;
+    pass_second();
+  }
+}
+
+void io_worker::pass_second() {
+  date_ = to_http_date(shared_.options.wall_ms());
+  bus_.pass_second();
+  dispatcher_.sweep();
+  // A session that closes leaves the set only later, from its coroutine.
+  for (auto* session : sessions_)
+    session->close_if_late();
+}
+
+void io_worker::adopt(tcp_socket socket, connection_ticket ticket,
+                      bool is_tls) {
+  auto session = std::make_shared<http_session>(*this, std::move(socket),
+                                                std::move(ticket), is_tls);
+  sessions_.insert(session.get());
+  session->start();
+}
+
+void io_worker::drain() {
+  bus_.drain();
+  for (auto* session : sessions_)
+    session->close_if_idle();
+}
+
+void io_worker::stop() {
+  timer_.cancel();
+  for (auto* session : sessions_)
+    session->close();
+  dispatcher_.close();
+  bus_.close();
+  work_.reset();
+}
+
+void io_worker::on_deliver(actors::delivery_request request,
+                           delivery_promise promise) {
+  auto index = peers_.size() < 2
+                 ? 0
+                 : std::hash<std::string>{}(request.target) % peers_.size();
+  if (peers_.empty() || peers_[index] == this)
+    return dispatcher_.deliver(std::move(request), std::move(promise));
+  // One target, one worker: its connections are shared by all subscriptions.
+  net::post(peers_[index]->context_,
+            [peer = peers_[index], request = std::move(request),
+             promise = std::move(promise)]() mutable {
+              peer->dispatcher_.deliver(std::move(request), std::move(promise));
+            });
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,263 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Checks the rights that depend on the result of a change.
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/core/core.hpp"
+#include "actors/kind/rbac/rbac.hpp"
+#include "actors/store/edit_wanted.hpp"
+#include "runtime/access/token_secret.hpp"
+#include "runtime/kube/object_answers.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// How often a change is checked if others keep changing the object.
+constexpr int guarded_tries_max = 8;
+
+/// This only gives an early error. Each connection is checked again when it is
+/// made. The parser has bounded the depth of the document.
+result<void> check_urls(http_session& session, const boost::json::value& x) {
+  if (const auto* list = x.if_array())
+    for (const auto& item : *list)
+      if (auto ok = check_urls(session, item); !ok)
+        return ok;
+  if (!x.is_object())
+    return {};
+  for (const auto& [key, value] : x.get_object()) {
+    result<void> ok;
+    if (value.is_string()
+        && (key == "uri" || key == "dnsName" || key == "githubAPIURL"
+            || key == "eventd.dev/url"))
+      ok = session.check_target(value.get_string());
+    else if (key != "data" && key != "stringData" && key != "status")
+      ok = check_urls(session, value);
+    if (!ok)
+      return ok;
+  }
+  return {};
+}
+
+access::action creation_by(const http_session& session) {
+  auto what = session.action();
+  what.verb = "create";
+  return what;
+}
+
+access::action reading_secret(const http_session& session,
+                              std::string_view name) {
+  return {"get", "", "secrets", "", session.request().namespace_name, name};
+}
+
+access::action creating_token(const http_session& session,
+                              std::string_view account) {
+  return {
+    "create", "", "serviceaccounts", "token", session.request().namespace_name,
+    account};
+}
+
+bool needs_preview(http_session& session, const actors::object_request& x) {
+  const auto& caller = *session.caller();
+  const auto& kind = *session.request().kind;
+  if (!caller.is_checked() || caller.who().is_master()
+      || x.verb == actors::object_verb::remove)
+    return false;
+  return kind.group == actors::role_kind.group
+         || (&kind == &actors::secret_kind
+             && !caller.may(creating_token(session, "")))
+         || (actors::has_manifest(x) && !caller.may(creation_by(session)))
+         || (kind.read_subscription && x.subresource.empty()
+             && !caller.may(reading_secret(session, "")));
+}
+
+result<void> check_preview(http_session& session,
+                           const actors::object_response& x) {
+  auto& caller = *session.caller();
+  const auto& kind = *session.request().kind;
+  auto document = actors::parse_document(x.body);
+  if (!document)
+    return document.error();
+  if (auto ok = x.created ? caller.check(creation_by(session)) : result<void>{};
+      !ok)
+    return ok;
+  if (kind.group == actors::role_kind.group)
+    if (auto why
+        = caller.rights().problem_of_grant(caller.who(), kind, *document);
+        !why.empty())
+      return caller.refuse(session.action(), {ec::forbidden, why});
+  if (!kind.read_subscription || !session.request().subresource.empty())
+    return {};
+  auto manifest = kind.read_subscription(*document);
+  if (!manifest)
+    return manifest.error();
+  const auto& secrets = manifest->spec.secrets;
+  for (const auto& name : {secrets.token, secrets.signing})
+    if (!name.empty())
+      if (auto ok = caller.check(reading_secret(session, name)); !ok)
+        return ok;
+  return {};
+}
+
+/// Returns an object of the request's namespace, or null.
+task<result<actors::object_ptr>> find_beside(http_session& session,
+                                             const actors::resource_kind& kind,
+                                             std::string name) {
+  if (name.empty())
+    co_return actors::object_ptr{};
+  actors::object_query what{
+    &kind, std::string{session.request().namespace_name}, std::move(name)};
+  auto found = co_await session.bus().find_objects(what);
+  if (!found)
+    co_return found.error();
+  co_return found->objects.empty() ? actors::object_ptr{} : found->objects[0];
+}
+
+/// A token is valid while a Secret holds it. So whoever puts it into another
+/// Secret could undo its revocation, and needs the right to create it.
+task<result<void>> check_copied_token(http_session& session,
+                                      std::string preview,
+                                      actors::object_ptr current) {
+  auto uid_in = [](const std::string& text) {
+    auto secret = actors::parse_document(text);
+    return secret ? access::uid_in_secret(*secret) : std::string{};
+  };
+  auto uid = uid_in(preview);
+  if (uid.empty() || (current && uid == uid_in(current->document())))
+    co_return result<void>{};
+  auto secret = actors::parse_document(preview).value();
+  secret.erase("data");
+  auto name = access::account_to_fill(secret);
+  auto account
+    = co_await find_beside(session, actors::service_account_kind, name);
+  if (!account)
+    co_return account.error();
+  // The right for the named account covers only that account's own tokens.
+  if (!*account
+      || uid.substr(0, uid.find('/'))
+           != actors::string_at(
+             actors::parse_document((*account)->document()).value(),
+             "metadata.uid"))
+    name.clear();
+  co_return session.caller()->check(creating_token(session, name));
+}
+
+/// Checks the result of a dry run, and then changes the same version of the
+/// object. Otherwise two patches could together do what neither may do alone.
+task<result<actors::object_response>>
+change_after_preview(http_session& session, actors::object_request change) {
+  actors::object_ptr current;
+  if (change.verb != actors::object_verb::create) {
+    actors::object_query what{session.request().kind, change.namespace_name,
+                              change.name};
+    auto found = co_await session.bus().find_objects(what);
+    if (!found)
+      co_return found.error();
+    if (!found->objects.empty())
+      current = found->objects[0];
+    change.version_wanted = std::to_string(current ? current->version : 0);
+  }
+  auto is_dry = std::exchange(change.dry_run, true);
+  auto preview = co_await session.bus().change_object(change);
+  if (auto ok = preview ? check_preview(session, *preview) : preview.error();
+      !ok)
+    co_return ok.error();
+  if (session.request().kind == &actors::secret_kind) {
+    auto ok = co_await check_copied_token(session, preview->body, current);
+    if (!ok)
+      co_return ok.error();
+  }
+  if (is_dry)
+    co_return preview;
+  change.dry_run = false;
+  co_return co_await session.bus().change_object(change);
+}
+
+task<result<actors::object_response>>
+change_checked(http_session& session, const actors::object_request& change) {
+  if (!needs_preview(session, change))
+    co_return co_await session.bus().change_object(change);
+  for (int tries = 1;; ++tries) {
+    auto done = co_await change_after_preview(session, change);
+    if (done || done.error() != ec::conflict || tries == guarded_tries_max)
+      co_return done;
+  }
+}
+
+/// Puts a token into the manifest of a Secret.
+/// @param what the creation of that token
+/// @returns why the Secret gets no token, or an empty text if it has got one
+task<result<std::string>> add_token_to(boost::json::object& secret,
+                                       http_session& session,
+                                       const access::action& what) {
+  auto& node = session.worker().shared().authority;
+  const auto& caller = *session.caller();
+  if (!caller.is_checked())
+    co_return std::string{"this eventd does not check callers"};
+  if (!caller.may(what))
+    co_return access::cannot(caller.who(), what);
+  std::string name{what.name};
+  auto account
+    = co_await find_beside(session, actors::service_account_kind, name);
+  if (!account)
+    co_return account.error();
+  if (!*account)
+    co_return "create the ServiceAccount '" + name + "' before the Secret";
+  name = session.request().name;
+  auto current = co_await find_beside(session, actors::secret_kind, name);
+  if (!current)
+    co_return current.error();
+  auto try_key = [&node]() -> task<result<access::token_key>> {
+    co_return node.signing_key();
+  };
+  auto key = co_await find_owner<access::token_key>(try_key);
+  if (!key)
+    co_return key.error();
+  auto token = access::token_for_secret(*key, **account, current->get(),
+                                        node.options.wall_ms());
+  access::fill_secret(secret, token, what.namespace_name,
+                      node.now().trusted->anchor);
+  co_return std::string{};
+}
+
+/// Only a whole manifest gets a token, because its author has chosen the
+/// account. Whoever adds a label to the Secret of somebody else has not.
+task<result<actors::object_response>>
+change_secret(http_session& session, actors::object_request change) {
+  auto secret = actors::parse_document(change.body);
+  auto account = secret ? access::account_to_fill(*secret) : "";
+  if (account.empty())
+    co_return co_await change_checked(session, change);
+  auto what = creating_token(session, account);
+  auto problem = co_await add_token_to(*secret, session, what);
+  if (!problem)
+    co_return problem.error();
+  change.body = boost::json::serialize(*secret);
+  auto done = co_await change_checked(session, change);
+  if (!done)
+    co_return done;
+  if (problem->empty()) // A dry run returns the token, too.
+    session.caller()->note_change(what, 201, "for a Secret");
+  if (auto stored = actors::parse_document(done->body);
+      stored && !access::account_to_fill(*stored).empty())
+    done->warnings.push_back("the Secret has no token: " + *problem);
+  co_return done;
+}
+
+} // namespace
+
+task<result<actors::object_response>>
+change_if_allowed(http_session& session, const actors::object_request& change) {
+  if (session.worker().shared().authority.targets())
+    if (auto given = actors::parse_json(change.body))
+      if (auto ok = check_urls(session, *given); !ok)
+        co_return ok.error();
+  if (session.request().kind == &actors::secret_kind
+      && actors::has_manifest(change) && change.subresource.empty())
+    co_return co_await change_secret(session, change);
+  co_return co_await change_checked(session, change);
+}
+
+} // namespace eventd::runtime

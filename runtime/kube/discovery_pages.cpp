@@ -1,0 +1,30 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <string>
+#include <utility>
+
+#include "runtime/api/discovery_answer.hpp"
+#include "runtime/http/http_session.hpp"
+#include "runtime/kube/routes.hpp"
+#include "runtime/net/response.hpp"
+
+/// Discovery, OpenAPI and the version, which Kubernetes clients ask for first.
+namespace eventd::runtime {
+
+task<> handle_discovery(http_session& session) {
+  auto found = discovery_answer(session.target(), session.header("accept"));
+  if (!found)
+    co_return co_await handle_no_object(session);
+  auto is_known = session.header("if-none-match").find(found->etag)
+                  != std::string_view::npos;
+  auto& out = session.begin(is_known ? 304 : 200);
+  add_header(out, "Content-Type", found->content_type);
+  add_header(out, "ETag", found->etag);
+  add_header(out, "Vary", "Accept");
+  if (!found->cache_control.empty())
+    add_header(out, "Cache-Control", found->cache_control);
+  co_await session.finish(found->body); // Not sent with a 304.
+}
+
+} // namespace eventd::runtime

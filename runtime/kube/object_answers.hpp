@@ -1,0 +1,28 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/protocol/objects.hpp"
+#include "runtime/api/object_options.hpp"
+#include "runtime/http/http_session.hpp"
+#include "runtime/http/worker.hpp"
+
+/// The parts of the handler for objects.
+namespace eventd::runtime {
+
+/// Returns the query for the objects that a request reads.
+actors::object_query query_of(const api_request& request,
+                              const read_options& options);
+
+/// Asks the STORE for the change, if the caller's rights allow its result.
+task<result<actors::object_response>>
+change_if_allowed(http_session& session, const actors::object_request& change);
+
+task<> answer_read(http_session& session);
+task<> answer_change(http_session& session);
+
+/// Sends changes as they happen, until the client leaves or the node stops.
+task<> answer_watch(http_session& session, const read_options& options);
+
+} // namespace eventd::runtime

@@ -1,0 +1,155 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+#include <spdlog/spdlog.h>
+
+#include "actors/object/document.hpp"
+#include "runtime/api/shown.hpp"
+#include "runtime/kube/object_answers.hpp"
+#include "runtime/net/response.hpp"
+#include "storage/model/ascii.hpp"
+
+/// Changes of objects.
+namespace eventd::runtime {
+
+namespace {
+
+namespace json = boost::json;
+
+json::object removed(const api_request& request, const json::object& object) {
+  json::object details{{"name", actors::string_at(object, "metadata.name")},
+                       {"group", request.group},
+                       {"kind", request.resource},
+                       {"uid", actors::string_at(object, "metadata.uid")}};
+  return {{"kind", "Status"},
+          {"apiVersion", "v1"},
+          {"metadata", json::object{}},
+          {"status", "Success"},
+          {"details", std::move(details)}};
+}
+
+/// Returns the object as the client sees it.
+json::object answered(http_session& session,
+                      const actors::object_response& answer) {
+  const auto& request = session.request();
+  actors::stored_object x;
+  x.kind = request.kind;
+  if (auto object = actors::parse_document(answer.body))
+    x.key = x.kind->key(actors::string_at(*object, "metadata.namespace"),
+                        actors::string_at(*object, "metadata.name"));
+  x.text = std::make_shared<const std::string>(answer.body);
+  x.version = answer.version;
+  auto object = shown(x, session.base_url(), nullptr, request.version);
+  // A patch that removes the last finalizer is still answered with the object.
+  auto is_removal = answer.gone && request.verb == request_verb::remove;
+  return is_removal ? removed(request, object) : object;
+}
+
+/// Logs "channel default/orders created". After a surprise, operators first ask
+/// what has changed.
+void note_change(const api_request& request,
+                 const actors::object_response& answer) {
+  auto object = actors::parse_document(answer.body);
+  if (!object)
+    return;
+  const auto* what = answer.gone || request.verb == request_verb::remove
+                       ? "deleted"
+                     : answer.created ? "created"
+                                      : "applied";
+  auto kind = ascii::lower(request.kind->name);
+  std::string space{actors::string_at(*object, "metadata.namespace")};
+  spdlog::info("{} {}{}{} {}", kind, space, space.empty() ? "" : "/",
+               actors::string_at(*object, "metadata.name"), what);
+}
+
+/// Removes the objects of a collection one by one.
+task<> remove_all(http_session& session, actors::object_request change) {
+  auto options = read_options_of(session.request(), {});
+  if (!options) {
+    co_await session.fail(options.error());
+    co_return;
+  }
+  auto found = co_await session.bus().find_objects(
+    query_of(session.request(), *options));
+  if (!found) {
+    co_await session.fail(found.error());
+    co_return;
+  }
+  for (const auto& x : found->objects) {
+    if (!options->select.matches(*x))
+      continue;
+    change.namespace_name = x->namespace_name();
+    change.name = x->name();
+    auto done = co_await session.bus().change_object(change);
+    if (!done && done.error() != ec::not_found) {
+      co_await session.fail(done.error());
+      co_return;
+    }
+    if (done && !change.dry_run)
+      note_change(session.request(), *done);
+  }
+  add_header(session.begin(200), "Content-Type", "application/json");
+  co_await session.finish(
+    R"({"kind":"Status","apiVersion":"v1","metadata":{},"status":"Success"})");
+}
+
+/// Returns the value of a `Warning` header, with the text quoted as in RFC
+/// 9110.
+std::string quoted(const std::string& text) {
+  std::string out = "299 - \"";
+  for (auto c : text) {
+    if (c == '"' || c == '\\')
+      out += '\\';
+    out += static_cast<unsigned char>(c) < 0x20 ? ' ' : c;
+  }
+  return out + '"';
+}
+
+} // namespace
+
+task<> answer_change(http_session& session) {
+  auto& worker = session.worker();
+  auto body = co_await session.read_body(std::min(
+    limits::manifest_bytes_max, worker.shared().options.bounds.body_bytes_max));
+  if (!body) {
+    auto status = body.error() == ec::overloaded ? 503U : 0U;
+    co_await session.fail(body.error(), status);
+    co_return;
+  }
+  auto change
+    = change_of(session.request(), session.header("content-type"), *body);
+  if (!change) {
+    co_await session.fail(change.error());
+    co_return;
+  }
+  if (change->dry_run)
+    session.mark_dry_run();
+  if (session.request().verb == request_verb::remove_all)
+    co_return co_await remove_all(session, std::move(*change));
+  auto answer = co_await change_if_allowed(session, *change);
+  if (change->name.empty())
+    if (auto named
+        = actors::parse_document(answer ? answer->body : change->body))
+      session.name_object(
+        std::string{actors::string_at(*named, "metadata.name")});
+  if (!answer) {
+    co_await session.fail(answer.error());
+    co_return;
+  }
+  if (!change->dry_run)
+    note_change(session.request(), *answer);
+  auto text = json::serialize(answered(session, *answer));
+  auto& out = session.begin(answer->created ? 201 : 200);
+  for (const auto& warning : answer->warnings)
+    add_header(out, "Warning", quoted(warning));
+  add_header(out, "Content-Type", "application/json");
+  co_await session.finish(text);
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,231 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/asio/post.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "runtime/api/shown.hpp"
+#include "runtime/kube/object_answers.hpp"
+#include "runtime/kube/routes.hpp"
+#include "runtime/net/response.hpp"
+
+/// Reads single objects and lists.
+namespace eventd::runtime {
+
+namespace {
+
+/// A long list is written in pieces of this size. Each takes some milliseconds,
+/// so the other clients of the thread need not wait long.
+constexpr size_t piece_bytes = size_t{64} << 10;
+
+/// A selector reads this many objects at a time, for the same reason.
+constexpr size_t selected_at_once = 256;
+
+constexpr std::string_view table_media_type
+  = "application/json;as=Table;v=v1;g=meta.k8s.io";
+
+table_view view_of(http_session& session, const read_options& options,
+                   std::string_view base) {
+  table_view x;
+  x.kind = session.request().kind;
+  x.base_url = base;
+  x.version = session.request().version;
+  x.object = options.object;
+  x.now_ms = session.worker().shared().options.wall_ms();
+  return x;
+}
+
+failure no_such(const api_request& x) {
+  auto place = x.namespace_name.empty()
+                 ? std::string{x.name}
+                 : std::string{x.namespace_name} + '/' + std::string{x.name};
+  return {ec::not_found,
+          "there is no " + std::string{x.kind->name} + " '" + place + "'"};
+}
+
+/// "namespace/name"
+std::string_view place_of(const actors::stored_object& x) {
+  return std::string_view{x.key}.substr(x.key.find('/') + 1);
+}
+
+/// Where the next page begins.
+struct list_page {
+  std::string next;
+  uint64_t remaining = 0;
+};
+
+/// Lets the other handlers of this thread run.
+task<> yield_thread() {
+  co_await net::post(co_await net::this_coro::executor, use_task);
+}
+
+/// Keeps the objects that the client selects. The selector has to parse each.
+task<> keep_selected(std::vector<actors::object_ptr>& all,
+                     const selector& which) {
+  if (which.selects_all())
+    co_return;
+  size_t kept = 0;
+  for (size_t i = 0; i < all.size(); ++i) {
+    if (which.matches(*all[i]))
+      all[kept++] = all[i];
+    if (i % selected_at_once == selected_at_once - 1)
+      co_await yield_thread();
+  }
+  all.resize(kept);
+}
+
+/// Keeps the objects of this page.
+list_page cut_page(std::vector<actors::object_ptr>& all, uint64_t version,
+                   uint64_t limit) {
+  if (limit == 0 || all.size() <= limit)
+    return {};
+  list_page page;
+  page.remaining = all.size() - limit;
+  all.resize(limit);
+  page.next = std::to_string(version) + ':';
+  page.next += place_of(*all.back());
+  return page;
+}
+
+std::string begin_list(const api_request& request, const std::string& version,
+                       const list_page& page) {
+  boost::json::object meta{{"resourceVersion", version}};
+  if (!page.next.empty()) {
+    meta["continue"] = page.next;
+    meta["remainingItemCount"] = page.remaining;
+  }
+  auto api_version = request.group.empty() ? std::string{request.version}
+                                           : std::string{request.group} + '/'
+                                               + std::string{request.version};
+  boost::json::object head{{"apiVersion", api_version},
+                           {"kind", std::string{request.kind->name} + "List"},
+                           {"metadata", std::move(meta)}};
+  auto text = boost::json::serialize(head);
+  text.back() = ',';
+  return text + "\"items\":[";
+}
+
+/// Writes a list in pieces. A short list gets a length, as older clients
+/// expect.
+task<> write_list(http_session& session, const read_options& options,
+                  actors::object_list found) {
+  auto& all = found.objects;
+  if (!options.after.empty())
+    std::erase_if(all,
+                  [&](const auto& x) { return place_of(*x) <= options.after; });
+  co_await keep_selected(all, options.select);
+  found.version = options.page_version.value_or(found.version);
+  auto page = cut_page(all, found.version, options.limit);
+  auto version = std::to_string(found.version);
+  auto base = session.base_url();
+  auto view = view_of(session, options, base);
+  std::string text;
+  if (options.is_table)
+    begin_table(text, view, {version, page.next, page.remaining});
+  else
+    text = begin_list(session.request(), version, page);
+  auto& out = session.begin(200);
+  add_header(out, "Content-Type",
+             options.is_table ? table_media_type : "application/json");
+  bool streams = false;
+  bool first = true;
+  for (const auto& x : found.objects) {
+    text += std::exchange(first, false) ? "" : ",";
+    if (options.is_table) {
+      append_row(text, view, *x);
+    } else {
+      text += boost::json::serialize(
+        shown(*x, base, found.figures.get(), session.request().version));
+    }
+    if (text.size() < piece_bytes)
+      continue;
+    if (!std::exchange(streams, true) && !co_await session.begin_stream())
+      co_return;
+    if (!co_await session.write(text))
+      co_return;
+    text.clear();
+    co_await yield_thread();
+  }
+  if (options.is_table)
+    end_table(text);
+  else
+    text += "]}";
+  if (!streams) {
+    co_await session.finish(text);
+    co_return;
+  }
+  if (co_await session.write(text))
+    co_await session.end_stream();
+}
+
+task<> write_one(http_session& session, const read_options& options,
+                 const actors::object_list& found) {
+  const auto& x = *found.objects.front();
+  auto base = session.base_url();
+  std::string text;
+  if (options.is_table) {
+    auto view = view_of(session, options, base);
+    begin_table(text, view, {std::to_string(x.version), {}, 0});
+    append_row(text, view, x);
+    end_table(text);
+  } else {
+    text = boost::json::serialize(
+      shown(x, base, found.figures.get(), session.request().version));
+  }
+  add_header(session.begin(200), "Content-Type",
+             options.is_table ? table_media_type : "application/json");
+  co_await session.finish(text);
+}
+
+} // namespace
+
+actors::object_query query_of(const api_request& request,
+                              const read_options& options) {
+  actors::object_query x;
+  x.kind = request.kind;
+  x.namespace_name = request.namespace_name;
+  x.name = request.name.empty() ? options.select.name() : request.name;
+  x.fresh = options.fresh;
+  auto runs = x.kind->role == actors::kind_role::log
+              || x.kind->role == actors::kind_role::subscription
+              || x.kind->role == actors::kind_role::source;
+  x.figures = runs && !options.is_table && !options.watch;
+  return x;
+}
+
+task<> handle_object(http_session& session) {
+  auto verb = session.request().verb;
+  auto reads = verb == request_verb::get || verb == request_verb::list
+               || verb == request_verb::watch;
+  return reads ? answer_read(session) : answer_change(session);
+}
+
+task<> answer_read(http_session& session) {
+  auto options = read_options_of(session.request(), session.header("accept"));
+  if (!options) {
+    co_await session.fail(options.error());
+    co_return;
+  }
+  if (options->watch && session.request().name.empty())
+    co_return co_await answer_watch(session, *options);
+  auto found = co_await session.bus().find_objects(
+    query_of(session.request(), *options));
+  if (!found) {
+    co_await session.fail(found.error());
+    co_return;
+  }
+  if (session.request().name.empty())
+    co_return co_await write_list(session, *options, std::move(*found));
+  if (found->objects.empty()) {
+    co_await session.fail(no_such(session.request()));
+    co_return;
+  }
+  co_await write_one(session, *options, *found);
+}
+
+} // namespace eventd::runtime

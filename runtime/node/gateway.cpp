@@ -1,0 +1,221 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/node/gateway.hpp"
+
+#include <algorithm>
+#include <future>
+#include <utility>
+
+#include <boost/asio/post.hpp>
+
+#include "runtime/access/access_updater.hpp"
+#include "runtime/http/listener.hpp"
+#include "runtime/http/page_guard.hpp"
+#include "runtime/http/worker.hpp"
+#include "runtime/node/route_list.hpp"
+#include "storage/model/assert.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// What is cut ends at once; only a name lookup may hang longer.
+constexpr std::chrono::milliseconds quiet_patience{1'000};
+
+} // namespace
+
+gateway::gateway(gateway_options options)
+  : shared_(std::move(options), all_routes()) {}
+
+result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
+                                                gateway_options options) {
+  EVENTD_ASSERT(options.stats && options.wall_ms && options.mono_us);
+  auto n_workers = std::max(options.io_threads, 1U);
+  std::unique_ptr<gateway> self{new gateway(std::move(options))};
+  if (auto ok = self->open_checks(); !ok)
+    return ok.error();
+  std::vector<io_worker*> peers;
+  for (unsigned i = 0; i < n_workers; ++i) {
+    self->workers_.push_back(
+      std::make_unique<io_worker>(system, self->shared_));
+    peers.push_back(self->workers_.back().get());
+  }
+  const auto& x = self->shared_.options;
+  auto ok = self->bind(x.host, x.port, x.access.tls);
+  if (ok && x.access.tls)
+    ok = self->bind(x.plain_host, x.plain_port, false);
+  if (ok && (x.access.tls || x.access.checks_callers)) {
+    self->updater_ = std::make_unique<access_updater>(
+      peers[0]->bus(), self->shared_.authority, self->shared_.answers,
+      access_updater::options{x.data_dir, x.host, x.web.public_url, x.node_id,
+                              x.proxy});
+    self->shared_.updater = self->updater_.get();
+    ok = self->updater_->open();
+  }
+  if (!ok)
+    return ok.error();
+  if (!x.web.public_url.empty())
+    self->shared_.own_urls.push_back(x.web.public_url);
+  for (auto* worker : peers)
+    worker->set_peers(peers);
+  for (auto* worker : peers)
+    self->threads_.emplace_back([worker] { worker->run(); });
+  return self;
+}
+
+/// Comes before the workers, whose clients use the guard.
+result<void> gateway::open_checks() {
+  const auto& x = shared_.options.access;
+  auto allowed = read_host_patterns("allow-target", x.targets);
+  if (!allowed)
+    return allowed.error();
+  if (x.checks_targets)
+    shared_.authority.guard_targets(std::move(*allowed));
+  if (!x.checks_callers && !x.checks_targets && x.audit_dir.empty())
+    return {};
+  return shared_.authority.audit.open(
+    x.audit_dir.empty() ? shared_.options.data_dir + "/audit" : x.audit_dir);
+}
+
+result<void> gateway::bind(const std::string& host, uint16_t port,
+                           bool is_tls) {
+  auto made = std::make_unique<listener>(workers_[0]->context(), is_tls);
+  if (auto ok = made->open(host, port); !ok)
+    return ok;
+  for (auto& url : origins_of(made->here(), is_tls))
+    shared_.own_urls.push_back(std::move(url));
+  listeners_.push_back(std::move(made));
+  return {};
+}
+
+void gateway::stop_listening() {
+  net::post(workers_[0]->context(), [this] {
+    for (auto& x : listeners_)
+      x->close();
+    if (updater_)
+      updater_->close();
+  });
+}
+
+gateway::~gateway() {
+  stop();
+}
+
+void gateway::hold(const std::string& why) {
+  {
+    std::lock_guard guard{shared_.mutex};
+    shared_.waits_for = why;
+  }
+  listen();
+}
+
+void gateway::serve(bus_wiring wiring) {
+  shared_.wiring = std::move(wiring);
+  shared_.serving = true;
+  for (auto& worker : workers_)
+    worker->bus().start();
+  if (updater_)
+    updater_->start(port());
+  listen();
+}
+
+void gateway::listen() {
+  if (std::exchange(listens_, true))
+    return;
+  std::vector<io_worker*> workers;
+  for (auto& worker : workers_)
+    workers.push_back(worker.get());
+  net::post(workers_[0]->context(), [this, workers = std::move(workers)] {
+    for (auto& x : listeners_)
+      x->start(workers);
+  });
+}
+
+actors::dispatcher_actor gateway::dispatcher() const {
+  return workers_[0]->bus().asks().dispatcher();
+}
+
+actors::channel_sender_wiring
+gateway::sender_wiring(actors::directory_actor directory) {
+  auto check = [this](std::string_view namespace_name,
+                      std::string_view key) -> result<void> {
+    auto allowed = shared_.authority.check_delivery(namespace_name, key);
+    // The audit log writes a file, which the calling actor must not do.
+    if (!allowed && allowed.error() == ec::forbidden)
+      net::post(
+        workers_[0]->context(),
+        [this, from = std::string{namespace_name}, to = std::string{key}] {
+          shared_.authority.refused_delivery(from, to);
+        });
+    if (allowed && !shared_.serving)
+      return failure{ec::overloaded, "the node does not know its channels yet"};
+    return allowed;
+  };
+  return {std::move(directory), dispatcher(), shared_.own_urls, check};
+}
+
+uint16_t gateway::port() const {
+  return listeners_.front()->here().port();
+}
+
+uint16_t gateway::plain_port() const {
+  return listeners_.back()->here().port();
+}
+
+std::shared_ptr<const actors::local_tokens> gateway::tokens() const {
+  return updater_ ? updater_->tokens() : nullptr;
+}
+
+bool gateway::wait_until_quiet(std::chrono::milliseconds patience) {
+  std::unique_lock lock{shared_.mutex};
+  return shared_.changed.wait_for(lock, patience,
+                                  [this] { return shared_.is_quiet(); });
+}
+
+void gateway::rest() {
+  using std::chrono::milliseconds, std::chrono::steady_clock;
+  shared_.resting = true;
+  auto end = steady_clock::now() + milliseconds(actors::call_rest_ms_max);
+  while (steady_clock::now() < end
+         && (shared_.open_calls > 0
+             || shared_.options.mono_us() / 1'000 < shared_.jobs_end_ms))
+    std::this_thread::sleep_for(milliseconds(5));
+}
+
+bool gateway::drain(std::chrono::milliseconds patience) {
+  shared_.draining = true;
+  stop_listening();
+  for (auto& worker : workers_)
+    net::post(worker->context(), [x = worker.get()] { x->drain(); });
+  return wait_until_quiet(patience);
+}
+
+void gateway::pass_second() {
+  for (auto& worker : workers_) {
+    std::promise<void> passed;
+    net::post(worker->context(), [&] {
+      worker->pass_second();
+      passed.set_value();
+    });
+    passed.get_future().wait();
+  }
+}
+
+void gateway::stop() {
+  if (threads_.empty())
+    return;
+  shared_.draining = true;
+  stop_listening();
+  for (auto& worker : workers_)
+    net::post(worker->context(), [x = worker.get()] { x->stop(); });
+  wait_until_quiet(quiet_patience);
+  // `stop` of every worker came before: the handlers run in their order.
+  for (auto& worker : workers_)
+    net::post(worker->context(), [x = worker.get()] { x->context().stop(); });
+  for (auto& thread : threads_)
+    thread.join();
+  threads_.clear();
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,103 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <string>
+#include <vector>
+
+#include "actors/registry/registry.hpp"
+#include "actors/source/hook_text.hpp"
+#include "actors/store/edit.hpp"
+#include "runtime/http/http_session.hpp"
+#include "runtime/http/worker.hpp"
+#include "runtime/net/response.hpp"
+#include "runtime/rest/routes.hpp"
+
+/// Passes webhooks on to their sources.
+namespace eventd::runtime {
+
+namespace {
+
+/// Kinds in several API groups can have the plural that the URL names.
+std::vector<actors::object_query> sources_named_by(http_session& session) {
+  const auto& asked = session.request();
+  std::vector<actors::object_query> found;
+  for (const auto* kind : actors::kinds())
+    if (kind->role == actors::kind_role::source
+        && kind->plural == asked.resource)
+      found.push_back(
+        {kind, std::string{asked.namespace_name}, std::string{asked.name}});
+  return found;
+}
+
+/// A finalizer keeps a deleted source in the store, but it never runs again.
+bool has_live_source(const actors::object_list& found) {
+  if (found.objects.empty())
+    return false;
+  auto document = actors::parse_document(found.objects[0]->document());
+  return document && !actors::is_deleting(*document);
+}
+
+/// The first source that exists answers.
+task<result<std::string>> ask_sources(http_session& session,
+                                      const std::string& request) {
+  auto& asks = session.bus().asks();
+  const auto& wiring = session.worker().shared().wiring;
+  auto sources = sources_named_by(session);
+  result<std::string> answer = failure{ec::not_found};
+  for (const auto& x : sources) {
+    auto key = x.kind->key(x.namespace_name, x.name);
+    answer
+      = co_await asks.ask(wiring.sources, actors::atom::hook_v, key, request);
+    if (answer || answer.error() != ec::not_found)
+      co_return answer;
+  }
+  // A node may lag, and GitHub does not send a webhook a second time.
+  for (const auto& x : sources) {
+    auto fresh = co_await asks.ask(wiring.store, actors::atom::find_v, x);
+    if (!fresh)
+      co_return fresh.error();
+    if (has_live_source(*fresh))
+      co_return failure{ec::not_leader, "the source does not run now"};
+  }
+  co_return answer;
+}
+
+} // namespace
+
+task<> handle_hook(http_session& session) {
+  actors::hook_request request;
+  for (const auto& x : session.fields())
+    request.headers.emplace_back(x.name, x.value);
+  const auto& bounds = session.worker().shared().options.bounds;
+  auto body = co_await session.read_body(bounds.body_bytes_max);
+  if (!body) {
+    // The source gets the headers alone, so that its status shows the loss.
+    if (body.error() == ec::payload_too_large) {
+      auto headers = encode(request);
+      co_await ask_sources(session, headers);
+    }
+    auto status = body.error() == ec::overloaded ? 503U : 0U;
+    co_await session.fail(body.error(), status);
+    co_return;
+  }
+  request.body = *body;
+  auto text = encode(request);
+  auto answer = co_await find_owner<std::string>(
+    [&] { return ask_sources(session, text); });
+  auto read = answer ? actors::decode_hook_answer(*answer) : answer.error();
+  if (!read) {
+    auto status = read.error() == ec::overloaded ? 503U : 0U;
+    co_await session.fail(read.error(), status);
+    co_return;
+  }
+  // It is plain text, because people read it in the sender's list of
+  // deliveries.
+  auto& out = session.begin(static_cast<unsigned>(read->status));
+  if (!read->message.empty()) {
+    add_header(out, "Content-Type", "text/plain; charset=utf-8");
+    read->message += '\n';
+  }
+  co_await session.finish(read->message);
+}
+
+} // namespace eventd::runtime

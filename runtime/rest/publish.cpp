@@ -1,0 +1,99 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+
+#include "runtime/http/http_session.hpp"
+#include "runtime/http/worker.hpp"
+#include "runtime/net/response.hpp"
+#include "runtime/rest/routes.hpp"
+
+/// POST and OPTIONS on a channel: the hot path of a single event is one look
+/// into the route table, one parse, one question, one write.
+namespace eventd::runtime {
+
+namespace {
+
+task<bool> answer_stored(http_session& session,
+                         const actors::append_result& stored) {
+  auto& out = session.begin(202);
+  if (stored.stored + stored.duplicates > 0)
+    add_header(out, "Eventd-Offset", stored.first.value);
+  add_header(out, "Eventd-Count", uint64_t{stored.stored});
+  if (stored.duplicates > 0)
+    add_header(out, "Eventd-Duplicates", uint64_t{stored.duplicates});
+  return session.finish({});
+}
+
+/// Returns the route of the channel, or answers the request with an error.
+task<result<channel_route>> require_channel(http_session& session) {
+  auto found = co_await find_owner<channel_route>(
+    [&] { return session.bus().look_up(session.request().key); });
+  if (!found) {
+    auto why = found.error();
+    co_await session.fail(why);
+  }
+  co_return found;
+}
+
+task<> store_events(http_session& session) {
+  auto& on = session.bus();
+  auto& shared = session.worker().shared();
+  auto key = session.request().key;
+  auto begin_us = shared.mono_us();
+  // A client that waits for `100 Continue` hears of a missing channel first.
+  const auto* known = on.known(key);
+  auto* counts = known ? known->counts : nullptr;
+  if (!counts) {
+    auto found = co_await require_channel(session);
+    if (!found)
+      co_return;
+    counts = found->counts;
+  }
+  auto body = co_await session.read_body(shared.options.bounds.body_bytes_max);
+  if (body) {
+    auto stored = co_await on.publish(key, session.fields(), *body);
+    if (stored)
+      co_await answer_stored(session, *stored);
+    else
+      co_await session.fail(stored.error());
+  } else {
+    // The node is full, and not the channel. So it is 503 instead of 429.
+    auto status = body.error() == ec::overloaded ? 503U : 0U;
+    co_await session.fail(body.error(), status);
+    counts->count(session.status());
+  }
+  auto took_us = shared.mono_us() - begin_us;
+  shared.publishes.duration.record(
+    static_cast<uint64_t>(std::max<int64_t>(took_us, 0)));
+}
+
+task<> shake_hands(http_session& session) {
+  auto found = co_await require_channel(session);
+  if (!found)
+    co_return;
+  auto& out = session.begin(200);
+  add_header(out, "Allow", "POST, OPTIONS");
+  // CloudEvents HTTP webhook 4.2: granting means naming the origin.
+  if (auto origin = session.header("webhook-request-origin"); !origin.empty()) {
+    add_header(out, "WebHook-Allowed-Origin", origin);
+    add_header(out, "WebHook-Allowed-Rate", "*");
+  }
+  co_await session.finish({});
+}
+
+} // namespace
+
+/// This is not a coroutine, because each publish would pay for its frame.
+task<> handle_events(http_session& session) {
+  return session.method() == "OPTIONS" ? shake_hands(session)
+                                       : store_events(session);
+}
+
+task<> handle_no_channel(http_session& session) {
+  co_await session.fail({ec::invalid_request,
+                         "a channel takes events at /{namespace}/{name}, or at "
+                         "/ with a host that names it"});
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,343 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+
+#include "runtime/bus/channel_follower.hpp"
+#include "runtime/bus/read_query.hpp"
+#include "runtime/http/event_stream.hpp"
+#include "runtime/http/event_text.hpp"
+#include "runtime/http/http_session.hpp"
+#include "runtime/http/worker.hpp"
+#include "runtime/net/response.hpp"
+#include "runtime/net/status.hpp"
+#include "runtime/rest/routes.hpp"
+
+/// GET …/events: reads as one page, as lines or as server-sent events. A
+/// reader holds one piece of text in memory; while it is being sent, nothing
+/// more is read for it.
+namespace eventd::runtime {
+
+namespace {
+
+/// A page ends after so many pieces of the log, even if a filter has left it
+/// empty. `Eventd-Next-Offset` says where to go on.
+constexpr size_t filtered_pieces_max = 256;
+
+/// One read on its way.
+class read_job {
+public:
+  read_job(http_session& session, read_format format, read_query query)
+    : session_(session), bus_(session.bus()), format_(format),
+      query_(std::move(query)), channel_(session.request().key),
+      resumes_(format == read_format::sse
+               && !session.header("last-event-id").empty()) {}
+
+  task<> run();
+
+private:
+  task<result<void>> resolve();
+  task<result<bool>> next_piece();
+  void take(const event_batch& batch);
+  task<result<void>> fill_page();
+  task<result<bool>> wait_for_more(int64_t wait_ms);
+  task<> answer_page();
+  task<> stream_lines();
+  task<> stream_events();
+  void tell_place(std::string& out, log_offset next);
+  task<> fail(const failure& why);
+  void add_headers(std::string& out);
+
+  bool is_full() const { return left_ == 0 || next_ >= stop_; }
+
+  http_session& session_;
+  bus& bus_;
+  const read_format format_;
+  const read_query query_;
+  const std::string channel_; ///< "namespace/name".
+  incarnation epoch_;
+  log_offset earliest_;
+  log_offset end_;
+  log_offset next_; ///< First offset not yet answered.
+  log_offset stop_{~uint64_t{0}};
+  uint64_t left_ = ~uint64_t{0}; ///< Events that may still be answered.
+  std::string text_;
+  log_offset told_;    ///< An EventSource would resume here.
+  bool known_ = false; ///< Where the channel stands.
+  bool resumes_;       ///< An EventSource that told the last id it has.
+};
+
+task<result<void>> read_job::resolve() {
+  auto status = co_await bus_.status_of(channel_);
+  if (!status)
+    co_return status.error();
+  epoch_ = status->info.epoch;
+  earliest_ = status->earliest;
+  end_ = status->end;
+  known_ = true;
+  auto begin = query_.from;
+  if (resumes_ && status->info.in_memory && *query_.epoch != epoch_.value) {
+    // What it had ended with the memory of a node. An EventSource would take a
+    // 410 as the end for good.
+    begin = {position::kind::earliest, 0};
+    resumes_ = false;
+  } else if (query_.epoch && *query_.epoch != epoch_.value)
+    co_return failure{ec::epoch_mismatch,
+                      "the channel was created again, or the position is of "
+                      "another channel; its epoch is "
+                        + std::to_string(epoch_.value),
+                      "epoch"};
+  auto from = co_await bus_.find_offset(channel_, *status, begin);
+  if (!from)
+    co_return from.error();
+  next_ = *from;
+  if (next_ < earliest_)
+    co_return failure{ec::offset_trimmed,
+                      "the events before the earliest offset are gone",
+                      earliest_.value};
+  if (next_ > end_)
+    co_return beyond_the_end(next_, end_);
+  if (query_.to) {
+    auto to = co_await bus_.find_offset(channel_, *status, *query_.to);
+    if (!to)
+      co_return to.error();
+    stop_ = *to;
+  }
+  if (query_.limit)
+    left_ = *query_.limit;
+  else if (format_ == read_format::batch)
+    left_ = 1'000;
+  co_return result<void>{};
+}
+
+/// Reads one piece more into `text_`; answers whether there was any.
+task<result<bool>> read_job::next_piece() {
+  if (is_full())
+    co_return false;
+  actors::read_request what;
+  what.from = next_;
+  what.events_max = static_cast<uint32_t>(
+    std::min<uint64_t>({query_.filter.takes_all() ? left_ : stop_.value,
+                        stop_ - next_, limits::read_events_max}));
+  what.bytes_max = limits::read_chunk_bytes_max;
+  auto page = co_await bus_.read(channel_, what);
+  if (!page) {
+    // Retention went by between the look and the read: "earliest" moves on.
+    if (page.error() == ec::offset_trimmed && page.error().offset
+        && query_.from.what == position::kind::earliest && next_ == earliest_) {
+      earliest_ = next_ = log_offset{*page.error().offset};
+      co_return co_await next_piece();
+    }
+    co_return page.error();
+  }
+  if (page->epoch != epoch_)
+    co_return failure{ec::epoch_mismatch, "the channel was created again",
+                      "epoch"};
+  auto moved = page->next > next_;
+  for (const auto& batch : page->batches)
+    take(batch);
+  earliest_ = page->earliest;
+  end_ = page->end;
+  co_return moved;
+}
+
+void read_job::take(const event_batch& batch) {
+  if (query_.filter.takes_all()) {
+    append_events(text_, format_, batch, epoch_);
+    left_ -= std::min<uint64_t>(left_, batch.size());
+    told_ = next_ = batch.end_offset();
+    return;
+  }
+  for (size_t i = 0; i < batch.size() && !is_full(); ++i) {
+    next_ = next_ + 1;
+    if (!query_.filter.matches(batch[i]))
+      continue;
+    append_events(text_, format_, batch.slice(i, i + 1), epoch_);
+    --left_;
+    told_ = next_;
+  }
+}
+
+/// Tells an EventSource where to resume, without giving it an event.
+void read_job::tell_place(std::string& out, log_offset next) {
+  append_start(out, epoch_, next, !session_.header("sec-fetch-mode").empty());
+}
+
+/// Reads until there is a page's worth, the end or the limit is reached.
+task<result<void>> read_job::fill_page() {
+  bool any = false;
+  for (size_t i = 0;
+       i < filtered_pieces_max && text_.size() < limits::read_bytes_max; ++i) {
+    auto more = co_await next_piece();
+    if (!more) {
+      // What was read stands; the next request meets the error first.
+      if (any)
+        break;
+      co_return more.error();
+    }
+    if (!*more)
+      break;
+    any = true;
+  }
+  co_return result<void>{};
+}
+
+/// @returns whether there is more now; false too when the node drains
+task<result<bool>> read_job::wait_for_more(int64_t wait_ms) {
+  auto end = co_await find_owner<log_offset>(
+    [&] { return bus_.wait_for_events(channel_, next_, wait_ms); });
+  if (!end)
+    co_return end.error();
+  end_ = *end;
+  co_return end_ > next_;
+}
+
+void read_job::add_headers(std::string& out) {
+  add_header(out, "Eventd-Epoch", epoch_.value);
+  add_header(out, "Eventd-Earliest-Offset", earliest_.value);
+  add_header(out, "Eventd-End-Offset", end_.value);
+}
+
+task<> read_job::fail(const failure& why) {
+  // Retention went by between the look and the read.
+  if (why == ec::offset_trimmed && why.offset)
+    earliest_ = log_offset{*why.offset};
+  std::string headers;
+  if (known_)
+    add_headers(headers);
+  co_await session_.fail(why, 0, headers);
+}
+
+task<> read_job::answer_page() {
+  if (format_ == read_format::batch)
+    text_ += ']';
+  auto& out = session_.begin(200);
+  add_header(out, "Content-Type", media_type(format_));
+  add_headers(out);
+  add_header(out, "Eventd-Next-Offset", next_.value);
+  co_await session_.finish(text_);
+}
+
+task<> read_job::run() {
+  if (auto ok = co_await resolve(); !ok)
+    co_return co_await fail(ok.error());
+  if (format_ == read_format::batch)
+    text_ = "[";
+  else if (format_ == read_format::sse && !resumes_)
+    tell_place(text_, next_);
+  auto begin = told_ = next_;
+  if (auto ok = co_await fill_page(); !ok)
+    co_return co_await fail(ok.error());
+  bool waits = next_ == begin && query_.wait_ms > 0 && !is_full();
+  if (format_ == read_format::batch) {
+    if (waits) {
+      auto more = co_await wait_for_more(query_.wait_ms);
+      if (!more && more.error() != ec::shutting_down)
+        co_return co_await fail(more.error());
+      if (more && *more)
+        if (auto ok = co_await fill_page(); !ok)
+          co_return co_await fail(ok.error());
+    }
+    co_return co_await answer_page();
+  }
+  if (format_ == read_format::sse)
+    co_return co_await stream_events();
+  if (is_full() || (next_ >= end_ && query_.wait_ms == 0))
+    co_return co_await answer_page();
+  co_await stream_lines();
+}
+
+/// Sends each piece before it reads the next.
+task<> read_job::stream_lines() {
+  auto& out = session_.begin(200);
+  add_header(out, "Content-Type", media_type(format_));
+  add_headers(out);
+  if (session_.speaks_chunked())
+    add_header(out, "Trailer", "Eventd-Next-Offset");
+  if (!co_await session_.begin_stream())
+    co_return;
+  result<bool> more = true;
+  std::string trailer;
+  while (more && *more) {
+    auto text = std::exchange(text_, {});
+    if (!co_await session_.write(text))
+      co_return;
+    trailer.clear();
+    add_header(trailer, "Eventd-Next-Offset", next_.value);
+    // A filter may skip events for hours, and then no write would ever fail.
+    if (text.empty() && !query_.filter.takes_all()
+        && session_.has_client_left())
+      co_return;
+    more = co_await next_piece();
+    if (more && !*more && !is_full() && query_.wait_ms > 0)
+      more = co_await wait_for_more(query_.wait_ms);
+  }
+  if (more || more.error() == ec::shutting_down)
+    co_await session_.end_stream(trailer);
+  else
+    session_
+      .close(); // Lines have no place for an error, so the end is missing.
+}
+
+/// Sends the first page, and then follows the channel with all live readers.
+task<> read_job::stream_events() {
+  event_stream out{session_};
+  channel_follower follower{bus_, channel_, query_.filter};
+  follower.take_over(epoch_, next_, stop_, told_ != next_);
+  const auto& next = follower.place().next;
+  auto epoch = std::to_string(epoch_.value) + ':';
+  follower.on_event = [&](feed_page& page, size_t i) {
+    append_sse(out.text, epoch + std::to_string(next.value), {}, page.json(i));
+    if (--left_ == 0)
+      follower.end();
+  };
+  // What the filter has skipped may be gone when the reader comes back.
+  follower.on_skipped = [&] { tell_place(out.text, next); };
+  follower.on_idle = [&] { out.ping(); };
+  std::string headers;
+  add_headers(headers);
+  co_await out.begin(headers);
+  out.text = std::move(text_);
+  if (!out.text.empty())
+    out.flush();
+  result<void> done;
+  if (left_ > 0)
+    done = co_await follower.run_until_failure(out);
+  std::string trailer;
+  if (done || done.error() == ec::shutting_down)
+    add_header(trailer, "Eventd-Next-Offset", next.value);
+  else
+    append_stream_error(out.text, done.error(), http_status(done.error().code));
+  co_await out.end(trailer);
+}
+
+} // namespace
+
+task<> handle_read(http_session& session) {
+  auto format = negotiate_read(session.header("accept"));
+  if (!format) {
+    co_await session.fail(format.error(), 406);
+    co_return;
+  }
+  auto query = parse_read_query(session.request().query);
+  if (!query) {
+    co_await session.fail(query.error());
+    co_return;
+  }
+  auto last_id = session.header("last-event-id");
+  if (*format == read_format::sse && !last_id.empty()) {
+    auto id = parse_event_id(last_id);
+    if (!id) {
+      co_await session.fail({ec::invalid_request,
+                             "Last-Event-ID must be epoch:offset",
+                             "last-event-id"});
+      co_return;
+    }
+    query->from = {position::kind::offset, id->next};
+    query->epoch = id->epoch;
+  }
+  read_job job{session, *format, std::move(*query)};
+  co_await job.run();
+}
+
+} // namespace eventd::runtime

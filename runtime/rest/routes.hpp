@@ -1,0 +1,85 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <array>
+
+#include "runtime/http/router.hpp"
+
+/// eventd's own routes: events, groups, hooks, the cluster and its health.
+namespace eventd::runtime {
+
+task<> handle_events(http_session& session);
+task<> handle_hook(http_session& session);
+task<> handle_read(http_session& session);
+task<> handle_pause(http_session& session);
+task<> handle_resume(http_session& session);
+task<> handle_seek(http_session& session);
+task<> handle_members(http_session& session);
+task<> handle_member(http_session& session);
+task<> handle_call(http_session& session);
+task<> handle_call_all(http_session& session);
+task<> handle_progress(http_session& session);
+task<> handle_kept(http_session& session);
+task<> handle_operation(http_session& session);
+task<> handle_cluster(http_session& session);
+task<> handle_life(http_session& session);
+task<> handle_ready(http_session& session);
+task<> handle_started(http_session& session);
+task<> handle_metrics(http_session& session);
+
+// For requests that match no row.
+task<> handle_no_channel(http_session& session);
+task<> handle_nothing(http_session& session);
+
+inline constexpr auto rest_routes = std::to_array<http_route>({
+  // The first row is the busiest.
+  for_publishers({"/{namespace}/{name}", "POST, OPTIONS", handle_events,
+                  route_kinds::logs, "events"}),
+  for_publishers({"/{namespace}/{resource}/{name}", "POST, OPTIONS",
+                  handle_events, route_kinds::logs, "events"}),
+  for_publishers({"/{namespace}/{resource}/{name}", "POST, OPTIONS",
+                  handle_events, route_kinds::flows, "events"}),
+  for_everybody({"/{namespace}/{resource}/{name}", "POST", handle_hook,
+                 route_kinds::sources, "events"}),
+  for_streams({"/v1/namespaces/{namespace}/{resource}/{name}/events", "GET",
+               handle_read, route_kinds::logs, "events"}),
+  {"/v1/namespaces/{namespace}/{resource}/{name}/pause", "POST", handle_pause,
+   route_kinds::subscriptions, "pause"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/resume", "POST", handle_resume,
+   route_kinds::subscriptions, "resume"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/seek", "POST", handle_seek,
+   route_kinds::subscriptions, "seek"},
+
+  for_streams({"/v1/namespaces/{namespace}/{resource}/{name}/members", "GET",
+               handle_members, route_kinds::groups, "members"}),
+  {"/v1/namespaces/{namespace}/{resource}/{name}/members/{item}", "PUT, DELETE",
+   handle_member, route_kinds::groups, "members"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/members/{item}/call", "POST",
+   handle_call, route_kinds::groups, "calls"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/call", "POST", handle_call,
+   route_kinds::groups, "calls"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/call-all", "POST",
+   handle_call_all, route_kinds::groups, "calls"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/calls/{item}/progress", "POST",
+   handle_progress, route_kinds::groups, "members"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/kept", "GET, DELETE",
+   handle_kept, route_kinds::groups, "calls"},
+  for_streams({"/v1/namespaces/{namespace}/operations/{name}", "GET, DELETE",
+               handle_operation, route_kinds::none, "", "operations"}),
+
+  {"/v1/cluster", "GET", handle_cluster, route_kinds::none, "", "cluster"},
+  {"/v1/cluster/nodes", "POST", handle_cluster, route_kinds::none, "", "nodes"},
+  {"/v1/cluster/nodes/{name}", "DELETE", handle_cluster, route_kinds::none, "",
+   "nodes"},
+  {"/v1/cluster/nodes/{name}/replace", "POST", handle_cluster,
+   route_kinds::none, "replace", "nodes"},
+  for_probes({"/healthz", read_only, handle_life}),
+  for_probes({"/livez", read_only, handle_life}),
+  for_everybody({"/readyz", read_only, handle_ready}),
+  for_everybody({"/startupz", read_only, handle_started}),
+  {"/metrics", read_only, handle_metrics},
+});
+
+} // namespace eventd::runtime

@@ -1,0 +1,38 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "storage/codec/key.hpp"
+#include "storage/log/write_job.hpp"
+#include "storage/model/error.hpp"
+#include "storage/model/units.hpp"
+#include "storage/rocks/database.hpp"
+
+/// Reads a shard's log by Raft index. Threads: any. Blocking: all calls.
+namespace eventd::storage {
+
+/// Returns one record as it is on the disk, after checking its CRC; none if it
+/// is not there. A record that was written again can be read even if the block
+/// with its older copy is damaged.
+/// @errors `ec::corrupt_record` naming what is damaged, `ec::io_error`
+result<std::optional<std::string>>
+read_record(const database& from, shard_id shard, raft_index index);
+
+/// Returns the entries from `first` up to and including `last`.
+/// @errors `ec::corrupt_record`, `ec::corrupt_store`; both name the entry
+result<std::vector<log_record>> read_records(const database& from,
+                                             shard_id shard, raft_index first,
+                                             raft_index last);
+
+/// Returns the position in the log that the shard's row `applied` or `copied`
+/// holds; 0 if there is no such row.
+/// @errors `ec::corrupt_record`, `ec::corrupt_store`, `ec::io_error`
+result<raft_index> load_index(const database& from, state_row kind,
+                              shard_id shard);
+
+} // namespace eventd::storage

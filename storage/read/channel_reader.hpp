@@ -1,0 +1,85 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "storage/model/error.hpp"
+#include "storage/model/event.hpp"
+#include "storage/model/units.hpp"
+#include "storage/rocks/database.hpp"
+
+namespace eventd::storage {
+
+/// What retention lets a channel keep, zero meaning no limit.
+struct retention_limits {
+  uint64_t age_ms = 0;
+  uint64_t bytes = 0;
+  uint64_t events = 0;
+};
+
+/// Where a trim to a new start would leave a channel.
+struct trim_point {
+  log_offset start;         ///< First offset of an entry, or the end.
+  uint64_t bytes_below = 0; ///< Payload bytes of all entries below it.
+};
+
+/// Reads one channel from the disk, through `idx`. Its rows there are dense
+/// from the start that the channel's own row names: one that is missing was
+/// trimmed since, or is damage. Threads: any, one at a time per object.
+/// Blocking: all calls.
+class channel_reader {
+public:
+  /// `label` ("namespace/name") stands in error texts.
+  channel_reader(const database& from, shard_id shard, channel_id channel,
+                 std::string label);
+
+  /// Appends batches from offset `from` on, below `end`; at most this many
+  /// events and bytes, one event at least. With entries of 100 events, reading
+  /// from 150 with `events_max` 60 gives 150-199 and 200-209.
+  /// A damaged block of `idx` is passed by as far as newer rows shadow it.
+  /// @errors `ec::offset_trimmed` with the earliest offset,
+  ///   `ec::corrupt_record` with the damaged offset, and what is damaged
+  result<void> read(log_offset from, log_offset end, uint32_t events_max,
+                    uint64_t bytes_max, std::vector<event_batch>& out);
+
+  /// First offset from `first` on stored at or after a wall time; `end` if none
+  /// below it is.
+  /// @pre between them wall times never go back: see `clock_steps`
+  result<log_offset> locate(log_time when, log_offset first, log_offset end);
+
+  /// Where retention puts the start, seen from the log time `now`.
+  result<trim_point> retain(const retention_limits& limits, log_time now);
+
+private:
+  struct entry_place;
+
+  result<event_batch> read_entry(const entry_place& place);
+  /// An error that names the record of the place, or the row at an offset.
+  failure damaged(const entry_place& place, const failure& why) const;
+  failure damaged_row(log_offset at, const failure& why) const;
+  /// Why there is nothing at an offset below the end that was asked for.
+  failure missing(log_offset at, log_offset end, failure why);
+  /// Looks up where the channel begins now.
+  result<void> look_up_start();
+  /// The row that holds `offset`, or the first after it. False: there is none.
+  result<bool> find(log_offset offset, entry_place& place);
+  result<bool> current(entry_place& place);
+  result<bool> walk_to(log_offset offset, entry_place& place);
+  result<bool> probe(log_offset offset, entry_place& place);
+
+  const database& from_;
+  shard_id shard_;
+  channel_id channel_;
+  std::string label_;
+  cursor idx_;
+  /// Its rows below are as good as removed; beyond all offsets where there is
+  /// no such channel. None: not looked up yet.
+  std::optional<log_offset> start_;
+};
+
+} // namespace eventd::storage

@@ -1,0 +1,65 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/runner/subscription_reports.hpp"
+
+#include <catch2/catch_test_macros.hpp>
+
+namespace eventd::actors {
+
+namespace {
+
+subscription_status ready_report() {
+  subscription_status x;
+  x.uid = "u-1";
+  x.ready = true;
+  return x;
+}
+
+} // namespace
+
+TEST_CASE("the first report is news only if it is bad",
+          "[controller][subscription_reports]") {
+  subscription_reports reports;
+  auto good = ready_report();
+  good.delivered = 7;
+  good.given_up = 3; // Long ago.
+  CHECK(reports.take(good).text.empty());
+  auto bad = ready_report();
+  bad.uid = "u-2";
+  bad.waiting = 1;
+  bad.last_error = "503 from\nhttp://sink/";
+  auto news = reports.take(bad);
+  CHECK(news.text == "cannot deliver: 503 from http://sink/");
+  CHECK(news.reason == "DeliveryFailed");
+  CHECK(news.is_bad);
+}
+
+TEST_CASE("a report is told once, and what ends it, too",
+          "[controller][subscription_reports]") {
+  subscription_reports reports;
+  auto x = ready_report();
+  CHECK(reports.take(x).changes_conditions);
+  CHECK_FALSE(reports.take(x).changes_conditions);
+  x.waiting = 1;
+  x.last_error = "no answer";
+  CHECK(reports.take(x).reason == "DeliveryFailed");
+  CHECK(reports.take(x).text.empty());
+  // Nothing waits while an attempt is on the wire.
+  x.waiting = 0;
+  CHECK(reports.take(x).text.empty());
+  ++x.delivered;
+  CHECK(reports.take(x).text == "delivers again");
+  x.dead_lettered = 2;
+  CHECK(reports.take(x).text == "2 dead letter(s): no answer");
+  x.paused = true;
+  x.paused_reason = "Gone";
+  auto news = reports.take(x);
+  CHECK(news.reason == "Paused");
+  CHECK(news.changes_conditions);
+  CHECK(reports.last("u-1")->paused_reason == "Gone");
+  reports.forget("u-1");
+  CHECK_FALSE(reports.last("u-1"));
+}
+
+} // namespace eventd::actors
