@@ -16,21 +16,6 @@
 
 namespace eventd::actors {
 
-namespace {
-
-/// Answers with the newest reports of all nodes.
-template <class T, class Atom>
-caf::result<std::vector<T>> answer_all(const controller_core& core,
-                                       const report_reader<T, Atom>& reader) {
-  auto promise = core.self->make_response_promise<std::vector<T>>();
-  reader.gather("", [promise](std::vector<T> found) mutable {
-    promise.deliver(std::move(found));
-  });
-  return promise;
-}
-
-} // namespace
-
 void controller_state::init(controller_self self, controller_wiring wiring) {
   core.self = self;
   core.wiring = std::move(wiring);
@@ -232,8 +217,8 @@ controller_node_actor::behavior_type controller(controller_self self,
       return x->sources.hook(key, request);
     },
     [x](atom::stop, const std::string& uid) { return x->sources.stop(uid); },
-    [x](atom::subs) { return answer_all(x->core, x->subscriptions.reader); },
-    [x](atom::chans) { return answer_all(x->core, x->logs.reader); },
+    [x](atom::subs) { return x->subscriptions.reader.answer_all(); },
+    [x](atom::chans) { return x->logs.reader.answer_all(); },
     [x](atom::confirm) { return x->confirm(); },
     [x](atom::sources, const std::string& prefix) {
       return x->sources.own_reports.with_prefix(prefix);

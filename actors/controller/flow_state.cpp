@@ -31,7 +31,7 @@ std::string title_of(const flow_part& part) {
 json::object annotations_for(const flow_part& part, const json::object& old) {
   auto made = part.options;
   for (const auto& x : object_at(old, "metadata.annotations")) {
-    std::string_view key{x.key().data(), x.key().size()};
+    std::string_view key = x.key();
     if (!key.starts_with("eventd.dev/") || key == "eventd.dev/paused"
         || key == start_key)
       made[key] = x.value();
@@ -64,28 +64,20 @@ json::object starts_of(const status_frame& in,
 
 condition stored_readiness(const json::object& document) {
   const auto& x = ready_in(object_at(document, "status"));
-  auto status = string_at(x, "status");
-  return {"Ready",
-          status == "True"    ? condition_status::yes
-          : status == "False" ? condition_status::no
-                              : condition_status::unknown,
-          std::string{string_at(x, "reason")},
+  return {"Ready", status_in(x), std::string{string_at(x, "reason")},
           std::string{string_at(x, "message")}};
 }
 
 /// Returns the object in a slot, and creates it if it is missing.
 json::object& slot_in(json::object& status, const status_slot& slot) {
-  auto as_object = [](json::value& x) {
-    return x.is_object() ? &x.get_object() : &x.emplace_object();
-  };
   auto* at = &status;
   if (!slot.list.empty()) {
     auto& x = status[slot.list];
     auto& list = x.is_array() ? x.get_array() : x.emplace_array();
     list.resize(std::max(list.size(), slot.index + 1));
-    at = as_object(list[slot.index]);
+    at = &ensure_object(list[slot.index]);
   }
-  return slot.member.empty() ? *at : *as_object((*at)[slot.member]);
+  return slot.member.empty() ? *at : ensure_object((*at)[slot.member]);
 }
 
 json::object part_status(const flow_part& part, std::string_view space,
@@ -214,10 +206,10 @@ json::object flow_status(const status_frame& in, const object_table& table,
     = {worst_of(channels, "ChannelsReady", "ChannelsNotReady"),
        worst_of(subscriptions, "SubscriptionsReady", "SubscriptionsNotReady"),
        addressable,
-       {"EventPoliciesReady", condition_status::yes, {}, {}}};
+       {"EventPoliciesReady", condition_status::yes}};
   std::optional<resolution> address;
   if (addressable.status == condition_status::yes)
-    address = resolution{channel_url(space, entry), {}, {}};
+    address = resolution{channel_url(space, entry)};
   return status_of(in, std::move(made), address);
 }
 

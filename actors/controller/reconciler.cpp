@@ -95,19 +95,16 @@ void reconciler::change(const std::string& key, planner plan,
 void reconciler::submit(step_ptr what) {
   what->end_tick = ticks + effect_ticks;
   auto& x = work_[what->key];
-  if (!x.busy) {
-    open_[what->number = ++steps_] = what;
-    x.busy = true;
-    start(what);
-    return;
-  }
-  if (x.waiting.size() >= limits::resource_queue_max) {
+  if (x.busy && x.waiting.size() >= limits::resource_queue_max) {
     what->then(failure{ec::overloaded,
                        "too many changes of '" + what->key + "' are waiting"});
     return;
   }
   open_[what->number = ++steps_] = what;
-  x.waiting.push_back(std::move(what));
+  if (std::exchange(x.busy, true))
+    x.waiting.push_back(std::move(what));
+  else
+    start(what);
 }
 
 /// Returns a handler that treats "not found" as a success.
@@ -259,16 +256,11 @@ void reconciler::note_stored(step& what) const {
 
 /// Answers a change, and starts the next change of the same object.
 void reconciler::close(const step_ptr& what, result<void> done) {
-  if (!done) {
-    if (open_.erase(what->number) != 0)
-      what->then(done.error());
-    finish(what->key);
-    return;
-  }
-  if (!what->request.dry_run)
+  if (done && !what->request.dry_run)
     note_stored(*what);
   if (open_.erase(what->number) != 0)
-    what->then(std::move(what->made));
+    what->then(done ? result<object_response>{std::move(what->made)}
+                    : done.error());
   finish(what->key);
 }
 

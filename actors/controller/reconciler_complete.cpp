@@ -25,7 +25,7 @@ bool is_ready(const json::object& document) {
 
 standing standing_by_references(const object_table& table,
                                 const std::vector<reference>& all) {
-  condition made{"ReferenceExists", condition_status::yes, {}, {}};
+  condition made{"ReferenceExists", condition_status::yes};
   for (const auto& to : all)
     if (!table.find_live(to))
       made = {made.type, condition_status::no, "ResourceDoesNotExist",

@@ -84,13 +84,11 @@ bool reconciler::removes_a_part(const std::string& key) const {
   const auto* row = core_.table.find_live(key);
   if (!row || !row->object->kind || !row->object->kind->read_flow)
     return false;
-  auto document = parse_document(row->object->document());
-  return document
-         && std::ranges::any_of(
-           core_.table.owned_by(string_at(*document, "metadata.uid")),
-           [this](const std::string& part) {
-             return !core_.table.find_live(part) && work_.contains(part);
-           });
+  return std::ranges::any_of(core_.table.owned_by(uid_in(*row->object)),
+                             [this](const std::string& part) {
+                               return !core_.table.find_live(part)
+                                      && work_.contains(part);
+                             });
 }
 
 void reconciler::confirm(const step& what, const done_handler& then) {

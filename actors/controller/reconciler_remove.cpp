@@ -21,22 +21,17 @@ constexpr size_t removals_max = 64;
 /// Whether somebody else still owns an object.
 bool has_other_owner(const object_table& table, const json::object& document,
                      std::string_view uid) {
-  const auto* owners = find_path(document, "metadata.ownerReferences");
-  if (!owners || !owners->is_array())
-    return false;
-  for (const auto& x : owners->get_array()) {
-    if (!x.is_object() || string_at(x.get_object(), "uid") == uid)
+  for (const auto* x : objects_at(document, "metadata.ownerReferences")) {
+    const auto& owner = *x;
+    if (string_at(owner, "uid") == uid)
       continue;
-    const auto& owner = x.get_object();
     reference to{std::string{string_at(owner, "apiVersion")},
                  std::string{string_at(owner, "kind")},
                  std::string{string_at(document, "metadata.namespace")},
                  std::string{string_at(owner, "name")}};
     // Another object may have taken the owner's name.
     const auto* row = table.find_live(to);
-    auto found = parse_document(row ? row->object->document() : "{}");
-    if (row && found
-        && string_at(*found, "metadata.uid") == string_at(owner, "uid"))
+    if (row && uid_in(*row->object) == string_at(owner, "uid"))
       return true;
   }
   return false;
@@ -118,10 +113,7 @@ std::vector<std::string> reconciler::dependents_of(const table_row& row) const {
         found.push_back(key);
     return found;
   }
-  auto document = parse_document(row.object->document());
-  if (!document)
-    return found;
-  auto uid = string_at(*document, "metadata.uid");
+  auto uid = uid_in(*row.object);
   for (const auto& key : core_.table.owned_by(uid)) {
     const auto* x = core_.table.find_live(key);
     auto owned = document_in(x);

@@ -181,9 +181,7 @@ bool is_stray_type(const object_table& table, const resource_kind& kind,
     return false;
   const auto* row = table.find(its_kind->key(
     string_at(document, "metadata.namespace"), string_at(owner, "name")));
-  auto broker = parse_document(row ? row->object->document() : "{}");
-  return broker
-         && string_at(*broker, "metadata.uid") != string_at(owner, "uid");
+  return (row ? uid_in(*row->object) : "") != string_at(owner, "uid");
 }
 
 } // namespace eventd::actors

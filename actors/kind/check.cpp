@@ -8,7 +8,6 @@
 #include <limits>
 #include <optional>
 #include <string_view>
-#include <type_traits>
 
 #include "actors/object/duration.hpp"
 #include "actors/object/object_meta.hpp"
@@ -18,10 +17,6 @@
 namespace eventd::actors {
 
 namespace {
-
-std::string_view text_of(const json::value& x) {
-  return {x.get_string().data(), x.get_string().size()};
-}
 
 const field* find_field(const schema& shape, std::string_view name) {
   auto found = std::ranges::find(shape.fields, name, &field::name);
@@ -76,7 +71,7 @@ public:
 private:
   void refuse(const std::string& path, const std::string& why) {
     if (!problem)
-      problem = failure{ec::invalid_resource, path + ": " + why, path};
+      problem = invalid_field(path, why);
   }
 
   void check_value(const schema& shape, const json::value& x,
@@ -124,7 +119,7 @@ private:
                   const std::string& path) {
     if (!x.is_string())
       return refuse(path, mismatch("a string", x));
-    auto text = text_of(x);
+    std::string_view text = x.get_string();
     if (shape.format == "byte" && !is_base64(text))
       refuse(path, "must be base64");
     if (shape.format == "duration")
@@ -163,17 +158,14 @@ private:
   }
 };
 
-/// Collects unknown fields. Unless `Value` is const, it also removes them.
-template <class Value>
-class unknown_finder {
-public:
-  static constexpr bool drops = !std::is_const_v<Value>;
-
-  void look(const schema& shape, Value& x, const std::string& path) {
+/// Removes unknown fields, and collects their paths.
+struct unknown_finder {
+  void look(const schema& shape, json::value& x, const std::string& path) {
     if (auto* members = x.if_object()) {
       if (shape.type == value_type::object)
         look_at_fields(shape, *members, path);
-      else if (shape.type == value_type::map && shape.items->type != any)
+      else if (shape.type == value_type::map
+               && shape.items->type != value_type::any)
         for (auto& [key, value] : *members)
           look(*shape.items, value, path_to(path, key));
     } else if (auto* list = x.if_array();
@@ -184,8 +176,7 @@ public:
     }
   }
 
-  template <class Object>
-  void look_at_fields(const schema& shape, Object& members,
+  void look_at_fields(const schema& shape, json::object& members,
                       const std::string& path) {
     std::vector<std::string> unknown;
     for (auto& [key, value] : members) {
@@ -199,15 +190,11 @@ public:
     }
     for (const auto& key : unknown) {
       found.push_back(path_to(path, key));
-      if constexpr (drops)
-        members.erase(key);
+      members.erase(key);
     }
   }
 
   std::vector<std::string> found;
-
-private:
-  static constexpr auto any = value_type::any;
 };
 
 } // namespace
@@ -222,16 +209,13 @@ result<void> check(const schema& shape, const json::object& document) {
 
 std::vector<std::string> unknown_fields(const schema& shape,
                                         const json::object& document) {
-  unknown_finder<const json::value> finder;
-  finder.look_at_fields(shape, document, "");
-  return finder.found;
+  auto copy = document;
+  return drop_unknown_fields(shape, copy);
 }
 
-std::vector<std::string> unknown_fields(const schema& shape,
-                                        json::object& document, bool drop) {
-  if (!drop)
-    return unknown_fields(shape, document);
-  unknown_finder<json::value> finder;
+std::vector<std::string> drop_unknown_fields(const schema& shape,
+                                             json::object& document) {
+  unknown_finder finder;
   finder.look_at_fields(shape, document, "");
   return finder.found;
 }

@@ -24,9 +24,9 @@ result<void> check(const schema& shape, const json::object& document);
 /// are always known.
 std::vector<std::string> unknown_fields(const schema& shape,
                                         const json::object& document);
-/// The same, but with `drop` it also removes those fields from the document.
-std::vector<std::string> unknown_fields(const schema& shape,
-                                        json::object& document, bool drop);
+/// The same, but it also removes those fields from the document.
+std::vector<std::string> drop_unknown_fields(const schema& shape,
+                                             json::object& document);
 
 /// Returns the `ec::immutable_field` error for a field that somebody tried to
 /// change.

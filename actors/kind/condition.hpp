@@ -14,9 +14,9 @@ enum class condition_status : uint8_t { unknown, yes, no };
 struct condition {
   std::string type;
   condition_status status = condition_status::unknown;
-  std::string reason;  ///< CamelCase; empty if it is true.
-  std::string message; ///< One sentence; empty if it is true.
-  bool info = false;   ///< Severity Info: `Ready` does not depend on it.
+  std::string reason = {};  ///< CamelCase; empty if it is true.
+  std::string message = {}; ///< One sentence; empty if it is true.
+  bool info = false;        ///< Severity Info: `Ready` does not depend on it.
 };
 
 } // namespace eventd::actors

@@ -95,7 +95,7 @@ resolution resolve(const destination& to, const target_finder& find) {
   if (!to.ca_certs.empty() && to.ca_certs.find(pem_begin) == std::string::npos)
     return {{}, "BadCACerts", "CACerts has no certificate in PEM form"};
   if (!to.ref)
-    return {to.uri, {}, {}};
+    return {to.uri};
   auto found = find(*to.ref);
   if (!found.ok() || to.uri.empty())
     return found;
@@ -112,7 +112,7 @@ resolution resolve(const destination& to, const target_finder& find) {
             "BadURI",
             "'" + to.uri + "': a " + to.ref->kind
               + " accepts events only at the path /"};
-  return {std::string{target.buffer()}, {}, {}};
+  return {std::string{target.buffer()}};
 }
 
 std::string problem_of_url(const std::string& url) {

@@ -38,8 +38,8 @@ struct destination {
 /// A URI to send to; or why there is none yet.
 struct resolution {
   std::string uri;
-  std::string reason;  ///< CamelCase; empty: resolved.
-  std::string message; ///< One sentence that names the reference or URI.
+  std::string reason = {};  ///< CamelCase; empty: resolved.
+  std::string message = {}; ///< One sentence that names the reference or URI.
 
   bool ok() const { return reason.empty(); }
 };

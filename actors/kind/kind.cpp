@@ -91,21 +91,6 @@ std::string run_key(const resource_kind& kind, std::string_view namespace_name,
   return std::string{namespace_name} + '/' + kind.run_name(name);
 }
 
-resolution address_of(const resource_kind& kind, const json::object& document,
-                      const service_map& services) {
-  if (kind.address)
-    return kind.address(document, services);
-  if (kind.role == kind_role::log)
-    return {channel_url(string_at(document, "metadata.namespace"),
-                        kind.run_name(string_at(document, "metadata.name"))),
-            {},
-            {}};
-  return {{},
-          "RefNotSupported",
-          kind.api_version() + ' ' + std::string{kind.name}
-            + " has no address; use a uri, or a ref to a Channel or Service"};
-}
-
 resolution address_of(const reference& to, const json::object* document,
                       const service_map& services) {
   auto name
@@ -118,11 +103,16 @@ resolution address_of(const reference& to, const json::object* document,
               + " is not known; use a uri, or a ref to a Channel or Service"};
   // Its first member creates it; until then, events wait.
   if (kind->role == kind_role::group)
-    return {to_uri({to.namespace_name + '/' + to.name}), {}, {}};
-  if (document && kind->role == kind_role::log && !kind->address)
-    return {channel_url(to.namespace_name, kind->run_name(to.name)), {}, {}};
+    return {to_uri({to.namespace_name + '/' + to.name})};
+  if (document && kind->address)
+    return kind->address(*document, services);
+  if (document && kind->role == kind_role::log)
+    return {channel_url(to.namespace_name, kind->run_name(to.name))};
   if (document)
-    return address_of(*kind, *document, services);
+    return {{},
+            "RefNotSupported",
+            kind->api_version() + ' ' + std::string{kind->name}
+              + " has no address; use a uri, or a ref to a Channel or Service"};
   std::string hint;
   if (kind->address == service_address) {
     json::object only_names{

@@ -83,6 +83,9 @@ inline constexpr uint32_t groups_protocol = 3;
 inline constexpr uint32_t filters_protocol = 3;
 inline constexpr uint32_t flows_protocol = 3;
 
+/// The `aliases` of the kinds that are also served as v1beta1.
+inline constexpr std::string_view v1beta1_alias[]{"v1beta1"};
+
 /// One kind of object.
 struct resource_kind {
   std::string_view group;   ///< "messaging.knative.dev"; empty: the core group.
@@ -183,12 +186,8 @@ const resource_kind* kind_of_manifest(std::string_view api_version,
 std::string run_key(const resource_kind& kind, std::string_view namespace_name,
                     std::string_view name);
 
-/// Returns where events for an object go: to its log, or to the address that
+/// Returns where events for a reference go: to its log, or to the address that
 /// its kind gives. If it has neither, the message says what the user must set.
-resolution address_of(const resource_kind& kind, const json::object& document,
-                      const service_map& services);
-
-/// The same for a reference, as a `target_finder` returns it.
 /// @param document the object that it names, or null if that does not exist. A
 ///   Service that is in `services` needs no object.
 resolution address_of(const reference& to, const json::object* document,

@@ -14,11 +14,11 @@ resolution service_address(const json::object& document,
   const auto& own = object_at(document, "metadata.annotations");
   if (const auto* url = own.if_contains("eventd.dev/url");
       url && url->is_string())
-    return {std::string{url->get_string()}, {}, {}};
+    return {std::string{url->get_string()}};
   auto name = std::string{string_at(document, "metadata.namespace")} + '/'
               + std::string{string_at(document, "metadata.name")};
   if (auto found = services.find(name); found != services.end())
-    return {found->second, {}, {}};
+    return {found->second};
   return {{},
           "AddressUnknown",
           "eventd does not know where Service " + name

@@ -92,14 +92,20 @@ inline constexpr auto address_fields = std::to_array<field>({
 });
 inline constexpr schema address{value_type::object, address_fields};
 
+/// Several kinds have these fields in their status.
+inline constexpr field dead_letter_uri{
+  "deadLetterSinkUri", &schemas::uri,
+  "The URL that receives the events that could not be delivered."};
+inline constexpr field applied_generation{
+  "observedGeneration", &schemas::integer,
+  "The latest metadata.generation that eventd has applied."};
+
 /// The status of an object that receives events.
 inline constexpr auto addressable_fields = std::to_array<field>({
   {"address", &address, "Where to send events for this object."},
   {"conditions", &conditions, "Whether the object is ready, and if not, why."},
-  {"deadLetterSinkUri", &schemas::uri,
-   "The URL that receives the events that could not be delivered."},
-  {"observedGeneration", &schemas::integer,
-   "The latest metadata.generation that eventd has applied."},
+  dead_letter_uri,
+  applied_generation,
   {"eventd", &schemas::open_object,
    "The state of the log: offsets, size and counters."},
 });
@@ -117,8 +123,7 @@ inline constexpr schema judged{value_type::object, judged_fields};
 inline constexpr auto physical_fields = std::to_array<field>({
   {"subscriberUri", &schemas::uri, "The URL to which the events are sent."},
   {"replyUri", &schemas::uri, "The URL to which the replies are sent."},
-  {"deadLetterSinkUri", &schemas::uri,
-   "The URL that receives the events that could not be delivered."},
+  dead_letter_uri,
 });
 inline constexpr schema physical{value_type::object, physical_fields};
 inline constexpr auto followed_fields = std::to_array<field>({
@@ -126,8 +131,7 @@ inline constexpr auto followed_fields = std::to_array<field>({
    "Whether the Subscription is ready, and if not, why."},
   {"physicalSubscription", &physical,
    "The URLs to which the references resolve."},
-  {"observedGeneration", &schemas::integer,
-   "The latest metadata.generation that eventd has applied."},
+  applied_generation,
   {"eventd", &schemas::open_object,
    "The progress of the delivery: offset, lag and counters."},
 });
@@ -138,6 +142,12 @@ constexpr field status(const schema& type, uint8_t number = 0) {
   return {
     "status", &type, "The current state of the object. The server writes it.",
     number,   false, true};
+}
+
+/// Returns the top-level fields of a kind that has a `spec` and a `status`.
+constexpr auto spec_and_status(const schema& spec, std::string_view about,
+                               const schema& state) {
+  return std::to_array<field>({{"spec", &spec, about}, status(state)});
 }
 
 inline constexpr auto knative_columns = std::to_array<column>(

@@ -98,7 +98,7 @@ inline constexpr schema source_status{value_type::object, source_status_fields};
 
 /// Returns the top-level fields of a source: its `spec` and the usual status.
 constexpr auto source_document(const schema& spec, std::string_view about) {
-  return std::to_array<field>({{"spec", &spec, about}, status(source_status)});
+  return spec_and_status(spec, about, source_status);
 }
 
 inline constexpr auto source_columns = std::to_array<column>({

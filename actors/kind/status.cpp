@@ -5,10 +5,8 @@
 
 #include <algorithm>
 
-#include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
-
 #include "actors/kind/eventing/eventing.hpp"
+#include "actors/text/utf8.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::actors {
@@ -28,30 +26,36 @@ const char* text_of(condition_status x) {
 }
 
 condition yes(std::string type) {
-  return {std::move(type), condition_status::yes, {}, {}, false};
+  return {std::move(type), condition_status::yes};
 }
 
 condition no(std::string type, std::string reason, std::string message) {
   return {std::move(type), condition_status::no, std::move(reason),
-          std::move(message), false};
+          std::move(message)};
 }
 
 condition unknown(std::string type, std::string reason, std::string message) {
   return {std::move(type), condition_status::unknown, std::move(reason),
-          std::move(message), false};
+          std::move(message)};
 }
 
 /// Words that came from elsewhere, as they can be stored and read again: what
 /// is not UTF-8 becomes question marks. A path of a disk may be anything.
 std::string readable(std::string text) {
   auto is_high = [](char c) { return static_cast<unsigned char>(c) >= 0x80; };
-  if (std::none_of(text.begin(), text.end(), is_high))
-    return text;
-  boost::system::error_code bad;
-  json::parse(json::serialize(json::string{text}), bad);
-  if (bad)
+  if (!is_utf8(text))
     std::replace_if(text.begin(), text.end(), is_high, '?');
   return text;
+}
+
+/// Returns the condition of this type in a status, or an empty object.
+const json::object& stored_condition(const json::object& status,
+                                     std::string_view type) {
+  static const json::object none;
+  for (const auto* x : objects_at(status, "conditions"))
+    if (string_at(*x, "type") == type)
+      return *x;
+  return none;
 }
 
 json::object write_condition(const condition& x, const json::object& old_status,
@@ -59,10 +63,10 @@ json::object write_condition(const condition& x, const json::object& old_status,
   json::object made;
   made["type"] = x.type;
   made["status"] = text_of(x.status);
-  auto* old = find_condition(old_status, x.type);
-  if (old && string_at(*old, "status") == text_of(x.status)
-      && find_path(*old, "lastTransitionTime"))
-    made["lastTransitionTime"] = *find_path(*old, "lastTransitionTime");
+  const auto& old = stored_condition(old_status, x.type);
+  const auto* since = old.if_contains("lastTransitionTime");
+  if (since && string_at(old, "status") == text_of(x.status))
+    made["lastTransitionTime"] = *since;
   else
     made["lastTransitionTime"] = format_time(now_ms);
   if (!x.reason.empty())
@@ -76,9 +80,7 @@ json::object write_condition(const condition& x, const json::object& old_status,
 
 /// The conditions as their kind calls them.
 std::vector<condition> renamed(const resource_kind& kind,
-                               std::vector<condition> all) {
-  if (kind.condition_names.empty())
-    return all;
+                               const std::vector<condition>& all) {
   std::vector<condition> made;
   for (const auto& x : all) {
     bool known = false;
@@ -106,7 +108,7 @@ json::object begin_status(const status_frame& in, std::vector<condition> all) {
   else if (const auto* x = find_path(in.old_status, "observedGeneration"))
     made["observedGeneration"] = *x;
   auto ready = ready_of(all);
-  all = renamed(in.kind, std::move(all));
+  all = renamed(in.kind, all);
   all.push_back(std::move(ready));
   made["conditions"] = write_conditions(all, in.old_status, in.now_ms);
   return made;
@@ -225,21 +227,15 @@ json::object trigger_status(const status_frame& in,
 
 } // namespace
 
-const json::object* find_condition(const json::object& status,
-                                   std::string_view type) {
-  auto* list = find_path(status, "conditions");
-  if (!list || !list->is_array())
-    return nullptr;
-  for (auto& x : list->get_array())
-    if (x.is_object() && string_at(x.get_object(), "type") == type)
-      return &x.get_object();
-  return nullptr;
+condition_status status_in(const json::object& stored) {
+  auto text = string_at(stored, "status");
+  return text == "True"    ? condition_status::yes
+         : text == "False" ? condition_status::no
+                           : condition_status::unknown;
 }
 
 const json::object& ready_in(const json::object& status) {
-  static const json::object none;
-  const auto* found = find_condition(status, "Ready");
-  return found ? *found : none;
+  return stored_condition(status, "Ready");
 }
 
 condition ready_of(const std::vector<condition>& dependent) {
@@ -254,7 +250,7 @@ condition ready_of(const std::vector<condition>& dependent) {
   }
   if (!worst)
     return yes("Ready");
-  return {"Ready", worst->status, worst->reason, worst->message, false};
+  return {"Ready", worst->status, worst->reason, worst->message};
 }
 
 json::array write_conditions(const std::vector<condition>& all,
@@ -323,8 +319,7 @@ json::object status_of(const status_frame& in, standing facts,
 }
 
 void add_figures(json::object& status, const channel_status& report) {
-  auto& own = status["eventd"].is_object() ? status["eventd"].get_object()
-                                           : status["eventd"].emplace_object();
+  auto& own = ensure_object(status["eventd"]);
   own["earliestOffset"] = report.earliest.value;
   own["endOffset"] = report.end.value;
   own["bytes"] = report.bytes;

@@ -43,12 +43,11 @@ struct subscription_facts {
   std::optional<condition> dependency;
 };
 
-/// The condition of this type in a status, or null.
-const json::object* find_condition(const json::object& status,
-                                   std::string_view type);
-
 /// The condition `Ready` of a status, or an empty object: the kind has none.
 const json::object& ready_in(const json::object& status);
+
+/// The `status` of a stored condition.
+condition_status status_in(const json::object& stored);
 
 /// `Ready` from the conditions it depends on: any that is false makes it
 /// false, with its reason; else any that is unknown makes it unknown.

@@ -9,21 +9,12 @@
 #include <boost/json/parser.hpp>
 #include <boost/json/serialize.hpp>
 
-#include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
 namespace {
-
-std::string_view view(const json::string& x) {
-  return {x.data(), x.size()};
-}
-
-json::string_view key_of(std::string_view x) {
-  return {x.data(), x.size()};
-}
 
 const char* type_name(const json::value& x) {
   switch (x.kind()) {
@@ -55,7 +46,7 @@ std::string mismatch(std::string_view wanted, const json::value& is) {
     return made + " out of range or with a fraction";
   bool is_plain
     = is.is_string()
-      && ((wanted == "an integer" && parse_number(view(is.get_string())))
+      && ((wanted == "an integer" && parse_number(is.get_string()))
           || (wanted == "a boolean"
               && (is.get_string() == "true" || is.get_string() == "false")));
   return made + (is_plain ? "; write it without quotes" : "");
@@ -66,6 +57,10 @@ std::string path_to(const std::string& path, std::string_view key) {
   if (key.find_first_of("./") != key.npos)
     return path + '[' + std::string{key} + ']';
   return path.empty() ? std::string{key} : path + '.' + std::string{key};
+}
+
+failure invalid_field(const std::string& path, const std::string& why) {
+  return {ec::invalid_resource, path + ": " + why, path};
 }
 
 strict_reader strict_reader::open(const json::value& x, std::string path,
@@ -82,7 +77,7 @@ const json::value* strict_reader::any(std::string_view key) {
   asked_.emplace_back(key);
   if (!members_)
     return nullptr;
-  auto* x = members_->if_contains(key_of(key));
+  auto* x = members_->if_contains(key);
   return x && !x->is_null() ? x : nullptr;
 }
 
@@ -94,7 +89,7 @@ std::optional<std::string> strict_reader::string(std::string_view key) {
     refuse(key, mismatch("a string", *x));
     return {};
   }
-  return std::string{view(x->get_string())};
+  return std::string{x->get_string()};
 }
 
 std::optional<int64_t> strict_reader::integer(std::string_view key) {
@@ -121,8 +116,7 @@ json::object strict_reader::strings(std::string_view key) {
     return {};
   for (auto& [name, x] : *inner.members_)
     if (!x.is_string())
-      inner.refuse(std::string_view{name.data(), name.size()},
-                   mismatch("a string", x));
+      inner.refuse(name, mismatch("a string", x));
   return *inner.members_;
 }
 
@@ -130,29 +124,25 @@ void strict_reader::done() {
   if (!members_)
     return;
   for (auto& member : *members_) {
-    std::string_view key{member.key().data(), member.key().size()};
+    std::string_view key = member.key();
     if (std::find(asked_.begin(), asked_.end(), key) == asked_.end())
       refuse(key, "is not a field of this kind");
   }
 }
 
 bool strict_reader::has(std::string_view key) const {
-  auto* x = members_ ? members_->if_contains(key_of(key)) : nullptr;
+  auto* x = members_ ? members_->if_contains(key) : nullptr;
   return x && !x->is_null();
 }
 
 void strict_reader::refuse(std::string_view key, const std::string& text) {
-  if (*problem_)
-    return;
-  auto where = path_of(key);
-  *problem_ = failure{ec::invalid_resource, where + ": " + text, where};
+  if (!*problem_)
+    *problem_ = invalid_field(path_of(key), text);
 }
 
 void strict_reader::refuse(const std::string& text) {
-  if (*problem_)
-    return;
-  auto where = path_.empty() ? std::string{"document"} : path_;
-  *problem_ = failure{ec::invalid_resource, where + ": " + text, where};
+  if (!*problem_)
+    *problem_ = invalid_field(path_.empty() ? "document" : path_, text);
 }
 
 const json::value* find_path(const json::object& document,
@@ -160,7 +150,7 @@ const json::value* find_path(const json::object& document,
   const auto* members = &document;
   for (;;) {
     auto dot = path.find('.');
-    auto* x = members->if_contains(key_of(path.substr(0, dot)));
+    auto* x = members->if_contains(path.substr(0, dot));
     if (!x || dot == path.npos)
       return x;
     if (!x->is_object())
@@ -173,7 +163,8 @@ const json::value* find_path(const json::object& document,
 std::string_view string_at(const json::object& document,
                            std::string_view path) {
   auto* x = find_path(document, path);
-  return x && x->is_string() ? view(x->get_string()) : std::string_view{};
+  return x && x->is_string() ? std::string_view{x->get_string()}
+                             : std::string_view{};
 }
 
 uint64_t number_at(const json::object& document, std::string_view path) {
@@ -187,6 +178,18 @@ uint64_t number_at(const json::object& document, std::string_view path) {
            : 0;
 }
 
+bool is_true_at(const json::object& document, std::string_view path) {
+  auto* x = find_path(document, path);
+  return x && x->is_bool() && x->get_bool();
+}
+
+const json::array& array_at(const json::object& document,
+                            std::string_view path) {
+  static const json::array nothing;
+  auto* x = find_path(document, path);
+  return x && x->is_array() ? x->get_array() : nothing;
+}
+
 const json::object& object_at(const json::object& document,
                               std::string_view path) {
   static const json::object nothing;
@@ -197,10 +200,9 @@ const json::object& object_at(const json::object& document,
 std::vector<const json::object*> objects_at(const json::object& document,
                                             std::string_view path) {
   std::vector<const json::object*> found;
-  if (const auto* list = find_path(document, path); list && list->is_array())
-    for (const auto& x : list->get_array())
-      if (x.is_object())
-        found.push_back(&x.get_object());
+  for (const auto& x : array_at(document, path))
+    if (x.is_object())
+      found.push_back(&x.get_object());
   return found;
 }
 

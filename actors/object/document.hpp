@@ -29,6 +29,9 @@ std::string mismatch(std::string_view wanted, const json::value& is);
 /// key could be taken for a path.
 std::string path_to(const std::string& path, std::string_view key);
 
+/// Returns the `ec::invalid_resource` error for a field: "PATH: why".
+failure invalid_field(const std::string& path, const std::string& why);
+
 /// Reads the members of one JSON object and remembers the first thing that is
 /// wrong, with its path. A member that is null counts as absent. After
 /// `string("name")` and `done()`, the object {"name": "a", "nane": "b"} at
@@ -71,7 +74,6 @@ public:
   std::string path_of(std::string_view key) const {
     return path_to(path_, key);
   }
-  const std::string& path() const { return path_; }
   std::optional<failure>& problem() { return *problem_; }
 
 private:
@@ -88,6 +90,11 @@ const json::value* find_path(const json::object& document,
 std::string_view string_at(const json::object& document, std::string_view path);
 /// The unsigned number there, or 0.
 uint64_t number_at(const json::object& document, std::string_view path);
+/// Whether the value there is the boolean `true`.
+bool is_true_at(const json::object& document, std::string_view path);
+/// The list there, or an empty one.
+const json::array& array_at(const json::object& document,
+                            std::string_view path);
 /// The object there, or an empty one.
 const json::object& object_at(const json::object& document,
                               std::string_view path);
@@ -95,6 +102,11 @@ const json::object& object_at(const json::object& document,
 /// The objects in the list there.
 std::vector<const json::object*> objects_at(const json::object& document,
                                             std::string_view path);
+
+/// Returns `x` as an object. Any other value is replaced by an empty object.
+inline json::object& ensure_object(json::value& x) {
+  return x.is_object() ? x.get_object() : x.emplace_object();
+}
 
 /// The strings in a list, or the one that `x` is. Null has none.
 std::vector<std::string> strings_in(const json::value* x);

@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "storage/model/ascii.hpp"
-#include "storage/model/assert.hpp"
 
 namespace eventd::actors {
 
@@ -155,31 +154,6 @@ result<int64_t> parse_duration(std::string_view text) {
   if (text.size() < 2 || text.front() != 'P')
     return refused(text, "it must begin with P" + advice_for(text));
   return parse_iso(text);
-}
-
-std::string format_duration(int64_t ms) {
-  EVENTD_ASSERT(ms >= 0);
-  std::string out = "P";
-  auto put = [&](int64_t unit_ms, char letter) {
-    if (auto n = ms / unit_ms; n > 0)
-      out += std::to_string(n) + letter;
-    ms %= unit_ms;
-  };
-  put(day_ms, 'D');
-  if (ms == 0)
-    return out.size() > 1 ? out : "PT0S";
-  out += 'T';
-  put(hour_ms, 'H');
-  put(minute_ms, 'M');
-  if (ms == 0)
-    return out;
-  out += std::to_string(ms / second_ms);
-  if (auto rest = ms % second_ms; rest > 0) {
-    auto digits = std::to_string(1'000 + rest).substr(1);
-    digits.erase(digits.find_last_not_of('0') + 1);
-    out += '.' + digits;
-  }
-  return out + 'S';
 }
 
 } // namespace eventd::actors

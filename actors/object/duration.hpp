@@ -4,7 +4,6 @@
 #pragma once
 
 #include <cstdint>
-#include <string>
 #include <string_view>
 
 #include "storage/model/error.hpp"
@@ -18,9 +17,5 @@ namespace eventd::actors {
 /// @errors `ec::invalid_resource`: not a duration, negative, years or months
 ///   (they have no fixed length), or longer than 36 500 days.
 result<int64_t> parse_duration(std::string_view text);
-
-/// The shortest ISO 8601 form of `ms` in days, hours, minutes and seconds.
-/// @pre `ms >= 0`
-std::string format_duration(int64_t ms);
 
 } // namespace eventd::actors

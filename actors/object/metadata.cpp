@@ -55,7 +55,7 @@ void check_labels(strict_reader& fields, const json::object& labels) {
     if (!is_key(name))
       fields.refuse("labels", "'" + std::string{name} + "' is not a label key");
     else if (x.is_string() && !x.get_string().empty()
-             && !is_qualified({x.get_string().data(), x.get_string().size()}))
+             && !is_qualified(x.get_string()))
       fields.refuse("labels", "the value of '" + std::string{name}
                                 + "' must be at most 63 letters, digits, '-', "
                                   "'_' or '.'");
@@ -175,9 +175,8 @@ void drop_finalizers_of_knative(json::object& document) {
 
 result<void> check_namespace(std::string_view name) {
   auto refuse = [&](const std::string& why) {
-    return failure{ec::invalid_resource,
-                   "metadata.namespace: '" + std::string{name} + "' " + why,
-                   "metadata.namespace"};
+    return invalid_field("metadata.namespace",
+                         "'" + std::string{name} + "' " + why);
   };
   if (!is_label(name))
     return refuse(std::string{label_rule});

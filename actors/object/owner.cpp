@@ -20,14 +20,9 @@ json::object controlled_by(const json::object& owner) {
 
 const json::object& controller_of(const json::object& document) {
   static const json::object none;
-  const auto* owners = find_path(document, "metadata.ownerReferences");
-  if (!owners || !owners->is_array())
-    return none;
-  for (const auto& x : owners->get_array())
-    if (x.is_object())
-      if (const auto* is = find_path(x.get_object(), "controller");
-          is && is->is_bool() && is->get_bool())
-        return x.get_object();
+  for (const auto* x : objects_at(document, "metadata.ownerReferences"))
+    if (is_true_at(*x, "controller"))
+      return *x;
   return none;
 }
 

@@ -149,8 +149,7 @@ std::optional<json::object> log_runner::status(const status_frame& in,
   facts.id = number_at(document, "status.eventd.id");
   facts.epoch = number_at(document, "status.eventd.epoch");
   facts.shard = number_at(document, "status.eventd.shard");
-  const auto* opened = find_path(document, "status.eventd.opened");
-  facts.opened = opened && opened->is_bool() && opened->get_bool();
+  facts.opened = is_true_at(document, "status.eventd.opened");
   facts.deleting = is_deleting(document);
   facts.problem = problem;
   if (auto manifest = in.kind.read_log(document)) {

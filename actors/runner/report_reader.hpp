@@ -52,6 +52,15 @@ public:
     answers.close();
   }
 
+  /// Answers the present request with the newest reports of all nodes.
+  caf::result<std::vector<T>> answer_all() const {
+    auto promise = core_.self->template make_response_promise<std::vector<T>>();
+    gather("", [promise](std::vector<T> found) mutable {
+      promise.deliver(std::move(found));
+    });
+    return promise;
+  }
+
   // The others are for the leader of shard 0.
 
   /// Asks each node only for what is new, so that idle actors cost nothing.

@@ -83,18 +83,13 @@ caf::result<std::string> source_runner::hook(const std::string& key,
 
 caf::result<std::vector<std::string>>
 source_runner::all_reports(bool of_all_nodes) {
-  if (!of_all_nodes) {
-    std::vector<std::string> made;
-    made.reserve(sources_.size());
-    for (const auto& [uid, x] : sources_)
-      made.push_back(x.report);
-    return made;
-  }
-  auto promise = core.self->make_response_promise<std::vector<std::string>>();
-  reader.gather("", [promise](std::vector<std::string> found) mutable {
-    promise.deliver(std::move(found));
-  });
-  return promise;
+  if (of_all_nodes)
+    return reader.answer_all();
+  std::vector<std::string> made;
+  made.reserve(sources_.size());
+  for (const auto& [uid, x] : sources_)
+    made.push_back(x.report);
+  return made;
 }
 
 void source_runner::reports(const object_query& what,

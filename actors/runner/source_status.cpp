@@ -15,40 +15,33 @@ bool is_outdated(const source_report& x, uint64_t generation) {
 }
 
 condition runs(const source_facts& facts) {
-  condition made;
-  made.type = "Deployed";
-  auto set = [&made](condition_status status, std::string reason,
-                     std::string message) {
-    made.status = status;
-    made.reason = std::move(reason);
-    made.message = std::move(message);
-    return made;
-  };
+  constexpr auto type = "Deployed";
   if (facts.deleting)
-    return set(condition_status::no, "Deleting", "the source is being deleted");
+    return {type, condition_status::no, "Deleting",
+            "the source is being deleted"};
   if (!facts.sink.ok())
-    return set(condition_status::no, "SinkNotReady",
-               "the source waits for its sink");
+    return {type, condition_status::no, "SinkNotReady",
+            "the source waits for its sink"};
   const auto& report = facts.report;
   if (!report || report->standing == source_standing::starting
       || is_outdated(*report, facts.generation))
-    return set(condition_status::unknown, "Starting",
-               facts.node.empty() ? "the source is being started"
-                                  : "the source waits for node " + facts.node
-                                      + ", to which it is bound");
+    return {type, condition_status::unknown, "Starting",
+            facts.node.empty() ? "the source is being started"
+                               : "the source waits for node " + facts.node
+                                   + ", to which it is bound"};
   if (report->standing != source_standing::running)
-    return set(condition_status::no, report->reason, report->message);
-  return set(condition_status::yes, {}, {});
+    return {type, condition_status::no, report->reason, report->message};
+  return {type, condition_status::yes};
 }
 
 } // namespace
 
 standing standing_of(const source_facts& facts) {
   standing made;
-  condition sink{"SinkProvided", condition_status::yes, {}, {}, false};
+  condition sink{"SinkProvided", condition_status::yes};
   if (!facts.sink.ok())
     sink = {"SinkProvided", condition_status::no, facts.sink.reason,
-            "spec.sink: " + facts.sink.message, false};
+            "spec.sink: " + facts.sink.message};
   made.conditions = {sink, runs(facts)};
   if (facts.report)
     made.status = facts.report->status;

@@ -53,13 +53,10 @@ condition readiness_of(const controller_core& core, const std::string& what,
   if (!document)
     return {type, condition_status::no, what + "DoesNotExist",
             name + " does not exist"};
-  const auto* ready = find_condition(object_at(*document, "status"), "Ready");
-  if (!ready || string_at(*ready, "status") == "True")
-    return {type, condition_status::yes, {}, {}};
-  return {type,
-          string_at(*ready, "status") == "False" ? condition_status::no
-                                                 : condition_status::unknown,
-          what + "NotReady", name + " is not ready"};
+  const auto& ready = ready_in(object_at(*document, "status"));
+  if (ready.empty() || status_in(ready) == condition_status::yes)
+    return {type, condition_status::yes};
+  return {type, status_in(ready), what + "NotReady", name + " is not ready"};
 }
 
 } // namespace

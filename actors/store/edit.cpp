@@ -47,10 +47,10 @@ failure conflicting(std::string why, std::string field = {}) {
 json::object meaning_of(const json::object& document) {
   json::object made;
   for (auto& [key, x] : document)
-    if (!is_frame({key.data(), key.size()}))
+    if (!is_frame(key))
       made[key] = x;
   for (auto& [key, x] : object_at(document, "metadata.annotations"))
-    if (std::string_view{key.data(), key.size()}.starts_with("eventd.dev/"))
+    if (key.starts_with("eventd.dev/"))
       made[key] = x;
   return made;
 }
@@ -108,13 +108,12 @@ result<void> check_extent(const json::object& document) {
 result<void> check_finalizers(const metadata& meta, const json::object& old) {
   if (!is_deleting(old) || !meta.finalizers)
     return {};
-  const auto& before = find_path(old, "metadata.finalizers")->get_array();
+  const auto& before = array_at(old, "metadata.finalizers");
   for (auto& x : *meta.finalizers)
     if (std::find(before.begin(), before.end(), x) == before.end())
-      return failure{ec::invalid_resource,
-                     "metadata.finalizers: cannot add a finalizer, because the "
-                     "object is being deleted",
-                     "metadata.finalizers"};
+      return invalid_field(
+        "metadata.finalizers",
+        "cannot add a finalizer, because the object is being deleted");
   return {};
 }
 
@@ -248,8 +247,7 @@ bool is_deleting(const json::object& document) {
 }
 
 bool has_finalizers(const json::object& document) {
-  auto* x = find_path(document, "metadata.finalizers");
-  return x && x->is_array() && !x->get_array().empty();
+  return !array_at(document, "metadata.finalizers").empty();
 }
 
 uint64_t generation_of(const json::object& document) {

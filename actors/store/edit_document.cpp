@@ -21,16 +21,10 @@ void keep_unnamed(const json::object& old, metadata& meta) {
   if (auto* paused = annotations.if_contains(paused_key);
       paused && !meta.annotations.contains(paused_key))
     meta.annotations[paused_key] = *paused;
-  auto list = [&](const char* path) -> std::optional<json::array> {
-    auto* x = find_path(old, path);
-    if (!x || !x->is_array())
-      return {};
-    return x->get_array();
-  };
   if (!meta.finalizers)
-    meta.finalizers = list("metadata.finalizers");
+    meta.finalizers = array_at(old, "metadata.finalizers");
   if (!meta.owners)
-    meta.owners = list("metadata.ownerReferences");
+    meta.owners = array_at(old, "metadata.ownerReferences");
 }
 
 /// Combines the client's fields with the server's metadata.
@@ -55,7 +49,7 @@ json::object merged(const resource_kind& kind, const json::object& given,
     if (field.name == "spec")
       made["spec"] = json::object{};
   for (auto& [key, x] : given)
-    if (!is_frame({key.data(), key.size()}) && !x.is_null())
+    if (!is_frame(key) && !x.is_null())
       made[key] = x;
   return made;
 }

@@ -167,8 +167,7 @@ result<json::object> apply_fields(const resource_kind& kind,
   if (!merged)
     return merged.error();
   auto made = std::move(merged->get_object());
-  auto& meta = made["metadata"].is_object() ? made["metadata"].get_object()
-                                            : made["metadata"].emplace_object();
+  auto& meta = ensure_object(made["metadata"]);
   for (auto key : {"name", "namespace", "uid", "resourceVersion"})
     if (auto* x = find_path(wanted, "metadata." + std::string{key}))
       meta[key] = *x;

@@ -115,7 +115,7 @@ std::vector<std::string> drop_unknown(const resource_kind& kind,
   std::vector<std::string> warnings;
   if (validation == field_validation::strict)
     return warnings;
-  auto unknown = unknown_fields(*kind.fields, given, true);
+  auto unknown = drop_unknown_fields(*kind.fields, given);
   if (validation == field_validation::ignore)
     return warnings;
   for (size_t i = 0; i < std::min(unknown.size(), warnings_max); ++i)

@@ -32,8 +32,7 @@ std::unique_ptr<const log_part> log_of(const stored_object& x,
   made->info.namespace_name = x.namespace_name();
   made->info.name = x.kind->run_name(x.name());
   made->info.in_memory = manifest->in_memory;
-  const auto* opened = find_path(document, "status.eventd.opened");
-  made->opened = opened && opened->is_bool() && opened->get_bool();
+  made->opened = is_true_at(document, "status.eventd.opened");
   made->rank = x.kind->rank;
   made->settings = manifest->settings;
   made->delivery = std::move(manifest->delivery);
@@ -81,20 +80,17 @@ std::vector<std::string> targets_of(const resource_kind* kind,
 
 std::vector<std::string> owners_of(const json::object& document) {
   std::vector<std::string> found;
-  const auto* owners = find_path(document, "metadata.ownerReferences");
-  if (owners && owners->is_array())
-    for (const auto& x : owners->get_array())
-      if (x.is_object())
-        if (auto uid = string_at(x.get_object(), "uid"); !uid.empty())
-          found.emplace_back(uid);
+  for (const auto* x : objects_at(document, "metadata.ownerReferences"))
+    if (auto uid = string_at(*x, "uid"); !uid.empty())
+      found.emplace_back(uid);
   return found;
 }
 
 /// Returns the document for a namespace that nobody has created.
-std::string space_document(const resource_kind& kind, std::string_view name) {
+std::string space_document(std::string_view name) {
   return json::serialize(
-    json::object{{"apiVersion", kind.api_version()},
-                 {"kind", kind.name},
+    json::object{{"apiVersion", namespace_kind.api_version()},
+                 {"kind", namespace_kind.name},
                  {"metadata",
                   {{"name", name},
                    {"uid", "namespace-" + std::string{name}},
@@ -121,7 +117,6 @@ bool matches(const object_query& what, const stored_object& x) {
 }
 
 object_table::object_table() {
-  spaces_ = &namespace_kind;
   // "default" always exists, because requests without a namespace use it.
   spaces_used_["default"] = 1;
   imply_space("default", 0);
@@ -182,7 +177,7 @@ table_row object_table::set(const std::string& key, table_row row,
 table_row object_table::remove(const std::string& key, uint64_t version) {
   auto before = set(key, {}, version);
   // A namespace exists as long as it is in use.
-  if (before.object && before.object->kind == spaces_ && spaces_
+  if (before.object && before.object->kind == &namespace_kind
       && spaces_used_.contains(before.object->name()))
     imply_space(before.object->name(), version);
   return before;
@@ -200,9 +195,9 @@ void object_table::leave(const stored_object& x) {
 
 void object_table::imply_space(std::string_view name, uint64_t version) {
   auto x = std::make_shared<stored_object>();
-  x->key = spaces_->key("", name);
-  x->kind = spaces_;
-  x->text = std::make_shared<const std::string>(space_document(*spaces_, name));
+  x->key = namespace_kind.key("", name);
+  x->kind = &namespace_kind;
+  x->text = std::make_shared<const std::string>(space_document(name));
   x->version = version;
   table_row row;
   row.implied = true;
@@ -215,11 +210,11 @@ void object_table::imply_space(std::string_view name, uint64_t version) {
 void object_table::count_space(const stored_object& x, bool came,
                                uint64_t version) {
   std::string name{x.namespace_name()};
-  if (!spaces_ || name.empty() || !x.kind)
+  if (name.empty() || !x.kind)
     return;
   auto& used = spaces_used_[name];
   used += came ? 1 : -1;
-  const auto* row = find(spaces_->key("", name));
+  const auto* row = find(namespace_kind.key("", name));
   if (used > 0 && !row)
     imply_space(name, version);
   if (used > 0)

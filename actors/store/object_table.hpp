@@ -121,7 +121,6 @@ private:
   void imply_space(std::string_view name, uint64_t version);
   void remember(object_change x);
 
-  const resource_kind* spaces_ = nullptr; ///< The kind of namespaces, if any.
   std::map<std::string, table_row, std::less<>> rows_;
   index users_; ///< Pairs of a key, and the key of an object that refers to it.
   /// Pairs of an owner's uid, and the key of an object that it owns.

@@ -46,11 +46,9 @@ bool is_entry_name(std::string_view x) {
 result<void> admit_config_map(const json::object& given,
                               const json::object* current) {
   for (const auto& [key, value] : object_at(given, "binaryData"))
-    if (object_at(given, "data").contains(key)) {
-      auto path = path_to("binaryData", key);
-      return failure{ec::invalid_resource,
-                     path + ": the same key is also in data", path};
-    }
+    if (object_at(given, "data").contains(key))
+      return invalid_field(path_to("binaryData", key),
+                           "the same key is also in data");
   return admit_entries(given, current, {"data", "binaryData"});
 }
 
@@ -59,28 +57,20 @@ result<void> admit_config_map(const json::object& given,
 result<void> admit_entries(const json::object& given,
                            const json::object* current,
                            std::initializer_list<std::string_view> fields) {
-  auto is_immutable = [](const json::object& x) {
-    const auto* flag = x.if_contains("immutable");
-    return flag && *flag == true;
-  };
-  auto is_fixed = current && is_immutable(*current);
+  auto is_fixed = current && is_true_at(*current, "immutable");
   for (auto field : fields) {
     for (const auto& [key, value] : object_at(given, field))
-      if (!is_entry_name(key)) {
-        auto path = path_to(std::string{field}, key);
-        return failure{ec::invalid_resource,
-                       path
-                         + ": the name must be letters, digits, '-', '_' or "
-                           "'.', and at most 253 characters long",
-                       path};
-      }
+      if (!is_entry_name(key))
+        return invalid_field(path_to(std::string{field}, key),
+                             "the name must be letters, digits, '-', '_' or "
+                             "'.', and at most 253 characters long");
     if (is_fixed && object_at(given, field) != object_at(*current, field))
       return failure{ec::immutable_field,
                      std::string{field}
                        + ": cannot be changed, because immutable is set",
                      std::string{field}};
   }
-  if (is_fixed && !is_immutable(given))
+  if (is_fixed && !is_true_at(given, "immutable"))
     return failure{ec::immutable_field,
                    "immutable: cannot be unset; delete the object and create "
                    "it again",

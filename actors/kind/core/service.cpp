@@ -84,10 +84,7 @@ std::string show_external(const json::object& document) {
 /// Returns a text such as "80/TCP,443:30443/TCP".
 std::string show_ports(const json::object& document) {
   std::string made;
-  const auto* list = find_path(document, "spec.ports");
-  if (!list || !list->is_array())
-    return "<none>";
-  for (const auto& x : list->get_array()) {
+  for (const auto& x : array_at(document, "spec.ports")) {
     const auto& one = x.get_object();
     made += (made.empty() ? "" : ",") + std::to_string(number_at(one, "port"));
     if (auto node = number_at(one, "nodePort"); node > 0)
@@ -131,15 +128,12 @@ constexpr auto columns = std::to_array<column>({
 
 result<void> admit_core_service(const json::object& given,
                                 const json::object* current) {
-  const auto* list = find_path(given, "spec.ports");
   size_t i = 0;
-  for (const auto& x :
-       list && list->is_array() ? list->get_array() : json::array{}) {
+  for (const auto& x : array_at(given, "spec.ports")) {
     auto port = number_at(x.get_object(), "port");
-    if (port < 1 || port > 65'535) {
-      auto path = "spec.ports[" + std::to_string(i) + "].port";
-      return failure{ec::invalid_resource, path + ": must be 1 to 65535", path};
-    }
+    if (port < 1 || port > 65'535)
+      return invalid_field("spec.ports[" + std::to_string(i) + "].port",
+                           "must be 1 to 65535");
     ++i;
   }
   return admit_service(given, current);

@@ -30,9 +30,7 @@ constexpr auto fields = std::to_array<field>({
 constexpr schema whole{value_type::object, fields};
 
 std::string count_secrets(const json::object& document) {
-  const auto* list = find_path(document, "secrets");
-  return std::to_string(list && list->is_array() ? list->get_array().size()
-                                                 : 0);
+  return std::to_string(array_at(document, "secrets").size());
 }
 
 constexpr auto short_names = std::to_array<std::string_view>({"sa"});

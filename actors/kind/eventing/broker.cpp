@@ -25,13 +25,10 @@ constexpr auto spec_fields = std::to_array<field>({
    "The default delivery options for the Triggers of this Broker."},
 });
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "The settings of the Broker."},
-  shapes::status(shapes::addressable),
-});
+constexpr auto fields = shapes::spec_and_status(
+  spec, "The settings of the Broker.", shapes::addressable);
 constexpr schema whole{value_type::object, fields};
 
-constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
 constexpr auto condition_names = std::to_array<resource_kind::renamed>({
   {"BackingChannelReady", "IngressReady"},
   {"BackingChannelReady", "TriggerChannelReady"},
@@ -70,7 +67,7 @@ const resource_kind broker_kind{
   .singular = "broker",
   .about = "Receives and stores events. Its Triggers select and deliver them.",
   .categories = shapes::eventing_categories,
-  .aliases = broker_parts::aliases,
+  .aliases = v1beta1_alias,
   .names = name_form::label,
   .since = filters_protocol,
   .fields = &broker_parts::whole,

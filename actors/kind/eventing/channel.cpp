@@ -35,10 +35,8 @@ constexpr auto spec_fields = std::to_array<field>({
    false, true},
 });
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "The settings of the Channel."},
-  shapes::status(shapes::addressable),
-});
+constexpr auto fields = shapes::spec_and_status(
+  spec, "The settings of the Channel.", shapes::addressable);
 constexpr schema whole{value_type::object, fields};
 
 constexpr auto short_names = std::to_array<std::string_view>({"chan"});
@@ -89,9 +87,7 @@ resolution old_channel_address(const json::object& document,
   if (auto why = problem_of_provisioner(document); !why.empty())
     return {{}, "BackendNotSupported", why};
   return {channel_url(string_at(document, "metadata.namespace"),
-                      string_at(document, "metadata.name")),
-          {},
-          {}};
+                      string_at(document, "metadata.name"))};
 }
 
 } // namespace

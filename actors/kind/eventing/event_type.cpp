@@ -45,21 +45,18 @@ constexpr auto spec_fields = std::to_array<field>({
   {"description", &schemas::text, "What the events mean."},
 });
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "Describes the events, and says where to find them."},
-  shapes::status(shapes::judged),
-});
+constexpr auto fields = shapes::spec_and_status(
+  spec, "Describes the events, and says where to find them.", shapes::judged);
 constexpr schema whole{value_type::object, fields};
 
 /// Returns the value of an attribute from its own field at `path`, or else from
 /// the list `spec.attributes`.
 std::string value_of(const json::object& x, std::string_view path,
                      std::string_view name) {
-  const auto* list = find_path(x, "spec.attributes");
-  if (string_at(x, path).empty() && list && list->is_array())
-    for (const auto& entry : list->get_array())
-      if (entry.is_object() && string_at(entry.get_object(), "name") == name)
-        return std::string{string_at(entry.get_object(), "value")};
+  if (string_at(x, path).empty())
+    for (const auto* entry : objects_at(x, "spec.attributes"))
+      if (string_at(*entry, "name") == name)
+        return std::string{string_at(*entry, "value")};
   return std::string{string_at(x, path)};
 }
 

@@ -12,10 +12,8 @@ namespace {
 
 namespace provisioner_parts {
 
-constexpr auto fields = std::to_array<field>({
-  {"spec", &schemas::open_object, "Stored, but has no effect."},
-  shapes::status(shapes::judged),
-});
+constexpr auto fields = shapes::spec_and_status(
+  schemas::open_object, "Stored, but has no effect.", shapes::judged);
 constexpr schema whole{value_type::object, fields};
 constexpr auto short_names = std::to_array<std::string_view>({"ccp"});
 /// `Ready` is its only condition.
@@ -25,7 +23,7 @@ constexpr auto condition_names
 } // namespace provisioner_parts
 
 standing judge_provisioner(const json::object&, const service_map&) {
-  return {{{"Provisioned", condition_status::yes, {}, {}}}, {}};
+  return {{{"Provisioned", condition_status::yes}}, {}};
 }
 
 } // namespace

@@ -35,10 +35,8 @@ constexpr auto spec_fields = std::to_array<field>({
   {"generation", &schemas::integer, "Not used.", 0, false, true},
 });
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "Which events to deliver, and where."},
-  shapes::status(shapes::followed),
-});
+constexpr auto fields = shapes::spec_and_status(
+  spec, "Which events to deliver, and where.", shapes::followed);
 constexpr schema whole{value_type::object, fields};
 
 constexpr auto condition_names = std::to_array<resource_kind::renamed>({

@@ -45,19 +45,15 @@ constexpr auto status_fields = std::to_array<field>({
   {"conditions", &shapes::conditions,
    "Whether the Trigger is ready, and if not, why."},
   {"subscriberUri", &schemas::uri, "The URL to which the events are sent."},
-  {"deadLetterSinkUri", &schemas::uri,
-   "The URL that receives the events that could not be delivered."},
-  {"observedGeneration", &schemas::integer,
-   "The latest metadata.generation that eventd has applied."},
+  shapes::dead_letter_uri,
+  shapes::applied_generation,
   {"eventd", &schemas::open_object,
    "The progress of the delivery: offset, lag and counters."},
 });
 constexpr schema status{value_type::object, status_fields};
 
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "Which events to deliver, and where."},
-  shapes::status(status),
-});
+constexpr auto fields = shapes::spec_and_status(
+  spec, "Which events to deliver, and where.", status);
 constexpr schema whole{value_type::object, fields};
 
 constexpr auto columns = std::to_array<column>({
@@ -70,7 +66,6 @@ constexpr auto columns = std::to_array<column>({
   reason_column,
 });
 
-constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
 constexpr auto condition_names = std::to_array<resource_kind::renamed>({
   {"AddedToChannel", "SubscriptionReady"},
 });
@@ -158,7 +153,7 @@ const resource_kind trigger_kind{
   .singular = "trigger",
   .about = "Delivers the matching events of one Broker to one subscriber.",
   .categories = shapes::eventing_categories,
-  .aliases = trigger_parts::aliases,
+  .aliases = v1beta1_alias,
   .since = filters_protocol,
   .fields = &trigger_parts::whole,
   .columns = trigger_parts::columns,

@@ -121,10 +121,8 @@ json::object to_channel(const std::string& name) {
 std::vector<json::object> steps_of(const json::object& flow,
                                    std::string_view list) {
   std::vector<json::object> made;
-  const auto* steps = find_path(object_at(flow, "spec"), list);
-  if (steps && steps->is_array())
-    for (const auto& x : steps->get_array())
-      made.push_back(x.is_object() ? x.get_object() : json::object{});
+  for (const auto& x : array_at(object_at(flow, "spec"), list))
+    made.push_back(x.is_object() ? x.get_object() : json::object{});
   return made;
 }
 
@@ -167,9 +165,7 @@ resolution flow_address(const json::object& flow, const service_map&) {
             "AddressUnknown",
             std::string{kind.name} + " '" + name + "' has no address yet"};
   return {
-    channel_url(string_at(flow, "metadata.namespace"), kind.run_name(name)),
-    {},
-    {}};
+    channel_url(string_at(flow, "metadata.namespace"), kind.run_name(name))};
 }
 
 std::vector<reference> flow_references(const json::object& flow) {

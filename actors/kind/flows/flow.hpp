@@ -120,7 +120,6 @@ inline constexpr schema part{value_type::object, part_fields};
 
 inline constexpr auto categories
   = std::to_array<std::string_view>({"all", "knative", "flows"});
-inline constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
 
 } // namespace flow_shapes
 

@@ -56,10 +56,8 @@ constexpr auto status_fields = std::to_array<field>({
 });
 constexpr schema status{value_type::object, status_fields};
 
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "The branches, and where their replies go."},
-  shapes::status(status),
-});
+constexpr auto fields = shapes::spec_and_status(
+  spec, "The branches, and where their replies go.", status);
 constexpr schema whole{value_type::object, fields};
 
 } // namespace parallel_parts
@@ -127,7 +125,7 @@ const resource_kind parallel_kind{
   .singular = "parallel",
   .about = "Sends each event to several branches, which run independently.",
   .categories = flow_shapes::categories,
-  .aliases = flow_shapes::aliases,
+  .aliases = v1beta1_alias,
   .names = name_form::label,
   .since = flows_protocol,
   .fields = &parallel_parts::whole,

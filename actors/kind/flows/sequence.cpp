@@ -43,10 +43,8 @@ constexpr auto status_fields = std::to_array<field>({
 });
 constexpr schema status{value_type::object, status_fields};
 
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "The steps, and where the last reply goes."},
-  shapes::status(status),
-});
+constexpr auto fields = shapes::spec_and_status(
+  spec, "The steps, and where the last reply goes.", status);
 constexpr schema whole{value_type::object, fields};
 
 } // namespace sequence_parts
@@ -90,7 +88,7 @@ const resource_kind sequence_kind{
   .singular = "sequence",
   .about = "Passes each event through several subscribers, one after another.",
   .categories = flow_shapes::categories,
-  .aliases = flow_shapes::aliases,
+  .aliases = v1beta1_alias,
   .names = name_form::label,
   .since = flows_protocol,
   .fields = &sequence_parts::whole,

@@ -38,15 +38,12 @@ constexpr auto spec_fields = std::to_array<field>({
   shapes::subscribers,
 });
 constexpr schema channel_spec{value_type::object, spec_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &channel_spec,
-   "The settings of the Channel. They cannot be changed."},
-  shapes::status(shapes::addressable),
-});
+constexpr auto fields = shapes::spec_and_status(
+  channel_spec, "The settings of the Channel. They cannot be changed.",
+  shapes::addressable);
 constexpr schema channel_fields{value_type::object, fields};
 
 constexpr auto short_names = std::to_array<std::string_view>({"ch"});
-constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
 
 } // namespace channel_parts
 
@@ -111,10 +108,9 @@ result<void> admit_log(const json::object& given, const json::object* current) {
     return ok;
   if (const auto* x = find_path(given, "spec.subscribers");
       x && !x->is_null() && *x != json::array{})
-    return failure{ec::invalid_resource,
-                   "spec.subscribers: is filled in by the server; create "
-                   "Subscriptions instead",
-                   "spec.subscribers"};
+    return invalid_field(
+      "spec.subscribers",
+      "is filled in by the server; create Subscriptions instead");
   if (!current)
     return {};
   auto stored = read_channel(*current);
@@ -149,7 +145,7 @@ const resource_kind channel_kind{
   .about = "A named, ordered stream of events.",
   .short_names = channel_parts::short_names,
   .categories = shapes::channel_categories,
-  .aliases = channel_parts::aliases,
+  .aliases = v1beta1_alias,
   .names = name_form::label,
   .since = first_protocol,
   .fields = &channel_parts::channel_fields,

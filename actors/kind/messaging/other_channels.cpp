@@ -20,10 +20,8 @@ constexpr field delivery{
 constexpr auto in_memory_spec_fields
   = std::to_array<field>({delivery, shapes::subscribers});
 constexpr schema in_memory_spec{value_type::object, in_memory_spec_fields};
-constexpr auto in_memory_fields = std::to_array<field>({
-  {"spec", &in_memory_spec, "The settings of the channel."},
-  shapes::status(shapes::addressable),
-});
+constexpr auto in_memory_fields = shapes::spec_and_status(
+  in_memory_spec, "The settings of the channel.", shapes::addressable);
 constexpr schema in_memory{value_type::object, in_memory_fields};
 
 constexpr auto kafka_spec_fields = std::to_array<field>({
@@ -35,10 +33,8 @@ constexpr auto kafka_spec_fields = std::to_array<field>({
   shapes::subscribers,
 });
 constexpr schema kafka_spec{value_type::object, kafka_spec_fields};
-constexpr auto kafka_fields = std::to_array<field>({
-  {"spec", &kafka_spec, "Stored, but has no effect."},
-  shapes::status(shapes::addressable),
-});
+constexpr auto kafka_fields = shapes::spec_and_status(
+  kafka_spec, "Stored, but has no effect.", shapes::addressable);
 constexpr schema kafka{value_type::object, kafka_fields};
 
 constexpr auto nats_spec_fields = std::to_array<field>({
@@ -51,13 +47,10 @@ constexpr auto nats_spec_fields = std::to_array<field>({
   shapes::subscribers,
 });
 constexpr schema nats_spec{value_type::object, nats_spec_fields};
-constexpr auto nats_fields = std::to_array<field>({
-  {"spec", &nats_spec, "Stored, but has no effect."},
-  shapes::status(shapes::addressable),
-});
+constexpr auto nats_fields = shapes::spec_and_status(
+  nats_spec, "Stored, but has no effect.", shapes::addressable);
 constexpr schema nats{value_type::object, nats_fields};
 
-constexpr auto v1beta1 = std::to_array<std::string_view>({"v1beta1"});
 constexpr auto in_memory_names = std::to_array<std::string_view>({"imc"});
 constexpr auto kafka_names = std::to_array<std::string_view>({"kc"});
 constexpr auto nats_names = std::to_array<std::string_view>({"natsjsmc"});
@@ -98,7 +91,7 @@ const resource_kind in_memory_channel_kind{
            "events on disk by default.",
   .short_names = other_channel_parts::in_memory_names,
   .categories = shapes::channel_categories,
-  .aliases = other_channel_parts::v1beta1,
+  .aliases = v1beta1_alias,
   .names = name_form::label,
   .fields = &other_channel_parts::in_memory,
   .columns = shapes::channel_columns,
@@ -120,7 +113,7 @@ const resource_kind kafka_channel_kind{
            "become ready yet.",
   .short_names = other_channel_parts::kafka_names,
   .categories = shapes::channel_categories,
-  .aliases = other_channel_parts::v1beta1,
+  .aliases = v1beta1_alias,
   .names = name_form::label,
   .fields = &other_channel_parts::kafka,
   .columns = shapes::channel_columns,

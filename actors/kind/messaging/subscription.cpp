@@ -36,14 +36,11 @@ constexpr auto spec_fields = std::to_array<field>({
 });
 constexpr schema spec{value_type::object, spec_fields};
 
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "Which events to deliver, and where."},
-  shapes::status(shapes::followed),
-});
+constexpr auto fields = shapes::spec_and_status(
+  spec, "Which events to deliver, and where.", shapes::followed);
 constexpr schema subscription_fields{value_type::object, fields};
 
 constexpr auto short_names = std::to_array<std::string_view>({"sub"});
-constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
 
 } // namespace subscription_parts
 
@@ -260,7 +257,7 @@ const resource_kind subscription_kind{
   .about = "Delivers the events of one Channel to one subscriber.",
   .short_names = subscription_parts::short_names,
   .categories = shapes::eventing_categories,
-  .aliases = subscription_parts::aliases,
+  .aliases = v1beta1_alias,
   .since = first_protocol,
   .fields = &subscription_parts::subscription_fields,
   .columns = shapes::knative_columns,

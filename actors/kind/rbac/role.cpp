@@ -40,7 +40,6 @@ constexpr auto cluster_fields = std::to_array<field>({
 });
 constexpr schema cluster_whole{value_type::object, cluster_fields};
 
-constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
 constexpr auto columns = std::to_array<column>({
   name_column,
   {"Created At", "metadata.creationTimestamp", "When it was created."},
@@ -49,8 +48,7 @@ constexpr auto columns = std::to_array<column>({
 } // namespace role_parts
 
 bool has_items(const json::object& rule, std::string_view key) {
-  const auto* x = rule.if_contains(key);
-  return x && x->is_array() && !x->get_array().empty();
+  return !array_at(rule, key).empty();
 }
 
 /// Returns the wrong field of a rule and the reason, or two empty texts.
@@ -72,18 +70,13 @@ problem_of_rule(const json::object& rule, bool is_namespaced) {
 }
 
 result<void> admit_rules(const json::object& given, const json::object*) {
-  const auto* rules = given.if_contains("rules");
-  if (!rules || !rules->is_array())
-    return {};
   auto is_namespaced = string_at(given, "kind") == "Role";
   size_t i = 0;
-  for (const auto& rule : rules->get_array()) {
+  for (const auto& rule : array_at(given, "rules")) {
     auto [key, why] = problem_of_rule(rule.get_object(), is_namespaced);
-    if (!why.empty()) {
-      auto path = path_to("rules[" + std::to_string(i) + ']', key);
-      return failure{ec::invalid_resource, path + ": " + std::string{why},
-                     path};
-    }
+    if (!why.empty())
+      return invalid_field(path_to("rules[" + std::to_string(i) + ']', key),
+                           std::string{why});
     ++i;
   }
   return {};
@@ -98,7 +91,7 @@ const resource_kind role_kind{
   .plural = "roles",
   .singular = "role",
   .about = "A set of permissions in one namespace.",
-  .aliases = role_parts::aliases,
+  .aliases = v1beta1_alias,
   .names = name_form::segment,
   .fields = &role_parts::whole,
   .columns = role_parts::columns,
@@ -113,7 +106,7 @@ const resource_kind cluster_role_kind{
   .singular = "clusterrole",
   .about
   = "A set of permissions that can be granted in any namespace, or in all.",
-  .aliases = role_parts::aliases,
+  .aliases = v1beta1_alias,
   .is_namespaced = false,
   .names = name_form::segment,
   .fields = &role_parts::cluster_whole,

@@ -51,10 +51,7 @@ std::string show_role(const json::object& document) {
 /// Returns the names of the subjects of one kind: "ann, bob".
 std::string names_of(const json::object& document, std::string_view kind) {
   std::string made;
-  const auto* list = document.if_contains("subjects");
-  if (!list || !list->is_array())
-    return made;
-  for (const auto& x : list->get_array()) {
+  for (const auto& x : array_at(document, "subjects")) {
     const auto& one = x.get_object();
     if (string_at(one, "kind") != kind)
       continue;
@@ -78,7 +75,6 @@ std::string show_accounts(const json::object& document) {
   return names_of(document, "ServiceAccount");
 }
 
-constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
 constexpr auto columns = std::to_array<column>({
   name_column,
   {"Role", "roleRef.name", "The role that is granted.", false, false,
@@ -94,22 +90,17 @@ constexpr auto columns = std::to_array<column>({
 
 result<void> admit_binding(const json::object& given,
                            const json::object* current) {
-  auto refuse = [](const std::string& path, const std::string& why) {
-    return failure{ec::invalid_resource, path + ": " + why, path};
-  };
   bool is_namespaced = string_at(given, "kind") == "RoleBinding";
   if (!is_namespaced && string_at(given, "roleRef.kind") != "ClusterRole")
-    return refuse("roleRef.kind",
-                  "a ClusterRoleBinding can only grant a ClusterRole");
-  const auto* subjects = given.if_contains("subjects");
+    return invalid_field("roleRef.kind",
+                         "a ClusterRoleBinding can only grant a ClusterRole");
   size_t i = 0;
-  for (const auto& x : subjects && subjects->is_array() ? subjects->get_array()
-                                                        : json::array{}) {
+  for (const auto& x : array_at(given, "subjects")) {
     const auto& one = x.get_object();
     if (!is_namespaced && string_at(one, "kind") == "ServiceAccount"
         && string_at(one, "namespace").empty())
-      return refuse("subjects[" + std::to_string(i) + "].namespace",
-                    "is required for a ServiceAccount");
+      return invalid_field("subjects[" + std::to_string(i) + "].namespace",
+                           "is required for a ServiceAccount");
     ++i;
   }
   using role_binding_parts::show_role;
@@ -127,7 +118,7 @@ const resource_kind role_binding_kind{
   .plural = "rolebindings",
   .singular = "rolebinding",
   .about = "Grants a role in one namespace.",
-  .aliases = role_binding_parts::aliases,
+  .aliases = v1beta1_alias,
   .names = name_form::segment,
   .fields = &role_binding_parts::whole,
   .columns = role_binding_parts::columns,
@@ -141,7 +132,7 @@ const resource_kind cluster_role_binding_kind{
   .plural = "clusterrolebindings",
   .singular = "clusterrolebinding",
   .about = "Grants a ClusterRole in all namespaces.",
-  .aliases = role_binding_parts::aliases,
+  .aliases = v1beta1_alias,
   .is_namespaced = false,
   .names = name_form::segment,
   .fields = &role_binding_parts::whole,

@@ -36,12 +36,11 @@ constexpr auto status_fields = std::to_array<field>({
    "The latest metadata.generation that eventd has seen."},
 });
 constexpr schema status{value_type::object, status_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec,
-   "Stored, but has no effect. To say where events for the Service go, set the "
-   "annotation eventd.dev/url."},
-  shapes::status(status),
-});
+constexpr auto fields = shapes::spec_and_status(
+  spec,
+  "Stored, but has no effect. To say where events for the Service go, set the "
+  "annotation eventd.dev/url.",
+  status);
 constexpr schema whole{value_type::object, fields};
 
 constexpr auto short_names
@@ -66,8 +65,7 @@ standing judge_service(const json::object& document,
   if (!found.ok())
     return {
       {{"RoutesReady", condition_status::no, found.reason, found.message}}, {}};
-  return {{{"RoutesReady", condition_status::yes, {}, {}}},
-          {{"url", found.uri}}};
+  return {{{"RoutesReady", condition_status::yes}}, {{"url", found.uri}}};
 }
 
 } // namespace

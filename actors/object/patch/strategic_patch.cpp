@@ -91,7 +91,7 @@ public:
       else if (x.is_array())
         lists[key].elements = &x.get_array();
       else if (x.is_object())
-        merge(schema_of(shape, key), object_in(target, key), x.get_object(),
+        merge(schema_of(shape, key), ensure_object(target[key]), x.get_object(),
               field);
       else
         target[key] = x;
@@ -110,11 +110,6 @@ private:
   void refuse(const std::string& path, const std::string& why) {
     if (!problem)
       problem = failure{ec::invalid_request, path + ": " + why, path};
-  }
-
-  static json::object& object_in(json::object& target, std::string_view key) {
-    auto& x = target[key];
-    return x.is_object() ? x.get_object() : x.emplace_object();
   }
 
   void retain(json::object& target, const json::object& patch,

@@ -65,7 +65,7 @@ TEST_CASE("a document of the right form passes", "[kind][check]") {
   }
   auto exported = tests::document(R"({"status": {"text": 1, "more": 2}})");
   CHECK(check(sample::whole, exported).has_value());
-  CHECK(unknown_fields(sample::whole, std::as_const(exported)).empty());
+  CHECK(unknown_fields(sample::whole, exported).empty());
 }
 
 TEST_CASE(
@@ -118,10 +118,10 @@ TEST_CASE("unknown fields are found at any depth, and dropped if asked",
       "items": [{"name": "a", "nane": "b"}]}})");
   const std::vector<std::string> unknown{"metadata.label", "spec.items[0].nane",
                                          "spec.txt", "dat"};
-  CHECK(unknown_fields(sample::whole, given, false) == unknown);
+  CHECK(unknown_fields(sample::whole, given) == unknown);
   CHECK(given.contains("dat"));
-  CHECK(unknown_fields(sample::whole, given, true) == unknown);
-  CHECK(unknown_fields(sample::whole, given, false).empty());
+  CHECK(drop_unknown_fields(sample::whole, given) == unknown);
+  CHECK(unknown_fields(sample::whole, given).empty());
   CHECK_FALSE(given.contains("dat"));
   CHECK(string_at(given, "spec.text") == "x");
 }

@@ -73,6 +73,11 @@ TEST_CASE("members are found by path", "[resource][document]") {
   CHECK(find_path(given, "a.b.s.t") == nullptr);
   CHECK(object_at(given, "a.b").size() == 2);
   CHECK(object_at(given, "m").empty());
+  auto more = tests::document(R"({"a": {"list": [1, 2], "flag": true}})");
+  CHECK(array_at(more, "a.list").size() == 2);
+  CHECK(array_at(more, "a.flag").empty());
+  CHECK(is_true_at(more, "a.flag"));
+  CHECK_FALSE(is_true_at(more, "a.list"));
 }
 
 TEST_CASE("a body must be one JSON object within the depth",

@@ -86,16 +86,4 @@ TEST_CASE("what is not a duration is refused in words that help",
   }
 }
 
-TEST_CASE("a duration is written in its shortest form and reads back the same",
-          "[resource][duration]") {
-  CHECK(format_duration(0) == "PT0S");
-  CHECK(format_duration(500) == "PT0.5S");
-  CHECK(format_duration(1) == "PT0.001S");
-  CHECK(format_duration(604'800'000) == "P7D");
-  CHECK(format_duration(120'000) == "PT2M");
-  CHECK(format_duration(90'061'050) == "P1DT1H1M1.05S");
-  for (int64_t ms : {0, 1, 999, 1'000, 59'999, 3'600'000, 86'400'001})
-    CHECK(*parse_duration(format_duration(ms)) == ms);
-}
-
 } // namespace eventd::actors

@@ -41,7 +41,7 @@ TEST_CASE("a Channel of 2019 is a log if its provisioner kept events in memory",
     CHECK(admitted(old_channel_kind, given).has_value());
     auto why = old_channel_kind.read_log(given)->no_log;
     CHECK(why.find(name) != std::string::npos);
-    CHECK(address_of(old_channel_kind, given, {}).message == why);
+    CHECK(old_channel_kind.address(given, {}).message == why);
   }
 }
 

@@ -53,12 +53,12 @@ TEST_CASE("a channel without a backend says so, and so do references to it",
     CHECK(judged.conditions[0].type == "Addressable");
     CHECK(judged.conditions[0].status == condition_status::no);
     CHECK(judged.conditions[0].message.find(kind->name) != std::string::npos);
-    CHECK(address_of(*kind, given, {}).reason == "BackendNotSupported");
+    CHECK(kind->address(given, {}).reason == "BackendNotSupported");
   }
-  CHECK(
-    address_of(in_memory_channel_kind, object_of(in_memory_channel_kind), {})
-      .uri
-    == "http://shop-kn-channel.prod.svc.cluster.local");
+  auto in_memory = object_of(in_memory_channel_kind);
+  reference to{"messaging.knative.dev/v1", "InMemoryChannel", "prod", "shop"};
+  CHECK(address_of(to, &in_memory, {}).uri
+        == "http://shop-kn-channel.prod.svc.cluster.local");
 }
 
 } // namespace eventd::actors
