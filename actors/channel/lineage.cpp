@@ -7,6 +7,8 @@
 #include <array>
 #include <charconv>
 
+#include "storage/model/words.hpp"
+
 namespace eventd::actors {
 
 namespace {
@@ -39,8 +41,7 @@ std::string lineage::text() const {
 
 lineage lineage::parse(std::string_view text) {
   auto take = [&text] {
-    auto word = text.substr(0, text.find(' '));
-    text.remove_prefix(std::min(word.size() + 1, text.size()));
+    auto word = take_word(text);
     uint64_t x = 0;
     std::from_chars(word.data(), word.data() + word.size(), x, 16);
     return x;

@@ -7,23 +7,17 @@
 #include <cstring>
 
 #include "actors/object/document.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// Returns the text before the next `mark`, and removes both from `text`.
-std::string_view take_until(std::string_view& text, char mark) {
-  auto part = text.substr(0, text.find(mark));
-  text.remove_prefix(std::min(part.size() + 1, text.size()));
-  return part;
-}
-
 job_label label_for(std::string_view name, std::string resource) {
   // A type without an id names no resource.
   if (resource.ends_with('/'))
     resource.clear();
-  return {std::string{take_until(name, ';')}, std::move(resource)};
+  return {std::string{take_word(name, ';')}, std::move(resource)};
 }
 
 } // namespace
@@ -48,12 +42,12 @@ job_label label_of(const call_body& body) {
 bool fits_pattern(std::string_view text, std::string_view pattern) {
   if (pattern.find('*') == pattern.npos)
     return text == pattern;
-  auto first = take_until(pattern, '*');
+  auto first = take_word(pattern, '*');
   if (!text.starts_with(first))
     return false;
   text.remove_prefix(first.size());
   while (pattern.find('*') != pattern.npos) {
-    auto piece = take_until(pattern, '*');
+    auto piece = take_word(pattern, '*');
     const auto* found = static_cast<const char*>(
       ::memmem(text.data(), text.size(), piece.data(), piece.size()));
     if (!found)
@@ -67,7 +61,7 @@ bool takes_name(const group_member& member, std::string_view name) {
   if (member.names.empty() || name.empty())
     return true;
   for (std::string_view rest = member.names; !rest.empty();)
-    if (fits_pattern(name, take_until(rest, ' ')))
+    if (fits_pattern(name, take_word(rest)))
       return true;
   return false;
 }

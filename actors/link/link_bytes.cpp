@@ -11,6 +11,8 @@
 #include <caf/binary_deserializer.hpp>
 #include <caf/binary_serializer.hpp>
 
+#include "storage/model/words.hpp"
+
 namespace eventd::actors {
 
 namespace {
@@ -29,10 +31,9 @@ bool has_plain_types(caf::actor_system& system, std::string_view bytes) {
   if (source.begin_object(number, all))
     return false;
   for (std::string_view rest = all; !rest.empty();) {
-    auto name = rest.substr(0, rest.find('+'));
+    auto name = take_word(rest, '+');
     if (name.starts_with('@') && std::ranges::count(plain_types, name) == 0)
       return false;
-    rest.remove_prefix(std::min(name.size() + 1, rest.size()));
   }
   return true;
 }

@@ -28,13 +28,6 @@ inline bool is_printable_word(std::string_view text, size_t bytes_max) {
                                 [](char c) { return c > ' ' && c < 0x7f; });
 }
 
-/// Removes the first word and one space from the text, and returns the word.
-inline std::string_view take_word(std::string_view& text) {
-  auto word = text.substr(0, text.find(' '));
-  text.remove_prefix(std::min(text.size(), word.size() + 1));
-  return word;
-}
-
 /// Splits the text at each of the separators, and keeps empty parts.
 inline std::vector<std::string_view> split_at(std::string_view text,
                                               std::string_view separators) {

@@ -302,9 +302,7 @@ result<int64_t> parse_time(std::string_view text) {
   auto rest = text.substr(0, text.find('('));
   bool ok = true;
   while (ok && !rest.empty()) {
-    auto end = std::min(rest.find(' '), rest.size());
-    auto word = rest.substr(0, end);
-    rest.remove_prefix(std::min(end + 1, rest.size()));
+    auto word = take_word(rest);
     ok = typed.take(word.substr(0, word.find_last_not_of(',') + 1));
   }
   auto whole = typed.text();

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -22,6 +23,14 @@ bool is_subdomain(std::string_view x);
 inline constexpr std::string_view label_rule
   = "must be 1 to 63 lower case letters, digits or '-', and begin and end "
     "with a letter or digit";
+
+/// Returns the text before the first `mark`, and removes both from `rest`. If
+/// there is no mark, it takes everything.
+constexpr std::string_view take_word(std::string_view& rest, char mark = ' ') {
+  auto word = rest.substr(0, rest.find(mark));
+  rest.remove_prefix(std::min(word.size() + 1, rest.size()));
+  return word;
+}
 
 /// Reads a whole number in digits. Returns none if it has a sign or a space, or
 /// does not fit 64 bits.

@@ -5,7 +5,6 @@
 
 #include <utility>
 
-#include "actors/source/parsing.hpp"
 #include "storage/model/words.hpp"
 
 // A lane has these marks:

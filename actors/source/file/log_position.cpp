@@ -8,8 +8,8 @@
 #include <system_error>
 
 #include "actors/source/file/file_name.hpp"
-#include "actors/source/parsing.hpp"
 #include "storage/codec/crc32c.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 

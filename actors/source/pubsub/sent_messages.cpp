@@ -7,7 +7,6 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/source/parsing.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

@@ -23,9 +23,6 @@ TEST_CASE("a name has only the characters that its source allows",
 
 TEST_CASE("a mark keeps its empty words when it is split",
           "[source][parsing]") {
-  std::string_view rest = "a  b";
-  for (std::string_view word : {"a", "", "b", ""})
-    CHECK(take_word(rest) == word);
   CHECK(split_at("a, b,", ", ")
         == std::vector<std::string_view>{"a", "", "b", ""});
 }

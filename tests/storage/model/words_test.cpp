@@ -54,3 +54,9 @@ TEST_CASE("a size is understood with its unit", "[model][words]") {
     CHECK_FALSE(parse_size(bad));
   }
 }
+
+TEST_CASE("words are taken one by one, also empty ones", "[model][words]") {
+  std::string_view rest = "a  b";
+  for (std::string_view word : {"a", "", "b", ""})
+    CHECK(take_word(rest) == word);
+}
