@@ -170,9 +170,4 @@ void dedup_window::forget_from(log_offset first) {
   }
 }
 
-void dedup_window::clear() {
-  places_.clear();
-  order_.clear();
-}
-
 } // namespace eventd::actors

@@ -52,7 +52,6 @@ public:
 
   bool enabled() const { return window_ms_ > 0 && events_max_ > 0; }
   size_t size() const { return order_.size(); }
-  void clear();
 
 private:
   struct entry {

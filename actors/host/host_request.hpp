@@ -50,7 +50,7 @@ struct http_call {
 struct http_reply {
   int32_t status = 0;
   header_list headers; ///< Only in the first reply. Names are in lower case.
-  std::string body;    ///< At most `host_piece_bytes_max` for a stream.
+  std::string body;    ///< For a stream, only the next piece.
   bool is_last = true; ///< Nothing follows.
 };
 
@@ -60,8 +60,6 @@ struct http_reply {
 struct next_piece {
   int64_t timeout_ms = 30'000;
 };
-
-inline constexpr size_t host_piece_bytes_max = 256 * 1024;
 
 /// A lane has at most one stream or program. Opening another ends the first.
 using host_request = std::variant<http_call, next_piece, list_folder,

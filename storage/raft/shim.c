@@ -56,7 +56,6 @@ int shim_step(shim_raft *r, struct raft_event *event,
     return rv;
   update->hard_state
     = (u.flags & ((RAFT_UPDATE_CURRENT_TERM) | (RAFT_UPDATE_VOTED_FOR))) != 0;
-  update->state = (u.flags & (RAFT_UPDATE_STATE)) != 0;
   if (u.flags & (RAFT_UPDATE_MESSAGES)) {
     update->n_messages = u.messages.n;
     r->messages = u.messages.batch;

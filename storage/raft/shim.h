@@ -17,14 +17,8 @@ extern "C" {
 
 typedef struct shim_raft shim_raft;
 
-/* Values of raft_entry_type and raft_state, asserted in shim.c. */
+/* Values of raft_entry_type, asserted in shim.c. */
 enum { SHIM_COMMAND = 1, SHIM_BARRIER = 2, SHIM_CHANGE = 3 };
-enum {
-  SHIM_UNAVAILABLE = 0,
-  SHIM_FOLLOWER = 1,
-  SHIM_CANDIDATE = 2,
-  SHIM_LEADER = 3
-};
 
 struct shim_options {
   uint64_t id;
@@ -58,7 +52,6 @@ struct shim_update {
   uint64_t first_index; /* Not 0: persist entries from here on. */
   unsigned n_entries;
   unsigned char entry_types[64]; /* Of the first 64 of them. */
-  bool state;       /* Follower, candidate, leader changed. */
   bool installs;    /* The snapshot just received must be made durable. */
   unsigned n_messages; /* To other servers: shim_message_at(). */
 };

@@ -149,8 +149,6 @@ TEST_CASE_METHOD(window_world, "a dedup window takes a new length at once",
   CHECK(find("a", 1'100) == -1);
   window.set_window(10'000);
   CHECK(find("a", 10'999) == 7);
-  window.clear();
-  CHECK(find("a", 1'000) == -1);
 }
 
 TEST_CASE_METHOD(window_world, "a dedup window finds an event or takes it",
@@ -246,6 +244,4 @@ TEST_CASE("a dedup window says what a plain list would say",
     plain.expire(now);
     REQUIRE(window.size() == plain.list.size());
   }
-  window.clear();
-  CHECK(window.size() == 0);
 }
