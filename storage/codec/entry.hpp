@@ -67,6 +67,12 @@ struct events_header {
   log_time stored_at; ///< Wall clock; may go back: `clock_steps`.
 };
 
+/// Whether the payload of a command has events.
+inline bool holds_events(std::string_view payload) {
+  return !payload.empty()
+         && static_cast<payload_kind>(payload[0]) == payload_kind::events;
+}
+
 /// Appends the header; records follow it.
 void put_events_header(std::string& out, const events_header& x);
 

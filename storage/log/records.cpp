@@ -74,17 +74,24 @@ result<std::vector<log_record>> read_records(const database& from,
   return out;
 }
 
-result<raft_index> load_index(const database& from, state_row kind,
-                              shard_id shard) {
-  auto row = from.get(state_family, state_key(kind, shard));
-  if (!row)
-    return row.error();
-  if (!*row)
-    return raft_index{};
+result<std::optional<std::string>>
+body_of_row(result<std::optional<std::string>> row) {
+  if (!row || !*row)
+    return row;
   auto body = open_row(**row);
   if (!body)
     return body.error();
-  return raft_index{byte_reader{*body}.fixed<uint64_t>()};
+  return std::optional<std::string>{*body};
+}
+
+result<raft_index> load_index(const database& from, state_row kind,
+                              shard_id shard) {
+  auto body = body_of_row(from.get(state_family, state_key(kind, shard)));
+  if (!body)
+    return body.error();
+  if (!*body)
+    return raft_index{};
+  return raft_index{byte_reader{**body}.fixed<uint64_t>()};
 }
 
 } // namespace eventd::storage

@@ -29,6 +29,11 @@ result<std::vector<log_record>> read_records(const database& from,
                                              shard_id shard, raft_index first,
                                              raft_index last);
 
+/// Unseals what a `get` has returned, and passes on its error or its absence.
+/// @errors also as `open_row`
+result<std::optional<std::string>>
+body_of_row(result<std::optional<std::string>> row);
+
 /// Returns the position in the log that the shard's row `applied` or `copied`
 /// holds; 0 if there is no such row.
 /// @errors `ec::corrupt_record`, `ec::corrupt_store`, `ec::io_error`

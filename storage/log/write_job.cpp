@@ -41,6 +41,20 @@ void stage_row(const row_change& row, write_batch& out) {
 
 } // namespace
 
+row_change put_row(std::string key, std::string_view body) {
+  return {row_change::kind::put, state_family, std::move(key), seal_row(body)};
+}
+
+row_change remove_row(std::string key) {
+  return {row_change::kind::remove, state_family, std::move(key), {}};
+}
+
+row_change put_index(std::string key, raft_index index) {
+  std::string body;
+  put_fixed(body, index.value);
+  return put_row(std::move(key), body);
+}
+
 void stage(const write_job& job, write_batch& out) {
   if (job.truncate.value != 0) {
     EVENTD_ASSERT(job.truncate <= job.log_end);

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "storage/codec/entry.hpp"
@@ -28,6 +29,15 @@ struct row_change {
   std::string key;
   std::string value; ///< With `remove_range`: the end of the range.
 };
+
+/// Returns the change that seals `body` and puts it into the family `state`.
+row_change put_row(std::string key, std::string_view body);
+
+/// Returns the change that removes a row of the family `state`.
+row_change remove_row(std::string key);
+
+/// Returns the change that puts a row which holds only a position in the log.
+row_change put_index(std::string key, raft_index index);
 
 /// What one shard wants written, in one piece with what others want.
 struct write_job {

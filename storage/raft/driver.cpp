@@ -24,11 +24,7 @@ shim_start_point to_shim(const raft_start_point& x) {
 }
 
 row_change remove_configuration_row(shard_id shard, raft_index index) {
-  row_change x;
-  x.what = row_change::kind::remove;
-  x.where = state_family;
-  x.key = state_key(state_row::configuration, shard, index);
-  return x;
+  return remove_row(state_key(state_row::configuration, shard, index));
 }
 
 } // namespace

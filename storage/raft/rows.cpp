@@ -4,15 +4,12 @@
 #include "storage/raft/rows.hpp"
 
 #include "storage/codec/key.hpp"
+#include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
 
 namespace eventd::storage {
 
 namespace {
-
-row_change put_row(std::string key, std::string_view body) {
-  return {row_change::kind::put, state_family, std::move(key), seal_row(body)};
-}
 
 class database_rows : public row_source {
 public:
@@ -39,21 +36,9 @@ private:
   const database& from_;
 };
 
-/// Body of a row, or none where the row is not there.
-result<std::optional<std::string>> body_at(const row_source& from,
-                                           const std::string& key) {
-  auto row = from.get(key);
-  if (!row || !*row)
-    return row;
-  auto body = open_row(**row);
-  if (!body)
-    return body.error();
-  return std::optional<std::string>{*body};
-}
-
 result<void> load_start(const row_source& from, shard_id shard,
                         persisted_raft& x) {
-  auto body = body_at(from, state_key(state_row::raft_start, shard));
+  auto body = body_of_row(from.get(state_key(state_row::raft_start, shard)));
   if (!body)
     return body.error();
   if (!*body)
@@ -70,7 +55,7 @@ result<void> load_start(const row_source& from, shard_id shard,
 
 result<void> load_terms(const row_source& from, shard_id shard,
                         persisted_raft& x) {
-  auto body = body_at(from, state_key(state_row::terms, shard));
+  auto body = body_of_row(from.get(state_key(state_row::terms, shard)));
   if (!body)
     return body.error();
   if (!*body)
@@ -140,9 +125,7 @@ row_change start_row(shard_id shard, const raft_start_point& x) {
 }
 
 row_change log_end_row(shard_id shard, raft_index last) {
-  std::string body;
-  put_fixed(body, last.value);
-  return put_row(state_key(state_row::log_end, shard), body);
+  return put_index(state_key(state_row::log_end, shard), last);
 }
 
 result<write_job> bootstrap_job(shard_id shard,
@@ -177,7 +160,8 @@ result<std::optional<persisted_raft>> load_raft(const database& from,
 
 result<std::optional<persisted_raft>> load_raft(const row_source& from,
                                                 shard_id shard) {
-  auto hard_state = body_at(from, state_key(state_row::hard_state, shard));
+  auto hard_state
+    = body_of_row(from.get(state_key(state_row::hard_state, shard)));
   if (!hard_state)
     return hard_state.error();
   if (!*hard_state)
@@ -186,7 +170,7 @@ result<std::optional<persisted_raft>> load_raft(const row_source& from,
   byte_reader in{**hard_state};
   x.term = raft_term{in.fixed<uint64_t>()};
   x.voted_for = in.fixed<uint64_t>();
-  auto end = body_at(from, state_key(state_row::log_end, shard));
+  auto end = body_of_row(from.get(state_key(state_row::log_end, shard)));
   if (!end)
     return end.error();
   if (!*end || !in.at_end())

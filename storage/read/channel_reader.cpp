@@ -7,6 +7,7 @@
 
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/state/follow.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
@@ -18,13 +19,6 @@ namespace {
 constexpr uint64_t probe_rows_max = 20'000;
 
 } // namespace
-
-struct channel_reader::entry_place {
-  log_offset first;
-  idx_row row;
-
-  log_offset end() const { return first + row.count; }
-};
 
 channel_reader::channel_reader(const database& from, shard_id shard,
                                channel_id channel, std::string label)
@@ -48,7 +42,7 @@ failure channel_reader::damaged_row(log_offset at, const failure& why) const {
   return x;
 }
 
-failure channel_reader::damaged(const entry_place& place,
+failure channel_reader::damaged(const idx_place& place,
                                 const failure& why) const {
   auto x = damaged_row(place.first, why);
   x.damage = damaged_place{place.row.shard, place.row.index, channel_,
@@ -58,7 +52,7 @@ failure channel_reader::damaged(const entry_place& place,
 
 /// Reads the row the walk stands at; false before the channel's first, and
 /// beyond its last.
-result<bool> channel_reader::current(entry_place& place) {
+result<bool> channel_reader::current(idx_place& place) {
   if (!idx_.valid()) {
     if (auto ok = idx_.status(); !ok)
       return ok.error();
@@ -74,7 +68,7 @@ result<bool> channel_reader::current(entry_place& place) {
   return true;
 }
 
-result<bool> channel_reader::walk_to(log_offset offset, entry_place& place) {
+result<bool> channel_reader::walk_to(log_offset offset, idx_place& place) {
   idx_.seek_for_previous(idx_key(channel_, offset));
   auto found = current(place);
   if (!found)
@@ -87,7 +81,7 @@ result<bool> channel_reader::walk_to(log_offset offset, entry_place& place) {
 
 /// Looks for the row that holds `offset` key by key, backwards: where a newer
 /// row shadows one in a damaged block, a walk still ends at the block.
-result<bool> channel_reader::probe(log_offset offset, entry_place& place) {
+result<bool> channel_reader::probe(log_offset offset, idx_place& place) {
   auto rows = std::min(offset.value - start_->value + 1, probe_rows_max);
   for (uint64_t back = 0; back < rows; ++back) {
     auto first = log_offset{offset.value - back};
@@ -107,7 +101,7 @@ result<bool> channel_reader::probe(log_offset offset, entry_place& place) {
   return failure{ec::corrupt_store};
 }
 
-result<bool> channel_reader::find(log_offset offset, entry_place& place) {
+result<bool> channel_reader::find(log_offset offset, idx_place& place) {
   if (!start_)
     if (auto done = look_up_start(); !done)
       return done.error();
@@ -132,7 +126,7 @@ failure channel_reader::missing(log_offset at, log_offset end, failure why) {
   return why;
 }
 
-result<event_batch> channel_reader::read_entry(const entry_place& place) {
+result<event_batch> channel_reader::read_entry(const idx_place& place) {
   auto record
     = from_.get(log_family(place.row.shard), log_key(place.row.index));
   if (!record) {
@@ -166,7 +160,7 @@ result<void> channel_reader::read(log_offset from, log_offset end,
                                   std::vector<event_batch>& out) {
   if (auto done = look_up_start(); !done)
     return done;
-  entry_place place;
+  idx_place place;
   auto found = find(from, place);
   if (!found)
     return found.error();
@@ -212,7 +206,7 @@ result<void> channel_reader::read(log_offset from, log_offset end,
 
 result<log_offset> channel_reader::locate(log_time when, log_offset first,
                                           log_offset end) {
-  entry_place place;
+  idx_place place;
   auto low = first;
   auto high = end;
   while (low < high) {
@@ -236,13 +230,13 @@ result<trim_point> channel_reader::retain(const retention_limits& limits,
                                           log_time now) {
   if (auto done = look_up_start(); !done)
     return done.error();
-  entry_place last;
+  idx_place last;
   idx_.seek_for_previous(idx_key(channel_, log_offset{~uint64_t{0}}));
   auto found = current(last);
   if (!found || !*found)
     return found ? result<trim_point>{trim_point{}} : found.error();
   auto bytes_end = last.row.bytes_below + last.row.bytes;
-  auto expired = [&](const entry_place& x) {
+  auto expired = [&](const idx_place& x) {
     return (limits.age_ms != 0
             && x.row.logged_at.value + limits.age_ms <= now.value)
            || (limits.bytes != 0
@@ -253,7 +247,7 @@ result<trim_point> channel_reader::retain(const retention_limits& limits,
       && last.row.logged_at.value + limits.age_ms <= now.value)
     return trim_point{last.end(), bytes_end};
   // All three limits are monotone in the offset: bisect for the first kept.
-  entry_place place;
+  idx_place place;
   log_offset low{0};
   auto high = last.first;
   while (low < high) {

@@ -15,6 +15,8 @@
 
 namespace eventd::storage {
 
+struct idx_place;
+
 /// What retention lets a channel keep, zero meaning no limit.
 struct retention_limits {
   uint64_t age_ms = 0;
@@ -56,21 +58,19 @@ public:
   result<trim_point> retain(const retention_limits& limits, log_time now);
 
 private:
-  struct entry_place;
-
-  result<event_batch> read_entry(const entry_place& place);
+  result<event_batch> read_entry(const idx_place& place);
   /// An error that names the record of the place, or the row at an offset.
-  failure damaged(const entry_place& place, const failure& why) const;
+  failure damaged(const idx_place& place, const failure& why) const;
   failure damaged_row(log_offset at, const failure& why) const;
   /// Why there is nothing at an offset below the end that was asked for.
   failure missing(log_offset at, log_offset end, failure why);
   /// Looks up where the channel begins now.
   result<void> look_up_start();
   /// The row that holds `offset`, or the first after it. False: there is none.
-  result<bool> find(log_offset offset, entry_place& place);
-  result<bool> current(entry_place& place);
-  result<bool> walk_to(log_offset offset, entry_place& place);
-  result<bool> probe(log_offset offset, entry_place& place);
+  result<bool> find(log_offset offset, idx_place& place);
+  result<bool> current(idx_place& place);
+  result<bool> walk_to(log_offset offset, idx_place& place);
+  result<bool> probe(log_offset offset, idx_place& place);
 
   const database& from_;
   shard_id shard_;

@@ -26,9 +26,8 @@ public:
     auto bytes = key.size() + value.size();
     auto record = value.ToStringView();
     auto payload = record.substr(std::min(record.size(), record_header_bytes));
-    if (payload.empty()
-        || static_cast<entry_type>(record[1]) != entry_type::command
-        || static_cast<payload_kind>(payload[0]) != payload_kind::events) {
+    if (!holds_events(payload)
+        || static_cast<entry_type>(record[1]) != entry_type::command) {
       contents_.other_bytes += bytes;
       return rocksdb::Status::OK();
     }

@@ -92,9 +92,7 @@ bool reclaim_rules::removable(shard_id shard, raft_index index,
   if (!header)
     return false;
   auto payload = record.substr(record_header_bytes);
-  if (header->type != entry_type::command || payload.empty())
-    return true;
-  if (static_cast<payload_kind>(payload[0]) != payload_kind::events)
+  if (header->type != entry_type::command || !holds_events(payload))
     return true;
   auto events = decode_events_header(payload);
   if (!events)

@@ -54,8 +54,7 @@ constexpr uint64_t single_reads_max = 4'096;
 /// Adds the idx row of an entry of events, where it has one.
 result<void> add_idx_row(const database& db, raft_index index,
                          std::string_view payload, copied_entries& out) {
-  if (payload.empty()
-      || static_cast<payload_kind>(payload[0]) != payload_kind::events)
+  if (!holds_events(payload))
     return {};
   auto header = decode_events_header(payload);
   if (!header)
@@ -100,17 +99,10 @@ result<void> add_entry(const database& db, raft_index index,
 /// missing beyond it, or on an empty disk, was never there.
 result<void> check_applied(const database& db, shard_id shard,
                            raft_index upto) {
-  auto row = db.get(state_family, state_key(state_row::applied, shard));
-  if (!row)
-    return row.error();
-  raft_index applied;
-  if (*row) {
-    auto body = open_row(**row);
-    if (!body)
-      return body.error();
-    applied = raft_index{byte_reader{*body}.fixed<uint64_t>()};
-  }
-  if (applied < upto)
+  auto applied = load_index(db, state_row::applied, shard);
+  if (!applied)
+    return applied.error();
+  if (*applied < upto)
     return failure{ec::conflict, "this replica has not applied entry "
                                    + std::to_string(upto.value)};
   return {};
@@ -150,10 +142,7 @@ result<void> add_channel_end(const database& db, cursor& idx, shard_id shard,
 result<void> add_applied_rows(std::string_view key, std::string_view body,
                               std::vector<row_change>& rows) {
   byte_reader in{body};
-  std::string applied;
-  put_fixed(applied, in.fixed<uint64_t>());
-  rows.push_back(
-    {row_change::kind::put, state_family, std::string{key}, seal_row(applied)});
+  rows.push_back(put_index(std::string{key}, raft_index{in.fixed<uint64_t>()}));
   while (in.ok() && !in.at_end()) {
     auto at = in.string();
     auto place = in.string();
@@ -307,17 +296,11 @@ result<std::vector<row_change>> rows_of_state(shard_id shard,
 }
 
 row_change copied_row(shard_id shard, raft_index next) {
-  std::string body;
-  put_fixed(body, next.value);
-  return {row_change::kind::put, state_family,
-          state_key(state_row::copied, shard), seal_row(body)};
+  return put_index(state_key(state_row::copied, shard), next);
 }
 
 row_change no_copied_row(shard_id shard) {
-  return {row_change::kind::remove,
-          state_family,
-          state_key(state_row::copied, shard),
-          {}};
+  return remove_row(state_key(state_row::copied, shard));
 }
 
 result<raft_index> load_copied(const database& from_db, shard_id shard) {

@@ -141,8 +141,7 @@ private:
     if (!header)
       return damaged(index, header.error());
     auto payload = record.substr(record_header_bytes);
-    if (header->type != entry_type::command || payload.empty()
-        || static_cast<payload_kind>(payload[0]) != payload_kind::events)
+    if (header->type != entry_type::command || !holds_events(payload))
       return {};
     auto events = decode_events_header(payload);
     if (!events)

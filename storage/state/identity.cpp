@@ -7,6 +7,7 @@
 
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/raft/rows.hpp"
 
@@ -67,15 +68,12 @@ void stage_identity(write_batch& batch, const identity& x) {
 result<std::vector<uint64_t>> load_boots(const database& db,
                                          uint64_t boot_counter) {
   std::vector<uint64_t> boots;
-  auto row = db.get(state_family, boots_key());
-  if (!row)
-    return row.error();
-  if (!*row)
-    return boots;
-  auto body = open_row(**row);
+  auto body = body_of_row(db.get(state_family, boots_key()));
   if (!body)
     return body.error();
-  byte_reader in{*body};
+  if (!*body)
+    return boots;
+  byte_reader in{**body};
   auto counter = in.varint();
   auto n = in.varint();
   for (; n > 0 && in.ok(); --n)
@@ -90,15 +88,13 @@ result<std::vector<uint64_t>> load_boots(const database& db,
 /// The row that one node wrote before there were clusters.
 result<identity> load_older(const database& db) {
   identity x;
-  auto row = db.get(state_family, state_key(state_row::node, shard_id{0}));
-  if (!row)
-    return row.error();
-  if (!*row)
-    return x;
-  auto body = open_row(**row);
+  auto body = body_of_row(
+    db.get(state_family, state_key(state_row::node, shard_id{0})));
   if (!body)
     return body.error();
-  byte_reader in{*body};
+  if (!*body)
+    return x;
+  byte_reader in{**body};
   x.server = in.varint();
   x.bootstrapped = true;
   if (!in.ok() || x.server == 0)
@@ -126,15 +122,12 @@ void load_peer_version(peer_boot& x, std::string_view row) {
 } // namespace
 
 result<identity> load_identity(const database& db) {
-  auto row = db.get(state_family, identity_key());
-  if (!row)
-    return row.error();
-  if (!*row)
-    return load_older(db);
-  auto body = open_row(**row);
+  auto body = body_of_row(db.get(state_family, identity_key()));
   if (!body)
     return body.error();
-  byte_reader in{*body};
+  if (!*body)
+    return load_older(db);
+  byte_reader in{**body};
   identity x;
   x.server = in.fixed<uint64_t>();
   x.cluster_id = in.string();
@@ -228,21 +221,19 @@ bool comes_after(const peer_boot& known, uint64_t counter, uint64_t boot_id,
 }
 
 result<peer_boot> load_peer_boot(const database& db, uint64_t server) {
-  auto row = db.get(state_family, peer_key(state_row::peer_boot, server));
-  if (!row)
-    return row.error();
-  if (!*row)
-    return peer_boot{};
-  auto body = open_row(**row);
+  auto body
+    = body_of_row(db.get(state_family, peer_key(state_row::peer_boot, server)));
   if (!body)
     return body.error();
-  byte_reader in{*body};
+  if (!*body)
+    return peer_boot{};
+  byte_reader in{**body};
   peer_boot x;
   x.counter = in.fixed<uint64_t>();
   x.id = in.fixed<uint64_t>();
   if (!in.at_end())
     return failure{ec::corrupt_record, "the row of a peer: bad length"};
-  row = db.get(state_family, peer_key(state_row::peer_version, server));
+  auto row = db.get(state_family, peer_key(state_row::peer_version, server));
   if (!row)
     return row.error();
   if (*row)

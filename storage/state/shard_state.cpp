@@ -18,7 +18,7 @@ failure damaged(std::string text) {
   return {ec::corrupt_record, std::move(text)};
 }
 
-std::string encode_channel(const channel_row& x) {
+std::string channel_body(const channel_row& x) {
   std::string body;
   put_varint(body, x.id.value);
   put_varint(body, x.epoch.value);
@@ -29,16 +29,7 @@ std::string encode_channel(const channel_row& x) {
   put_varint(body, x.bytes_below);
   put_varint(body, x.logged_at.value);
   put_varint(body, x.stored_at.value);
-  return seal_row(body);
-}
-
-row_change put_row(std::string key, std::string value) {
-  return {row_change::kind::put, state_family, std::move(key),
-          std::move(value)};
-}
-
-row_change remove_row(std::string key) {
-  return {row_change::kind::remove, state_family, std::move(key), {}};
+  return body;
 }
 
 } // namespace
@@ -111,7 +102,7 @@ struct shard_state::command_applier {
       std::string body;
       put_varint(body, row.channel.value);
       put_string(body, row.cursor);
-      rows.push_back(put_row(std::move(key), seal_row(body)));
+      rows.push_back(put_row(std::move(key), body));
       state.cursors_[row.subscription_uid] = row;
     }
   }
@@ -121,13 +112,13 @@ struct shard_state::command_applier {
       = std::max(state.channel_ids_end_, x.channel_ids_end);
     std::string counter;
     put_varint(counter, state.channel_ids_end_);
-    rows.push_back(put_row(state_key(state_row::id_counter, state.shard_),
-                           seal_row(counter)));
+    rows.push_back(
+      put_row(state_key(state_row::id_counter, state.shard_), counter));
     std::string body;
     put_varint(body, index.value);
     put_string(body, x.document);
-    rows.push_back(put_row(state_key(state_row::resource, state.shard_, x.key),
-                           seal_row(body)));
+    rows.push_back(
+      put_row(state_key(state_row::resource, state.shard_, x.key), body));
     state.resources_[x.key]
       = {std::make_shared<const std::string>(x.document), index};
   }
@@ -144,7 +135,7 @@ result<void> shard_state::apply(raft_index index, entry_type type,
                                 std::vector<row_change>& rows) {
   EVENTD_ASSERT(index == applied_ + 1);
   if (type == entry_type::command && !payload.empty()) {
-    if (static_cast<payload_kind>(payload[0]) == payload_kind::events) {
+    if (holds_events(payload)) {
       if (auto done = apply_events(index, payload, rows); !done)
         return done;
     } else {
@@ -200,14 +191,11 @@ std::string shard_state::cursor_of(std::string_view subscription_uid) const {
 }
 
 row_change shard_state::row_of(const channel_row& x) const {
-  return put_row(state_key(state_row::channel, shard_, x.id),
-                 encode_channel(x));
+  return put_row(state_key(state_row::channel, shard_, x.id), channel_body(x));
 }
 
 row_change shard_state::applied_row() const {
-  std::string body;
-  put_fixed(body, applied_.value);
-  return put_row(state_key(state_row::applied, shard_), seal_row(body));
+  return put_index(state_key(state_row::applied, shard_), applied_);
 }
 
 } // namespace eventd::storage

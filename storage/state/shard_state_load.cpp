@@ -53,16 +53,12 @@ result<shard_state> shard_state::load(const database& from, shard_id shard,
 }
 
 result<void> shard_state::load_rows(const database& from) {
-  if (auto row
-      = from.get(state_family, state_key(state_row::id_counter, shard_));
-      !row)
-    return row.error();
-  else if (*row) {
-    auto body = open_row(**row);
-    if (!body)
-      return body.error();
-    channel_ids_end_ = byte_reader{*body}.varint();
-  }
+  auto counter = body_of_row(
+    from.get(state_family, state_key(state_row::id_counter, shard_)));
+  if (!counter)
+    return counter.error();
+  if (*counter)
+    channel_ids_end_ = byte_reader{**counter}.varint();
   auto walk = from.walk(state_family);
   auto each = [&](state_row kind, auto&& take) -> result<void> {
     auto prefix = state_key(kind, shard_);
