@@ -37,34 +37,9 @@ void local_actors::erase_group(const std::string& name) {
   groups_.erase(name);
 }
 
-void local_actors::set_supervisor(caf::actor x) {
+void local_actors::set(call_target kind, caf::actor x) {
   std::lock_guard guard{mutex_};
-  supervisor_ = std::move(x);
-}
-
-void local_actors::set_resources(caf::actor x) {
-  std::lock_guard guard{mutex_};
-  resources_ = std::move(x);
-}
-
-void local_actors::set_membership(caf::actor x) {
-  std::lock_guard guard{mutex_};
-  membership_ = std::move(x);
-}
-
-void local_actors::set_reader(caf::actor x) {
-  std::lock_guard guard{mutex_};
-  reader_ = std::move(x);
-}
-
-void local_actors::set_store(caf::actor x) {
-  std::lock_guard guard{mutex_};
-  store_ = std::move(x);
-}
-
-void local_actors::set_controller(caf::actor x) {
-  std::lock_guard guard{mutex_};
-  controller_ = std::move(x);
+  singles_[kind] = std::move(x);
 }
 
 void local_actors::set_replicas(std::vector<caf::actor> xs) {
@@ -77,48 +52,29 @@ void local_actors::clear() {
   channels_.clear();
   subscriptions_.clear();
   groups_.clear();
-  supervisor_ = nullptr;
-  resources_ = nullptr;
-  membership_ = nullptr;
-  reader_ = nullptr;
-  store_ = nullptr;
-  controller_ = nullptr;
+  singles_.clear();
   replicas_.clear();
 }
 
 caf::actor local_actors::find(const call_address& x) const {
+  auto find_in = [](const auto& all, const auto& key) {
+    auto found = all.find(key);
+    return found == all.end() ? caf::actor{} : found->second;
+  };
   std::lock_guard guard{mutex_};
   switch (x.kind) {
   case call_target::channel:
-    if (auto found = channels_.find(channel_id{x.key});
-        found != channels_.end())
-      return found->second;
-    return nullptr;
+    return find_in(channels_, channel_id{x.key});
   case call_target::subscription:
-    if (auto found = subscriptions_.find(x.name); found != subscriptions_.end())
-      return found->second;
-    return nullptr;
+    return find_in(subscriptions_, x.name);
   case call_target::group:
-    if (auto found = groups_.find(x.name); found != groups_.end())
-      return found->second;
-    return nullptr;
+    return find_in(groups_, x.name);
   case call_target::replica:
     return x.shard.value < replicas_.size() ? replicas_[x.shard.value]
                                             : nullptr;
-  case call_target::supervisor:
-    return supervisor_;
-  case call_target::resources:
-    return resources_;
-  case call_target::membership:
-    return membership_;
-  case call_target::reader:
-    return reader_;
-  case call_target::store:
-    return store_;
-  case call_target::controller:
-    return controller_;
+  default:
+    return find_in(singles_, x.kind);
   }
-  return nullptr;
 }
 
 } // namespace eventd::actors

@@ -24,12 +24,13 @@ public:
   void erase_subscription(const std::string& name);
   void set_group(const std::string& name, caf::actor x);
   void erase_group(const std::string& name);
-  void set_supervisor(caf::actor x);
-  void set_resources(caf::actor x); ///< Null: they run elsewhere.
-  void set_membership(caf::actor x);
-  void set_reader(caf::actor x);
-  void set_store(caf::actor x);
-  void set_controller(caf::actor x);
+  void set_supervisor(const caf::actor& x) { set(call_target::supervisor, x); }
+  /// Null: they run elsewhere.
+  void set_resources(const caf::actor& x) { set(call_target::resources, x); }
+  void set_membership(const caf::actor& x) { set(call_target::membership, x); }
+  void set_reader(const caf::actor& x) { set(call_target::reader, x); }
+  void set_store(const caf::actor& x) { set(call_target::store, x); }
+  void set_controller(const caf::actor& x) { set(call_target::controller, x); }
   void set_replicas(std::vector<caf::actor> xs);
   /// Lets go of all, so that the actors can end.
   void clear();
@@ -38,16 +39,14 @@ public:
   caf::actor find(const call_address& x) const;
 
 private:
+  void set(call_target kind, caf::actor x);
+
   mutable std::mutex mutex_;
   std::unordered_map<channel_id, caf::actor> channels_;
   std::unordered_map<std::string, caf::actor> subscriptions_;
   std::unordered_map<std::string, caf::actor> groups_;
-  caf::actor supervisor_;
-  caf::actor resources_;
-  caf::actor membership_;
-  caf::actor reader_;
-  caf::actor store_;
-  caf::actor controller_;
+  /// The actors of which a node has only one.
+  std::unordered_map<call_target, caf::actor> singles_;
   std::vector<caf::actor> replicas_;
 };
 

@@ -71,13 +71,13 @@ int64_t membership_state::now_ms() const {
 // -- asking the replicas
 // -------------------------------------------------------
 
-void membership_state::ask_replica(
-  shard_id shard, uint64_t node,
-  std::function<void(result<shard_status>)> then) {
+template <class T, class... Ts>
+void membership_state::ask(shard_id shard, uint64_t node, milliseconds patience,
+                           std::function<void(result<T>)> then, Ts... xs) {
   auto fail = [then](const caf::error& why) { then(from_caf(why)); };
-  auto take = [then](const shard_status& x) { then(x); };
+  auto take = [then](const T& x) { then(x); };
   if (node == wiring_.map->self()) {
-    self_->request(wiring_.shards[shard.value], look_patience, atom::status_v)
+    self_->request(wiring_.shards[shard.value], patience, std::move(xs)...)
       .then(take, fail);
     return;
   }
@@ -86,9 +86,15 @@ void membership_state::ask_replica(
   to.kind = call_target::replica;
   to.shard = shard;
   self_
-    ->request(wiring_.link, look_patience, atom::call_v, to,
-              caf::make_message(atom::status_v))
+    ->request(wiring_.link, patience, atom::call_v, to,
+              caf::make_message(std::move(xs)...))
     .then(take, fail);
+}
+
+void membership_state::ask_replica(
+  shard_id shard, uint64_t node,
+  std::function<void(result<shard_status>)> then) {
+  ask(shard, node, look_patience, std::move(then), atom::status_v);
 }
 
 void membership_state::look(
@@ -128,23 +134,8 @@ template <class... Ts>
 void membership_state::call(shard_id shard,
                             std::function<void(result<raft_index>)> then,
                             Ts... xs) {
-  auto fail = [then](const caf::error& why) { then(from_caf(why)); };
-  auto take = [then](raft_index x) { then(x); };
-  auto patience = step_patience;
-  auto owner = wiring_.map->owner(shard);
-  if (owner == wiring_.map->self()) {
-    self_->request(wiring_.shards[shard.value], patience, std::move(xs)...)
-      .then(take, fail);
-    return;
-  }
-  call_address to;
-  to.node = owner;
-  to.kind = call_target::replica;
-  to.shard = shard;
-  self_
-    ->request(wiring_.link, patience, atom::call_v, to,
-              caf::make_message(std::move(xs)...))
-    .then(take, fail);
+  ask(shard, wiring_.map->owner(shard), step_patience, std::move(then),
+      std::move(xs)...);
 }
 
 // -- what operators ask
@@ -312,8 +303,7 @@ void membership_state::coordinate(const std::vector<shard_status>& shards) {
     auto step = next_member_step(x, wanted);
     if (step.what == member_step::kind::done)
       continue;
-    carry_out(x, step);
-    return;
+    return carry_out(x, step);
   }
   finish(shards, nodes);
 }
@@ -328,10 +318,10 @@ void membership_state::pass_on() {
     .then([](raft_index) {}, [](const caf::error&) {});
 }
 
-bool membership_state::carry_out(const shard_status& shard,
+void membership_state::carry_out(const shard_status& shard,
                                  const member_step& step) {
   if (step.what == member_step::kind::wait)
-    return false;
+    return;
   auto id = shard.shard;
   auto label = "shard " + std::to_string(id.value) + ": server "
                + std::to_string(step.server) + " of node "
@@ -347,18 +337,14 @@ bool membership_state::carry_out(const shard_status& shard,
   };
   if (step.what == member_step::kind::transfer) {
     // The next look shows whether it happened.
-    call(id, end, atom::transfer_v, uint64_t{0});
-    return true;
+    return call(id, end, atom::transfer_v, uint64_t{0});
   }
   auto encoded = storage::encode_configuration(step.servers);
-  if (!encoded) {
-    end(encoded.error());
-    return false;
-  }
+  if (!encoded)
+    return end(encoded.error());
   if (step.what == member_step::kind::change) {
     wiring_.note(label + ": changing the servers");
-    call(id, end, atom::change_v, std::move(*encoded));
-    return true;
+    return call(id, end, atom::change_v, std::move(*encoded));
   }
   wiring_.note(label + ": catching up");
   call(
@@ -371,7 +357,6 @@ bool membership_state::carry_out(const shard_status& shard,
       call(id, end, atom::change_v, next);
     },
     atom::promote_v, step.server);
-  return true;
 }
 
 membership_actor::behavior_type membership(membership_state::pointer self,

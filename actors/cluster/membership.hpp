@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -97,6 +98,10 @@ private:
   /// Calls `then` with what the leader of each shard says, or where it does
   /// not answer with what our own replica says.
   void look(std::function<void(std::vector<shard_status>)> then);
+  /// Sends a request to the replica of a shard on this or another node.
+  template <class T, class... Ts>
+  void ask(shard_id shard, uint64_t node, std::chrono::milliseconds patience,
+           std::function<void(result<T>)> then, Ts... xs);
   void ask_replica(shard_id shard, uint64_t node,
                    std::function<void(result<shard_status>)> then);
   template <class... Ts>
@@ -115,7 +120,7 @@ private:
   bool may_lead(uint64_t node) const;
   void balance(const std::vector<shard_status>& shards);
   void coordinate(const std::vector<shard_status>& shards);
-  bool carry_out(const shard_status& shard, const member_step& step);
+  void carry_out(const shard_status& shard, const member_step& step);
   void pass_on();
   void finish(const std::vector<shard_status>& shards,
               const std::vector<node_view>& nodes);

@@ -184,10 +184,9 @@ caf::result<std::string> membership_state::change(const std::string& verb,
     return to_caf(busy_with(asked_->what));
   if (asked_)
     asked_->answer(failure{ec::conflict, "cancelled by remove"});
-  asked_ = asked_change{};
-  asked_->what = x;
-  asked_->promises.push_back(self_->make_response_promise<std::string>());
-  asked_->deadline_ms = now_ms() + change_patience_ms;
+  asked_ = asked_change{x,
+                        {self_->make_response_promise<std::string>()},
+                        now_ms() + change_patience_ms};
   wiring_.note("cluster: " + describe(x));
   return asked_->promises.back();
 }
@@ -211,10 +210,7 @@ void membership_state::ask_coordinator(
 /// twice does no harm.
 void membership_state::ask_again(
   const member_change& x, caf::typed_response_promise<std::string> promise) {
-  asked_ = asked_change{};
-  asked_->what = x;
-  asked_->promises.push_back(std::move(promise));
-  asked_->deadline_ms = now_ms() + change_patience_ms;
+  asked_ = asked_change{x, {std::move(promise)}, now_ms() + change_patience_ms};
   asked_->handed_on = true;
 }
 

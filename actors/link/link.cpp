@@ -223,20 +223,22 @@ void link_actor::fail(pending to, const failure& why) {
   deliver(std::move(to), caf::make_message(to_caf(why)));
 }
 
+template <class Which>
+std::vector<link_actor::pending> link_actor::drop_calls(Which which) {
+  std::vector<pending> dropped;
+  std::lock_guard guard{mutex_};
+  std::erase_if(pending_, [&](auto& x) {
+    if (!which(x.second))
+      return false;
+    dropped.push_back(std::move(x.second));
+    return true;
+  });
+  std::erase_if(serving_, [&](const auto& x) { return which(x.second); });
+  return dropped;
+}
+
 void link_actor::lost(uint64_t node) {
-  std::vector<pending> failed;
-  {
-    std::lock_guard guard{mutex_};
-    std::erase_if(pending_, [&](auto& x) {
-      if (x.second.node != node)
-        return false;
-      failed.push_back(std::move(x.second));
-      return true;
-    });
-    std::erase_if(serving_,
-                  [node](const auto& x) { return x.second.node == node; });
-  }
-  for (auto& x : failed) {
+  for (auto& x : drop_calls([node](const auto& y) { return y.node == node; })) {
     failure why{x.repeatable ? ec::not_leader : ec::unreachable,
                 "the connection to node " + std::to_string(node)
                   + " was lost; the outcome is unknown"};
@@ -245,20 +247,10 @@ void link_actor::lost(uint64_t node) {
 }
 
 void link_actor::sweep() {
-  std::vector<pending> failed;
-  auto now = wiring_.steady_ms();
-  {
-    std::lock_guard guard{mutex_};
-    std::erase_if(pending_, [&](auto& x) {
-      if (x.second.deadline_ms > now)
-        return false;
-      failed.push_back(std::move(x.second));
-      return true;
-    });
-    std::erase_if(serving_,
-                  [now](const auto& x) { return x.second.deadline_ms <= now; });
-  }
-  for (auto& x : failed)
+  auto is_late = [now = wiring_.steady_ms()](const auto& x) {
+    return x.deadline_ms <= now;
+  };
+  for (auto& x : drop_calls(is_late))
     fail(std::move(x), {ec::timeout, "the other node did not answer in time; "
                                      "the outcome is unknown"});
 }

@@ -9,6 +9,7 @@
 #include <mutex>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include <caf/actor.hpp>
 #include <caf/actor_cast.hpp>
@@ -91,6 +92,9 @@ private:
   result<void> take_answer(uint64_t node, std::string_view bytes);
   void send_answer(caf::mailbox_element& what);
   void refuse(uint64_t node, uint64_t call, const failure& why);
+  /// Forgets the chosen calls in both directions, and returns those of ours.
+  template <class Which>
+  std::vector<pending> drop_calls(Which which);
   void deliver(pending to, caf::message what);
   void fail(pending to, const failure& why);
 

@@ -157,28 +157,22 @@ void source_state::go_on(size_t i) {
     x.note = std::move(note);
     report_soon();
   }
-  if (!std::holds_alternative<give_up>(step))
+  if (auto* why = std::get_if<give_up>(&step))
+    return fail(i, std::move(*why));
+  clear_problem(x);
+  if (const auto* until = std::get_if<sleep_until>(&step)) {
+    note_work(x);
     clear_problem(x);
-  std::visit(
-    [&](auto& what) {
-      using type = std::decay_t<decltype(what)>;
-      if constexpr (std::is_same_v<type, sleep_until>) {
-        note_work(x);
-        clear_problem(x);
-        sleep(x, what.at_ms);
-      } else if constexpr (std::is_same_v<type, emit_events>) {
-        payload made;
-        made.lane = i;
-        made.events = std::move(what.events);
-        made.marks = std::move(what.marks);
-        send(std::move(made));
-      } else if constexpr (std::is_same_v<type, give_up>) {
-        fail(i, std::move(what));
-      } else {
-        ask(i, std::move(what));
-      }
-    },
-    step);
+    sleep(x, until->at_ms);
+  } else if (auto* emitted = std::get_if<emit_events>(&step)) {
+    payload made;
+    made.lane = i;
+    made.events = std::move(emitted->events);
+    made.marks = std::move(emitted->marks);
+    send(std::move(made));
+  } else {
+    ask(i, std::get<host_request>(std::move(step)));
+  }
 }
 
 /// After one failure, the problem is cleared as soon as the lane works. After
