@@ -5,9 +5,6 @@
 #include <memory>
 #include <string>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <rocksdb/db.h>
 #include <rocksdb/options.h>
 #include <rocksdb/write_batch.h>
@@ -81,20 +78,23 @@ exit_code measure(const raw_flags& x) {
 } // namespace
 
 int main(int argc, char** argv) {
-  CLI::App app{"Measures synced writes to RocksDB alone; one JSON line",
-               "raw_rocksdb"};
   raw_flags x;
-  app.add_option("--path", x.path, "Folder of the database, made here")
-    ->required();
-  app.add_option("--batch", x.batch, "Events of one value")
-    ->check(CLI::Range(size_t{1}, size_t{1} << 20))
-    ->capture_default_str();
-  app.add_option("--size", x.size, "Of one event. Unit: bytes")
-    ->check(CLI::Range(size_t{1}, size_t{1} << 20))
-    ->capture_default_str();
-  app.add_option("--duration", x.seconds, "Unit: s")
-    ->check(CLI::PositiveNumber)
-    ->capture_default_str();
+  auto add_flags = [&x](tools::command app) {
+    app.add_option("--path", &x.path, "Folder of the database, made here")
+      .required();
+    app.add_option("--batch", &x.batch, "Events of one value")
+      .unsigned_between(1, 1 << 20)
+      .show_default();
+    app.add_option("--size", &x.size, "Of one event. Unit: bytes")
+      .unsigned_between(1, 1 << 20)
+      .show_default();
+    app.add_option("--duration", &x.seconds, "Unit: s")
+      .positive()
+      .show_default();
+    app.runs([&x] { return measure(x); });
+  };
   tools::catch_interrupts();
-  return tools::run_program(app, argc, argv, [&x] { return measure(x); });
+  return tools::run_program(
+    "raw_rocksdb", "Measures synced writes to RocksDB alone; one JSON line",
+    argc, argv, add_flags);
 }

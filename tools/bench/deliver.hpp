@@ -8,6 +8,6 @@
 namespace eventd::bench {
 
 /// Adds `deliver`: how fast and how late events reach subscribers.
-void add_deliver(CLI::App& app, tools::action& chosen);
+void add_deliver(tools::command app);
 
 } // namespace eventd::bench

@@ -8,6 +8,6 @@
 namespace eventd::bench {
 
 /// Adds `load`: stores a number of events, quickly.
-void add_load(CLI::App& app, tools::action& chosen);
+void add_load(tools::command app);
 
 } // namespace eventd::bench

@@ -8,6 +8,6 @@
 namespace eventd::bench {
 
 /// Adds `nothing`: the do-nothing server that figures compare with.
-void add_nothing(CLI::App& app, tools::action& chosen);
+void add_nothing(tools::command app);
 
 } // namespace eventd::bench

@@ -5,10 +5,6 @@
 
 #include <memory>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "tools/bench/peer_nats.hpp"
 #include "tools/bench/peer_redis.hpp"
 #include "tools/bench/peer_run.hpp"
@@ -52,31 +48,30 @@ exit_code run_checked(const plan_flags& flags, const peer_kind& kind, Run run) {
   return run(*plan, to);
 }
 
-void add_server_flags(CLI::App& command, plan_flags& out) {
-  command.add_option("--server", out.server.url, "HOST:PORT")
-    ->capture_default_str();
-  command.add_option("--pid", out.plan.server_pid,
+void add_server_flags(tools::command command, plan_flags& out) {
+  command.add_option("--server", &out.server.url, "HOST:PORT").show_default();
+  command.add_option("--pid", &out.plan.server_pid,
                      "Of the server, to tell its CPU time and memory");
 }
 
-void add_publish_flags(CLI::App& command, plan_flags& out) {
+void add_publish_flags(tools::command command, plan_flags& out) {
   auto& plan = out.plan;
   add_server_flags(command, out);
-  command.add_option("--clients", plan.connections, "Connections")
-    ->check(CLI::Range(1, 10'000))
-    ->capture_default_str();
+  command.add_option("--clients", &plan.connections, "Connections")
+    .between(1, 10'000)
+    .show_default();
   command
-    .add_option("--pipeline", plan.batch,
+    .add_option("--pipeline", &plan.batch,
                 "Events that each sends before it waits for all their answers")
-    ->check(CLI::Range(size_t{1}, pipeline_max))
-    ->capture_default_str();
-  command.add_option("--threads", plan.threads, "Of the generator")
-    ->check(CLI::Range(1, 64))
-    ->capture_default_str();
+    .unsigned_between(1, pipeline_max)
+    .show_default();
+  command.add_option("--threads", &plan.threads, "Of the generator")
+    .between(1, 64)
+    .show_default();
   command
-    .add_option("--size", plan.maker.event_bytes,
+    .add_option("--size", &plan.maker.event_bytes,
                 "Of one event as JSON text. Unit: bytes")
-    ->capture_default_str();
+    .show_default();
   add_time_flags(command, out);
 }
 
@@ -89,71 +84,62 @@ std::shared_ptr<plan_flags> flags_for(const peer_kind& kind) {
   return flags;
 }
 
-void add_publish(CLI::App& parent, const peer_kind& kind,
-                 tools::action& chosen) {
+void add_publish(tools::command parent, const peer_kind& kind) {
   auto flags = flags_for(kind);
   auto command = parent.add_subcommand("publish", "Measure publishing");
-  add_publish_flags(*command, *flags);
-  command->add_option("--events", flags->plan.events_max,
-                      "Stop after so many, instead of a time");
-  command->callback([&chosen, flags, &kind] {
-    chosen
-      = [flags, &kind] { return run_checked(*flags, kind, run_peer_publish); };
-  });
+  add_publish_flags(command, *flags);
+  command.add_option("--events", &flags->plan.events_max,
+                     "Stop after so many, instead of a time");
+  command.runs(
+    [flags, &kind] { return run_checked(*flags, kind, run_peer_publish); });
 }
 
-void add_latency(CLI::App& parent, const peer_kind& kind,
-                 tools::action& chosen) {
+void add_latency(tools::command parent, const peer_kind& kind) {
   auto flags = flags_for(kind);
   flags->plan.connections = 16;
   flags->plan.rate_per_s = 1'000;
   auto command = parent.add_subcommand(
     "latency", "Measure from publish to a consumer that follows");
-  add_publish_flags(*command, *flags);
-  command->callback([&chosen, flags, &kind] {
-    chosen
-      = [flags, &kind] { return run_checked(*flags, kind, run_peer_latency); };
-  });
+  add_publish_flags(command, *flags);
+  command.runs(
+    [flags, &kind] { return run_checked(*flags, kind, run_peer_latency); });
 }
 
-void add_replay(CLI::App& parent, const peer_kind& kind,
-                tools::action& chosen) {
+void add_replay(tools::command parent, const peer_kind& kind) {
   auto flags = flags_for(kind);
   auto command = parent.add_subcommand(
     "replay", "Measure reading what `publish` left, from the first event on");
-  add_server_flags(*command, *flags);
-  command->add_option("--events", flags->plan.events_max, "End after so many")
-    ->check(CLI::PositiveNumber)
-    ->required();
-  command->callback([&chosen, flags, &kind] {
-    chosen = [flags, &kind] {
-      return run_checked(*flags, kind, [](auto& plan, auto& to) {
-        return run_peer_replay(plan.events_max, to, plan.server_pid);
-      });
-    };
+  add_server_flags(command, *flags);
+  command.add_option("--events", &flags->plan.events_max, "End after so many")
+    .positive()
+    .required();
+  command.runs([flags, &kind] {
+    return run_checked(*flags, kind, [](auto& plan, auto& to) {
+      return run_peer_replay(plan.events_max, to, plan.server_pid);
+    });
   });
 }
 
-void add_kind(CLI::App& parent, const peer_kind& kind, tools::action& chosen) {
+void add_kind(tools::command parent, const peer_kind& kind) {
   auto command = parent.add_subcommand(kind.name, kind.description);
-  command->require_subcommand(1);
-  add_publish(*command, kind, chosen);
-  add_latency(*command, kind, chosen);
-  add_replay(*command, kind, chosen);
+  command.require_subcommand();
+  add_publish(command, kind);
+  add_latency(command, kind);
+  add_replay(command, kind);
 }
 
 } // namespace
 
-void add_peer(CLI::App& app, tools::action& chosen) {
+void add_peer(tools::command app) {
   auto command = app.add_subcommand(
     "peer", "Measure another event store, to compare with");
-  command->require_subcommand(1);
-  command->footer(
+  command.require_subcommand();
+  command.footer(
     "Examples:\n"
     "  eventd-bench peer redis publish --clients 64 --pipeline 64\n"
     "  eventd-bench peer nats latency --rate 1000 --duration 10");
-  add_kind(*command, redis, chosen);
-  add_kind(*command, nats, chosen);
+  add_kind(command, redis);
+  add_kind(command, nats);
 }
 
 } // namespace eventd::bench

@@ -8,6 +8,6 @@
 namespace eventd::bench {
 
 /// Adds `peer redis` and `peer nats`: the same measurements of other stores.
-void add_peer(CLI::App& app, tools::action& chosen);
+void add_peer(tools::command app);
 
 } // namespace eventd::bench

@@ -5,10 +5,6 @@
 
 #include <iostream>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "storage/model/limits.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/command_line.hpp"
@@ -31,55 +27,47 @@ result<tools::url> server_of(const plan_flags& x) {
 
 } // namespace
 
-void add_plan_flags(CLI::App& command, plan_flags& out) {
+void add_plan_flags(tools::command command, plan_flags& out) {
   auto& plan = out.plan;
   tools::add_server_flags(command, out.server);
-  command.add_option("--channel", out.channel, "NAMESPACE/NAME")
-    ->capture_default_str();
-  command.add_option("--connections", plan.connections, "Requests in flight")
-    ->check(CLI::Range(1, connections_max))
-    ->capture_default_str();
-  command.add_option("--threads", plan.threads, "Of the generator")
-    ->check(CLI::Range(1, threads_max))
-    ->capture_default_str();
+  command.add_option("--channel", &out.channel, "NAMESPACE/NAME")
+    .show_default();
+  command.add_option("--connections", &plan.connections, "Requests in flight")
+    .between(1, connections_max)
+    .show_default();
+  command.add_option("--threads", &plan.threads, "Of the generator")
+    .between(1, threads_max)
+    .show_default();
   command
-    .add_option("--size", plan.maker.event_bytes,
+    .add_option("--size", &plan.maker.event_bytes,
                 "Of one event as JSON text. Unit: bytes")
-    ->capture_default_str();
-  command.add_option("--mode", out.mode, "binary, structured or batch")
-    ->capture_default_str();
-  command.add_option("--batch", plan.batch, "Events of a batch")
-    ->check(CLI::Range(size_t{1}, limits::batch_events_max))
-    ->capture_default_str();
+    .show_default();
+  command.add_option("--mode", &out.mode, "binary, structured or batch")
+    .show_default();
+  command.add_option("--batch", &plan.batch, "Events of a batch")
+    .unsigned_between(1, limits::batch_events_max)
+    .show_default();
   command
-    .add_option("--types", plan.maker.types, "Event types that take turns")
-    ->check(CLI::PositiveNumber)
-    ->capture_default_str();
-  command.add_option("--pid", plan.server_pid,
+    .add_option("--types", &plan.maker.types, "Event types that take turns")
+    .positive()
+    .show_default();
+  command.add_option("--pid", &plan.server_pid,
                      "Of the server, to tell its CPU time and memory");
-  command.add_option("--acked", plan.acked_file,
+  command.add_option("--acked", &plan.acked_file,
                      "Append a line \"offset id\" for each stored event");
 }
 
-void add_time_flags(CLI::App& command, plan_flags& out) {
-  auto& plan = out.plan;
+void add_time_flags(tools::command command, plan_flags& out) {
   command
-    .add_option("--rate", plan.rate_per_s,
+    .add_option("--rate", &out.plan.rate_per_s,
                 "Events per second; 0: as fast as they are taken")
-    ->check(CLI::NonNegativeNumber)
-    ->capture_default_str();
+    .not_negative()
+    .show_default();
   command
-    .add_option_function<double>(
-      "--duration",
-      [&plan](double s) { plan.duration_ms = static_cast<int64_t>(s * 1'000); },
-      "What is measured. Unit: s [5]")
-    ->check(CLI::PositiveNumber);
-  command
-    .add_option_function<double>(
-      "--warmup",
-      [&plan](double s) { plan.warmup_ms = static_cast<int64_t>(s * 1'000); },
-      "Before that. Unit: s [1]")
-    ->check(CLI::NonNegativeNumber);
+    .add_option("--duration", &out.duration_s, "What is measured. Unit: s [5]")
+    .positive();
+  command.add_option("--warmup", &out.warmup_s, "Before that. Unit: s [1]")
+    .not_negative();
 }
 
 result<publish_plan> check(const plan_flags& x) {
@@ -93,6 +81,8 @@ result<publish_plan> check(const plan_flags& x) {
   auto mode = parse_mode(x.mode);
   if (!mode)
     return mode.error();
+  plan.duration_ms = static_cast<int64_t>(x.duration_s * 1'000);
+  plan.warmup_ms = static_cast<int64_t>(x.warmup_s * 1'000);
   plan.maker.server = *server;
   plan.maker.path = channel->publish_path();
   plan.maker.mode = *mode;

@@ -10,10 +10,6 @@
 #include "tools/client/exit_code.hpp"
 #include "tools/client/server_flags.hpp"
 
-namespace CLI {
-class App;
-}
-
 namespace eventd::bench {
 
 /// Flags that `publish`, `load` and `deliver` share, as typed.
@@ -22,15 +18,17 @@ struct plan_flags {
   bool is_peer = false; ///< The server is no eventd, and gets no token.
   std::string channel = "default/bench";
   std::string mode = "binary";
+  double duration_s = 5;
+  double warmup_s = 1;
   publish_plan plan = {};
 };
 
 /// Adds --server, --channel, --connections, --size, --mode, --batch,
 /// --threads and --pid.
-void add_plan_flags(CLI::App& command, plan_flags& out);
+void add_plan_flags(tools::command command, plan_flags& out);
 
 /// Adds --rate, --duration and --warmup.
-void add_time_flags(CLI::App& command, plan_flags& out);
+void add_time_flags(tools::command command, plan_flags& out);
 
 /// Checks the flags; ids get a prefix of their own for each run.
 /// @errors `ec::invalid_config`

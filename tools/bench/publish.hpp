@@ -8,6 +8,6 @@
 namespace eventd::bench {
 
 /// Adds `publish`: how fast, and how late, events are acknowledged.
-void add_publish(CLI::App& app, tools::action& chosen);
+void add_publish(tools::command app);
 
 } // namespace eventd::bench

@@ -7,10 +7,6 @@
 #include <chrono>
 #include <memory>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "tools/bench/measurement.hpp"
 #include "tools/bench/publisher.hpp"
 #include "tools/client/event_stream.hpp"
@@ -67,19 +63,18 @@ exit_code measure(const replay_flags& x) {
 
 } // namespace
 
-void add_replay(CLI::App& app, tools::action& chosen) {
+void add_replay(tools::command app) {
   auto x = std::make_shared<replay_flags>();
   auto command = app.add_subcommand(
     "replay", "Measure reading a channel as NDJSON, which is thrown away");
-  command->footer("Example:\n  eventd-bench replay --channel default/bench");
-  tools::add_server_flags(*command, x->server);
-  command->add_option("--channel", x->channel, "NAMESPACE/NAME")
-    ->capture_default_str();
-  command->add_option("--from", x->range.from, "First event");
-  command->add_option("--to", x->range.to, "End, exclusive");
-  command->add_option("--pid", x->pid,
-                      "Of the server, to tell its CPU time and memory");
-  command->callback([&chosen, x] { chosen = [x] { return measure(*x); }; });
+  command.footer("Example:\n  eventd-bench replay --channel default/bench");
+  tools::add_server_flags(command, x->server);
+  command.add_option("--channel", &x->channel, "NAMESPACE/NAME").show_default();
+  command.add_option("--from", &x->range.from, "First event");
+  command.add_option("--to", &x->range.to, "End, exclusive");
+  command.add_option("--pid", &x->pid,
+                     "Of the server, to tell its CPU time and memory");
+  command.runs([x] { return measure(*x); });
 }
 
 } // namespace eventd::bench

@@ -8,6 +8,6 @@
 namespace eventd::bench {
 
 /// Adds `replay`: how fast a channel is read.
-void add_replay(CLI::App& app, tools::action& chosen);
+void add_replay(tools::command app);
 
 } // namespace eventd::bench

@@ -7,10 +7,6 @@
 #include <iostream>
 #include <memory>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "tools/bench/delivery_line.hpp"
 #include "tools/bench/http_server.hpp"
 
@@ -58,23 +54,23 @@ exit_code serve(const sink_flags& x) {
 
 } // namespace
 
-void add_sink(CLI::App& app, tools::action& chosen) {
+void add_sink(tools::command app) {
   auto x = std::make_shared<sink_flags>();
   auto command = app.add_subcommand("sink", "Serve a subscriber");
-  command->footer(
+  command.footer(
     "Example:\n  eventd-bench sink --listen 127.0.0.1:9000 --print");
-  command->add_option("--listen", x->listen, "HOST:PORT; port 0: a free one")
-    ->capture_default_str();
-  command->add_option("--status", x->status, "What each delivery is answered")
-    ->check(CLI::Range(200, 599))
-    ->capture_default_str();
-  command->add_option("--delay", x->delay_ms, "Before the answer. Unit: ms")
-    ->check(CLI::NonNegativeNumber)
-    ->capture_default_str();
-  command->add_option("--output", x->output,
-                      "Append each delivery as a line of JSON");
-  command->add_flag("--print", x->print, "Print id and type of each event");
-  command->callback([&chosen, x] { chosen = [x] { return serve(*x); }; });
+  command.add_option("--listen", &x->listen, "HOST:PORT; port 0: a free one")
+    .show_default();
+  command.add_option("--status", &x->status, "What each delivery is answered")
+    .between(200, 599)
+    .show_default();
+  command.add_option("--delay", &x->delay_ms, "Before the answer. Unit: ms")
+    .not_negative()
+    .show_default();
+  command.add_option("--output", &x->output,
+                     "Append each delivery as a line of JSON");
+  command.add_flag("--print", x->print, "Print id and type of each event");
+  command.runs([x] { return serve(*x); });
 }
 
 } // namespace eventd::bench

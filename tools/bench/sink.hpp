@@ -8,6 +8,6 @@
 namespace eventd::bench {
 
 /// Adds `sink`: a subscriber that stands alone.
-void add_sink(CLI::App& app, tools::action& chosen);
+void add_sink(tools::command app);
 
 } // namespace eventd::bench

@@ -6,10 +6,6 @@
 #include <iostream>
 #include <memory>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "tools/bench/ack_ledger.hpp"
 #include "tools/client/event_stream.hpp"
 #include "tools/client/server_flags.hpp"
@@ -100,26 +96,25 @@ exit_code verify(const verify_flags& x) {
 
 } // namespace
 
-void add_verify(CLI::App& app, tools::action& chosen) {
+void add_verify(tools::command app) {
   auto x = std::make_shared<verify_flags>();
   auto command = app.add_subcommand(
     "verify", "Check that all that was acknowledged is there, once, in place");
-  command->footer(
+  command.footer(
     "Examples:\n"
     "  eventd-bench verify --acked acked.txt --channel default/bench\n"
     "  eventd-bench verify --acked acked.txt --delivered sink.ndjson");
   command
-    ->add_option("--acked", x->acked,
-                 "Lines \"offset id\", as publish --acked writes them")
-    ->required();
-  tools::add_server_flags(*command, x->server);
-  auto what = command->add_option_group("what", "What is compared with it");
-  what->add_option("--channel", x->channel, "A channel, read now");
-  what->add_option("--input", x->input, "NDJSON that was read; - for stdin");
-  what->add_option("--delivered", x->delivered,
-                   "Output of a sink, where each event must be at least once");
-  what->require_option(1);
-  command->callback([&chosen, x] { chosen = [x] { return verify(*x); }; });
+    .add_option("--acked", &x->acked,
+                "Lines \"offset id\", as publish --acked writes them")
+    .required();
+  tools::add_server_flags(command, x->server);
+  auto what = command.add_choice("what", "What is compared with it");
+  what.add_option("--channel", &x->channel, "A channel, read now");
+  what.add_option("--input", &x->input, "NDJSON that was read; - for stdin");
+  what.add_option("--delivered", &x->delivered,
+                  "Output of a sink, where each event must be at least once");
+  command.runs([x] { return verify(*x); });
 }
 
 } // namespace eventd::bench

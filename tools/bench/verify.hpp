@@ -8,6 +8,6 @@
 namespace eventd::bench {
 
 /// Adds `verify`: whether what was acknowledged is there.
-void add_verify(CLI::App& app, tools::action& chosen);
+void add_verify(tools::command app);
 
 } // namespace eventd::bench

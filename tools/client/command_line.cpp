@@ -10,7 +10,9 @@
 #include <cstring>
 #include <fstream>
 #include <iostream>
+#include <map>
 #include <sstream>
+#include <utility>
 
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
@@ -47,8 +49,8 @@ std::string explain(const CLI::App& app, const CLI::ParseError& wrong) {
   if (last->get_require_subcommand_min() > 0
       && !unknown.front().starts_with('-')) {
     std::string known;
-    for (auto command : last->get_subcommands([](auto) { return true; }))
-      known += (known.empty() ? "" : ", ") + command->get_name();
+    for (auto x : last->get_subcommands([](auto) { return true; }))
+      known += (known.empty() ? "" : ", ") + x->get_name();
     return "'" + unknown.front() + "' is not a command; there are " + known;
   }
   if (wrong.get_exit_code() != static_cast<int>(CLI::ExitCodes::ExtrasError))
@@ -61,7 +63,117 @@ std::string explain(const CLI::App& app, const CLI::ParseError& wrong) {
 
 } // namespace
 
-int run_program(CLI::App& app, int argc, char** argv, const action& chosen) {
+option option::required() const {
+  return option{parser_->required()};
+}
+
+option option::show_default() const {
+  return option{parser_->capture_default_str()};
+}
+
+option option::needs(const std::string& other) const {
+  return option{parser_->needs(other)};
+}
+
+option option::excludes(const std::string& other) const {
+  return option{parser_->excludes(other)};
+}
+
+option option::one_at_a_time() const {
+  return option{parser_->allow_extra_args(false)};
+}
+
+option option::in_seconds() const {
+  return option{parser_->transform(CLI::AsNumberWithUnit(
+    std::map<std::string, int64_t>{{"s", 1}, {"m", 60}}))};
+}
+
+option option::one_of(std::initializer_list<const char*> words) const {
+  return option{parser_->check(CLI::IsMember(words))};
+}
+
+option option::between(int64_t least, int64_t most) const {
+  return option{parser_->check(CLI::Range(least, most))};
+}
+
+option option::unsigned_between(uint64_t least, uint64_t most) const {
+  return option{parser_->check(CLI::Range(least, most))};
+}
+
+option option::positive() const {
+  return option{parser_->check(CLI::PositiveNumber)};
+}
+
+option option::not_negative() const {
+  return option{parser_->check(CLI::NonNegativeNumber)};
+}
+
+option option::not_empty(const char* why) const {
+  return option{parser_->check(
+    [why](const std::string& x) { return x.empty() ? why : ""; })};
+}
+
+option command::add_option(const std::string& name, variable value,
+                           const std::string& about) const {
+  auto add = [&](auto* x) { return parser_->add_option(name, *x, about); };
+  return option{std::visit(add, value)};
+}
+
+option command::add_flag(const std::string& name, bool& value,
+                         const std::string& about) const {
+  return option{parser_->add_flag(name, value, about)};
+}
+
+command command::add_choice(const std::string& name,
+                            const std::string& about) const {
+  return {parser_->add_option_group(name, about)->require_option(1), chosen_};
+}
+
+command command::add_subcommand(const std::string& name,
+                                const std::string& about) const {
+  return {parser_->add_subcommand(name, about), chosen_};
+}
+
+void command::require_subcommand() const {
+  parser_->require_subcommand(1);
+}
+
+void command::fallthrough() const {
+  parser_->fallthrough();
+}
+
+void command::alias(const std::string& name) const {
+  parser_->alias(name);
+}
+
+void command::footer(const std::string& text) const {
+  parser_->footer(text);
+}
+
+void command::when_parsed(std::function<void()> check) const {
+  parser_->callback(std::move(check));
+}
+
+void command::runs(action what) const {
+  // CLI11 calls this when it meets the command, so a subcommand comes later.
+  parser_->preparse_callback(
+    [chosen = chosen_, what = std::move(what)](size_t) { *chosen = what; });
+}
+
+bool command::has(const std::string& name) const {
+  return parser_->count(name) > 0;
+}
+
+void refuse_usage(const std::string& why) {
+  throw CLI::ValidationError(why);
+}
+
+int run_program(const std::string& name, const std::string& about, int argc,
+                const char* const* argv,
+                const std::function<void(command)>& define) {
+  CLI::App app{about, name};
+  action chosen;
+  define({&app, &chosen});
   // A reader of our stdout that goes away is an error of write, not a death.
   std::signal(SIGPIPE, SIG_IGN);
   try {

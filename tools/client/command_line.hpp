@@ -4,26 +4,107 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <functional>
+#include <initializer_list>
+#include <optional>
 #include <string>
+#include <variant>
+#include <vector>
 
 #include "storage/model/error.hpp"
 #include "tools/client/exit_code.hpp"
 
 namespace CLI {
 class App;
-}
+class Option;
+} // namespace CLI
 
 namespace eventd::tools {
 
-/// What the parsed command line asks for. Empty where it asked for nothing.
+/// What a command does once its command line has been parsed.
 using action = std::function<exit_code()>;
 
-/// Parses the command line and carries out `chosen`, which a subcommand's
-/// callback sets. `--help` prints and ends with 0; what can not be understood
-/// is one line on stderr and exit code 2.
+/// The rules of one option. Each call adds one, and returns the same option.
+class option {
+public:
+  explicit option(CLI::Option* parser) : parser_(parser) {}
+
+  option required() const;
+  /// Shows the variable's present value in the help.
+  option show_default() const;
+  option needs(const std::string& other) const;
+  option excludes(const std::string& other) const;
+  /// A list then gets one value each time that the option is given.
+  option one_at_a_time() const;
+  /// Takes "30s" and "2m" as well as a plain number of seconds.
+  option in_seconds() const;
+  option one_of(std::initializer_list<const char*> words) const;
+  option between(int64_t least, int64_t most) const;
+  option unsigned_between(uint64_t least, uint64_t most) const;
+  option positive() const;
+  option not_negative() const;
+  /// Refuses an empty value with the message `why`.
+  option not_empty(const char* why) const;
+
+private:
+  CLI::Option* parser_;
+};
+
+/// A handle to the parser of a program or of one of its subcommands. It hides
+/// CLI11, which is so slow to compile that only one file should include it.
+class command {
+public:
+  /// Where an option stores its value. It must outlive the parsing.
+  using variable
+    = std::variant<std::string*, std::vector<std::string>*, int*, unsigned*,
+                   int64_t*, uint64_t*, double*, std::optional<int64_t>*>;
+
+  command(CLI::App* parser, action* chosen)
+    : parser_(parser), chosen_(chosen) {}
+
+  option add_option(const std::string& name, variable value,
+                    const std::string& about) const;
+  option add_flag(const std::string& name, bool& value,
+                  const std::string& about) const;
+
+  /// Adds a group of options, of which exactly one must be given.
+  command add_choice(const std::string& name, const std::string& about) const;
+
+  /// The subcommand inherits the footer and `fallthrough` as they are now.
+  command add_subcommand(const std::string& name,
+                         const std::string& about) const;
+
+  void require_subcommand() const;
+  /// Lets subcommands hand the flags that they do not know to their parent.
+  void fallthrough() const;
+  void alias(const std::string& name) const;
+  void footer(const std::string& text) const;
+
+  /// Calls `check` at the end of the parsing. It may call `refuse_usage`.
+  void when_parsed(std::function<void()> check) const;
+
+  /// Sets what the command does, unless one of its subcommands is named.
+  void runs(action what) const;
+
+  /// Whether the command line has this option.
+  bool has(const std::string& name) const;
+
+private:
+  CLI::App* parser_;
+  action* chosen_;
+};
+
+/// Ends the parsing with a usage error. Only for `command::when_parsed`.
+[[noreturn]] void refuse_usage(const std::string& why);
+
+/// Lets `define` add options and subcommands, parses the command line, and runs
+/// the command that it names. `--help` prints and ends with 0; what cannot be
+/// understood is one line on stderr and exit code 2.
 /// Threads: main. Blocking: as long as the command runs.
-int run_program(CLI::App& app, int argc, char** argv, const action& chosen);
+int run_program(const std::string& name, const std::string& about, int argc,
+                const char* const* argv,
+                const std::function<void(command)>& define);
 
 /// Prints the failure as one line on stderr.
 /// @returns the exit code that tells of it

@@ -3,13 +3,8 @@
 
 #include "tools/client/server_flags.hpp"
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "runtime/config/kube_access.hpp"
 #include "runtime/config/node_address.hpp"
-#include "tools/client/command_line.hpp"
 #include "tools/client/credentials.hpp"
 
 namespace eventd::tools {
@@ -77,25 +72,21 @@ bool keeps_secrets(const url& x) {
 
 } // namespace
 
-void add_server_flags(CLI::App& command, server_flags& out) {
+void add_server_flags(command to, server_flags& out) {
   // An unset shell variable must not silently select another identity.
-  auto is_named = [](const std::string& x) {
-    return x.empty() ? "needs the name of a file" : "";
-  };
-  command.add_option(
-    "--server", out.url,
+  constexpr auto unnamed = "needs the name of a file";
+  to.add_option(
+    "--server", &out.url,
     "URL of eventd; default: EVENTD_SERVER, or http://127.0.0.1:8080");
-  command
-    .add_option("--kubeconfig", out.kubeconfig,
+  to.add_option("--kubeconfig", &out.kubeconfig,
                 "Kubeconfig with the server and user; default: KUBECONFIG, if "
                 "eventctl wrote that file")
-    ->check(is_named);
-  command
-    .add_option("--token-file", out.token_file,
+    .not_empty(unnamed);
+  to.add_option("--token-file", &out.token_file,
                 "File with your token; default: EVENTD_TOKEN_FILE")
-    ->check(is_named);
-  command.add_option(
-    "--ca", out.ca,
+    .not_empty(unnamed);
+  to.add_option(
+    "--ca", &out.ca,
     "File with the CA certificate of the server; default: EVENTD_CA");
 }
 

@@ -7,10 +7,7 @@
 
 #include "storage/model/error.hpp"
 #include "tools/client/address.hpp"
-
-namespace CLI {
-class App;
-}
+#include "tools/client/command_line.hpp"
 
 namespace eventd::tools {
 
@@ -23,7 +20,7 @@ struct server_flags {
 };
 
 /// Adds --server, --kubeconfig, --token-file and --ca.
-void add_server_flags(CLI::App& command, server_flags& out);
+void add_server_flags(command to, server_flags& out);
 
 struct chosen_server {
   url address = {};      ///< Includes the credentials for this server.

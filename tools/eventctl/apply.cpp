@@ -10,9 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "storage/model/ascii.hpp"
@@ -107,24 +104,22 @@ exit_code apply_all(const globals& shared, const apply_options& x) {
 
 } // namespace
 
-void add_apply(CLI::App& app, const globals& shared, tools::action& chosen) {
+void add_apply(tools::command app, const globals& shared) {
   auto x = std::make_shared<apply_options>();
   auto command = app.add_subcommand(
     "apply", "Create or update the objects that manifests describe");
-  command->footer("Examples:\n  eventctl apply -f orders.yaml -f manifests/\n"
-                  "  cat *.yaml | eventctl apply -f -");
-  add_files(*command, x->files,
+  command.footer("Examples:\n  eventctl apply -f orders.yaml -f manifests/\n"
+                 "  cat *.yaml | eventctl apply -f -");
+  add_files(command, x->files,
             "Files or folders with manifests in YAML or JSON")
-    ->required();
+    .required();
   command
-    ->add_option("--validate", x->validate,
-                 "How to treat unknown fields: strict refuses them, warn drops "
-                 "them with a warning, ignore drops them silently")
-    ->check(CLI::IsMember({"strict", "warn", "ignore"}))
-    ->capture_default_str();
-  command->callback([&shared, &chosen, x] {
-    chosen = [&shared, x] { return apply_all(shared, *x); };
-  });
+    .add_option("--validate", &x->validate,
+                "How to treat unknown fields: strict refuses them, warn drops "
+                "them with a warning, ignore drops them silently")
+    .one_of({"strict", "warn", "ignore"})
+    .show_default();
+  command.runs([&shared, x] { return apply_all(shared, *x); });
 }
 
 } // namespace eventd::eventctl

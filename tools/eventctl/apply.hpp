@@ -9,6 +9,6 @@
 namespace eventd::eventctl {
 
 /// Adds `apply`: creates or changes what manifests describe.
-void add_apply(CLI::App& app, const globals& shared, tools::action& chosen);
+void add_apply(tools::command app, const globals& shared);
 
 } // namespace eventd::eventctl

@@ -5,13 +5,7 @@
 
 #include <chrono>
 #include <iostream>
-#include <map>
 #include <memory>
-#include <optional>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "runtime/bus/call_text.hpp"
 #include "runtime/bus/member_text.hpp"
@@ -28,7 +22,8 @@ using tools::exit_code;
 
 struct call_options {
   std::string group;
-  std::optional<std::string> member;
+  std::string member;
+  bool has_member = false; ///< An empty id must not call any member.
   bool all = false;
   std::string rule = "all";
   bool keep = false;
@@ -54,10 +49,10 @@ result<tools::http_request> call_request(const call_options& x) {
   auto path = tools::group_path(x.group);
   if (!path)
     return path.error();
-  if (x.member) {
-    if (auto ok = runtime::check_member_id(*x.member); !ok)
+  if (x.has_member) {
+    if (auto ok = runtime::check_member_id(x.member); !ok)
       return failure{ec::invalid_config, ok.error().detail, "--member"};
-    *path += "/members/" + tools::percent_encoded(*x.member);
+    *path += "/members/" + tools::percent_encoded(x.member);
   }
   *path += x.all ? "/call-all?require=" + x.rule + (x.keep ? "&keep=1" : "")
                  : "/call";
@@ -181,35 +176,31 @@ exit_code run_call(const globals& shared, const call_options& x) {
 
 } // namespace
 
-void add_call(CLI::App& app, const globals& shared, tools::action& chosen) {
+void add_call(tools::command app, const globals& shared) {
   auto x = std::make_shared<call_options>();
   auto command = app.add_subcommand(
     "call", "Call members of a group, and print a row for each answer");
-  command->footer(call_footer);
-  command->add_option("GROUP", x->group, "NAMESPACE/NAME")->required();
-  // With a plain option, an empty id would mean no id, and call any member.
-  command->add_option_function<std::string>(
-    "--member", [x](const std::string& id) { x->member = id; },
-    "Call this member; default: any");
-  command->add_flag("--all", x->all, "Call all members")->excludes("--member");
-  command->add_option("--require", x->rule, "How many members must succeed")
-    ->check(CLI::IsMember({"all", "quorum", "any"}))
-    ->capture_default_str()
-    ->needs("--all");
-  command->add_flag("--keep", x->keep, "Also call the members that join later")
-    ->needs("--all");
+  command.footer(call_footer);
+  command.add_option("GROUP", &x->group, "NAMESPACE/NAME").required();
+  command.add_option("--member", &x->member, "Call this member; default: any");
+  command.add_flag("--all", x->all, "Call all members").excludes("--member");
+  command.add_option("--require", &x->rule, "How many members must succeed")
+    .one_of({"all", "quorum", "any"})
+    .show_default()
+    .needs("--all");
+  command.add_flag("--keep", x->keep, "Also call the members that join later")
+    .needs("--all");
   command
-    ->add_option("--timeout", x->timeout_s, "Seconds to wait for an answer")
-    ->transform(CLI::AsNumberWithUnit(
-      std::map<std::string, int64_t>{{"s", 1}, {"m", 60}}))
-    ->check(CLI::Range(int64_t{1}, runtime::call_ms_max / 1'000))
-    ->capture_default_str();
-  command->add_option("--data", x->data, "TEXT, @FILE, or - for stdin");
-  command->add_option("--content-type", x->content_type,
-                      "Media type of the data; default: guessed from the data");
-  command->callback([&shared, &chosen, x] {
-    chosen = [&shared, x] { return run_call(shared, *x); };
-  });
+    .add_option("--timeout", &x->timeout_s, "Seconds to wait for an answer")
+    .in_seconds()
+    .between(1, runtime::call_ms_max / 1'000)
+    .show_default();
+  command.add_option("--data", &x->data, "TEXT, @FILE, or - for stdin");
+  command.add_option("--content-type", &x->content_type,
+                     "Media type of the data; default: guessed from the data");
+  command.when_parsed(
+    [command, x] { x->has_member = command.has("--member"); });
+  command.runs([&shared, x] { return run_call(shared, *x); });
 }
 
 } // namespace eventd::eventctl

@@ -9,6 +9,6 @@
 namespace eventd::eventctl {
 
 /// Adds `call`, which calls members of a group once, and prints their answers.
-void add_call(CLI::App& app, const globals& shared, tools::action& chosen);
+void add_call(tools::command app, const globals& shared);
 
 } // namespace eventd::eventctl

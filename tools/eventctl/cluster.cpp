@@ -9,9 +9,6 @@
 #include <optional>
 #include <string>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
@@ -158,70 +155,57 @@ exit_code replace(const globals& shared, const std::string& text) {
      "is in its place"});
 }
 
-void add_add(CLI::App& parent, const globals& shared, tools::action& chosen) {
+void add_add(tools::command parent, const globals& shared) {
   auto node = std::make_shared<std::string>();
   auto command = parent.add_subcommand(
     "add", "Add a node that was started empty, and wait until it has joined");
-  command->footer(
+  command.footer(
     "Example, once node 4 was started empty, with the same --shards and the\n"
     "--peers of the others:\n  eventctl cluster add 4=127.0.0.4:7001");
   command
-    ->add_option("NODE", *node,
-                 "ID=HOST:PORT, where HOST:PORT is the node's --cluster-listen")
-    ->required();
-  command->callback([&shared, &chosen, node] {
-    chosen = [&shared, node] { return add(shared, *node); };
-  });
+    .add_option("NODE", node.get(),
+                "ID=HOST:PORT, where HOST:PORT is the node's --cluster-listen")
+    .required();
+  command.runs([&shared, node] { return add(shared, *node); });
 }
 
-void add_node_remove(CLI::App& parent, const globals& shared,
-                     tools::action& chosen) {
+void add_node_remove(tools::command parent, const globals& shared) {
   auto id = std::make_shared<std::string>();
   auto yes = std::make_shared<bool>(false);
   auto command
     = parent.add_subcommand("remove", "Remove a node from the cluster");
-  command->footer(
+  command.footer(
     "If the node is still being added, this cancels that. Example:\n"
     "  eventctl cluster remove 4 --yes");
-  command->add_option("ID", *id, "The node's id")->required();
-  command->add_flag("--yes", *yes, "Do not ask for confirmation");
-  command->callback([&shared, &chosen, id, yes] {
-    chosen = [&shared, id, yes] { return remove(shared, *id, *yes); };
-  });
+  command.add_option("ID", id.get(), "The node's id").required();
+  command.add_flag("--yes", *yes, "Do not ask for confirmation");
+  command.runs([&shared, id, yes] { return remove(shared, *id, *yes); });
 }
 
-void add_replace(CLI::App& parent, const globals& shared,
-                 tools::action& chosen) {
+void add_replace(tools::command parent, const globals& shared) {
   auto id = std::make_shared<std::string>();
   auto command = parent.add_subcommand(
     "replace",
     "Let a node rejoin after it has lost its data, and wait until it has");
-  command->footer(
+  command.footer(
     "Example, once node 3 was started empty, with the same flags as before:\n"
     "  eventctl cluster replace 3");
-  command->add_option("ID", *id, "The node's id")->required();
-  command->callback([&shared, &chosen, id] {
-    chosen = [&shared, id] { return replace(shared, *id); };
-  });
+  command.add_option("ID", id.get(), "The node's id").required();
+  command.runs([&shared, id] { return replace(shared, *id); });
 }
 
 } // namespace
 
-void add_cluster(CLI::App& app, const globals& shared, tools::action& chosen) {
+void add_cluster(tools::command app, const globals& shared) {
   auto parent = app.add_subcommand(
     "cluster", "Show the cluster's nodes and shards, or change its nodes");
-  parent->footer("Examples:\n  eventctl cluster -o table\n"
-                 "  eventctl cluster add 4=127.0.0.4:7001\n"
-                 "  eventctl cluster remove 4 --yes");
-  parent->require_subcommand(0, 1);
-  add_add(*parent, shared, chosen);
-  add_node_remove(*parent, shared, chosen);
-  add_replace(*parent, shared, chosen);
-  parent->callback([&shared, &chosen, parent] {
-    // This runs after a verb's own callback.
-    if (parent->get_subcommands().empty())
-      chosen = [&shared] { return show(shared); };
-  });
+  parent.footer("Examples:\n  eventctl cluster -o table\n"
+                "  eventctl cluster add 4=127.0.0.4:7001\n"
+                "  eventctl cluster remove 4 --yes");
+  add_add(parent, shared);
+  add_node_remove(parent, shared);
+  add_replace(parent, shared);
+  parent.runs([&shared] { return show(shared); });
 }
 
 } // namespace eventd::eventctl

@@ -9,6 +9,6 @@
 namespace eventd::eventctl {
 
 /// Adds `cluster` and `cluster add|remove|replace`.
-void add_cluster(CLI::App& app, const globals& shared, tools::action& chosen);
+void add_cluster(tools::command app, const globals& shared);
 
 } // namespace eventd::eventctl

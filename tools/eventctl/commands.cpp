@@ -3,10 +3,6 @@
 
 #include "tools/eventctl/commands.hpp"
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "tools/eventctl/apply.hpp"
 #include "tools/eventctl/call.hpp"
 #include "tools/eventctl/cluster.hpp"
@@ -35,44 +31,39 @@ Exit codes: 0 done, 1 error, 2 usage, 3 not found, 4 refused, 5 unreachable,
 
 } // namespace
 
-void add_commands(CLI::App& app, globals& shared, tools::action& chosen) {
+void add_commands(tools::command app, globals& shared) {
   app.footer(footer);
   // Subcommands hand flags they do not know up to here: they may stand
   // anywhere on the line.
   app.fallthrough();
-  app.require_subcommand(1);
+  app.require_subcommand();
   tools::add_server_flags(app, shared.flags);
-  app.callback([&app, &shared] {
+  app.when_parsed([app, &shared] {
     shared.server = tools::choose_server(shared.flags);
-    if (shared.server && !shared.server->ns.empty() && app.count("-n") == 0)
+    if (shared.server && !shared.server->ns.empty() && !app.has("-n"))
       shared.ns = shared.server->ns;
   });
-  app.add_option("-n,--namespace", shared.ns, "Namespace of the objects")
-    ->capture_default_str();
+  app.add_option("-n,--namespace", &shared.ns, "Namespace of the objects")
+    .show_default();
   app
-    .add_option("-o,--output", shared.output,
+    .add_option("-o,--output", &shared.output,
                 "Output format: table (the default on a terminal), json (the "
                 "default otherwise) or yaml; get also has wide and name")
-    ->check(CLI::IsMember({"table", "json", "yaml", "wide", "name"}));
+    .one_of({"table", "json", "yaml", "wide", "name"});
   app.add_flag("--no-color", shared.no_color,
                "Do not use colours, as with NO_COLOR");
-  add_apply(app, shared, chosen);
-  add_get(app, shared, chosen);
-  add_describe(app, shared, chosen);
-  add_remove(app, shared, chosen);
-  add_publish(app, shared, chosen);
-  add_read(app, shared, chosen);
-  add_watch(app, shared, chosen);
-  add_members(app, shared, chosen);
-  add_call(app, shared, chosen);
-  add_subscription(app, shared, chosen);
-  add_cluster(app, shared, chosen);
-  add_kubeconfig(app, shared, chosen);
-  for (auto command : app.get_subcommands({})) {
-    command->fallthrough();
-    for (auto verb : command->get_subcommands({}))
-      verb->fallthrough();
-  }
+  add_apply(app, shared);
+  add_get(app, shared);
+  add_describe(app, shared);
+  add_remove(app, shared);
+  add_publish(app, shared);
+  add_read(app, shared);
+  add_watch(app, shared);
+  add_members(app, shared);
+  add_call(app, shared);
+  add_subscription(app, shared);
+  add_cluster(app, shared);
+  add_kubeconfig(app, shared);
 }
 
 } // namespace eventd::eventctl

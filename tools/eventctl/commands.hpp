@@ -9,6 +9,6 @@
 namespace eventd::eventctl {
 
 /// Adds the flags that every command understands, and all commands.
-void add_commands(CLI::App& app, globals& shared, tools::action& chosen);
+void add_commands(tools::command app, globals& shared);
 
 } // namespace eventd::eventctl

@@ -9,10 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "tools/client/command_line.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/description.hpp"
@@ -82,20 +78,20 @@ exit_code describe(const globals& shared,
 
 } // namespace
 
-void add_describe(CLI::App& app, const globals& shared, tools::action& chosen) {
+void add_describe(tools::command app, const globals& shared) {
   auto words = std::make_shared<std::vector<std::string>>();
   auto command = app.add_subcommand(
     "describe", "Show the details of objects, and their Events");
-  command->footer("Examples:\n"
-                  "  eventctl describe subscription billing -n shop\n"
-                  "  eventctl describe secret/github service/web");
-  command->add_option("KIND", *words, "KIND NAME..., or KIND/NAME...")
-    ->required();
-  command->callback([&shared, &chosen, words] {
+  command.footer("Examples:\n"
+                 "  eventctl describe subscription billing -n shop\n"
+                 "  eventctl describe secret/github service/web");
+  command.add_option("KIND", words.get(), "KIND NAME..., or KIND/NAME...")
+    .required();
+  command.when_parsed([words] {
     if (!name_objects(*words))
-      throw CLI::ValidationError("NAME is required");
-    chosen = [&shared, words] { return describe(shared, *words); };
+      tools::refuse_usage("NAME is required");
   });
+  command.runs([&shared, words] { return describe(shared, *words); });
 }
 
 } // namespace eventd::eventctl

@@ -9,6 +9,6 @@
 namespace eventd::eventctl {
 
 /// Adds `describe`: tells all about one resource, for a person.
-void add_describe(CLI::App& app, const globals& shared, tools::action& chosen);
+void add_describe(tools::command app, const globals& shared);
 
 } // namespace eventd::eventctl

@@ -9,10 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "tools/client/command_line.hpp"
 #include "tools/eventctl/change.hpp"
 #include "tools/eventctl/discovery.hpp"
@@ -191,45 +187,43 @@ exit_code show(const globals& shared, const get_options& x) {
 void check(const globals& shared, const get_options& x) {
   auto has_name = name_objects(x.words);
   if (has_name && x.all_namespaces)
-    throw CLI::ValidationError("a NAME belongs to one namespace: leave out -A");
+    tools::refuse_usage("a NAME belongs to one namespace: leave out -A");
   if (has_name && !(x.labels.empty() && x.fields.empty()))
-    throw CLI::ValidationError("give either a NAME or a selector");
+    tools::refuse_usage("give either a NAME or a selector");
   if (x.as_manifests
       && (x.watch || (shared.output != "json" && shared.output != "yaml")))
-    throw CLI::ValidationError("--export needs -o yaml or -o json, and no -w");
+    tools::refuse_usage("--export needs -o yaml or -o json, and no -w");
 }
 
 } // namespace
 
-void add_get(CLI::App& app, const globals& shared, tools::action& chosen) {
+void add_get(tools::command app, const globals& shared) {
   auto x = std::make_shared<get_options>();
   auto command
     = app.add_subcommand("get", "List objects, or show the ones that you name");
-  command->footer("Examples:\n  eventctl get channels,subscriptions -A\n"
-                  "  eventctl get sub billing -n shop -o yaml\n"
-                  "  eventctl get channels -l app=shop -w");
+  command.footer("Examples:\n  eventctl get channels,subscriptions -A\n"
+                 "  eventctl get sub billing -n shop -o yaml\n"
+                 "  eventctl get channels -l app=shop -w");
   command
-    ->add_option("KIND", x->words,
-                 "Kinds, such as channels, sub,secrets or all. Add NAMEs to "
-                 "see only those objects")
-    ->required();
-  command->add_flag("-A,--all-namespaces", x->all_namespaces,
-                    "List the objects of all namespaces");
-  command->add_option("-l,--selector", x->labels,
-                      "Select by labels, such as app=shop,tier!=test");
-  command->add_option("--field-selector", x->fields,
-                      "Select by fields, such as metadata.name=orders");
-  command->add_flag("--export", x->as_manifests,
-                    "Leave out the fields that only the server writes, so that "
-                    "you can apply the output later");
-  command->add_flag("-w,--watch", x->watch,
-                    "Keep running, and print each change");
-  command->add_flag("--output-watch-events", x->watch_types,
-                    "With -w, also print ADDED, MODIFIED or DELETED");
-  command->callback([&shared, &chosen, x] {
-    check(shared, *x);
-    chosen = [&shared, x] { return show(shared, *x); };
-  });
+    .add_option("KIND", &x->words,
+                "Kinds, such as channels, sub,secrets or all. Add NAMEs to "
+                "see only those objects")
+    .required();
+  command.add_flag("-A,--all-namespaces", x->all_namespaces,
+                   "List the objects of all namespaces");
+  command.add_option("-l,--selector", &x->labels,
+                     "Select by labels, such as app=shop,tier!=test");
+  command.add_option("--field-selector", &x->fields,
+                     "Select by fields, such as metadata.name=orders");
+  command.add_flag("--export", x->as_manifests,
+                   "Leave out the fields that only the server writes, so that "
+                   "you can apply the output later");
+  command.add_flag("-w,--watch", x->watch,
+                   "Keep running, and print each change");
+  command.add_flag("--output-watch-events", x->watch_types,
+                   "With -w, also print ADDED, MODIFIED or DELETED");
+  command.when_parsed([&shared, x] { check(shared, *x); });
+  command.runs([&shared, x] { return show(shared, *x); });
 }
 
 } // namespace eventd::eventctl

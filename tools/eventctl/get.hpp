@@ -9,6 +9,6 @@
 namespace eventd::eventctl {
 
 /// Adds `get`: lists resources, or shows one.
-void add_get(CLI::App& app, const globals& shared, tools::action& chosen);
+void add_get(tools::command app, const globals& shared);
 
 } // namespace eventd::eventctl

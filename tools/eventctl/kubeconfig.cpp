@@ -8,9 +8,6 @@
 #include <memory>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <boost/json/value.hpp>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -140,29 +137,25 @@ exit_code print_kubeconfig(const globals& shared, const kubeconfig_options& x) {
 
 } // namespace
 
-void add_kubeconfig(CLI::App& app, const globals& shared,
-                    tools::action& chosen) {
+void add_kubeconfig(tools::command app, const globals& shared) {
   auto x = std::make_shared<kubeconfig_options>();
   auto command = app.add_subcommand(
     "kubeconfig", "Print a kubeconfig that lets kubectl reach the server");
-  command->footer(
+  command.footer(
     "Examples:\n"
     "  eventctl kubeconfig -n shop >eventd.kubeconfig\n"
     "  sudo eventctl kubeconfig --admin >eventd.kubeconfig\n"
     "  export KUBECONFIG=$PWD/eventd.kubeconfig\n"
     "  kubectl create token shop >shop.token\n"
     "  eventctl kubeconfig --token-file shop.token >shop.kubeconfig");
-  auto admin = command->add_flag(
-    "--admin", x->is_admin,
-    "Use the administrator's token of a node on this machine");
+  command.add_flag("--admin", x->is_admin,
+                   "Use the administrator's token of a node on this machine");
   command
-    ->add_option("--data-dir", x->data_dir,
-                 "Data directory of that node; default: EVENTD_DATA_DIR, "
-                 "./eventd-data or /var/lib/eventd")
-    ->needs(admin);
-  command->callback([&shared, &chosen, x] {
-    chosen = [&shared, x] { return print_kubeconfig(shared, *x); };
-  });
+    .add_option("--data-dir", &x->data_dir,
+                "Data directory of that node; default: EVENTD_DATA_DIR, "
+                "./eventd-data or /var/lib/eventd")
+    .needs("--admin");
+  command.runs([&shared, x] { return print_kubeconfig(shared, *x); });
 }
 
 } // namespace eventd::eventctl

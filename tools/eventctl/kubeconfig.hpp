@@ -9,7 +9,6 @@
 namespace eventd::eventctl {
 
 /// Adds `kubeconfig`, which prints a kubeconfig for kubectl.
-void add_kubeconfig(CLI::App& app, const globals& shared,
-                    tools::action& chosen);
+void add_kubeconfig(tools::command app, const globals& shared);
 
 } // namespace eventd::eventctl

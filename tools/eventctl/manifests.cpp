@@ -8,13 +8,9 @@
 #include <iterator>
 #include <utility>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <yaml-cpp/yaml.h>
 
 #include "runtime/text/yaml.hpp"
-#include "tools/client/command_line.hpp"
 #include "tools/eventctl/table.hpp"
 
 namespace eventd::eventctl {
@@ -174,14 +170,14 @@ result<std::vector<std::string>> files_in(const std::string& folder,
 
 } // namespace
 
-CLI::Option* add_files(CLI::App& command, file_options& x,
-                       const std::string& about) {
+tools::option add_files(tools::command command, file_options& x,
+                        const std::string& about) {
   command.add_flag("-R,--recursive", x.recursive,
                    "Also read the manifests in subfolders");
   return command
-    .add_option("-f,--filename", x.paths,
+    .add_option("-f,--filename", &x.paths,
                 about + "; - for stdin; may be repeated")
-    ->allow_extra_args(false);
+    .one_at_a_time();
 }
 
 std::string place_of(const manifest& of, std::string_view field) {

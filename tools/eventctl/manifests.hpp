@@ -13,12 +13,8 @@
 #include <boost/json/value.hpp>
 
 #include "storage/model/error.hpp"
+#include "tools/client/command_line.hpp"
 #include "tools/eventctl/kind.hpp"
-
-namespace CLI {
-class App;
-class Option;
-} // namespace CLI
 
 namespace eventd::eventctl {
 
@@ -57,8 +53,8 @@ struct file_options {
 };
 
 /// Adds `-f` and `-R` to a command. `about` says what becomes of the files.
-CLI::Option* add_files(CLI::App& command, file_options& x,
-                       const std::string& about);
+tools::option add_files(tools::command command, file_options& x,
+                        const std::string& about);
 
 /// Reads all documents of some files, in their order. A `List` counts as its
 /// items. Of a folder the files *.yaml, *.yml and *.json are read, by name.

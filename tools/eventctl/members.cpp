@@ -6,10 +6,6 @@
 #include <iostream>
 #include <memory>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "runtime/cloudevents/json_writer.hpp"
 #include "storage/model/calendar.hpp"
 #include "tools/eventctl/follow.hpp"
@@ -141,18 +137,16 @@ tools::exit_code run_members(const globals& shared, const members_options& x) {
 
 } // namespace
 
-void add_members(CLI::App& app, const globals& shared, tools::action& chosen) {
+void add_members(tools::command app, const globals& shared) {
   auto x = std::make_shared<members_options>();
   auto command = app.add_subcommand("members", "List the members of a group");
-  command->footer("Examples:\n"
-                  "  eventctl members default/agents\n"
-                  "  eventctl members default/agents --watch -o json");
-  command->add_option("GROUP", x->group, "NAMESPACE/NAME")->required();
-  command->add_flag("-w,--watch", x->watch,
-                    "Keep running, and print each change");
-  command->callback([&shared, &chosen, x] {
-    chosen = [&shared, x] { return run_members(shared, *x); };
-  });
+  command.footer("Examples:\n"
+                 "  eventctl members default/agents\n"
+                 "  eventctl members default/agents --watch -o json");
+  command.add_option("GROUP", &x->group, "NAMESPACE/NAME").required();
+  command.add_flag("-w,--watch", x->watch,
+                   "Keep running, and print each change");
+  command.runs([&shared, x] { return run_members(shared, *x); });
 }
 
 } // namespace eventd::eventctl

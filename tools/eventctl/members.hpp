@@ -9,6 +9,6 @@
 namespace eventd::eventctl {
 
 /// Adds `members`, which lists the members of a group, or watches them change.
-void add_members(CLI::App& app, const globals& shared, tools::action& chosen);
+void add_members(tools::command app, const globals& shared);
 
 } // namespace eventd::eventctl

@@ -6,10 +6,6 @@
 #include <iostream>
 #include <memory>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "runtime/cloudevents/media_type.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/address.hpp"
@@ -115,55 +111,53 @@ exit_code publish(const globals& shared, const publish_options& x) {
 }
 
 /// The events of a file bring all of this along.
-void warn_of_unused(const CLI::App& command) {
+void warn_of_unused(tools::command command) {
   for (auto flag : {"--type", "--source", "--id", "--subject", "--data",
                     "--content-type", "--structured"})
-    if (command.count(flag) > 0)
+    if (command.has(flag))
       std::cerr << "warning: " << flag
                 << " is not used: the events of --ndjson have their own\n";
 }
 
 } // namespace
 
-void add_publish(CLI::App& app, const globals& shared, tools::action& chosen) {
+void add_publish(tools::command app, const globals& shared) {
   auto x = std::make_shared<publish_options>();
   x->event.type = "dev.eventd.message";
   x->event.source = "/eventctl";
   auto command = app.add_subcommand(
     "publish", "Send events to a channel, and print their offsets");
-  command->footer(
+  command.footer(
     "Examples:\n"
     "  eventctl publish default/orders --type order.placed --data '{\"n\":1}'\n"
     "  eventctl publish default/orders --data @photo.jpg "
     "--content-type image/jpeg\n"
     "  eventctl publish default/orders --ndjson events.ndjson");
-  command->add_option("CHANNEL", x->channel, "NAMESPACE/NAME")->required();
+  command.add_option("CHANNEL", &x->channel, "NAMESPACE/NAME").required();
   command
-    ->add_option("--type", x->event.type, "Type of the event: what happened")
-    ->capture_default_str();
+    .add_option("--type", &x->event.type, "Type of the event: what happened")
+    .show_default();
   command
-    ->add_option("--source", x->event.source,
-                 "Source of the event: where it happened")
-    ->capture_default_str();
-  command->add_option(
-    "--id", x->event.id,
+    .add_option("--source", &x->event.source,
+                "Source of the event: where it happened")
+    .show_default();
+  command.add_option(
+    "--id", &x->event.id,
     "Id of the event, unique within its source; default: random");
-  command->add_option("--subject", x->event.subject,
-                      "Subject of the event: what it is about");
-  command->add_option("--data", x->data, "TEXT, @FILE, or - for stdin");
-  command->add_option("--content-type", x->event.content_type,
-                      "Media type of the data; default: guessed from the data");
-  command->add_flag("--structured", x->structured,
-                    "Send the event as one JSON object");
-  command->add_option("--ndjson", x->ndjson,
-                      "Send the events in this file, which are JSON objects, "
-                      "in batches; - for stdin");
-  command->callback([&shared, &chosen, command, x] {
-    chosen = [&shared, command, x] {
-      if (!x->ndjson.empty())
-        warn_of_unused(*command);
-      return publish(shared, *x);
-    };
+  command.add_option("--subject", &x->event.subject,
+                     "Subject of the event: what it is about");
+  command.add_option("--data", &x->data, "TEXT, @FILE, or - for stdin");
+  command.add_option("--content-type", &x->event.content_type,
+                     "Media type of the data; default: guessed from the data");
+  command.add_flag("--structured", x->structured,
+                   "Send the event as one JSON object");
+  command.add_option("--ndjson", &x->ndjson,
+                     "Send the events in this file, which are JSON objects, "
+                     "in batches; - for stdin");
+  command.runs([&shared, command, x] {
+    if (!x->ndjson.empty())
+      warn_of_unused(command);
+    return publish(shared, *x);
   });
 }
 

@@ -9,6 +9,6 @@
 namespace eventd::eventctl {
 
 /// Adds `publish`: sends one event, or the lines of a file.
-void add_publish(CLI::App& app, const globals& shared, tools::action& chosen);
+void add_publish(tools::command app, const globals& shared);
 
 } // namespace eventd::eventctl

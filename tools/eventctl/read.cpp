@@ -10,10 +10,6 @@
 #include <memory>
 #include <utility>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "runtime/bus/read_query.hpp"
 #include "tools/client/event_stream.hpp"
 #include "tools/eventctl/follow.hpp"
@@ -115,56 +111,54 @@ exit_code read(const globals& shared, const read_options& x) {
 }
 
 /// Adds what `read` and `watch` have in common.
-std::shared_ptr<read_options>
-add_reader(CLI::App& command, const globals& shared, tools::action& chosen) {
+std::shared_ptr<read_options> add_reader(tools::command command,
+                                         const globals& shared) {
   auto x = std::make_shared<read_options>();
-  command.add_option("CHANNEL", x->channel, "NAMESPACE/NAME")->required();
-  command.add_option("--filter", x->range.filter,
+  command.add_option("CHANNEL", &x->channel, "NAMESPACE/NAME").required();
+  command.add_option("--filter", &x->range.filter,
                      "Print only the events that match this CloudEvents SQL, "
                      "such as \"type = 'x' AND subject LIKE 'y%'\"");
-  command.callback([&shared, &chosen, x] {
-    chosen = [&shared, x] { return read(shared, *x); };
-  });
+  command.runs([&shared, x] { return read(shared, *x); });
   return x;
 }
 
 } // namespace
 
-void add_read(CLI::App& app, const globals& shared, tools::action& chosen) {
+void add_read(tools::command app, const globals& shared) {
   auto command = app.add_subcommand(
     "read", "Print the events of a channel, one JSON object per line");
-  command->footer("Examples:\n"
-                  "  eventctl read default/orders --from 100 --limit 10\n"
-                  "  eventctl read default/orders --from latest --follow");
-  auto x = add_reader(*command, shared, chosen);
-  command->add_option("--from", x->range.from,
-                      "Where to start: earliest (default), latest, OFFSET or a "
-                      "time such as 2026-01-31T12:00:00Z");
-  command->add_option("--to", x->range.to, "Stop before this OFFSET or time");
-  command->add_option("--limit", x->range.limit,
-                      "Print at most this many events");
-  command->add_option(
-    "--wait", x->range.wait_s,
+  command.footer("Examples:\n"
+                 "  eventctl read default/orders --from 100 --limit 10\n"
+                 "  eventctl read default/orders --from latest --follow");
+  auto x = add_reader(command, shared);
+  command.add_option("--from", &x->range.from,
+                     "Where to start: earliest (default), latest, OFFSET or a "
+                     "time such as 2026-01-31T12:00:00Z");
+  command.add_option("--to", &x->range.to, "Stop before this OFFSET or time");
+  command.add_option("--limit", &x->range.limit,
+                     "Print at most this many events");
+  command.add_option(
+    "--wait", &x->range.wait_s,
     "Seconds to wait for new events at the end of the channel");
   command
-    ->add_flag("-f,--follow", x->follow, "Keep running, and print new events")
-    ->excludes("--limit")
-    ->excludes("--to");
+    .add_flag("-f,--follow", x->follow, "Keep running, and print new events")
+    .excludes("--limit")
+    .excludes("--to");
 }
 
-void add_watch(CLI::App& app, const globals& shared, tools::action& chosen) {
+void add_watch(tools::command app, const globals& shared) {
   auto command = app.add_subcommand(
     "watch", "Print the new events of a channel as they arrive");
-  command->footer(
+  command.footer(
     "Examples:\n"
     "  eventctl watch default/orders\n"
     "  eventctl watch default/orders --filter \"type = 'order.placed'\"");
-  auto x = add_reader(*command, shared, chosen);
+  auto x = add_reader(command, shared);
   x->follow = true;
   x->range.from = "latest";
-  command->add_option("--from", x->range.from,
-                      "Where to start: latest (default), earliest, OFFSET or a "
-                      "time such as 2026-01-31T12:00:00Z");
+  command.add_option("--from", &x->range.from,
+                     "Where to start: latest (default), earliest, OFFSET or a "
+                     "time such as 2026-01-31T12:00:00Z");
 }
 
 } // namespace eventd::eventctl

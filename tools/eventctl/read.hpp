@@ -9,9 +9,9 @@
 namespace eventd::eventctl {
 
 /// Adds `read`: prints events of a channel as NDJSON.
-void add_read(CLI::App& app, const globals& shared, tools::action& chosen);
+void add_read(tools::command app, const globals& shared);
 
 /// Adds `watch`, which is `read --follow` from the latest event on.
-void add_watch(CLI::App& app, const globals& shared, tools::action& chosen);
+void add_watch(tools::command app, const globals& shared);
 
 } // namespace eventd::eventctl

@@ -10,10 +10,6 @@
 #include <string>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "tools/client/command_line.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/discovery.hpp"
@@ -92,22 +88,22 @@ exit_code remove_all(const globals& shared, const delete_options& x) {
 
 } // namespace
 
-void add_remove(CLI::App& app, const globals& shared, tools::action& chosen) {
+void add_remove(tools::command app, const globals& shared) {
   auto x = std::make_shared<delete_options>();
   auto command = app.add_subcommand("delete", "Delete objects");
-  command->footer("Examples:\n  eventctl delete channel orders -n shop\n"
-                  "  eventctl delete -f orders.yaml");
-  command->add_option("KIND", x->words, "KIND NAME..., or KIND/NAME...");
-  add_files(*command, x->files,
+  command.footer("Examples:\n  eventctl delete channel orders -n shop\n"
+                 "  eventctl delete -f orders.yaml");
+  command.add_option("KIND", &x->words, "KIND NAME..., or KIND/NAME...");
+  add_files(command, x->files,
             "Delete the objects that these files or folders describe");
-  command->add_flag("--ignore-not-found", x->ignore_not_found,
-                    "Do not fail if an object does not exist");
-  command->callback([&shared, &chosen, x] {
+  command.add_flag("--ignore-not-found", x->ignore_not_found,
+                   "Do not fail if an object does not exist");
+  command.when_parsed([x] {
     auto by_name = name_objects(x->words);
     if (by_name == x->words.empty() || by_name != x->files.paths.empty())
-      throw CLI::ValidationError("give either KIND and NAME, or -f FILE");
-    chosen = [&shared, x] { return remove_all(shared, *x); };
+      tools::refuse_usage("give either KIND and NAME, or -f FILE");
   });
+  command.runs([&shared, x] { return remove_all(shared, *x); });
 }
 
 } // namespace eventd::eventctl

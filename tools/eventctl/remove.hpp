@@ -9,6 +9,6 @@
 namespace eventd::eventctl {
 
 /// Adds `delete`: deletes a resource by name, or those of manifests.
-void add_remove(CLI::App& app, const globals& shared, tools::action& chosen);
+void add_remove(tools::command app, const globals& shared);
 
 } // namespace eventd::eventctl

@@ -6,10 +6,6 @@
 #include <iostream>
 #include <memory>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 namespace eventd::eventctl {
 
 namespace {
@@ -40,63 +36,56 @@ exit_code act(const globals& shared, const follower_kind& kind,
   return exit_code::ok;
 }
 
-void add_verb(CLI::App& parent, const globals& shared, tools::action& chosen,
+void add_verb(tools::command parent, const globals& shared,
               const follower_kind& kind, const std::string& verb,
               const std::string& done, const char* description) {
   auto name = std::make_shared<std::string>();
   auto command = parent.add_subcommand(verb, description);
-  command->add_option("NAME", *name, "Name of the " + kind.name)->required();
-  command->callback([&shared, &chosen, kind, name, verb, done] {
-    chosen = [&shared, kind, name, verb, done] {
-      return act(shared, kind, *name, verb, "", done);
-    };
+  command.add_option("NAME", name.get(), "Name of the " + kind.name).required();
+  command.runs([&shared, kind, name, verb, done] {
+    return act(shared, kind, *name, verb, "", done);
   });
 }
 
-CLI::App* add_follower(CLI::App& app, const globals& shared,
-                       tools::action& chosen, const follower_kind& kind) {
+tools::command add_follower(tools::command app, const globals& shared,
+                            const follower_kind& kind) {
   auto parent
     = app.add_subcommand(kind.word, "Pause, resume or seek a " + kind.name);
-  parent->require_subcommand(1);
-  parent->footer("Examples:\n  eventctl " + kind.word
-                 + " pause billing -n shop\n  eventctl " + kind.word
-                 + " seek billing --to 1200");
-  add_verb(*parent, shared, chosen, kind, "pause", "paused",
-           "Stop delivering events");
-  add_verb(*parent, shared, chosen, kind, "resume", "resumed",
+  parent.require_subcommand();
+  parent.footer("Examples:\n  eventctl " + kind.word
+                + " pause billing -n shop\n  eventctl " + kind.word
+                + " seek billing --to 1200");
+  add_verb(parent, shared, kind, "pause", "paused", "Stop delivering events");
+  add_verb(parent, shared, kind, "resume", "resumed",
            "Continue delivering events");
   auto name = std::make_shared<std::string>();
   auto to = std::make_shared<std::string>();
-  auto seek = parent->add_subcommand(
-    "seek", "Continue the delivery from another event");
-  seek->add_option("NAME", *name, "Name of the " + kind.name)->required();
+  auto seek
+    = parent.add_subcommand("seek", "Continue the delivery from another event");
+  seek.add_option("NAME", name.get(), "Name of the " + kind.name).required();
   seek
-    ->add_option("--to", *to,
-                 "OFFSET, earliest, latest or a time such as "
-                 "2026-01-31T12:00:00Z")
-    ->required();
-  seek->callback([&shared, &chosen, kind, name, to] {
-    chosen = [&shared, kind, name, to] {
-      auto place = tools::parse_place("--to", *to);
-      if (!place)
-        return tools::report(place.error());
-      return act(shared, kind, *name, "seek",
-                 "?to=" + tools::percent_encoded(*place),
-                 "goes on from " + *place);
-    };
+    .add_option("--to", to.get(),
+                "OFFSET, earliest, latest or a time such as "
+                "2026-01-31T12:00:00Z")
+    .required();
+  seek.runs([&shared, kind, name, to] {
+    auto place = tools::parse_place("--to", *to);
+    if (!place)
+      return tools::report(place.error());
+    return act(shared, kind, *name, "seek",
+               "?to=" + tools::percent_encoded(*place),
+               "goes on from " + *place);
   });
   return parent;
 }
 
 } // namespace
 
-void add_subscription(CLI::App& app, const globals& shared,
-                      tools::action& chosen) {
-  add_follower(app, shared, chosen,
+void add_subscription(tools::command app, const globals& shared) {
+  add_follower(app, shared,
                {"subscription", "Subscription", "messaging.knative.dev"})
-    ->alias("sub");
-  add_follower(app, shared, chosen,
-               {"trigger", "Trigger", "eventing.knative.dev"});
+    .alias("sub");
+  add_follower(app, shared, {"trigger", "Trigger", "eventing.knative.dev"});
 }
 
 } // namespace eventd::eventctl

@@ -9,7 +9,6 @@
 namespace eventd::eventctl {
 
 /// Adds `subscription pause|resume|seek`.
-void add_subscription(CLI::App& app, const globals& shared,
-                      tools::action& chosen);
+void add_subscription(tools::command app, const globals& shared);
 
 } // namespace eventd::eventctl

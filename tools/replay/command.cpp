@@ -5,10 +5,6 @@
 
 #include <memory>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "tools/replay/options.hpp"
 #include "tools/replay/runner.hpp"
 
@@ -28,44 +24,42 @@ Exit codes: 0 all was delivered, 1 error, 2 usage, 3 not found, 4 refused,
 
 } // namespace
 
-void add_replay(CLI::App& app, tools::action& chosen) {
+void add_replay(tools::command app) {
   auto raw = std::make_shared<raw_options>();
   app.footer(examples);
   tools::add_server_flags(app, raw->server);
   app.add_option(
-    "--data-dir", raw->data_dir,
+    "--data-dir", &raw->data_dir,
     "Read the data directory of a stopped node, instead of asking a server");
-  app.add_option("--channel", raw->channel, "Channel to read: NAMESPACE/NAME")
-    ->required();
-  app.add_option("--from", raw->from,
+  app.add_option("--channel", &raw->channel, "Channel to read: NAMESPACE/NAME")
+    .required();
+  app.add_option("--from", &raw->from,
                  "First event: earliest (default), latest, OFFSET, "
                  "EPOCH:OFFSET or a time such as 2026-01-31T12:00:00Z");
-  app.add_option("--to", raw->to,
+  app.add_option("--to", &raw->to,
                  "Stop before this OFFSET or time; default: the end of the "
                  "channel when the replay starts");
-  app.add_option("--filter", raw->filter,
+  app.add_option("--filter", &raw->filter,
                  "Replay only the events that match this CloudEvents SQL, such "
                  "as \"type = 'order.paid' AND data.total > 100\"");
   app
     .add_option(
-      "--speed", raw->speed,
+      "--speed", &raw->speed,
       "How fast to send: max, original, a factor (2x, 0.5x) or a rate (1000/s)")
-    ->capture_default_str();
-  app.add_option("--sink", raw->sink, "POST each event to this URL");
-  app.add_option("--into", raw->into,
+    .show_default();
+  app.add_option("--sink", &raw->sink, "POST each event to this URL");
+  app.add_option("--into", &raw->into,
                  "Publish to this channel of the same server");
-  app.add_option("--output", raw->output,
+  app.add_option("--output", &raw->output,
                  "Write NDJSON to this file, - for stdout");
-  app.add_option("--resume", raw->resume,
+  app.add_option("--resume", &raw->resume,
                  "Keep the progress in this file until the replay is complete. "
                  "If the file exists, continue from there");
-  app.callback([raw, &chosen] {
-    chosen = [raw] {
-      auto checked = check(*raw);
-      if (!checked)
-        return tools::report(checked.error());
-      return run(*checked);
-    };
+  app.runs([raw] {
+    auto checked = check(*raw);
+    if (!checked)
+      return tools::report(checked.error());
+    return run(*checked);
   });
 }
 

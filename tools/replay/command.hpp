@@ -7,7 +7,7 @@
 
 namespace eventd::replay {
 
-/// Adds the flags of `replay` to its parser; the callback fills `chosen`.
-void add_replay(CLI::App& app, tools::action& chosen);
+/// Adds the flags of `replay` to its parser, and what it does with them.
+void add_replay(tools::command app);
 
 } // namespace eventd::replay

@@ -4,14 +4,9 @@
 #include "tools/eventctl/cluster.hpp"
 
 #include <algorithm>
-#include <iostream>
-#include <sstream>
 #include <string>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <catch2/catch_test_macros.hpp>
 
 #include "tests/tools/eventctl/command.hpp"
@@ -20,7 +15,6 @@ using namespace eventd;
 using tests::answering;
 using tests::command_outcome;
 using tests::fake_server;
-using tests::redirected;
 using tools::exit_code;
 
 namespace {
@@ -31,23 +25,17 @@ constexpr auto one_node
     R"("leader":1,"term":2,"commit":5,"replicas":[{"node":1,)"
     R"("role":"voter","lag":0}]}]})";
 
-command_outcome run(const fake_server& server, std::vector<std::string> words,
+command_outcome run(const fake_server& server,
+                    const std::vector<std::string>& words,
                     const std::string& input = {}) {
-  return tests::run_command(server, std::move(words), input);
+  return tests::run_command(server, words, input);
 }
 
 /// What `eventctl WORDS…` says of a line that it can not understand.
-std::string refusal_of(std::vector<const char*> words) {
-  CLI::App app{"", "eventctl"};
-  eventctl::globals shared;
-  tools::action chosen;
-  eventctl::add_commands(app, shared, chosen);
-  words.insert(words.begin(), "eventctl");
-  redirected err{std::cerr};
-  auto code = tools::run_program(app, static_cast<int>(words.size()),
-                                 const_cast<char**>(words.data()), chosen);
-  CHECK(code == static_cast<int>(exit_code::usage));
-  return err.text().substr(0, err.text().find('\n'));
+std::string refusal_of(const std::vector<std::string>& words) {
+  auto x = run(answering(200, "{}"), words);
+  CHECK(x.is_misuse());
+  return x.err.substr(0, x.err.find('\n'));
 }
 
 using lines = std::vector<std::string>;

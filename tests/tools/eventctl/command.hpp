@@ -3,7 +3,6 @@
 
 #pragma once
 
-#include <algorithm>
 #include <iostream>
 #include <map>
 #include <sstream>
@@ -11,9 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <catch2/catch_test_macros.hpp>
 
 #include "tests/tools/fake_server.hpp"
@@ -45,31 +41,35 @@ struct command_outcome {
   tools::exit_code code;
   std::string out;
   std::string err;
+
+  /// Whether the parser has refused the command line, so that nothing has run.
+  bool is_misuse() const {
+    return code == tools::exit_code::usage
+           && err.ends_with("See 'eventctl --help'.\n");
+  }
 };
 
 /// Runs `eventctl WORDS…` with `input` on stdin.
 inline command_outcome run_command(const std::string& server,
-                                   std::vector<std::string> words,
+                                   const std::vector<std::string>& words,
                                    const std::string& input = {}) {
-  CLI::App app;
   eventctl::globals shared;
-  tools::action chosen;
-  eventctl::add_commands(app, shared, chosen);
-  words.insert(words.begin(), {"--server", server});
-  std::reverse(words.begin(), words.end()); // As CLI11 wants them.
-  app.parse(words);
-  REQUIRE(chosen);
+  std::vector<const char*> argv{"eventctl", "--server", server.c_str()};
+  for (const auto& word : words)
+    argv.push_back(word.c_str());
   redirected in{std::cin, input};
   redirected out{std::cout};
   redirected err{std::cerr};
-  auto code = chosen();
-  return {code, out.text(), err.text()};
+  auto code = tools::run_program(
+    "eventctl", "", static_cast<int>(argv.size()), argv.data(),
+    [&shared](auto app) { eventctl::add_commands(app, shared); });
+  return {static_cast<tools::exit_code>(code), out.text(), err.text()};
 }
 
 inline command_outcome run_command(const fake_server& server,
-                                   std::vector<std::string> words,
+                                   const std::vector<std::string>& words,
                                    const std::string& input = {}) {
-  return run_command(server.url(), std::move(words), input);
+  return run_command(server.url(), words, input);
 }
 
 /// Gives the same answer to all requests.

@@ -88,8 +88,7 @@ TEST_CASE("an export has only what its author decides", "[eventctl][get]") {
            "  - metadata:\n      name: orders\n      labels:\n"
            "        a: b\n    spec:\n      x: 1\n"
            "    apiVersion: messaging.knative.dev/v1\n    kind: Channel\n");
-  CHECK_THROWS_AS(run_command(server, {"get", "ch", "--export"}),
-                  CLI::ValidationError);
+  CHECK(run_command(server, {"get", "ch", "--export"}).is_misuse());
 }
 
 TEST_CASE("a long list comes in pages and is shown as one", "[eventctl][get]") {
@@ -125,7 +124,7 @@ TEST_CASE("contradictory arguments are refused before the server is asked",
         {"delete", "ch"},
         {"delete", "ch", "a", "-f", "x"},
         {"delete"}})
-    CHECK_THROWS_AS(run_command(server, words), CLI::ValidationError);
+    CHECK(run_command(server, words).is_misuse());
   CHECK(server.seen().empty());
 }
 
