@@ -56,14 +56,11 @@ private:
 actors::object_request publication_of(const access::token_key& key,
                                       uint64_t node) {
   boost::json::object labels{{"eventd.dev/node", std::to_string(node)}};
-  actors::object_request made;
-  made.version = actors::config_map_kind.version;
-  made.plural = actors::config_map_kind.plural;
-  made.namespace_name = access::system_namespace;
-  made.body = boost::json::serialize(boost::json::object{
+  boost::json::object manifest{
     {"metadata", {{"name", access::published_name(key)}, {"labels", labels}}},
-    {"data", {{"jwk", key.public_text()}}}});
-  return made;
+    {"data", {{"jwk", key.public_text()}}}};
+  return creation_of(actors::config_map_kind, access::system_namespace,
+                     boost::json::serialize(manifest));
 }
 
 } // namespace

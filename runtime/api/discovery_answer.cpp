@@ -156,9 +156,8 @@ std::string_view form_of(std::string_view range) {
 std::optional<static_answer> discovery_answer(std::string_view path,
                                               std::string_view accept) {
   static page_table pages;
-  auto mark = path.find('?');
-  auto query = mark == path.npos ? std::string_view{} : path.substr(mark + 1);
-  path = path.substr(0, mark);
+  auto query = path;
+  path = cloudevents::take_until(query, '?');
   if (path.ends_with('/')) // Kubernetes' client for Python asks for "/apis/".
     path.remove_suffix(1);
   auto* chosen = pages.find(path);

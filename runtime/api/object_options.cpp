@@ -77,9 +77,8 @@ result<void> read_options_in(std::string_view query,
     auto part = cloudevents::take_until(query, '&');
     if (part.empty())
       continue;
-    auto equals = std::min(part.find('='), part.size());
-    auto key = decoded_option(part.substr(0, equals));
-    auto value = decoded_option(part.substr(std::min(equals + 1, part.size())));
+    auto key = decoded_option(cloudevents::take_until(part, '='));
+    auto value = decoded_option(part);
     if (!key || !value)
       return failure{ec::invalid_request,
                      "the query has a percent sign without two hex digits"};

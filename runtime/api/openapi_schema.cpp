@@ -116,10 +116,6 @@ constexpr auto all_common = std::to_array<common_schema>({
 using openapi_parts::schema;
 using openapi_parts::value_type;
 
-json::array words(std::span<const std::string_view> all) {
-  return json::array(all.begin(), all.end());
-}
-
 json::object schema_of(const schema& x, openapi form);
 
 /// Returns a reference if the schema has a name, and otherwise the schema.
@@ -210,7 +206,7 @@ json::object schema_of(const schema& x, openapi form) {
   if (!x.format.empty())
     made["format"] = x.format;
   if (!x.words.empty())
-    made["enum"] = words(x.words);
+    made["enum"] = json::array(x.words.begin(), x.words.end());
   bool takes_anything
     = x.type == value_type::any
       || (x.type == value_type::map && x.items->type == value_type::any);

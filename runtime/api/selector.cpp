@@ -10,6 +10,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/object/document.hpp"
+#include "runtime/cloudevents/text.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime {
@@ -102,11 +103,9 @@ private:
   /// Takes the longest run of characters that labels can have.
   std::string_view take_word() {
     skip_space();
-    const auto* end = std::ranges::find_if_not(rest_, [](char c) {
-      return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-             || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.'
-             || c == '/';
-    });
+    static constexpr cloudevents::char_set allowed{"-_./"};
+    const auto* end
+      = std::ranges::find_if_not(rest_, [](char c) { return allowed.has(c); });
     auto word = rest_.substr(0, static_cast<size_t>(end - rest_.begin()));
     rest_.remove_prefix(word.size());
     return word;

@@ -100,28 +100,6 @@ std::string text_of(const column& column, const table_view& view,
   return text;
 }
 
-std::string cell_of(const std::string& text) {
-  std::string made;
-  if (text.empty())
-    made = "null";
-  else
-    cloudevents::append_json_string(made, text);
-  return made;
-}
-
-/// Appends `[a,b]`, with `text_of(x)` for each of `all`.
-template <class T>
-void append_array(std::string& out, const T& all, const auto& text_of) {
-  out += '[';
-  bool is_first = true;
-  for (const auto& x : all) {
-    if (!std::exchange(is_first, false))
-      out += ',';
-    out += text_of(x);
-  }
-  out += ']';
-}
-
 // -- the object of a row ------------------------------------------------------
 
 /// Removes the secret field, and the annotation that may repeat it.
@@ -158,41 +136,34 @@ std::string metadata_only(const actors::stored_object& x,
          + json::serialize(metadata) + '}';
 }
 
-std::string definition_of(const column& x) {
-  std::string text;
-  json_object_writer made{text};
-  made.string("name", x.name);
-  made.string("type", "string");
+void write_definition(json_object_writer& out, const column& x) {
+  out.string("name", x.name);
+  out.string("type", "string");
   // The format tells kubectl which cell to prefix with the kind.
-  made.string("format", x.path == name_path ? "name" : "");
-  made.string("description", x.about);
-  made.raw("priority", x.wide ? "1" : "0");
-  made.close();
-  return text;
-}
-
-void append_position(std::string& out, const list_position& x) {
-  json_object_writer made{out};
-  made.string("resourceVersion", x.version);
-  if (!x.next_page.empty())
-    made.string("continue", x.next_page);
-  if (x.remaining > 0)
-    made.raw("remainingItemCount", std::to_string(x.remaining));
-  made.close();
+  out.string("format", x.path == name_path ? "name" : "");
+  out.string("description", x.about);
+  out.number("priority", x.wide ? 1 : 0);
 }
 
 } // namespace
 
 void begin_table(std::string& out, const table_view& view,
                  const list_position& position, bool columns) {
-  out += R"({"kind":"Table","apiVersion":"meta.k8s.io/v1","metadata":)";
-  append_position(out, position);
-  out += R"(,"columnDefinitions":)";
+  json_object_writer table{out};
+  table.string("kind", "Table");
+  table.string("apiVersion", "meta.k8s.io/v1");
+  auto metadata = table.object("metadata");
+  metadata.string("resourceVersion", position.version);
+  if (!position.next_page.empty())
+    metadata.string("continue", position.next_page);
+  if (position.remaining > 0)
+    metadata.number("remainingItemCount", position.remaining);
+  metadata.close();
   if (columns)
-    append_array(out, view.kind->columns, definition_of);
+    table.objects("columnDefinitions", view.kind->columns, write_definition);
   else
-    out += "null";
-  out += R"(,"rows":[)";
+    table.raw("columnDefinitions", "null");
+  table.raw("rows", "[");
 }
 
 void append_row(std::string& out, const table_view& view,
@@ -201,11 +172,16 @@ void append_row(std::string& out, const table_view& view,
   auto parsed = actors::parse_document(x.document());
   EVENTD_ASSERT(parsed);
   json::value document = std::move(*parsed);
-  out += R"({"cells":)";
-  append_array(out, view.kind->columns, [&](const column& column) {
-    return cell_of(text_of(column, view, x, document));
-  });
-  out += R"(,"object":)";
+  out += R"({"cells":[)";
+  for (const auto& cell : view.kind->columns) {
+    if (out.back() != '[')
+      out += ',';
+    if (auto text = text_of(cell, view, x, document); text.empty())
+      out += "null";
+    else
+      cloudevents::append_json_string(out, text);
+  }
+  out += R"(],"object":)";
   switch (view.object) {
   case row_object::metadata:
     out += metadata_only(x, document.get_object());

@@ -3,6 +3,7 @@
 
 #include "runtime/bus/bridge.hpp"
 
+#include <boost/asio/post.hpp>
 #include <caf/error.hpp>
 #include <caf/exit_reason.hpp>
 
@@ -74,17 +75,18 @@ std::unique_ptr<pending_ask> bridge_actor::release(size_t index) {
 }
 
 std::optional<caf::message_id>
-bridge_actor::expect(std::unique_ptr<pending_ask>& who, uint64_t timeout_s,
-                     bool is_wait, failure& why) {
-  if (closed_ || (is_wait && waits_interrupted_)) {
-    why = node_stops();
+bridge_actor::expect(std::unique_ptr<pending_ask> who, uint64_t timeout_s,
+                     bool is_wait) {
+  auto fail_soon = [&](const failure& why) {
+    // A handler must not run inside its own initiation.
+    net::post(executor(), [x = std::move(who), why] { x->fail(why); });
     return std::nullopt;
-  }
+  };
+  if (closed_ || (is_wait && waits_interrupted_))
+    return fail_soon(node_stops());
   if (free_slots_.empty()) {
-    if (slots_.size() >= limits::bridge_asks_max) {
-      why = {ec::overloaded, "too many requests wait for an actor"};
-      return std::nullopt;
-    }
+    if (slots_.size() >= limits::bridge_asks_max)
+      return fail_soon({ec::overloaded, "too many requests wait for an actor"});
     free_slots_.push_back(static_cast<uint32_t>(slots_.size()));
     slots_.emplace_back();
   }
@@ -128,19 +130,14 @@ void bridge_actor::close() {
 
 bridge::bridge(caf::actor_system& system, net::io_context& context,
                bridge_roles& roles)
-  : actor_(make_io_actor<bridge_actor>(system, context, roles),
-           context.get_executor()) {}
-
-uint64_t bridge::limits_timeout_s() {
-  return limits::ask_timeout_s;
-}
+  : actor_(make_io_actor<bridge_actor>(system, context, roles)) {}
 
 actors::dispatcher_actor bridge::dispatcher() const {
-  return caf::actor_cast<actors::dispatcher_actor>(actor_.strong());
+  return caf::actor_cast<actors::dispatcher_actor>(actor_);
 }
 
 actors::route_watcher_actor bridge::route_watcher() const {
-  return caf::actor_cast<actors::route_watcher_actor>(actor_.strong());
+  return caf::actor_cast<actors::route_watcher_actor>(actor_);
 }
 
 } // namespace eventd::runtime

@@ -12,7 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include <boost/asio/post.hpp>
 #include <caf/actor_cast.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/detail/type_list.hpp>
@@ -23,6 +22,7 @@
 #include "actors/protocol/interfaces.hpp"
 #include "runtime/net/io_actor.hpp"
 #include "runtime/net/net.hpp"
+#include "storage/model/limits.hpp"
 
 namespace eventd::runtime {
 
@@ -64,10 +64,9 @@ public:
   const char* name() const override { return "eventd.bridge"; }
 
   /// Keeps `who` until its answer comes. Past `limits::bridge_asks_max` or
-  /// after `close` it fails at once and there is no id.
-  std::optional<caf::message_id> expect(std::unique_ptr<pending_ask>& who,
-                                        uint64_t timeout_s, bool is_wait,
-                                        failure& why);
+  /// after `close` there is no id, and `who` fails in a later handler.
+  std::optional<caf::message_id> expect(std::unique_ptr<pending_ask> who,
+                                        uint64_t timeout_s, bool is_wait);
 
   void sweep();
   void interrupt_waits();
@@ -109,7 +108,7 @@ public:
   ///   `limits::ask_timeout_s`; `ec::overloaded`; `ec::shutting_down`
   template <class Handle, class... Ts>
   auto ask(const Handle& to, Ts... xs) {
-    return start(limits_timeout_s(), false, to, std::move(xs)...);
+    return start(limits::ask_timeout_s, false, to, std::move(xs)...);
   }
 
   /// The same for a question whose answer may be long in coming. It ends with
@@ -120,14 +119,14 @@ public:
   }
 
   /// Call once a second: fails what waited too long.
-  void sweep() { actor_->sweep(); }
+  void sweep() { actor_of(actor_).sweep(); }
 
   /// Fails all that `wait_for` holds, now and from now on.
-  void interrupt_waits() { actor_->interrupt_waits(); }
+  void interrupt_waits() { actor_of(actor_).interrupt_waits(); }
 
   /// Fails all that waits and refuses everything from now on; after it no
   /// handler is posted any more. The I/O context may be destroyed then.
-  void close() { actor_->close(); }
+  void close() { actor_of(actor_).close(); }
 
   actors::dispatcher_actor dispatcher() const;
   actors::route_watcher_actor route_watcher() const;
@@ -160,7 +159,9 @@ private:
     Handler handler_;
   };
 
-  static uint64_t limits_timeout_s();
+  static bridge_actor& actor_of(const caf::strong_actor_ptr& x) {
+    return static_cast<bridge_actor&>(*x->get());
+  }
 
   template <class Handle, class... Ts>
   auto start(uint64_t timeout_s, bool is_wait, const Handle& to, Ts... xs) {
@@ -169,40 +170,18 @@ private:
     return net::async_initiate<decltype(use_task), void(result<answer>)>(
       [self = actor_, timeout_s, is_wait, to](auto handler, Ts... args) {
         using handler_type = std::decay_t<decltype(handler)>;
-        std::unique_ptr<pending_ask> who
+        auto who
           = std::make_unique<pending<answer, handler_type>>(std::move(handler));
-        failure why;
-        auto mid = self->expect(who, timeout_s, is_wait, why);
-        if (!mid) {
-          // A handler must not run inside its own initiation.
-          net::post(self.executor(),
-                    [who = std::move(who), why] { who->fail(why); });
+        auto mid = actor_of(self).expect(std::move(who), timeout_s, is_wait);
+        if (!mid)
           return;
-        }
         auto* receiver = caf::actor_cast<caf::abstract_actor*>(to);
-        receiver->eq_impl(*mid, self.strong(), nullptr, std::move(args)...);
+        receiver->eq_impl(*mid, self, nullptr, std::move(args)...);
       },
       use_task, std::move(xs)...);
   }
 
-  /// Keeps the actor alive and lets its functions be called.
-  class holder {
-  public:
-    holder(caf::strong_actor_ptr x, io_executor executor)
-      : ptr_(std::move(x)), executor_(executor) {}
-
-    bridge_actor* operator->() const {
-      return static_cast<bridge_actor*>(ptr_->get());
-    }
-    const caf::strong_actor_ptr& strong() const { return ptr_; }
-    io_executor executor() const { return executor_; }
-
-  private:
-    caf::strong_actor_ptr ptr_;
-    io_executor executor_;
-  };
-
-  holder actor_;
+  caf::strong_actor_ptr actor_;
 };
 
 } // namespace eventd::runtime

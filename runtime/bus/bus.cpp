@@ -29,15 +29,11 @@ task<result<void>> look_for_group(bus& on, const group_request& x) {
   const auto* call = std::get_if<group_verb::call>(&x.verb);
   if (!x.is<group_verb::join>() && !(call && call->keeps))
     co_return failure{ec::not_found, "there is no group " + x.group};
-  actors::object_request create;
-  create.group = what.kind->group;
-  create.version = what.kind->version;
-  create.plural = what.kind->plural;
-  create.namespace_name = what.namespace_name;
-  create.body = boost::json::serialize(
+  auto manifest = boost::json::serialize(
     boost::json::object{{"apiVersion", what.kind->api_version()},
                         {"kind", what.kind->name},
                         {"metadata", {{"name", what.name}}}});
+  auto create = creation_of(*what.kind, what.namespace_name, manifest);
   auto made = co_await on.asks().ask(store, actors::atom::change_v, create);
   if (made || made.error() == ec::already_exists || is_retryable(made.error()))
     co_return result<void>{};
@@ -193,21 +189,27 @@ task<result<log_offset>> bus::wait_for_events(std::string_view channel,
 
 // -- objects ------------------------------------------------------------------
 
+actors::object_request creation_of(const actors::resource_kind& kind,
+                                   std::string_view namespace_name,
+                                   std::string manifest) {
+  actors::object_request made;
+  made.group = kind.group;
+  made.version = kind.version;
+  made.plural = kind.plural;
+  made.namespace_name = namespace_name;
+  made.body = std::move(manifest);
+  return made;
+}
+
 task<result<actors::object_list>> bus::find_objects(actors::object_query what) {
-  co_return co_await find_owner<actors::object_list>(
-    [&]() -> task<result<actors::object_list>> {
-      co_return co_await bridge_.ask(shared_.wiring.store, actors::atom::find_v,
-                                     what);
-    });
+  return ask_owner<actors::object_list>(shared_.wiring.store,
+                                        actors::atom::find_v, std::move(what));
 }
 
 task<result<actors::object_response>>
 bus::change_object(actors::object_request change) {
-  co_return co_await find_owner<actors::object_response>(
-    [&]() -> task<result<actors::object_response>> {
-      co_return co_await bridge_.ask(shared_.wiring.store,
-                                     actors::atom::change_v, change);
-    });
+  return ask_owner<actors::object_response>(
+    shared_.wiring.store, actors::atom::change_v, std::move(change));
 }
 
 // -- groups -------------------------------------------------------------------

@@ -62,6 +62,13 @@ public:
   /// For questions to an actor that have no function here.
   bridge& asks() { return bridge_; }
 
+  /// Sends a request, and repeats it while the actor's shard has no leader.
+  template <class T, class Handle, class... Ts>
+  task<result<T>> ask_owner(const Handle& to, Ts... xs) {
+    return find_owner<T>(
+      [this, to, ... xs = std::move(xs)] { return bridge_.ask(to, xs...); });
+  }
+
   /// Returns how often `pass_second` was called.
   uint64_t now_s() const { return now_s_; }
   int64_t now_ms() const { return shared_.mono_us() / 1'000; }
@@ -181,6 +188,11 @@ private:
   append_joiner appends_{*this};
   channel_feed feed_{*this};
 };
+
+/// Returns the request that creates an object from a manifest in JSON.
+actors::object_request creation_of(const actors::resource_kind& kind,
+                                   std::string_view namespace_name,
+                                   std::string manifest);
 
 /// Returns the query for the Group "namespace/name".
 actors::object_query query_of_group(const std::string& group);

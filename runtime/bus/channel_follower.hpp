@@ -55,8 +55,6 @@ public:
 
   /// None of the functions above is called afterwards.
   void end();
-  bool has_ended() const { return has_ended_; }
-
   const feed_place& place() const { return at_; }
 
   /// Returns why the last `open` lost events: "trimmed", "epoch", or empty.

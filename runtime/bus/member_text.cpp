@@ -120,11 +120,8 @@ result<std::string> full_name(std::string_view text) {
 }
 
 result<void> check_member_id(std::string_view id) {
-  auto is_good = [](char c) {
-    return cloudevents::is_alpha(c) || cloudevents::is_digit(c)
-           || std::string_view{"-_.:@"}.find(c) != std::string_view::npos;
-  };
-  if (id.size() <= member_id_bytes_max && std::ranges::all_of(id, is_good)
+  static constexpr cloudevents::char_set allowed{"-_.:@"};
+  if (id.size() <= member_id_bytes_max && allowed.has_all(id)
       && id.find_first_not_of('.') != id.npos)
     return {};
   return failure{ec::invalid_request,

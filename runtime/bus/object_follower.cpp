@@ -28,13 +28,10 @@ task<result<object_follower::changes>> object_follower::list() {
 task<result<object_follower::changes>> object_follower::next(uint64_t wait_ms) {
   auto& asks = bus_.asks();
   const auto& store = bus_.shared().wiring.store;
-  auto ask = [&]() -> task<result<actors::object_changes>> {
-    co_return co_await asks.ask(store, actors::atom::watch_v, what_, version_,
-                                wait_ms);
-  };
   result<actors::object_changes> found;
   if (wait_ms == 0)
-    found = co_await find_owner<actors::object_changes>(ask);
+    found = co_await bus_.ask_owner<actors::object_changes>(
+      store, actors::atom::watch_v, what_, version_, wait_ms);
   else
     found
       = co_await asks.wait_for(wait_ms / 1'000 + watch_slack_s, store,

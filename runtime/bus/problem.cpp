@@ -10,30 +10,27 @@
 namespace eventd::runtime {
 
 std::string problem_json(const failure& what, unsigned status) {
-  using cloudevents::append_json_string;
+  std::string text;
+  cloudevents::json_object_writer out{text};
   std::string title{name_of(what.code)};
-  std::string out = "{\"type\":\"/errors/" + title + "\",\"title\":";
+  out.string("type", "/errors/" + title);
   std::replace(title.begin(), title.end(), '_', ' ');
   std::replace(title.begin(), title.end(), '-', ' ');
-  append_json_string(out, title);
-  out += ",\"status\":" + std::to_string(status);
-  if (!what.detail.empty()) {
-    out += ",\"detail\":";
-    append_json_string(out, what.detail);
-  }
-  if (!what.field.empty()) {
-    out += ",\"field\":";
-    append_json_string(out, what.field);
-  }
+  out.string("title", title);
+  out.number("status", status);
+  if (!what.detail.empty())
+    out.string("detail", what.detail);
+  if (!what.field.empty())
+    out.string("field", what.field);
   if (what.offset) {
     // A string: many readers take JSON numbers for doubles.
-    auto at = '"' + std::to_string(*what.offset) + '"';
-    out += ",\"offset\":" + at;
+    auto at = std::to_string(*what.offset);
+    out.string("offset", at);
     if (what.code == ec::offset_trimmed)
-      out += ",\"earliest\":" + at;
+      out.string("earliest", at);
   }
-  out += '}';
-  return out;
+  out.close();
+  return text;
 }
 
 } // namespace eventd::runtime

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "runtime/cloudevents/text.hpp"
 #include "runtime/net/url.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
@@ -19,21 +20,19 @@ namespace eventd::runtime {
 result<std::vector<query_parameter>> split_query(std::string_view query) {
   std::vector<query_parameter> out;
   while (!query.empty()) {
-    auto end = std::min(query.find('&'), query.size());
-    auto pair = query.substr(0, end);
-    query.remove_prefix(std::min(end + 1, query.size()));
+    auto pair = cloudevents::take_until(query, '&');
     if (pair.empty())
       continue;
-    auto equals = std::min(pair.find('='), pair.size());
-    auto name = percent_decoded(pair.substr(0, equals));
-    std::string raw{pair.substr(std::min(equals + 1, pair.size()))};
+    auto raw_name = cloudevents::take_until(pair, '=');
+    auto name = percent_decoded(raw_name);
+    std::string raw{pair};
     if (name == "filter")
       std::replace(raw.begin(), raw.end(), '+', ' ');
     auto value = percent_decoded(raw);
     if (!name || !value)
       return failure{ec::invalid_request,
                      "a percent sign is not followed by two hex digits",
-                     std::string{pair.substr(0, equals)}};
+                     std::string{raw_name}};
     auto same = [&](const query_parameter& x) { return x.name == *name; };
     if (std::any_of(out.begin(), out.end(), same))
       return failure{ec::invalid_request,

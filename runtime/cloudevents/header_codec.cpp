@@ -3,7 +3,6 @@
 
 #include "runtime/cloudevents/header_codec.hpp"
 
-#include <algorithm>
 #include <optional>
 
 #include "runtime/cloudevents/json_reader.hpp"
@@ -16,25 +15,9 @@ namespace eventd::runtime::cloudevents {
 
 namespace {
 
-/// Characters that stand for themselves in a header.
-constexpr bool is_safe(char c) {
-  return c > 0x20 && c < 0x7f && c != '"' && c != '%';
-}
-
-constexpr auto make_safe_chars() {
-  std::array<bool, 256> safe{};
-  for (size_t i = 0; i < 128; ++i)
-    safe[i] = is_safe(static_cast<char>(i));
-  return safe;
-}
-
-constexpr auto safe_chars = make_safe_chars();
-
-bool all_safe(std::string_view x) {
-  return std::all_of(x.begin(), x.end(), [](char c) {
-    return safe_chars[static_cast<unsigned char>(c)];
-  });
-}
+/// Characters that stand for themselves in a header: all of printable ASCII
+/// except the space, the quote and the percent sign.
+constexpr char_set safe_chars{"!#$&'()*+,-./:;<=>?@[\\]^_`{|}~"};
 
 /// Unquotes `"…"` by RFC 7230 section 3.2.6; anything else is its own value.
 std::string_view unquoted(std::string_view raw, arena& memory) {
@@ -89,7 +72,7 @@ bool encodes_to(std::string_view value, std::string_view raw) {
   size_t i = 0;
   for (auto c : value) {
     auto byte = static_cast<unsigned char>(c);
-    if (safe_chars[byte]) {
+    if (safe_chars.has(c)) {
       if (i >= raw.size() || raw[i++] != c)
         return false;
     } else {
@@ -122,7 +105,7 @@ bool decode_header(std::string_view raw, spec_version version, arena& memory,
   x.raw_header = {};
   if (has_json_type(x, version))
     x.type = json_type_of(raw);
-  if (all_safe(raw))
+  if (safe_chars.has_all(raw))
     return true;
   std::optional<std::string_view> from_json;
   if (version < spec_version::v0_3)
@@ -136,13 +119,13 @@ bool decode_header(std::string_view raw, spec_version version, arena& memory,
 }
 
 void append_encoded(std::string& out, std::string_view value) {
-  if (all_safe(value)) {
+  if (safe_chars.has_all(value)) {
     out.append(value);
     return;
   }
   for (auto c : value) {
     auto byte = static_cast<unsigned char>(c);
-    if (safe_chars[byte]) {
+    if (safe_chars.has(c)) {
       out.push_back(c);
     } else {
       out.push_back('%');

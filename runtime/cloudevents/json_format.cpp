@@ -37,12 +37,10 @@ bool is_encoded_text(const event_view& event, const attributes& xs) {
          && is_base64_name(value_of(xs, data_encoding_name));
 }
 
-/// Appends data the way 1.0 has it.
+/// @param base64_name the member for data in the form `base64`
 void append_data(json_object_writer& out, const event_view& event,
-                 const attributes& xs) {
-  if (is_encoded_text(event, xs))
-    return out.string("data_base64", event.data());
-  switch (form_of(event, value_of(xs, "datacontenttype"))) {
+                 data_form form, std::string_view base64_name) {
+  switch (form) {
   case data_form::none:
     return;
   case data_form::json:
@@ -50,7 +48,7 @@ void append_data(json_object_writer& out, const event_view& event,
   case data_form::text:
     return out.string("data", event.data());
   case data_form::base64:
-    return out.base64("data_base64", event.data());
+    return out.base64(base64_name, event.data());
   }
 }
 
@@ -61,25 +59,6 @@ data_form old_form_of(const event_view& event, const attributes& xs) {
   if (std::any_of(xs.begin(), xs.end(), is_decoded))
     return data_form::base64;
   return form_of(event, value_of(xs, "datacontenttype"));
-}
-
-/// Appends data the way 0.1 to 0.3 have it: octets are a string of base64,
-/// which 0.3 alone marks as such.
-void append_old_data(json_object_writer& out, const event_view& event,
-                     data_form form) {
-  switch (form) {
-  case data_form::none:
-    return;
-  case data_form::json:
-    return out.raw("data", event.data());
-  case data_form::text:
-    return out.string("data", event.data());
-  case data_form::base64:
-    break;
-  }
-  if (event.version() == spec_version::v0_3)
-    out.string(data_encoding_name, "base64");
-  out.base64("data", event.data());
 }
 
 /// The name that 1.0 allows: what came before 0.3 may hold `-` or `_`.
@@ -105,24 +84,6 @@ bool is_hidden(const event_view& event, const attributes& xs,
   return name.empty() || name == "data" || name == "specversion"
          || is_named(name) || is_reserved(name)
          || std::count_if(xs.begin(), xs.end(), is_same) > 1;
-}
-
-void append_v1_0(std::string& out, const event_view& event,
-                 const extra_attributes& extra) {
-  auto xs = merged_attributes(event, extra);
-  out.reserve(out.size() + event.record().size() + 16 * xs.size() + 64);
-  json_object_writer object{out};
-  object.string("specversion", "1.0");
-  for (const auto& x : xs) {
-    if (is_hidden(event, xs, x))
-      continue;
-    if (event.version() < spec_version::v0_3)
-      append_attribute(object, name_in_v1_0(x.name), x);
-    else
-      append_attribute(object, x.name, x);
-  }
-  append_data(object, event, xs);
-  object.close();
 }
 
 void append_extensions(std::string& out, const attributes& xs) {
@@ -155,7 +116,10 @@ void append_old(std::string& out, const event_view& event,
     object.name("extensions");
     append_extensions(out, xs);
   }
-  append_old_data(object, event, form);
+  // Octets are a string of base64, which only 0.3 marks as such.
+  if (version == spec_version::v0_3 && form == data_form::base64)
+    object.string(data_encoding_name, "base64");
+  append_data(object, event, form, "data");
   object.close();
 }
 
@@ -163,14 +127,31 @@ void append_old(std::string& out, const event_view& event,
 
 void append_json(std::string& out, const event_view& event,
                  const extra_attributes& extra) {
-  append_v1_0(out, event, extra);
+  auto xs = merged_attributes(event, extra);
+  out.reserve(out.size() + event.record().size() + 16 * xs.size() + 64);
+  json_object_writer object{out};
+  object.string("specversion", "1.0");
+  for (const auto& x : xs) {
+    if (is_hidden(event, xs, x))
+      continue;
+    if (event.version() < spec_version::v0_3)
+      append_attribute(object, name_in_v1_0(x.name), x);
+    else
+      append_attribute(object, x.name, x);
+  }
+  if (is_encoded_text(event, xs))
+    object.string("data_base64", event.data());
+  else
+    append_data(object, event, form_of(event, value_of(xs, "datacontenttype")),
+                "data_base64");
+  object.close();
 }
 
 message to_structured(const event_view& event, const extra_attributes& extra) {
   message out;
   out.headers.emplace_back("Content-Type", "application/cloudevents+json");
   if (event.version() == spec_version::v1_0)
-    append_v1_0(out.body, event, extra);
+    append_json(out.body, event, extra);
   else
     append_old(out.body, event, extra);
   return out;

@@ -8,6 +8,8 @@
 
 #include "runtime/text/unicode.hpp"
 
+#include <boost/nowide/utf/utf.hpp>
+
 namespace eventd::runtime::cloudevents {
 
 namespace {
@@ -45,27 +47,6 @@ constexpr bool is_low_surrogate(uint32_t x) {
   return x >> 10 == 0xdc00 >> 10;
 }
 
-char* put_utf8(char* to, uint32_t point) {
-  auto put = [&](uint32_t byte) { *to++ = static_cast<char>(byte); };
-  auto put_rest = [&](int n) {
-    for (; n > 0; --n)
-      put(0x80 | (point >> (6 * (n - 1)) & 0x3f));
-  };
-  if (point < 0x80) {
-    put(point);
-  } else if (point < 0x800) {
-    put(0xc0 | point >> 6);
-    put_rest(1);
-  } else if (point < 0x10000) {
-    put(0xe0 | point >> 12);
-    put_rest(2);
-  } else {
-    put(0xf0 | point >> 18);
-    put_rest(3);
-  }
-  return to;
-}
-
 /// Replaces the `\u` escape whose digits begin at `from`, and the second half
 /// of its pair; answers null where a half stands alone.
 char* put_unicode_escape(const char*& from, const char* end, char* to) {
@@ -82,7 +63,7 @@ char* put_unicode_escape(const char*& from, const char* end, char* to) {
     from += 6;
     point = 0x10000 + ((point - 0xd800) << 10) + (second - 0xdc00);
   }
-  return put_utf8(to, point);
+  return boost::nowide::utf::utf_traits<char>::encode(point, to);
 }
 
 constexpr char plain_escape(char c) {

@@ -4,7 +4,6 @@
 #include "runtime/cloudevents/media_type.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "runtime/cloudevents/text.hpp"
 #include "storage/model/ascii.hpp"
@@ -13,27 +12,10 @@ namespace eventd::runtime::cloudevents {
 
 namespace {
 
-/// RFC 7230 section 3.2.6.
-constexpr auto make_token_chars() {
-  std::array<bool, 256> allowed{};
-  for (auto c : std::string_view{"!#$%&'*+-.^_`|~"})
-    allowed[static_cast<unsigned char>(c)] = true;
-  for (size_t i = 0; i < 128; ++i)
-    allowed[i]
-      |= is_digit(static_cast<char>(i)) || is_alpha(static_cast<char>(i));
-  return allowed;
-}
-
-constexpr auto token_chars = make_token_chars();
-
-constexpr bool is_token_char(char c) {
-  return token_chars[static_cast<unsigned char>(c)];
-}
-
 /// Takes the longest token from the front of `rest`; empty where none.
 std::string_view take_token(std::string_view& rest) {
   size_t n = 0;
-  while (n < rest.size() && is_token_char(rest[n]))
+  while (n < rest.size() && token_chars.has(rest[n]))
     ++n;
   auto token = rest.substr(0, n);
   rest.remove_prefix(n);

@@ -40,6 +40,31 @@ constexpr bool is_alpha(char c) {
   return ascii::lower(c) >= 'a' && ascii::lower(c) <= 'z';
 }
 
+/// The ASCII letters and digits, and some marks. A test costs one lookup.
+class char_set {
+public:
+  constexpr explicit char_set(std::string_view marks) {
+    for (char c = '0'; c <= 'z'; ++c)
+      table_[static_cast<unsigned char>(c)] = is_digit(c) || is_alpha(c);
+    for (auto c : marks)
+      table_[static_cast<unsigned char>(c)] = true;
+  }
+
+  constexpr bool has(char c) const {
+    return table_[static_cast<unsigned char>(c)];
+  }
+
+  constexpr bool has_all(std::string_view text) const {
+    return std::ranges::all_of(text, [this](char c) { return has(c); });
+  }
+
+private:
+  std::array<bool, 256> table_{};
+};
+
+/// The characters of a token in HTTP (RFC 9110 5.6.2).
+inline constexpr char_set token_chars{"!#$%&'*+-.^_`|~"};
+
 /// The value of a hexadecimal digit, or -1.
 constexpr int hex_value(char c) {
   if (is_digit(c))

@@ -4,7 +4,6 @@
 #include "runtime/cloudevents/validate.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "actors/text/utf8.hpp"
 #include "runtime/cloudevents/media_type.hpp"
@@ -16,27 +15,11 @@ namespace eventd::runtime::cloudevents {
 
 namespace {
 
-constexpr bool is_uri_char(char c) {
-  return is_alpha(c) || is_digit(c)
-         || std::string_view{"-._~:/?#[]@!$&'()*+,;=%"}.find(c)
-              != std::string_view::npos;
-}
-
-constexpr auto make_uri_chars() {
-  std::array<bool, 256> allowed{};
-  for (size_t i = 0; i < 128; ++i)
-    allowed[i] = is_uri_char(static_cast<char>(i));
-  return allowed;
-}
-
-constexpr auto uri_chars = make_uri_chars();
+constexpr char_set uri_chars{"-._~:/?#[]@!$&'()*+,;=%"};
+constexpr char_set scheme_chars{"+-."};
 
 bool is_scheme(std::string_view x) {
-  return !x.empty() && is_alpha(x.front())
-         && std::all_of(x.begin(), x.end(), [](char c) {
-              return is_alpha(c) || is_digit(c) || c == '+' || c == '-'
-                     || c == '.';
-            });
+  return !x.empty() && is_alpha(x.front()) && scheme_chars.has_all(x);
 }
 
 const char* data_schema_problem(spec_version version, std::string_view value) {
@@ -131,7 +114,7 @@ bool is_uri_reference(std::string_view x) {
     return false;
   auto n_fragments = 0;
   for (size_t i = 0; i < x.size(); ++i) {
-    if (!uri_chars[static_cast<unsigned char>(x[i])])
+    if (!uri_chars.has(x[i]))
       return false;
     if (x[i] == '%'
         && (x.size() - i < 3 || hex_value(x[i + 1]) < 0

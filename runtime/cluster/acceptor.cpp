@@ -34,6 +34,12 @@ struct link_acceptor::connection {
   connection(net::io_context& io, net::ssl::context* tls)
     : stream(std::make_shared<link_stream>(io, tls)) {}
 
+  /// Returns a line for the log about a connection that names no node.
+  std::string log_line_for(const std::string& what) const {
+    return "a connection from " + address + " to the port between nodes "
+           + what;
+  }
+
   std::shared_ptr<link_stream> stream;
   std::string address; ///< Where it comes from, without the port.
   frame_reader reader;
@@ -93,10 +99,9 @@ task<> link_acceptor::accept() {
     }
     x->address = from.address().to_string();
     if (strangers_ >= limits::link_strangers_max) {
-      context_.report(trouble::crowded, x->address,
-                      "a connection from " + x->address
-                        + " to the port between nodes was closed: too many "
-                          "have not said hello");
+      context_.report(
+        trouble::crowded, x->address,
+        x->log_line_for("was closed: too many have not said hello"));
       continue;
     }
     ++strangers_;
@@ -113,10 +118,9 @@ task<> link_acceptor::serve(connection_ptr x) {
   } else if (refused == tls_mismatch()) {
     co_await refuse_kind(x);
   } else if (acceptor_.is_open()) {
-    context_.report(trouble::tls, x->address,
-                    "a connection from " + x->address
-                      + " to the port between nodes failed its TLS handshake: "
-                      + refused.message());
+    context_.report(
+      trouble::tls, x->address,
+      x->log_line_for("failed its TLS handshake: " + refused.message()));
   }
   x->stream->close();
   if (!x->greeted)
@@ -134,8 +138,7 @@ task<> link_acceptor::serve(connection_ptr x) {
 task<> link_acceptor::refuse_kind(const connection_ptr& x) {
   auto why = tls_mismatch().message();
   context_.report(trouble::tls, x->address,
-                  "a connection from " + x->address
-                    + " to the port between nodes was closed: " + why);
+                  x->log_line_for("was closed: " + why));
   hello_answer answer{{}, std::move(why)};
   auto frame = encode_frame(frame_hello, encode(answer));
   co_await x->stream->answer_plainly(std::move(frame));
@@ -144,12 +147,12 @@ task<> link_acceptor::refuse_kind(const connection_ptr& x) {
 task<> link_acceptor::read(const connection_ptr& x) {
   std::vector<char> buffer(hello_read_bytes);
   for (;;) {
-    auto got = co_await x->stream->read_some(net::buffer(buffer));
-    if (got.failed || x->stream->is_closed()) {
-      report_end(*x, got.failed);
+    auto [failed, n] = co_await x->stream->read_some(net::buffer(buffer));
+    if (failed || x->stream->is_closed()) {
+      report_end(*x, failed);
       co_return;
     }
-    std::string_view bytes{buffer.data(), got.bytes};
+    std::string_view bytes{buffer.data(), n};
     bool goes_on = co_await take(x, bytes);
     if (!goes_on)
       co_return;
@@ -165,9 +168,7 @@ task<bool> link_acceptor::take(const connection_ptr& x,
     auto next = x->reader.next(bytes);
     if (!next) {
       context_.report(trouble::bytes, x->address,
-                      "a connection from " + x->address
-                        + " to the port between nodes was closed: "
-                        + next.error().detail);
+                      x->log_line_for("was closed: " + next.error().detail));
       co_return false;
     }
     if (!*next)

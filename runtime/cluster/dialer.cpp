@@ -256,13 +256,13 @@ task<bool> dialer::greet(connection& x) {
 
 task<bool> dialer::read_answer(connection& x, std::string& into) {
   for (;;) {
-    auto got = co_await x.stream->read_some(net::buffer(x.buffer));
-    if (got.failed) {
+    auto [failed, n] = co_await x.stream->read_some(net::buffer(x.buffer));
+    if (failed) {
       x.fail(x.stream->is_expired() ? trouble::silent : trouble::lost,
-             "no answer to the hello: " + got.failed.message());
+             "no answer to the hello: " + failed.message());
       co_return false;
     }
-    std::string_view bytes{x.buffer.data(), got.bytes};
+    std::string_view bytes{x.buffer.data(), n};
     auto next = x.reader.next(bytes);
     // Nothing may follow before we have said more.
     if (!next || !bytes.empty()) {
@@ -333,13 +333,13 @@ task<> dialer::write(connection& x) {
 task<> dialer::read_pongs([[maybe_unused]] std::shared_ptr<dialer> self,
                           connection_ptr x) {
   while (!x->stream->is_closed()) {
-    auto got = co_await x->stream->read_some(net::buffer(x->buffer));
-    if (got.failed) {
+    auto [failed, n] = co_await x->stream->read_some(net::buffer(x->buffer));
+    if (failed) {
       if (!x->stream->is_closed())
-        x->fail(trouble::lost, "the connection ended: " + got.failed.message());
+        x->fail(trouble::lost, "the connection ended: " + failed.message());
       break;
     }
-    std::string_view bytes{x->buffer.data(), got.bytes};
+    std::string_view bytes{x->buffer.data(), n};
     bool pong = false;
     while (!bytes.empty() && x->why.empty()) {
       auto next = x->reader.next(bytes);

@@ -12,6 +12,7 @@
 
 #include "runtime/cluster/transport.hpp"
 #include "runtime/cluster/trouble_log.hpp"
+#include "runtime/net/clock.hpp"
 #include "runtime/net/net.hpp"
 
 namespace eventd::runtime {
@@ -23,10 +24,7 @@ struct link_context {
   /// Tells the operator, once a minute for each address and kind.
   void report(trouble kind, const std::string& address,
               const std::string& line) {
-    auto now = std::chrono::steady_clock::now().time_since_epoch();
-    if (troubles.is_due(
-          kind, address,
-          std::chrono::duration_cast<std::chrono::milliseconds>(now).count()))
+    if (troubles.is_due(kind, address, steady_us() / 1'000))
       options.on.warn(line);
   }
 

@@ -90,14 +90,11 @@ task<> link_stream::answer_plainly(std::string bytes) {
   co_await net::async_write(socket(), net::buffer(bytes), no_throw);
 }
 
-task<link_stream::read_result>
+task<std::tuple<link_stream::error_code, size_t>>
 link_stream::read_some(net::mutable_buffer into) {
-  if (!tls_) {
-    auto [failed, n] = co_await plain_->async_read_some(into, no_throw);
-    co_return read_result{failed, n};
-  }
-  auto [failed, n] = co_await tls_->async_read_some(into, no_throw);
-  co_return read_result{failed, n};
+  if (tls_)
+    return tls_->async_read_some(into, no_throw);
+  return plain_->async_read_some(into, no_throw);
 }
 
 task<link_stream::error_code>

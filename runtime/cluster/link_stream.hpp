@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -49,11 +50,7 @@ public:
   /// @returns also `tls_mismatch()`
   task<error_code> begin(role as);
 
-  struct read_result {
-    error_code failed;
-    size_t bytes = 0;
-  };
-  task<read_result> read_some(net::mutable_buffer into);
+  task<std::tuple<error_code, size_t>> read_some(net::mutable_buffer into);
 
   /// All of them. What they point to, and they, stay until it is done.
   task<error_code> write(const std::vector<net::const_buffer>& buffers);

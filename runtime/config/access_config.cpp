@@ -26,11 +26,9 @@ void add_access_options(CLI::App& app, access_config& x) {
   add_list_setting(app, "--oidc-audience", x.oidc.audiences,
                    "Those tokens must be for this audience; may be repeated");
   add_setting(app, "--oidc-username-claim", x.oidc.username_claim,
-              "Claim with the user")
-    ->capture_default_str();
+              "Claim with the user");
   add_setting(app, "--oidc-groups-claim", x.oidc.groups_claim,
-              "Claim with the groups")
-    ->capture_default_str();
+              "Claim with the groups");
   add_setting(
     app, "--oidc-ca", x.oidc.ca,
     "PEM file with the authorities that sign the issuers' certificates");

@@ -167,18 +167,15 @@ void add_cluster_options(CLI::App& app, cluster_flags& x) {
               "PEM file with the authority of all nodes' certificates");
   add_setting(app, "--election-timeout-ms", x.election_ms,
               "The nodes replace a leader that is silent for this long")
-    ->check(CLI::Range(100u, 60'000u))
-    ->capture_default_str();
+    ->check(CLI::Range(100u, 60'000u));
   add_setting(app, "--heartbeat-ms", x.heartbeat_ms,
               "Time between a leader's heartbeats; less than half of the "
               "election timeout")
-    ->check(CLI::Range(10u, 29'999u))
-    ->capture_default_str();
+    ->check(CLI::Range(10u, 29'999u));
   add_setting(app, "--raft-log-entries", x.raft_log_entries,
               "Entries that a shard keeps for a node that is away; a node that "
               "lacks more gets a copy of the data")
-    ->check(CLI::Range(uint64_t{100}, uint64_t{10'000'000}))
-    ->capture_default_str();
+    ->check(CLI::Range(uint64_t{100}, uint64_t{10'000'000}));
 }
 
 result<void> check_dialed(const std::string& shown, const node_address& address,
@@ -210,12 +207,7 @@ result<std::optional<cluster_config>> check_cluster(const cluster_flags& x) {
     return done.error();
   if (auto done = read_peers(x, out); !done)
     return done.error();
-  out.tls_cert = x.tls_cert;
-  out.tls_key = x.tls_key;
-  out.tls_ca = x.tls_ca;
-  out.election_ms = x.election_ms;
-  out.heartbeat_ms = x.heartbeat_ms;
-  out.raft_log_entries = x.raft_log_entries;
+  static_cast<cluster_basics&>(out) = x;
   return answer{std::move(out)};
 }
 

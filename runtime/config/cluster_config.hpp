@@ -18,8 +18,18 @@ class App;
 
 namespace eventd::runtime {
 
+/// The settings of a cluster that are used as they were given.
+struct cluster_basics {
+  std::string tls_cert; ///< PEM files: all three, or none.
+  std::string tls_key;
+  std::string tls_ca;
+  unsigned election_ms = 400; ///< 100 to 60 000.
+  unsigned heartbeat_ms = 80; ///< 10 to less than half of `election_ms`.
+  uint64_t raft_log_entries = limits::raft_start_distance_entries;
+};
+
 /// What a node of a cluster has to know, checked together.
-struct cluster_config {
+struct cluster_config : cluster_basics {
   struct peer {
     uint64_t node; ///< 1 to 65535, unique.
     std::string host;
@@ -31,25 +41,13 @@ struct cluster_config {
   std::string host;        ///< From `listen`: an IP address.
   uint16_t port = 0;       ///< From `listen`.
   std::vector<peer> peers; ///< By node, without this one. May be empty.
-  std::string tls_cert;    ///< PEM files: all three, or none.
-  std::string tls_key;
-  std::string tls_ca;
-  unsigned election_ms = 400; ///< 100 to 60 000.
-  unsigned heartbeat_ms = 80; ///< 10 to less than half of `election_ms`.
-  uint64_t raft_log_entries = limits::raft_start_distance_entries;
 };
 
 /// The same as flags, environment and file say it; empty where they do not.
-struct cluster_flags {
+struct cluster_flags : cluster_basics {
   std::optional<uint64_t> node_id;
   std::string listen;
   std::string peers; ///< "1=HOST:PORT,2=HOST:PORT".
-  std::string tls_cert;
-  std::string tls_key;
-  std::string tls_ca;
-  unsigned election_ms = 400;
-  unsigned heartbeat_ms = 80;
-  uint64_t raft_log_entries = limits::raft_start_distance_entries;
 };
 
 /// Adds `--node-id` and its kin, which write into `x`.

@@ -40,19 +40,15 @@ failure bad_setting(std::string text, std::string field = {}) {
 }
 
 void add_options(CLI::App& app, config& x) {
-  add_setting(app, "--listen", x.listen, "HOST:PORT of the HTTP gateway")
-    ->capture_default_str();
+  add_setting(app, "--listen", x.listen, "HOST:PORT of the HTTP gateway");
   add_setting(app, "--plain-listen", x.plain_listen,
               "HOST:PORT on loopback for plain HTTP, beside TLS");
-  add_setting(app, "--data-dir", x.data_dir, "Where the log is kept")
-    ->capture_default_str();
+  add_setting(app, "--data-dir", x.data_dir, "Where the log is kept");
   add_setting(app, "--log-level", x.log_level,
               "trace, debug, info, warn, error, off")
-    ->check(CLI::IsMember({"trace", "debug", "info", "warn", "error", "off"}))
-    ->capture_default_str();
+    ->check(CLI::IsMember({"trace", "debug", "info", "warn", "error", "off"}));
   add_setting(app, "--log-format", x.log_format, "text or json, on stderr")
-    ->check(CLI::IsMember({"text", "json"}))
-    ->capture_default_str();
+    ->check(CLI::IsMember({"text", "json"}));
   app
     .add_flag("--insecure", x.insecure,
               "Let everybody do everything, even beyond loopback")
@@ -62,8 +58,7 @@ void add_options(CLI::App& app, config& x) {
     ->check(CLI::Range(1u, limits::shards_max))
     ->default_str(std::to_string(limits::shards_default));
   add_setting(app, "--io-threads", x.io_threads, "Threads of the HTTP gateway")
-    ->check(CLI::Range(1u, 64u))
-    ->capture_default_str();
+    ->check(CLI::Range(1u, 64u));
   add_access_options(app, x.access);
 }
 
@@ -78,8 +73,7 @@ void warn_of_ignored(const std::string& what) {
 result<YAML::Node> load_settings(const std::string& path) {
   std::string bytes;
   if (auto why = read_whole_file(path, bytes))
-    return bad_setting("--config: cannot read " + path + ": " + why.message(),
-                       "config");
+    return bad_option("config", "cannot read " + path + ": " + why.message());
   auto text = decoded_lines(bytes);
   if (auto ok = text ? check_brackets(*text) : text.error(); !ok)
     return bad_setting(path + ": " + ok.error().detail, path);
@@ -146,7 +140,7 @@ result<void> read_file(CLI::App& app, const std::string& path) {
 result<bool> read_listen(const std::string& flag, const std::string& text,
                          std::string& host, uint16_t& port) {
   auto is_not = [&](const std::string& part, const char* what) {
-    return bad_setting("--" + flag + ": '" + part + "' is not " + what, flag);
+    return bad_option(flag, "'" + part + "' is not " + what);
   };
   auto colon = text.rfind(':');
   if (colon == std::string::npos || colon == 0)
@@ -179,13 +173,12 @@ result<void> check_listen(config& x) {
   if (!is_local)
     return is_local.error();
   if (!x.access.tls)
-    return bad_setting("--plain-listen: needs --tls or --tls-cert; without "
-                       "them, --listen is plain",
-                       "plain-listen");
+    return bad_option(
+      "plain-listen",
+      "needs --tls or --tls-cert; without them, --listen is plain");
   if (!*is_local && !x.insecure)
-    return bad_setting("--plain-listen: must be a loopback address, or tokens "
-                       "would cross the network in plain text",
-                       "plain-listen");
+    return bad_option("plain-listen", "must be a loopback address, or tokens "
+                                      "would cross the network in plain text");
   return {};
 }
 

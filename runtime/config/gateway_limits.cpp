@@ -80,8 +80,7 @@ void add_gateway_options(CLI::App& app, gateway_limits& x) {
       // Comes before the check, though it is added after it.
       ->transform(CLI::Validator(
         [of = option.of](std::string& text) { return read_unit(of, text); },
-        ""))
-      ->capture_default_str();
+        ""));
 }
 
 } // namespace eventd::runtime

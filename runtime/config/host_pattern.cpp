@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "runtime/config/options.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
@@ -64,6 +65,12 @@ bool host_pattern::has_name(std::string_view x) const {
          && (name.empty() || (x == name && !only_below) || is_below(x, name));
 }
 
+ip::address unmapped(const ip::address& x) {
+  if (x.is_v6() && x.to_v6().is_v4_mapped())
+    return ip::make_address_v4(ip::v4_mapped, x.to_v6());
+  return x;
+}
+
 std::string compared_name(std::string_view name) {
   if (name.ends_with('.'))
     name.remove_suffix(1);
@@ -107,18 +114,15 @@ read_host_patterns(const std::string& flag,
       continue; // The list may end with a comma.
     auto hosts = read_host_pattern(text);
     if (!hosts)
-      return failure{ec::invalid_config,
-                     "--" + flag + ": '" + std::string{text}
-                       + "' is not a host, a domain such as .example.com, or "
-                         "a network such as 10.0.0.0/8",
-                     flag};
+      return bad_option(flag,
+                        "'" + std::string{text}
+                          + "' is not a host, a domain such as .example.com, "
+                            "or a network such as 10.0.0.0/8");
     made.push_back(std::move(*hosts));
   }
   if (made.size() > host_patterns_max)
-    return failure{ec::invalid_config,
-                   "--" + flag + ": more than "
-                     + std::to_string(host_patterns_max) + " of them",
-                   flag};
+    return bad_option(flag, "more than " + std::to_string(host_patterns_max)
+                              + " of them");
   return made;
 }
 

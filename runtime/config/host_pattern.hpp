@@ -35,6 +35,10 @@ struct host_pattern {
   bool has_name(std::string_view x) const;
 };
 
+/// Returns an IPv4 address that is mapped into IPv6 as IPv4, and any other as
+/// it is.
+boost::asio::ip::address unmapped(const boost::asio::ip::address& x);
+
 /// Returns the name in lower case, without a dot at its end.
 std::string compared_name(std::string_view name);
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <string>
+#include <type_traits>
 
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
@@ -22,14 +23,18 @@ inline failure bad_option(const std::string& name, const std::string& why) {
 }
 
 /// Adds an option that an environment variable can also set: `--data-dir` is
-/// `EVENTD_DATA_DIR`.
+/// `EVENTD_DATA_DIR`. The help shows a number or text in `value` as the
+/// default.
 /// @pre `value` outlives `app`
 template <class T>
 CLI::Option* add_setting(CLI::App& app, const std::string& flag, T& value,
                          const std::string& help) {
   auto variable = "EVENTD_" + ascii::upper(flag.substr(2));
   std::ranges::replace(variable, '-', '_');
-  return app.add_option(flag, value, help)->envname(variable);
+  auto* option = app.add_option(flag, value, help)->envname(variable);
+  if constexpr (std::is_arithmetic_v<T> || std::is_same_v<T, std::string>)
+    option->capture_default_str();
+  return option;
 }
 
 /// The same for an option that may be repeated, or be a list with commas.

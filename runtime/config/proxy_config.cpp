@@ -19,9 +19,7 @@ namespace {
 namespace ip = boost::asio::ip;
 
 bool is_own(const ip::address& x) {
-  auto plain = x.is_v6() && x.to_v6().is_v4_mapped()
-                 ? ip::address{ip::make_address_v4(ip::v4_mapped, x.to_v6())}
-                 : x;
+  auto plain = unmapped(x);
   return plain.is_loopback() || plain.is_unspecified();
 }
 

@@ -5,11 +5,11 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <fstream>
 #include <string_view>
 #include <utility>
 
+#include "runtime/net/clock.hpp"
 #include "runtime/net/request_head.hpp"
 #include "runtime/net/retry_after.hpp"
 #include "storage/model/ascii.hpp"
@@ -46,9 +46,7 @@ failure with_server(failure why, const http_url& url) {
 
 /// `Retry-After` may be a date, but a lane gets it in seconds.
 std::string in_seconds(std::string_view retry_after) {
-  auto now = std::chrono::duration_cast<std::chrono::milliseconds>(
-    std::chrono::system_clock::now().time_since_epoch());
-  auto pause_ms = parse_retry_after(retry_after, now.count()).value_or(0);
+  auto pause_ms = parse_retry_after(retry_after, wall_ms()).value_or(0);
   return std::to_string((pause_ms + 999) / 1'000);
 }
 

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 #include <string>
-#include <utility>
 
+#include "runtime/config/host_pattern.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime {
@@ -14,10 +14,8 @@ namespace eventd::runtime {
 namespace ip = boost::asio::ip;
 
 ip::address plain_address(const ip::address& x) {
-  if (x.is_v6() && x.to_v6().is_v4_mapped())
-    return ip::make_address_v4(ip::v4_mapped, x.to_v6());
-  if (!x.is_v6() || x.is_loopback())
-    return x;
+  if (auto plain = unmapped(x); plain.is_v4() || plain.is_loopback())
+    return plain;
   // One machine usually has all addresses of a /64.
   auto bytes = x.to_v6().to_bytes();
   std::fill(bytes.begin() + 8, bytes.end(), uint8_t{0});
@@ -28,24 +26,9 @@ bool is_exempt(const ip::address& x) {
   return plain_address(x).is_loopback();
 }
 
-// -- connection_ticket --------------------------------------------------------
-
-connection_ticket::connection_ticket(connection_ticket&& x) noexcept
-  : of_(std::exchange(x.of_, nullptr)), address_(x.address_) {}
-
-connection_ticket&
-connection_ticket::operator=(connection_ticket&& x) noexcept {
-  std::swap(of_, x.of_);
-  std::swap(address_, x.address_);
-  return *this;
+void connection_release::operator()(connection_counter* counter) const {
+  counter->leave(address);
 }
-
-connection_ticket::~connection_ticket() {
-  if (of_ != nullptr)
-    of_->leave(address_);
-}
-
-// -- connection_counter -------------------------------------------------------
 
 result<connection_ticket> connection_counter::enter(const ip::address& from) {
   auto address = plain_address(from);
@@ -66,7 +49,7 @@ result<connection_ticket> connection_counter::enter(const ip::address& from) {
     ++open;
   }
   ++all_;
-  return connection_ticket{*this, address};
+  return connection_ticket{this, connection_release{address}};
 }
 
 void connection_counter::leave(const ip::address& from) {

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <mutex>
 
 #include <boost/asio/ip/address.hpp>
@@ -25,23 +26,15 @@ boost::asio::ip::address plain_address(const boost::asio::ip::address& x);
 /// its own: 127.0.0.0/8, ::1, and the former mapped into IPv6.
 bool is_exempt(const boost::asio::ip::address& x);
 
-/// A connection that was let in, counted until this is destroyed.
-class connection_ticket {
-public:
-  connection_ticket() = default;
-  connection_ticket(connection_ticket&& x) noexcept;
-  connection_ticket& operator=(connection_ticket&& x) noexcept;
-  ~connection_ticket();
+struct connection_release {
+  boost::asio::ip::address address;
 
-private:
-  friend class connection_counter;
-
-  connection_ticket(connection_counter& of, boost::asio::ip::address address)
-    : of_(&of), address_(std::move(address)) {}
-
-  connection_counter* of_ = nullptr;
-  boost::asio::ip::address address_;
+  void operator()(connection_counter* counter) const;
 };
+
+/// A connection that was let in, counted until this is destroyed.
+using connection_ticket
+  = std::unique_ptr<connection_counter, connection_release>;
 
 /// Lets connections in until there are too many, in all or of one address.
 /// With a bound of 2 for one address, the third of 192.0.2.1 is refused until
@@ -62,7 +55,7 @@ public:
   uint64_t refused_for_address() const { return refused_for_address_; }
 
 private:
-  friend class connection_ticket;
+  friend struct connection_release;
 
   void leave(const boost::asio::ip::address& from);
 

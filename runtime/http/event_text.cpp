@@ -15,7 +15,7 @@ namespace eventd::runtime {
 
 namespace {
 
-using cloudevents::trimmed;
+using cloudevents::take_until, cloudevents::trimmed;
 
 std::optional<read_format> format_of(std::string_view range) {
   if (ascii::iequals(range, "application/x-ndjson")
@@ -33,9 +33,7 @@ std::optional<read_format> format_of(std::string_view range) {
 /// Thousandths of a quality value: "0.5" is 500; what is no number is 1000.
 int quality(std::string_view parameters) {
   while (!parameters.empty()) {
-    auto end = std::min(parameters.find(';'), parameters.size());
-    auto x = trimmed(parameters.substr(0, end));
-    parameters.remove_prefix(std::min(end + 1, parameters.size()));
+    auto x = trimmed(take_until(parameters, ';'));
     if (x.size() < 3 || (x[0] != 'q' && x[0] != 'Q') || x[1] != '=')
       continue;
     int value = x[2] == '0' ? 0 : 1'000;
@@ -73,12 +71,9 @@ result<read_format> negotiate_read(std::string_view accept) {
   std::optional<read_format> best;
   int best_quality = 0;
   while (!accept.empty()) {
-    auto end = std::min(accept.find(','), accept.size());
-    auto item = accept.substr(0, end);
-    accept.remove_prefix(std::min(end + 1, accept.size()));
-    auto semicolon = std::min(item.find(';'), item.size());
-    auto format = format_of(trimmed(item.substr(0, semicolon)));
-    auto weight = quality(item.substr(std::min(semicolon + 1, item.size())));
+    auto item = take_until(accept, ',');
+    auto format = format_of(trimmed(take_until(item, ';')));
+    auto weight = quality(item);
     if (format && weight > best_quality) {
       best = format;
       best_quality = weight;

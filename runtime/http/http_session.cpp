@@ -246,9 +246,8 @@ task<> http_session::serve() {
   if (!passed) {
     keep_alive_ = false;
     lingers_ = true;
-    co_await fail(passed.error(),
-                  passed.error() == ec::payload_too_large ? 431 : 0);
-    co_return;
+    co_return co_await fail(passed.error(),
+                            passed.error() == ec::payload_too_large ? 431 : 0);
   }
   framing_ = *passed;
   keep_alive_ = !framing_.close && !worker_.shared().draining;

@@ -105,25 +105,37 @@ public:
   std::string& begin(unsigned status);
 
   /// Ends the head, and sends it with the whole body.
-  /// @returns false if the client is gone
-  task<bool> finish(std::string_view body);
+  task<> finish(std::string_view body);
+
+  /// Answers with 200 and a body that no cache may keep.
+  task<> answer_uncached(std::string_view type, std::string_view body);
 
   /// Sends the head of an answer without a length. Then `write` sends each
-  /// piece.
+  /// piece. Both return false if the client is gone.
   task<bool> begin_stream();
   task<bool> write(std::string_view bytes);
 
   /// Ends the stream. `trailer` may hold header lines. Without this call, the
   /// client sees that the answer was cut off.
-  task<bool> end_stream(std::string_view trailer = {});
+  task<> end_stream(std::string_view trailer = {});
 
   /// Answers with an error: a `Status` for Kubernetes clients, and a problem
   /// for all others. An EventSource gives up for good on any status but 200. So
   /// if it should try again, it gets a stream that only tells it when.
   /// @param status 0 means the usual status of the error
   /// @param headers whole lines
-  task<bool> fail(const failure& why, unsigned status = 0,
-                  std::string_view headers = {});
+  task<> fail(const failure& why, unsigned status = 0,
+              std::string_view headers = {});
+
+  /// Like `fail`, but `ec::overloaded` gets 503 instead of 429. Use it where
+  /// the node is full, and not a channel or the caller's share.
+  task<> fail_as_node(const failure& why) {
+    return fail(why, why == ec::overloaded ? 503 : 0);
+  }
+
+  /// Like `fail`, but it keeps its arguments. So a handler that is not a
+  /// coroutine can return it.
+  task<> refuse(failure why, std::string headers = {});
 
   /// Sets the name of a new object, for errors and the audit log.
   void name_object(std::string name);
@@ -158,7 +170,6 @@ private:
   result<void> identify();
   result<void> authorize();
   void check_again();
-  task<> refuse(failure why, std::string headers = {});
   task<bool> receive();
   task<bool> send();
   task<result<void>> continue_if_asked();

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "runtime/config/host_pattern.hpp"
 #include "runtime/config/web_config.hpp"
 #include "runtime/net/framing_guard.hpp"
 #include "runtime/net/response.hpp"
@@ -82,9 +83,7 @@ bool is_embedded(std::string_view method,
 } // namespace
 
 std::vector<std::string> origins_of(const tcp::endpoint& here, bool is_tls) {
-  auto address = here.address();
-  if (address.is_v6() && address.to_v6().is_v4_mapped())
-    address = net::ip::make_address_v4(net::ip::v4_mapped, address.to_v6());
+  auto address = unmapped(here.address());
   std::vector<std::string> hosts{address.to_string()};
   for (const char* name : {"localhost", "127.0.0.1", "::1"})
     if (address.is_loopback() && hosts.front() != name)

@@ -12,6 +12,7 @@
 #include "actors/kind/kind.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/registry/registry.hpp"
+#include "runtime/cloudevents/text.hpp"
 #include "runtime/net/url.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/assert.hpp"
@@ -22,22 +23,21 @@ namespace {
 
 // -- patterns -----------------------------------------------------------------
 
-/// What a segment of a pattern is.
-enum class part : uint8_t {
-  word,
-  group,
-  version,
-  resource,
-  namespace_name,
-  name,
-  item,
-  rancher,
+struct segment {
+  std::string_view word = {};
+  /// The member that gets this segment of a path. It is null for a plain word.
+  std::string_view api_request::*field = nullptr;
 };
 
-struct segment {
-  part what = part::word;
-  std::string_view word = {};
-};
+constexpr auto placeholders = std::to_array<segment>({
+  {"{group}", &api_request::group},
+  {"{version}", &api_request::version},
+  {"{rancher}", &api_request::version},
+  {"{resource}", &api_request::resource},
+  {"{namespace}", &api_request::namespace_name},
+  {"{name}", &api_request::name},
+  {"{item}", &api_request::item},
+});
 
 constexpr size_t segments_max = 8;
 
@@ -46,23 +46,14 @@ struct pattern {
   size_t size = 0;
 };
 
-constexpr part part_of(std::string_view word) {
-  return word == "{group}"       ? part::group
-         : word == "{version}"   ? part::version
-         : word == "{resource}"  ? part::resource
-         : word == "{namespace}" ? part::namespace_name
-         : word == "{name}"      ? part::name
-         : word == "{item}"      ? part::item
-         : word == "{rancher}"   ? part::rancher
-                                 : part::word;
-}
-
 pattern read_pattern(std::string_view text) {
   pattern made;
   while (!text.empty()) {
     EVENTD_ASSERT(made.size < segments_max);
     auto word = text.substr(1, text.find('/', 1) - 1);
-    made.segments[made.size++] = {part_of(word), word};
+    const auto* found = std::ranges::find(placeholders, word, &segment::word);
+    made.segments[made.size++]
+      = found == placeholders.end() ? segment{word} : *found;
     text.remove_prefix(word.size() + 1);
   }
   return made;
@@ -101,11 +92,11 @@ bool matches(const pattern& x, const path_parts& path) {
   if (x.size != path.size)
     return false;
   for (size_t i = 0; i < x.size; ++i) {
-    const auto& [what, word] = x.segments[i];
-    if (what == part::word ? word != path.parts[i]
-                           : path.parts[i].empty() && what != part::group)
+    const auto& [word, field] = x.segments[i];
+    if (field ? path.parts[i].empty() && field != &api_request::group
+              : word != path.parts[i])
       return false;
-    if (what == part::rancher && path.parts[i] != "v1"
+    if (word == "{rancher}" && path.parts[i] != "v1"
         && path.parts[i] != "v2-beta" && path.parts[i] != "v3")
       return false;
   }
@@ -119,31 +110,9 @@ void clear_names(api_request& x) {
 /// @pre they match
 void fill_in(const pattern& x, const path_parts& path, api_request& out) {
   clear_names(out);
-  for (size_t i = 0; i < x.size; ++i) {
-    switch (x.segments[i].what) {
-    case part::word:
-      break;
-    case part::group:
-      out.group = path.parts[i];
-      break;
-    case part::version:
-    case part::rancher:
-      out.version = path.parts[i];
-      break;
-    case part::resource:
-      out.resource = path.parts[i];
-      break;
-    case part::namespace_name:
-      out.namespace_name = path.parts[i];
-      break;
-    case part::item:
-      out.item = path.parts[i];
-      break;
-    case part::name:
-      out.name = path.parts[i];
-      break;
-    }
-  }
+  for (size_t i = 0; i < x.size; ++i)
+    if (auto field = x.segments[i].field)
+      out.*field = path.parts[i];
 }
 
 // -- what a row is about ------------------------------------------------------
@@ -270,15 +239,10 @@ struct router::entry {
 };
 
 bool http_route::allows(std::string_view method) const {
-  constexpr std::string_view comma = ", ";
-  for (auto rest = methods;;) {
-    auto end = std::min(rest.find(comma), rest.size());
-    if (rest.substr(0, end) == method)
+  for (auto rest = methods; !rest.empty();)
+    if (cloudevents::trimmed(cloudevents::take_until(rest, ',')) == method)
       return true;
-    if (end == rest.size())
-      return false;
-    rest.remove_prefix(end + comma.size());
-  }
+  return false;
 }
 
 router::router(const std::vector<std::span<const http_route>>& tables,
@@ -289,7 +253,7 @@ router::router(const std::vector<std::span<const http_route>>& tables,
   for (auto table : tables) {
     for (const auto& row : table) {
       auto parts = read_pattern(row.pattern);
-      auto has_namespace = parts.segments[0].what == part::namespace_name;
+      auto has_namespace = parts.segments[0].word == "{namespace}";
       (has_namespace ? in_namespace_ : reserved_).push_back({row, parts});
     }
   }
@@ -324,10 +288,9 @@ routed router::route(std::string_view method, std::string_view target,
                      std::string_view host, bool wants_websocket) const {
   routed out;
   auto& x = out.request;
-  auto mark = std::min(target.find('?'), target.size());
   x.verb = verb_of(method, false);
-  x.path = target.substr(0, mark);
-  x.query = target.substr(std::min(mark + 1, target.size()));
+  x.path = cloudevents::take_until(target, '?');
+  x.query = target;
   if (x.path == "/" || x.path == "*") {
     route_by_host(method, host, out);
     return out;

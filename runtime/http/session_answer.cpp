@@ -72,13 +72,20 @@ std::string http_session::base_url() const {
   return shared.own_urls.front();
 }
 
-task<bool> http_session::finish(std::string_view body) {
+task<> http_session::finish(std::string_view body) {
   if (keep_alive_ && !speaks_chunked())
     output_ += "Connection: keep-alive\r\n"; // HTTP/1.0 closes by default.
   // A 304 has the length of the body, but not its bytes.
   end_response(output_, body, keep_alive_,
                method() == "HEAD" || status_ == 304);
-  co_return co_await send();
+  co_await send();
+}
+
+task<> http_session::answer_uncached(std::string_view type,
+                                     std::string_view body) {
+  add_header(begin(200), "Content-Type", type);
+  add_header(output_, "Cache-Control", "no-store");
+  return finish(body);
 }
 
 task<bool> http_session::begin_stream() {
@@ -102,13 +109,13 @@ task<bool> http_session::write(std::string_view bytes) {
   co_return co_await send();
 }
 
-task<bool> http_session::end_stream(std::string_view trailer) {
+task<> http_session::end_stream(std::string_view trailer) {
   if (!speaks_chunked())
-    co_return true;
+    co_return;
   output_ += "0\r\n";
   output_ += trailer;
   output_ += "\r\n";
-  co_return co_await send();
+  co_await send();
 }
 
 bool http_session::is_event_source() const {
@@ -118,10 +125,10 @@ bool http_session::is_event_source() const {
   return format && *format == read_format::sse;
 }
 
-task<bool> http_session::fail(const failure& why, unsigned status,
-                              std::string_view headers) {
+task<> http_session::fail(const failure& why, unsigned status,
+                          std::string_view headers) {
   if (why == ec::unreachable && !socket_->is_open())
-    co_return false;
+    co_return;
   if (status == 0)
     status = http_status(why.code);
   auto wait_s = retry_after_s(status);
@@ -148,7 +155,7 @@ task<bool> http_session::fail(const failure& why, unsigned status,
     add_header(out, "Content-Type", problem_media_type);
     text = problem_json(why, status);
   }
-  co_return co_await finish(text);
+  co_await finish(text);
 }
 
 void http_session::probe_client() {

@@ -150,13 +150,11 @@ task<result<actors::object_response>>
 change_after_preview(http_session& session, actors::object_request change) {
   actors::object_ptr current;
   if (change.verb != actors::object_verb::create) {
-    actors::object_query what{session.request().kind, change.namespace_name,
-                              change.name};
-    auto found = co_await session.bus().find_objects(what);
+    auto found
+      = co_await find_beside(session, *session.request().kind, change.name);
     if (!found)
       co_return found.error();
-    if (!found->objects.empty())
-      current = found->objects[0];
+    current = *found;
     change.version_wanted = std::to_string(current ? current->version : 0);
   }
   auto is_dry = std::exchange(change.dry_run, true);
@@ -209,10 +207,7 @@ task<result<std::string>> add_token_to(boost::json::object& secret,
   auto current = co_await find_beside(session, actors::secret_kind, name);
   if (!current)
     co_return current.error();
-  auto try_key = [&node]() -> task<result<access::token_key>> {
-    co_return node.signing_key();
-  };
-  auto key = co_await find_owner<access::token_key>(try_key);
+  auto key = co_await await_signing_key(session);
   if (!key)
     co_return key.error();
   auto token = access::token_for_secret(*key, **account, current->get(),
@@ -247,6 +242,14 @@ change_secret(http_session& session, actors::object_request change) {
 }
 
 } // namespace
+
+task<result<access::token_key>> await_signing_key(http_session& session) {
+  auto& node = session.worker().shared().authority;
+  return find_owner<access::token_key>(
+    [&node]() -> task<result<access::token_key>> {
+      co_return node.signing_key();
+    });
+}
 
 task<result<actors::object_response>>
 change_if_allowed(http_session& session, const actors::object_request& change) {

@@ -15,6 +15,13 @@ namespace eventd::runtime {
 actors::object_query query_of(const api_request& request,
                               const read_options& options);
 
+/// Returns how the request wants to see objects. It has a view of `base_url`.
+table_view view_of(http_session& session, const read_options& options,
+                   std::string_view base_url);
+
+/// Returns the key that signs tokens, as soon as the other nodes can know it.
+task<result<access::token_key>> await_signing_key(http_session& session);
+
 /// Asks the STORE for the change, if the caller's rights allow its result.
 task<result<actors::object_response>>
 change_if_allowed(http_session& session, const actors::object_request& change);

@@ -71,26 +71,20 @@ void note_change(const api_request& request,
 /// Removes the objects of a collection one by one.
 task<> remove_all(http_session& session, actors::object_request change) {
   auto options = read_options_of(session.request(), {});
-  if (!options) {
-    co_await session.fail(options.error());
-    co_return;
-  }
+  if (!options)
+    co_return co_await session.fail(options.error());
   auto found = co_await session.bus().find_objects(
     query_of(session.request(), *options));
-  if (!found) {
-    co_await session.fail(found.error());
-    co_return;
-  }
+  if (!found)
+    co_return co_await session.fail(found.error());
   for (const auto& x : found->objects) {
     if (!options->select.matches(*x))
       continue;
     change.namespace_name = x->namespace_name();
     change.name = x->name();
     auto done = co_await session.bus().change_object(change);
-    if (!done && done.error() != ec::not_found) {
-      co_await session.fail(done.error());
-      co_return;
-    }
+    if (!done && done.error() != ec::not_found)
+      co_return co_await session.fail(done.error());
     if (done && !change.dry_run)
       note_change(session.request(), *done);
   }
@@ -117,17 +111,12 @@ task<> answer_change(http_session& session) {
   auto& worker = session.worker();
   auto body = co_await session.read_body(std::min(
     limits::manifest_bytes_max, worker.shared().options.bounds.body_bytes_max));
-  if (!body) {
-    auto status = body.error() == ec::overloaded ? 503U : 0U;
-    co_await session.fail(body.error(), status);
-    co_return;
-  }
+  if (!body)
+    co_return co_await session.fail_as_node(body.error());
   auto change
     = change_of(session.request(), session.header("content-type"), *body);
-  if (!change) {
-    co_await session.fail(change.error());
-    co_return;
-  }
+  if (!change)
+    co_return co_await session.fail(change.error());
   if (change->dry_run)
     session.mark_dry_run();
   if (session.request().verb == request_verb::remove_all)
@@ -138,10 +127,8 @@ task<> answer_change(http_session& session) {
         = actors::parse_document(answer ? answer->body : change->body))
       session.name_object(
         std::string{actors::string_at(*named, "metadata.name")});
-  if (!answer) {
-    co_await session.fail(answer.error());
-    co_return;
-  }
+  if (!answer)
+    co_return co_await session.fail(answer.error());
   if (!change->dry_run)
     note_change(session.request(), *answer);
   auto text = json::serialize(answered(session, *answer));

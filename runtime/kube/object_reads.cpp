@@ -29,17 +29,6 @@ constexpr size_t selected_at_once = 256;
 constexpr std::string_view table_media_type
   = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
-table_view view_of(http_session& session, const read_options& options,
-                   std::string_view base) {
-  table_view x;
-  x.kind = session.request().kind;
-  x.base_url = base;
-  x.version = session.request().version;
-  x.object = options.object;
-  x.now_ms = session.worker().shared().options.wall_ms();
-  return x;
-}
-
 failure no_such(const api_request& x) {
   auto place = x.namespace_name.empty()
                  ? std::string{x.name}
@@ -155,10 +144,8 @@ task<> write_list(http_session& session, const read_options& options,
     end_table(text);
   else
     text += "]}";
-  if (!streams) {
-    co_await session.finish(text);
-    co_return;
-  }
+  if (!streams)
+    co_return co_await session.finish(text);
   if (co_await session.write(text))
     co_await session.end_stream();
 }
@@ -198,6 +185,17 @@ actors::object_query query_of(const api_request& request,
   return x;
 }
 
+table_view view_of(http_session& session, const read_options& options,
+                   std::string_view base_url) {
+  table_view x;
+  x.kind = session.request().kind;
+  x.base_url = base_url;
+  x.version = session.request().version;
+  x.object = options.object;
+  x.now_ms = session.worker().shared().options.wall_ms();
+  return x;
+}
+
 task<> handle_object(http_session& session) {
   auto verb = session.request().verb;
   auto reads = verb == request_verb::get || verb == request_verb::list
@@ -207,24 +205,18 @@ task<> handle_object(http_session& session) {
 
 task<> answer_read(http_session& session) {
   auto options = read_options_of(session.request(), session.header("accept"));
-  if (!options) {
-    co_await session.fail(options.error());
-    co_return;
-  }
+  if (!options)
+    co_return co_await session.fail(options.error());
   if (options->watch && session.request().name.empty())
     co_return co_await answer_watch(session, *options);
   auto found = co_await session.bus().find_objects(
     query_of(session.request(), *options));
-  if (!found) {
-    co_await session.fail(found.error());
-    co_return;
-  }
+  if (!found)
+    co_return co_await session.fail(found.error());
   if (session.request().name.empty())
     co_return co_await write_list(session, *options, std::move(*found));
-  if (found->objects.empty()) {
-    co_await session.fail(no_such(session.request()));
-    co_return;
-  }
+  if (found->objects.empty())
+    co_return co_await session.fail(no_such(session.request()));
   co_await write_one(session, *options, *found);
 }
 

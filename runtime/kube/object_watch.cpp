@@ -40,12 +40,8 @@ public:
       base_(session.base_url()),
       end_(std::chrono::steady_clock::now()
            + std::chrono::seconds(options.timeout_s == 0 ? watch_s
-                                                         : options.timeout_s)) {
-    view_.kind = query_.kind;
-    view_.base_url = base_;
-    view_.version = session.request().version;
-    view_.object = options.object;
-  }
+                                                         : options.timeout_s)),
+      view_(view_of(session, options, base_)) {}
 
   task<> run() {
     // If the version is too old, the client gets an error instead of a stream.
@@ -55,11 +51,8 @@ public:
       begun = co_await follower_.next(0);
     else
       begun = co_await follower_.list();
-    if (!begun) {
-      auto why = begun.error();
-      co_await session_.fail(why);
-      co_return;
-    }
+    if (!begun)
+      co_return co_await session_.fail(begun.error());
     changes_ = std::move(*begun);
     owes_bookmark_ = !options_.version && options_.initial_events;
     add_header(session_.begin(200), "Content-Type", "application/json");

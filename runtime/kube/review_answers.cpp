@@ -122,10 +122,7 @@ task<result<json::object>> token_status(http_session& session,
   if (found->objects.empty())
     co_return failure{ec::not_found,
                       "serviceaccounts \"" + query.name + "\" not found"};
-  auto key = co_await find_owner<access::token_key>(
-    [&node]() -> task<result<access::token_key>> {
-      co_return node.signing_key();
-    });
+  auto key = co_await await_signing_key(session);
   auto made
     = key ? sign_token(*key, *found->objects[0], spec, node.options.wall_ms())
           : key.error();
@@ -179,14 +176,11 @@ task<> handle_review(http_session& session, const review& what) {
     failure why{ec::method_not_allowed,
                 std::string{session.method()} + " is not allowed here"};
     auto allow = "Allow: " + std::string{what.method} + "\r\n";
-    co_await session.fail(why, 0, allow);
-    co_return;
+    co_return co_await session.fail(why, 0, allow);
   }
   auto answer = co_await answer_review(session, what);
-  if (!answer) {
-    co_await session.fail(answer.error());
-    co_return;
-  }
+  if (!answer)
+    co_return co_await session.fail(answer.error());
   add_header(session.begin(what.method == "POST" ? 201 : 200), "Content-Type",
              "application/json");
   co_await session.finish(json::serialize(*answer));
@@ -197,12 +191,10 @@ task<> handle_review(http_session& session, const review& what) {
 task<> handle_no_object(http_session& session) {
   if (const auto* what = find_review(session.request().path))
     co_return co_await handle_review(session, *what);
-  if (!percent_decoded(session.request().path)) {
-    co_await session.fail(
+  if (!percent_decoded(session.request().path))
+    co_return co_await session.fail(
       {ec::invalid_request,
        "the path has a percent sign without two hex digits"});
-    co_return;
-  }
   auto why = "'" + std::string{session.request().path}
              + "' is not a path of the resource API: "
                "/apis/{group}/{version}/namespaces/{namespace}/{plural}"

@@ -13,6 +13,7 @@
 #include <boost/asio/read.hpp>
 #include <boost/asio/write.hpp>
 
+#include "runtime/config/node_address.hpp"
 #include "runtime/net/client.hpp"
 #include "runtime/net/connection.hpp"
 #include "runtime/net/request_head.hpp"
@@ -22,13 +23,6 @@ namespace eventd::runtime {
 namespace {
 
 constexpr std::string_view header_end = "\r\n\r\n";
-
-/// Returns a server as a proxy expects it, "[::1]:443" (RFC 9110 7.1).
-std::string place_of(const http_url& url) {
-  auto is_v6 = url.host.find(':') != url.host.npos;
-  return (is_v6 ? '[' + url.host + ']' : url.host) + ':'
-         + std::to_string(url.port);
-}
 
 /// Turns a proxy's refusal, such as "HTTP/1.1 407 …", into an error.
 failure refused_by_proxy(std::string_view answer) {
@@ -143,7 +137,7 @@ task<result<void>> client::connect(connection& x, const http_url& url,
 
 /// Asks the proxy for a tunnel to the server.
 task<result<void>> client::ask_proxy(connection& x, const http_url& url) {
-  auto place = place_of(url);
+  auto place = node_address{url.host, url.port}.text(); // RFC 9110 7.1
   std::string text;
   begin_request(text, "CONNECT", place, place);
   if (!proxy_.authorization.empty())

@@ -4,7 +4,6 @@
 #include "runtime/net/framing_guard.hpp"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <string>
 
@@ -18,15 +17,8 @@ namespace eventd::runtime {
 namespace {
 
 /// Characters of a path or query (RFC 3986), without the percent sign.
-constexpr auto target_characters = [] {
-  std::array<bool, 256> table{};
-  constexpr std::string_view allowed
-    = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
-      "-._~!$&'()*+,;=:@/?";
-  for (auto c : allowed)
-    table[static_cast<unsigned char>(c)] = true;
-  return table;
-}();
+constexpr cloudevents::char_set target_chars{"-._~!$&'()*+,;=:@/?"};
+constexpr cloudevents::char_set authority_chars{".-_:[]"};
 
 failure refuse(std::string detail, std::string field = {}) {
   return {ec::invalid_request, std::move(detail), std::move(field)};
@@ -46,7 +38,7 @@ bool is_origin_form(std::string_view target) {
       if (i + 2 >= target.size() || cloudevents::hex_value(target[i + 1]) < 0
           || cloudevents::hex_value(target[i + 2]) < 0)
         return false;
-    } else if (!target_characters[static_cast<unsigned char>(target[i])]) {
+    } else if (!target_chars.has(target[i])) {
       return false;
     }
   }
@@ -55,13 +47,7 @@ bool is_origin_form(std::string_view target) {
 
 /// The name and port of a server; no user, path or space.
 bool is_authority(std::string_view text) {
-  return !text.empty() && text.size() <= 263
-         && std::all_of(text.begin(), text.end(), [](char c) {
-              auto x = ascii::lower(c);
-              return (x >= 'a' && x <= 'z') || (x >= '0' && x <= '9')
-                     || x == '.' || x == '-' || x == '_' || x == ':' || x == '['
-                     || x == ']';
-            });
+  return !text.empty() && text.size() <= 263 && authority_chars.has_all(text);
 }
 
 /// "close" is one of the words of a `Connection` field.

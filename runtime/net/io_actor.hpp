@@ -79,6 +79,7 @@ protected:
   void close_inbox();
 
   caf::strong_actor_ptr strong() { return caf::strong_actor_ptr{ctrl()}; }
+  io_executor executor() { return context_.get_executor(); }
 
 private:
   void refuse(caf::mailbox_element& what);

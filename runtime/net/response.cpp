@@ -7,6 +7,7 @@
 #include <array>
 #include <charconv>
 
+#include "runtime/cloudevents/text.hpp"
 #include "runtime/net/status.hpp"
 
 namespace eventd::runtime {
@@ -19,16 +20,6 @@ void append_number(std::string& out, uint64_t x, int base = 10) {
   out.append(text.data(), end);
 }
 
-constexpr auto token_characters = [] {
-  std::array<bool, 256> table{};
-  constexpr std::string_view allowed
-    = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
-      "!#$%&'*+-.^_`|~";
-  for (auto c : allowed)
-    table[static_cast<unsigned char>(c)] = true;
-  return table;
-}();
-
 } // namespace
 
 bool is_safe_value(std::string_view text) {
@@ -39,9 +30,7 @@ bool is_safe_value(std::string_view text) {
 }
 
 bool is_token(std::string_view text) {
-  return !text.empty() && std::all_of(text.begin(), text.end(), [](char c) {
-    return token_characters[static_cast<unsigned char>(c)];
-  });
+  return !text.empty() && cloudevents::token_chars.has_all(text);
 }
 
 void begin_response(std::string& out, unsigned status, std::string_view date) {

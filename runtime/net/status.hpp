@@ -18,99 +18,58 @@ constexpr unsigned retry_after_s(unsigned status) {
   return status == 429 || status == 503 ? 1 : 0;
 }
 
+struct status_words {
+  unsigned status = 0;
+  std::string_view phrase;
+  std::string_view reason = {};
+};
+
+inline constexpr auto known_statuses = std::to_array<status_words>({
+  {200, "OK"},
+  {201, "Created"},
+  {202, "Accepted"},
+  {304, "Not Modified"},
+  {400, "Bad Request", "BadRequest"},
+  {401, "Unauthorized", "Unauthorized"},
+  {403, "Forbidden", "Forbidden"},
+  {404, "Not Found", "NotFound"},
+  {405, "Method Not Allowed", "MethodNotAllowed"},
+  {406, "Not Acceptable", "NotAcceptable"},
+  {409, "Conflict", "Conflict"},
+  {410, "Gone", "Expired"},
+  {413, "Content Too Large", "RequestEntityTooLarge"},
+  {415, "Unsupported Media Type", "UnsupportedMediaType"},
+  {416, "Range Not Satisfiable"},
+  {417, "Expectation Failed"},
+  {422, "Unprocessable Content", "Invalid"},
+  {426, "Upgrade Required"},
+  {429, "Too Many Requests", "TooManyRequests"},
+  {431, "Request Header Fields Too Large"},
+  {500, "Internal Server Error", "InternalError"},
+  {502, "Bad Gateway"},
+  {503, "Service Unavailable", "ServiceUnavailable"},
+  {504, "Gateway Timeout"},
+  {507, "Insufficient Storage"},
+});
+
+constexpr status_words words_of_status(unsigned status) {
+  for (const auto& x : known_statuses)
+    if (x.status == status)
+      return x;
+  return {status, "Unknown"};
+}
+
 /// Why, in the word by which Kubernetes' clients decide: the `reason` of a
 /// `Status`. Empty: Kubernetes has none.
 constexpr std::string_view status_reason(ec code, unsigned status) {
-  switch (status) {
-  case 400:
-    return "BadRequest";
-  case 401:
-    return "Unauthorized";
-  case 403:
-    return "Forbidden";
-  case 404:
-    return "NotFound";
-  case 405:
-    return "MethodNotAllowed";
-  case 406:
-    return "NotAcceptable";
-  case 409:
-    return code == ec::already_exists ? "AlreadyExists" : "Conflict";
-  case 410:
-    return "Expired";
-  case 413:
-    return "RequestEntityTooLarge";
-  case 415:
-    return "UnsupportedMediaType";
-  case 422:
-    return "Invalid";
-  case 429:
-    return "TooManyRequests";
-  case 500:
-    return "InternalError";
-  case 503:
-    return "ServiceUnavailable";
-  default:
-    return "";
-  }
+  return status == 409 && code == ec::already_exists
+           ? "AlreadyExists"
+           : words_of_status(status).reason;
 }
 
 /// The reason phrase of a status that eventd answers with.
 constexpr std::string_view reason_phrase(unsigned status) {
-  switch (status) {
-  case 200:
-    return "OK";
-  case 201:
-    return "Created";
-  case 202:
-    return "Accepted";
-  case 304:
-    return "Not Modified";
-  case 400:
-    return "Bad Request";
-  case 401:
-    return "Unauthorized";
-  case 403:
-    return "Forbidden";
-  case 404:
-    return "Not Found";
-  case 405:
-    return "Method Not Allowed";
-  case 406:
-    return "Not Acceptable";
-  case 409:
-    return "Conflict";
-  case 410:
-    return "Gone";
-  case 413:
-    return "Content Too Large";
-  case 415:
-    return "Unsupported Media Type";
-  case 416:
-    return "Range Not Satisfiable";
-  case 417:
-    return "Expectation Failed";
-  case 422:
-    return "Unprocessable Content";
-  case 426:
-    return "Upgrade Required";
-  case 429:
-    return "Too Many Requests";
-  case 431:
-    return "Request Header Fields Too Large";
-  case 500:
-    return "Internal Server Error";
-  case 502:
-    return "Bad Gateway";
-  case 503:
-    return "Service Unavailable";
-  case 504:
-    return "Gateway Timeout";
-  case 507:
-    return "Insufficient Storage";
-  default:
-    return "Unknown";
-  }
+  return words_of_status(status).phrase;
 }
 
 } // namespace eventd::runtime

@@ -19,6 +19,7 @@
 #include "actors/protocol/registration.hpp"
 #include "runtime/config/directories.hpp"
 #include "runtime/config/kube_access.hpp"
+#include "runtime/config/node_address.hpp"
 #include "runtime/net/clock.hpp"
 #include "runtime/net/url.hpp"
 #include "runtime/node/file_limit.hpp"
@@ -316,11 +317,8 @@ std::string node::local_url() const {
 }
 
 std::string node::url() const {
-  auto host = settings_.host.find(':') == std::string::npos
-                ? settings_.host
-                : "[" + settings_.host + "]";
-  return (settings_.access.tls ? "https://" : "http://") + host + ":"
-         + std::to_string(gateway_->port());
+  return (settings_.access.tls ? "https://" : "http://")
+         + node_address{settings_.host, gateway_->port()}.text();
 }
 
 } // namespace eventd::runtime

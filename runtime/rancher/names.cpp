@@ -14,6 +14,8 @@
 
 namespace eventd::runtime::rancher {
 
+using cloudevents::take_until;
+
 namespace {
 
 /// A request beyond these limits is refused. The last two are per connection.
@@ -24,16 +26,8 @@ constexpr size_t groups_max = 16;
 /// With the channel's prefix and a hash, this much still fits a label.
 constexpr size_t stem_bytes_max = 32;
 
-/// Takes the text up to the next `mark`, and the mark, from the front.
-std::string_view take_until(std::string_view& text, char mark) {
-  auto part = text.substr(0, text.find(mark));
-  text.remove_prefix(std::min(part.size() + 1, text.size()));
-  return part;
-}
-
-bool is_letter_or_digit(char c) {
-  return cloudevents::is_alpha(c) || cloudevents::is_digit(c);
-}
+constexpr cloudevents::char_set letters_and_digits{""};
+constexpr cloudevents::char_set event_name_chars{"*._-:/;="};
 
 /// Different handlers and agents get different groups, whatever their names.
 std::string group_for(std::string_view key, std::string_view value) {
@@ -43,7 +37,7 @@ std::string group_for(std::string_view key, std::string_view value) {
     return made;
   made = std::string{key}.append("-").append(value).substr(0, stem_bytes_max);
   for (auto& c : made)
-    c = is_letter_or_digit(c) ? ascii::lower(c) : '-';
+    c = letters_and_digits.has(c) ? ascii::lower(c) : '-';
   return made + '-' + std::to_string(actors::stable_hash(value));
 }
 
@@ -56,16 +50,12 @@ std::string agent_number(const std::string& id) {
 } // namespace
 
 result<event_name> read_name(std::string_view text) {
-  auto is_good = [](char c) {
-    return is_letter_or_digit(c)
-           || std::string_view{"*._-:/;="}.find(c) != std::string_view::npos;
-  };
   auto value = text;
   std::string type{take_until(value, ';')};
   auto key = take_until(value, '=');
   auto is_addressed = key == "handler" || key == "agent";
   if (type.empty() || text.size() > name_bytes_max
-      || !std::ranges::all_of(text, is_good) || (is_addressed && value.empty()))
+      || !event_name_chars.has_all(text) || (is_addressed && value.empty()))
     return failure{ec::invalid_request,
                    "'" + std::string{text.substr(0, name_bytes_max)}
                      + "' must be NAME, NAME;handler=NAME or NAME;agent=ID, in "

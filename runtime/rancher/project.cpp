@@ -75,13 +75,7 @@ actors::object_request request_for(const actors::resource_kind& kind,
                                    json::object body) {
   body["apiVersion"] = kind.api_version();
   body["kind"] = kind.name;
-  actors::object_request made;
-  made.group = kind.group;
-  made.version = kind.version;
-  made.plural = kind.plural;
-  made.namespace_name = space;
-  made.body = json::serialize(body);
-  return made;
+  return creation_of(kind, space, json::serialize(body));
 }
 
 task<result<void>> create_objects(bus& on, std::string space,

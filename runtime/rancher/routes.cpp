@@ -33,11 +33,8 @@ task<> answer_with(http_session& session, unsigned status,
     text = co_await make(session, *in);
   else
     text = in.error();
-  if (!text) {
-    auto why = text.error();
-    co_await session.fail(why);
-    co_return;
-  }
+  if (!text)
+    co_return co_await session.fail(text.error());
   auto& out = session.begin(status);
   add_header(out, "Content-Type", "application/json");
   add_header(out, "X-API-Schemas", in->url + "/schemas");

@@ -342,11 +342,8 @@ task<> handle_subscribe(http_session& session) {
   result<void> opened;
   if (session.wants_websocket() && session.method() == "GET")
     opened = co_await x->open(session);
-  if (!opened) {
-    auto why = opened.error();
-    co_await session.fail(why);
-    co_return;
-  }
+  if (!opened)
+    co_return co_await session.fail(opened.error());
   if (auto socket = co_await accept_websocket(session, "", ping_s))
     co_await x->run(socket);
 }

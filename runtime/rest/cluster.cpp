@@ -81,13 +81,6 @@ task<result<node_change>> read_change(http_session& session) {
   co_return node_change{verb, *node, {}};
 }
 
-task<bool> answer_json(http_session& session, std::string_view body) {
-  auto& out = session.begin(200);
-  add_header(out, "Content-Type", "application/json");
-  add_header(out, "Cache-Control", "no-store");
-  co_return co_await session.finish(body);
-}
-
 task<result<std::string>> carry_out(http_session& session) {
   auto& worker = session.worker();
   auto cluster = worker.shared().wiring.cluster;
@@ -101,12 +94,11 @@ task<result<std::string>> carry_out(http_session& session) {
   auto wanted = co_await read_change(session);
   if (!wanted)
     co_return wanted.error();
-  auto done
-    = co_await find_owner<std::string>([&]() -> task<result<std::string>> {
-        co_return co_await worker.bus().asks().wait_for(
-          change_timeout_s, cluster, actors::atom::change_v, wanted->verb,
-          wanted->node, wanted->address);
-      });
+  auto done = co_await find_owner<std::string>([&] {
+    return worker.bus().asks().wait_for(change_timeout_s, cluster,
+                                        actors::atom::change_v, wanted->verb,
+                                        wanted->node, wanted->address);
+  });
   // Who changed what is the first question after a surprise.
   spdlog::info("cluster: {} node {}{}: {}", wanted->verb, wanted->node,
                wanted->address.empty() ? "" : " at " + wanted->address,
@@ -118,13 +110,9 @@ task<result<std::string>> carry_out(http_session& session) {
 
 task<> handle_cluster(http_session& session) {
   auto answer = co_await carry_out(session);
-  if (answer) {
-    co_await answer_json(session, *answer);
-    co_return;
-  }
-  auto why = answer.error();
-  auto status = why == ec::overloaded ? 503U : 0U;
-  co_await session.fail(why, status);
+  if (!answer)
+    co_return co_await session.fail_as_node(answer.error());
+  co_await session.answer_uncached("application/json", *answer);
 }
 
 } // namespace eventd::runtime

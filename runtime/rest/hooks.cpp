@@ -76,20 +76,15 @@ task<> handle_hook(http_session& session) {
       auto headers = encode(request);
       co_await ask_sources(session, headers);
     }
-    auto status = body.error() == ec::overloaded ? 503U : 0U;
-    co_await session.fail(body.error(), status);
-    co_return;
+    co_return co_await session.fail_as_node(body.error());
   }
   request.body = *body;
   auto text = encode(request);
   auto answer = co_await find_owner<std::string>(
     [&] { return ask_sources(session, text); });
   auto read = answer ? actors::decode_hook_answer(*answer) : answer.error();
-  if (!read) {
-    auto status = read.error() == ec::overloaded ? 503U : 0U;
-    co_await session.fail(read.error(), status);
-    co_return;
-  }
+  if (!read)
+    co_return co_await session.fail_as_node(read.error());
   // It is plain text, because people read it in the sender's list of
   // deliveries.
   auto& out = session.begin(static_cast<unsigned>(read->status));

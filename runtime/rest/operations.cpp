@@ -20,41 +20,28 @@ result<void> readiness(gateway_shared& shared) {
   return ready;
 }
 
-task<bool> answer_text(http_session& session, std::string_view type,
-                       std::string_view body) {
-  auto& out = session.begin(200);
-  add_header(out, "Content-Type", type);
-  add_header(out, "Cache-Control", "no-store");
-  co_return co_await session.finish(body);
-}
-
-task<bool> answer_health(http_session& session, const result<void>& health) {
-  if (!health) {
-    // Whatever keeps a node from serving, the one who asks tries again.
-    auto why = health.error();
-    co_return co_await session.fail(why, 503);
-  }
-  co_return co_await answer_text(session, "text/plain; charset=utf-8", "ok\n");
+task<> answer_health(http_session& session, result<void> health) {
+  // Whatever keeps a node from serving, the one who asks tries again.
+  if (!health)
+    co_return co_await session.fail(health.error(), 503);
+  co_await session.answer_uncached("text/plain; charset=utf-8", "ok\n");
 }
 
 } // namespace
 
 /// A node that can answer is alive.
 task<> handle_life(http_session& session) {
-  co_await answer_health(session, {});
+  return answer_health(session, {});
 }
 
 task<> handle_ready(http_session& session) {
-  auto health = readiness(session.worker().shared());
-  co_await answer_health(session, health);
+  return answer_health(session, readiness(session.worker().shared()));
 }
 
 task<> handle_started(http_session& session) {
   auto& shared = session.worker().shared();
-  result<void> health;
-  if (!shared.was_ready)
-    health = readiness(shared);
-  co_await answer_health(session, health);
+  return answer_health(session,
+                       shared.was_ready ? result<void>{} : readiness(shared));
 }
 
 task<> handle_metrics(http_session& session) {
@@ -86,12 +73,12 @@ task<> handle_metrics(http_session& session) {
   input.refused_for_all = shared.clients.refused_for_all();
   input.refused_for_address = shared.clients.refused_for_address();
   input.inflight_bytes = shared.bodies.used();
-  co_await answer_text(session, "text/plain; version=0.0.4; charset=utf-8",
-                       render_metrics(input));
+  co_await session.answer_uncached("text/plain; version=0.0.4; charset=utf-8",
+                                   render_metrics(input));
 }
 
 task<> handle_nothing(http_session& session) {
-  co_await session.fail({ec::not_found, "there is nothing at this path"});
+  return session.refuse({ec::not_found, "there is nothing at this path"});
 }
 
 } // namespace eventd::runtime

@@ -14,8 +14,8 @@ namespace eventd::runtime {
 
 namespace {
 
-task<bool> answer_stored(http_session& session,
-                         const actors::append_result& stored) {
+task<> answer_stored(http_session& session,
+                     const actors::append_result& stored) {
   auto& out = session.begin(202);
   if (stored.stored + stored.duplicates > 0)
     add_header(out, "Eventd-Offset", stored.first.value);
@@ -29,10 +29,8 @@ task<bool> answer_stored(http_session& session,
 task<result<channel_route>> require_channel(http_session& session) {
   auto found = co_await find_owner<channel_route>(
     [&] { return session.bus().look_up(session.request().key); });
-  if (!found) {
-    auto why = found.error();
-    co_await session.fail(why);
-  }
+  if (!found)
+    co_await session.fail(found.error());
   co_return found;
 }
 
@@ -58,9 +56,7 @@ task<> store_events(http_session& session) {
     else
       co_await session.fail(stored.error());
   } else {
-    // The node is full, and not the channel. So it is 503 instead of 429.
-    auto status = body.error() == ec::overloaded ? 503U : 0U;
-    co_await session.fail(body.error(), status);
+    co_await session.fail_as_node(body.error());
     counts->count(session.status());
   }
   auto took_us = shared.mono_us() - begin_us;
@@ -91,7 +87,7 @@ task<> handle_events(http_session& session) {
 }
 
 task<> handle_no_channel(http_session& session) {
-  co_await session.fail({ec::invalid_request,
+  return session.refuse({ec::invalid_request,
                          "a channel takes events at /{namespace}/{name}, or at "
                          "/ with a host that names it"});
 }

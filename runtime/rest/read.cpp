@@ -315,24 +315,18 @@ task<> read_job::stream_events() {
 
 task<> handle_read(http_session& session) {
   auto format = negotiate_read(session.header("accept"));
-  if (!format) {
-    co_await session.fail(format.error(), 406);
-    co_return;
-  }
+  if (!format)
+    co_return co_await session.fail(format.error(), 406);
   auto query = parse_read_query(session.request().query);
-  if (!query) {
-    co_await session.fail(query.error());
-    co_return;
-  }
+  if (!query)
+    co_return co_await session.fail(query.error());
   auto last_id = session.header("last-event-id");
   if (*format == read_format::sse && !last_id.empty()) {
     auto id = parse_event_id(last_id);
-    if (!id) {
-      co_await session.fail({ec::invalid_request,
-                             "Last-Event-ID must be epoch:offset",
-                             "last-event-id"});
-      co_return;
-    }
+    if (!id)
+      co_return co_await session.fail({ec::invalid_request,
+                                       "Last-Event-ID must be epoch:offset",
+                                       "last-event-id"});
     query->from = {position::kind::offset, id->next};
     query->epoch = id->epoch;
   }

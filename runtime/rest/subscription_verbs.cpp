@@ -16,13 +16,6 @@ namespace eventd::runtime {
 
 namespace {
 
-template <class... Ts>
-task<result<actors::resource_response>> ask_resources(io_worker& worker,
-                                                      Ts... xs) {
-  co_return co_await worker.bus().asks().ask(worker.shared().wiring.resources,
-                                             xs...);
-}
-
 /// Returns the object as it is now. The path "subscriptions" stands for the
 /// Subscriptions of all API groups.
 task<result<std::string>> current_text(http_session& session) {
@@ -49,29 +42,22 @@ task<result<std::string>> current_text(http_session& session) {
 /// Sets or removes the annotation `paused`.
 task<> set_paused(http_session& session, bool paused) {
   const auto& request = session.request();
-  if (!request.query.empty()) {
-    co_await session.fail({ec::invalid_request,
-                           "this request takes no parameter",
-                           std::string{request.query}});
-    co_return;
-  }
-  auto& worker = session.worker();
+  if (!request.query.empty())
+    co_return co_await session.fail({ec::invalid_request,
+                                     "this request takes no parameter",
+                                     std::string{request.query}});
+  const auto& resources = session.worker().shared().wiring.resources;
   std::string space{request.namespace_name};
   auto name = request.kind->run_name(request.name);
-  auto changed = co_await find_owner<actors::resource_response>([&] {
-    return ask_resources(worker, actors::atom::pause_v, space, name, paused);
-  });
-  if (!changed) {
-    co_await session.fail(changed.error());
-    co_return;
-  }
+  auto changed = co_await session.bus().ask_owner<actors::resource_response>(
+    resources, actors::atom::pause_v, space, name, paused);
+  if (!changed)
+    co_return co_await session.fail(changed.error());
   spdlog::info("subscription {} {}", request.key,
                paused ? "paused" : "resumed");
   auto text = co_await current_text(session);
-  if (!text) {
-    co_await session.fail(text.error());
-    co_return;
-  }
+  if (!text)
+    co_return co_await session.fail(text.error());
   add_header(session.begin(200), "Content-Type", "application/json");
   co_await session.finish(*text);
 }
@@ -109,15 +95,11 @@ task<> handle_resume(http_session& session) {
 
 task<> handle_seek(http_session& session) {
   auto to = parse_seek_query(session.request().query);
-  if (!to) {
-    co_await session.fail(to.error());
-    co_return;
-  }
+  if (!to)
+    co_return co_await session.fail(to.error());
   auto offset = co_await seek(session, *to);
-  if (!offset) {
-    co_await session.fail(offset.error());
-    co_return;
-  }
+  if (!offset)
+    co_return co_await session.fail(offset.error());
   spdlog::info("subscription {} goes on from offset {}", session.request().key,
                offset->value);
   auto text = "{\"offset\":" + std::to_string(offset->value) + '}';

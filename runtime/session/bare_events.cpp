@@ -68,10 +68,8 @@ open_bare(http_session& session) {
 
 task<> handle_bare_events(http_session& session) {
   auto opened = co_await open_bare(session);
-  if (!opened) {
-    co_await session.fail(opened.error());
-    co_return;
-  }
+  if (!opened)
+    co_return co_await session.fail(opened.error());
   auto socket = co_await accept_websocket(session, "cloudevents.json");
   if (!socket)
     co_return;

@@ -38,7 +38,8 @@ struct stream_pair {
   }
 
   task<> read_once() {
-    got = co_await near->read_some(net::buffer(bytes));
+    std::tie(read_failed, n_read)
+      = co_await near->read_some(net::buffer(bytes));
     near->close();
   }
 
@@ -54,7 +55,8 @@ struct stream_pair {
   std::shared_ptr<link_stream> far
     = std::make_shared<link_stream>(context, nullptr);
   std::array<char, 64> bytes{};
-  link_stream::read_result got;
+  link_stream::error_code read_failed;
+  size_t n_read = 0;
   link_stream::error_code failed;
 };
 
@@ -68,8 +70,8 @@ TEST_CASE_METHOD(stream_pair, "a stream carries bytes of several buffers",
   near->expire_after(milliseconds{10'000});
   CHECK(read() < milliseconds{5'000});
   CHECK(!failed);
-  CHECK(!got.failed);
-  CHECK(std::string(bytes.data(), got.bytes) == "abcd");
+  CHECK(!read_failed);
+  CHECK(std::string(bytes.data(), n_read) == "abcd");
   CHECK(!near->is_expired());
 }
 
@@ -77,7 +79,7 @@ TEST_CASE_METHOD(stream_pair, "a deadline closes a stream that waits",
                  "[runtime][link_stream]") {
   near->expire_after(milliseconds{30});
   CHECK(read() >= milliseconds{30});
-  CHECK(got.failed);
+  CHECK(read_failed);
   CHECK(near->is_expired());
   CHECK(near->is_closed());
 }
@@ -102,6 +104,6 @@ TEST_CASE_METHOD(stream_pair, "a closed stream is closed, not expired",
   near->expire_after(milliseconds{20'000});
   near->close();
   CHECK(read() < milliseconds{10'000});
-  CHECK(got.failed);
+  CHECK(read_failed);
   CHECK(!near->is_expired());
 }
