@@ -30,12 +30,7 @@ std::string path_of(const tools::channel_name& channel, const char* plural,
 bool is_ready(std::string_view text) {
   boost::system::error_code wrong;
   auto found = json::parse(json::string_view{text.data(), text.size()}, wrong);
-  if (wrong || !found.is_object())
-    return false;
-  auto status = found.get_object().if_contains("status");
-  if (!status || !status->is_object())
-    return false;
-  auto conditions = status->get_object().if_contains("conditions");
+  auto conditions = found.find_pointer("/status/conditions", wrong);
   if (!conditions || !conditions->is_array())
     return false;
   for (auto& x : conditions->get_array()) {
@@ -47,8 +42,7 @@ bool is_ready(std::string_view text) {
   return false;
 }
 
-} // namespace
-
+/// The paths and manifests of a Channel and then of its Subscriptions.
 std::vector<std::pair<std::string, std::string>>
 bench_manifests(const tools::channel_name& channel, const resource_options& x) {
   std::vector<std::pair<std::string, std::string>> out;
@@ -80,6 +74,8 @@ bench_manifests(const tools::channel_name& channel, const resource_options& x) {
   }
   return out;
 }
+
+} // namespace
 
 bench_resources::bench_resources(const tools::url& server,
                                  tools::channel_name channel,

@@ -17,10 +17,6 @@ struct resource_options {
   std::string sink = {}; ///< HOST:PORT of the subscribers.
 };
 
-/// Manifests of a Channel and its Subscriptions, the Channel first. Pure.
-std::vector<std::pair<std::string, std::string>>
-bench_manifests(const tools::channel_name& channel, const resource_options& x);
-
 /// The Channel and the Subscriptions of one measurement.
 /// Threads: one at a time. Blocking: every call.
 class bench_resources {

@@ -3,13 +3,12 @@
 
 #include "tools/bench/delivery_line.hpp"
 
-#include <algorithm>
-
 #include <boost/json/object.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "runtime/text/unicode.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::bench {
@@ -17,14 +16,6 @@ namespace eventd::bench {
 namespace {
 
 namespace json = boost::json;
-
-std::string lower(std::string_view x) {
-  std::string out{x};
-  std::transform(out.begin(), out.end(), out.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
-  });
-  return out;
-}
 
 std::string text_at(const json::object& from, const char* key) {
   auto found = from.if_contains(key);
@@ -36,7 +27,7 @@ std::string text_at(const json::object& from, const char* key) {
 } // namespace
 
 delivered_event event_of(const server_request& request) {
-  auto type = lower(request["Content-Type"]);
+  auto type = ascii::lower(request["Content-Type"]);
   if (!type.starts_with("application/cloudevents"))
     return {std::string{request["ce-id"]}, std::string{request["ce-type"]},
             std::string{request["ce-source"]}};
@@ -53,7 +44,8 @@ std::string delivery_line(const server_request& request, unsigned status) {
   auto event = event_of(request);
   json::object headers;
   for (auto& field : request)
-    headers[lower(field.name_string())] = std::string_view{field.value()};
+    headers[ascii::lower(field.name_string())]
+      = std::string_view{field.value()};
   json::object out{
     {"id", event.id},         {"type", event.type},
     {"source", event.source}, {"path", std::string_view{request.target()}},

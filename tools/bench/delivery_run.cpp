@@ -106,8 +106,7 @@ exit_code run_delivery(publish_plan plan, const tools::channel_name& channel,
   auto wanted = published.acked
                 * static_cast<uint64_t>(how.subscribers - how.slow_subscribers);
   auto complete = seen.wait_for(wanted);
-  auto server_end
-    = plan.server_pid > 0 ? sample_process(plan.server_pid) : std::nullopt;
+  auto server_end = sample_process(plan.server_pid);
   stop();
   if (!how.keep)
     made.remove();

@@ -18,6 +18,7 @@
 #include <boost/beast/http/read.hpp>
 #include <boost/beast/http/write.hpp>
 
+#include "storage/model/words.hpp"
 #include "tools/bench/net.hpp"
 
 namespace eventd::bench {
@@ -96,13 +97,12 @@ http_server::listen(const std::string& where, server_handler handler) {
   boost::system::error_code wrong;
   auto host = net::ip::make_address(where.substr(0, colon), wrong);
   auto digits = where.substr(colon + 1);
-  if (wrong || digits.empty() || digits.size() > 5
-      || digits.find_first_not_of("0123456789") != digits.npos
-      || std::stoul(digits) > 65'535)
+  auto port = parse_number(digits);
+  if (wrong || digits.size() > 5 || !port || *port > 65'535)
     return invalid;
   auto made = std::make_unique<state>();
   made->handler = std::move(handler);
-  tcp::endpoint at{host, static_cast<uint16_t>(std::stoul(digits))};
+  tcp::endpoint at{host, static_cast<uint16_t>(*port)};
   made->acceptor.open(at.protocol(), wrong);
   if (!wrong)
     made->acceptor.set_option(tcp::acceptor::reuse_address{true}, wrong);

@@ -50,8 +50,7 @@ exit_code run_checked(const plan_flags& flags, const peer_kind& kind, Run run) {
 
 void add_server_flags(tools::command command, plan_flags& out) {
   command.add_option("--server", &out.server.url, "HOST:PORT").show_default();
-  command.add_option("--pid", &out.plan.server_pid,
-                     "Of the server, to tell its CPU time and memory");
+  add_pid_flag(command, out.plan.server_pid);
 }
 
 void add_publish_flags(tools::command command, plan_flags& out) {
@@ -65,13 +64,7 @@ void add_publish_flags(tools::command command, plan_flags& out) {
                 "Events that each sends before it waits for all their answers")
     .unsigned_between(1, pipeline_max)
     .show_default();
-  command.add_option("--threads", &plan.threads, "Of the generator")
-    .between(1, 64)
-    .show_default();
-  command
-    .add_option("--size", &plan.maker.event_bytes,
-                "Of one event as JSON text. Unit: bytes")
-    .show_default();
+  add_generator_flags(command, plan);
   add_time_flags(command, out);
 }
 

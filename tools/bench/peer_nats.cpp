@@ -4,7 +4,8 @@
 #include "tools/bench/peer_nats.hpp"
 
 #include <algorithm>
-#include <charconv>
+
+#include "storage/model/words.hpp"
 
 namespace eventd::bench {
 
@@ -28,15 +29,6 @@ std::string_view next_word(std::string_view& line) {
   return word;
 }
 
-std::optional<size_t> number_of(std::string_view word) {
-  size_t out = 0;
-  auto [end, wrong]
-    = std::from_chars(word.data(), word.data() + word.size(), out);
-  if (word.empty() || wrong != std::errc{} || end != word.data() + word.size())
-    return std::nullopt;
-  return out;
-}
-
 /// Sizes at the end of a line: MSG subject sid [reply] size, and
 /// HMSG subject sid [reply] header-size size.
 struct sizes {
@@ -52,9 +44,9 @@ sizes sizes_of(std::string_view line, bool with_headers) {
     return word;
   };
   sizes out;
-  out.all = number_of(last_word());
+  out.all = parse_number(last_word());
   if (with_headers)
-    out.headers = number_of(last_word());
+    out.headers = parse_number(last_word());
   return out;
 }
 

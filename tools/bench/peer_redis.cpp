@@ -17,7 +17,7 @@ failure not_resp() {
 }
 
 /// Reads the number of a length or a count.
-bool parse_number(std::string_view text, int64_t& out) {
+bool read_length(std::string_view text, int64_t& out) {
   auto [end, wrong]
     = std::from_chars(text.data(), text.data() + text.size(), out);
   return wrong == std::errc{} && end == text.data() + text.size();
@@ -65,7 +65,7 @@ result<std::optional<resp_value>> parse(std::string_view& input, int depth) {
   if (x.kind == '+' || x.kind == '-' || x.kind == ':')
     return std::optional{std::move(x)};
   int64_t size = 0;
-  if ((x.kind != '$' && x.kind != '*') || !parse_number(x.text, size)
+  if ((x.kind != '$' && x.kind != '*') || !read_length(x.text, size)
       || size < -1)
     return not_resp();
   x.text = {};

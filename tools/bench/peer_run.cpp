@@ -130,8 +130,7 @@ exit_code run_peer_latency(publish_plan plan, const peer& to) {
   auto published = publish(
     plan, [&seen](int64_t ns) { seen.measure_from(ns); }, peer_wires(to));
   auto complete = seen.wait_for(published.acked);
-  auto server_end
-    = plan.server_pid > 0 ? sample_process(plan.server_pid) : std::nullopt;
+  auto server_end = sample_process(plan.server_pid);
   auto read = reader.stop();
   measurement figures;
   figures.name = "deliver";
@@ -158,8 +157,7 @@ exit_code run_peer_replay(uint64_t events, const peer& to, int server_pid) {
   measurement out;
   out.name = "replay";
   out.parameters.emplace_back("peer", to.name);
-  if (server_pid > 0)
-    out.server_begin = sample_process(server_pid);
+  out.server_begin = sample_process(server_pid);
   auto begin = steady_ns();
   auto done = run(context, follow(link, [&](const peer_news& news) {
                     for (auto event : news.events)
@@ -170,8 +168,7 @@ exit_code run_peer_replay(uint64_t events, const peer& to, int server_pid) {
   if (!done)
     return tools::report(done.error());
   out.seconds = static_cast<double>(steady_ns() - begin) / 1e9;
-  if (server_pid > 0)
-    out.server_end = sample_process(server_pid);
+  out.server_end = sample_process(server_pid);
   print(out);
   return exit_code::ok;
 }

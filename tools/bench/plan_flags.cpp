@@ -27,6 +27,21 @@ result<tools::url> server_of(const plan_flags& x) {
 
 } // namespace
 
+void add_generator_flags(tools::command command, publish_plan& out) {
+  command.add_option("--threads", &out.threads, "Of the generator")
+    .between(1, threads_max)
+    .show_default();
+  command
+    .add_option("--size", &out.maker.event_bytes,
+                "Of one event as JSON text. Unit: bytes")
+    .show_default();
+}
+
+void add_pid_flag(tools::command command, int& out) {
+  command.add_option("--pid", &out,
+                     "Of the server, to tell its CPU time and memory");
+}
+
 void add_plan_flags(tools::command command, plan_flags& out) {
   auto& plan = out.plan;
   tools::add_server_flags(command, out.server);
@@ -35,13 +50,7 @@ void add_plan_flags(tools::command command, plan_flags& out) {
   command.add_option("--connections", &plan.connections, "Requests in flight")
     .between(1, connections_max)
     .show_default();
-  command.add_option("--threads", &plan.threads, "Of the generator")
-    .between(1, threads_max)
-    .show_default();
-  command
-    .add_option("--size", &plan.maker.event_bytes,
-                "Of one event as JSON text. Unit: bytes")
-    .show_default();
+  add_generator_flags(command, plan);
   command.add_option("--mode", &out.mode, "binary, structured or batch")
     .show_default();
   command.add_option("--batch", &plan.batch, "Events of a batch")
@@ -51,8 +60,7 @@ void add_plan_flags(tools::command command, plan_flags& out) {
     .add_option("--types", &plan.maker.types, "Event types that take turns")
     .positive()
     .show_default();
-  command.add_option("--pid", &plan.server_pid,
-                     "Of the server, to tell its CPU time and memory");
+  add_pid_flag(command, plan.server_pid);
   command.add_option("--acked", &plan.acked_file,
                      "Append a line \"offset id\" for each stored event");
 }

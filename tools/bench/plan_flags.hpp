@@ -23,6 +23,11 @@ struct plan_flags {
   publish_plan plan = {};
 };
 
+/// Adds --threads and --size.
+void add_generator_flags(tools::command command, publish_plan& out);
+
+void add_pid_flag(tools::command command, int& out);
+
 /// Adds --server, --channel, --connections, --size, --mode, --batch,
 /// --threads and --pid.
 void add_plan_flags(tools::command command, plan_flags& out);

@@ -15,7 +15,7 @@ struct process_sample {
   uint64_t rss_bytes = 0; ///< Resident now.
 };
 
-/// Reads `/proc/PID/stat`; none where there is no such process.
+/// Reads `/proc/PID/stat`; none where there is no such process, as for pid 0.
 std::optional<process_sample> sample_process(int pid);
 
 /// Reads the text of `/proc/PID/stat`. The command's name may hold spaces and

@@ -176,19 +176,18 @@ public:
         wait_until(begin, stop);
         if (measuring && !stop.stop_requested())
           measuring(begin.time_since_epoch().count());
-        if (run.plan.server_pid > 0)
-          begin_ = sample_process(run.plan.server_pid);
-        if (run.plan.events_max == 0)
+        begin_ = sample_process(run.plan.server_pid);
+        if (run.plan.events_max == 0) {
           wait_until(run.end, stop);
-        if (run.plan.server_pid > 0 && run.plan.events_max == 0)
           end_ = sample_process(run.plan.server_pid);
+        }
       }) {}
 
   void finish(measurement& out, int pid) {
     thread_.request_stop();
     thread_.join();
     out.server_begin = begin_;
-    out.server_end = end_ || pid == 0 ? end_ : sample_process(pid);
+    out.server_end = end_ ? end_ : sample_process(pid);
   }
 
 private:

@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "tools/bench/measurement.hpp"
+#include "tools/bench/plan_flags.hpp"
 #include "tools/bench/publisher.hpp"
 #include "tools/client/event_stream.hpp"
 #include "tools/client/server_flags.hpp"
@@ -38,8 +39,7 @@ exit_code measure(const replay_flags& x) {
   tools::event_stream stream{tools::http_client{server->address, how}};
   measurement out;
   out.name = "replay";
-  if (x.pid > 0)
-    out.server_begin = sample_process(x.pid);
+  out.server_begin = sample_process(x.pid);
   auto begin = steady_ns();
   auto begun = stream.open(*channel, x.range);
   if (!begun)
@@ -55,8 +55,7 @@ exit_code measure(const replay_flags& x) {
       += static_cast<uint64_t>(std::count(lines->begin(), lines->end(), '\n'));
   }
   out.seconds = static_cast<double>(steady_ns() - begin) / 1e9;
-  if (x.pid > 0)
-    out.server_end = sample_process(x.pid);
+  out.server_end = sample_process(x.pid);
   print(out);
   return exit_code::ok;
 }
@@ -72,8 +71,7 @@ void add_replay(tools::command app) {
   command.add_option("--channel", &x->channel, "NAMESPACE/NAME").show_default();
   command.add_option("--from", &x->range.from, "First event");
   command.add_option("--to", &x->range.to, "End, exclusive");
-  command.add_option("--pid", &x->pid,
-                     "Of the server, to tell its CPU time and memory");
+  add_pid_flag(command, x->pid);
   command.runs([x] { return measure(*x); });
 }
 

@@ -101,4 +101,14 @@ std::string percent_encoded(std::string_view text) {
                              boost::urls::unreserved_chars);
 }
 
+std::string query_of(
+  std::initializer_list<std::pair<const char*, std::string_view>> parameters) {
+  std::string out;
+  for (const auto& [name, value] : parameters)
+    if (!value.empty())
+      out += (out.empty() ? "?" : "&") + std::string{name} + "="
+             + percent_encoded(value);
+  return out;
+}
+
 } // namespace eventd::tools

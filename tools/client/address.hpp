@@ -3,9 +3,11 @@
 
 #pragma once
 
+#include <initializer_list>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "storage/model/error.hpp"
 
@@ -83,5 +85,9 @@ result<void> check_order(std::string_view from, std::string_view to);
 
 /// `text` as a value in a URL's query or a segment of its path.
 std::string percent_encoded(std::string_view text);
+
+/// Returns "?a=1&b=2", without the parameters that are empty.
+std::string query_of(
+  std::initializer_list<std::pair<const char*, std::string_view>> parameters);
 
 } // namespace eventd::tools

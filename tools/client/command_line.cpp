@@ -88,7 +88,7 @@ option option::in_seconds() const {
     std::map<std::string, int64_t>{{"s", 1}, {"m", 60}}))};
 }
 
-option option::one_of(std::initializer_list<const char*> words) const {
+option option::one_of(const std::vector<std::string>& words) const {
   return option{parser_->check(CLI::IsMember(words))};
 }
 

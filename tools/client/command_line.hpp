@@ -6,7 +6,6 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
-#include <initializer_list>
 #include <optional>
 #include <string>
 #include <variant>
@@ -39,7 +38,7 @@ public:
   option one_at_a_time() const;
   /// Takes "30s" and "2m" as well as a plain number of seconds.
   option in_seconds() const;
-  option one_of(std::initializer_list<const char*> words) const;
+  option one_of(const std::vector<std::string>& words) const;
   option between(int64_t least, int64_t most) const;
   option unsigned_between(uint64_t least, uint64_t most) const;
   option positive() const;

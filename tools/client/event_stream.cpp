@@ -20,20 +20,12 @@ constexpr size_t refusal_bytes_max = size_t{64} << 10;
 } // namespace
 
 std::string event_range::query() const {
-  std::string out;
-  auto add = [&out](std::string_view name, const std::string& value) {
-    if (value.empty())
-      return;
-    out += out.empty() ? '?' : '&';
-    out.append(name).append("=").append(percent_encoded(value));
-  };
-  add("from", from);
-  add("to", to);
-  add("epoch", epoch);
-  add("limit", limit ? std::to_string(*limit) : "");
-  add("wait", wait_s ? std::to_string(*wait_s) : "");
-  add("filter", filter);
-  return out;
+  return query_of({{"from", from},
+                   {"to", to},
+                   {"epoch", epoch},
+                   {"limit", limit ? std::to_string(*limit) : ""},
+                   {"wait", wait_s ? std::to_string(*wait_s) : ""},
+                   {"filter", filter}});
 }
 
 result<stream_position> event_stream::open(const channel_name& channel,

@@ -21,17 +21,20 @@ constexpr std::chrono::milliseconds pause_max{5'000};
 
 } // namespace
 
+bool pause_for(std::chrono::milliseconds length) {
+  constexpr std::chrono::milliseconds slice{100};
+  for (; length.count() > 0 && !interrupted(); length -= slice)
+    std::this_thread::sleep_for(std::min(length, slice));
+  return !interrupted();
+}
+
 bool retry::wait_after(const failure& why) {
-  if (!is_retryable(why) || is_exhausted() || interrupted())
+  if (!is_retryable(why) || failed_ >= attempts_max || interrupted())
     return false;
   if (failed_ == 0)
     std::cerr << one_line(why) << "; trying again\n";
-  constexpr std::chrono::milliseconds slice{100};
-  auto left = backoff(pause_first, pause_max, static_cast<uint64_t>(failed_));
-  ++failed_;
-  for (; left.count() > 0 && !interrupted(); left -= slice)
-    std::this_thread::sleep_for(std::min(left, slice));
-  return !interrupted();
+  return pause_for(
+    backoff(pause_first, pause_max, static_cast<uint64_t>(failed_++)));
 }
 
 } // namespace eventd::tools

@@ -3,9 +3,14 @@
 
 #pragma once
 
+#include <chrono>
+
 #include "storage/model/error.hpp"
 
 namespace eventd::tools {
+
+/// Sleeps, and returns false as soon as a signal has come.
+bool pause_for(std::chrono::milliseconds length);
 
 /// Waits for a server that has gone away. The pauses grow, and add up to a
 /// minute, which is longer than a restart takes. Threads: one at a time.
@@ -19,9 +24,6 @@ public:
   /// @returns false if the failure is permanent or has lasted too long, or if a
   ///   signal has come
   bool wait_after(const failure& why);
-
-  /// Whether all attempts are used up.
-  bool is_exhausted() const { return failed_ >= attempts_max; }
 
 private:
   static constexpr int attempts_max = 18;

@@ -3,10 +3,8 @@
 
 #include "tools/eventctl/change.hpp"
 
-#include <boost/json/parse.hpp>
-
 #include "storage/model/ascii.hpp"
-#include "tools/eventctl/kind.hpp"
+#include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/table.hpp"
 
 namespace eventd::eventctl {
@@ -17,19 +15,16 @@ namespace json = boost::json;
 
 /// What of a resource the user decides.
 json::object intent_of(std::string_view text) {
-  boost::system::error_code wrong;
-  auto whole = json::parse(json::string_view{text.data(), text.size()}, wrong);
+  auto whole = parse_answer(text);
   json::object out;
-  if (wrong || !whole.is_object())
+  if (!whole || !whole->is_object())
     return out;
-  for (auto& member : whole.get_object())
+  for (auto& member : whole->get_object())
     if (member.key() != "status" && member.key() != "metadata")
       out.emplace(member.key(), member.value());
-  if (auto metadata = whole.get_object().if_contains("metadata");
-      metadata && metadata->is_object())
-    for (auto key : {"labels", "annotations", "finalizers", "ownerReferences"})
-      if (auto x = metadata->get_object().if_contains(key))
-        out.emplace(std::string{"metadata."} + key, *x);
+  for (auto key : {"labels", "annotations", "finalizers", "ownerReferences"})
+    if (auto x = find_at(*whole, {"metadata", key}))
+      out.emplace(std::string{"metadata."} + key, *x);
   return out;
 }
 
@@ -44,13 +39,10 @@ change change_of(std::string_view before, unsigned status,
 }
 
 std::string warning_of(std::string_view resource) {
-  boost::system::error_code wrong;
-  auto whole
-    = json::parse(json::string_view{resource.data(), resource.size()}, wrong);
-  auto conditions = find_at(whole, {"status", "conditions"});
-  if (conditions == nullptr || !conditions->is_array())
+  auto whole = parse_answer(resource);
+  if (!whole)
     return {};
-  for (auto& x : conditions->get_array())
+  for (auto& x : array_at(*whole, {"status", "conditions"}))
     if (text_at(x, {"type"}) == "Ready" && text_at(x, {"status"}) == "False")
       return text_at(x, {"message"});
   return {};

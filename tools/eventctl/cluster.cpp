@@ -6,11 +6,9 @@
 #include <chrono>
 #include <iostream>
 #include <memory>
-#include <optional>
 #include <string>
 
 #include <boost/json/object.hpp>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "runtime/config/node_address.hpp"
@@ -58,26 +56,20 @@ exit_code show(const globals& shared) {
   return exit_code::ok;
 }
 
-/// Whether something had to be done. Older nodes do not say it, nor does one
-/// that handed the change to another on the way.
-std::optional<bool> was_changed(const std::string& answer) {
-  boost::system::error_code wrong;
-  auto found = json::parse(answer, wrong);
-  auto* changed = wrong ? nullptr : find_at(found, {"changed"});
-  if (changed == nullptr || !changed->is_bool())
-    return std::nullopt;
-  return changed->get_bool();
-}
-
 /// What is said when a change is done.
 struct endings {
   std::string done;    ///< Something was.
   std::string nothing; ///< There was nothing to do.
   std::string either;  ///< Nobody knows which.
 
+  /// Older nodes do not say whether something had to be done, nor does one that
+  /// handed the change to another on the way.
   const std::string& of(const std::string& answer) const {
-    auto changed = was_changed(answer);
-    return !changed ? either : *changed ? done : nothing;
+    auto found = parse_answer(answer);
+    const auto* changed = found ? find_at(*found, {"changed"}) : nullptr;
+    if (changed == nullptr || !changed->is_bool())
+      return either;
+    return changed->get_bool() ? done : nothing;
   }
 };
 

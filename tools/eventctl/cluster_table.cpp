@@ -12,13 +12,6 @@ namespace {
 
 namespace json = boost::json;
 
-/// The elements of an array that is a member of `from`, none where it is not.
-const json::array& list_at(const json::value& from, const char* name) {
-  static const json::array none;
-  auto found = find_at(from, {name});
-  return found != nullptr && found->is_array() ? found->get_array() : none;
-}
-
 bool is_true(const json::value& from, const char* name) {
   auto found = find_at(from, {name});
   return found != nullptr && found->is_bool() && found->get_bool();
@@ -40,7 +33,7 @@ std::string leader_of(const json::value& shard) {
 
 std::string replicas_of(const json::value& shard) {
   std::string out;
-  for (auto& x : list_at(shard, "replicas")) {
+  for (auto& x : array_at(shard, {"replicas"})) {
     if (!out.empty())
       out += ',';
     out += text_at(x, {"node"});
@@ -53,7 +46,7 @@ std::string replicas_of(const json::value& shard) {
 
 std::string lag_of(const json::value& shard) {
   std::optional<uint64_t> worst;
-  for (auto& x : list_at(shard, "replicas")) {
+  for (auto& x : array_at(shard, {"replicas"})) {
     auto lag = find_at(x, {"lag"});
     if (lag == nullptr)
       continue;
@@ -69,7 +62,7 @@ std::string lag_of(const json::value& shard) {
 
 std::vector<table_row> node_rows(const json::value& cluster) {
   std::vector<table_row> rows{{"ID", "ADDRESS", "STATE", "LEADS", "VERSION"}};
-  for (auto& x : list_at(cluster, "nodes"))
+  for (auto& x : array_at(cluster, {"nodes"}))
     rows.push_back({text_at(x, {"id"}), text_at(x, {"address"}), state_of(x),
                     text_at(x, {"leads"}), text_at(x, {"version"})});
   return rows;
@@ -78,7 +71,7 @@ std::vector<table_row> node_rows(const json::value& cluster) {
 std::vector<table_row> shard_rows(const json::value& cluster) {
   std::vector<table_row> rows{
     {"SHARD", "LEADER", "TERM", "COMMIT", "REPLICAS", "LAG"}};
-  for (auto& x : list_at(cluster, "shards"))
+  for (auto& x : array_at(cluster, {"shards"}))
     rows.push_back({text_at(x, {"shard"}), leader_of(x), text_at(x, {"term"}),
                     text_at(x, {"commit"}), replicas_of(x), lag_of(x)});
   return rows;

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/net/clock.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/description.hpp"
@@ -69,8 +70,8 @@ exit_code describe(const globals& shared,
       std::cerr << "warning: its Events cannot be read: "
                 << tools::one_line(events.error()) << '\n';
     std::cout << std::exchange(separator, "\n")
-              << description_of(*found, events ? *events : nullptr, now_ms(),
-                                colors_of(shared))
+              << description_of(*found, events ? *events : nullptr,
+                                runtime::wall_ms(), colors_of(shared))
               << std::flush;
   }
   return outcome.code();

@@ -97,12 +97,11 @@ std::string age_since(const std::string& time, int64_t now_ms) {
 
 void add_conditions(std::string& out, const json::value& object, bool colors,
                     int64_t now_ms) {
-  auto conditions = find_at(object, {"status", "conditions"});
-  if (conditions == nullptr || !conditions->is_array()
-      || conditions->get_array().empty())
+  const auto& conditions = array_at(object, {"status", "conditions"});
+  if (conditions.empty())
     return;
   std::vector<table_row> rows{{"OK", "TYPE", "SINCE", "REASON", "MESSAGE"}};
-  for (auto& x : conditions->get_array()) {
+  for (auto& x : conditions) {
     auto since = age_since(text_at(x, {"lastTransitionTime"}), now_ms);
     rows.push_back({text_at(x, {"status"}), text_at(x, {"type"}),
                     since.empty() ? "<unknown>" : since, text_at(x, {"reason"}),
@@ -143,11 +142,9 @@ void add_events(std::string& out, const json::value& events, int64_t now_ms) {
 /// "Sequence/orders, …" of the objects that own this one.
 std::string owners_of(const json::value& object) {
   std::string out;
-  if (auto all = find_at(object, {"metadata", "ownerReferences"});
-      all && all->is_array())
-    for (auto& x : all->get_array())
-      out += (out.empty() ? "" : ", ") + text_at(x, {"kind"}) + "/"
-             + text_at(x, {"name"});
+  for (auto& x : array_at(object, {"metadata", "ownerReferences"}))
+    out += (out.empty() ? "" : ", ") + text_at(x, {"kind"}) + "/"
+           + text_at(x, {"name"});
   return out;
 }
 

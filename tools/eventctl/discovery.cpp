@@ -19,10 +19,9 @@ namespace json = boost::json;
 std::vector<std::string> versions_of(const json::value& group) {
   std::vector<std::string> out{
     text_at(group, {"preferredVersion", "groupVersion"})};
-  if (auto all = find_at(group, {"versions"}); all && all->is_array())
-    for (auto& x : all->get_array())
-      if (auto text = text_at(x, {"groupVersion"}); text != out.front())
-        out.push_back(text);
+  for (auto& x : array_at(group, {"versions"}))
+    if (auto text = text_at(x, {"groupVersion"}); text != out.front())
+      out.push_back(text);
   return out;
 }
 

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "runtime/net/clock.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/eventctl/change.hpp"
 #include "tools/eventctl/discovery.hpp"
@@ -103,7 +104,7 @@ void print_tables(const globals& shared, const std::vector<answered>& all) {
   std::string missing;
   for (auto& x : all) {
     row_reader reader{x.asked.kind, style_of(shared, x.asked, all.size() > 1)};
-    auto rows = reader.read(x.found, now_ms());
+    auto rows = reader.read(x.found, runtime::wall_ms());
     if (rows.empty()) {
       missing += (missing.empty() ? "" : ", ") + x.asked.kind.plural;
       continue;

@@ -3,9 +3,6 @@
 
 #include "tools/eventctl/globals.hpp"
 
-#include <chrono>
-#include <cstdlib>
-
 #include <unistd.h>
 
 #include "tools/client/command_line.hpp"
@@ -33,15 +30,8 @@ output_format format_of(const globals& x) {
 }
 
 bool colors_of(const globals& x) {
-  auto refused = std::getenv("NO_COLOR");
-  return !x.no_color && (refused == nullptr || *refused == '\0')
+  return !x.no_color && tools::environment("NO_COLOR").empty()
          && isatty(STDOUT_FILENO) != 0;
-}
-
-int64_t now_ms() {
-  using namespace std::chrono;
-  return duration_cast<milliseconds>(system_clock::now().time_since_epoch())
-    .count();
 }
 
 } // namespace eventd::eventctl

@@ -39,7 +39,4 @@ output_format format_of(const globals& x);
 /// `--no-color` is set.
 bool colors_of(const globals& x);
 
-/// Unit: ms since 1970.
-int64_t now_ms();
-
 } // namespace eventd::eventctl

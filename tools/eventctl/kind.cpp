@@ -17,10 +17,9 @@ namespace json = boost::json;
 
 std::vector<std::string> texts_at(const json::value& from, const char* key) {
   std::vector<std::string> out;
-  if (auto list = find_at(from, {key}); list && list->is_array())
-    for (auto& x : list->get_array())
-      if (x.is_string())
-        out.emplace_back(std::string_view{x.get_string()});
+  for (auto& x : array_at(from, {key}))
+    if (x.is_string())
+      out.emplace_back(std::string_view{x.get_string()});
   return out;
 }
 
@@ -60,10 +59,7 @@ bool kind::is_called(std::string_view word) const {
 
 std::vector<kind> read_kinds(const json::value& list) {
   std::vector<kind> out;
-  auto resources = find_at(list, {"resources"});
-  if (resources == nullptr || !resources->is_array())
-    return out;
-  for (auto& x : resources->get_array()) {
+  for (auto& x : array_at(list, {"resources"})) {
     auto plural = text_at(x, {"name"});
     if (plural.find('/') != plural.npos
         || !contains(texts_at(x, "verbs"), "get"))

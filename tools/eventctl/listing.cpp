@@ -3,7 +3,6 @@
 
 #include "tools/eventctl/listing.hpp"
 
-#include <initializer_list>
 #include <iterator>
 #include <utility>
 
@@ -23,19 +22,6 @@ constexpr auto page_objects = "500";
 /// How many seconds a watch lasts before we renew it. This must be less than
 /// the time that the client waits for a silent server.
 constexpr auto watch_seconds = "50";
-
-using parameters
-  = std::initializer_list<std::pair<const char*, std::string_view>>;
-
-/// Returns "?a=1&b=2", without the parameters that are empty.
-std::string query_of(parameters all) {
-  std::string out;
-  for (auto& [name, value] : all)
-    if (!value.empty())
-      out += (out.empty() ? "?" : "&") + std::string{name} + "="
-             + tools::percent_encoded(value);
-  return out;
-}
 
 tools::http_request get(const listing& x, std::string path) {
   return {
@@ -74,8 +60,9 @@ tools::http_request listing::request(const std::string& next_page) const {
   auto path = kind.path(ns);
   if (!name.empty())
     return get(*this, path + "/" + tools::percent_encoded(name));
-  return get(*this, path
-                      + query_of({{"labelSelector", labels},
+  return get(*this,
+             path
+               + tools::query_of({{"labelSelector", labels},
                                   {"fieldSelector", fields},
                                   {"limit", in_pages ? page_objects : ""},
                                   {"continue", next_page}}));
@@ -83,12 +70,12 @@ tools::http_request listing::request(const std::string& next_page) const {
 
 tools::http_request listing::watch_request(const std::string& version) const {
   return get(*this, kind.path(ns)
-                      + query_of({{"watch", "true"},
-                                  {"resourceVersion", version},
-                                  {"labelSelector", labels},
-                                  {"fieldSelector", fields},
-                                  {"allowWatchBookmarks", "true"},
-                                  {"timeoutSeconds", watch_seconds}}));
+                      + tools::query_of({{"watch", "true"},
+                                         {"resourceVersion", version},
+                                         {"labelSelector", labels},
+                                         {"fieldSelector", fields},
+                                         {"allowWatchBookmarks", "true"},
+                                         {"timeoutSeconds", watch_seconds}}));
 }
 
 result<json::value> fetch_all(tools::http_client& server, const listing& x) {

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "runtime/cloudevents/json_writer.hpp"
+#include "runtime/net/clock.hpp"
 #include "storage/model/calendar.hpp"
 #include "tools/eventctl/follow.hpp"
 #include "tools/eventctl/table.hpp"
@@ -42,11 +43,11 @@ std::string members_table(std::string_view snapshot) {
     auto id = cell_at(x, "id");
     auto since = parse_rfc3339(cell_at(x, "since"));
     auto address = raw_at(x, "session").empty() ? cell_at(x, "url") : "session";
-    rows.push_back({id,
-                    id == holder ? "fence=" + cell_at(snapshot, "fence") : "-",
-                    since ? short_age(now_ms() - *since) : "<unknown>",
-                    cell_at(x, "leaseMs") + "ms",
-                    address.empty() ? "-" : address, cell_at(x, "meta")});
+    rows.push_back(
+      {id, id == holder ? "fence=" + cell_at(snapshot, "fence") : "-",
+       since ? short_age(runtime::wall_ms() - *since) : "<unknown>",
+       cell_at(x, "leaseMs") + "ms", address.empty() ? "-" : address,
+       cell_at(x, "meta")});
     if (keeps)
       rows.back().push_back(kept_cell(x, cell_at(snapshot, "keptNumber")));
   }

@@ -19,10 +19,7 @@ struct readiness {
 };
 
 readiness readiness_of(const json::value& resource) {
-  auto conditions = find_at(resource, {"status", "conditions"});
-  if (conditions == nullptr || !conditions->is_array())
-    return {"Unknown", ""};
-  for (auto& x : conditions->get_array())
+  for (auto& x : array_at(resource, {"status", "conditions"}))
     if (text_at(x, {"type"}) == "Ready")
       return {text_at(x, {"status"}), text_at(x, {"reason"})};
   return {"Unknown", ""};
@@ -77,13 +74,13 @@ std::vector<table_row> rows_of(const std::string& kind,
   return rows;
 }
 
-void row_reader::read_columns(const json::value& definitions) {
+void row_reader::read_columns(const json::array& definitions) {
   header_.clear();
   columns_.clear();
   if (style_.with_namespace)
     header_.push_back("NAMESPACE");
   size_t cell = 0;
-  for (auto& x : definitions.get_array()) {
+  for (auto& x : definitions) {
     auto priority = text_at(x, {"priority"});
     auto name = ascii::upper(text_at(x, {"name"}));
     if (style_.wide || priority.empty() || priority == "0") {
@@ -95,22 +92,16 @@ void row_reader::read_columns(const json::value& definitions) {
 }
 
 std::vector<table_row> row_reader::read_table(const json::value& answer) {
-  if (auto x = find_at(answer, {"columnDefinitions"});
-      x && x->is_array() && !x->get_array().empty())
-    read_columns(*x);
+  if (const auto& x = array_at(answer, {"columnDefinitions"}); !x.empty())
+    read_columns(x);
   std::vector<table_row> out;
-  auto rows = find_at(answer, {"rows"});
-  if (rows == nullptr || !rows->is_array())
-    return out;
-  for (auto& x : rows->get_array()) {
+  for (auto& x : array_at(answer, {"rows"})) {
     auto& row = out.emplace_back();
     if (style_.with_namespace)
       row.push_back(text_at(x, {"object", "metadata", "namespace"}));
-    auto cells = find_at(x, {"cells"});
+    const auto& cells = array_at(x, {"cells"});
     for (auto& column : columns_) {
-      auto has_cell
-        = cells && cells->is_array() && column.cell < cells->get_array().size();
-      auto text = has_cell ? text_of(cells->get_array()[column.cell]) : "";
+      auto text = column.cell < cells.size() ? text_of(cells[column.cell]) : "";
       row.push_back(column.is_name && style_.with_kind
                       ? kind_.qualified() + "/" + text
                       : text);

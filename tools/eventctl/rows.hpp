@@ -48,7 +48,7 @@ private:
     bool is_name;
   };
 
-  void read_columns(const boost::json::value& definitions);
+  void read_columns(const boost::json::array& definitions);
   std::vector<table_row> read_table(const boost::json::value& answer);
 
   kind kind_;

@@ -37,6 +37,13 @@ const json::value* find_at(const json::value& from,
   return at;
 }
 
+const json::array& array_at(const json::value& from,
+                            std::initializer_list<const char*> path) {
+  static const json::array none;
+  auto found = find_at(from, path);
+  return found != nullptr && found->is_array() ? found->get_array() : none;
+}
+
 std::string text_of(const json::value& x) {
   if (x.is_null())
     return {};

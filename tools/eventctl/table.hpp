@@ -35,6 +35,10 @@ std::string text_at(const boost::json::value& from,
 const boost::json::value* find_at(const boost::json::value& from,
                                   std::initializer_list<const char*> path);
 
+/// The array at a path. It is empty if there is none.
+const boost::json::array& array_at(const boost::json::value& from,
+                                   std::initializer_list<const char*> path);
+
 /// 90 s as "90s", 3 h as "3h", as kubectl shows ages.
 std::string short_age(int64_t ms);
 

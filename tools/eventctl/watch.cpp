@@ -10,6 +10,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "runtime/net/clock.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/event_stream.hpp"
@@ -28,10 +29,9 @@ using tools::exit_code;
 /// Returns the resourceVersion from which to continue after this change. A
 /// Table has it in its rows.
 std::string version_of(const json::value& x) {
-  auto rows = find_at(x, {"rows"});
-  if (rows && rows->is_array() && !rows->get_array().empty())
-    if (auto found = text_at(rows->get_array().back(),
-                             {"object", "metadata", "resourceVersion"});
+  if (const auto& rows = array_at(x, {"rows"}); !rows.empty())
+    if (auto found
+        = text_at(rows.back(), {"object", "metadata", "resourceVersion"});
         !found.empty())
       return found;
   return text_at(x, {"metadata", "resourceVersion"});
@@ -60,7 +60,7 @@ public:
 
 private:
   void print_rows(const std::string& type, const json::value& x) {
-    auto rows = rows_.read(x, now_ms());
+    auto rows = rows_.read(x, runtime::wall_ms());
     if (rows.empty())
       // Print the header with the first row, so that their widths match.
       return;

@@ -34,9 +34,6 @@ public:
   /// Next events as NDJSON, whole lines, each with `eventdoffset` and
   /// `eventdtime`; empty is the end. The view holds until the next call.
   virtual result<std::string_view> next_page() = 0;
-
-  /// Why the end is not all there is, where that is so; asked at the end.
-  virtual std::optional<std::string> incomplete() const { return std::nullopt; }
 };
 
 /// Reads over HTTP; a broken connection is opened again where it broke.

@@ -61,10 +61,6 @@ public:
     return page_;
   }
 
-  std::optional<std::string> incomplete() const override {
-    return channel_->uncommitted();
-  }
-
 private:
   /// @param page what an earlier page took, to be used again
   result<std::string> make_page(std::string page) {

@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,11 +33,6 @@ public:
                             uint32_t events_max, uint64_t bytes_max,
                             std::vector<event_batch>& out)
     = 0;
-
-  /// What is persisted and not known to be committed, where there is such.
-  virtual std::optional<std::string> uncommitted() const {
-    return std::nullopt;
-  }
 };
 
 /// Opens a channel of a data directory, read-only, with its lock taken.

@@ -5,10 +5,9 @@
 
 #include <algorithm>
 #include <charconv>
-#include <thread>
 
 #include "storage/model/backoff.hpp"
-#include "tools/client/command_line.hpp"
+#include "tools/client/retry.hpp"
 
 namespace eventd::replay {
 
@@ -22,13 +21,6 @@ tools::client_options patient() {
   tools::client_options how;
   how.answer_timeout = milliseconds{30'000};
   return how;
-}
-
-bool pause(milliseconds length) {
-  constexpr milliseconds slice{100};
-  for (; length.count() > 0 && !tools::interrupted(); length -= slice)
-    std::this_thread::sleep_for(std::min(length, slice));
-  return !tools::interrupted();
 }
 
 } // namespace
@@ -56,7 +48,7 @@ retrying_client::send(const tools::http_request& what) {
     if (attempt + 1 >= how_.attempts_max)
       return answer;
     auto asked = answer ? answer->header("Retry-After") : std::string_view{};
-    if (!pause(pause_after(how_, attempt, asked)))
+    if (!tools::pause_for(pause_after(how_, attempt, asked)))
       return failure{ec::shutting_down, "interrupted"};
   }
 }

@@ -253,10 +253,6 @@ private:
                ? exit_code::partial
                : tools::exit_code_of(outcome.error().code);
     }
-    if (auto why = source_->incomplete()) {
-      std::cerr << "not all events were replayed: " << *why << '\n';
-      return exit_code::partial;
-    }
     if (all.failures > 0)
       return exit_code::partial;
     // Nothing is left to resume; a token would make the next run do nothing.
