@@ -3,17 +3,14 @@ eventd_module(NAME bench_tool
     ack_ledger.hpp
     arrivals.hpp
     bench_resources.hpp
-    deliver.hpp
+    commands.hpp
     delivery_line.hpp
     delivery_run.hpp
     http_server.hpp
     http_wire.hpp
     latency.hpp
-    load.hpp
     measurement.hpp
     net.hpp
-    nothing.hpp
-    peer.hpp
     peer_dialect.hpp
     peer_link.hpp
     peer_nats.hpp
@@ -21,12 +18,8 @@ eventd_module(NAME bench_tool
     peer_run.hpp
     plan_flags.hpp
     process_sample.hpp
-    publish.hpp
     publisher.hpp
-    replay.hpp
     request_maker.hpp
-    sink.hpp
-    verify.hpp
     wire.hpp
   SOURCES
     ack_ledger.cpp

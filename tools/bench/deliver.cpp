@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "tools/bench/deliver.hpp"
+#include "tools/bench/commands.hpp"
 
 #include <memory>
 

@@ -1,14 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "tools/bench/deliver.hpp"
-#include "tools/bench/load.hpp"
-#include "tools/bench/nothing.hpp"
-#include "tools/bench/peer.hpp"
-#include "tools/bench/publish.hpp"
-#include "tools/bench/replay.hpp"
-#include "tools/bench/sink.hpp"
-#include "tools/bench/verify.hpp"
+#include "tools/bench/commands.hpp"
 
 int main(int argc, char** argv) {
   namespace bench = eventd::bench;

@@ -1,29 +1,18 @@
 eventd_module(NAME eventctl_tool
   HEADERS
-    apply.hpp
     batches.hpp
-    call.hpp
     change.hpp
-    cluster.hpp
     cluster_table.hpp
     commands.hpp
-    describe.hpp
     description.hpp
     discovery.hpp
     fetch.hpp
     follow.hpp
-    get.hpp
     globals.hpp
     kind.hpp
-    kubeconfig.hpp
     listing.hpp
     manifests.hpp
-    members.hpp
-    publish.hpp
-    read.hpp
-    remove.hpp
     rows.hpp
-    subscription.hpp
     table.hpp
     tally.hpp
     verbatim.hpp

@@ -3,18 +3,6 @@
 
 #include "tools/eventctl/commands.hpp"
 
-#include "tools/eventctl/apply.hpp"
-#include "tools/eventctl/call.hpp"
-#include "tools/eventctl/cluster.hpp"
-#include "tools/eventctl/describe.hpp"
-#include "tools/eventctl/get.hpp"
-#include "tools/eventctl/kubeconfig.hpp"
-#include "tools/eventctl/members.hpp"
-#include "tools/eventctl/publish.hpp"
-#include "tools/eventctl/read.hpp"
-#include "tools/eventctl/remove.hpp"
-#include "tools/eventctl/subscription.hpp"
-
 namespace eventd::eventctl {
 
 namespace {

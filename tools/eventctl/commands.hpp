@@ -11,4 +11,40 @@ namespace eventd::eventctl {
 /// Adds the flags that every command understands, and all commands.
 void add_commands(tools::command app, globals& shared);
 
+/// Adds `apply`: creates or changes what manifests describe.
+void add_apply(tools::command app, const globals& shared);
+
+/// Adds `get`: lists resources, or shows one.
+void add_get(tools::command app, const globals& shared);
+
+/// Adds `describe`: tells all about one resource, for a person.
+void add_describe(tools::command app, const globals& shared);
+
+/// Adds `delete`: deletes a resource by name, or those of manifests.
+void add_remove(tools::command app, const globals& shared);
+
+/// Adds `publish`: sends one event, or the lines of a file.
+void add_publish(tools::command app, const globals& shared);
+
+/// Adds `read`: prints events of a channel as NDJSON.
+void add_read(tools::command app, const globals& shared);
+
+/// Adds `watch`, which is `read --follow` from the latest event on.
+void add_watch(tools::command app, const globals& shared);
+
+/// Adds `members`, which lists the members of a group, or watches them change.
+void add_members(tools::command app, const globals& shared);
+
+/// Adds `call`, which calls members of a group once, and prints their answers.
+void add_call(tools::command app, const globals& shared);
+
+/// Adds `subscription pause|resume|seek`.
+void add_subscription(tools::command app, const globals& shared);
+
+/// Adds `cluster` and `cluster add|remove|replace`.
+void add_cluster(tools::command app, const globals& shared);
+
+/// Adds `kubeconfig`, which prints a kubeconfig for kubectl.
+void add_kubeconfig(tools::command app, const globals& shared);
+
 } // namespace eventd::eventctl

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "tools/eventctl/subscription.hpp"
+#include "tools/eventctl/commands.hpp"
 
 #include <iostream>
 #include <memory>

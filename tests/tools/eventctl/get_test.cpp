@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "tools/eventctl/get.hpp"
+#include "tools/eventctl/commands.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

@@ -1,0 +1,34 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "tools/client/command_line.hpp"
+
+namespace eventd::bench {
+
+/// Adds `publish`: how fast, and how late, events are acknowledged.
+void add_publish(tools::command app);
+
+/// Adds `deliver`: how fast and how late events reach subscribers.
+void add_deliver(tools::command app);
+
+/// Adds `replay`: how fast a channel is read.
+void add_replay(tools::command app);
+
+/// Adds `load`: stores a number of events, quickly.
+void add_load(tools::command app);
+
+/// Adds `sink`: a subscriber that stands alone.
+void add_sink(tools::command app);
+
+/// Adds `nothing`: the do-nothing server that figures compare with.
+void add_nothing(tools::command app);
+
+/// Adds `verify`: whether what was acknowledged is there.
+void add_verify(tools::command app);
+
+/// Adds `peer redis` and `peer nats`: the same measurements of other stores.
+void add_peer(tools::command app);
+
+} // namespace eventd::bench
