@@ -20,7 +20,7 @@ namespace {
 using std::chrono::duration_cast;
 using std::chrono::milliseconds;
 
-constexpr int64_t tick_ms = 200;
+constexpr int64_t membership_tick_ms = 200;
 /// So long a shard may have no leader before shard 0 is passed on.
 constexpr int lost_ticks_max = 10;
 constexpr auto look_patience = milliseconds(1'000);
@@ -60,7 +60,7 @@ void membership_state::init(pointer self, membership_wiring wiring) {
   self_ = self;
   wiring_ = std::move(wiring);
   standings_.resize(wiring_.shards.size());
-  self_->delayed_send(self_, milliseconds(tick_ms), atom::tick_v);
+  self_->delayed_send(self_, milliseconds(membership_tick_ms), atom::tick_v);
 }
 
 int64_t membership_state::now_ms() const {
@@ -153,7 +153,7 @@ caf::result<std::string> membership_state::status() {
 // --------------------------------------------------------------
 
 void membership_state::tick() {
-  self_->delayed_send(self_, milliseconds(tick_ms), atom::tick_v);
+  self_->delayed_send(self_, milliseconds(membership_tick_ms), atom::tick_v);
   if (asked_ && now_ms() > asked_->deadline_ms) {
     asked_->answer(failure{ec::timeout,
                            "the change was not finished in time, but may still "

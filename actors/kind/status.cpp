@@ -3,8 +3,6 @@
 
 #include "actors/kind/status.hpp"
 
-#include <algorithm>
-
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/text/utf8.hpp"
 #include "storage/model/calendar.hpp"
@@ -37,15 +35,6 @@ condition no(std::string type, std::string reason, std::string message) {
 condition unknown(std::string type, std::string reason, std::string message) {
   return {std::move(type), condition_status::unknown, std::move(reason),
           std::move(message)};
-}
-
-/// Words that came from elsewhere, as they can be stored and read again: what
-/// is not UTF-8 becomes question marks. A path of a disk may be anything.
-std::string readable(std::string text) {
-  auto is_high = [](char c) { return static_cast<unsigned char>(c) >= 0x80; };
-  if (!is_utf8(text))
-    std::replace_if(text.begin(), text.end(), is_high, '?');
-  return text;
 }
 
 /// Returns the condition of this type in a status, or an empty object.

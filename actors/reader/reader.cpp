@@ -19,7 +19,7 @@ log_chunk chunk_of(storage::copied_entries part) {
           std::move(part.idx_keys), std::move(part.idx_values)};
 }
 
-std::string label_of(const channel_info& x) {
+std::string channel_label(const channel_info& x) {
   return x.namespace_name + "/" + x.name;
 }
 
@@ -27,7 +27,7 @@ std::string label_of(const channel_info& x) {
 
 result<read_result> reader_state::read(const stored_read_request& x) const {
   storage::channel_reader from{*database, x.channel.shard, x.channel.id,
-                               label_of(x.channel)};
+                               channel_label(x.channel)};
   read_result y;
   y.epoch = x.channel.epoch;
   y.end = x.end;
@@ -64,7 +64,7 @@ result<trim_plan> reader_state::retain(const channel_info& channel,
                                        const channel_settings& settings,
                                        log_time now) const {
   storage::channel_reader from{*database, channel.shard, channel.id,
-                               label_of(channel)};
+                               channel_label(channel)};
   storage::retention_limits keep{
     static_cast<uint64_t>(settings.retention_age_ms), settings.retention_bytes,
     settings.retention_events};
@@ -190,7 +190,7 @@ reader(reader_actor::stateful_pointer<reader_state> self,
            log_offset first, log_offset end) {
       return self->state.answer<log_offset>([self, channel, when, first, end] {
         storage::channel_reader from{*self->state.database, channel.shard,
-                                     channel.id, label_of(channel)};
+                                     channel.id, channel_label(channel)};
         return from.locate(when, first, end);
       });
     },

@@ -7,21 +7,9 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/text/utf8.hpp"
+
 namespace eventd::actors {
-
-namespace {
-
-/// File names and the output of programs can have any bytes. If the text is not
-/// valid UTF-8, all bytes above ASCII become question marks, so that it can be
-/// parsed.
-std::string readable(std::string text) {
-  auto is_high = [](char c) { return static_cast<unsigned char>(c) >= 0x80; };
-  if (std::ranges::any_of(text, is_high) && !parse_document(text))
-    std::ranges::replace_if(text, is_high, '?');
-  return text;
-}
-
-} // namespace
 
 std::string encode(const source_report& x) {
   return readable(json::serialize(

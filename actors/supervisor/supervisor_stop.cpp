@@ -19,7 +19,7 @@ namespace eventd::actors {
 namespace {
 
 /// An actor that ends while it rests never answers in CAF 0.17.
-constexpr std::chrono::milliseconds rest_patience{rest_ms_max + 250};
+constexpr std::chrono::milliseconds children_rest_patience{rest_ms_max + 250};
 
 } // namespace
 
@@ -48,7 +48,7 @@ void supervisor_state::let_rest(
       continue;
     ++*open;
     self_
-      ->request(caf::actor_cast<caf::actor>(x.actor), rest_patience,
+      ->request(caf::actor_cast<caf::actor>(x.actor), children_rest_patience,
                 atom::rest_v)
       .then(rested, [rested](const caf::error&) { rested(); });
   }

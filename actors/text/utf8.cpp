@@ -3,6 +3,7 @@
 
 #include "actors/text/utf8.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <cstring>
 
@@ -59,6 +60,13 @@ bool is_clean_string(std::string_view x) {
       return false;
   }
   return true;
+}
+
+std::string readable(std::string text) {
+  auto is_high = [](char c) { return static_cast<unsigned char>(c) >= 0x80; };
+  if (!is_utf8(text))
+    std::replace_if(text.begin(), text.end(), is_high, '?');
+  return text;
 }
 
 } // namespace eventd::actors

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <string>
 #include <string_view>
 
 /// Checks that bytes are valid text. Pure; any thread; never blocks.
@@ -15,5 +16,9 @@ bool is_utf8(std::string_view x);
 /// 1.0.2: it has no control character (C0, DEL, C1) and no noncharacter.
 /// @pre `is_utf8(x)`
 bool is_clean_string(std::string_view x);
+
+/// Makes text from outside, such as a file name, fit for JSON. If it is not
+/// UTF-8, all its bytes above ASCII become question marks.
+std::string readable(std::string text);
 
 } // namespace eventd::actors

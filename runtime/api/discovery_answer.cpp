@@ -29,9 +29,9 @@ constexpr std::string_view openapi_v2_type
   = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
 /// Builds its answer on first use.
-class page {
+class cached_page {
 public:
-  page(std::string_view content_type, std::function<std::string()> make)
+  cached_page(std::string_view content_type, std::function<std::string()> make)
     : content_type_(content_type), make_(std::move(make)) {}
 
   const static_answer& answer() {
@@ -84,7 +84,7 @@ public:
   }
 
   /// Returns null if there is no such page.
-  page* find(std::string_view path) {
+  cached_page* find(std::string_view path) {
     auto at = pages_.find(path);
     return at == pages_.end() ? nullptr : &at->second;
   }
@@ -122,7 +122,7 @@ private:
     }
   }
 
-  std::map<std::string, page, std::less<>> pages_;
+  std::map<std::string, cached_page, std::less<>> pages_;
 };
 
 /// Calls `use` with each trimmed part between the marks, until it returns true.

@@ -19,7 +19,7 @@ namespace eventd::runtime {
 namespace {
 
 /// After a failed accept, most often for want of file descriptors.
-constexpr std::chrono::milliseconds accept_pause{100};
+constexpr std::chrono::milliseconds peer_accept_pause{100};
 
 /// Read at a time: what a hello may have, a quarter of a frame.
 constexpr size_t hello_read_bytes = size_t{64} << 10;
@@ -91,7 +91,7 @@ task<> link_acceptor::accept() {
       context_.report(trouble::crowded, "accept",
                       "could not accept a connection from another node: "
                         + failed.message());
-      pause_.expires_after(accept_pause);
+      pause_.expires_after(peer_accept_pause);
       co_await pause_.async_wait(no_throw);
       if (!acceptor_.is_open())
         co_return;

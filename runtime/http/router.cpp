@@ -60,14 +60,14 @@ pattern read_pattern(std::string_view text) {
 }
 
 /// The segments of a path. A longer path is cut, but still matches no pattern.
-struct path_parts {
+struct path_segments {
   std::array<std::string_view, segments_max + 1> parts;
   size_t size = 0;
   bool ends_in_slash = false;
 };
 
-path_parts split_path(std::string_view path) {
-  path_parts x;
+path_segments split_path(std::string_view path) {
+  path_segments x;
   path.remove_prefix(1);
   if (path.ends_with('/')) {
     path.remove_suffix(1);
@@ -88,7 +88,7 @@ path_parts split_path(std::string_view path) {
   return x;
 }
 
-bool matches(const pattern& x, const path_parts& path) {
+bool matches(const pattern& x, const path_segments& path) {
   if (x.size != path.size)
     return false;
   for (size_t i = 0; i < x.size; ++i) {
@@ -108,7 +108,7 @@ void clear_names(api_request& x) {
 }
 
 /// @pre they match
-void fill_in(const pattern& x, const path_parts& path, api_request& out) {
+void fill_in(const pattern& x, const path_segments& path, api_request& out) {
   clear_names(out);
   for (size_t i = 0; i < x.size; ++i)
     if (auto field = x.segments[i].field)
@@ -209,7 +209,7 @@ bool take(const http_route& row, std::string_view method, routed& out) {
 
 /// Decodes the percent escapes in the path of an object.
 /// @returns false if an escape is malformed or hides a slash
-bool decode(path_parts& path, api_request& out) {
+bool decode(path_segments& path, api_request& out) {
   if (out.path.find('%') == out.path.npos)
     return true;
   out.text = std::make_unique<std::string>();

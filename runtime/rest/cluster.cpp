@@ -32,7 +32,7 @@ struct node_change {
   std::string address; ///< Of "add" only.
 };
 
-failure bad(std::string text, std::string field) {
+failure bad_field(std::string text, std::string field) {
   return {ec::invalid_request, std::move(text), std::move(field)};
 }
 
@@ -43,25 +43,27 @@ result<node_change> parse_node(std::string_view body) {
     return parsed.error();
   const auto* object = parsed->if_object();
   if (object == nullptr)
-    return bad("the body must be an object with id and address", "");
+    return bad_field("the body must be an object with id and address", "");
   for (const auto& member : *object)
     if (member.key() != "id" && member.key() != "address")
-      return bad("unknown field", std::string{std::string_view{member.key()}});
+      return bad_field("unknown field",
+                       std::string{std::string_view{member.key()}});
   node_change out{"add", 0, {}};
   const auto* id = object->if_contains("id");
   boost::system::error_code wrong;
   if (id != nullptr && (id->is_int64() || id->is_uint64()))
     out.node = id->to_number<uint64_t>(wrong);
   if (wrong || out.node == 0 || out.node > node_id_max)
-    return bad("id must be a node's id (1 to 65535)", "id");
+    return bad_field("id must be a node's id (1 to 65535)", "id");
   const auto* address = object->if_contains("address");
   if (address == nullptr || !address->is_string())
-    return bad("address must be a string, HOST:PORT", "address");
+    return bad_field("address must be a string, HOST:PORT", "address");
   auto read = parse_node_address(std::string_view{address->get_string()});
   if (!read)
-    return bad(read.error().detail, "address");
+    return bad_field(read.error().detail, "address");
   if (read->is_wildcard())
-    return bad("the other nodes cannot connect to " + read->text(), "address");
+    return bad_field("the other nodes cannot connect to " + read->text(),
+                     "address");
   out.address = read->text();
   return out;
 }
@@ -76,7 +78,7 @@ task<result<node_change>> read_change(http_session& session) {
   }
   auto node = parse_node_id(name);
   if (!node)
-    co_return bad(node.error().detail, "id");
+    co_return bad_field(node.error().detail, "id");
   auto verb = session.method() == "DELETE" ? "remove" : "replace";
   co_return node_change{verb, *node, {}};
 }
@@ -87,8 +89,8 @@ task<result<std::string>> carry_out(http_session& session) {
   if (!cluster)
     co_return failure{ec::not_found, "this node is not part of a cluster"};
   if (!session.request().query.empty())
-    co_return bad("this request takes no parameter",
-                  std::string{session.request().query});
+    co_return bad_field("this request takes no parameter",
+                        std::string{session.request().query});
   if (session.method() == "GET")
     co_return co_await worker.bus().asks().ask(cluster, actors::atom::status_v);
   auto wanted = co_await read_change(session);

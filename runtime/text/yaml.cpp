@@ -280,7 +280,7 @@ private:
   extent all_; ///< Of all documents so far.
 };
 
-constexpr bool is_control(char c) {
+constexpr bool is_control_byte(char c) {
   return static_cast<unsigned char>(c) < 0x20 && c != '\t' && c != '\n'
          && c != '\r';
 }
@@ -288,7 +288,7 @@ constexpr bool is_control(char c) {
 /// Refuses the control character that the parser takes for the end. YAML allows
 /// none but tabs and line ends (YAML 1.2, 5.1).
 result<void> check_characters(std::string_view text) {
-  auto control = std::find_if(text.begin(), text.end(), is_control);
+  auto control = std::find_if(text.begin(), text.end(), is_control_byte);
   if (control != text.end())
     return failure_at(text, static_cast<size_t>(control - text.begin()),
                       "the text has a control character");

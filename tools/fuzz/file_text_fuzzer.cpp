@@ -41,7 +41,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       for (auto is_last : {false, true})
         check_lines({bytes, 0, true, is_last, is_last, text_mark::none,
                      encoding, is_json});
-  log_record_of(bytes);
+  stored_log_of(bytes);
   std::string memory;
   if (auto text = runtime::decoded(bytes, memory); text && !is_utf8(*text))
     std::abort();

@@ -57,7 +57,7 @@ log_files::log_files(std::shared_ptr<const file_spec> spec,
   auto has_long_marks = std::ranges::any_of(
     marks, [](const auto& x) { return x.first.starts_with(long_mark_prefix); });
   for (const auto& [name, mark] : marks) {
-    auto record = log_record_of(mark);
+    auto record = stored_log_of(mark);
     auto key = name.starts_with(long_mark_prefix)
                  ? parse_number(name.substr(long_mark_prefix.size()))
                  : std::nullopt;
@@ -68,7 +68,7 @@ log_files::log_files(std::shared_ptr<const file_spec> spec,
       continue;
     }
     log_file made;
-    static_cast<log_record&>(made) = std::move(*record);
+    static_cast<stored_log&>(made) = std::move(*record);
     made.key = key.value_or(0);
     made.is_wanted = true;
     made.found_in = made.left_in = 1;

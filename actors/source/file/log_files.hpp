@@ -31,7 +31,7 @@ using file_version = std::pair<uint64_t, int64_t>;
 
 /// One log, and the file that holds it. If the file is emptied, it holds a new
 /// log from then on.
-struct log_file : log_record {
+struct log_file : stored_log {
   uint64_t key = 0;       ///< Names its mark. It stays when the file moves.
   bool is_wanted = false; ///< The lane sends its lines.
   /// It is older than the log that now has its first name.

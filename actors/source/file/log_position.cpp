@@ -55,13 +55,13 @@ void log_position::advance(std::string_view before, size_t count) {
   tail = storage::crc32c(before.substr(before.size() - tail_bytes()));
 }
 
-std::string short_mark_of(const log_record& x) {
+std::string short_mark_of(const stored_log& x) {
   return std::to_string(x.at.offset) + ' ' + x.at.stamp + ' '
          + std::to_string(x.at.tail) + ' ' + std::to_string(x.file.inode) + ' '
          + std::to_string(static_cast<int>(x.at.mark));
 }
 
-std::string long_mark_of(const log_record& x) {
+std::string long_mark_of(const stored_log& x) {
   auto flags = (x.at.has_sums ? has_sums_flag : 0U)
                | (x.is_lost ? is_lost_flag : 0U)
                | (x.has_fitting_name ? has_fitting_name_flag : 0U);
@@ -71,8 +71,8 @@ std::string long_mark_of(const log_record& x) {
          + ' ' + x.past + ' ' + to_url_part(x.file.name);
 }
 
-std::optional<log_record> log_record_of(std::string_view mark) {
-  log_record made;
+std::optional<stored_log> stored_log_of(std::string_view mark) {
+  stored_log made;
   auto has_offset = read_number(mark, made.at.offset);
   made.at.stamp = take_word(mark);
   auto code = 0U;

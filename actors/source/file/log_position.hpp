@@ -45,7 +45,7 @@ struct log_position {
 };
 
 /// What the marks store about a log.
-struct log_record {
+struct stored_log {
   folder_entry file; ///< Only its name, inode, `born_ms` and `changed_ms`.
   log_position at;
   std::string past;     ///< The stamp of the log that the file held before.
@@ -58,12 +58,12 @@ struct log_record {
 /// Returns offset, stamp, tail, inode and byte-order mark, such as "5120
 /// 0f3a5c7e9b1d2f40 2899104311 131 0". Nodes of protocol version 3 store this
 /// under the name of the file.
-std::string short_mark_of(const log_record& x);
+std::string short_mark_of(const stored_log& x);
 
 /// Returns the short mark, then head, whole, both times, flags, past and name.
-std::string long_mark_of(const log_record& x);
+std::string long_mark_of(const stored_log& x);
 
 /// Reads either form. Returns none if the mode Arrival has written the mark.
-std::optional<log_record> log_record_of(std::string_view mark);
+std::optional<stored_log> stored_log_of(std::string_view mark);
 
 } // namespace eventd::actors

@@ -29,3 +29,8 @@ TEST_CASE("a clean string has no control and no noncharacter", "[text]") {
   }
   CHECK_FALSE(is_clean_string(std::string_view{"\0", 1}));
 }
+
+TEST_CASE("only text that is not UTF-8 gets question marks", "[text]") {
+  CHECK(readable("café") == "café");
+  CHECK(readable("caf\xe9.log") == "caf?.log");
+}

@@ -25,11 +25,11 @@ TEST_CASE("the sums of a position do not depend on its steps, or on holes",
 TEST_CASE("a record of a log is read as it was stored", "[source][files]") {
   for (const auto* mark : {"9 stamp 7 131 2 5 6 1000 2000 1 past a%20b",
                            "0  0 131 0 0 0 0 9 3  a"}) {
-    auto record = log_record_of(mark);
+    auto record = stored_log_of(mark);
     REQUIRE(record);
     CHECK(long_mark_of(*record) == mark);
   }
-  auto old = log_record_of("9 stamp 7 131 2");
+  auto old = stored_log_of("9 stamp 7 131 2");
   REQUIRE(old);
   CHECK_FALSE(old->at.has_sums);
   CHECK(short_mark_of(*old) == "9 stamp 7 131 2");
