@@ -7,7 +7,6 @@ set_source_files_properties(session/websocket.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 eventd_module(NAME runtime
-  FOLDERS .
   PUBLIC eventd::actors OpenSSL::SSL Boost::headers Boost::json Boost::url spdlog::spdlog Threads::Threads
   PRIVATE CAres::cares PkgConfig::cjose simdjson::simdjson yaml-cpp CLI11::CLI11 OpenSSL::Crypto eventd::rocksdb
   PRECOMPILED gateway)

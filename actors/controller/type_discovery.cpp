@@ -24,9 +24,7 @@ constexpr uint32_t discovery_events_max = 2'000;
 constexpr uint64_t discovery_bytes_max = uint64_t{1} << 20;
 
 bool asks_for_types(const json::object& broker) {
-  const auto* x = object_at(broker, "metadata.annotations")
-                    .if_contains("eventd.dev/event-types");
-  return x && *x == "true";
+  return annotation_of(broker, "eventd.dev/event-types") == "true";
 }
 
 } // namespace

@@ -58,11 +58,6 @@ struct folder_listing {
   size_t not_open = 0;
 };
 
-/// Lists the files of a folder. HOST answers with a `folder_listing`.
-struct list_folder {
-  std::string path; ///< Absolute.
-};
-
 /// A file that a lane has read to its end. HOST ignores this entry once the
 /// size or the time of the file has changed.
 struct finished_file {
@@ -73,10 +68,10 @@ struct finished_file {
   bool is_released = false; ///< HOST may close the file.
 };
 
-/// Like `list_folder`, but HOST answers only when something has changed in the
-/// folder, or when `wait_ms` has passed.
+/// Lists the files of a folder. HOST answers with a `folder_listing` when
+/// something has changed in the folder, or when `wait_ms` has passed.
 struct await_change {
-  std::string path;
+  std::string path; ///< Absolute.
   int64_t wait_ms = 60'000;
   /// The `folder_listing::version` of the last answer, so that the lane misses
   /// no change between two requests. 0 means that anything may have changed.

@@ -62,8 +62,8 @@ struct next_piece {
 };
 
 /// A lane has at most one stream or program. Opening another ends the first.
-using host_request = std::variant<http_call, next_piece, list_folder,
-                                  await_change, read_file, run_program>;
+using host_request
+  = std::variant<http_call, next_piece, await_change, read_file, run_program>;
 using host_answer
   = std::variant<http_reply, folder_listing, file_piece, program_news>;
 

@@ -29,9 +29,7 @@ std::optional<int64_t> read_duration(strict_reader& fields,
 /// is none.
 std::string order_annotation(const json::object& document,
                              std::string_view key) {
-  const auto* x
-    = object_at(document, "metadata.annotations").if_contains(std::string{key});
-  return ascii::lower(x && x->is_string() ? x->get_string().c_str() : "");
+  return ascii::lower(annotation_of(document, key));
 }
 
 /// Returns none if the annotation `key` cannot have this value.

@@ -167,6 +167,13 @@ std::string_view string_at(const json::object& document,
                              : std::string_view{};
 }
 
+std::string annotation_of(const json::object& document, std::string_view key,
+                          std::string_view absent) {
+  const auto* x = object_at(document, "metadata.annotations").if_contains(key);
+  return std::string{x && x->is_string() ? std::string_view{x->get_string()}
+                                         : absent};
+}
+
 uint64_t number_at(const json::object& document, std::string_view path) {
   auto* x = find_path(document, path);
   if (!x)

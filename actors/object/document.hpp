@@ -88,6 +88,9 @@ const json::value* find_path(const json::object& document,
                              std::string_view path);
 /// The string there, or empty.
 std::string_view string_at(const json::object& document, std::string_view path);
+/// The annotation `key` of an object, or `absent` if it has none.
+std::string annotation_of(const json::object& document, std::string_view key,
+                          std::string_view absent = {});
 /// The unsigned number there, or 0.
 uint64_t number_at(const json::object& document, std::string_view path);
 /// Whether the value there is the boolean `true`.

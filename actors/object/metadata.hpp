@@ -56,10 +56,9 @@ result<void> check_namespace(std::string_view name);
 /// Appends five characters, derived from `seed`, to a `generateName`.
 std::string generated_name(std::string_view prefix, std::string_view seed);
 
-/// FNV-1a, 64 bits: offset basis 14695981039346656037, prime 1099511628211. A
-/// new channel goes to the shard that is the hash of "namespace/name" modulo
-/// the number of shards. That shard is stored, so a change here would move no
-/// channel.
+/// FNV-1a, 64 bits: offset basis 14695981039346656037, prime 1099511628211.
+/// It must never change: it picks the shard of a channel or a group, and
+/// sources store it in their positions.
 uint64_t stable_hash(std::string_view text);
 
 } // namespace eventd::actors

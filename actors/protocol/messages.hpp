@@ -36,6 +36,8 @@ struct channel_settings {
   uint64_t retention_bytes = 0;
   uint64_t retention_events = 0;
   int64_t dedup_window_ms = 120'000;
+
+  bool operator==(const channel_settings&) const = default;
 };
 
 /// How an append ended. All events of the request are durable now.

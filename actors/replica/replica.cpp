@@ -70,12 +70,6 @@ void replica_state::fail(const failure& why) {
   self_->quit(to_caf(why));
 }
 
-bool replica_state::is_events(std::string_view payload) {
-  return !payload.empty()
-         && static_cast<storage::payload_kind>(payload[0])
-              == storage::payload_kind::events;
-}
-
 // -- proposing
 // -----------------------------------------------------------------
 
@@ -87,7 +81,7 @@ result<void> replica_state::admit(std::string_view payload) {
   if (queue_bytes_ + payload.size() > limits::shard_queue_bytes_max)
     return failure{ec::overloaded, "too many writes are waiting for the disk"};
   // Commands may use the reserve: trims and cursors free what is short.
-  if (!is_events(payload))
+  if (!storage::holds_events(payload))
     return {};
   if (reserve_ && reserve_->low(now_ms()))
     return failure{ec::no_space, "the disk is nearly full"};
@@ -126,7 +120,7 @@ void replica_state::pump() {
 
 /// Nothing of its channel passes behind one that was refused.
 void replica_state::forget_expected(std::string_view payload) {
-  if (!is_events(payload))
+  if (!storage::holds_events(payload))
     return;
   if (auto header = storage::decode_events_header(payload))
     expected_.erase(header->channel);

@@ -176,7 +176,6 @@ private:
   /// False: the payload may not be proposed now; the answer says why.
   result<void> admit(std::string_view payload);
   void pump();
-  static bool is_events(std::string_view payload);
   bool cut_events(storage::raft_message& x);
   void forget_expected(std::string_view payload);
   /// What the driver refuses is answered to the promise, too.

@@ -84,11 +84,11 @@ void replica_state::apply(raft_index index, entry x,
     marks_.push_back({index, log_bytes_});
   log_time stored_at;
   if (x.record.type == storage::entry_type::command) {
-    if (is_events(payload))
+    if (storage::holds_events(payload))
       note_events(index, x.record, x.promise.has_value());
     else
       note_command(index, payload);
-    if (is_events(payload))
+    if (storage::holds_events(payload))
       stored_at = storage::decode_events_header(payload)->stored_at;
   }
   stats_->entries_committed.fetch_add(1, std::memory_order_relaxed);
@@ -118,7 +118,7 @@ void replica_state::note_events(raft_index index,
 /// Counts the bytes of the log that a command makes useless: the events that it
 /// hides, and the command itself, because its effect is kept in the state.
 void replica_state::note_garbage(std::string_view payload) {
-  if (payload.empty() || is_events(payload))
+  if (payload.empty() || storage::holds_events(payload))
     return;
   auto command = storage::decode_command(payload);
   if (!command)

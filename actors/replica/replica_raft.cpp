@@ -156,7 +156,7 @@ bool replica_state::cut_events(storage::raft_message& x) {
   auto first = std::find_if(x.records.begin(), x.records.end(),
                             [](const storage::log_record& record) {
                               return record.type == storage::entry_type::command
-                                     && is_events(*record.payload);
+                                     && storage::holds_events(*record.payload);
                             });
   if (first == x.records.end())
     return true;

@@ -64,7 +64,7 @@ void log_runner::open(const log_part& log) {
   if (stage_of(log.info.shard) == lead_stage::behind)
     settings = {0, 0, 0, settings.dedup_window_ms};
   auto [known, fresh] = open_.try_emplace(log.info.id, settings);
-  if (!fresh && same(known->second, settings))
+  if (!fresh && known->second == settings)
     return;
   known->second = settings;
   core.self

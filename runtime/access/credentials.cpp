@@ -10,6 +10,7 @@
 #include "runtime/net/url.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime::access {
 
@@ -20,7 +21,7 @@ constexpr std::string_view token_parameter = "access_token=";
 /// Removes the next item from a list, with its separator and the spaces behind
 /// that. Returns the item.
 std::string_view take_item(std::string_view& list, char separator) {
-  auto item = cloudevents::take_until(list, separator);
+  auto item = take_word(list, separator);
   list.remove_prefix(std::min(list.find_first_not_of(' '), list.size()));
   return item;
 }

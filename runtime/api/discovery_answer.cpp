@@ -18,6 +18,7 @@
 #include "runtime/api/openapi_v3.hpp"
 #include "runtime/api/version.hpp"
 #include "runtime/cloudevents/text.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
@@ -129,7 +130,7 @@ private:
 template <class Use>
 bool any_part(std::string_view text, char mark, Use use) {
   while (!text.empty())
-    if (use(cloudevents::trimmed(cloudevents::take_until(text, mark))))
+    if (use(cloudevents::trimmed(take_word(text, mark))))
       return true;
   return false;
 }
@@ -157,7 +158,7 @@ std::optional<static_answer> discovery_answer(std::string_view path,
                                               std::string_view accept) {
   static page_table pages;
   auto query = path;
-  path = cloudevents::take_until(query, '?');
+  path = take_word(query, '?');
   if (path.ends_with('/')) // Kubernetes' client for Python asks for "/apis/".
     path.remove_suffix(1);
   auto* chosen = pages.find(path);

@@ -8,13 +8,11 @@
 
 #include "actors/registry/registry.hpp"
 #include "runtime/api/reviews.hpp"
-#include "runtime/cloudevents/text.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
 namespace {
-
-using cloudevents::take_until;
 
 /// Named, because the files of a folder may be compiled as one.
 namespace verbs {
@@ -73,12 +71,12 @@ void add_kind(api_version& to, const actors::resource_kind& kind) {
 /// "/api/v1/namespaces/*/serviceaccounts/*/token".
 void add_review(std::vector<api_group>& groups, const review& x) {
   auto path = x.path.substr(1);
-  auto group = take_until(path, '/') == "api" ? "" : take_until(path, '/');
-  auto version = take_until(path, '/');
+  auto group = take_word(path, '/') == "api" ? "" : take_word(path, '/');
+  auto version = take_word(path, '/');
   bool is_namespaced = path.starts_with("namespaces/*/");
   if (is_namespaced)
     path = path.substr(path.find('*') + 2);
-  api_resource made{.plural = take_until(path, '/'),
+  api_resource made{.plural = take_word(path, '/'),
                     .below = path.substr(std::min<size_t>(path.size(), 2)),
                     .singular = "",
                     .name = x.kind,
@@ -91,7 +89,7 @@ void add_review(std::vector<api_group>& groups, const review& x) {
     made.name.remove_suffix(std::string_view{"List"}.size());
   }
   auto body_version = x.api_version;
-  if (auto body_group = take_until(body_version, '/'); body_group != group) {
+  if (auto body_group = take_word(body_version, '/'); body_group != group) {
     made.body_group = body_group;
     made.body_version = body_version;
   }

@@ -12,7 +12,6 @@
 
 #include "actors/object/document.hpp"
 #include "runtime/api/protobuf.hpp"
-#include "runtime/cloudevents/text.hpp"
 #include "runtime/net/url.hpp"
 #include "runtime/text/yaml.hpp"
 #include "storage/model/ascii.hpp"
@@ -74,10 +73,10 @@ result<void> read_options_in(std::string_view query,
                              std::optional<failure>& problem,
                              const option_setter& set) {
   while (!query.empty()) {
-    auto part = cloudevents::take_until(query, '&');
+    auto part = take_word(query, '&');
     if (part.empty())
       continue;
-    auto key = decoded_option(cloudevents::take_until(part, '='));
+    auto key = decoded_option(take_word(part, '='));
     auto value = decoded_option(part);
     if (!key || !value)
       return failure{ec::invalid_request,

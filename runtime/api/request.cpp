@@ -5,8 +5,8 @@
 
 #include <array>
 
-#include "runtime/cloudevents/text.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
@@ -21,7 +21,7 @@ std::string_view word_of(request_verb x) {
 bool asks_to_watch(std::string_view query) {
   constexpr std::string_view name = "watch";
   while (!query.empty()) {
-    auto pair = cloudevents::take_until(query, '&');
+    auto pair = take_word(query, '&');
     if (!pair.starts_with(name))
       continue;
     pair.remove_prefix(name.size());

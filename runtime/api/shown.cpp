@@ -13,6 +13,8 @@
 
 namespace eventd::runtime {
 
+using actors::ensure_object;
+
 namespace {
 
 namespace json = boost::json;
@@ -20,11 +22,6 @@ namespace json = boost::json;
 using actors::kind_role;
 
 /// Returns the member, and first makes it an object if it is not one.
-json::object& object_in(json::object& x, std::string_view key) {
-  auto& member = x[key];
-  return member.is_object() ? member.get_object() : member.emplace_object();
-}
-
 std::string api_version_of(const actors::resource_kind& kind,
                            std::string_view version) {
   auto made = kind.api_version();
@@ -39,17 +36,17 @@ void add_figures(json::object& document, kind_role role,
   if (role == kind_role::log) {
     channel_id id{actors::number_at(document, "status.eventd.id")};
     if (auto found = figures.channels.find(id); found != figures.channels.end())
-      actors::add_figures(object_in(document, "status"), found->second);
+      actors::add_figures(ensure_object(document["status"]), found->second);
   } else if (role == kind_role::subscription) {
     auto uid = std::string{actors::string_at(document, "metadata.uid")};
     if (auto found = figures.subscriptions.find(uid);
         found != figures.subscriptions.end())
-      actors::add_figures(object_in(document, "status"), found->second);
+      actors::add_figures(ensure_object(document["status"]), found->second);
   } else if (role == kind_role::source) {
     auto uid = std::string{actors::string_at(document, "metadata.uid")};
     if (auto found = figures.sources.find(uid); found != figures.sources.end())
       if (auto own = actors::parse_document(found->second))
-        object_in(document, "status")["eventd"] = std::move(*own);
+        ensure_object(document["status"])["eventd"] = std::move(*own);
   }
 }
 
@@ -61,14 +58,14 @@ json::object shown(const actors::stored_object& x, std::string_view base_url,
   auto parsed = actors::parse_document(x.document());
   EVENTD_ASSERT(parsed);
   auto& document = *parsed;
-  object_in(document, "metadata")["resourceVersion"]
+  ensure_object(document["metadata"])["resourceVersion"]
     = std::to_string(x.version);
   if (!x.kind)
     return std::move(document);
   document["apiVersion"] = api_version_of(*x.kind, version);
   if (x.kind->has_log()
       && !actors::string_at(document, "status.address.url").empty())
-    object_in(object_in(document, "status"), "address")["url"]
+    ensure_object(ensure_object(document["status"])["address"])["url"]
       = object_url(x, base_url);
   if (figures)
     add_figures(document, x.kind->role, *figures);

@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "runtime/cloudevents/text.hpp"
 #include "runtime/net/url.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
@@ -20,10 +19,10 @@ namespace eventd::runtime {
 result<std::vector<query_parameter>> split_query(std::string_view query) {
   std::vector<query_parameter> out;
   while (!query.empty()) {
-    auto pair = cloudevents::take_until(query, '&');
+    auto pair = take_word(query, '&');
     if (pair.empty())
       continue;
-    auto raw_name = cloudevents::take_until(pair, '=');
+    auto raw_name = take_word(pair, '=');
     auto name = percent_decoded(raw_name);
     std::string raw{pair};
     if (name == "filter")

@@ -90,14 +90,6 @@ constexpr std::string_view trimmed(std::string_view x) {
   return x;
 }
 
-/// Removes the text up to the first `mark`, and that mark, from `rest`. Returns
-/// the text. If there is no mark, it takes everything.
-constexpr std::string_view take_until(std::string_view& rest, char mark) {
-  auto part = rest.substr(0, rest.find(mark));
-  rest.remove_prefix(std::min(part.size() + 1, rest.size()));
-  return part;
-}
-
 /// `x` in lower case, in `memory` where that differs.
 std::string_view lowered(std::string_view x, arena& memory);
 

@@ -112,13 +112,6 @@ file_reads::file_reads(net::io_context& context,
     open_logs_(std::make_shared<open_logs>(open_logs_max())), watch_(context),
     work_(context) {}
 
-task<result<actors::folder_listing>>
-file_reads::list(actors::list_folder what) {
-  actors::await_change folder;
-  folder.path = std::move(what.path);
-  return scan(std::move(folder), nullptr);
-}
-
 task<result<actors::folder_listing>> file_reads::scan(actors::await_change what,
                                                       follower_ptr by) {
   struct listed {

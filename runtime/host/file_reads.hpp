@@ -29,13 +29,11 @@ public:
   file_reads(net::io_context& context, std::vector<std::string> folders,
              const std::string& data_dir = {});
 
+  /// Waits for a change or for the timeout, and then lists the folder.
+  /// @param lane keeps files open for this lane if the folder is followed
   /// @errors `ec::invalid_request`: not allowed; `ec::not_found`,
   ///   `ec::overloaded`, `ec::io_error`, `ec::timeout`; the detail is for the
   ///   user
-  task<result<actors::folder_listing>> list(actors::list_folder what);
-
-  /// Like `list`, but first waits for a change or for the timeout.
-  /// @param lane keeps files open for this lane if the folder is followed
   task<result<actors::folder_listing>> await(actors::await_change what,
                                              std::string lane = {});
 

@@ -235,10 +235,6 @@ task<result<host_answer>> host_loop::carry_out(std::string name, lane_ptr lane,
     lane->has_program = news.has_value();
     co_return to_answer(std::move(news));
   }
-  if (auto* folder = std::get_if<actors::list_folder>(&what)) {
-    auto files = co_await files_.list(std::move(*folder));
-    co_return to_answer(std::move(files));
-  }
   if (auto* change = std::get_if<actors::await_change>(&what)) {
     auto files = co_await files_.await(std::move(*change), name);
     co_return to_answer(std::move(files));

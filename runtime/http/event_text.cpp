@@ -10,12 +10,13 @@
 #include "runtime/bus/problem.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
 namespace {
 
-using cloudevents::take_until, cloudevents::trimmed;
+using cloudevents::trimmed;
 
 std::optional<read_format> format_of(std::string_view range) {
   if (ascii::iequals(range, "application/x-ndjson")
@@ -33,7 +34,7 @@ std::optional<read_format> format_of(std::string_view range) {
 /// Thousandths of a quality value: "0.5" is 500; what is no number is 1000.
 int quality(std::string_view parameters) {
   while (!parameters.empty()) {
-    auto x = trimmed(take_until(parameters, ';'));
+    auto x = trimmed(take_word(parameters, ';'));
     if (x.size() < 3 || (x[0] != 'q' && x[0] != 'Q') || x[1] != '=')
       continue;
     int value = x[2] == '0' ? 0 : 1'000;
@@ -71,8 +72,8 @@ result<read_format> negotiate_read(std::string_view accept) {
   std::optional<read_format> best;
   int best_quality = 0;
   while (!accept.empty()) {
-    auto item = take_until(accept, ',');
-    auto format = format_of(trimmed(take_until(item, ';')));
+    auto item = take_word(accept, ',');
+    auto format = format_of(trimmed(take_word(item, ';')));
     auto weight = quality(item);
     if (format && weight > best_quality) {
       best = format;

@@ -16,6 +16,7 @@
 #include "runtime/net/url.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/assert.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
@@ -240,7 +241,7 @@ struct router::entry {
 
 bool http_route::allows(std::string_view method) const {
   for (auto rest = methods; !rest.empty();)
-    if (cloudevents::trimmed(cloudevents::take_until(rest, ',')) == method)
+    if (cloudevents::trimmed(take_word(rest, ',')) == method)
       return true;
   return false;
 }
@@ -289,7 +290,7 @@ routed router::route(std::string_view method, std::string_view target,
   routed out;
   auto& x = out.request;
   x.verb = verb_of(method, false);
-  x.path = cloudevents::take_until(target, '?');
+  x.path = take_word(target, '?');
   x.query = target;
   if (x.path == "/" || x.path == "*") {
     route_by_host(method, host, out);

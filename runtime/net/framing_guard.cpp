@@ -53,8 +53,7 @@ bool is_authority(std::string_view text) {
 /// "close" is one of the words of a `Connection` field.
 bool has_token(std::string_view list, std::string_view token) {
   while (!list.empty())
-    if (ascii::iequals(cloudevents::trimmed(cloudevents::take_until(list, ',')),
-                       token))
+    if (ascii::iequals(cloudevents::trimmed(take_word(list, ',')), token))
       return true;
   return false;
 }

@@ -14,8 +14,6 @@
 
 namespace eventd::runtime::rancher {
 
-using cloudevents::take_until;
-
 namespace {
 
 /// A request beyond these limits is refused. The last two are per connection.
@@ -51,8 +49,8 @@ std::string agent_number(const std::string& id) {
 
 result<event_name> read_name(std::string_view text) {
   auto value = text;
-  std::string type{take_until(value, ';')};
-  auto key = take_until(value, '=');
+  std::string type{take_word(value, ';')};
+  auto key = take_word(value, '=');
   auto is_addressed = key == "handler" || key == "agent";
   if (type.empty() || text.size() > name_bytes_max
       || !event_name_chars.has_all(text) || (is_addressed && value.empty()))
@@ -84,8 +82,8 @@ std::optional<std::string> name_among(const std::vector<event_name>& names,
 result<parameters> read_parameters(std::string_view query) {
   parameters all;
   while (!query.empty()) {
-    auto pair = take_until(query, '&');
-    auto name = percent_decoded(take_until(pair, '='));
+    auto pair = take_word(query, '&');
+    auto name = percent_decoded(take_word(pair, '='));
     auto value = percent_decoded(pair);
     if (!name || !value)
       return failure{ec::invalid_request,
@@ -132,10 +130,10 @@ std::string reply_name(const reply_address& x) {
 }
 
 std::optional<reply_address> read_reply_name(std::string_view text) {
-  auto first = take_until(text, '.');
-  std::string token{take_until(text, '.')};
-  auto id_hash = parse_number(take_until(text, '.'));
-  std::string space{take_until(text, '.')};
+  auto first = take_word(text, '.');
+  std::string token{take_word(text, '.')};
+  auto id_hash = parse_number(take_word(text, '.'));
+  std::string space{take_word(text, '.')};
   if (first != "reply" || !id_hash || !is_label(space) || !is_label(text))
     return {};
   return reply_address{space.append("/").append(text), token, *id_hash};

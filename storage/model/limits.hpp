@@ -169,13 +169,6 @@ inline constexpr size_t connections_per_address_max = 256;
 /// other nodes. Where less are left eventd does not start.
 inline constexpr uint64_t other_files_min = 256;
 
-/// What a connection holds before the header of its request is complete, all
-/// in all (S-11). Nothing enforces it but the bounds that it is the sum of:
-/// the header as it came in (16 KiB, and one step of 4 KiB), copied parts of it
-/// and what is kept from one request to the next (8 KiB), the session itself
-/// with its coroutines (3 KiB).
-inline constexpr size_t waiting_connection_bytes_max = size_t{32} << 10;
-
 /// How long a connection may take (S-11); the defaults. Past it: it is closed.
 /// Unit: s.
 inline constexpr uint64_t header_timeout_s = 10;

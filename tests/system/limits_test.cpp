@@ -276,8 +276,9 @@ TEST_CASE("S-11: a connection takes 32 KiB at most before its header is "
   auto grown = grown_since(before, node);
   std::cout << "S-11: " << n << " connections before their header's end took "
             << grown / static_cast<int64_t>(n) << " bytes each\n";
-  constexpr auto most
-    = static_cast<int64_t>(n * limits::waiting_connection_bytes_max);
+  // For each: the header (16 KiB, and one step of 4 KiB), copies of its parts
+  // (8 KiB), and the session with its coroutines (3 KiB).
+  constexpr auto most = static_cast<int64_t>(n * (size_t{32} << 10));
   CHECK((is_sanitized || grown <= most));
   held[7].send("\r\n\r\n");
   CHECK(held[7].read_status() == "200 OK");

@@ -119,20 +119,17 @@ function(eventd_files variable)
       ${folder}/*.[ch]pp ${folder}/*.[ch])
     list(APPEND all ${found})
   endforeach()
-  list(REMOVE_ITEM all main.cpp)
+  list(FILTER all EXCLUDE REGEX "(^|/)main\\.cpp$")
   set(${variable} ${all} PARENT_SCOPE)
 endfunction()
 
-# eventd_module(NAME x FOLDERS … HEADERS … SOURCES … PUBLIC … PRIVATE …
-#   PRECOMPILED …)
+# eventd_module(NAME x PUBLIC … PRIVATE … PRECOMPILED …): all files of this folder.
 # PUBLIC means: may be included by who includes this folder.
 function(eventd_module)
-  cmake_parse_arguments(M "" "NAME"
-    "FOLDERS;HEADERS;SOURCES;PUBLIC;PRIVATE;PRECOMPILED" ${ARGN})
-  eventd_files(files ${M_FOLDERS})
-  add_library(eventd_${M_NAME} STATIC)
+  cmake_parse_arguments(M "" "NAME" "PUBLIC;PRIVATE;PRECOMPILED" ${ARGN})
+  eventd_files(files .)
+  add_library(eventd_${M_NAME} STATIC ${files})
   add_library(eventd::${M_NAME} ALIAS eventd_${M_NAME})
-  target_sources(eventd_${M_NAME} PRIVATE ${files} ${M_HEADERS} ${M_SOURCES})
   target_link_libraries(eventd_${M_NAME}
     PUBLIC eventd_rules ${M_PUBLIC} PRIVATE ${M_PRIVATE})
   eventd_precompiled(eventd_${M_NAME} ${M_PRECOMPILED})

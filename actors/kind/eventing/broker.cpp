@@ -38,9 +38,8 @@ constexpr auto condition_names = std::to_array<resource_kind::renamed>({
 } // namespace broker_parts
 
 std::string class_of_broker(const json::object& document) {
-  const auto* x = object_at(document, "metadata.annotations")
-                    .if_contains("eventing.knative.dev/broker.class");
-  return x && x->is_string() ? x->get_string().c_str() : "MTChannelBasedBroker";
+  return annotation_of(document, "eventing.knative.dev/broker.class",
+                       "MTChannelBasedBroker");
 }
 
 result<void> admit_broker(const json::object& given,

@@ -129,13 +129,6 @@ void drop_exported(json::object& given) {
     spec->get_object().erase("subscribers");
 }
 
-bool same(const channel_settings& x, const channel_settings& y) {
-  return x.retention_age_ms == y.retention_age_ms
-         && x.retention_bytes == y.retention_bytes
-         && x.retention_events == y.retention_events
-         && x.dedup_window_ms == y.dedup_window_ms;
-}
-
 const resource_kind channel_kind{
   .group = "messaging.knative.dev",
   .version = "v1",

@@ -26,7 +26,4 @@ void drop_exported(json::object& given);
 /// @errors as `read_channel`; `ec::immutable_field` with the field's path
 result<void> admit_log(const json::object& given, const json::object* current);
 
-/// Whether all their fields are equal.
-bool same(const channel_settings& x, const channel_settings& y);
-
 } // namespace eventd::actors

@@ -149,9 +149,7 @@ std::string path_of(const reference& x) {
 }
 
 std::string start_of(const json::object& document) {
-  auto& own = object_at(document, "metadata.annotations");
-  auto* x = own.if_contains("eventd.dev/start");
-  return x && x->is_string() ? std::string{x->get_string().c_str()} : "latest";
+  return annotation_of(document, "eventd.dev/start", "latest");
 }
 
 result<void> admit_subscription(const json::object& given,

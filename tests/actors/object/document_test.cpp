@@ -91,6 +91,15 @@ TEST_CASE("a body must be one JSON object within the depth",
   CHECK(parse_document(nested(limits::json_depth_max + 1)).has_error());
 }
 
+TEST_CASE("an annotation is read whole, and an empty one is not absent",
+          "[resource][document]") {
+  auto x = parse_document(
+    R"({"metadata": {"annotations": {"a.b/c": "x\u0000y", "empty": ""}}})");
+  CHECK(annotation_of(*x, "a.b/c") == std::string("x\0y", 3));
+  CHECK(annotation_of(*x, "empty", "else") == "");
+  CHECK(annotation_of(*x, "other", "else") == "else");
+}
+
 TEST_CASE("a document that was written is the same when it is read",
           "[resource][document]") {
   auto deep = parse_document(nested(limits::json_depth_max));

@@ -31,9 +31,3 @@ TEST_CASE("an arena's memory stays in its place", "[runtime][cloudevents]") {
   CHECK(*first == 'x');
   CHECK(memory.take(0) != memory.take(0));
 }
-
-TEST_CASE("a list is taken apart at its marks", "[cloudevents]") {
-  std::string_view rest = "a,,b";
-  for (std::string_view part : {"a", "", "b", ""})
-    CHECK(eventd::runtime::cloudevents::take_until(rest, ',') == part);
-}

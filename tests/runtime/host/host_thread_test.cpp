@@ -203,10 +203,10 @@ TEST_CASE("files are read where the configuration allows it",
   options.allowed.file_dirs = {files.root};
   host_fixture x{options};
   auto listing
-    = x.ask<actors::folder_listing>("one", actors::list_folder{files.root});
+    = x.ask<actors::folder_listing>("one", actors::await_change{files.root});
   REQUIRE(listing.has_value());
   CHECK(listing->files.at(0).name == "a");
-  CHECK(x.ask<actors::folder_listing>("one", actors::list_folder{"/"}).error()
+  CHECK(x.ask<actors::folder_listing>("one", actors::await_change{"/"}).error()
         == ec::invalid_request);
   actors::await_change change{files.root};
   change.seen = listing->version;
