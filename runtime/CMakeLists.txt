@@ -2,14 +2,11 @@
 set_source_files_properties(cluster/hello.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-# Beast's WebSocket takes long to compile, and rarely changes.
-set_source_files_properties(session/websocket.cpp
-  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-
 eventd_module(NAME runtime
   PUBLIC eventd::actors OpenSSL::SSL Boost::headers Boost::json Boost::url spdlog::spdlog Threads::Threads
   PRIVATE CAres::cares PkgConfig::cjose simdjson::simdjson yaml-cpp CLI11::CLI11 OpenSSL::Crypto eventd::rocksdb
-  PRECOMPILED gateway)
+  PRECOMPILED gateway
+  JOIN "text/|cloudevents/|config/|observe/|api/" .)
 eventd_uses_asio(eventd_runtime)
 target_compile_definitions(eventd_runtime PRIVATE
   EVENTD_VERSION="${PROJECT_VERSION}")

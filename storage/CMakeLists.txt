@@ -1,4 +1,5 @@
 eventd_module(NAME storage
   PUBLIC Boost::headers Boost::system
   PRIVATE eventd::rocksdb Raft::raft
-  PRECOMPILED std)
+  PRECOMPILED std
+  JOIN .)

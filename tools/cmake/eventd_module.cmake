@@ -79,18 +79,27 @@ function(eventd_precompiled target)
   endforeach()
 endfunction()
 
-# Files spend most of their time in the headers that they share. With
-# EVENTD_UNITY those of a folder are compiled as one, so a name in an anonymous
-# namespace belongs to the whole folder.
+# eventd_unity(TARGET [JOIN PATTERN…])
+# Files spend most of their time in the headers and templates that they share.
+# With EVENTD_UNITY those of a folder are compiled as one. JOIN goes further:
+# each pattern makes one unit of all files whose paths it is the first to match.
+# What is shipped keeps to folders, because GCC inlines less in a large unit.
 function(eventd_unity target)
   if(NOT EVENTD_UNITY)
     return()
   endif()
+  cmake_parse_arguments(U "" "" "JOIN" ${ARGN})
   get_target_property(sources ${target} SOURCES)
   list(FILTER sources INCLUDE REGEX "\\.cpp$")
   foreach(source IN LISTS sources)
-    cmake_path(GET source PARENT_PATH folder)
-    string(MAKE_C_IDENTIFIER "${target}/${folder}" group)
+    cmake_path(GET source PARENT_PATH unit)
+    foreach(pattern IN LISTS U_JOIN)
+      if(source MATCHES "^(${pattern})" AND NOT CMAKE_BUILD_TYPE STREQUAL Release)
+        list(FIND U_JOIN "${pattern}" unit)
+        break()
+      endif()
+    endforeach()
+    string(MAKE_C_IDENTIFIER "${target}/${unit}" group)
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
     list(APPEND groups ${group})
   endforeach()
@@ -123,23 +132,25 @@ function(eventd_files variable)
   set(${variable} ${all} PARENT_SCOPE)
 endfunction()
 
-# eventd_module(NAME x PUBLIC … PRIVATE … PRECOMPILED …): all files of this folder.
+# eventd_module(NAME x PUBLIC … PRIVATE … PRECOMPILED … JOIN …): a library of
+# all files in this folder.
 # PUBLIC means: may be included by who includes this folder.
 function(eventd_module)
-  cmake_parse_arguments(M "" "NAME" "PUBLIC;PRIVATE;PRECOMPILED" ${ARGN})
+  cmake_parse_arguments(M "" "NAME" "PUBLIC;PRIVATE;PRECOMPILED;JOIN" ${ARGN})
   eventd_files(files .)
   add_library(eventd_${M_NAME} STATIC ${files})
   add_library(eventd::${M_NAME} ALIAS eventd_${M_NAME})
   target_link_libraries(eventd_${M_NAME}
     PUBLIC eventd_rules ${M_PUBLIC} PRIVATE ${M_PRIVATE})
   eventd_precompiled(eventd_${M_NAME} ${M_PRECOMPILED})
-  eventd_unity(eventd_${M_NAME})
+  eventd_unity(eventd_${M_NAME} JOIN ${M_JOIN})
 endfunction()
 
-# eventd_test(NAME x FOLDERS … SOURCES … LINK … PRECOMPILED …): one test binary.
+# eventd_test(NAME x FOLDERS … SOURCES … LINK … PRECOMPILED … JOIN …): one test
+# binary.
 function(eventd_test)
-  cmake_parse_arguments(T "" "NAME;TIMEOUT" "FOLDERS;SOURCES;LINK;PRECOMPILED"
-    ${ARGN})
+  cmake_parse_arguments(T "" "NAME;TIMEOUT"
+    "FOLDERS;SOURCES;LINK;PRECOMPILED;JOIN" ${ARGN})
   eventd_files(files ${T_FOLDERS})
   add_executable(${T_NAME} ${files} ${T_SOURCES})
   target_link_libraries(${T_NAME} PRIVATE
@@ -148,7 +159,7 @@ function(eventd_test)
   # spawned without any, as test doubles often are; it then reads nothing.
   target_compile_options(${T_NAME} PRIVATE -U_GLIBCXX_ASSERTIONS)
   eventd_precompiled(${T_NAME} test ${T_PRECOMPILED})
-  eventd_unity(${T_NAME})
+  eventd_unity(${T_NAME} JOIN ${T_JOIN})
   if(NOT T_TIMEOUT)
     set(T_TIMEOUT 120)
   endif()
