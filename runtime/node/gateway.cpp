@@ -23,6 +23,10 @@ namespace {
 /// What is cut ends at once; only a name lookup may hang longer.
 constexpr std::chrono::milliseconds quiet_patience{1'000};
 
+/// Refused deliveries that wait for their line in the audit log. More are tried
+/// again later, and refused then.
+constexpr size_t audits_waiting_max = 1'000;
+
 } // namespace
 
 gateway::gateway(gateway_options options)
@@ -142,12 +146,17 @@ gateway::sender_wiring(actors::directory_actor directory) {
                       std::string_view key) -> result<void> {
     auto allowed = shared_.authority.check_delivery(namespace_name, key);
     // The audit log writes a file, which the calling actor must not do.
-    if (!allowed && allowed.error() == ec::forbidden)
+    if (!allowed && allowed.error() == ec::forbidden) {
+      if (audits_waiting_ >= audits_waiting_max)
+        return failure{ec::overloaded, "the audit log is too slow"};
+      ++audits_waiting_;
       net::post(
         workers_[0]->context(),
         [this, from = std::string{namespace_name}, to = std::string{key}] {
           shared_.authority.refused_delivery(from, to);
+          --audits_waiting_;
         });
+    }
     if (allowed && !shared_.serving)
       return failure{ec::overloaded, "the node does not know its channels yet"};
     return allowed;

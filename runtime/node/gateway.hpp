@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -97,6 +98,7 @@ private:
   std::unique_ptr<access_updater> updater_;
 
   std::vector<std::thread> threads_;
+  std::atomic<size_t> audits_waiting_{0};
   bool listens_ = false;
 };
 
