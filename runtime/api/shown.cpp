@@ -21,7 +21,6 @@ namespace json = boost::json;
 
 using actors::kind_role;
 
-/// Returns the member, and first makes it an object if it is not one.
 std::string api_version_of(const actors::resource_kind& kind,
                            std::string_view version) {
   auto made = kind.api_version();

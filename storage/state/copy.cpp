@@ -44,7 +44,7 @@ std::string end_of(std::string prefix) {
   return prefix;
 }
 
-failure damaged(const char* what) {
+failure damaged_copy(const char* what) {
   return {ec::corrupt_record, std::string{"a copied state: "} + what};
 }
 
@@ -67,14 +67,14 @@ result<void> add_idx_row(const database& db, raft_index index,
   };
   auto row = db.get(idx_family, key);
   if (!row)
-    return row.error() == ec::corrupt_store ? damaged(row.error())
+    return row.error() == ec::corrupt_store ? damaged_copy(row.error())
                                             : row.error();
   // Trimmed, or of a channel that is gone.
   if (!*row)
     return {};
   auto place = decode_idx_row(**row);
   if (!place)
-    return damaged(place.error());
+    return damaged_copy(place.error());
   if (place->index != index)
     return {};
   out.idx_keys.push_back(std::move(key));
@@ -147,12 +147,12 @@ result<void> add_applied_rows(std::string_view key, std::string_view body,
     auto at = in.string();
     auto place = in.string();
     if (!position_of_idx_key(at) || !decode_idx_row(place))
-      return damaged("a channel's end is damaged");
+      return damaged_copy("a channel's end is damaged");
     rows.push_back(
       {row_change::kind::put, idx_family, std::string{at}, std::string{place}});
   }
   if (!in.ok())
-    return damaged("a row is damaged");
+    return damaged_copy("a row is damaged");
   return {};
 }
 
@@ -263,10 +263,10 @@ result<std::vector<row_change>> rows_of_state(shard_id shard,
                                               std::string_view bytes) {
   constexpr size_t crc_bytes = 4;
   if (bytes.size() < crc_bytes)
-    return damaged("too short");
+    return damaged_copy("too short");
   auto body = bytes.substr(0, bytes.size() - crc_bytes);
   if (byte_reader{bytes.substr(body.size())}.fixed<uint32_t>() != crc32c(body))
-    return damaged("bad CRC");
+    return damaged_copy("bad CRC");
   std::vector<row_change> rows;
   for (auto kind : state_rows) {
     auto prefix = state_key(kind, shard);
@@ -285,7 +285,7 @@ result<std::vector<row_change>> rows_of_state(shard_id shard,
         });
     auto opened = open_row(value);
     if (!in.ok() || !is_known || !opened)
-      return damaged("a row is damaged");
+      return damaged_copy("a row is damaged");
     if (key != state_key(state_row::applied, shard))
       rows.push_back({row_change::kind::put, state_family, std::string{key},
                       std::string{value}});
