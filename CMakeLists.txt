@@ -10,7 +10,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/tools/cmake)
 
 option(EVENTD_WARNINGS_AS_ERRORS "Treat warnings as errors" ON)
-option(EVENTD_UNITY "Compile the sources of a folder as one: faster from scratch")
+option(EVENTD_UNITY "Compile many sources as one: faster from scratch")
 set(EVENTD_SANITIZE "" CACHE STRING "Sanitizers: address,undefined or thread")
 
 # Without this leave, ccache stores nothing that uses a precompiled header.

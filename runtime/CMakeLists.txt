@@ -11,5 +11,9 @@ eventd_uses_asio(eventd_runtime)
 target_compile_definitions(eventd_runtime PRIVATE
   EVENTD_VERSION="${PROJECT_VERSION}")
 
-add_executable(eventd main.cpp)
-target_link_libraries(eventd PRIVATE eventd::runtime)
+# The tests link it into their own variants of eventd.
+add_library(eventd_main OBJECT main.cpp)
+target_link_libraries(eventd_main PUBLIC eventd::runtime)
+
+add_executable(eventd)
+target_link_libraries(eventd PRIVATE eventd_main)

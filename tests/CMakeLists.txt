@@ -109,9 +109,8 @@ target_link_libraries(raw_rocksdb PRIVATE eventd_rules eventd::bench_tool
 # Nodes of other versions of the protocol between nodes: `ahead` of today's
 # newest, and without the oldest ones that are `dropped`.
 function(eventd_of_version name ahead dropped)
-  add_executable(${name} ${CMAKE_SOURCE_DIR}/runtime/main.cpp
-    ${CMAKE_SOURCE_DIR}/runtime/cluster/hello.cpp)
-  target_link_libraries(${name} PRIVATE eventd::runtime)
+  add_executable(${name} ${CMAKE_SOURCE_DIR}/runtime/cluster/hello.cpp)
+  target_link_libraries(${name} PRIVATE eventd_main)
   target_compile_definitions(${name} PRIVATE
     EVENTD_PROTOCOL_VERSIONS_AHEAD=${ahead}
     EVENTD_PROTOCOL_VERSIONS_DROPPED=${dropped})
@@ -122,7 +121,6 @@ eventd_of_version(eventd_next_only 1 4)
 
 # eventd with a disk that fails as it is told.
 add_executable(eventd_faulty
-  ${CMAKE_SOURCE_DIR}/runtime/main.cpp
   faulty/fault_file_system.cpp
   faulty/fault_file_system.hpp
   faulty/faulty_open.cpp
@@ -130,7 +128,7 @@ add_executable(eventd_faulty
   faulty/wal_kinds.hpp
 )
 target_link_libraries(eventd_faulty PRIVATE eventd_rules eventd_fixtures
-  eventd::runtime eventd::rocksdb)
+  eventd_main eventd::rocksdb)
 target_link_options(eventd_faulty PRIVATE
   LINKER:--wrap=_ZN6eventd7storage8database4openERKNS1_7optionsE)
 

@@ -40,6 +40,7 @@ eventd_unity(eventd_fuzzed)
 if(NOT EVENTD_SANITIZE MATCHES fuzzer)
   add_library(eventd_fuzzers OBJECT ${fuzzers} routes.hpp)
   target_link_libraries(eventd_fuzzers PRIVATE eventd::runtime)
+  target_compile_options(eventd_fuzzers PRIVATE -O0 -g0)
   return()
 endif()
 
