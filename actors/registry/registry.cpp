@@ -16,12 +16,7 @@
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/kind/serving/serving.hpp"
-#include "actors/source/apiserver/apiserver.hpp"
-#include "actors/source/container/container.hpp"
-#include "actors/source/file/file_source.hpp"
-#include "actors/source/github/github.hpp"
-#include "actors/source/ping/ping.hpp"
-#include "actors/source/pubsub/pubsub.hpp"
+#include "actors/source/kinds.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::actors {

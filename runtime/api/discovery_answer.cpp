@@ -14,8 +14,7 @@
 
 #include "actors/object/metadata.hpp"
 #include "runtime/api/discovery.hpp"
-#include "runtime/api/openapi_v2.hpp"
-#include "runtime/api/openapi_v3.hpp"
+#include "runtime/api/openapi.hpp"
 #include "runtime/api/version.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "storage/model/words.hpp"

@@ -12,7 +12,7 @@
 #include <boost/json/serialize.hpp>
 #include <protozero/pbf_writer.hpp>
 
-#include "runtime/api/openapi_v2.hpp"
+#include "runtime/api/openapi.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime {

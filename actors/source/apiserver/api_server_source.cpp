@@ -6,9 +6,9 @@
 
 #include "actors/filter/dialects.hpp"
 #include "actors/kind/sink.hpp"
-#include "actors/source/apiserver/apiserver.hpp"
 #include "actors/source/apiserver/label_selector.hpp"
 #include "actors/source/apiserver/watch_plan.hpp"
+#include "actors/source/kinds.hpp"
 #include "actors/source/parsing.hpp"
 #include "actors/source/plan.hpp"
 

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "actors/kind/sink.hpp"
-#include "actors/source/apiserver/apiserver.hpp"
 #include "actors/source/apiserver/watch_plan.hpp"
+#include "actors/source/kinds.hpp"
 #include "actors/source/plan.hpp"
 #include "storage/model/words.hpp"
 

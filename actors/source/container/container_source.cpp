@@ -5,9 +5,9 @@
 
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/sink.hpp"
-#include "actors/source/container/container.hpp"
 #include "actors/source/container/program_order.hpp"
 #include "actors/source/container/program_plan.hpp"
+#include "actors/source/kinds.hpp"
 #include "actors/source/plan.hpp"
 
 namespace eventd::actors {

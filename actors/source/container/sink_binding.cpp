@@ -7,8 +7,8 @@
 
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/sink.hpp"
-#include "actors/source/container/container.hpp"
 #include "actors/source/container/program_spec.hpp"
+#include "actors/source/kinds.hpp"
 #include "actors/source/plan.hpp"
 
 namespace eventd::actors {

@@ -6,9 +6,9 @@
 
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/sink.hpp"
-#include "actors/source/github/github.hpp"
 #include "actors/source/github/registration.hpp"
 #include "actors/source/github/webhook.hpp"
+#include "actors/source/kinds.hpp"
 #include "actors/source/parsing.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/source/secret_value.hpp"

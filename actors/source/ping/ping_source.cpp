@@ -6,7 +6,7 @@
 
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/sink.hpp"
-#include "actors/source/ping/ping.hpp"
+#include "actors/source/kinds.hpp"
 #include "actors/source/ping/tick_spec.hpp"
 #include "actors/source/plan.hpp"
 #include "storage/model/base64.hpp"

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/api/openapi_v2.hpp"
+#include "runtime/api/openapi.hpp"
 
 #include <cstdint>
 #include <stdexcept>

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/apiserver/apiserver.hpp"
+#include "actors/source/kinds.hpp"
 
 #include <boost/json/serialize.hpp>
 

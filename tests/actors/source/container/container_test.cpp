@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/container/container.hpp"
+#include "actors/source/kinds.hpp"
 
 #include "actors/source/plan.hpp"
 #include "tests/actors/kind/admission.hpp"

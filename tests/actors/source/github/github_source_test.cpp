@@ -3,9 +3,9 @@
 
 #include <catch2/catch_test_macros.hpp>
 
-#include "actors/source/github/github.hpp"
 #include "actors/source/github/registration.hpp"
 #include "actors/source/github/webhook.hpp"
+#include "actors/source/kinds.hpp"
 #include "storage/model/base64.hpp"
 #include "tests/actors/kind/admission.hpp"
 

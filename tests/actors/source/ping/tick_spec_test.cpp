@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/source/ping/ping.hpp"
+#include "actors/source/kinds.hpp"
 #include "tests/actors/kind/admission.hpp"
 
 namespace eventd::actors {

@@ -3,8 +3,8 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/source/kinds.hpp"
 #include "actors/source/plan.hpp"
-#include "actors/source/pubsub/pubsub.hpp"
 #include "storage/model/base64.hpp"
 #include "tests/actors/kind/admission.hpp"
 #include "tests/actors/source/pubsub/test_key.hpp"

@@ -10,9 +10,17 @@
 
 #include "runtime/api/discovery_groups.hpp"
 
-/// OpenAPI 3.0, as Kubernetes serves it: one document for each group and
-/// version, and an index. Pure.
+/// The documents as Kubernetes serves them. OpenAPI 2.0 has one for all groups,
+/// and 3.0 one for each group and version, and an index. Pure.
 namespace eventd::runtime {
+
+/// `/openapi/v2`.
+boost::json::object openapi_v2_document();
+
+/// Encodes the document as the message `Document` of gnostic's OpenAPIv2.proto.
+/// This is the only form that kubectl reads.
+/// @pre `document` is from `openapi_v2_document`
+std::string openapi_v2_protobuf(const boost::json::object& document);
 
 /// `/openapi/v3/apis/{group}/{version}` and `/openapi/v3/api/v1`.
 boost::json::object openapi_v3_document(const api_version& at);
