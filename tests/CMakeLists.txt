@@ -78,12 +78,16 @@ target_compile_definitions(test_scenario PRIVATE
 eventd_test(NAME test_actors
   FOLDERS actors
   LINK eventd_fixtures eventd_simulation eventd::actors Boost::json eventd::rocksdb
-  PRECOMPILED caf)
+  PRECOMPILED caf
+  JOIN "actors/(channel|cluster|controller|delivery|directory|group|link|protocol|runner|source)/[^/]*$"
+    "actors/(log_writer|mender|reader|reclaimer|replica|scrubber|subscription|supervisor)/")
 
 eventd_test(NAME test_runtime
   FOLDERS runtime
   LINK OpenSSL::SSL eventd::runtime simdjson::simdjson yaml-cpp OpenSSL::Crypto CLI11::CLI11
-  PRECOMPILED gateway)
+  PRECOMPILED gateway
+  JOIN "runtime/(access|cluster|delivery|host|net)/"
+    "runtime/(bus|http|kube|node|rancher|rest|session)/")
 set_source_files_properties(runtime/text/samples_test.cpp PROPERTIES
   COMPILE_DEFINITIONS
   EVENTD_SAMPLES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/runtime/text/samples")

@@ -39,13 +39,13 @@ bool lists(std::string_view cmake, std::string_view name) {
   return false;
 }
 
-/// Whether a CMake text names the file, or a folder above it. "." is the folder
-/// of the text itself.
+/// Whether a CMake text names the file, or a folder above it. A module takes
+/// all files of its folder.
 bool builds(std::string_view cmake, std::string_view path) {
   for (; !path.empty(); path = folder_of(path))
     if (lists(cmake, path))
       return true;
-  return lists(cmake, "FOLDERS .");
+  return has(cmake, "eventd_module(");
 }
 
 /// The nearest CMakeLists.txt at or above `path`, or null; `relative` becomes

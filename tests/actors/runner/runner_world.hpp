@@ -56,8 +56,8 @@ inline actors::subscription_status report_of(const std::string& uid) {
 }
 
 /// Answers `await` when it is told to `flush`.
-inline caf::behavior run_fake_shard(caf::event_based_actor* self,
-                                    runner_log_ptr log) {
+inline caf::behavior run_runner_shard(caf::event_based_actor* self,
+                                      runner_log_ptr log) {
   using namespace actors;
   return {
     [log](atom::watch, const shard_watcher_actor&) {
@@ -182,7 +182,7 @@ public:
     actors::controller_wiring wiring;
     std::vector<caf::actor> replicas;
     for (int i = 0; i < 2; ++i) {
-      replicas.push_back(spawn(run_fake_shard));
+      replicas.push_back(spawn(run_runner_shard));
       wiring.shards.push_back(
         caf::actor_cast<actors::shard_actor>(replicas.back()));
     }
