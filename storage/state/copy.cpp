@@ -67,14 +67,14 @@ result<void> add_idx_row(const database& db, raft_index index,
   };
   auto row = db.get(idx_family, key);
   if (!row)
-    return row.error() == ec::corrupt_store ? damaged_copy(row.error())
+    return row.error() == ec::corrupt_store ? damaged(row.error())
                                             : row.error();
   // Trimmed, or of a channel that is gone.
   if (!*row)
     return {};
   auto place = decode_idx_row(**row);
   if (!place)
-    return damaged_copy(place.error());
+    return damaged(place.error());
   if (place->index != index)
     return {};
   out.idx_keys.push_back(std::move(key));
