@@ -114,7 +114,7 @@ using replica_actor = caf::typed_actor<
   caf::replies_to<atom::propose, shared_bytes>::with<proposed>,
   // Takes a cursor into the next cursor entry; answers when it is durable.
   caf::replies_to<atom::commit, cursor_commit>::with<caf::unit_t>,
-  // Answers the newest committed cursor of a subscription, or empty.
+  // Answers the newest cursor of a subscription, committed or not, or empty.
   caf::replies_to<atom::cursor, std::string>::with<std::string>,
   // Answers once this replica has led for sure after it was asked: what was
   // committed before then is applied. Fails: not_leader.

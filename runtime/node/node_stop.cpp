@@ -21,8 +21,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// A stop has 10 s. They go to the leadership first, then to requests, and then
-/// to the actors.
+/// How long a stop waits for the new leaders, for requests, and for each actor.
 constexpr auto hand_over_patience = 2'000ms;
 constexpr auto drain_patience = 5s;
 constexpr auto stop_patience = 3s;

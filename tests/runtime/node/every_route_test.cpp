@@ -169,7 +169,8 @@ TEST_CASE_METHOD(web_fixture, "a page reads the fields that eventd adds",
                   "Host: " + host() + "\r\nOrigin: " + app_origin + "\r\n");
   REQUIRE(out.status == 202);
   auto exposed = out.header("access-control-expose-headers");
-  for (const char* name : {"Eventd-Offset", "Eventd-Count", "Retry-After"}) {
+  for (const char* name :
+       {"Eventd-Offset", "Eventd-Count", "Eventd-Kept-Number", "Retry-After"}) {
     INFO(name);
     CHECK(exposed.find(name) != std::string::npos);
   }
