@@ -42,13 +42,17 @@ void add_lineage(std::string& key, const event_view& event) {
 /// No part may hold a control character, so the join is unambiguous. Dead
 /// letters and many replies keep the id of their event, so the key also says
 /// where an event failed, and which subscriptions it came through.
-void dedup_window::make_key(const event_view& event) {
-  key_.assign(event.source()).push_back('\0');
-  key_.append(event.id());
+void write_dedup_key(std::string& key, const event_view& event) {
+  key.assign(event.source()).push_back('\0');
+  key.append(event.id());
   if (auto failed_at = event.find("knativeerrordest"))
-    key_.append(1, '\0').append(failed_at->value);
+    key.append(1, '\0').append(failed_at->value);
   if (event.find_header(hops_header))
-    add_lineage(key_, event);
+    add_lineage(key, event);
+}
+
+void dedup_window::make_key(const event_view& event) {
+  write_dedup_key(key_, event);
   tag_ = tag_of(key_);
 }
 

@@ -17,6 +17,9 @@
 
 namespace eventd::actors {
 
+/// Sets `key` to the bytes that an event shares only with its duplicates.
+void write_dedup_key(std::string& key, const event_view& event);
+
 /// Remembers which (source, id) came lately, and at which offset. Bounded by
 /// time and by number. It is not stored: whoever owns the channel fills it
 /// again from the channel's last events. CloudEvents 1.0, "id": source + id

@@ -9,6 +9,7 @@
 #include "actors/kind/destination.hpp"
 #include "actors/protocol/group_target.hpp"
 #include "actors/protocol/messages.hpp"
+#include "actors/host/engine_plan.hpp"
 
 /// What CHANNEL and SUBSCRIPTION need to know about an object of any kind.
 namespace eventd::actors {
@@ -21,6 +22,11 @@ struct channel_manifest {
   /// If the object asks for a backend that eventd does not have, this sentence
   /// says so. It then gets no log, and is never Ready (BackendNotSupported).
   std::string no_log;
+
+  engine_kind engine = engine_kind::none; ///< The one that the object asks for.
+  /// Without its engine, the object has no log. Others then use eventd's own.
+  bool needs_engine = false;
+  bool is_sink = false; ///< It takes events, and cannot be read.
 };
 
 /// An object that follows a log.

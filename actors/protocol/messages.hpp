@@ -17,6 +17,7 @@ namespace eventd::actors {
 
 class event_filter;    // actors/filter/filter.hpp
 struct event_interest; // actors/channel/event_index.hpp
+struct topic_plan;     // actors/host/engine_plan.hpp
 
 // -- channels -----------------------------------------------------------------
 
@@ -36,6 +37,8 @@ struct channel_settings {
   uint64_t retention_bytes = 0;
   uint64_t retention_events = 0;
   int64_t dedup_window_ms = 120'000;
+  /// Set if an engine has the events. Never sent to another node.
+  std::shared_ptr<const topic_plan> topic = nullptr;
 
   bool operator==(const channel_settings&) const = default;
 };
@@ -45,6 +48,11 @@ struct append_result {
   log_offset first;        ///< Of the first event stored now, else of its copy.
   uint32_t stored = 0;     ///< Events stored by this request.
   uint32_t duplicates = 0; ///< Events that were there already.
+  // Only a channel in an engine sets these, on the node of the publisher.
+  std::optional<uint32_t> partition = {}; ///< Of `first`.
+  bool has_offset = true;                 ///< False: `first` means nothing.
+  /// One of several joined requests has failed, though others may not have.
+  std::shared_ptr<const failure> refusal = nullptr;
 };
 
 /// Requests that came together: each is so many of the events, in their order.
@@ -70,8 +78,10 @@ struct stored_read_request {
   log_offset end; ///< Committed end; nothing at or beyond it is answered.
 };
 
+/// The events from `from` up to `next`. An engine's offsets may have holes:
+/// before the first batch, between two, and after the last.
 struct read_result {
-  std::vector<event_batch> batches; ///< Dense, from `from` on; may be empty.
+  std::vector<event_batch> batches; ///< Ascending; may be empty.
   log_offset next;                  ///< Where reading goes on.
   log_offset earliest;              ///< First offset that can still be read.
   log_offset end;                   ///< Offset the next event will get.
@@ -226,7 +236,7 @@ struct cursor_commit {
 enum class backoff_policy : uint8_t { exponential, linear };
 enum class delivery_format : uint8_t { unchanged, binary, structured };
 enum class delivery_ordering : uint8_t { unordered, ordered, by_key };
-enum class start_kind : uint8_t { latest, earliest, offset, time };
+enum class start_kind : uint8_t { latest, earliest, offset, time, group };
 
 /// Knative's DeliverySpec, checked and with numbers.
 struct delivery_policy {
@@ -274,6 +284,7 @@ struct subscription_spec {
   std::shared_ptr<const delivery_cas> cas = nullptr;
   std::shared_ptr<const event_filter> filter = nullptr; ///< Null: all events.
   delivery_secrets secrets = {};
+  std::string start_group = {}; ///< For `start_kind::group`.
   /// False: it comes from another node, and nothing is delivered by it.
   bool is_complete = true;
 };

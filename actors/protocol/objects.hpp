@@ -63,6 +63,8 @@ struct object_request {
   std::string uid; ///< The object to remove must have it, unless it is empty.
   /// The resourceVersion that the object must have; "0": it must not exist.
   std::string version_wanted;
+  /// The caller may adopt topics with the operator's credentials.
+  bool is_by_administrator = false;
 
   friend bool operator==(const object_request&, const object_request&)
     = default;

@@ -1,0 +1,47 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "actors/host/engine_driver.hpp"
+
+struct sockaddr;
+
+namespace eventd::actors {
+struct http_call;
+struct http_reply;
+} // namespace eventd::actors
+
+/// The drivers. Each object serves one `engine_access`.
+///
+/// Making a driver must not block, and so it connects later. Its destructor may
+/// block for a few seconds: it fails what is open, and joins its threads. The
+/// `engine_hub` destroys it on a thread of its own, after its last log and
+/// inbox are gone.
+namespace eventd::runtime::engine {
+
+/// What a node gives its drivers. Any thread may call these functions.
+struct driver_wiring {
+  /// Says whether eventd may connect to this address, which a user's host name
+  /// has led to. It is for a guarded access only, and is never empty.
+  std::function<result<void>(const std::string& host, const sockaddr& address,
+                             bool has_tls)>
+    check_target;
+  /// Calls an HTTP server, and blocks until it has answered.
+  std::function<result<actors::http_reply>(actors::http_call)> call;
+};
+
+using driver_maker = std::unique_ptr<actors::engine>(actors::engine_access,
+                                                     const driver_wiring&);
+
+driver_maker make_kafka_driver;
+driver_maker make_nats_driver;
+driver_maker make_pubsub_driver;
+driver_maker make_rabbitmq_driver;
+
+} // namespace eventd::runtime::engine

@@ -1,0 +1,108 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/host/engine_driver.hpp"
+#include "runtime/cloudevents/cloudevents.hpp"
+#include "runtime/cloudevents/draft.hpp"
+#include "runtime/cloudevents/text.hpp"
+
+/// Turns events into the messages of an engine, and back, as CloudEvents'
+/// protocol bindings say. Threads: one for each object. Blocking: never.
+namespace eventd::runtime::engine {
+
+using cloudevents::field;
+
+/// Writes events in binary mode, unless the plan asks for structured mode or
+/// the event is older than CloudEvents 1.0.
+///
+/// A channel's messages also get the headers that end loops. A sink's do not.
+class message_writer {
+public:
+  explicit message_writer(const actors::topic_plan& plan);
+
+  /// Fills the members below. They point into the event and into this object,
+  /// until the next call.
+  void write(const event_view& event);
+
+  std::vector<field> headers;
+  /// Kafka and NATS have it among the headers, too.
+  std::string_view content_type;
+  std::string_view key; ///< `partitionkey`, or empty.
+  std::string_view body;
+
+private:
+  void add(std::string_view name, std::string_view value);
+
+  actors::engine_kind kind_;
+  bool is_sink_;
+  bool is_structured_;
+  std::string text_; ///< Names and encoded values. It must not grow meanwhile.
+  std::string json_;
+};
+
+/// A message as a driver has got it.
+struct message_view {
+  std::span<const field> headers;
+  std::string_view body;
+  std::string_view content_type = {}; ///< If the engine has a place for it.
+  std::string_view key = {};          ///< Of a record of Kafka.
+  int64_t time_ms = 0;                ///< 0 if it is not known.
+
+  // These are for a message that is no CloudEvent. Its id is `id`, or else made
+  // from the partition and the offset.
+  std::string_view source = {};
+  std::string_view id = {};
+  uint32_t partition = 0;
+  uint64_t offset = 0;
+};
+
+/// Collects messages as events. Each becomes exactly one: a message that is no
+/// valid CloudEvent is the data of a new event, as with Knative's sources.
+class page_builder {
+public:
+  /// @param is_channel takes over the headers that end loops
+  page_builder(actors::engine_kind kind, bool is_channel);
+
+  /// @pre for `take_page`, offsets ascend
+  void add(const message_view& x);
+
+  size_t size() const { return count_; }
+  size_t bytes() const { return records_.size(); }
+
+  /// Both empty the builder.
+  event_batch take_events();
+  actors::engine_page take_page(log_offset next);
+
+private:
+  /// Events with consecutive offsets and the same time.
+  struct run {
+    uint32_t index = 0;
+    uint64_t offset = 0;
+    int64_t time_ms = 0;
+  };
+
+  void keep_headers(const message_view& x);
+  bool add_binary(const message_view& x, std::string_view content_type);
+  bool add_structured(const message_view& x, std::string_view content_type);
+  void add_foreign(const message_view& x, std::string_view content_type);
+
+  actors::engine_kind kind_;
+  bool is_channel_;
+  cloudevents::draft draft_{cloudevents::origin::reply};
+  std::vector<attribute_view> headers_;
+  std::string records_;
+  uint32_t count_ = 0;
+  std::vector<run> runs_;
+};
+
+} // namespace eventd::runtime::engine
