@@ -4,9 +4,11 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <variant>
 
+#include "actors/host/engine_driver.hpp"
 #include "actors/host/file_requests.hpp"
 #include "actors/host/program_requests.hpp"
 #include "actors/protocol/messages.hpp"
@@ -61,10 +63,18 @@ struct next_piece {
   int64_t timeout_ms = 30'000;
 };
 
+/// Acknowledges the page that the lane got last, and asks for the next one.
+/// HOST answers with an `inbox_page`. The `field` of a failure is the reason.
+struct pull_inbox {
+  /// With another pointer than last time, HOST starts over and acknowledges
+  /// nothing. So each run of a lane needs a copy of its own.
+  std::shared_ptr<const inbox_plan> plan;
+};
+
 /// A lane has at most one stream or program. Opening another ends the first.
-using host_request
-  = std::variant<http_call, next_piece, await_change, read_file, run_program>;
-using host_answer
-  = std::variant<http_reply, folder_listing, file_piece, program_news>;
+using host_request = std::variant<http_call, next_piece, await_change,
+                                  read_file, run_program, pull_inbox>;
+using host_answer = std::variant<http_reply, folder_listing, file_piece,
+                                 program_news, inbox_page>;
 
 } // namespace eventd::actors

@@ -13,6 +13,7 @@
 #include "actors/kind/sink.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
+#include "actors/registry/registry.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/store/edit.hpp"
 #include "storage/model/words.hpp"
@@ -43,9 +44,10 @@ source_context context_for(const source_order& order,
   source_context made{
     {}, sink_uri, node.own_url, node.public_url, node.cluster};
   made.tokens = node.tokens.get();
-  if (order.channel.empty())
+  const auto& log = order.channel.empty() ? order.engine_log : order.channel;
+  if (log.empty())
     return made;
-  auto key = order.namespace_name + '/' + order.channel;
+  auto key = order.namespace_name + '/' + log;
   made.sink_url = node.own_url + '/' + key;
   if (made.tokens)
     made.sink_token = made.tokens->for_sink(key);
@@ -114,14 +116,16 @@ void source_runner::refresh(const std::string& key) {
   order(x, *row->object->kind, *document);
 }
 
+void source_runner::depend_on(child& x, std::string key) {
+  users_.emplace(key, x.uid);
+  x.asked.insert(std::move(key));
+}
+
 /// Finds an object for a source, and notes that the source depends on it.
 std::optional<json::object>
 source_runner::look_up(child& x, const reference& to, uint64_t& mark) {
-  if (const auto* its_kind = kind_of_manifest(to.api_version, to.kind)) {
-    auto key = its_kind->key(to.namespace_name, to.name);
-    users_.emplace(key, x.uid);
-    x.asked.insert(std::move(key));
-  }
+  if (const auto* its_kind = kind_of_manifest(to.api_version, to.kind))
+    depend_on(x, its_kind->key(to.namespace_name, to.name));
   auto read = document_in(core.table.find_live(to));
   mix(mark, read ? "found" : "none");
   if (!read)
@@ -131,6 +135,27 @@ source_runner::look_up(child& x, const reference& to, uint64_t& mark) {
     if (field.key() != "metadata" && field.key() != "status")
       mix(mark, std::string{field.key()} + json::serialize(field.value()));
   return std::move(*read);
+}
+
+void source_runner::choose_log(child& x, const reference& to,
+                               source_order& made) {
+  auto name = to.run_name();
+  // If the sink is a flow, its log belongs to another object.
+  for (auto& key : keys_of(kind_role::log, made.namespace_name, name))
+    depend_on(x, std::move(key));
+  const auto* log = core.table.find_log(made.namespace_name, name);
+  (log && log->engine ? made.engine_log : made.channel) = std::move(name);
+}
+
+resolution source_runner::find_dead_letter_sink(child& x, const destination& to,
+                                                uint64_t& mark) {
+  // Only a new address is a reason to restart the source.
+  uint64_t ignored = 0;
+  if (to.ref)
+    look_up(x, *to.ref, ignored);
+  auto found = resolve(to, core.finder());
+  mix(mark, found.uri + found.reason);
+  return found;
 }
 
 /// Builds the order for the object, and restarts the SOURCE if it differs.
@@ -153,28 +178,36 @@ void source_runner::order(child& x, const resource_kind& kind,
   auto manifest = read_sink(document);
   auto sink = manifest ? resolve(manifest->sink, core.finder())
                        : resolution{{}, "BadSink", manifest.error().detail};
-  mix(mark, sink.uri + sink.reason);
+  forget_asked(x);
+  x.asked.clear();
   if (!sink.ok())
     refuse(sink.reason, sink.message);
   else if (manifest->sink.ref && manifest->sink.ref->is_channel())
-    made.channel = manifest->sink.ref->run_name();
+    choose_log(x, *manifest->sink.ref, made);
+  mix(mark, sink.uri + sink.reason + made.engine_log);
   auto context = context_for(made, sink.uri, core.wiring.outlets);
   context.find = [&](const reference& to) { return look_up(x, to, mark); };
-  forget_asked(x);
-  x.asked.clear();
   auto plan = kind.read_source(document, context);
-  if (plan)
+  if (plan) {
     x.plan = *plan;
-  if (sink.ok() && !plan)
+    made.delivery = x.plan->delivery();
+  } else if (sink.ok()) {
     refuse(plan.error().field.empty() ? "Invalid" : plan.error().field,
            plan.error().detail);
+  }
+  if (const auto& to = made.delivery.dead_letter; to && sink.ok()) {
+    auto found = find_dead_letter_sink(x, *to, mark);
+    made.dead_letter_uri = found.uri;
+    if (!found.ok())
+      refuse(found.reason, "spec.delivery.deadLetterSink: " + found.message);
+  }
   if (x.mark == mark)
     return;
   x.mark = mark;
   x.order.reset();
   x.name = report.kind + ' ' + report.name;
   set_report(x, encode(report));
-  if (sink.ok() && plan) {
+  if (report.standing != source_standing::broken) {
     made.sink_uri = sink.uri;
     made.ca = std::make_shared<const std::string>(manifest->sink.ca_certs);
     made.overrides = manifest->overrides;

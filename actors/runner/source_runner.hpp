@@ -93,6 +93,10 @@ private:
   void order(child& x, const resource_kind& kind, const json::object& document);
   std::optional<json::object> look_up(child& x, const reference& to,
                                       uint64_t& mark);
+  void depend_on(child& x, std::string key);
+  void choose_log(child& x, const reference& to, source_order& made);
+  resolution find_dead_letter_sink(child& x, const destination& to,
+                                   uint64_t& mark);
   void forget_asked(const child& x);
   void start(child& x);
   void remove(const std::string& uid);

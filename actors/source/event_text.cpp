@@ -3,7 +3,6 @@
 
 #include "actors/source/event_text.hpp"
 
-#include <algorithm>
 #include <memory>
 
 #include "storage/model/bytes.hpp"
@@ -15,24 +14,36 @@ namespace {
 void write(std::string& out, const source_event& x,
            std::span<const std::pair<std::string, std::string>> overrides,
            std::string_view position) {
-  auto is_own = [&](const auto& own) {
-    return std::ranges::none_of(
-      overrides, [&](const auto& y) { return y.first == own.first; });
+  std::vector<attribute_view> all;
+  auto add = [&all](std::string_view name, std::string_view value) {
+    all.push_back({name, value, attribute_type::string, {}});
   };
-  auto n = 3 + overrides.size() + (position.empty() ? 0 : 1)
-           + static_cast<size_t>(std::ranges::count_if(x.attributes, is_own));
-  event_writer writer{out, spec_version::v1_0, x.kind, n};
-  writer.attribute({"id", x.id, attribute_type::string, {}});
-  writer.attribute({"source", x.source, attribute_type::string, {}});
-  writer.attribute({"type", x.type, attribute_type::string, {}});
-  for (const auto& own : x.attributes)
-    if (is_own(own))
-      writer.attribute({own.first, own.second, attribute_type::string, {}});
-  for (const auto& [name, value] : overrides)
-    writer.attribute({name, value, attribute_type::string, {}});
+  auto is_new = x.original.empty();
+  auto old = is_new ? event_view{} : x.original[0];
+  if (is_new) {
+    all.reserve(4 + x.attributes.size() + overrides.size());
+    add("id", x.id);
+    add("source", x.source);
+    add("type", x.type);
+  } else {
+    all = old.attributes();
+  }
+  for (const auto& [name, value] : x.attributes)
+    add(name, value);
+  for (const auto& own : overrides) {
+    std::erase_if(all, [&](const auto& y) { return y.name == own.first; });
+    add(own.first, own.second);
+  }
+  if (!is_new)
+    for (const auto& header : old.headers())
+      all.push_back(header);
   if (!position.empty())
-    writer.attribute({position_header, position, attribute_type::header, {}});
-  writer.data(x.data);
+    all.push_back({position_header, position, attribute_type::header, {}});
+  event_writer writer{out, is_new ? spec_version::v1_0 : old.version(),
+                      is_new ? x.kind : old.kind(), all.size()};
+  for (const auto& each : all)
+    writer.attribute(each);
+  writer.data(is_new ? std::string_view{x.data} : old.data());
 }
 
 } // namespace

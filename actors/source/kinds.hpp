@@ -21,5 +21,7 @@ extern const resource_kind old_github_source_kind;
 extern const resource_kind ping_source_kind;
 extern const resource_kind cron_job_source_kind;
 extern const resource_kind pubsub_source_kind;
+extern const resource_kind kafka_source_kind;
+extern const resource_kind rabbitmq_source_kind;
 
 } // namespace eventd::actors

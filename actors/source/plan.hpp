@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "actors/host/host_request.hpp"
+#include "actors/kind/delivery.hpp"
 #include "actors/kind/destination.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
@@ -35,6 +36,11 @@ struct source_event {
   std::vector<std::pair<std::string, std::string>> attributes = {};
   data_kind kind = data_kind::none;
   std::string data = {};
+  /// The event, if the origin has a CloudEvent already. It goes on unchanged,
+  /// plus `attributes`. Then `type`, `kind` and `data` have no effect.
+  event_batch original = {};
+  /// A URL gets the events of one stream one after another.
+  std::optional<uint64_t> stream = {};
 };
 
 /// The position of a source, as a few short named values that the source
@@ -184,6 +190,9 @@ public:
   /// Returns more members of the status, such as {"namespaces": ["default"]}.
   /// They are stored, so they must change only with the object.
   virtual json::object status() const { return {}; }
+
+  /// Returns `spec.delivery`, if the kind has that field.
+  virtual delivery_fields delivery() const { return {}; }
 
   /// Returns a call that cleans up when the object is deleted, for example by
   /// removing a webhook. eventd tries it once.

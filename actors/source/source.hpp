@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -66,12 +67,17 @@ struct source_order {
   std::string name;
   std::string kind; ///< "PingSource"
   std::shared_ptr<const source_plan> plan;
-  std::string channel;  ///< The sink's name. If empty, `sink_uri` is used.
-  std::string sink_uri; ///< Absolute.
+  std::string channel;  ///< The sink's name, if it is a log of eventd's own.
+  std::string sink_uri; ///< Absolute. It is used if the sink is no log.
   /// The trusted certificates for that server, as in `delivery_request`.
   std::shared_ptr<const std::string> ca;
   std::vector<std::pair<std::string, std::string>> overrides;
   uint64_t generation = 0; ///< `metadata.generation`
+  /// The sink's name, if it is a log in an engine. Other clients can read and
+  /// write such a log, so it cannot hold the position.
+  std::string engine_log = {};
+  delivery_fields delivery = {};
+  std::string dead_letter_uri = {}; ///< Empty if there is no such sink.
 };
 
 struct source_wiring {
@@ -120,6 +126,12 @@ private:
     std::string note;      ///< Its note and its obstacle, as last reported.
   };
 
+  /// An event whose delivery has failed.
+  struct failed_event {
+    uint32_t attempts = 0;                 ///< On its current leg.
+    std::optional<error_extensions> error; ///< Set if it is a dead letter.
+  };
+
   /// Events on their way to the sink.
   struct payload {
     std::optional<size_t> lane; ///< None for a webhook.
@@ -127,12 +139,15 @@ private:
     source_marks marks;
     caf::typed_response_promise<hook_answer> promise;
     hook_answer answer;
-    event_batch batch; ///< The events as records.
-    uint64_t hash = 0; ///< The last event's hash. Set with `batch`.
-    // Only a sink that is a URL needs the members below.
+    event_batch batch;         ///< The events as records.
+    uint64_t hash = 0;         ///< The last event's hash. Set with `batch`.
+    bool is_too_large = false; ///< An engine has refused it as one batch.
+    // Only events that are sent one by one need the members below.
     std::deque<size_t> open;   ///< Events that are not sent yet.
     std::vector<size_t> again; ///< Events to retry later.
     size_t in_flight = 0;
+    std::vector<uint64_t> busy; ///< The streams that have an event in flight.
+    std::map<size_t, failed_event> failed;
     std::vector<uint64_t> done; ///< Hashes of the events that have arrived.
     std::string why;            ///< Why the last delivery has failed.
     int64_t pause_ms = 0;       ///< The pause that the sink has asked for.
@@ -173,12 +188,19 @@ private:
   void take_turn();
   void pack(payload& x);
   void append();
+  void append_to_engine(const event_batch& events,
+                        const std::function<void(const result<void>&)>& then);
+  void append_whole();
   void deliver();
-  void delivered(size_t i, const delivery_outcome& outcome);
+  void attempt(size_t i);
+  void delivered(size_t i, const delivery_outcome& outcome,
+                 bool was_sent = true);
+  void not_delivered(size_t i, const delivery_outcome& outcome, bool was_sent);
   void end_delivery();
   void sent(bool must_keep);
   void close_payload();
   void drop_lane_payloads();
+  bool follows_policy() const;
   void retry(const std::string& why, int64_t least_ms);
 
   // -- its status: source_reports.cpp
@@ -236,6 +258,7 @@ private:
   std::set<int64_t> ticks_; ///< When timers fire.
   uint64_t events_ = 0;
   uint64_t refused_ = 0; ///< Events that the sink will never take.
+  uint64_t dead_letters_ = 0;
   uint64_t failures_ = 0;
   uint64_t warnings_ = 0;
   int64_t log_due_ms_ = 0;    ///< No warning goes to the log before this time.

@@ -116,6 +116,8 @@ source_report source_state::standing() const {
     fails("SinkRefuses", sink_problem_);
   made.status = order_.plan->status();
   made.status["observedGeneration"] = order_.generation;
+  if (!order_.dead_letter_uri.empty())
+    made.status["deadLetterSinkUri"] = order_.dead_letter_uri;
   json::array attributes;
   for (const auto& [type, source] : order_.plan->attributes())
     attributes.push_back(json::object{{"type", type}, {"source", source}});
@@ -130,6 +132,8 @@ json::object source_state::figures() const {
   made["events"] = events_;
   if (refused_ > 0)
     made["refused"] = refused_;
+  if (dead_letters_ > 0)
+    made["deadLettered"] = dead_letters_;
   if (warnings_ > 0)
     made["warnings"] = warnings_;
   if (last_event_ms_ > 0)

@@ -17,6 +17,7 @@
 #include "actors/protocol/group_target.hpp"
 #include "actors/source/event_text.hpp"
 #include "actors/source/source.hpp"
+#include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/retry_policy.hpp"
 #include "storage/model/assert.hpp"
 
@@ -24,7 +25,13 @@ namespace eventd::actors {
 
 namespace {
 
-constexpr int64_t delivery_timeout_ms = 30'000;
+delivery_outcome outcome_of_append(const result<void>& x) {
+  delivery_outcome made;
+  made.status = x ? 202 : x.error() == ec::payload_too_large ? 413 : 503;
+  if (!x)
+    made.error = made.body = x.error().detail;
+  return made;
+}
 
 uint64_t hash_of_event(const source_event& x) {
   return stable_hash(x.source + '\0' + x.id);
@@ -63,6 +70,8 @@ void source_state::take_turn() {
     pack(x);
   if (x.events.empty())
     sent(!x.marks.empty());
+  else if (!order_.engine_log.empty() && !x.is_too_large)
+    append_whole();
   else if (order_.channel.empty())
     deliver();
   else
@@ -121,57 +130,118 @@ void source_state::append() {
       .then(stored, failed);
 }
 
-// -- to a URL -----------------------------------------------------------------
+// -- to a log in an engine ----------------------------------------------------
+
+/// Looks the log up each time, because it may have been replaced.
+void source_state::append_to_engine(
+  const event_batch& events,
+  const std::function<void(const result<void>&)>& then) {
+  auto failed = [then](const caf::error& why) { then(from_caf(why)); };
+  self_
+    ->request(wiring_.directory, caf::infinite, atom::lookup_v,
+              order_.namespace_name + "/" + order_.engine_log)
+    .then(
+      [this, events, then, failed](const channel_actor& found) {
+        self_->request(found, caf::infinite, atom::append_v, events)
+          .then([then](const append_result&) { then({}); }, failed);
+      },
+      failed);
+}
+
+void source_state::append_whole() {
+  append_to_engine(payloads_.front().batch, [this](const result<void>& answer) {
+    auto& x = payloads_.front();
+    if (answer) {
+      events_ += x.events.size();
+      refusals_ = 0;
+      sent(false);
+    } else if (answer.error() == ec::payload_too_large) {
+      x.is_too_large = true;
+      take_turn();
+    } else {
+      retry(answer.error().detail, 0);
+    }
+  });
+}
+
+// -- one by one ---------------------------------------------------------------
 
 void source_state::deliver() {
   auto& x = payloads_.front();
-  while (!x.open.empty() && x.in_flight < limits::source_deliveries_max) {
-    auto i = x.open.front();
-    x.open.pop_front();
+  auto most = x.is_too_large ? size_t{1} : limits::source_deliveries_max;
+  for (auto next = x.open.begin();
+       next != x.open.end() && x.in_flight < most;) {
+    auto i = *next;
+    if (const auto& stream = x.events[i].stream) {
+      if (std::ranges::find(x.busy, *stream) != x.busy.end()) {
+        ++next;
+        continue;
+      }
+      x.busy.push_back(*stream);
+    }
+    next = x.open.erase(next);
     ++x.in_flight;
-    delivery_request request;
-    request.namespace_name = order_.namespace_name;
+    attempt(i);
+  }
+}
+
+void source_state::attempt(size_t i) {
+  const auto& x = payloads_.front();
+  delivery_request request;
+  request.event = x.batch.slice(i, i + 1);
+  if (auto found = x.failed.find(i); found != x.failed.end())
+    request.error = found->second.error;
+  if (x.is_too_large && !request.error)
+    return append_to_engine(request.event, [this, i](const result<void>& y) {
+      delivered(i, outcome_of_append(y));
+    });
+  request.namespace_name = order_.namespace_name;
+  request.timeout_ms = order_.delivery.policy.timeout_ms;
+  request.format = order_.delivery.policy.format;
+  if (const auto& to = order_.delivery.dead_letter; to && request.error) {
+    request.target = order_.dead_letter_uri;
+    request.ca = std::make_shared<const std::string>(to->ca_certs);
+    request.leg = delivery_leg::dead_letter;
+  } else {
     request.target = order_.sink_uri;
     request.ca = order_.ca;
     // The source ignores the body of the answer.
     request.leg = delivery_leg::reply;
-    request.event = x.batch.slice(i, i + 1);
-    request.timeout_ms = delivery_timeout_ms;
-    self_->request(wiring_.dispatcher, caf::infinite, atom::deliver_v, request)
-      .then([this, i](const delivery_outcome& y) { delivered(i, y); },
-            [this, i](const caf::error& why) {
-              // A member that joins should not wait for a backoff.
-              if (group_target_of(order_.sink_uri))
-                send_failures_ = 0;
-              delivery_outcome none;
-              none.error = from_caf(why).detail;
-              delivered(i, none);
-            });
+    for (const auto& header : request.event[0].headers())
+      request.headers.emplace_back(header.name, header.value);
   }
+  self_->request(wiring_.dispatcher, caf::infinite, atom::deliver_v, request)
+    .then([this, i](const delivery_outcome& y) { delivered(i, y); },
+          [this, i](const caf::error& why) {
+            // A member that joins should not wait for a backoff.
+            if (group_target_of(order_.sink_uri))
+              send_failures_ = 0;
+            delivery_outcome none;
+            none.error = from_caf(why).detail;
+            delivered(i, none, false);
+          });
 }
 
-void source_state::delivered(size_t i, const delivery_outcome& outcome) {
+void source_state::delivered(size_t i, const delivery_outcome& outcome,
+                             bool was_sent) {
   auto& x = payloads_.front();
   --x.in_flight;
-  switch (classify(outcome.status)) {
-  case verdict::delivered:
-    ++events_;
+  const auto& stream = x.events[i].stream;
+  if (stream)
+    std::erase(x.busy, *stream);
+  if (classify(outcome.status) == verdict::delivered) {
+    auto failed = x.failed.find(i);
+    ++(failed != x.failed.end() && failed->second.error ? dead_letters_
+                                                        : events_);
     refusals_ = 0;
     x.done.push_back(hash_of_event(x.events[i]));
-    break;
-  case verdict::retriable:
-    x.again.push_back(i);
-    x.why = outcome.error;
-    x.pause_ms = std::max(
-      x.pause_ms, asked_pause_ms({}, outcome.status, outcome.retry_after_ms));
-    break;
-  case verdict::final:
-    // The sink would refuse it forever, and block all later events.
-    ++refused_;
-    ++refusals_;
-    x.done.push_back(hash_of_event(x.events[i]));
-    sink_problem_ = "the sink refused an event: " + outcome.error;
-    note_failure(sink_problem_);
+    // Such a payload takes long, so its failures must not add up.
+    if (stream || follows_policy()) {
+      send_failures_ = 0;
+      report_soon();
+    }
+  } else {
+    not_delivered(i, outcome, was_sent);
   }
   // After a failure the others would most likely fail, too.
   if (!x.again.empty() || (stop_due_ms_ && x.lane)) {
@@ -182,6 +252,52 @@ void source_state::delivered(size_t i, const delivery_outcome& outcome) {
     end_delivery();
   else
     deliver();
+}
+
+/// Whether `spec.delivery` decides about retries. A log is retried forever.
+bool source_state::follows_policy() const {
+  return order_.delivery.any && order_.channel.empty()
+         && order_.engine_log.empty();
+}
+
+void source_state::not_delivered(size_t i, const delivery_outcome& outcome,
+                                 bool was_sent) {
+  auto& x = payloads_.front();
+  auto& event = x.failed[i];
+  auto has_sink = !order_.dead_letter_uri.empty();
+  auto move = last_resort(has_sink);
+  if (!was_sent) // This node is busy, which must not use up the retries.
+    move = {next_move::kind::retry, default_delay_ms(send_failures_ + 1)};
+  else if (event.error || follows_policy())
+    move = after_failure(
+      order_.delivery.policy, has_sink,
+      {event.error ? delivery_leg::dead_letter : delivery_leg::subscriber,
+       ++event.attempts, outcome.status, outcome.retry_after_ms});
+  else if (classify(outcome.status) == verdict::retriable)
+    move = {next_move::kind::retry,
+            asked_pause_ms({}, outcome.status, outcome.retry_after_ms)};
+  switch (move.what) {
+  case next_move::kind::retry:
+    x.again.push_back(i);
+    x.why = event.error ? "its dead letter sink fails, too: " + outcome.error
+                        : outcome.error;
+    x.pause_ms = std::max(x.pause_ms, move.delay_ms);
+    break;
+  case next_move::kind::dead_letter:
+    event = {0, make_error_extensions(order_.sink_uri, outcome)};
+    x.open.push_front(i);
+    note_failure("an event goes to the dead letter sink: " + outcome.error);
+    break;
+  case next_move::kind::give_up:
+    // Otherwise it would block all later events.
+    ++refused_;
+    ++refusals_;
+    x.done.push_back(hash_of_event(x.events[i]));
+    sink_problem_ = "the sink refused an event: " + outcome.error;
+    note_failure(sink_problem_);
+    if (x.is_too_large) // A webhook must not hear that it is stored.
+      x.answer = {outcome.status, sink_problem_, {}};
+  }
 }
 
 void source_state::end_delivery() {
@@ -256,7 +372,9 @@ void source_state::retry(const std::string& why, int64_t least_ms) {
     note_failure(sink_problem_);
   else
     report_soon();
-  send_due_ms_ = now() + std::max(default_delay_ms(send_failures_), least_ms);
+  auto own_ms
+    = follows_policy() && !must_find_ ? 0 : default_delay_ms(send_failures_);
+  send_due_ms_ = now() + std::max(own_ms, least_ms);
   wake_at(*send_due_ms_);
 }
 

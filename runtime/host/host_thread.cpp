@@ -5,6 +5,8 @@
 
 #include <chrono>
 #include <exception>
+#include <mutex>
+#include <optional>
 #include <unordered_map>
 #include <utility>
 #include <variant>
@@ -35,6 +37,13 @@ using actors::host_request;
 /// It is killed after this time.
 constexpr std::chrono::seconds host_stop_timeout{3};
 
+template <class T>
+result<host_answer> to_answer(result<T> x) {
+  if (x)
+    return host_answer{std::move(*x)};
+  return x.error();
+}
+
 /// Something that a lane waits for.
 struct host_call {
   explicit host_call(io_promise<host_answer> x) : promise(std::move(x)) {}
@@ -43,16 +52,66 @@ struct host_call {
   net::cancellation_signal cut; ///< Cancels the coroutine of the call.
 };
 
+/// The inbox of a lane. Its driver answers the lane from any thread, maybe
+/// after HOST has ended.
+class host_inbox {
+public:
+  host_inbox(actors::engine& engines, actors::pull_inbox first)
+    : first_(std::move(first)), inbox_(engines.open(*first_.plan)) {}
+  host_inbox(const host_inbox&) = delete;
+  host_inbox& operator=(const host_inbox&) = delete;
+  ~host_inbox() {
+    call_->answer(failure{ec::shutting_down, "the source was stopped"});
+  }
+
+  /// Whether this pull comes from the lane that got the last page.
+  bool continues_with(const actors::pull_inbox& x) const {
+    std::lock_guard guard{call_->mutex};
+    return call_->has_page && x.plan == first_.plan;
+  }
+
+  void pull(io_promise<host_answer> promise) {
+    call_ = std::make_shared<call>();
+    call_->promise.emplace(std::move(promise));
+    inbox_->next([x = call_](result<actors::inbox_page> page) {
+      x->answer(to_answer(std::move(page)));
+    });
+  }
+
+private:
+  struct call {
+    std::mutex mutex;
+    std::optional<io_promise<host_answer>> promise;
+    bool has_page = false;
+
+    void answer(result<host_answer> x) {
+      std::lock_guard guard{mutex};
+      has_page = x.has_value();
+      if (promise)
+        promise->answer(std::move(x));
+      promise.reset();
+    }
+  };
+
+  actors::pull_inbox first_;
+  std::unique_ptr<actors::engine_inbox> inbox_;
+  std::shared_ptr<call> call_ = std::make_shared<call>();
+};
+
 struct host_lane {
   http_lane http;
+  std::unique_ptr<host_inbox> inbox;
   bool has_program = false;
   std::shared_ptr<host_call> asked; ///< Null if it waits for nothing.
 
-  bool is_quiet() const { return !asked && !http.stream && !has_program; }
+  bool is_quiet() const {
+    return !asked && !http.stream && !has_program && !inbox;
+  }
 
   /// Fails the open call and cancels its coroutine, which then releases what it
   /// uses.
   void cut(failure why) {
+    inbox = nullptr;
     auto call = std::exchange(asked, nullptr);
     if (!call)
       return;
@@ -60,13 +119,6 @@ struct host_lane {
     call->cut.emit(net::cancellation_type::terminal);
   }
 };
-
-template <class T>
-result<host_answer> to_answer(result<T> x) {
-  if (x)
-    return host_answer{std::move(*x)};
-  return x.error();
-}
 
 } // namespace
 
@@ -190,6 +242,13 @@ void host_loop::close() {
 
 void host_loop::ask(const std::string& name, host_request what,
                     io_promise<host_answer> promise) {
+  const auto* pull = std::get_if<actors::pull_inbox>(&what);
+  if (pull && !options_.engines)
+    return promise.answer(
+      failure{ec::invalid_request,
+              "this node cannot connect to "
+                + std::string{actors::title_of(pull->plan->access.kind)},
+              "NotSupported"});
   auto found = lanes_.find(name);
   if (found != lanes_.end() && found->second->asked) {
     // The lane has restarted, and nobody waits for the earlier answer.
@@ -205,6 +264,13 @@ void host_loop::ask(const std::string& name, host_request what,
     found = lanes_.emplace(name, std::make_shared<host_lane>()).first;
   }
   auto lane = found->second;
+  if (pull) {
+    if (!lane->inbox || !lane->inbox->continues_with(*pull)) {
+      lane->inbox = nullptr; // The old one must give its messages back first.
+      lane->inbox = std::make_unique<host_inbox>(*options_.engines, *pull);
+    }
+    return lane->inbox->pull(std::move(promise));
+  }
   auto asked = std::make_shared<host_call>(std::move(promise));
   lane->asked = asked;
   net::co_spawn(

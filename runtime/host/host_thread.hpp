@@ -24,6 +24,7 @@ struct host_options {
   std::string data_dir; ///< eventd's own, which no source reads.
   proxy_config proxy;
   const target_guard* guard = nullptr; ///< Must live until `stop`; may be null.
+  std::shared_ptr<actors::engine> engines; ///< May be null.
   /// How many lanes may wait for an answer or have something open. Each can
   /// have one call, and one stream or program, so this also limits open files.
   /// Beyond it, requests fail with `ec::overloaded`.

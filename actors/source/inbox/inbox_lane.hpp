@@ -1,0 +1,61 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/kind/sink.hpp"
+#include "actors/source/plan.hpp"
+
+/// What KafkaSource and RabbitmqSource share. The engine remembers which
+/// messages were acknowledged, so these sources have no marks.
+namespace eventd::actors {
+
+struct inbox_order {
+  inbox_plan inbox;
+  /// A URL gets the events of each stream of the engine in their order.
+  bool is_ordered = true;
+  /// Without an order: the most events on their way to a URL. 0 leaves it open.
+  uint64_t parallelism = 0;
+  bool is_paused = false;
+  delivery_fields delivery;
+  std::vector<std::string> warnings; ///< About settings that have no effect.
+  std::vector<std::pair<std::string, std::string>> attributes;
+  json::object status;
+};
+
+std::shared_ptr<const source_plan> plan_inbox(inbox_order order);
+
+/// Returns the path by which Knative names a source in its events.
+std::string path_of_source(const json::object& document,
+                           std::string_view plural);
+
+namespace shapes {
+
+inline constexpr field inbox_delivery{
+  "delivery", &delivery,
+  "What happens if a sink that is a URL or a Service fails. Without it, eventd "
+  "retries until the sink takes or refuses the event. A Channel or a Broker is "
+  "always retried."};
+
+inline constexpr auto inbox_status_fields = std::to_array<field>({
+  source_status_fields[0],
+  source_status_fields[1],
+  source_status_fields[2],
+  source_status_fields[3],
+  source_status_fields[4],
+  dead_letter_uri,
+  {"consumerGroup", &schemas::text, "The consumer group of a KafkaSource."},
+});
+static_assert(source_status_fields.size() == 5);
+inline constexpr schema inbox_status{value_type::object, inbox_status_fields};
+
+} // namespace shapes
+
+} // namespace eventd::actors

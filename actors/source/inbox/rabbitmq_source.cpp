@@ -1,0 +1,128 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <array>
+#include <utility>
+
+#include "actors/kind/engines/access.hpp"
+#include "actors/source/inbox/inbox_lane.hpp"
+#include "actors/source/kinds.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace rabbitmq_source_parts {
+
+constexpr auto config_fields = std::to_array<field>({
+  {"queueName", &schemas::text, "The queue to read.", 0, true},
+  {"exchangeName", &schemas::text,
+   "The exchange that eventd creates, and binds the queue to. It is required "
+   "unless predeclared is true."},
+  {"vhost", &schemas::text,
+   "The virtual host. The default is the one in the Secret's uri, or else /."},
+  {"predeclared", &schemas::boolean,
+   "If true, the queue must exist, and eventd creates nothing."},
+  {"parallelism", &schemas::integer,
+   "How many events a URL gets at once. With 1, the default, it gets them in "
+   "their order. A number above 16 has the same effect as 16."},
+});
+constexpr schema config{value_type::object, config_fields};
+
+constexpr auto spec_fields = std::to_array<field>({
+  {"rabbitmqClusterReference", &shapes::rabbitmq_reference,
+   "Where RabbitMQ is, and how to log in. It must pass --allow-target.", 0,
+   true},
+  {"rabbitmqResourcesConfig", &config, "Which queue to read.", 0, true},
+  shapes::inbox_delivery,
+  shapes::sink,
+  shapes::overrides,
+  shapes::unused_account,
+});
+constexpr schema spec{value_type::object, spec_fields};
+constexpr auto fields = shapes::spec_and_status(
+  spec, "Which messages come in, and where they go.", shapes::inbox_status);
+constexpr schema whole{value_type::object, fields};
+
+} // namespace rabbitmq_source_parts
+
+std::string read_amqp_name(strict_reader& config, std::string_view key) {
+  auto name = config.string(key).value_or("");
+  if (name.size() > 255)
+    config.refuse(key, "can have at most 255 bytes");
+  return name;
+}
+
+/// Reads all but the Secrets.
+result<inbox_order> read_rabbitmq_source(const json::object& document) {
+  std::optional<failure> problem;
+  inbox_order made;
+  auto& inbox = made.inbox;
+  auto spec = strict_reader{document, "", problem}.object("spec");
+  auto cluster = spec.object("rabbitmqClusterReference");
+  if (!cluster.has("name") && !cluster.object("connectionSecret").has("name"))
+    cluster.refuse("must have a name or a connectionSecret");
+  auto config = spec.object("rabbitmqResourcesConfig");
+  inbox.access.space = read_amqp_name(config, "vhost");
+  auto queue = read_amqp_name(config, "queueName");
+  if (queue.empty())
+    config.refuse("queueName", "is required: say which queue to read");
+  inbox.names = {queue};
+  inbox.may_create
+    = !is_true_at(document, "spec.rabbitmqResourcesConfig.predeclared");
+  inbox.group = read_amqp_name(config, "exchangeName");
+  if (inbox.may_create && inbox.group.empty())
+    config.refuse("exchangeName", "is required unless predeclared is true");
+  inbox.source = path_of_source(document, "rabbitmqsources") + '#' + queue;
+  auto parallelism = config.integer("parallelism").value_or(1);
+  if (parallelism < 1 || parallelism > 1'000)
+    config.refuse("parallelism", "must be 1 to 1000");
+  made.is_ordered = parallelism == 1;
+  if (parallelism > 16)
+    made.warnings.emplace_back(
+      "spec.rabbitmqResourcesConfig.parallelism has no "
+      "effect above 16");
+  else if (parallelism < 16)
+    made.parallelism = static_cast<uint64_t>(parallelism);
+  made.delivery = read_delivery(spec.object("delivery"),
+                                string_at(document, "metadata.namespace"));
+  made.attributes.emplace_back("dev.knative.rabbitmq.event", inbox.source);
+  if (problem)
+    return *problem;
+  return made;
+}
+
+result<std::shared_ptr<const source_plan>>
+plan_rabbitmq_source(const json::object& document, const source_context& in) {
+  auto order = read_rabbitmq_source(document);
+  if (!order)
+    return order.error();
+  auto access
+    = read_rabbitmq_access(object_at(document, "spec.rabbitmqClusterReference"),
+                           order->inbox.access.space,
+                           string_at(document, "metadata.namespace"), in.find);
+  if (!access)
+    return access.error();
+  order->inbox.access = std::move(*access);
+  return plan_inbox(std::move(*order));
+}
+
+} // namespace
+
+const resource_kind rabbitmq_source_kind{
+  .group = "sources.knative.dev",
+  .version = "v1alpha1",
+  .name = "RabbitmqSource",
+  .plural = "rabbitmqsources",
+  .singular = "rabbitmqsource",
+  .about = "Sends an event for each message of a queue of RabbitMQ.",
+  .categories = shapes::source_categories,
+  .since = engines_protocol,
+  .fields = &rabbitmq_source_parts::whole,
+  .columns = shapes::source_columns,
+  .role = kind_role::source,
+  .admit = admit_after<read_rabbitmq_source>,
+  .read_source = plan_rabbitmq_source,
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,177 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/source/inbox/inbox_lane.hpp"
+#include "actors/source/kinds.hpp"
+#include "storage/model/base64.hpp"
+#include "tests/actors/kind/admission.hpp"
+#include "tests/actors/source/source_fixture.hpp"
+
+namespace eventd::tests::source_fakes {
+
+namespace {
+
+/// The first letter of each id is its stream.
+inbox_page page_of(const strings& ids, size_t bytes = 0) {
+  inbox_page made;
+  std::vector<source_event> events;
+  for (const auto& id : ids) {
+    events.push_back(
+      {id, "/test", "test", {}, data_kind::binary, std::string(bytes, 'x')});
+    made.streams.push_back(static_cast<uint8_t>(id[0]));
+  }
+  made.events = to_batch(events, {}, {});
+  return made;
+}
+
+strings sent_ids(const source_world& world) {
+  strings made;
+  for (const auto& x : world.sent)
+    made.emplace_back(x.event[0].id());
+  return made;
+}
+
+std::string source_spec(const std::string& members) {
+  return R"("spec":{"sink":{"uri":"http://sink/"},)" + members + '}';
+}
+
+inbox_plan first_pull(const resource_kind& kind, const std::string& members) {
+  auto object = object_of(kind, source_spec(members));
+  check_accepted(kind, {source_spec(members).c_str()});
+  object["metadata"].as_object()["uid"] = "u1";
+  source_context in;
+  in.find = [](const reference&) -> std::optional<json::object> {
+    return json::object{{"data",
+                         {{"uri", to_base64("mq:5672")},
+                          {"username", to_base64("ann")},
+                          {"password", to_base64("secret")}}}};
+  };
+  auto plan = kind.read_source(object, in);
+  REQUIRE(plan.has_value());
+  auto step = (*plan)->begin({}, 0).at(0)->next(0);
+  return *std::get<pull_inbox>(std::get<host_request>(step)).plan;
+}
+
+} // namespace
+
+TEST_CASE("a KafkaSource and a RabbitmqSource say what to read",
+          "[source][inbox]") {
+  auto kafka = first_pull(kafka_source_kind, R"(
+    "bootstrapServers":["k:9092"],"topics":["a,b"],"consumers":3,
+    "net":{"tls":{"cert":{}},"sasl":{"enable":true,"type":{},
+      "user":{"secretKeyRef":{"name":"s","key":"username"}},
+      "password":{"secretKeyRef":{"name":"s","key":"password"}}}})");
+  CHECK(kafka.names == strings{"a", "b"});
+  CHECK(kafka.group == "knative-kafka-source-u1");
+  CHECK(kafka.access.mechanism + ' ' + kafka.access.user == "PLAIN ann");
+  CHECK(kafka.access.is_guarded);
+  auto rabbit = first_pull(rabbitmq_source_kind, R"(
+    "rabbitmqClusterReference":{"connectionSecret":{"name":"s"}},
+    "rabbitmqResourcesConfig":{"queueName":"q","predeclared":true})");
+  CHECK(rabbit.source == "/apis/v1/namespaces/prod/rabbitmqsources/shop#q");
+  CHECK_FALSE(rabbit.may_create);
+  CHECK(rabbit.access.is_guarded);
+  auto pattern = source_spec(R"("bootstrapServers":["k"],"topics":["^.*"])");
+  check_refused(kafka_source_kind, {{pattern.c_str(), "spec.topics"}});
+  auto unbound = source_spec(R"("rabbitmqClusterReference":{"name":"r"},
+    "rabbitmqResourcesConfig":{"queueName":"q"})");
+  check_refused(
+    rabbitmq_source_kind,
+    {{unbound.c_str(), "spec.rabbitmqResourcesConfig.exchangeName"}});
+}
+
+TEST_CASE("an event from an inbox keeps its version, its types and its trace",
+          "[source][inbox]") {
+  auto bytes = std::make_shared<std::string>();
+  event_writer writer{*bytes, spec_version::v0_3, data_kind::json, 5};
+  for (const auto* name : {"id", "source", "type"})
+    writer.attribute({name, "x", attribute_type::string, {}});
+  writer.attribute({"count", "7", attribute_type::integer, {}});
+  writer.attribute({"Traceparent", "00-1-2-01", attribute_type::header, {}});
+  writer.data("[1]");
+  auto lane = std::move(plan_inbox({})->begin({}, 0).at(0));
+  CHECK_FALSE(lane->is_at_work());
+  lane->take(inbox_page{event_batch::open(bytes, 0, 1).value(), {0}, {}});
+  CHECK(lane->is_at_work());
+  auto batch = to_batch(std::get<emit_events>(lane->next(0)).events, {}, {});
+  CHECK(batch[0].version() == spec_version::v0_3);
+  CHECK(batch[0].kind() == data_kind::json);
+  CHECK(batch[0].data() == "[1]");
+  auto attributes = batch[0].attributes();
+  REQUIRE(attributes.size() == 5);
+  CHECK(attributes[3].type == attribute_type::integer);
+  CHECK(attributes[4].name == "traceparent");
+}
+
+TEST_CASE_METHOD(source_fixture,
+                 "a page is acknowledged only when all of it is stored",
+                 "[source][inbox]") {
+  world->pages = {page_of({"a1", "a2", "a3"}, 400'000)};
+  world->refusals = {ec::overloaded};
+  auto x = start(plan_inbox({}));
+  CHECK(world->pulls == 1);
+  for (int i = 0; i < 10; ++i)
+    advance(100);
+  CHECK(ids() == strings{"a1", "a2", "a3"});
+  CHECK(world->stored.size() == 2);
+  CHECK(world->pulls == 2);
+  advance(1'000);
+  CHECK(world->report.reason == "TopicNotFound");
+  end(x);
+}
+
+TEST_CASE_METHOD(source_fixture,
+                 "an event does not overtake a failed one of its stream",
+                 "[source][inbox]") {
+  order.channel.clear();
+  order.sink_uri = "http://sink/";
+  world->pages = {page_of({"a1", "a2", "b1"})};
+  world->statuses = {503};
+  auto x = start(plan_inbox({}));
+  advance(1'000);
+  CHECK(sent_ids(*world) == strings{"a1", "b1", "a1", "a2"});
+  end(x);
+}
+
+TEST_CASE_METHOD(source_fixture,
+                 "after its retries, an event goes to the dead letter sink",
+                 "[source][inbox]") {
+  order.channel.clear();
+  order.sink_uri = "http://sink/";
+  order.delivery.any = true;
+  order.delivery.dead_letter.emplace();
+  order.delivery.policy.retry = 1;
+  order.delivery.policy.backoff_delay_ms = 10;
+  order.dead_letter_uri = "http://dead/";
+  world->pages = {page_of({"a1", "a2"})};
+  world->statuses = {503, 500, 400}; // The dead letter is never given up.
+  auto x = start(plan_inbox({}));
+  advance(100);
+  REQUIRE(sent_ids(*world) == strings{"a1", "a1", "a1", "a1", "a2"});
+  CHECK(world->sent[3].target == "http://dead/");
+  CHECK(world->sent[3].error.value_or(error_extensions{}).code == 500);
+  CHECK(world->sent[4].target == "http://sink/");
+  advance(1'000);
+  CHECK(number_at(world->report.figures, "deadLettered") == 1);
+  CHECK(string_at(world->report.status, "deadLetterSinkUri") == "http://dead/");
+  end(x);
+}
+
+TEST_CASE_METHOD(source_fixture,
+                 "a log in an engine gets no position, and loses only the "
+                 "event that is too large",
+                 "[source][inbox]") {
+  order.engine_log = std::exchange(order.channel, {});
+  world->pages = {page_of({"a1", "b1", "c1"}), page_of({"a2", "b2"})};
+  world->refusals = {ec::timeout, ec::payload_too_large, ec::payload_too_large};
+  auto x = start(plan_inbox({}));
+  for (int i = 0; i < 20; ++i)
+    advance(100);
+  CHECK(ids() == strings{"b1", "c1", "a2", "b2"});
+  REQUIRE(world->stored.size() == 3);
+  CHECK_FALSE(position_in(world->stored[2][1], order.uid).has_value());
+  CHECK(number_at(world->report.figures, "refused") == 1);
+  end(x);
+}
+
+} // namespace eventd::tests::source_fakes
