@@ -3,11 +3,14 @@
 
 #include "runtime/api/shown.hpp"
 
+#include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "actors/kind/kind.hpp"
 #include "actors/kind/status.hpp"
 #include "actors/object/document.hpp"
+#include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
 #include "storage/model/assert.hpp"
 
@@ -30,17 +33,49 @@ std::string api_version_of(const actors::resource_kind& kind,
   return made;
 }
 
+void add_partitions_of_log(json::object& document, channel_id id,
+                           const actors::object_figures& figures) {
+  std::vector<actors::channel_status> all;
+  auto count = actors::number_at(document, "status.eventd.partitions");
+  for (uint32_t i = 0; i < count && i < actors::partitions_max; ++i)
+    if (auto found = figures.channels.find(actors::partition_id(id, i));
+        found != figures.channels.end())
+      all.push_back(found->second);
+  if (!all.empty())
+    actors::add_figures(ensure_object(document["status"]), all);
+}
+
+void add_partitions_of_subscription(json::object& document,
+                                    const std::string& uid,
+                                    const actors::object_figures& figures) {
+  std::vector<actors::subscription_status> all;
+  for (auto x = figures.subscriptions.upper_bound(uid);
+       x != figures.subscriptions.end() && actors::whole_name(x->first) == uid;
+       ++x)
+    all.push_back(x->second);
+  // As text, 10 comes before 2.
+  std::sort(all.begin(), all.end(), [](const auto& x, const auto& y) {
+    return actors::partition_in(x.uid) < actors::partition_in(y.uid);
+  });
+  if (!all.empty())
+    actors::add_figures(ensure_object(document["status"]), all);
+}
+
 void add_figures(json::object& document, kind_role role,
                  const actors::object_figures& figures) {
   if (role == kind_role::log) {
     channel_id id{actors::number_at(document, "status.eventd.id")};
     if (auto found = figures.channels.find(id); found != figures.channels.end())
       actors::add_figures(ensure_object(document["status"]), found->second);
+    else
+      add_partitions_of_log(document, id, figures);
   } else if (role == kind_role::subscription) {
     auto uid = std::string{actors::string_at(document, "metadata.uid")};
     if (auto found = figures.subscriptions.find(uid);
         found != figures.subscriptions.end())
       actors::add_figures(ensure_object(document["status"]), found->second);
+    else
+      add_partitions_of_subscription(document, uid, figures);
   } else if (role == kind_role::source) {
     auto uid = std::string{actors::string_at(document, "metadata.uid")};
     if (auto found = figures.sources.find(uid); found != figures.sources.end())

@@ -46,8 +46,11 @@ append_joiner::append(std::string_view key,
 task<result<actors::append_result>>
 append_joiner::append_alone(std::string_view key, event_batch events) {
   std::string name{key};
-  co_return co_await bus_.ask_channel<actors::append_result>(
+  auto answer = co_await bus_.ask_channel<actors::append_result>(
     name, actors::atom::append_v, std::move(events));
+  if (answer && answer->refusal)
+    co_return *answer->refusal;
+  co_return answer;
 }
 
 append_joiner::group& append_joiner::group_of(std::string_view key) {
@@ -90,11 +93,13 @@ task<> append_joiner::deliver(group x) {
   for (size_t i = 0; i < x.waiters.size(); ++i) {
     if (!answer)
       std::move(x.waiters[i])(answer.error());
-    else if (i < answer->size())
-      std::move(x.waiters[i])((*answer)[i]);
-    else
+    else if (i >= answer->size())
       std::move(x.waiters[i])(
         failure{ec::internal, "a channel left a request without an answer"});
+    else if (const auto& refusal = (*answer)[i].refusal)
+      std::move(x.waiters[i])(*refusal);
+    else
+      std::move(x.waiters[i])(std::move((*answer)[i]));
   }
 }
 

@@ -8,6 +8,8 @@
 
 #include "actors/delivery/channel_target.hpp"
 #include "actors/group/group_kind.hpp"
+#include "actors/protocol/partition.hpp"
+#include "runtime/bus/problem.hpp"
 #include "runtime/net/status.hpp"
 #include "storage/model/backoff.hpp"
 
@@ -17,6 +19,9 @@ using actors::group_answer, actors::group_request;
 namespace group_verb = actors::group_verb;
 
 namespace {
+
+/// The pause after a read that got no further, though the log goes on.
+constexpr int64_t stalled_read_pause_ms = 100;
 
 /// Checks whether a group does not run because it does not exist, and creates
 /// it if the request may do so.
@@ -101,7 +106,8 @@ void bus::on_route(const std::string& key,
   auto& route = routes_[key];
   route.channel = channel;
   if (!route.counts)
-    route.counts = shared_.publishes.of(key).get();
+    route.counts
+      = shared_.publishes.of(std::string{actors::whole_name(key)}).get();
 }
 
 const channel_route* bus::known(std::string_view channel) const {
@@ -115,13 +121,14 @@ task<result<channel_route>> bus::look_up(std::string_view channel) {
   std::string key{channel};
   auto found = co_await bridge_.ask(shared_.wiring.directory,
                                     actors::atom::lookup_v, key);
+  std::string whole{actors::whole_name(key)};
   if (!found) {
     if (found.error() == ec::not_found)
-      co_return actors::no_such_channel(key);
+      co_return actors::no_such_channel(whole);
     co_return found.error();
   }
   // It is not kept: the DIRECTORY withdraws only the routes that it announced.
-  co_return channel_route{*found, shared_.publishes.of(key).get()};
+  co_return channel_route{*found, shared_.publishes.of(whole).get()};
 }
 
 task<result<actors::append_result>>
@@ -150,10 +157,36 @@ task<result<actors::channel_status>> bus::status_of(std::string channel) {
                                              actors::atom::status_v);
 }
 
+task<result<found_log>> bus::find_log(std::string channel,
+                                      std::optional<uint32_t> partition) {
+  auto key = partition ? actors::partition_name(channel, *partition) : channel;
+  auto status = co_await status_of(key);
+  if (partition && !status && status.error() == ec::not_found) {
+    status = co_await status_of(channel);
+    auto count = status ? 1 : partitions_in(status.error());
+    if (count > 0 && *partition >= count)
+      co_return actors::needs_partition(count);
+    if (count > 1)
+      co_return failure{ec::not_leader, "the partition does not run yet"};
+    // A local log is its own partition 0.
+    if (status && !actors::partition_in(status->info.name))
+      key = channel;
+  }
+  if (!status)
+    co_return status.error();
+  found_log made{std::move(key), *status,
+                 actors::partition_in(status->info.name)};
+  co_return made;
+}
+
 task<result<actors::read_result>> bus::read(std::string channel,
                                             actors::read_request what) {
-  return ask_channel<actors::read_result>(std::move(channel),
-                                          actors::atom::read_v, what);
+  auto found = co_await ask_channel<actors::read_result>(
+    std::move(channel), actors::atom::read_v, what);
+  // No wait for events would hold the reader up, so it would spin.
+  if (found && found->next <= what.from && what.from < found->end)
+    co_await sleep_ms(stalled_read_pause_ms);
+  co_return found;
 }
 
 task<result<log_offset>> bus::find_offset(std::string channel,

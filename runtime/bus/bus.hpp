@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -32,6 +33,13 @@ namespace eventd::runtime {
 struct channel_route {
   actors::channel_actor channel;
   channel_publishes* counts = nullptr; ///< Lives as long as `bus_shared`.
+};
+
+/// A channel, or one partition of it, as a reader finds it.
+struct found_log {
+  std::string key; ///< What to ask for its events. It is never shown.
+  actors::channel_status status;
+  std::optional<uint32_t> partition; ///< None: no engine has the events.
 };
 
 /// What any protocol can do with a node. Each I/O thread has one bus. It knows
@@ -108,6 +116,12 @@ public:
   }
 
   task<result<actors::channel_status>> status_of(std::string channel);
+
+  /// Finds the log that a reader means. One that names no partition gets the
+  /// channel's own key, so its reads fail as soon as there is a second one.
+  /// @errors those of `ask_channel`; `actors::needs_partition`
+  task<result<found_log>> find_log(std::string channel,
+                                   std::optional<uint32_t> partition);
 
   task<result<actors::read_result>> read(std::string channel,
                                          actors::read_request what);

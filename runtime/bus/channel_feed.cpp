@@ -17,7 +17,9 @@ constexpr uint64_t page_bytes_max = uint64_t{64} << 10;
 
 } // namespace
 
-feed_page::feed_page(actors::read_result read) : read_(std::move(read)) {
+feed_page::feed_page(actors::read_result read,
+                     std::optional<uint32_t> partition)
+  : read_(std::move(read)), partition_(partition) {
   for (size_t batch = 0; batch < read_.batches.size(); ++batch)
     for (size_t i = 0; i < read_.batches[batch].size(); ++i)
       items_.push_back({batch, i, {}});
@@ -27,10 +29,14 @@ event_view feed_page::event(size_t i) const {
   return read_.batches[items_[i].batch][items_[i].index];
 }
 
+log_offset feed_page::offset(size_t i) const {
+  return read_.batches[items_[i].batch].first_offset + items_[i].index;
+}
+
 const std::string& feed_page::json(size_t i) {
   auto& x = items_[i];
   if (x.json.empty())
-    event_json{read_.batches[x.batch]}.append_line(x.json, x.index);
+    event_json{read_.batches[x.batch], partition_}.append_line(x.json, x.index);
   return x.json;
 }
 
@@ -51,7 +57,7 @@ task<result<channel_feed::page_ptr>> channel_feed::next(const feed_place& at,
 
 task<> channel_feed::run(feed_place at) {
   auto page = co_await read(at);
-  if (page && (*page)->size() == 0) {
+  if (page && (*page)->next() <= at.next) {
     auto end = co_await bus_.wait_for_events(at.channel, at.next,
                                              limits::heartbeat_ms);
     // After a change of leader, only a read tells whether it is the same log.
@@ -74,7 +80,7 @@ task<result<channel_feed::page_ptr>> channel_feed::read(const feed_place& at) {
   if (found->epoch != at.epoch)
     co_return failure{ec::epoch_mismatch, "the channel was created again",
                       "epoch"};
-  co_return std::make_shared<feed_page>(std::move(*found));
+  co_return std::make_shared<feed_page>(std::move(*found), at.partition);
 }
 
 } // namespace eventd::runtime

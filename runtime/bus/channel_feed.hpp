@@ -5,6 +5,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <unordered_set>
@@ -17,13 +18,18 @@ namespace eventd::runtime {
 
 class bus;
 
-/// Consecutive events of a channel. All readers at that place share them.
+/// The next events of a channel. All readers at that place share them. Their
+/// offsets may have holes.
 class feed_page {
 public:
-  explicit feed_page(actors::read_result read);
+  feed_page(actors::read_result read, std::optional<uint32_t> partition);
 
   size_t size() const { return items_.size(); }
   event_view event(size_t i) const;
+  log_offset offset(size_t i) const;
+
+  /// Returns where reading goes on, which is after any holes at the end.
+  log_offset next() const { return read_.next; }
 
   /// Returns event `i` as one line of JSON. It is written once for all readers.
   const std::string& json(size_t i);
@@ -36,18 +42,20 @@ private:
   };
 
   actors::read_result read_;
+  std::optional<uint32_t> partition_;
   std::vector<item> items_;
 };
 
 /// The position of a live reader.
 struct feed_place {
-  std::string channel; ///< "namespace/name"
+  std::string channel; ///< As `found_log::key`.
   incarnation epoch;
   log_offset next;
+  std::optional<uint32_t> partition = {};
 
   friend bool operator<(const feed_place& x, const feed_place& y) {
-    return std::tie(x.next.value, x.epoch.value, x.channel)
-           < std::tie(y.next.value, y.epoch.value, y.channel);
+    return std::tie(x.next.value, x.epoch.value, x.channel, x.partition)
+           < std::tie(y.next.value, y.epoch.value, y.channel, y.partition);
   }
 };
 
@@ -61,7 +69,8 @@ public:
   explicit channel_feed(bus& on) : bus_(on) {}
 
   /// Returns the events from `at` on. At the end of the log it waits for new
-  /// ones. After `limits::heartbeat_ms` it returns an empty page.
+  /// ones. After `limits::heartbeat_ms` it returns an empty page. It does so at
+  /// once if it has found only holes.
   /// @returns null if somebody else has woken the reader first
   /// @errors those of a read; `ec::epoch_mismatch`; `ec::shutting_down`
   task<result<page_ptr>> next(const feed_place& at, wakeup& reader);

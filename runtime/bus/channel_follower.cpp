@@ -3,6 +3,9 @@
 
 #include "runtime/bus/channel_follower.hpp"
 
+#include <algorithm>
+
+#include "actors/protocol/partition.hpp"
 #include "runtime/bus/bus.hpp"
 
 namespace eventd::runtime {
@@ -36,27 +39,29 @@ void channel_follower::end() {
 }
 
 task<result<void>> channel_follower::open(position from,
-                                          std::optional<uint64_t> epoch) {
-  auto status = co_await bus_.status_of(at_.channel);
-  if (!status)
-    co_return status.error();
-  auto next = co_await bus_.find_offset(at_.channel, *status, from);
+                                          std::optional<uint64_t> epoch,
+                                          std::optional<uint32_t> partition) {
+  std::string whole{actors::whole_name(at_.channel)};
+  auto log = co_await bus_.find_log(whole, partition);
+  if (!log)
+    co_return log.error();
+  const auto& status = log->status;
+  auto next = co_await bus_.find_offset(log->key, status, from);
   if (!next)
     co_return next.error();
-  gap_ = epoch && *epoch != status->info.epoch.value ? "epoch"
-         : *next < status->earliest                  ? "trimmed"
-                                                     : "";
-  if (gap_.empty() && *next > status->end)
-    co_return beyond_the_end(*next, status->end);
-  at_.epoch = status->info.epoch;
-  at_.next = gap_.empty() ? *next : status->earliest;
+  gap_ = epoch && *epoch != status.info.epoch.value ? "epoch"
+         : *next < status.earliest                  ? "trimmed"
+                                                    : "";
+  if (gap_.empty() && *next > status.end)
+    co_return beyond_the_end(*next, status.end);
+  at_ = {log->key, status.info.epoch, gap_.empty() ? *next : status.earliest,
+         log->partition};
   co_return result<void>{};
 }
 
-void channel_follower::take_over(incarnation epoch, log_offset next,
-                                 log_offset stop, bool has_skipped) {
-  at_.epoch = epoch;
-  at_.next = next;
+void channel_follower::take_over(feed_place at, log_offset stop,
+                                 bool has_skipped) {
+  at_ = std::move(at);
   stop_ = stop;
   has_skipped_ = has_skipped;
 }
@@ -89,11 +94,14 @@ task<result<void>> channel_follower::run_until_failure(downstream& to) {
 }
 
 task<> channel_follower::send(downstream& to, feed_page& page) {
-  for (size_t i = 0; i < page.size() && !has_ended_ && at_.next < stop_; ++i) {
+  auto is_idle = page.next() <= at_.next;
+  for (size_t i = 0; i < page.size() && !has_ended_ && page.offset(i) < stop_;
+       ++i) {
     if (credit_ == 0)
       co_await wake_.wait_ms(page_kept_ms);
     if (credit_ == 0 || has_ended_ || !to.has_room())
       co_return;
+    at_.next = page.offset(i);
     has_skipped_ = !filter_.matches(page.event(i));
     if (!has_skipped_) {
       --credit_;
@@ -101,12 +109,16 @@ task<> channel_follower::send(downstream& to, feed_page& page) {
     }
     at_.next = at_.next + 1;
   }
+  if (auto end = std::min(page.next(), stop_); at_.next < end && !has_ended_) {
+    at_.next = end;
+    has_skipped_ = true;
+  }
   if (has_skipped_ && !has_ended_ && bus_.now_s() >= told_s_) {
     told_s_ = bus_.now_s() + 1;
     has_skipped_ = false;
     on_skipped();
   }
-  if (page.size() == 0 && !has_ended_)
+  if (is_idle && !has_ended_)
     on_idle();
 }
 
@@ -114,7 +126,8 @@ task<result<void>> channel_follower::recover(failure why) {
   if (why == ec::offset_trimmed || why == ec::epoch_mismatch
       || why == ec::offset_out_of_range) {
     position from{position::kind::offset, at_.next.value};
-    auto found = co_await open(from, at_.epoch.value);
+    auto named = actors::partition_in(at_.channel);
+    auto found = co_await open(from, at_.epoch.value, named);
     if (found && !gap_.empty() && !has_ended_)
       on_gap();
     if (found)

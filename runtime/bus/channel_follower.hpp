@@ -20,7 +20,7 @@ public:
   /// Events were lost, and `gap` says why. The follower goes on unless this
   /// function calls `end`.
   std::function<void()> on_gap = [] {};
-  /// The filter has skipped the events before `place().next`.
+  /// Before `place().next` are holes, or events that the filter has skipped.
   std::function<void()> on_skipped = [] {};
   /// No event has come for `limits::heartbeat_ms`.
   std::function<void()> on_idle = [] {};
@@ -32,15 +32,14 @@ public:
 
   /// Finds where to begin. If that place is gone, or belongs to another epoch,
   /// it begins at the earliest event, and `gap` says why.
-  /// @errors `ec::not_found`, `ec::offset_out_of_range`, and those of a
-  /// failover
-  task<result<void>> open(position from, std::optional<uint64_t> epoch);
+  /// @errors `ec::offset_out_of_range`, and those of `bus::find_log`
+  task<result<void>> open(position from, std::optional<uint64_t> epoch,
+                          std::optional<uint32_t> partition = {});
 
-  /// Instead of `open`: takes over from a read that has got as far as `next`.
+  /// Instead of `open`: takes over from a read that has got as far as `at`.
   /// @param stop it ends before this offset
-  /// @param has_skipped the filter has skipped the event before `next`
-  void take_over(incarnation epoch, log_offset next, log_offset stop,
-                 bool has_skipped);
+  /// @param has_skipped the client does not know that it is at `at`
+  void take_over(feed_place at, log_offset stop, bool has_skipped);
 
   /// Sends events until it has ended or the connection closes. It waits through
   /// failovers, and jumps over gaps.

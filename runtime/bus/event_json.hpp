@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "runtime/cloudevents/cloudevents.hpp"
@@ -20,14 +21,18 @@ inline void join_lines(std::string& out, size_t begin) {
 }
 
 /// Writes stored events as all protocols show them: as CloudEvents in JSON with
-/// the extensions `eventdoffset` and `eventdtime`.
+/// the extensions `eventdoffset` and `eventdtime`, and `eventdpartition` if
+/// they are from an engine.
 class event_json {
 public:
   /// @pre `events` outlives it
-  explicit event_json(const event_batch& events)
+  event_json(const event_batch& events, std::optional<uint32_t> partition)
     : events_(events), extra_{{"eventdoffset", {}},
                               {"eventdtime", to_rfc3339(static_cast<int64_t>(
-                                               events.stored_at.value))}} {}
+                                               events.stored_at.value))}} {
+    if (partition)
+      extra_.emplace_back("eventdpartition", std::to_string(*partition));
+  }
 
   /// Appends event `i`. Its data keeps the white space that it came with.
   void append(std::string& out, size_t i) {

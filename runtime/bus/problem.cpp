@@ -22,7 +22,9 @@ std::string problem_json(const failure& what, unsigned status) {
     out.string("detail", what.detail);
   if (!what.field.empty())
     out.string("field", what.field);
-  if (what.offset) {
+  if (auto count = partitions_in(what); count > 0) {
+    out.number("partitions", count);
+  } else if (what.offset) {
     // A string: many readers take JSON numbers for doubles.
     auto at = std::to_string(*what.offset);
     out.string("offset", at);

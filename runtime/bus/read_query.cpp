@@ -93,6 +93,10 @@ result<void> take(const query_parameter& x, read_query& out) {
     if (!number)
       return bad(x, "a number");
     out.epoch = *number;
+  } else if (x.name == "partition") {
+    if (!number || *number > UINT32_MAX)
+      return bad(x, "the number of a partition");
+    out.partition = static_cast<uint32_t>(*number);
   } else {
     return unknown(x);
   }
@@ -159,16 +163,20 @@ result<read_query> parse_read_query(std::string_view query) {
   return out;
 }
 
-result<position> parse_seek_query(std::string_view query) {
+result<seek_query> parse_seek_query(std::string_view query) {
   auto parameters = split_query(query);
   if (!parameters)
     return parameters.error();
-  for (const auto& x : *parameters)
-    if (x.name != "to")
+  read_query out;
+  for (const auto& x : *parameters) {
+    if (x.name != "to" && x.name != "partition")
       return unknown(x);
-  if (parameters->empty())
+    if (auto ok = take(x, out); !ok)
+      return ok.error();
+  }
+  if (!out.to)
     return failure{ec::invalid_request, "parameter to is missing", "to"};
-  return take_position(parameters->front());
+  return seek_query{*out.to, out.partition};
 }
 
 std::optional<event_id> parse_event_id(std::string_view text) {

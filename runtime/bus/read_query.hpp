@@ -53,6 +53,7 @@ struct read_query {
   int64_t wait_ms = 0;           ///< 0 to `limits::wait_ms_max`.
   std::optional<uint64_t> epoch; ///< Incarnation that an offset belongs to.
   actors::event_filter filter = {};
+  std::optional<uint32_t> partition = {};
 };
 
 /// Parses "from=42&limit=10&wait=5". Pure.
@@ -60,9 +61,14 @@ struct read_query {
 ///   a value out of range; `field` names the parameter.
 result<read_query> parse_read_query(std::string_view query);
 
-/// The one parameter `to` of a subscription's seek.
+/// The parameters of a subscription's seek.
+struct seek_query {
+  position to;
+  std::optional<uint32_t> partition; ///< None: all of them.
+};
+
 /// @errors `ec::invalid_request`
-result<position> parse_seek_query(std::string_view query);
+result<seek_query> parse_seek_query(std::string_view query);
 
 /// Where a reader goes on: behind the last event that it has.
 struct event_id {

@@ -187,7 +187,8 @@ result<void> check_listen(config& x) {
 bool is_for_others(std::string_view name) {
   if (name == "EVENTD_SERVER" || name == "EVENTD_TOKEN_FILE"
       || name == "EVENTD_CA" || name.starts_with("EVENTD_LOG_")
-      || name == "EVENTD_BIN_DIR" || name == "EVENTD_WITHOUT_ROOT")
+      || name == "EVENTD_BIN_DIR" || name == "EVENTD_WITHOUT_ROOT"
+      || name == "EVENTD_TEST_KAFKA")
     return true;
   constexpr std::string_view port = "_PORT";
   auto at = name.rfind(port);
@@ -234,6 +235,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   std::vector<std::string> services;
   add_service_options(app, services);
   add_source_options(app, x.settings.sources);
+  add_engine_options(app, x.settings.engines);
   proxy_flags proxy;
   add_proxy_options(app, proxy);
   cluster_flags cluster;
@@ -264,6 +266,8 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   if (auto done = check_web(x.settings.web); !done)
     return done.error();
   if (auto done = check_source_config(x.settings.sources); !done)
+    return done.error();
+  if (auto done = check_engines(x.settings.engines); !done)
     return done.error();
   auto through = check_proxy(proxy);
   if (!through)

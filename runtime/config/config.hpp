@@ -9,6 +9,7 @@
 
 #include "runtime/config/access_config.hpp"
 #include "runtime/config/cluster_config.hpp"
+#include "runtime/config/engine_config.hpp"
 #include "runtime/config/gateway_limits.hpp"
 #include "runtime/config/proxy_config.hpp"
 #include "runtime/config/service_config.hpp"
@@ -34,6 +35,7 @@ struct config {
   proxy_config proxy;           ///< For requests that this node makes.
   actors::service_map services; ///< The same on all nodes.
   source_config sources;
+  actors::engine_flags engines; ///< The same on all nodes. Never log it.
   uint32_t io_threads = 1;
   // From `listen` and `plain_listen`:
   std::string host;
@@ -52,8 +54,9 @@ struct command_line {
 /// Reads flags, environment and file, and checks them together. A variable
 /// `EVENTD_…` that is no option is refused as an unknown flag is, except
 /// `EVENTD_SERVER`, `EVENTD_LOG_…`, what tests are told by (`EVENTD_BIN_DIR`,
-/// `EVENTD_WITHOUT_ROOT`), and what Kubernetes sets by itself where a Service
-/// has the name eventd (`EVENTD_SERVICE_HOST`, `EVENTD_PORT_8080_TCP`…).
+/// `EVENTD_WITHOUT_ROOT`, `EVENTD_TEST_KAFKA`), and what Kubernetes sets by
+/// itself where a Service has the name eventd (`EVENTD_SERVICE_HOST`,
+/// `EVENTD_PORT_8080_TCP`…).
 /// @errors `ec::invalid_config`, naming the flag, variable or line:column.
 result<command_line> parse_command_line(int argc, const char* const* argv);
 

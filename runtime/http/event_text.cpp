@@ -89,8 +89,9 @@ result<read_format> negotiate_read(std::string_view accept) {
 }
 
 void append_events(std::string& out, read_format format,
-                   const event_batch& events, incarnation epoch) {
-  event_json json{events};
+                   const event_batch& events, incarnation epoch,
+                   std::optional<uint32_t> partition) {
+  event_json json{events, partition};
   for (size_t i = 0; i < events.size(); ++i) {
     switch (format) {
     case read_format::batch:
@@ -111,10 +112,13 @@ void append_events(std::string& out, read_format format,
   }
 }
 
-void append_start(std::string& out, incarnation epoch, log_offset next,
-                  bool as_event) {
+std::string id_before(incarnation epoch, log_offset next) {
   auto before = next.value == 0 ? "-1" : std::to_string(next.value - 1);
-  out += "id: " + std::to_string(epoch.value) + ':' + before + '\n';
+  return std::to_string(epoch.value) + ':' + before;
+}
+
+void append_start(std::string& out, std::string_view id, bool as_event) {
+  out.append("id: ").append(id) += '\n';
   if (as_event)
     out += "event: start\ndata:\n";
   out += '\n';

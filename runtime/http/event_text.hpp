@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -27,17 +28,19 @@ result<read_format> negotiate_read(std::string_view accept);
 
 /// Appends the events of a batch as text: for `batch` with commas between and
 /// before, if `out` does not end with the opening bracket; for `sse` with ids
-/// "epoch:offset". Each event carries `eventdoffset` and `eventdtime`. Pure.
+/// "epoch:offset". Each event carries the extensions of `event_json`. Pure.
 void append_events(std::string& out, read_format format,
-                   const event_batch& events, incarnation epoch);
+                   const event_batch& events, incarnation epoch,
+                   std::optional<uint32_t> partition = {});
+
+/// Returns the id of the event before `next`, "epoch:-1" where there is none.
+std::string id_before(incarnation epoch, log_offset next);
 
 /// Appends the id of a stream's begin, before its first event: whoever loses
-/// the connection until then goes on at `next`. The id is that of the event
-/// before, "epoch:-1" where there is none.
+/// the connection until then goes on from there.
 /// @param as_event with an event `start` without data, which the npm package
 ///   `eventsource` needs to take an id, and pages see only if they ask for it
-void append_start(std::string& out, incarnation epoch, log_offset next,
-                  bool as_event);
+void append_start(std::string& out, std::string_view id, bool as_event);
 
 /// Appends one server-sent event with JSON as its data. `name` may be empty.
 void append_sse(std::string& out, std::string_view id, std::string_view name,

@@ -138,7 +138,8 @@ void add_page_headers(std::string& out, std::string_view origin) {
              "Allow, Retry-After, Eventd-Offset, Eventd-Count, "
              "Eventd-Duplicates, Eventd-Epoch, Eventd-Earliest-Offset, "
              "Eventd-End-Offset, Eventd-Next-Offset, Eventd-Member, "
-             "Eventd-Kept-Number, Location, Preference-Applied");
+             "Eventd-Kept-Number, Eventd-Partition, Location, "
+             "Preference-Applied");
 }
 
 void add_preflight_headers(std::string& out,

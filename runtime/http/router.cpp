@@ -271,7 +271,8 @@ const http_route& router::fallback_for(std::string_view method) const {
 void router::route_by_host(std::string_view method, std::string_view host,
                            routed& out) const {
   auto key = actors::channel_of_host(host);
-  if (!key)
+  // A name with a space would be that of a partition.
+  if (!key || key->find(' ') != key->npos)
     return refuse(fallback_for(method), out);
   auto& x = out.request;
   x.text = std::make_unique<std::string>(std::move(*key));

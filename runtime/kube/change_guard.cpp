@@ -59,6 +59,11 @@ access::action creating_token(const http_session& session,
     account};
 }
 
+/// A topic belongs to no namespace, so only a ClusterRoleBinding gives this.
+access::action adopting_topics() {
+  return {"adopt", "eventd.dev", "topics", "", "", ""};
+}
+
 bool needs_preview(http_session& session, const actors::object_request& x) {
   const auto& caller = *session.caller();
   const auto& kind = *session.request().kind;
@@ -252,7 +257,8 @@ task<result<access::token_key>> await_signing_key(http_session& session) {
 }
 
 task<result<actors::object_response>>
-change_if_allowed(http_session& session, const actors::object_request& change) {
+change_if_allowed(http_session& session, actors::object_request change) {
+  change.is_by_administrator = session.caller()->may(adopting_topics());
   if (session.worker().shared().authority.targets())
     if (auto given = actors::parse_json(change.body))
       if (auto ok = check_urls(session, *given); !ok)

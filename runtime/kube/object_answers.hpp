@@ -24,7 +24,7 @@ task<result<access::token_key>> await_signing_key(http_session& session);
 
 /// Asks the STORE for the change, if the caller's rights allow its result.
 task<result<actors::object_response>>
-change_if_allowed(http_session& session, const actors::object_request& change);
+change_if_allowed(http_session& session, actors::object_request change);
 
 task<> answer_read(http_session& session);
 task<> answer_change(http_session& session);

@@ -11,6 +11,7 @@
 
 #include <unistd.h>
 
+#include "actors/protocol/partition.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::runtime {
@@ -171,15 +172,26 @@ void gauges(page& out, std::string_view name, std::string_view help,
     out.sample(name, labels, std::to_string(get(*item)));
 }
 
+std::string name_label(const std::string& label, const std::string& space,
+                       std::string_view name) {
+  return label + "=\""
+         + escape_label(space + '/' + std::string{actors::whole_name(name)})
+         + '"';
+}
+
+std::string partition_label(std::string_view name) {
+  auto number = actors::partition_in(name);
+  return number ? ",partition=\"" + std::to_string(*number) + '"' : "";
+}
+
 void channel_figures(page& out, const std::vector<channel_status>& all) {
   std::vector<std::pair<std::string, const channel_status*>> items;
   for (const auto& x : all) {
     if (items.size() >= limits::metric_channels_max)
       break;
-    items.emplace_back(
-      "channel=\"" + escape_label(x.info.namespace_name + '/' + x.info.name)
-        + '"',
-      &x);
+    items.emplace_back(name_label("channel", x.info.namespace_name, x.info.name)
+                         + partition_label(x.info.name),
+                       &x);
   }
   gauges(out, "eventd_channel_end_offset", "Offset of the next event.", items,
          [](const auto& x) { return x.end.value; });
@@ -195,11 +207,11 @@ void subscription_figures(page& out,
   for (const auto& x : all) {
     if (items.size() >= limits::metric_channels_max)
       break;
-    items.emplace_back(
-      "subscription=\"" + escape_label(x.namespace_name + '/' + x.name)
-        + "\",channel=\"" + escape_label(x.namespace_name + '/' + x.channel)
-        + '"',
-      &x);
+    items.emplace_back(name_label("subscription", x.namespace_name, x.name)
+                         + ','
+                         + name_label("channel", x.namespace_name, x.channel)
+                         + partition_label(x.name),
+                       &x);
   }
   gauges(
     out, "eventd_subscription_lag_events",

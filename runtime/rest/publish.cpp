@@ -17,8 +17,10 @@ namespace {
 task<> answer_stored(http_session& session,
                      const actors::append_result& stored) {
   auto& out = session.begin(202);
-  if (stored.stored + stored.duplicates > 0)
+  if (stored.has_offset && stored.stored + stored.duplicates > 0)
     add_header(out, "Eventd-Offset", stored.first.value);
+  if (stored.partition)
+    add_header(out, "Eventd-Partition", uint64_t{*stored.partition});
   add_header(out, "Eventd-Count", uint64_t{stored.stored});
   if (stored.duplicates > 0)
     add_header(out, "Eventd-Duplicates", uint64_t{stored.duplicates});

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "runtime/bus/channel_follower.hpp"
+#include "runtime/bus/problem.hpp"
 #include "runtime/bus/read_query.hpp"
 #include "runtime/http/event_stream.hpp"
 #include "runtime/http/event_text.hpp"
@@ -54,7 +55,8 @@ private:
   bus& bus_;
   const read_format format_;
   const read_query query_;
-  const std::string channel_; ///< "namespace/name".
+  std::string channel_; ///< As `found_log::key`.
+  std::optional<uint32_t> partition_;
   incarnation epoch_;
   log_offset earliest_;
   log_offset end_;
@@ -68,15 +70,18 @@ private:
 };
 
 task<result<void>> read_job::resolve() {
-  auto status = co_await bus_.status_of(channel_);
-  if (!status)
-    co_return status.error();
-  epoch_ = status->info.epoch;
-  earliest_ = status->earliest;
-  end_ = status->end;
+  auto log = co_await bus_.find_log(channel_, query_.partition);
+  if (!log)
+    co_return log.error();
+  const auto& status = log->status;
+  channel_ = log->key;
+  partition_ = log->partition;
+  epoch_ = status.info.epoch;
+  earliest_ = status.earliest;
+  end_ = status.end;
   known_ = true;
   auto begin = query_.from;
-  if (resumes_ && status->info.in_memory && *query_.epoch != epoch_.value) {
+  if (resumes_ && status.info.in_memory && *query_.epoch != epoch_.value) {
     // What it had ended with the memory of a node. An EventSource would take a
     // 410 as the end for good.
     begin = {position::kind::earliest, 0};
@@ -87,7 +92,7 @@ task<result<void>> read_job::resolve() {
                       "another channel; its epoch is "
                         + std::to_string(epoch_.value),
                       "epoch"};
-  auto from = co_await bus_.find_offset(channel_, *status, begin);
+  auto from = co_await bus_.find_offset(channel_, status, begin);
   if (!from)
     co_return from.error();
   next_ = *from;
@@ -98,7 +103,7 @@ task<result<void>> read_job::resolve() {
   if (next_ > end_)
     co_return beyond_the_end(next_, end_);
   if (query_.to) {
-    auto to = co_await bus_.find_offset(channel_, *status, *query_.to);
+    auto to = co_await bus_.find_offset(channel_, status, *query_.to);
     if (!to)
       co_return to.error();
     stop_ = *to;
@@ -136,23 +141,27 @@ task<result<bool>> read_job::next_piece() {
   auto moved = page->next > next_;
   for (const auto& batch : page->batches)
     take(batch);
+  if (left_ > 0) // What remains of the piece are holes.
+    next_ = std::max(next_, std::min(page->next, stop_));
   earliest_ = page->earliest;
   end_ = page->end;
   co_return moved;
 }
 
 void read_job::take(const event_batch& batch) {
-  if (query_.filter.takes_all()) {
-    append_events(text_, format_, batch, epoch_);
-    left_ -= std::min<uint64_t>(left_, batch.size());
+  if (query_.filter.takes_all() && batch.end_offset() <= stop_
+      && batch.size() <= left_) {
+    append_events(text_, format_, batch, epoch_, partition_);
+    left_ -= batch.size();
     told_ = next_ = batch.end_offset();
     return;
   }
-  for (size_t i = 0; i < batch.size() && !is_full(); ++i) {
-    next_ = next_ + 1;
+  for (size_t i = 0;
+       i < batch.size() && left_ > 0 && batch.first_offset + i < stop_; ++i) {
+    next_ = batch.first_offset + (i + 1);
     if (!query_.filter.matches(batch[i]))
       continue;
-    append_events(text_, format_, batch.slice(i, i + 1), epoch_);
+    append_events(text_, format_, batch.slice(i, i + 1), epoch_, partition_);
     --left_;
     told_ = next_;
   }
@@ -160,7 +169,8 @@ void read_job::take(const event_batch& batch) {
 
 /// Tells an EventSource where to resume, without giving it an event.
 void read_job::tell_place(std::string& out, log_offset next) {
-  append_start(out, epoch_, next, !session_.header("sec-fetch-mode").empty());
+  append_start(out, id_before(epoch_, next),
+               !session_.header("sec-fetch-mode").empty());
 }
 
 /// Reads until there is a page's worth, the end or the limit is reached.
@@ -219,8 +229,12 @@ task<> read_job::answer_page() {
 }
 
 task<> read_job::run() {
-  if (auto ok = co_await resolve(); !ok)
+  if (auto ok = co_await resolve(); !ok) {
+    if (format_ == read_format::sse && !query_.partition
+        && partitions_in(ok.error()) > 1)
+      co_return co_await stream_partitions(session_, partitions_in(ok.error()));
     co_return co_await fail(ok.error());
+  }
   if (format_ == read_format::batch)
     text_ = "[";
   else if (format_ == read_format::sse && !resumes_)
@@ -228,7 +242,9 @@ task<> read_job::run() {
   auto begin = told_ = next_;
   if (auto ok = co_await fill_page(); !ok)
     co_return co_await fail(ok.error());
-  bool waits = next_ == begin && query_.wait_ms > 0 && !is_full();
+  // Holes are no reason to answer before the time is over.
+  auto reached = query_.filter.takes_all() ? told_ : next_;
+  bool waits = reached == begin && query_.wait_ms > 0 && !is_full();
   if (format_ == read_format::batch) {
     if (waits) {
       auto more = co_await wait_for_more(query_.wait_ms);
@@ -264,8 +280,9 @@ task<> read_job::stream_lines() {
       co_return;
     trailer.clear();
     add_header(trailer, "Eventd-Next-Offset", next_.value);
-    // A filter may skip events for hours, and then no write would ever fail.
-    if (text.empty() && !query_.filter.takes_all()
+    // A filter may skip events for hours, and an engine may give none. Then no
+    // write would ever fail.
+    if (text.empty() && (partition_ || !query_.filter.takes_all())
         && session_.has_client_left())
       co_return;
     more = co_await next_piece();
@@ -283,7 +300,8 @@ task<> read_job::stream_lines() {
 task<> read_job::stream_events() {
   event_stream out{session_};
   channel_follower follower{bus_, channel_, query_.filter};
-  follower.take_over(epoch_, next_, stop_, told_ != next_);
+  follower.take_over({channel_, epoch_, next_, partition_}, stop_,
+                     told_ != next_);
   const auto& next = follower.place().next;
   auto epoch = std::to_string(epoch_.value) + ':';
   follower.on_event = [&](feed_page& page, size_t i) {
@@ -322,7 +340,9 @@ task<> handle_read(http_session& session) {
     co_return co_await session.fail(query.error());
   auto last_id = session.header("last-event-id");
   if (*format == read_format::sse && !last_id.empty()) {
-    auto id = parse_event_id(last_id);
+    // If it lists several partitions, `stream_partitions` reads the others.
+    auto id = parse_event_id(
+      query->partition ? last_id : last_id.substr(0, last_id.find(',')));
     if (!id)
       co_return co_await session.fail({ec::invalid_request,
                                        "Last-Event-ID must be epoch:offset",

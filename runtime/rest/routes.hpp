@@ -13,6 +13,9 @@ namespace eventd::runtime {
 task<> handle_events(http_session& session);
 task<> handle_hook(http_session& session);
 task<> handle_read(http_session& session);
+
+/// Answers a read of server-sent events that names none of several partitions.
+task<> stream_partitions(http_session& session, uint32_t partitions);
 task<> handle_pause(http_session& session);
 task<> handle_resume(http_session& session);
 task<> handle_seek(http_session& session);

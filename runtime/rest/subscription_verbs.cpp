@@ -4,6 +4,7 @@
 #include <boost/json/serialize.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
 #include "runtime/api/shown.hpp"
 #include "runtime/http/http_session.hpp"
@@ -62,25 +63,96 @@ task<> set_paused(http_session& session, bool paused) {
   co_await session.finish(*text);
 }
 
-task<result<log_offset>> seek(http_session& session, position to) {
-  auto& worker = session.worker();
-  auto& asks = worker.bus().asks();
+/// One SUBSCRIPTION that a seek moves.
+struct seek_step {
+  actors::subscription_actor subscription;
+  std::string log; ///< The key of the channel or partition that it follows.
+  log_offset to = {};
+};
+
+/// Returns one step for each partition, in their order.
+task<result<std::vector<seek_step>>> find_seek_steps(http_session& session) {
+  auto& asks = session.bus().asks();
+  const auto& catalog = session.worker().shared().wiring.catalog;
   std::string key{session.request().key};
-  auto subscription = co_await asks.ask(worker.shared().wiring.catalog,
-                                        actors::atom::lookup_v, key);
-  if (!subscription)
-    co_return subscription.error();
-  auto status = co_await asks.ask(*subscription, actors::atom::status_v);
+  auto first = co_await asks.ask(catalog, actors::atom::lookup_v, key);
+  if (!first)
+    co_return first.error();
+  auto status = co_await asks.ask(*first, actors::atom::status_v);
   if (!status)
     co_return status.error();
-  auto channel = status->namespace_name + '/' + status->channel;
-  auto log = co_await session.bus().status_of(channel);
-  if (!log)
-    co_return log.error();
-  auto offset = co_await session.bus().find_offset(channel, *log, to);
-  if (!offset)
-    co_return offset.error();
-  co_return co_await asks.ask(*subscription, actors::atom::seek_v, *offset);
+  auto log = status->namespace_name + '/' + status->channel;
+  std::vector<seek_step> all;
+  all.push_back({*first, log});
+  for (uint32_t i = 1; actors::partition_in(log) && i < actors::partitions_max;
+       ++i) {
+    auto name = actors::partition_name(key, i);
+    auto other = co_await asks.ask(catalog, actors::atom::lookup_v, name);
+    if (!other && other.error() == ec::not_found)
+      break;
+    if (!other)
+      co_return other.error();
+    all.push_back({*other, actors::partition_name(actors::whole_name(log), i)});
+  }
+  co_return all;
+}
+
+/// Finds all offsets first, so that an engine which is away leaves all
+/// partitions where they are.
+task<result<std::vector<seek_step>>> seek(http_session& session,
+                                          seek_query query) {
+  auto all = co_await find_seek_steps(session);
+  if (!all)
+    co_return all;
+  auto count = static_cast<uint32_t>(all->size());
+  if (query.partition ? *query.partition >= count
+                      : count > 1 && query.to.what == position::kind::offset)
+    co_return actors::needs_partition(count);
+  if (query.partition)
+    *all = {(*all)[*query.partition]};
+  auto& on = session.bus();
+  for (auto& x : *all) {
+    auto log = co_await on.status_of(x.log);
+    if (!log)
+      co_return log.error();
+    auto offset = co_await on.find_offset(x.log, *log, query.to);
+    if (!offset)
+      co_return offset.error();
+    x.to = *offset;
+  }
+  for (size_t i = 0; i < all->size(); ++i) {
+    auto& x = (*all)[i];
+    auto offset
+      = co_await on.asks().ask(x.subscription, actors::atom::seek_v, x.to);
+    if (!offset) {
+      failure why = offset.error();
+      if (i > 0)
+        why.detail
+          += "; only the partitions below " + std::to_string(i) + " were moved";
+      co_return why;
+    }
+    x.to = *offset;
+  }
+  co_return all;
+}
+
+std::string seek_answer(std::string_view key,
+                        const std::vector<seek_step>& all) {
+  boost::json::array partitions;
+  for (const auto& x : all) {
+    auto partition = actors::partition_in(x.log);
+    spdlog::info("subscription {} goes on from offset {}{}", key, x.to.value,
+                 partition ? " of partition " + std::to_string(*partition)
+                           : "");
+    if (partition)
+      partitions.push_back(
+        boost::json::object{{"partition", *partition}, {"offset", x.to.value}});
+  }
+  boost::json::object made;
+  made["offset"] = all.front().to.value;
+  if (!partitions.empty())
+    made["partitions"] = std::move(partitions);
+  return boost::json::serialize(made);
 }
 
 } // namespace
@@ -94,15 +166,13 @@ task<> handle_resume(http_session& session) {
 }
 
 task<> handle_seek(http_session& session) {
-  auto to = parse_seek_query(session.request().query);
-  if (!to)
-    co_return co_await session.fail(to.error());
-  auto offset = co_await seek(session, *to);
-  if (!offset)
-    co_return co_await session.fail(offset.error());
-  spdlog::info("subscription {} goes on from offset {}", session.request().key,
-               offset->value);
-  auto text = "{\"offset\":" + std::to_string(offset->value) + '}';
+  auto query = parse_seek_query(session.request().query);
+  if (!query)
+    co_return co_await session.fail(query.error());
+  auto moved = co_await seek(session, *query);
+  if (!moved)
+    co_return co_await session.fail(moved.error());
+  auto text = seek_answer(session.request().key, *moved);
   add_header(session.begin(200), "Content-Type", "application/json");
   co_await session.finish(text);
 }

@@ -54,10 +54,11 @@ open_bare(http_session& session) {
   if (query->to || query->limit || query->wait_ms > 0)
     co_return failure{
       ec::invalid_request,
-      "a WebSocket takes the parameters from, epoch and filter"};
+      "a WebSocket takes the parameters from, epoch, filter and partition"};
   auto x = std::make_shared<channel_follower>(
     session.bus(), std::string{session.request().key}, query->filter);
-  if (auto ok = co_await x->open(query->from, query->epoch); !ok)
+  if (auto ok = co_await x->open(query->from, query->epoch, query->partition);
+      !ok)
     co_return ok.error();
   if (!x->gap().empty())
     co_return gap_of(*x);

@@ -65,6 +65,8 @@ void read_subscribe(json_fields& in, client_message& x) {
     = checked(in, "from", parse_position(in.word("from").value_or("latest")));
   if (auto text = in.text("filter"))
     x.query.filter = checked(in, "filter", actors::event_filter::parse(*text));
+  if (auto number = in.number("partition", 0, UINT32_MAX))
+    x.query.partition = static_cast<uint32_t>(*number);
   auto last = in.word("recover");
   if (!last)
     return;

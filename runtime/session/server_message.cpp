@@ -63,6 +63,10 @@ server_message& server_message::raw(std::string_view name,
   return *this;
 }
 
+server_message& server_message::partition(std::optional<uint32_t> x) {
+  return x ? number("partition", *x) : *this;
+}
+
 server_message& server_message::data(const actors::call_body& x) {
   write_body(out_, "data", x);
   return *this;
@@ -82,6 +86,17 @@ std::string error_message(const message_tag& tag, const failure& why,
   if (ends_stream)
     out.raw("ended", "true");
   return out.end(problem_json(why, http_status(why.code)));
+}
+
+std::string published_message(const message_tag& tag,
+                              const actors::append_result& x) {
+  server_message out{"published", tag};
+  if (x.has_offset && x.stored + x.duplicates > 0)
+    out.number("offset", x.first.value);
+  return out.partition(x.partition)
+    .number("count", x.stored)
+    .number("duplicates", x.duplicates)
+    .end();
 }
 
 std::string job_message(const message_tag& tag, const actors::group_job& x,

@@ -24,6 +24,8 @@ public:
   server_message& string(std::string_view name, std::string_view value);
   server_message& number(std::string_view name, uint64_t value);
   server_message& raw(std::string_view name, std::string_view json);
+  /// Adds nothing for a channel that is in no engine.
+  server_message& partition(std::optional<uint32_t> x);
   server_message& data(const actors::call_body& x);
 
   /// @param more a JSON object whose members are added, if it is not empty
@@ -36,6 +38,9 @@ private:
 
 std::string error_message(const message_tag& tag, const failure& why,
                           bool ends_stream = false);
+
+std::string published_message(const message_tag& tag,
+                              const actors::append_result& x);
 
 /// Returns an `event`, `call` or `cancel` for a member.
 std::string job_message(const message_tag& tag, const actors::group_job& x,

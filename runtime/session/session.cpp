@@ -62,8 +62,7 @@ private:
   result<void> control_stream(client_message& x, size_t bytes);
   void end_stream(stream& x);
   task<> run_stream(std::shared_ptr<stream> x, task<result<void>> work);
-  task<result<void>> subscribe(stream& x, position from,
-                               std::optional<uint64_t> epoch);
+  task<result<void>> subscribe(stream& x, read_query query);
   task<result<void>> join(stream& x, std::string previous_lease);
   task<result<void>> watch(stream& x, member_watch members);
   task<> run_request(message_tag tag, size_t bytes, task<result<void>> work);
@@ -194,7 +193,7 @@ result<void> v1_session::begin_stream(client_message& x) {
   auto& asked = x.request;
   if (x.op == session_op::subscribe) {
     made->follower.emplace(bus_, x.channel, x.query.filter, x.credit);
-    start(run_stream(made, subscribe(*made, x.query.from, x.query.epoch)));
+    start(run_stream(made, subscribe(*made, std::move(x.query))));
   } else if (x.op == session_op::join) {
     const auto& verb = std::get<actors::group_verb::join>(asked.verb);
     made->member = std::make_shared<session_member>(bus_, socket_, asked.group,
@@ -250,17 +249,19 @@ task<> v1_session::run_stream(std::shared_ptr<stream> x,
   end_stream(*x);
 }
 
-task<result<void>> v1_session::subscribe(stream& x, position from,
-                                         std::optional<uint64_t> epoch) {
+task<result<void>> v1_session::subscribe(stream& x, read_query query) {
   auto& follower = *x.follower;
-  if (auto ok = co_await follower.open(from, epoch); !ok || x.has_ended)
+  auto ok = co_await follower.open(query.from, query.epoch, query.partition);
+  if (!ok || x.has_ended)
     co_return ok;
   const auto& at = follower.place();
   auto tell_place = [&](std::string_view op) {
+    auto has_recovered = query.epoch && follower.gap().empty();
     send(server_message{op, x.tag}
+           .partition(at.partition)
            .string("epoch", std::to_string(at.epoch.value))
            .number("from", at.next.value)
-           .raw("recovered", epoch && follower.gap().empty() ? "true" : "false")
+           .raw("recovered", has_recovered ? "true" : "false")
            .string("gap", follower.gap())
            .end());
   };
@@ -268,6 +269,7 @@ task<result<void>> v1_session::subscribe(stream& x, position from,
   follower.on_gap = [&] { tell_place("gap"); };
   follower.on_event = [&](feed_page& page, size_t i) {
     send(server_message{"event", x.tag}
+           .partition(at.partition)
            .number("offset", at.next.value)
            .raw("event", page.json(i))
            .end());
@@ -346,12 +348,7 @@ task<result<void>> v1_session::publish(message_tag tag, std::string channel,
   auto stored = co_await bus_.publish(channel, event);
   if (!stored)
     co_return stored.error();
-  server_message out{"published", tag};
-  if (stored->stored + stored->duplicates > 0)
-    out.number("offset", stored->first.value);
-  send(out.number("count", stored->stored)
-         .number("duplicates", stored->duplicates)
-         .end());
+  send(published_message(tag, *stored));
   co_return result<void>{};
 }
 

@@ -52,9 +52,27 @@ TEST_CASE_METHOD(
   "a follower jumps over a gap, unless it is to stop at failures", "[bus]") {
   for (const auto* id : {"a", "b", "c"})
     REQUIRE(publish(id));
-  follower.take_over(incarnation{6}, log_offset{1}, log_offset{2}, false);
+  follower.take_over({"prod/orders", incarnation{6}, log_offset{1}},
+                     log_offset{2}, false);
   CHECK(run(follower.run_until_failure(client)).error() == ec::epoch_mismatch);
   CHECK(seen == "");
   CHECK(run(follower.run(client)));
   CHECK(seen == "epochab");
+}
+
+TEST_CASE_METHOD(follower_fixture, "a follower moves over holes", "[bus]") {
+  log->holes = {0, 2, 4};
+  for (const auto* id : {"a", "b", "c", "d", "e"})
+    REQUIRE(publish(id));
+  follower.on_event = [&](feed_page&, size_t) {
+    seen += std::to_string(follower.place().next.value);
+  };
+  // The second read finds nothing but a hole.
+  for (auto from : {log_offset{0}, log_offset{4}}) {
+    follower.take_over({"prod/orders", incarnation{7}, from}, log_offset{5},
+                       false);
+    CHECK(run(follower.run(client)));
+    CHECK(follower.place().next == log_offset{5});
+  }
+  CHECK(seen == "13");
 }

@@ -70,10 +70,11 @@ TEST_CASE("a parameter that can not be used is refused by its name",
   }
 }
 
-TEST_CASE("a seek takes the parameter to and nothing else",
+TEST_CASE("a seek takes the parameters to and partition, and nothing else",
           "[gateway][read_query]") {
-  CHECK(*parse_seek_query("to=5") == position{position::kind::offset, 5});
-  CHECK(parse_seek_query("to=earliest")->what == position::kind::earliest);
+  CHECK(parse_seek_query("to=5")->to == position{position::kind::offset, 5});
+  CHECK(parse_seek_query("to=earliest")->to.what == position::kind::earliest);
+  CHECK(parse_seek_query("to=5&partition=2")->partition == 2U);
   CHECK(parse_seek_query("").error().field == "to");
   CHECK(parse_seek_query("to=5&from=1").error().field == "from");
   CHECK(parse_seek_query("to=soon").error().field == "to");

@@ -47,11 +47,11 @@ TEST_CASE("a server-sent event has its epoch and offset as id",
 TEST_CASE("a stream begins with the id of the event before",
           "[gateway][event_text]") {
   std::string out;
-  append_start(out, incarnation{3}, log_offset{42}, false);
-  append_start(out, incarnation{3}, log_offset{0}, false);
+  append_start(out, id_before(incarnation{3}, log_offset{42}), false);
+  append_start(out, id_before(incarnation{3}, log_offset{0}), false);
   CHECK(out == "id: 3:41\n\nid: 3:-1\n\n");
   std::string as_event;
-  append_start(as_event, incarnation{3}, log_offset{42}, true);
+  append_start(as_event, id_before(incarnation{3}, log_offset{42}), true);
   CHECK(as_event == "id: 3:41\nevent: start\ndata:\n\n");
 }
 

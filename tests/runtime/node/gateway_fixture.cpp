@@ -87,8 +87,9 @@ fake_channel(fake_channel_self self, std::shared_ptr<fake_log> log) {
         return to_caf(*log->read_refusal);
       actors::read_result out;
       auto at = what.from.value;
-      while (at < log->end() && out.batches.size() < what.events_max)
-        out.batches.push_back(log->events[at++ - log->earliest]);
+      for (; at < log->end() && out.batches.size() < what.events_max; ++at)
+        if (!log->holes.contains(at))
+          out.batches.push_back(log->events[at - log->earliest]);
       out.next = log_offset{at};
       out.earliest = log_offset{log->earliest};
       out.end = log_offset{log->end()};
@@ -118,7 +119,7 @@ fake_channel(fake_channel_self self, std::shared_ptr<fake_log> log) {
       actors::channel_status out;
       out.info.epoch = incarnation{log->epoch};
       out.info.namespace_name = "prod";
-      out.info.name = "orders";
+      out.info.name = log->name;
       out.info.in_memory = log->in_memory;
       out.earliest = log_offset{log->earliest};
       out.end = log_offset{log->end()};

@@ -8,6 +8,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -47,6 +48,8 @@ make_event(const std::string& id, const std::string& data = "{\"a\":1}",
 struct fake_log {
   std::mutex mutex;
   std::vector<event_batch> events; ///< One each, from offset `earliest`.
+  std::set<uint64_t> holes;    ///< Reads leave out the events at these offsets.
+  std::string name = "orders"; ///< As its status has it.
   uint64_t earliest = 0;
   uint64_t epoch = 7;
   bool in_memory = false;

@@ -273,3 +273,33 @@ TEST_CASE_METHOD(gateway_fixture,
   CHECK(get("/healthz").status == 200);
   CHECK(post("/prod/orders", event_headers("a")).status == 202);
 }
+
+TEST_CASE_METHOD(gateway_fixture, "a read of a partition moves over holes",
+                 "[gateway][read]") {
+  log->holes = {1, 2, 4};
+  log->name = "orders 0";
+  store(5);
+  auto out = get(events);
+  auto page = boost::json::parse(out.body).as_array();
+  REQUIRE(page.size() == 2);
+  CHECK(page[1].at("eventdoffset") == "3");
+  CHECK(page[1].at("eventdpartition") == "0");
+  CHECK(out.header("eventd-next-offset") == "5");
+  out = get(events + "?from=1&to=3");
+  CHECK(out.body == "[]");
+  CHECK(out.header("eventd-next-offset") == "3");
+  CHECK(get(events + "?limit=2").header("eventd-next-offset") == "4");
+}
+
+TEST_CASE_METHOD(gateway_fixture, "a local log has only the partition 0",
+                 "[gateway][read]") {
+  store(2);
+  CHECK(get(events + "?partition=0").body == get(events).body);
+  auto out = get(events + "?partition=1");
+  CHECK(out.status == 400);
+  CHECK(out.body.ends_with(R"("field":"partition","partitions":1})"));
+  CHECK(
+    post("/v1/namespaces/prod/subscriptions/billing/seek?to=1&partition=1", "")
+      .body
+    == out.body);
+}
