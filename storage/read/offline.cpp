@@ -3,12 +3,14 @@
 
 #include "storage/read/offline.hpp"
 
+#include <map>
 #include <optional>
 
 #include <rocksdb/env.h>
 
 #include "storage/log/clock_steps.hpp"
 #include "storage/log/records.hpp"
+#include "storage/model/words.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/read/channel_reader.hpp"
 #include "storage/rocks/database.hpp"
@@ -43,6 +45,35 @@ private:
   rocksdb::FileLock* lock_ = nullptr;
 };
 
+/// Returns the member `status.eventd` of a stored object, without its braces.
+/// Storage has no JSON parser. The text is compact, and that member is flat.
+std::string_view own_status_in(std::string_view document) {
+  constexpr std::string_view head = R"("eventd":{)";
+  auto at = document.rfind(head);
+  if (at == std::string_view::npos)
+    return {};
+  document.remove_prefix(at + head.size());
+  return document.substr(0, document.find('}'));
+}
+
+/// Notes the channels whose events are in an engine. Their rows are empty.
+void note_engines(const shard_state& state,
+                  std::map<uint64_t, std::string_view>& engines) {
+  constexpr std::string_view id_head = R"("id":)";
+  for (const auto& [key, row] : state.resources()) {
+    auto status = own_status_in(*row.document);
+    auto at = status.find(id_head);
+    if (at == std::string_view::npos)
+      continue;
+    auto rest = status.substr(at + id_head.size());
+    auto id = parse_number(rest.substr(0, rest.find(',')));
+    if (id && status.find(R"("engine":"kafka")") != std::string_view::npos)
+      engines[*id] = "Kafka";
+    if (id && status.find(R"("engine":"jetstream")") != std::string_view::npos)
+      engines[*id] = "NATS JetStream";
+  }
+}
+
 } // namespace
 
 struct offline_reader::impl {
@@ -53,6 +84,7 @@ struct offline_reader::impl {
   std::vector<event_batch> beyond; ///< Not applied when the node stopped.
   std::optional<channel_reader> reader;
   clock_steps steps;
+  std::map<uint64_t, std::string_view> engines; ///< By the id of a channel.
 
   result<bool> find(shard_id shard, const std::string& namespace_name,
                     const std::string& name);
@@ -81,11 +113,19 @@ result<bool> offline_reader::impl::find(shard_id shard,
                                  *record.payload, ignored);
         !done)
       return done.error();
+  // Shard 0 has the objects, and is looked at first.
+  note_engines(*state, engines);
   for (const auto& [id, x] : state->channels())
     if (x.namespace_name == namespace_name && x.name == name)
       row = x;
   if (row.name.empty())
     return false;
+  if (auto engine = engines.find(row.id.value); engine != engines.end())
+    return failure{ec::invalid_request,
+                   "the events of " + namespace_name + "/" + name + " are in "
+                     + std::string{engine->second}
+                     + ", not in the data directory: start the node, and read "
+                       "them with --server"};
   // Without them a time may mean an event that is too old, and none is missed.
   if (auto kept
       = clock_steps::decode(state->cursor_of(clock_steps::row_of(row.id)));

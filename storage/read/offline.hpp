@@ -21,7 +21,8 @@ namespace eventd::storage {
 class offline_reader {
 public:
   /// @errors `ec::not_found` (no database, no such channel),
-  ///   `ec::data_dir_in_use` (a node runs on it), `ec::corrupt_store`
+  ///   `ec::data_dir_in_use` (a node runs on it), `ec::corrupt_store`,
+  ///   `ec::invalid_request` (the events are in an engine)
   static result<std::unique_ptr<offline_reader>>
   open(const std::string& path, const std::string& namespace_name,
        const std::string& name);

@@ -138,3 +138,62 @@ test('a token is sent in base64url, unless it comes after close()', async (t) =>
   await turn();
   assert.deepEqual(offers, [['eventd.v1', 'base64url.bearer.authorization.k8s.io.Pz8_Pj4-YQ']]);
 });
+
+/** Subscribes, and lets the test answer for each partition. */
+function subscribed(t, options) {
+  const { client, sent, say } = setUp(t, {}, { retryMsMax: 5 });
+  const positions = [];
+  const ends = [];
+  const stream = client.subscribe('a/b', (_, at) => positions.push(at),
+    { onEnd: (error) => ends.push(error.status), ...options });
+  const opening = (partition) =>
+    sent.findLast((x) => x.op === 'subscribe' && x.partition === partition);
+  const answer = (partition, message) =>
+    say({ ...message, sid: opening(partition).sid });
+  const refuse = (partition, partitions) => answer(partition, { op: 'error',
+    ended: true, status: 400, type: 'invalid_request', partitions });
+  return { client, sent, stream, positions, ends, opening, answer, refuse };
+}
+
+test('it follows all partitions, and those that are added', async (t) => {
+  const { client, sent, stream, positions, opening, answer, refuse }
+    = subscribed(t);
+  await refuse(undefined, 2);
+  assert.equal(opening(1).from, undefined);
+  await answer(0, { op: 'granted', epoch: '3', from: 5 });
+  await answer(1, { op: 'granted', epoch: '4', from: 0 });
+  await stream.ready;
+  await answer(1, { op: 'event', offset: 7, event: {} });
+  await becomes(() => opening().sid > opening(1).sid);
+  await refuse(undefined, 3);
+  assert.equal(opening(2).from, 'earliest');
+  await answer(0, { op: 'event', offset: 9, event: {} });
+  assert.deepEqual(positions, ['3:4,4:7', '3:9,4:7,earliest']);
+  assert.deepEqual(client.errors, []);
+  stream.close();
+  const closed = sent.filter((x) => x.op === 'unsubscribe').map((x) => x.sid);
+  assert.ok([0, 1, 2].every((x) => closed.includes(opening(x).sid)));
+});
+
+test('each partition resumes at its own place', async (t) => {
+  const stored = subscribed(t, { recover: '3:9,4:7' });
+  await stored.refuse(undefined, 3);
+  const placesOf = ({ opening }) =>
+    [0, 1, 2].map((x) => opening(x).recover ?? opening(x).from);
+  assert.deepEqual(placesOf(stored), ['3:9', '4:7', 'earliest']);
+  const grown = subscribed(t, { from: 5 });
+  await grown.answer(undefined, { op: 'granted', epoch: '3', from: 5 });
+  await grown.refuse(undefined, 3);
+  assert.deepEqual(placesOf(grown), ['3:4', 'earliest', 'earliest']);
+});
+
+test('a refused partition or offset ends the subscription', async (t) => {
+  for (const options of [{ partition: 7 }, { from: 5 }, {}]) {
+    const { stream, ends, refuse } = subscribed(t, options);
+    await refuse(options.partition, 2);
+    if (!ends.length)
+      await refuse(1, 1);
+    await assert.rejects(stream.ready, { status: 400 });
+    assert.deepEqual(ends, [400]);
+  }
+});

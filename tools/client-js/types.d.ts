@@ -24,7 +24,7 @@ export interface Client {
   /** Resolves when the events are on disk. */
   publish(channel: string, event: NewEvent | NewEvent[],
     options?: RequestOptions): Promise<Published>;
-  /** Calls `onEvent` for one event at a time, in the order of the channel. */
+  /** Calls `onEvent` for one event at a time, in the order of each partition. */
   subscribe(channel: string,
     onEvent: (event: CloudEvent, position: string) => unknown,
     options?: SubscribeOptions): Stream;
@@ -74,7 +74,7 @@ export interface CloudEvent extends NewEvent {
 }
 
 export interface Published {
-  /** Missing for an empty list. */
+  /** Of the first event. Missing for an empty list, and from a sink. */
   offset?: number;
   count: number;
   duplicates: number;
@@ -97,11 +97,13 @@ export interface SubscribeOptions extends StreamOptions {
   /** The `position` of the last event that you have. */
   recover?: string;
   filter?: string;
-  /** How many events may be unfinished in the client; 64 by default. */
+  /** Reads only this partition. Without it, `position` covers all of them. */
+  partition?: number;
+  /** How many events of a partition may be unfinished; 64 by default. */
   credit?: number;
   /** Called if events are missing here. The default is `onError`. */
-  onGap?(gap: { gap: 'trimmed' | 'epoch'; epoch: string; from: number }):
-    unknown;
+  onGap?(gap: { gap: 'trimmed' | 'epoch'; epoch: string; from: number;
+    partition?: number }): unknown;
 }
 
 // -- groups -------------------------------------------------------------------

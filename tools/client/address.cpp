@@ -55,10 +55,11 @@ result<channel_name> parse_channel(std::string_view text) {
 }
 
 result<std::string> publish_path_of(std::string_view text) {
-  for (std::string_view flows : {"/sequences/", "/parallels/"})
-    if (auto at = text.find(flows); at != text.npos
-                                    && is_label(text.substr(0, at))
-                                    && is_label(text.substr(at + flows.size())))
+  for (std::string_view kind :
+       {"/sequences/", "/parallels/", "/kafkasinks/", "/rabbitmqsinks/"})
+    if (auto at = text.find(kind); at != text.npos
+                                   && is_label(text.substr(0, at))
+                                   && is_label(text.substr(at + kind.size())))
       return '/' + std::string{text};
   auto channel = parse_channel(text);
   if (!channel)

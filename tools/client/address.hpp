@@ -63,7 +63,8 @@ struct channel_name {
 /// @errors `ec::invalid_config`: not two DNS labels with a slash between.
 result<channel_name> parse_channel(std::string_view text);
 
-/// Where a channel takes events, or a flow such as NAMESPACE/sequences/NAME.
+/// Where a channel takes events, or a flow or a sink, such as
+/// NAMESPACE/sequences/NAME.
 /// @errors as `parse_channel`
 result<std::string> publish_path_of(std::string_view text);
 

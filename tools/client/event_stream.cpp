@@ -25,7 +25,8 @@ std::string event_range::query() const {
                    {"epoch", epoch},
                    {"limit", limit ? std::to_string(*limit) : ""},
                    {"wait", wait_s ? std::to_string(*wait_s) : ""},
-                   {"filter", filter}});
+                   {"filter", filter},
+                   {"partition", partition ? std::to_string(*partition) : ""}});
 }
 
 result<stream_position> event_stream::open(const channel_name& channel,

@@ -21,6 +21,7 @@ struct event_range {
   std::optional<int64_t> limit = {};
   std::optional<int64_t> wait_s = {}; ///< Unit: s.
   std::string filter = {}; ///< CloudEvents SQL; empty takes all events.
+  std::optional<int64_t> partition = {};
 
   /// Query of the request, with its "?", or empty.
   std::string query() const;

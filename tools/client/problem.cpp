@@ -110,6 +110,8 @@ void read_problem(const json::object& from, failure& out) {
   for (auto key : {"offset", "earliest"})
     if (!out.offset)
       out.offset = number_at(from, key);
+  if (auto count = from.if_contains("partitions"); count && count->is_int64())
+    out.offset = static_cast<uint64_t>(count->get_int64());
 }
 
 } // namespace

@@ -14,7 +14,8 @@ namespace eventd::tools {
 /// Turns an answer that is not 2xx into a failure: from problem+json (RFC
 /// 9457) where `body` is one, or a Kubernetes `Status`, else from the status.
 /// `{"type":"…/not_found","detail":"no channel x"}` with 404 is
-/// `ec::not_found` with detail "no channel x".
+/// `ec::not_found` with detail "no channel x". A number of `partitions` becomes
+/// the failure's `offset`.
 failure failure_of(unsigned status, std::string_view body);
 
 /// `text` with a space for each control character, which a terminal would obey.

@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <cstring>
 #include <iostream>
+#include <mutex>
 #include <utility>
 
 #include "tools/client/command_line.hpp"
@@ -15,6 +16,8 @@
 namespace eventd::eventctl {
 
 namespace {
+
+std::mutex stdout_turn;
 
 void read_field(std::string_view line, sent_event& x) {
   auto read = [line](std::string_view prefix, std::string& value) {
@@ -35,6 +38,7 @@ failure print_stream(tools::event_stream& stream, const follower& who,
       return lines.error();
     if (lines->empty())
       return {ec::unreachable, "the server ended the stream"};
+    std::lock_guard hold{stdout_turn};
     for (auto rest = *lines; !rest.empty();) {
       auto line = rest.substr(0, rest.find('\n'));
       rest.remove_prefix(line.size() + 1);
@@ -59,11 +63,13 @@ failure print_stream(tools::event_stream& stream, const follower& who,
 
 result<void> follow_stream(tools::event_stream& stream, const follower& who) {
   tools::catch_interrupts();
-  auto has_answered = false;
+  auto has_answered = who.has_answered;
   for (tools::retry again;;) {
     auto opened = who.open();
     has_answered = has_answered || opened;
     auto why = opened ? print_stream(stream, who, again) : opened.error();
+    if (who.stop != nullptr && *who.stop)
+      return {};
     // If the server has never answered, the address may be wrong.
     if (!has_answered || !again.wait_after(why))
       return tools::interrupted() ? result<void>{} : why;

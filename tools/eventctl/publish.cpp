@@ -3,6 +3,7 @@
 
 #include "tools/eventctl/commands.hpp"
 
+#include <algorithm>
 #include <iostream>
 #include <memory>
 
@@ -27,7 +28,7 @@ struct publish_options {
   bool structured = false;
 };
 
-/// Prints the offset of each event that was stored now.
+/// Prints the offset of each event that was stored now. A sink tells none.
 void print_offsets(const tools::http_answer& answer) {
   auto first = parse_number(answer.header("Eventd-Offset"));
   auto count = parse_number(answer.header("Eventd-Count")).value_or(1);
@@ -39,6 +40,14 @@ void print_offsets(const tools::http_answer& answer) {
   // The only event of a request was stored before: that copy's offset.
   if (count == 0 && twice == 1)
     count = 1;
+  // In an engine, the others may be in other partitions, or behind the events
+  // of another writer.
+  if (auto partition = parse_number(answer.header("Eventd-Partition"))) {
+    if (count > 1)
+      std::cerr << count << " stored; only the first offset is known, ";
+    std::cerr << "in partition " << *partition << '\n';
+    count = std::min<uint64_t>(count, 1);
+  }
   for (uint64_t i = 0; i < count; ++i)
     std::cout << *first + i << '\n';
   std::cout.flush();
@@ -82,9 +91,11 @@ exit_code publish_lines(tools::http_client& server, const std::string& path,
     auto answer = server.call(tools::batch_request(path, group.joined));
     if (!answer) {
       auto why = in_file(answer.error(), group);
+      // An engine may have stored a part of the batch before it went away.
       std::cerr << "error: " << name << ": " << tools::one_line(why)
-                << "; nothing was stored from line " << group.lines.front()
-                << " on\n";
+                << (is_retryable(why) ? "; nothing was confirmed"
+                                      : "; nothing was stored")
+                << " from line " << group.lines.front() << " on\n";
       return some ? exit_code::partial : tools::exit_code_of(why.code);
     }
     some = true;

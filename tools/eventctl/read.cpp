@@ -3,15 +3,21 @@
 
 #include "tools/eventctl/commands.hpp"
 
+#include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <iostream>
 #include <memory>
+#include <thread>
 #include <utility>
+#include <vector>
 
 #include "runtime/bus/read_query.hpp"
 #include "tools/client/event_stream.hpp"
+#include "tools/client/partitions.hpp"
+#include "tools/client/retry.hpp"
 #include "tools/eventctl/follow.hpp"
 
 namespace eventd::eventctl {
@@ -26,30 +32,74 @@ struct read_options {
   bool follow = false;
 };
 
-/// Sends one request and prints its answer.
-result<void> print_range(tools::event_stream& stream,
-                         const tools::channel_name& channel,
-                         const tools::event_range& range) {
-  if (auto begun = stream.open(channel, range); !begun)
-    return begun.error();
-  for (;;) {
+/// Prints the answer that was opened, and returns the number of its events.
+result<int64_t> print_answer(tools::event_stream& stream) {
+  for (int64_t events = 0;;) {
     auto lines = stream.next();
     if (!lines)
       return lines.error();
     if (lines->empty())
-      return {};
+      return events;
     if (std::fwrite(lines->data(), 1, lines->size(), stdout) != lines->size()
         || std::fflush(stdout) != 0)
       return failure{ec::io_error,
                      std::string{"stdout: "} + std::strerror(errno)};
+    events += std::count(lines->begin(), lines->end(), '\n');
   }
+}
+
+/// Returns the range with its start in one partition.
+tools::event_range in_partition(tools::event_range range, size_t partition,
+                                const tools::partition_span& span) {
+  range.partition = static_cast<int64_t>(partition);
+  range.from = span.from();
+  range.epoch = span.epoch;
+  return range;
+}
+
+/// Prints one partition after the other, up to where each ends now.
+result<void> print_partitions(tools::event_stream& stream,
+                              const tools::channel_name& channel,
+                              tools::event_range range, uint32_t partitions) {
+  if (range.wait_s.value_or(0) > 0)
+    return failure{ec::invalid_request,
+                   channel.text() + " has " + std::to_string(partitions)
+                     + " partitions, and --wait works in one only: name it "
+                       "with --partition, or use --follow"};
+  auto spans = tools::find_spans(stream.client(), channel, range, partitions);
+  if (!spans)
+    return spans.error();
+  for (size_t i = 0; i < spans->size() && range.limit != 0; ++i) {
+    auto one = in_partition(range, i, (*spans)[i]);
+    one.to = std::to_string((*spans)[i].end);
+    auto begun = stream.open(channel, one);
+    auto events = begun ? print_answer(stream) : begun.error();
+    if (!events)
+      return events.error();
+    if (range.limit)
+      *range.limit -= *events;
+  }
+  return {};
+}
+
+result<void> print_range(tools::event_stream& stream,
+                         const tools::channel_name& channel,
+                         const tools::event_range& range) {
+  auto begun = stream.open(channel, range);
+  if (!begun && !range.partition)
+    if (auto partitions = tools::partitions_in(begun.error()); partitions > 0)
+      return print_partitions(stream, channel, range, partitions);
+  auto events = begun ? print_answer(stream) : begun.error();
+  return events ? result<void>{} : events.error();
 }
 
 /// Prints events as they come, also after a restart of the server. It asks for
 /// server-sent events, because only those tell how far a filter has skipped.
-result<void> follow_all(tools::event_stream& stream,
+/// It moves `range` on.
+result<void> follow_one(tools::event_stream& stream,
                         const tools::channel_name& channel,
-                        tools::event_range range) {
+                        tools::event_range& range,
+                        const std::atomic<bool>* stop = nullptr) {
   auto open = [&]() -> result<void> {
     auto begun = stream.open(channel, range, "text/event-stream");
     if (!begun)
@@ -69,11 +119,70 @@ result<void> follow_all(tools::event_stream& stream,
     if (!x.data.empty())
       std::cout << x.data << '\n';
   };
-  auto done = follow_stream(stream, {open, print});
+  auto done = follow_stream(stream, {open, print, stop, stop != nullptr});
   if (done || range.epoch.empty() || !is_retryable(done.error()))
     return done;
-  return failure{done.error().code,
-                 done.error().detail + "; go on with --from " + range.from};
+  auto words = done.error().detail + "; go on with --from " + range.from;
+  if (range.partition)
+    words += " --partition " + std::to_string(*range.partition);
+  return failure{done.error().code, words};
+}
+
+/// Follows each partition on a thread of its own, also those that are added
+/// later. The first failure ends them all.
+result<void> follow_partitions(tools::http_client& server,
+                               const tools::channel_name& channel,
+                               std::vector<tools::event_range> ranges,
+                               uint32_t partitions) {
+  constexpr std::chrono::milliseconds tick{100};
+  constexpr uint64_t ticks_between_counts = 50;
+  std::atomic<bool> stop = false;
+  result<void> outcome; // Written by the thread that sets `stop`.
+  auto follow = [&](tools::event_range range) {
+    tools::event_stream stream{
+      tools::http_client{server.address(), {.stop = &stop}}};
+    auto done = follow_one(stream, channel, range, &stop);
+    if (!stop.exchange(true))
+      outcome = done;
+  };
+  std::vector<std::thread> threads;
+  for (uint64_t ticks = 1; !stop && tools::pause_for(tick); ++ticks) {
+    if (ticks % ticks_between_counts == 0)
+      partitions = tools::count_partitions(server, channel);
+    while (ranges.size() < partitions)
+      ranges.push_back(in_partition(ranges.front(), ranges.size(),
+                                    {.is_from_earliest = true}));
+    while (threads.size() < ranges.size())
+      threads.emplace_back(follow, ranges[threads.size()]);
+  }
+  stop = true;
+  for (auto& x : threads)
+    x.join();
+  return outcome;
+}
+
+result<void> follow_all(tools::event_stream& stream,
+                        const tools::channel_name& channel,
+                        tools::event_range range) {
+  auto done = follow_one(stream, channel, range);
+  auto partitions
+    = done || range.partition ? 0 : tools::partitions_in(done.error());
+  if (partitions == 0)
+    return done;
+  std::vector<tools::event_range> ranges;
+  if (range.epoch.empty()) {
+    auto spans = tools::find_spans(stream.client(), channel, range, partitions);
+    if (!spans)
+      return spans.error();
+    for (const auto& x : *spans)
+      ranges.push_back(in_partition(range, ranges.size(), x));
+  } else {
+    // The channel had one partition when we began.
+    range.partition = 0;
+    ranges.push_back(range);
+  }
+  return follow_partitions(stream.client(), channel, std::move(ranges),
+                           partitions);
 }
 
 /// The range with its places as every server reads them.
@@ -118,6 +227,8 @@ std::shared_ptr<read_options> add_reader(tools::command command,
   command.add_option("--filter", &x->range.filter,
                      "Print only the events that match this CloudEvents SQL, "
                      "such as \"type = 'x' AND subject LIKE 'y%'\"");
+  tools::add_partition_flag(command, x->range.partition,
+                            "Read only this partition; default: all");
   command.runs([&shared, x] { return read(shared, *x); });
   return x;
 }

@@ -6,6 +6,8 @@
 #include <iostream>
 #include <memory>
 
+#include "tools/client/partitions.hpp"
+
 namespace eventd::eventctl {
 
 namespace {
@@ -29,8 +31,12 @@ exit_code act(const globals& shared, const follower_kind& kind,
               + kind.word + "s/" + tools::percent_encoded(name) + "/" + verb
               + query;
   auto answer = server->call({"POST", path, {}, {}});
-  if (!answer)
-    return tools::report(answer.error());
+  if (!answer) {
+    auto why = answer.error();
+    if (tools::partitions_in(why) > 1)
+      why.detail += ", with --partition";
+    return tools::report(why);
+  }
   std::cout << kind.word + '.' + kind.group + '/' << name << ' ' << done
             << std::endl;
   return exit_code::ok;
@@ -68,13 +74,19 @@ tools::command add_follower(tools::command app, const globals& shared,
                 "OFFSET, earliest, latest or a time such as "
                 "2026-01-31T12:00:00Z")
     .required();
-  seek.runs([&shared, kind, name, to] {
+  auto partition = std::make_shared<std::optional<int64_t>>();
+  tools::add_partition_flag(
+    seek, *partition,
+    "Move only in this partition; an OFFSET needs it if there are several");
+  seek.runs([&shared, kind, name, to, partition] {
     auto place = tools::parse_place("--to", *to);
     if (!place)
       return tools::report(place.error());
+    auto number = *partition ? std::to_string(**partition) : "";
     return act(shared, kind, *name, "seek",
-               "?to=" + tools::percent_encoded(*place),
-               "goes on from " + *place);
+               tools::query_of({{"to", *place}, {"partition", number}}),
+               "goes on from " + *place
+                 + (number.empty() ? "" : " in partition " + number));
   });
   return parent;
 }

@@ -6,6 +6,7 @@
 
 #include "storage/model/limits.hpp"
 #include "tools/client/cloudevent.hpp"
+#include "tools/client/partitions.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/replay/event_target.hpp"
 #include "tools/replay/retrying_client.hpp"
@@ -36,9 +37,10 @@ public:
     if (!answer)
       return answer.error();
     // The user may be allowed to publish there, but not to read.
-    if (!answer->ok() && answer->status != 403)
-      return tools::failure_of(answer->status, answer->body);
-    return {};
+    if (answer->ok() || answer->status == 403)
+      return {};
+    auto why = tools::failure_of(answer->status, answer->body);
+    return tools::partitions_in(why) > 0 ? result<void>{} : why;
   }
 
   result<void> take(std::string_view event_json, uint64_t offset) override {

@@ -5,6 +5,7 @@
 
 #include <memory>
 
+#include "tools/client/partitions.hpp"
 #include "tools/replay/options.hpp"
 #include "tools/replay/runner.hpp"
 
@@ -39,6 +40,9 @@ void add_replay(tools::command app) {
   app.add_option("--to", &raw->to,
                  "Stop before this OFFSET or time; default: the end of the "
                  "channel when the replay starts");
+  tools::add_partition_flag(
+    app, raw->partition,
+    "Read only this partition; default: all, one after the other");
   app.add_option("--filter", &raw->filter,
                  "Replay only the events that match this CloudEvents SQL, such "
                  "as \"type = 'order.paid' AND data.total > 100\"");

@@ -10,6 +10,7 @@
 #include "tools/client/command_line.hpp"
 #include "tools/client/event_stream.hpp"
 #include "tools/client/event_text.hpp"
+#include "tools/client/partitions.hpp"
 #include "tools/replay/event_source.hpp"
 
 namespace eventd::replay {
@@ -31,6 +32,7 @@ public:
     range_.from = from;
     range_.to = to;
     range_.epoch = epoch;
+    range_.partition = options_.partition;
     if (!options_.filter.takes_all())
       range_.filter = options_.filter.text();
     auto begun = begin();
@@ -72,7 +74,14 @@ public:
         range_.from = std::to_string(*next_);
         std::this_thread::sleep_for(backoff(pause_first, pause_max, pauses++));
       }
-      if (auto begun = begin(); !begun && !(begun.error() == ec::unreachable))
+      auto begun = begin();
+      // Partitions that were added meanwhile have nothing before our end.
+      if (!begun && !range_.partition
+          && tools::partitions_in(begun.error()) > 0) {
+        range_.partition = 0;
+        begun = begin();
+      }
+      if (!begun && !(begun.error() == ec::unreachable))
         return begun.error();
     }
   }
@@ -134,11 +143,12 @@ private:
       next_ = *offset + 1;
   }
 
-  /// The end of an answer tells how far the filter has skipped.
+  /// The end of an answer tells how far it has skipped holes, and events that
+  /// do not match.
   void note_skipped() {
     auto next
       = parse_number(stream_.client().final_field("Eventd-Next-Offset"));
-    if (next && !range_.filter.empty())
+    if (next)
       next_ = next;
   }
 

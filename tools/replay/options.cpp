@@ -90,6 +90,10 @@ result<options> check(const raw_options& raw) {
     return failure{ec::invalid_config,
                    "--into publishes to a running server, so it cannot be used "
                    "with --data-dir: use --sink with the channel's URL"};
+  if (!raw.data_dir.empty() && raw.partition.value_or(0) != 0)
+    return failure{ec::invalid_config,
+                   "a channel in a data directory has only the partition 0"};
+  out.partition = raw.partition;
   out.data_dir = raw.data_dir;
   if (out.data_dir.empty()) {
     auto server = tools::choose_server(raw.server);

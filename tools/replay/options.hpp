@@ -28,6 +28,7 @@ struct raw_options {
   std::string into = {};
   std::string output = {};
   std::string resume = {};
+  std::optional<int64_t> partition = {};
 };
 
 /// The same, checked. Exactly one of `sink`, `into` and `output` is set.
@@ -45,6 +46,7 @@ struct options {
   std::string output = {};
   std::string resume = {}; ///< File of the resume token; empty: none.
   retry_options retry = {};
+  std::optional<int64_t> partition = {}; ///< None: all.
 };
 
 /// Checks what was typed.

@@ -22,8 +22,6 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr int64_t version = 1;
-
 struct fd_owner {
   int fd;
   ~fd_owner() {
@@ -32,39 +30,24 @@ struct fd_owner {
   }
 };
 
-} // namespace
+/// Reads the members of an object, and remembers one that is wrong.
+struct token_reader {
+  const json::value& from;
+  std::string& bad;
 
-std::string to_json(const resume_token& x) {
-  return json::serialize(json::object{{"version", version},
-                                      {"source", x.source},
-                                      {"channel", x.channel},
-                                      {"epoch", x.epoch},
-                                      {"next", x.next},
-                                      {"to", x.to},
-                                      {"filter", x.filter},
-                                      {"target", x.target},
-                                      {"output_bytes", x.output_bytes},
-                                      {"events", x.done.events},
-                                      {"bytes", x.done.bytes},
-                                      {"failures", x.done.failures},
-                                      {"duplicates", x.done.duplicates}});
-}
+  const json::value* find(const char* key) const {
+    return from.is_object() ? from.get_object().if_contains(key) : nullptr;
+  }
 
-result<resume_token> token_from_json(std::string_view text) {
-  boost::system::error_code wrong;
-  auto parsed = json::parse(json::string_view{text.data(), text.size()}, wrong);
-  if (wrong || !parsed.is_object())
-    return failure{ec::invalid_config, "the resume token is not JSON"};
-  auto& from = parsed.get_object();
-  std::string bad;
-  auto string_at = [&](const char* key) -> std::string {
-    if (auto x = from.if_contains(key); x && x->is_string())
+  std::string string_at(const char* key) const {
+    if (auto x = find(key); x && x->is_string())
       return std::string{std::string_view{x->get_string()}};
     bad = key;
     return {};
-  };
-  auto number_at = [&](const char* key) -> uint64_t {
-    if (auto x = from.if_contains(key)) {
+  }
+
+  uint64_t number_at(const char* key) const {
+    if (auto x = find(key)) {
       boost::system::error_code inexact;
       auto value = x->to_number<uint64_t>(inexact);
       if (!inexact)
@@ -72,24 +55,87 @@ result<resume_token> token_from_json(std::string_view text) {
     }
     bad = key;
     return 0;
-  };
-  if (number_at("version") != version)
-    return failure{ec::invalid_config, "the resume token is not of version 1"};
+  }
+};
+
+void read_partitions(const token_reader& in, resume_token& out) {
+  auto partition = in.number_at("partition");
+  out.partition = static_cast<int64_t>(partition);
+  auto spans = in.find("spans");
+  if (spans == nullptr || !spans->is_array()) {
+    in.bad = "spans";
+    return;
+  }
+  for (const auto& x : spans->get_array()) {
+    token_reader span{x, in.bad};
+    out.spans.push_back({span.string_at("epoch"), span.number_at("first"),
+                         span.number_at("end"),
+                         span.string_at("from") == "earliest"});
+  }
+  if (!out.spans.empty() && partition >= out.spans.size())
+    in.bad = "partition";
+}
+
+std::string partition_text(std::optional<int64_t> x) {
+  return x ? std::to_string(*x) : "all";
+}
+
+} // namespace
+
+std::string to_json(const resume_token& x) {
+  json::object out{{"version", x.partition ? 2 : 1},
+                   {"source", x.source},
+                   {"channel", x.channel},
+                   {"epoch", x.epoch},
+                   {"next", x.next},
+                   {"to", x.to},
+                   {"filter", x.filter},
+                   {"target", x.target},
+                   {"output_bytes", x.output_bytes},
+                   {"events", x.done.events},
+                   {"bytes", x.done.bytes},
+                   {"failures", x.done.failures},
+                   {"duplicates", x.done.duplicates}};
+  if (x.partition) {
+    out["partition"] = *x.partition;
+    auto& spans = out["spans"].emplace_array();
+    for (const auto& span : x.spans)
+      spans.push_back(json::object{{"epoch", span.epoch},
+                                   {"from", span.from()},
+                                   {"first", span.first},
+                                   {"end", span.end}});
+  }
+  return json::serialize(out);
+}
+
+result<resume_token> token_from_json(std::string_view text) {
+  boost::system::error_code wrong;
+  auto parsed = json::parse(json::string_view{text.data(), text.size()}, wrong);
+  if (wrong || !parsed.is_object())
+    return failure{ec::invalid_config, "the resume token is not JSON"};
+  std::string bad;
+  token_reader in{parsed, bad};
+  auto version = in.number_at("version");
+  if (version != 1 && version != 2)
+    return failure{ec::invalid_config,
+                   "the resume token is not of version 1 or 2"};
   resume_token x;
-  x.source = string_at("source");
-  x.channel = string_at("channel");
-  x.epoch = string_at("epoch");
-  x.next = number_at("next");
-  if (from.contains("filter"))
-    x.filter = string_at("filter");
-  x.to = string_at("to");
-  x.target = string_at("target");
-  x.output_bytes = number_at("output_bytes");
-  x.done.events = number_at("events");
-  x.done.bytes = number_at("bytes");
-  x.done.failures = number_at("failures");
-  if (from.contains("duplicates"))
-    x.done.duplicates = number_at("duplicates");
+  x.source = in.string_at("source");
+  x.channel = in.string_at("channel");
+  x.epoch = in.string_at("epoch");
+  x.next = in.number_at("next");
+  if (in.find("filter"))
+    x.filter = in.string_at("filter");
+  x.to = in.string_at("to");
+  x.target = in.string_at("target");
+  x.output_bytes = in.number_at("output_bytes");
+  x.done.events = in.number_at("events");
+  x.done.bytes = in.number_at("bytes");
+  x.done.failures = in.number_at("failures");
+  if (in.find("duplicates"))
+    x.done.duplicates = in.number_at("duplicates");
+  if (version == 2)
+    read_partitions(in, x);
   if (!bad.empty())
     return failure{ec::invalid_config, "the resume token has no valid " + bad,
                    bad};
@@ -116,6 +162,10 @@ result<void> check_matches(const resume_token& token, const options& now) {
     return differs("channel", token.channel, now.channel.text());
   if (token.filter != now.filter.text())
     return differs("filter", token.filter, std::string{now.filter.text()});
+  if (auto asked = token.spans.empty() ? token.partition : std::nullopt;
+      asked != now.partition)
+    return differs("partition", partition_text(asked),
+                   partition_text(now.partition));
   if (token.source != source)
     return differs("source", token.source, source);
   if (token.target != target_name(now))

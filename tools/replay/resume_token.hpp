@@ -6,8 +6,10 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "storage/model/error.hpp"
+#include "tools/client/partitions.hpp"
 #include "tools/replay/event_target.hpp"
 
 namespace eventd::replay {
@@ -16,6 +18,7 @@ namespace eventd::replay {
 /// {"version":1,"source":"http://…","channel":"default/orders","epoch":"3",
 ///  "next":1200,"to":"5000","target":"file:a.ndjson","output_bytes":48000,
 ///  "events":1200,"bytes":48000,"failures":0}
+/// A token that names a partition has version 2, so that older tools refuse it.
 struct resume_token {
   std::string source = {};   ///< Server URL or data directory.
   std::string channel = {};  ///< NAMESPACE/NAME.
@@ -25,7 +28,10 @@ struct resume_token {
   std::string target = {};   ///< Kind and name of where events go.
   uint64_t output_bytes = 0; ///< Length of the output file that counts.
   counters done = {};
-  std::string filter = "TRUE"; ///< Older tokens do not have it.
+  std::string filter = "TRUE";           ///< Older tokens do not have it.
+  std::optional<int64_t> partition = {}; ///< Of `epoch`, `next` and `to`.
+  /// All partitions as they were at the first start. Empty if one is read.
+  std::vector<tools::partition_span> spans = {};
 
   friend bool operator==(const resume_token&, const resume_token&) = default;
 };

@@ -14,6 +14,7 @@
 #include "storage/model/calendar.hpp"
 #include "tools/client/command_line.hpp"
 #include "tools/client/event_text.hpp"
+#include "tools/client/partitions.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/replay/event_source.hpp"
 #include "tools/replay/event_target.hpp"
@@ -42,16 +43,8 @@ public:
     if (auto prepared = prepare(); !prepared)
       return tools::report(prepared.error());
     auto outcome = replay_all();
-    auto settled = target_->settle();
-    if (outcome && !settled)
-      outcome = settled.error();
-    if (outcome && target_->first_open())
-      outcome = failure{ec::unreachable,
-                        "the target did not answer for the last events"};
     clear_line();
-    // Where a file could not be written the last token that was saved holds.
-    if ((settled || options_.output.empty())
-        && (!outcome || target_->done().failures > 0))
+    if (can_save_ && (!outcome || target_->done().failures > 0))
       if (auto saved = save(); !saved)
         tools::report(saved.error());
     return conclude(outcome);
@@ -78,9 +71,12 @@ private:
       token_ = **token;
       from = std::to_string(token_.next);
       output_bytes = token_.output_bytes;
-      std::cerr << "resumes at offset " << token_.next << '\n';
+      std::cerr << "resumes at offset " << token_.next;
+      if (token_.partition)
+        std::cerr << " of partition " << *token_.partition;
+      std::cerr << '\n';
     }
-    if (auto opened = open_source(from); !opened)
+    if (auto opened = begin(from, token->has_value()); !opened)
       return opened;
     auto target = make_target(options_, token_.done, output_bytes);
     if (!target)
@@ -88,34 +84,118 @@ private:
     target_ = std::move(*target);
     if (auto there = target_->check(); !there)
       return there;
-    start_ = steady::now();
+    paced_since_ = start_ = steady::now();
     return {};
   }
 
-  result<void> open_source(const std::string& from) {
+  /// Opens the first partition to read, and counts what is to come.
+  result<void> begin(const std::string& from, bool resumes) {
+    if (!resumes)
+      token_.partition = options_.partition;
+    auto opened = open_source(token_.partition, from, token_.to, token_.epoch);
+    auto partitions
+      = opened || token_.partition ? 0 : tools::partitions_in(opened.error());
+    // Partitions that were added since the first start are not in its range.
+    if (partitions > 0 && resumes)
+      opened = open_source(0, from, token_.to, token_.epoch);
+    else if (partitions > 0)
+      opened = open_all(partitions);
+    if (!opened)
+      return opened.error();
+    if (!opened->first || !opened->end || *opened->first > *opened->end
+        || !options_.filter.takes_all())
+      return {};
+    auto total = *opened->end - *opened->first;
+    for (auto i = next_partition(); i < token_.spans.size(); ++i)
+      total += token_.spans[i].size();
+    total_ = total;
+    return {};
+  }
+
+  result<source_span> open_all(uint32_t partitions) {
+    tools::http_client server{options_.server.address};
+    auto spans = tools::find_spans(server, options_.channel,
+                                   {options_.from, options_.to}, partitions);
+    if (!spans)
+      return spans.error();
+    server.close();
+    token_.spans = std::move(*spans);
+    return open_partition(0);
+  }
+
+  size_t next_partition() const {
+    return static_cast<size_t>(token_.partition.value_or(0)) + 1;
+  }
+
+  /// The token stays in the partition before, unless this one can be read.
+  result<source_span> open_partition(size_t number) {
+    const auto& span = token_.spans[number];
+    auto partition = static_cast<int64_t>(number);
+    auto to = std::to_string(span.end);
+    auto opened = open_source(partition, span.from(), to, span.epoch);
+    if (opened) {
+      token_.partition = partition;
+      token_.to = to;
+    }
+    return opened;
+  }
+
+  result<source_span> open_source(std::optional<int64_t> partition,
+                                  const std::string& from,
+                                  const std::string& to,
+                                  const std::string& epoch) {
     if (options_.data_dir.empty()) {
-      source_ = make_online_source(options_);
+      auto one = options_;
+      one.partition = partition;
+      source_ = make_online_source(one);
     } else {
       auto offline = make_offline_source(options_);
       if (!offline)
         return offline.error();
       source_ = std::move(*offline);
     }
-    auto span = source_->open(from, token_.to, token_.epoch);
+    auto span = source_->open(from, to, epoch);
     if (!span)
-      return span.error();
+      return span;
     token_.epoch = span->epoch;
     if (span->first)
       token_.next = *span->first;
     if (token_.to.empty() && span->end)
       token_.to = std::to_string(*span->end);
-    if (span->first && span->end && *span->first <= *span->end
-        && options_.filter.takes_all())
-      total_ = *span->end - *span->first;
-    return {};
+    return span;
   }
 
   result<void> replay_all() {
+    for (;;) {
+      auto outcome = replay_partition();
+      // A token has room for open events of one partition only.
+      auto settled = target_->settle();
+      can_save_ = settled || options_.output.empty();
+      if (!outcome || !settled)
+        return outcome ? settled : outcome;
+      if (target_->first_open())
+        return failure{ec::unreachable,
+                       "the target did not answer for the last events"};
+      auto number = next_partition();
+      if (number >= token_.spans.size())
+        return {};
+      skip(token_.next, token_.spans[number - 1].end);
+      if (auto opened = open_partition(number); !opened)
+        return opened.error();
+      skip(token_.spans[number].first, token_.next);
+      // Its events are as old as those of the partition before.
+      pacer_ = pacer{options_.speed};
+      paced_since_ = steady::now();
+    }
+  }
+
+  /// The total counts offsets, until they turn out to have no event.
+  void skip(uint64_t from, uint64_t to) {
+    if (total_ && from < to)
+      *total_ -= std::min(*total_, to - from);
+  }
+
+  result<void> replay_partition() {
     while (!tools::interrupted()) {
       auto page = source_->next_page();
       if (!page)
@@ -145,8 +225,10 @@ private:
       if (!taken)
         return taken;
       ++taken_;
-      if (marks->offset)
+      if (marks->offset) {
+        skip(token_.next, *marks->offset);
         token_.next = *marks->offset + 1;
+      }
       // Only a slow target or a pace needs to be looked at between pages.
       if ((options_.output.empty() || !pacer_.unpaced()))
         if (auto told = tell(); !told || tools::interrupted())
@@ -160,11 +242,11 @@ private:
     auto due
       = std::chrono::nanoseconds{pacer_.next_due_ns(parse_rfc3339(marks.time))};
     // What was taken before must not wait for the next event's hour.
-    if (steady::now() - start_ < due - sleep_slice)
+    if (steady::now() - paced_since_ < due - sleep_slice)
       if (auto settled = target_->settle(); !settled)
         return settled;
     for (;;) {
-      auto left = due - (steady::now() - start_);
+      auto left = due - (steady::now() - paced_since_);
       if (left.count() <= 0)
         return {};
       if (tools::interrupted())
@@ -268,8 +350,15 @@ private:
     if (!options_.resume.empty())
       return "the same command goes on from " + options_.resume;
     auto at = std::to_string(next());
-    return "go on with --from "
-           + (token_.epoch.empty() ? at : token_.epoch + ":" + at);
+    auto words = "go on with --from "
+                 + (token_.epoch.empty() ? at : token_.epoch + ":" + at);
+    if (token_.partition)
+      words += " --partition " + std::to_string(*token_.partition);
+    if (next_partition() < token_.spans.size())
+      words += ", and then with each later --partition up to "
+               + std::to_string(token_.spans.size() - 1)
+               + "; with --resume, one command does all of that";
+    return words;
   }
 
   options options_;
@@ -284,7 +373,10 @@ private:
   uint64_t taken_ = 0;
   int64_t next_token_ms_ = token_interval_ms;
   bool drawn_ = false;
+  /// If a file could not be written, the last token that was saved holds.
+  bool can_save_ = true;
   steady::time_point start_;
+  steady::time_point paced_since_;
 };
 
 } // namespace

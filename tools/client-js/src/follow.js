@@ -23,49 +23,101 @@ function checkHandler(handler) {
 export function subscribe(session, channel, onEvent, options = {}) {
   const reportGap = () =>
     session.report(problem(410, 'gap', `events of ${channel} are missing`));
-  const { credit = 64, onGap = reportGap, onEnd, ...fields } = options;
+  const { credit = 64, onGap = reportGap, onEnd, recover, ...fields } = options;
   checkHandler(onEvent);
   if (!Number.isInteger(credit) || credit < 1)
     throw new TypeError('credit must be a whole number above 0');
-  let epoch = '';
-  let unfinished = 0;
-  let owed = 0;
+  // One for each partition: `EPOCH:OFFSET`, `earliest`, or empty for `from`.
+  const places = String(recover ?? '').split(',');
+  /** @type {import('../types.js').Stream[]} Empty with a single partition. */
+  const parts = [];
   let queue = Promise.resolve();
   /** @type {Session['tell']} */
   const inTurn = (...call) => queue
-    = queue.then(() => stream.hasEnded ? undefined : session.tell(...call));
-  const giveCredit = () => {
-    --unfinished;
-    if (++owed >= credit / 2) {
-      stream.send({ op: 'credit', credit: owed });
-      owed = 0;
-    }
-  };
-  const stream = new Stream(session, {
+    = queue.then(() => whole.hasEnded ? undefined : session.tell(...call));
+
+  /**
+   * @param {number} index In `places`.
+   * @param {number | undefined} partition
+   * @param {Partial<import('./stream.js').Kind>} more
+   */
+  function follow(index, partition, more) {
+    let epoch = '';
+    let unfinished = 0;
+    let owed = 0;
+    const giveCredit = () => {
+      --unfinished;
+      if (++owed >= credit / 2) {
+        stream.send({ op: 'credit', credit: owed });
+        owed = 0;
+      }
+    };
+    const stream = new Stream(session, {
+      ...more,
+      opening() {
+        // Events from the last connection stay in the queue, and use up credit.
+        owed = 0;
+        const place = places[index];
+        return {
+          ...fields,
+          ...place && { [place === 'earliest' ? 'from' : 'recover']: place },
+          op: 'subscribe', channel, partition, credit: credit - unfinished,
+        };
+      },
+      take(message) {
+        const { op, from, gap, offset } = message;
+        if (parts.length && partition === undefined)
+          return;
+        if (op === 'granted' || op === 'gap') {
+          epoch = message.epoch;
+          places[index] = `${epoch}:${from - 1}`;
+          places.length = parts.length || 1;
+          if (gap)
+            inTurn(onGap,
+              { gap, epoch, from, ...partition !== undefined && { partition } });
+        }
+        if (op === 'event' || op === 'position')
+          places[index] = `${epoch}:${offset}`;
+        if (op === 'event') {
+          ++unfinished;
+          inTurn(onEvent, message.event, places.join()).then(giveCredit);
+        }
+      },
+    });
+    return stream;
+  }
+
+  /** @param {unknown} error */
+  function endAll(error) {
+    if (whole.hasEnded)
+      return;
+    whole.send({ op: 'unsubscribe' });
+    whole.end(error);
+    session.tell(onEnd ?? session.report, error);
+  }
+
+  // If the channel has several partitions, eventd refuses this stream each
+  // time that it tries again. That is how we learn of added partitions.
+  const whole = follow(0, fields.partition, {
     onEnd,
-    opening() {
-      // Events from the last connection stay in the queue, and use up credit.
-      owed = 0;
-      const left = credit - unfinished;
-      return { ...fields, op: 'subscribe', channel, credit: left };
+    lose() {
+      if (parts.length && whole.hasEnded)
+        parts.forEach((x) => x.close());
     },
-    take(message) {
-      const { op, from, gap, offset } = message;
-      if (op === 'granted' || op === 'gap') {
-        epoch = message.epoch;
-        fields.recover = `${epoch}:${from - 1}`;
-        if (gap)
-          inTurn(onGap, { gap, epoch, from });
+    split(partitions) {
+      // An offset is that of one partition, and a session has 256 streams.
+      if (fields.partition !== undefined || partitions > 255
+          || !places[0] && /^\d+$/.test(`${fields.from}`))
+        return;
+      const added = parts.length || places.join() ? 'earliest' : '';
+      for (let i = parts.length; i < partitions; ++i) {
+        places[i] ??= added;
+        parts.push(follow(i, i, { onEnd: endAll }).handle);
       }
-      if (op === 'event' || op === 'position')
-        fields.recover = `${epoch}:${offset}`;
-      if (op === 'event') {
-        ++unfinished;
-        inTurn(onEvent, message.event, fields.recover).then(giveCredit);
-      }
+      return Promise.all(parts.map((x) => x.ready));
     },
   });
-  return stream.handle;
+  return whole.handle;
 }
 
 /**

@@ -12,6 +12,8 @@ import { closed } from './session.js';
  * @property {() => Message} opening The message that opens or resumes it.
  * @property {(message: Message) => void} take
  * @property {() => void} [lose] Its sid is no longer valid.
+ * @property {(partitions: number) => Promise<unknown> | undefined} [split]
+ *   eventd wants a partition. Returns a promise if other streams take over.
  * @property {Function} [onEnd] The user's callback.
  */
 
@@ -88,7 +90,11 @@ export class Stream {
     } else if ([401, 429, 503, 507].includes(status)) {
       this.#retry();
     } else {
-      this.#fail(new EventdError(message));
+      const ready = message.partitions && this.#kind.split?.(message.partitions);
+      if (!ready)
+        return this.#fail(new EventdError(message));
+      ready.then(() => this.#resolve(), this.#reject);
+      this.#retry();
     }
   }
 

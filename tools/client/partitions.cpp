@@ -1,0 +1,86 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tools/client/partitions.hpp"
+
+#include <algorithm>
+
+#include "actors/protocol/partition.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::tools {
+
+namespace {
+
+/// Reads no event, so that the answer only tells where `place` is.
+result<http_answer> look_at(http_client& server, const channel_name& channel,
+                            const std::string& place,
+                            std::optional<int64_t> partition) {
+  event_range nothing{.from = place, .to = "earliest", .partition = partition};
+  return server.call({"GET",
+                      channel.events_path() + nothing.query(),
+                      {{"Accept", "application/x-ndjson"}},
+                      {}});
+}
+
+result<partition_span> find_span(http_client& server,
+                                 const channel_name& channel,
+                                 const event_range& range, uint32_t partition) {
+  auto from = range.from.empty() ? "earliest" : range.from;
+  auto begin = look_at(server, channel, from, partition);
+  if (!begin)
+    return begin.error();
+  auto first = parse_number(begin->header("Eventd-Next-Offset"));
+  auto end = parse_number(begin->header("Eventd-End-Offset"));
+  if (!range.to.empty()) {
+    auto stop = look_at(server, channel, range.to, partition);
+    if (!stop)
+      return stop.error();
+    end = parse_number(stop->header("Eventd-Next-Offset"));
+  }
+  if (!first || !end)
+    return failure{ec::internal, "the answer for partition "
+                                   + std::to_string(partition)
+                                   + " has no offsets"};
+  return partition_span{std::string{begin->header("Eventd-Epoch")}, *first,
+                        std::max(*first, *end), from == "earliest"};
+}
+
+} // namespace
+
+void add_partition_flag(command to, std::optional<int64_t>& out,
+                        const std::string& about) {
+  to.add_option("--partition", &out, about)
+    .between(0, actors::partitions_max - 1);
+}
+
+uint32_t partitions_in(const failure& why) {
+  auto count = why.field == "partition" ? why.offset.value_or(0) : 0;
+  return count <= actors::partitions_max ? static_cast<uint32_t>(count) : 0;
+}
+
+uint32_t count_partitions(http_client& server, const channel_name& channel) {
+  auto answer = look_at(server, channel, "latest", std::nullopt);
+  return answer ? 0 : partitions_in(answer.error());
+}
+
+result<std::vector<partition_span>> find_spans(http_client& server,
+                                               const channel_name& channel,
+                                               const event_range& range,
+                                               uint32_t partitions) {
+  if (parse_number(range.from) || parse_number(range.to))
+    return failure{ec::invalid_request,
+                   channel.text() + " has " + std::to_string(partitions)
+                     + " partitions, each with its own offsets: name one with "
+                       "--partition, or give earliest, latest or a time"};
+  std::vector<partition_span> spans;
+  for (uint32_t i = 0; i < partitions; ++i) {
+    auto span = find_span(server, channel, range, i);
+    if (!span)
+      return span.error();
+    spans.push_back(std::move(*span));
+  }
+  return spans;
+}
+
+} // namespace eventd::tools
