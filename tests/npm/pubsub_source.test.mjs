@@ -5,21 +5,16 @@
 // emulator of Google Cloud.
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { createVerify, generateKeyPairSync } from 'node:crypto';
-import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { freePort, startNode } from './fixture.mjs';
-import { has, until } from './inbox.mjs';
+import { startNode } from './fixture.mjs';
+import { until } from './inbox.mjs';
+import { needsEmulator, startEmulator } from './pubsub_server.mjs';
 import {
   create, createSecret, eventsOf, sink, startApi,
 } from './source_tools.mjs';
-
-const emulator = '/usr/lib/google-cloud-sdk/platform/pubsub-emulator/bin/'
-  + 'cloud-pubsub-emulator';
 
 const { publicKey, privateKey } = generateKeyPairSync('rsa', {
   modulusLength: 2048,
@@ -133,37 +128,7 @@ test('a message that comes again is stored once', async (t) => {
   await until(() => isRemoved);
 });
 
-/** Starts the emulator, and returns its URL and a function that calls it. */
-async function startEmulator(t) {
-  const port = await freePort();
-  // For so short a run, Java's optimizing compiler is only a cost.
-  const env = { ...process.env, JAVA_OPTS: '-XX:TieredStopAtLevel=1' };
-  const child = spawn(emulator, ['--host=127.0.0.1', `--port=${port}`],
-    { stdio: 'ignore', detached: true, env });
-  const ended = once(child, 'exit');
-  t.after(async () => {
-    process.kill(-child.pid); // Its Java, too.
-    await ended;
-  });
-  const url = `http://127.0.0.1:${port}`;
-  const call = async (method, path, body) => {
-    const answer = await fetch(`${url}/v1/projects/shop/${path}`, {
-      method,
-      headers: { 'content-type': 'application/json' },
-      body: body && JSON.stringify(body),
-    });
-    return { status: answer.status, body: await answer.json() };
-  };
-  await until(() => call('GET', 'topics').catch((why) => why), { status: 200 });
-  has(await call('PUT', 'topics/orders'), { status: 200 });
-  return { url, call };
-}
-
-test('messages of the emulator become events', async (t) => {
-  if (!existsSync(emulator)) {
-    t.skip('NOT RUN: install google-cloud-cli-pubsub-emulator');
-    return;
-  }
+test('messages of the emulator become events', needsEmulator, async (t) => {
   const google = await startEmulator(t);
   const node = await startNode(t);
   await node.createChannel('in');

@@ -1,0 +1,55 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// A Channel of 2019 with `gcp-pubsub`. Its events go to a topic of Google's
+// emulator, and come back from there into a local log.
+
+import test from 'node:test';
+
+import { EngineScene, ids, idsOf } from './engine_scene.mjs';
+import { launch } from './fixture.mjs';
+import { has, until } from './inbox.mjs';
+import { needsEmulator, startEmulator } from './pubsub_server.mjs';
+import { event, events } from './scene.mjs';
+
+const base64 = (text) => Buffer.from(text).toString('base64');
+
+async function createChannel(t, flags, status) {
+  const at = new EngineScene(t, await launch(t, flags));
+  const api = 'eventing.knative.dev/v1alpha1';
+  const provisioner = { apiVersion: api, kind: 'ClusterChannelProvisioner', name: 'gcp-pubsub' };
+  has(await at.declare('Channel', 'c', { provisioner }, {}, api), { status: 201 });
+  return [at, await at.reaches('Channel', 'c', status)];
+}
+
+test('without a project, the channel says what is missing', (t) => createChannel(t, [],
+  { why: (all) => /--pubsub-project/.test(Object.values(all).join()) }));
+
+test('eventd and other clients share the topic, until the channel is deleted', needsEmulator, async (t) => {
+  const { url, call } = await startEmulator(t);
+  const [at, { eventd: { topic } }] = await createChannel(t,
+    ['--pubsub-project', 'shop', '--pubsub-url', url],
+    { Ready: true, eventd: { engine: 'pubsub', topic: /^knative-eventing-channel_c_/ } });
+  has(await call('PUT', 'subscriptions/other', { topic: `projects/shop/topics/${topic}` }), { status: 200 });
+  const sink = await at.follow();
+
+  await at.publish([event(0, { datacontenttype: 'text/plain', data: 'an order' })]);
+  has(await sink.next(), event(0, { 'content-type': 'text/plain' }));
+  await until(() => call('POST', 'subscriptions/other:pull', { maxMessages: 1 }), {
+    body: { receivedMessages: [{ message: { data: base64('an order'), attributes: { 'ce-id': '0' } } }] },
+  });
+
+  const attributes = { 'ce-specversion': '1.0', 'ce-id': '1', 'ce-source': '/test', 'ce-type': 'a' };
+  has(await call('POST', `topics/${topic}:publish`, { messages: [{ attributes }, { data: base64('plain') }] }),
+    { status: 200 });
+  await Promise.all([sink.next(event(1)), sink.next({ type: 'google.pubsub.topic.publish' })]);
+
+  // Pub/Sub keeps no order. The repeated event is dropped when it comes back.
+  await at.restart('SIGTERM');
+  await at.insist(events(3, 1));
+  await until(async () => idsOf((await at.read({ filter: "type = 'a'" })).body).sort(), ids(4));
+
+  await at.remove('Channel', 'c');
+  await until(() => call('GET', 'topics'), { body: { topics: [{ name: /\/orders$/ }] } });
+  await until(() => call('GET', 'subscriptions'), { body: { subscriptions: [{ name: /\/other$/ }] } });
+});

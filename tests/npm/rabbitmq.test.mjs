@@ -1,0 +1,122 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// RabbitmqSource and RabbitmqSink with a real RabbitMQ.
+
+import amqp from 'amqplib';
+
+import { idsOf, ids, refTo, unavailable, withEngine } from './engine_scene.mjs';
+import { has, range, until } from './inbox.mjs';
+import { needsRabbit, startRabbit } from './rabbitmq_server.mjs';
+import { channelRef, event, events } from './scene.mjs';
+
+const onNode = withEngine('RabbitMQ',
+  async (t) => ({ flags: [], ...needsRabbit.skip ? {} : await startRabbit(t) }));
+
+const rabbitmqClusterReference = { connectionSecret: { name: 'rabbit' } };
+
+/** A body gets a client, and the name of the exchange and the queue that are its own. */
+const it = (claim, body) => onNode(claim, async (at, { port, user: username, password }) => {
+  const connection = await amqp.connect({ hostname: '127.0.0.1', port, username, password });
+  try {
+    await at.create('Secret', 'rabbit', { stringData: { uri: '127.0.0.1', port: String(port), username, password } });
+    await body(at, await connection.createConfirmChannel(), at.namespace);
+  } finally {
+    await connection.close();
+  }
+}, needsRabbit);
+
+const sourceSpec = (name, sink, more) => ({
+  spec: {
+    rabbitmqClusterReference, sink,
+    rabbitmqResourcesConfig: { exchangeName: name, queueName: name }, ...more,
+  },
+});
+const sinkSpec = (name) => ({ spec: { rabbitmqClusterReference, exchange: name, routingKey: 'orders' } });
+const waiting = async (client, queue) => (await client.checkQueue(queue)).messageCount;
+
+it('a source makes its queue, and reads plain messages and CloudEvents', async (at, client, name) => {
+  await at.createChannel();
+  await at.make('RabbitmqSource', 's', sourceSpec(name, { ref: channelRef('c') }));
+  const attributes = (id, prefix) => Object.fromEntries(
+    Object.entries(event(id)).map(([key, x]) => [prefix + key, x]));
+  for (const [body, options] of [
+    ['{"n":1}', { messageId: 'plain', contentType: 'application/json' }],
+    ['text', { headers: attributes(1, 'ce-'), contentType: 'text/plain' }],
+    ['', { headers: attributes(2, '') }], // As Knative's Broker writes it.
+    [JSON.stringify(event(3)), { contentType: 'application/cloudevents+json' }],
+    ['no id', {}], ['no id', {}],
+  ])
+    client.publish(name, '', Buffer.from(body), options);
+  const type = 'dev.knative.rabbitmq.event';
+  await at.holds('c', [
+    { id: 'plain', type, data: { n: 1 } }, event(1, { datacontenttype: 'text/plain' }), event(2), event(3),
+    { type }, { type },
+  ]);
+});
+
+it('a message is acknowledged only after the sink has its event', async (shared, client, name) => {
+  const at = await shared.alone([]);
+  await at.create('Secret', 'rabbit', { data: (await shared.get(at.pathOf('Secret', 'rabbit'))).data });
+  await client.assertQueue(name);
+  for (const messageId of ids(3))
+    client.sendToQueue(name, Buffer.from('x'), { messageId });
+  let status = 503;
+  const sink = await at.sink(() => status);
+  await at.create('RabbitmqSource', 's', sourceSpec(name, sink.to, {
+    rabbitmqResourcesConfig: { queueName: name, predeclared: true },
+    delivery: { retry: 1_000, backoffPolicy: 'linear', backoffDelay: 'PT0.05S' },
+  }));
+  await sink.next({ id: '0' });
+  at.node.child.kill('SIGKILL');
+  await at.node.ended;
+  await until(() => waiting(client, name), 3);
+
+  status = 204;
+  await at.node.start();
+  await sink.next({ id: '2' });
+  has([...new Set(idsOf(sink.all()))], ids(3));
+  // The source takes this one only after it has acknowledged the others.
+  status = 503;
+  client.sendToQueue(name, Buffer.from('x'), { messageId: 'last' });
+  await sink.next({ id: 'last' });
+  await at.remove('RabbitmqSource', 's');
+  await until(() => client.checkQueue(name), { consumerCount: 0, messageCount: 1 });
+});
+
+it('a sink answers 202 only for what has reached a queue', async (at, client, name) => {
+  await client.assertExchange(name, 'direct');
+  await at.make('RabbitmqSink', 'k', sinkSpec(name),
+    { Ready: true, address: { url: at.url(`/${at.namespace}/rabbitmqsinks/k`) } });
+  has(await at.offer(events(1), 'rabbitmqsinks/k'), unavailable);
+  await client.assertQueue(name, { arguments: { 'x-max-length': 4, 'x-overflow': 'reject-publish' } });
+  await client.bindQueue(name, name, 'orders');
+  await at.insist(range(3).map((id) => event(id, { data: [id] })), 'rabbitmqsinks/k');
+  has(await waiting(client, name), 3);
+
+  await at.createChannel();
+  await at.share({}, { subscriber: { ref: refTo('RabbitmqSink', 'k') } });
+  await at.publish([event(3, { data: [3] })]);
+  await until(() => waiting(client, name), 4);
+  has(await at.offer([event(4)], 'rabbitmqsinks/k'), unavailable); // The queue is full.
+  for (const id of ids(4)) {
+    has(await client.get(name), {
+      content: (x) => String(x) === `[${id}]`,
+      properties: { contentType: 'application/json', deliveryMode: 2, headers: { 'ce-id': id } },
+    });
+  }
+});
+
+it('a wrong password shows in the conditions, and the right one helps', async (at, client, name) => {
+  const setPassword = async (password) => has(
+    await at.patch('Secret', 'rabbit', { stringData: { password } }), { status: 200 });
+  await Promise.all([at.createChannel(), client.assertExchange(`${name}-out`, 'direct'), setPassword('not-this')]);
+  const statuses = [
+    await at.make('RabbitmqSink', 'k', sinkSpec(`${name}-out`), { EngineReady: 'Unauthorized' }),
+    await at.make('RabbitmqSource', 's', sourceSpec(name, { ref: channelRef('c') }),
+      (x) => Object.values(x).includes('Unauthorized')),
+  ];
+  has(JSON.stringify(statuses), (x) => !x.includes('not-this'));
+  await setPassword(at.engine.password);
+  await Promise.all([at.reaches('RabbitmqSink', 'k'), at.reaches('RabbitmqSource', 's')]);
+});
