@@ -1,0 +1,97 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/engine/pubsub/api.hpp"
+
+#include <algorithm>
+
+#include "actors/source/origin_reply.hpp"
+#include "actors/source/pubsub/google_key.hpp"
+#include "runtime/net/clock.hpp"
+
+namespace eventd::runtime::engine::pubsub {
+
+result<json::object> api::call(const char* method, const std::string& path,
+                               std::string body) {
+  actors::http_call what;
+  what.method = method;
+  what.url = access_.servers + (access_.servers.ends_with('/') ? "v1/" : "/v1/")
+             + full_name(path);
+  what.headers = {{"Content-Type", "application/json"}};
+  what.body = std::move(body);
+  // The answer can be larger than those of other calls.
+  what.is_stream = path.ends_with(":pull");
+  if (!access_.key_file.empty()) {
+    auto bearer = token();
+    if (!bearer)
+      return bearer.error();
+    what.headers.emplace_back("Authorization", "Bearer " + *bearer);
+  }
+  auto answer = exchange(std::move(what));
+  if (!answer && answer.error() == ec::unauthorized) {
+    std::lock_guard lock{mutex_};
+    token_end_ = {};
+  }
+  return answer;
+}
+
+result<std::string> api::token() {
+  auto now = clock::now();
+  std::unique_lock lock{mutex_};
+  if (now < token_end_)
+    return token_;
+  lock.unlock();
+  auto key = actors::read_google_key(access_.key_file);
+  if (!key)
+    return failure{ec::invalid_config, key.error().detail, "ConfigInvalid"};
+  auto answer = exchange(actors::ask_for_token(*key, wall_ms()));
+  // OAuth answers 400 for a revoked key.
+  if (!answer && answer.error().offset != 400U)
+    return failure{ec::unreachable, answer.error().detail,
+                   answer.error().field};
+  if (!answer || actors::string_at(*answer, "access_token").empty())
+    return failure{ec::unauthorized,
+                   "Google does not accept the service account",
+                   "Unauthorized"};
+  auto life_s = std::clamp<uint64_t>(actors::number_at(*answer, "expires_in"),
+                                     120, 3'600);
+  lock.lock();
+  token_end_ = now + std::chrono::seconds{life_s - 60};
+  token_ = actors::string_at(*answer, "access_token");
+  return token_;
+}
+
+result<json::object> api::exchange(actors::http_call what) {
+  what.trust.is_configured = !access_.is_guarded;
+  what.timeout_ms = limits::engine_patience_ms * (what.is_stream ? 2 : 1);
+  auto reply = call_(std::move(what));
+  if (!reply)
+    return failure{
+      reply.error().code, "cannot call Pub/Sub: " + reply.error().detail,
+      reply.error() == ec::forbidden ? "Forbidden" : "Unreachable"};
+  if (actors::is_success(*reply)) {
+    auto answer = actors::parse_document(reply->body);
+    if (answer)
+      return answer;
+    return failure{ec::outcome_unknown, "the answer of Pub/Sub cannot be read",
+                   "Unreachable"};
+  }
+  failure why{reply->status >= 500 ? ec::outcome_unknown : ec::unreachable,
+              "a call to Pub/Sub failed", "Unreachable"};
+  if (reply->status == 401)
+    why = {ec::unauthorized, "Google does not accept the service account",
+           "Unauthorized"};
+  else if (reply->status == 403)
+    why = {ec::forbidden, "the service account lacks a right in Pub/Sub",
+           "Forbidden"};
+  else if (reply->status == 404)
+    why = {ec::not_found, "there is no such topic or subscription",
+           "TopicNotFound"};
+  else if (reply->status == 504)
+    why.code = ec::timeout;
+  why.detail += actors::quoted_answer("Pub/Sub", *reply);
+  why.offset = static_cast<uint64_t>(reply->status);
+  return why;
+}
+
+} // namespace eventd::runtime::engine::pubsub

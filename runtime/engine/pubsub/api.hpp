@@ -1,0 +1,56 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "actors/object/document.hpp"
+#include "runtime/engine/driver.hpp"
+#include "runtime/engine/job_pool.hpp"
+
+namespace eventd::runtime::engine::pubsub {
+
+namespace json = boost::json;
+using clock = std::chrono::steady_clock;
+
+/// Calls the REST API of Pub/Sub for one project. Threads: any.
+class api {
+public:
+  api(actors::engine_access access, const driver_wiring& wiring)
+    : access_(std::move(access)), call_(wiring.call) {}
+
+  /// Blocks. If Pub/Sub has refused the call, the failure's `offset` is the
+  /// status. After `ec::timeout` and `ec::outcome_unknown`, the call may have
+  /// had its effect.
+  /// @param path is below the project: "topics/orders:publish"
+  result<json::object> call(const char* method, const std::string& path,
+                            std::string body = {});
+
+  std::string full_name(const std::string& path) const {
+    return "projects/" + access_.space + '/' + path;
+  }
+
+  bool is_emulator() const { return access_.servers.starts_with("http://"); }
+
+private:
+  result<std::string> token();
+  result<json::object> exchange(actors::http_call what);
+
+  const actors::engine_access access_;
+  const decltype(driver_wiring::call) call_;
+  std::mutex mutex_; ///< Guards the token.
+  std::string token_;
+  clock::time_point token_end_;
+};
+
+/// The arguments must outlive the calls of the result.
+std::unique_ptr<actors::engine_log> make_log(const actors::topic_plan& plan,
+                                             api& server, job_pool& jobs);
+std::unique_ptr<actors::engine_inbox> make_inbox(const actors::inbox_plan& plan,
+                                                 api& server, job_pool& jobs);
+
+} // namespace eventd::runtime::engine::pubsub

@@ -1,0 +1,141 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <boost/json/serialize.hpp>
+
+#include "runtime/engine/pubsub/api.hpp"
+
+namespace eventd::runtime::engine::pubsub {
+
+namespace {
+
+/// Pub/Sub sends a message again if eventd has not stored it by then.
+constexpr int ack_deadline_s = 20;
+
+/// Each channel keeps one thread for its pulls. Further channels take turns.
+constexpr size_t pull_threads_max = 256;
+constexpr size_t call_threads_max = 16;
+
+bool is_marked(const json::object& x, const actors::topic_plan& plan) {
+  return !plan.owner.empty()
+         && actors::string_at(x, "labels.eventd-owner") == plan.owner;
+}
+
+bool is_missing(const result<json::object>& x) {
+  return !x && x.error() == ec::not_found;
+}
+
+class pubsub_driver final : public actors::engine {
+public:
+  pubsub_driver(actors::engine_access access, const driver_wiring& wiring)
+    : server_(std::move(access), wiring) {}
+
+  void ensure(actors::topic_plan plan, actors::topic_check how,
+              actors::engine_handler<actors::topic_state> then) override {
+    calls_.run(std::move(then), [this, how, plan = std::move(plan)] {
+      return check(plan, how);
+    });
+  }
+
+  void remove(actors::topic_plan plan,
+              actors::engine_handler<bool> then) override {
+    calls_.run(std::move(then),
+               [this, plan = std::move(plan)] { return erase(plan); });
+  }
+
+  std::unique_ptr<actors::engine_log> open(const actors::topic_plan& plan,
+                                           std::optional<uint32_t>) override {
+    return make_log(plan, server_, calls_);
+  }
+
+  std::unique_ptr<actors::engine_inbox>
+  open(const actors::inbox_plan& plan) override {
+    return make_inbox(plan, server_, pulls_);
+  }
+
+private:
+  result<json::object> create(const std::string& path, json::object settings,
+                              const actors::topic_plan& plan) {
+    settings["labels"] = json::object{{"eventd-owner", plan.owner}};
+    auto made = server_.call("PUT", path, json::serialize(settings));
+    // Another node may have been quicker.
+    return !made && made.error().offset == 409U ? server_.call("GET", path)
+                                                : made;
+  }
+
+  result<actors::topic_state> check(const actors::topic_plan& plan,
+                                    actors::topic_check how) {
+    auto topic_path = "topics/" + plan.name;
+    auto path = "subscriptions/" + plan.subject;
+    auto wanted = server_.full_name(topic_path);
+    auto found = server_.call("GET", path);
+    if (!found && !is_missing(found))
+      return found.error();
+    if (found && actors::string_at(*found, "topic") == wanted && !how.must_own
+        && !how.applies_settings)
+      return actors::topic_state{};
+    auto topic = server_.call("GET", topic_path);
+    if (is_missing(topic) && plan.may_create)
+      topic = create(topic_path, {}, plan);
+    if (!topic)
+      return topic.error();
+    if (how.must_own && !is_marked(*topic, plan))
+      return failure{ec::already_exists,
+                     "the topic " + wanted + " exists, and is somebody else's",
+                     "TopicExists"};
+    if (found && actors::string_at(*found, "topic") == "_deleted-topic_") {
+      found = server_.call("DELETE", path);
+      if (found)
+        found = failure{ec::not_found};
+    }
+    // The empty policy keeps a subscription that nobody pulls for a month.
+    if (is_missing(found))
+      found = create(path,
+                     {{"topic", wanted},
+                      {"ackDeadlineSeconds", ack_deadline_s},
+                      {"expirationPolicy", json::object{}}},
+                     plan);
+    if (!found)
+      return found.error();
+    if (actors::string_at(*found, "topic") != wanted)
+      return failure{ec::already_exists,
+                     "the subscription " + server_.full_name(path)
+                       + " belongs to another topic",
+                     "TopicExists"};
+    return actors::topic_state{1, is_marked(*topic, plan)};
+  }
+
+  result<bool> erase(const actors::topic_plan& plan) {
+    auto done = erase_marked("subscriptions/" + plan.subject, plan);
+    return done ? erase_marked("topics/" + plan.name, plan) : done;
+  }
+
+  result<bool> erase_marked(const std::string& path,
+                            const actors::topic_plan& plan) {
+    auto found = server_.call("GET", path);
+    if (found && !is_marked(*found, plan))
+      return false;
+    if (found)
+      found = server_.call("DELETE", path);
+    if (!found && !is_missing(found))
+      return found.error();
+    return found.has_value();
+  }
+
+  api server_;
+  job_pool calls_{call_threads_max};
+  job_pool pulls_{pull_threads_max};
+};
+
+} // namespace
+
+} // namespace eventd::runtime::engine::pubsub
+
+namespace eventd::runtime::engine {
+
+std::unique_ptr<actors::engine>
+make_pubsub_driver(actors::engine_access access, const driver_wiring& wiring) {
+  return std::make_unique<pubsub::pubsub_driver>(std::move(access), wiring);
+}
+
+} // namespace eventd::runtime::engine

@@ -1,0 +1,325 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+#include <deque>
+#include <map>
+
+#include "runtime/engine/message.hpp"
+#include "runtime/engine/rabbitmq/worker.hpp"
+
+namespace eventd::runtime::engine::rabbitmq {
+
+namespace {
+
+/// The most messages, and about the most bytes, that are not confirmed.
+constexpr size_t unconfirmed_max = 1'024;
+constexpr size_t unconfirmed_bytes_max = size_t{1} << 20;
+
+/// After an attempt to connect has failed, appends fail at once for this long.
+constexpr std::chrono::milliseconds reconnect_pause{500};
+
+struct open_append {
+  event_batch events;
+  std::function<void(actors::append_report)> then;
+  clock::time_point end;
+  /// An event counts as `unreachable` until it is sent, and then as `timeout`.
+  actors::append_report report;
+  size_t sent = 0;
+  size_t settled = 0;
+
+  void settle(size_t index, ec code, const std::string& why) {
+    ++settled;
+    if (!then) // It has timed out.
+      return;
+    report.events[index].code = code;
+    if (code != ec::none)
+      report.problem = why;
+  }
+};
+
+struct unconfirmed {
+  std::shared_ptr<open_append> append;
+  size_t index = 0;
+  size_t bytes = 0;
+  size_t fingerprint = 0;
+  clock::time_point end;
+  bool is_returned = false;
+};
+
+/// A returned message has no number, so we know it by its content.
+size_t fingerprint_of(std::string_view id, std::string_view source,
+                      std::string_view body) {
+  std::hash<std::string_view> hash;
+  return (hash(id) * 31 + hash(source)) * 31 + hash(body);
+}
+
+class confirming_publisher final : public publisher {
+public:
+  confirming_publisher(const actors::topic_plan& plan,
+                       const actors::engine_access& access,
+                       const driver_wiring& wiring)
+    : publisher(access, wiring), plan_(plan), writer_(plan) {}
+
+  void append(event_batch events,
+              std::function<void(actors::append_report)> then) override {
+    auto count = events.size();
+    auto bytes = events.records().size();
+    std::unique_lock lock{mutex_};
+    if (queued_bytes_ > 0
+        && queued_bytes_ + bytes > limits::engine_queue_bytes_max) {
+      lock.unlock();
+      return then(actors::refuse_all(
+        count, unreachable("too many events wait for RabbitMQ")));
+    }
+    queued_bytes_ += bytes;
+    arrived_.push_back(std::make_shared<open_append>(
+      open_append{std::move(events), std::move(then), clock::now() + patience,
+                  actors::refuse_all(count, ec::unreachable)}));
+    lock.unlock();
+    wake();
+  }
+
+  void run() override {
+    while (!is_stopped_) {
+      take_appends();
+      auto is_busy = step();
+      if (!is_busy)
+        fail_unconfirmed(is_busy.error());
+      if (!link_.blockage().empty())
+        answer_all(link_.blockage());
+      while (!appends_.empty()
+             && (appends_[0]->settled == appends_[0]->events.size()
+                 || appends_[0]->end < clock::now()))
+        answer_first("RabbitMQ has not confirmed the event in time");
+      if (is_busy && !*is_busy)
+        sleep(!appends_.empty());
+    }
+    take_appends();
+    answer_all("the connection to RabbitMQ was closed");
+    link_.close();
+  }
+
+private:
+  void take_appends() {
+    std::lock_guard lock{mutex_};
+    appends_.insert(appends_.end(), arrived_.begin(), arrived_.end());
+    arrived_.clear();
+  }
+
+  /// @param why is for the events that have no outcome yet
+  void answer_first(const std::string& why) {
+    auto x = std::move(appends_.front());
+    appends_.pop_front();
+    sent_appends_ -= std::min<size_t>(sent_appends_, 1);
+    if (x->settled < x->events.size())
+      x->report.problem = why;
+    std::unique_lock lock{mutex_};
+    queued_bytes_ -= std::exchange(x->events, {}).records().size();
+    lock.unlock();
+    std::exchange(x->then, {})(std::move(x->report));
+  }
+
+  void answer_all(const std::string& why) {
+    while (!appends_.empty())
+      answer_first(why);
+  }
+
+  /// Reads or sends one thing. Returns false if there is nothing to do.
+  result<bool> step() {
+    auto got = link_.read();
+    if (!got)
+      return got.error();
+    if (got->method == AMQP_BASIC_RETURN_METHOD)
+      take_return(*got);
+    if (got->method == AMQP_BASIC_ACK_METHOD
+        || got->method == AMQP_BASIC_NACK_METHOD)
+      take_confirm(*got);
+    if (got->method != 0)
+      return true;
+    if (!link_.blockage().empty()) {
+      for (auto& x : unconfirmed_)
+        x.second.end = clock::now() + patience;
+      return false;
+    }
+    if (!unconfirmed_.empty()
+        && unconfirmed_.begin()->second.end < clock::now()) {
+      link_.close();
+      return unreachable("RabbitMQ has not confirmed the event in time");
+    }
+    while (sent_appends_ < appends_.size()
+           && appends_[sent_appends_]->sent
+                == appends_[sent_appends_]->events.size())
+      ++sent_appends_;
+    if (sent_appends_ == appends_.size())
+      return false;
+    if (link_.has_channel())
+      return send_next(appends_[sent_appends_]);
+    open_channel();
+    return true;
+  }
+
+  void open_channel() {
+    if (clock::now() < retry_at_)
+      return answer_all(problem_);
+    auto done = check_names({plan_.name, plan_.subject});
+    if (done)
+      done = link_.open();
+    amqp_confirm_select_t arguments{};
+    if (done)
+      done = link_.call(AMQP_CONFIRM_SELECT_METHOD, &arguments);
+    last_tag_ = 0;
+    safe_bytes_ = 0;
+    if (done)
+      return;
+    problem_ = done.error().detail;
+    retry_at_ = clock::now() + reconnect_pause;
+    answer_all(problem_);
+  }
+
+  result<bool> send_next(const std::shared_ptr<open_append>& x) {
+    auto event = x->events[x->sent];
+    writer_.write(event);
+    auto bytes = writer_.body.size();
+    // The server closes the channel if a message is too large, and we would
+    // never learn what became of the others. So a message goes alone unless one
+    // of its size has been confirmed.
+    if (!unconfirmed_.empty()
+        && (std::max(bytes, unconfirmed_.begin()->second.bytes) >= safe_bytes_
+            || unconfirmed_.size() >= unconfirmed_max
+            || unconfirmed_bytes_ >= unconfirmed_bytes_max))
+      return false;
+    auto index = x->sent++;
+    auto properties = properties_of(event);
+    if (!properties) {
+      x->settle(index, ec::payload_too_large,
+                "the attributes of the event are too large for RabbitMQ");
+      return true;
+    }
+    auto source = std::ranges::find(writer_.headers, "ce-source", &field::name);
+    x->report.events[index].code = ec::timeout;
+    unconfirmed_bytes_ += bytes;
+    unconfirmed_[++last_tag_]
+      = {x, index, bytes,
+         fingerprint_of(text_of(properties->message_id),
+                        source == writer_.headers.end() ? "" : source->value,
+                        writer_.body),
+         clock::now() + patience};
+    if (auto done = link_.publish(plan_, *properties, writer_.body); !done)
+      return done.error();
+    return true;
+  }
+
+  /// Returns nothing if they do not fit into one frame.
+  std::optional<amqp_basic_properties_t>
+  properties_of(const event_view& event) {
+    amqp_basic_properties_t made{};
+    made._flags = AMQP_BASIC_DELIVERY_MODE_FLAG | AMQP_BASIC_HEADERS_FLAG;
+    made.delivery_mode = AMQP_DELIVERY_PERSISTENT;
+    if (event.id().size() <= name_bytes_max) {
+      made._flags |= AMQP_BASIC_MESSAGE_ID_FLAG;
+      made.message_id = bytes_of(event.id());
+    }
+    if (writer_.content_type.size() > name_bytes_max) {
+      writer_.headers.push_back({"ce-datacontenttype", writer_.content_type});
+    } else if (!writer_.content_type.empty()) {
+      made._flags |= AMQP_BASIC_CONTENT_TYPE_FLAG;
+      made.content_type = bytes_of(writer_.content_type);
+    }
+    size_t bytes = 1'024; // For all but the headers.
+    entries_.clear();
+    for (const auto& x : writer_.headers) {
+      bytes += x.name.size() + x.value.size() + 6;
+      if (x.name.size() > name_bytes_max || bytes > link_.frame_bytes())
+        return {};
+      entries_.push_back(text_entry(x.name, x.value));
+    }
+    made.headers = {static_cast<int>(entries_.size()), entries_.data()};
+    return made;
+  }
+
+  /// The server returns a message first, and then confirms it.
+  void take_return(const incoming& x) {
+    std::string_view source;
+    for (const auto& header : x.headers)
+      if (header.first == "ce-source")
+        source = header.second;
+    auto wanted = fingerprint_of(x.id, source, x.body);
+    for (auto& each : unconfirmed_)
+      if (!each.second.is_returned && each.second.bytes == x.body_bytes
+          && (each.second.fingerprint == wanted
+              || x.body_bytes > body_bytes_max)) {
+        each.second.is_returned = true;
+        return;
+      }
+    link_.close();
+    fail_unconfirmed(unreachable("RabbitMQ has returned an unknown message"));
+  }
+
+  void take_confirm(const incoming& x) {
+    auto i = x.is_multiple ? unconfirmed_.begin() : unconfirmed_.find(x.tag);
+    for (; i != unconfirmed_.end() && i->first <= x.tag;
+         i = unconfirmed_.erase(i)) {
+      const auto& sent = i->second;
+      unconfirmed_bytes_ -= sent.bytes;
+      safe_bytes_ = std::max(safe_bytes_, sent.bytes + 1);
+      if (sent.is_returned)
+        sent.append->settle(sent.index, ec::unreachable,
+                            "no queue in RabbitMQ takes the event (exchange '"
+                              + plan_.name + "', routing key '" + plan_.subject
+                              + "')");
+      else if (x.method == AMQP_BASIC_NACK_METHOD)
+        sent.append->settle(
+          sent.index, ec::unreachable,
+          "RabbitMQ has refused the event; its queue may be full");
+      else
+        sent.append->settle(sent.index, ec::none, {});
+    }
+  }
+
+  /// The channel has ended.
+  void fail_unconfirmed(const failure& why) {
+    auto code = ec::timeout;
+    if (unconfirmed_.size() == 1) {
+      if (why == ec::not_found || why == ec::forbidden)
+        code = ec::unreachable;
+      else if (why.offset == unsigned{AMQP_PRECONDITION_FAILED}
+               && why.detail.find("message size") != why.detail.npos)
+        code = ec::payload_too_large;
+    }
+    for (const auto& x : unconfirmed_)
+      x.second.append->settle(x.second.index, code, why.detail);
+    // The events that wait would fail as well, or overtake those that have.
+    if (code != ec::payload_too_large && !unconfirmed_.empty())
+      answer_all(why.detail);
+    unconfirmed_.clear();
+    unconfirmed_bytes_ = 0;
+  }
+
+  const actors::topic_plan plan_;
+  message_writer writer_;
+  std::vector<amqp_table_entry_t> entries_;
+
+  std::deque<std::shared_ptr<open_append>> appends_;
+  size_t sent_appends_ = 0; ///< So many of them have nothing left to send.
+  std::map<uint64_t, unconfirmed> unconfirmed_;
+  size_t unconfirmed_bytes_ = 0;
+  uint64_t last_tag_ = 0;
+  size_t safe_bytes_ = 0; ///< The server takes bodies below this size.
+  clock::time_point retry_at_;
+  std::string problem_;
+
+  std::mutex mutex_; ///< Guards the two below.
+  std::vector<std::shared_ptr<open_append>> arrived_;
+  size_t queued_bytes_ = 0;
+};
+
+} // namespace
+
+std::shared_ptr<publisher> make_publisher(const actors::topic_plan& plan,
+                                          const actors::engine_access& access,
+                                          const driver_wiring& wiring) {
+  return std::make_shared<confirming_publisher>(plan, access, wiring);
+}
+
+} // namespace eventd::runtime::engine::rabbitmq

@@ -1,0 +1,182 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <condition_variable>
+#include <list>
+#include <thread>
+
+#include "runtime/engine/driver.hpp"
+#include "runtime/engine/job_pool.hpp"
+#include "runtime/engine/rabbitmq/worker.hpp"
+
+namespace eventd::runtime::engine::rabbitmq {
+
+namespace {
+
+/// Each sink and each source has a connection and a thread. The calls of
+/// further ones fail.
+constexpr size_t workers_max = 512;
+
+failure too_many_workers() {
+  return unreachable("this node cannot open more connections to RabbitMQ");
+}
+
+class exchange_log final : public actors::engine_log {
+public:
+  /// @param x is null if it could not be started
+  explicit exchange_log(std::shared_ptr<publisher> x) : worker_(std::move(x)) {}
+  ~exchange_log() override {
+    if (worker_)
+      worker_->stop();
+  }
+
+  void append(event_batch events,
+              std::function<void(actors::append_report)> then) override {
+    if (worker_)
+      worker_->append(std::move(events), std::move(then));
+    else
+      then(actors::refuse_all(events.size(), too_many_workers()));
+  }
+
+private:
+  std::shared_ptr<publisher> worker_;
+};
+
+class queue_inbox final : public actors::engine_inbox {
+public:
+  /// @param x is null if it could not be started
+  explicit queue_inbox(std::shared_ptr<consumer> x) : worker_(std::move(x)) {}
+  ~queue_inbox() override {
+    if (worker_)
+      worker_->stop();
+  }
+
+  void next(actors::engine_handler<actors::inbox_page> then) override {
+    if (worker_)
+      worker_->next(std::move(then));
+    else
+      then(too_many_workers());
+  }
+
+private:
+  std::shared_ptr<consumer> worker_;
+};
+
+class rabbitmq_driver final : public actors::engine {
+public:
+  rabbitmq_driver(actors::engine_access access, driver_wiring wiring)
+    : access_(std::move(access)), wiring_(std::move(wiring)),
+      watchdog_([this] { watch(); }) {}
+
+  ~rabbitmq_driver() override {
+    std::unique_lock lock{mutex_};
+    is_closed_ = true;
+    lock.unlock();
+    changed_.notify_all();
+    watchdog_.join();
+  }
+
+  void ensure(actors::topic_plan plan, actors::topic_check,
+              actors::engine_handler<actors::topic_state> then) override {
+    checks_.run(std::move(then),
+                [this, plan = std::move(plan)] { return check(plan); });
+  }
+
+  void remove(actors::topic_plan, actors::engine_handler<bool> then) override {
+    then(false);
+  }
+
+  std::unique_ptr<actors::engine_log> open(const actors::topic_plan& plan,
+                                           std::optional<uint32_t>) override {
+    auto made = make_publisher(plan, access_, wiring_);
+    return std::make_unique<exchange_log>(start(made) ? made : nullptr);
+  }
+
+  std::unique_ptr<actors::engine_inbox>
+  open(const actors::inbox_plan& plan) override {
+    auto made = make_consumer(plan, access_, wiring_);
+    return std::make_unique<queue_inbox>(start(made) ? made : nullptr);
+  }
+
+private:
+  struct running {
+    std::shared_ptr<worker> work;
+    std::thread thread;
+    bool has_ended = false;
+  };
+
+  result<actors::topic_state> check(const actors::topic_plan& plan) {
+    auto done = check_names({plan.name, plan.subject});
+    if (!done)
+      return done.error();
+    auto look = [&] {
+      return plan.name.empty() ? declare_queue(checker_, plan.subject, false)
+                               : declare_exchange(checker_, plan.name, false);
+    };
+    auto was_connected = checker_.is_connected();
+    done = look();
+    // The server may have closed the connection since the last check.
+    if (!done && was_connected && !checker_.is_connected()
+        && done.error() != ec::timeout)
+      done = look();
+    if (!done)
+      return done.error();
+    return actors::topic_state{1, false};
+  }
+
+  bool start(const std::shared_ptr<worker>& work) {
+    std::lock_guard lock{mutex_};
+    if (workers_.size() >= workers_max || !work->can_run())
+      return false;
+    auto& x = workers_.emplace_back();
+    x.work = work;
+    x.thread = std::thread{[this, &x] {
+      x.work->run();
+      std::lock_guard ending{mutex_};
+      x.has_ended = true;
+      changed_.notify_all();
+    }};
+    return true;
+  }
+
+  /// Ends writes that are stuck, and joins the threads that have ended.
+  void watch() {
+    std::unique_lock lock{mutex_};
+    while (!is_closed_ || !workers_.empty()) {
+      changed_.wait_for(lock, std::chrono::milliseconds{500});
+      for (auto& x : workers_) {
+        x.work->cut_if_stuck();
+        if (x.has_ended)
+          x.thread.join();
+      }
+      workers_.remove_if([](const running& x) { return x.has_ended; });
+    }
+  }
+
+  const actors::engine_access access_;
+  const driver_wiring wiring_;
+  /// It never publishes, so the server never blocks it. The checks come often
+  /// enough to count as its heartbeats.
+  connection checker_{access_, wiring_};
+  job_pool checks_{1};
+
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  std::list<running> workers_;
+  bool is_closed_ = false;
+  std::thread watchdog_;
+};
+
+} // namespace
+
+} // namespace eventd::runtime::engine::rabbitmq
+
+namespace eventd::runtime::engine {
+
+std::unique_ptr<actors::engine>
+make_rabbitmq_driver(actors::engine_access access,
+                     const driver_wiring& wiring) {
+  return std::make_unique<rabbitmq::rabbitmq_driver>(std::move(access), wiring);
+}
+
+} // namespace eventd::runtime::engine
