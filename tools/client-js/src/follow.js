@@ -3,6 +3,8 @@
 
 // The streams that only read: a channel's events, and a group's members.
 
+/** @import { Message } from './messages.js' */
+/** @import { Kind } from './stream.js' */
 /** @import { Session } from './session.js' */
 /** @import { SubscribeOptions, WatchOptions } from '../types.js' */
 import { problem } from './messages.js';
@@ -12,6 +14,48 @@ import { Stream } from './stream.js';
 function checkHandler(handler) {
   if (typeof handler !== 'function')
     throw new TypeError('the handler must be a function');
+}
+
+/**
+ * Reads one partition, and gives credit for the events that are finished.
+ * @param {Session} session
+ * @param {number} credit
+ * @param {Partial<Kind>} kind
+ * @param {() => Message} fields Those of the next `subscribe`.
+ * @param {(place: string, message: Message) => Promise<void> | undefined} move
+ *   Gets each new place. For an event, it returns the promise of its handler.
+ */
+function read(session, credit, kind, fields, move) {
+  let epoch = '';
+  let unfinished = 0;
+  let owed = 0;
+  const giveCredit = () => {
+    --unfinished;
+    if (++owed >= credit / 2) {
+      stream.send({ op: 'credit', credit: owed });
+      owed = 0;
+    }
+  };
+  const stream = new Stream(session, {
+    ...kind,
+    opening() {
+      // Events from the last connection stay in the queue, and use up credit.
+      owed = 0;
+      return { ...fields(), op: 'subscribe', credit: credit - unfinished };
+    },
+    take(message) {
+      const { op, from, offset } = message;
+      if (op === 'granted' || op === 'gap') {
+        epoch = message.epoch;
+        move(`${epoch}:${from - 1}`, message);
+      }
+      if (op === 'event')
+        ++unfinished;
+      if (op === 'event' || op === 'position')
+        move(`${epoch}:${offset}`, message)?.then(giveCredit);
+    },
+  });
+  return stream;
 }
 
 /**
@@ -36,74 +80,29 @@ export function subscribe(session, channel, onEvent, options = {}) {
   const inTurn = (...call) => queue
     = queue.then(() => whole.hasEnded ? undefined : session.tell(...call));
 
-  /**
-   * @param {number} index In `places`.
-   * @param {number | undefined} partition
-   * @param {Partial<import('./stream.js').Kind>} more
-   */
-  function follow(index, partition, more) {
-    let epoch = '';
-    let unfinished = 0;
-    let owed = 0;
-    const giveCredit = () => {
-      --unfinished;
-      if (++owed >= credit / 2) {
-        stream.send({ op: 'credit', credit: owed });
-        owed = 0;
-      }
-    };
-    const stream = new Stream(session, {
-      ...more,
-      opening() {
-        // Events from the last connection stay in the queue, and use up credit.
-        owed = 0;
-        const place = places[index];
-        return {
-          ...fields,
-          ...place && { [place === 'earliest' ? 'from' : 'recover']: place },
-          op: 'subscribe', channel, partition, credit: credit - unfinished,
-        };
-      },
-      take(message) {
-        const { op, from, gap, offset } = message;
-        if (parts.length && partition === undefined)
-          return;
-        if (op === 'granted' || op === 'gap') {
-          epoch = message.epoch;
-          places[index] = `${epoch}:${from - 1}`;
-          places.length = parts.length || 1;
-          if (gap)
-            inTurn(onGap,
-              { gap, epoch, from, ...partition !== undefined && { partition } });
-        }
-        if (op === 'event' || op === 'position')
-          places[index] = `${epoch}:${offset}`;
-        if (op === 'event') {
-          ++unfinished;
-          inTurn(onEvent, message.event, places.join()).then(giveCredit);
-        }
-      },
+  /** @type {(partition: number | undefined, kind: Partial<Kind>) => Stream} */
+  const follow = (partition, kind) => {
+    const index = parts.length;
+    const named = partition === undefined ? {} : { partition };
+    return read(session, credit, kind, () => {
+      const place = places[index];
+      return { ...fields, channel, ...named,
+        ...place && { [place === 'earliest' ? 'from' : 'recover']: place } };
+    }, (place, { op, event, gap, epoch, from }) => {
+      if (parts.length && partition === undefined)
+        return;
+      places[index] = place;
+      places.length = parts.length || 1;
+      if (gap)
+        inTurn(onGap, { gap, epoch, from, ...named });
+      return op === 'event' ? inTurn(onEvent, event, places.join()) : undefined;
     });
-    return stream;
-  }
-
-  /** @param {unknown} error */
-  function endAll(error) {
-    if (whole.hasEnded)
-      return;
-    whole.send({ op: 'unsubscribe' });
-    whole.end(error);
-    session.tell(onEnd ?? session.report, error);
-  }
-
+  };
   // If the channel has several partitions, eventd refuses this stream each
   // time that it tries again. That is how we learn of added partitions.
-  const whole = follow(0, fields.partition, {
+  const whole = follow(fields.partition, {
     onEnd,
-    lose() {
-      if (parts.length && whole.hasEnded)
-        parts.forEach((x) => x.close());
-    },
+    lose: () => parts.forEach((x) => whole.hasEnded && x.close()),
     split(partitions) {
       // An offset is that of one partition, and a session has 256 streams.
       if (fields.partition !== undefined || partitions > 255
@@ -112,7 +111,7 @@ export function subscribe(session, channel, onEvent, options = {}) {
       const added = parts.length || places.join() ? 'earliest' : '';
       for (let i = parts.length; i < partitions; ++i) {
         places[i] ??= added;
-        parts.push(follow(i, i, { onEnd: endAll }).handle);
+        parts.push(follow(i, { onEnd: whole.fail.bind(whole) }).handle);
       }
       return Promise.all(parts.map((x) => x.ready));
     },

@@ -67,18 +67,18 @@ export class Stream {
     try {
       this.send(message);
     } catch (error) {
-      this.#fail(error);
+      this.fail(error);
     }
   }
 
   /** @param {Message} message */
   take(message) {
-    const { op, ended, status, reason } = message;
+    const { op, ended, status, reason, partitions } = message;
     if (op === 'left') {
       if (['lease-expired', 'disconnected'].includes(reason))
         this.#retry();
       else
-        this.#fail(problem(410, reason, `no longer a member: ${reason}`));
+        this.fail(problem(410, reason, `no longer a member: ${reason}`));
     } else if (op !== 'error') {
       this.#failures = 0;
       this.#resolve();
@@ -90,9 +90,9 @@ export class Stream {
     } else if ([401, 429, 503, 507].includes(status)) {
       this.#retry();
     } else {
-      const ready = message.partitions && this.#kind.split?.(message.partitions);
+      const ready = partitions && this.#kind.split?.(partitions);
       if (!ready)
-        return this.#fail(new EventdError(message));
+        return this.fail(new EventdError(message));
       ready.then(() => this.#resolve(), this.#reject);
       this.#retry();
     }
@@ -122,7 +122,7 @@ export class Stream {
   }
 
   /** @param {unknown} error */
-  #fail(error) {
+  fail(error) {
     this.end(error);
     this.#session.tell(this.#kind.onEnd ?? this.#session.report, error);
   }
