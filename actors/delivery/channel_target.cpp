@@ -68,15 +68,14 @@ std::optional<std::string> channel_of_host(std::string_view host) {
     return std::nullopt;
   auto service = host.substr(0, dot);
   auto space = host.substr(dot + 1);
-  auto is_broker = remove_end(service, "-kn-broker");
-  if (!is_broker && !remove_end(service, "-kn-channel")
-      && !remove_end(service, "-channel"))
-    return std::nullopt;
-  if (service.empty() || space.empty())
+  const auto* row = std::ranges::find_if(log_hosts, [&](const log_host& x) {
+    return remove_end(service, x.suffix);
+  });
+  if (row == std::end(log_hosts) || service.empty() || space.empty())
     return std::nullopt;
   std::string key;
-  key.reserve(space.size() + 1 + service.size());
-  key.append(space).append(is_broker ? "/brokers/" : "/").append(service);
+  key.reserve(space.size() + 1 + row->prefix.size() + service.size());
+  key.append(space).append("/").append(row->prefix).append(service);
   for (auto& c : key)
     c = ascii::lower(c);
   return key;

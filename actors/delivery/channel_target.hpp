@@ -16,7 +16,7 @@ namespace eventd::actors {
 
 /// Returns "prod/orders" for `orders-kn-channel.prod.svc.cluster.local`, and
 /// for Knative's older form with `orders-channel`. For `orders-kn-broker` it
-/// returns "prod/brokers/orders". The host may have a port.
+/// returns "prod/brokers/orders"; see `log_hosts`. The host may have a port.
 std::optional<std::string> channel_of_host(std::string_view host);
 
 struct channel_target {

@@ -137,10 +137,11 @@ bool is_host_name(std::string_view decoded) {
 
 std::string channel_url(std::string_view namespace_name,
                         std::string_view name) {
-  auto own = name.substr(name.find('/') + 1);
-  return "http://" + std::string{own}
-         + (own == name ? "-kn-channel." : "-kn-broker.")
-         + std::string{namespace_name} + ".svc.cluster.local";
+  const auto* row = std::ranges::find_if(
+    log_hosts, [&](const log_host& x) { return name.starts_with(x.prefix); });
+  return "http://" + std::string{name.substr(row->prefix.size())}
+         + std::string{row->suffix} + '.' + std::string{namespace_name}
+         + ".svc.cluster.local";
 }
 
 } // namespace eventd::actors

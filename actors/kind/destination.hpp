@@ -74,6 +74,19 @@ std::string problem_of_url(const std::string& url);
 /// in `decoded`, which is without the percent escapes that can hide them.
 bool is_host_name(std::string_view decoded);
 
+/// How the name of a log becomes the first label of its host.
+struct log_host {
+  std::string_view prefix; ///< Of the log's name, and not of the host.
+  std::string_view suffix; ///< Of the label.
+};
+
+/// The first row that fits counts. The last is Knative's older form.
+inline constexpr log_host log_hosts[]{{"brokers/", "-kn-broker"},
+                                      {"kafkasinks/", "-kn-kafkasink"},
+                                      {"rabbitmqsinks/", "-kn-rabbitmqsink"},
+                                      {"", "-kn-channel"},
+                                      {"", "-channel"}};
+
 /// Address of a log, as Knative publishes that of a channel. The log
 /// "brokers/a" has the host "a-kn-broker".
 std::string channel_url(std::string_view namespace_name, std::string_view name);

@@ -8,6 +8,7 @@
 
 #include "actors/group/group_kind.hpp"
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/engines/sinks.hpp"
 #include "actors/kind/eventing/event_type.hpp"
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/kind/flows/flow.hpp"
@@ -43,6 +44,7 @@ constexpr auto table = std::to_array<const resource_kind*>({
   &old_channel_kind,
   &old_subscription_kind,
   &provisioner_kind,
+  &kafka_sink_kind,
   &sequence_kind,
   &parallel_kind,
   &knative_service_kind,
@@ -54,10 +56,13 @@ constexpr auto table = std::to_array<const resource_kind*>({
   &ping_source_kind,
   &container_source_kind,
   &sink_binding_kind,
+  &kafka_source_kind,
+  &rabbitmq_source_kind,
   &cron_job_source_kind,
   &old_container_source_kind,
   &file_source_kind,
   &group_kind,
+  &rabbitmq_sink_kind,
   &github_source_kind,
   &old_github_source_kind,
   &pubsub_source_kind,

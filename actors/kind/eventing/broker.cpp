@@ -19,8 +19,8 @@ namespace broker_parts {
 
 constexpr auto spec_fields = std::to_array<field>({
   {"config", &shapes::reference,
-   "The object in which Knative finds the options of the Broker. It may be in "
-   "any namespace. It has no effect in eventd, and cannot be changed."},
+   "For a Broker of class Kafka, the ConfigMap with its servers and the "
+   "defaults for its topic. Other classes ignore it. It cannot be changed."},
   {"delivery", &shapes::delivery,
    "The default delivery options for the Triggers of this Broker."},
 });
@@ -76,6 +76,7 @@ const resource_kind broker_kind{
   .admit = admit_broker,
   .read_log = read_channel,
   .condition_names = broker_parts::condition_names,
+  .address = log_address,
 };
 
 } // namespace eventd::actors

@@ -19,8 +19,8 @@ constexpr auto provisioner_fields = std::to_array<field>({
   {"apiVersion", &schemas::text, "eventing.knative.dev/v1alpha1."},
   {"kind", &schemas::text, "ClusterChannelProvisioner."},
   {"name", &schemas::text,
-   "in-memory-channel or in-memory. A Channel with any other provisioner does "
-   "not become ready.",
+   "in-memory-channel, in-memory, kafka, natss or gcp-pubsub. A Channel with "
+   "any other provisioner does not become ready.",
    0, true},
 });
 constexpr schema provisioner{value_type::object, provisioner_fields};
@@ -29,7 +29,8 @@ constexpr auto spec_fields = std::to_array<field>({
    "The backend that stores the events. eventd stores them itself if this is "
    "not set, or names in-memory-channel."},
   {"arguments", &schemas::open_object,
-   "Options for the provisioner. Stored, but has no effect."},
+   "Options for the provisioner. kafka takes NumPartitions and "
+   "ReplicationFactor."},
   {"generation", &schemas::integer, "Not used.", 0, false, true},
   {"subscribable", &schemas::any, "Not used. Create Subscriptions instead.", 0,
    false, true},
@@ -50,17 +51,29 @@ constexpr auto own
 
 } // namespace old_channel_parts
 
+engine_kind engine_of_provisioner(const json::object& document) {
+  auto name = string_at(document, "spec.provisioner.name");
+  return name == "kafka"        ? engine_kind::kafka
+         : name == "natss"      ? engine_kind::jetstream
+         : name == "gcp-pubsub" ? engine_kind::pubsub
+                                : engine_kind::none;
+}
+
 /// Returns why eventd cannot store the Channel's events, or an empty text.
 std::string problem_of_provisioner(const json::object& document) {
   auto name = string_at(document, "spec.provisioner.name");
   const auto& own = old_channel_parts::own;
-  if (std::ranges::find(own, name) != own.end())
+  if (std::ranges::find(own, name) != own.end()
+      || engine_of_provisioner(document) != engine_kind::none)
     return {};
   return "eventd has no backend for the provisioner '" + std::string{name}
-         + "' yet; use in-memory-channel, whose events eventd stores itself";
+         + "'; use in-memory-channel, kafka, natss or gcp-pubsub";
 }
 
 result<channel_manifest> read_old_channel(const json::object& document) {
+  if (auto engine = engine_of_provisioner(document);
+      engine != engine_kind::none)
+    return read_engine_log(document, engine);
   auto made = read_channel(document);
   if (made)
     made->no_log = problem_of_provisioner(document);
@@ -83,11 +96,10 @@ void drop_old_subscribers(json::object& given) {
 }
 
 resolution old_channel_address(const json::object& document,
-                               const service_map&) {
+                               const service_map& services) {
   if (auto why = problem_of_provisioner(document); !why.empty())
     return {{}, "BackendNotSupported", why};
-  return {channel_url(string_at(document, "metadata.namespace"),
-                      string_at(document, "metadata.name"))};
+  return log_address(document, services);
 }
 
 } // namespace

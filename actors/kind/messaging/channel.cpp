@@ -12,6 +12,7 @@
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/shapes.hpp"
+#include "actors/protocol/partition.hpp"
 
 namespace eventd::actors {
 
@@ -23,7 +24,7 @@ namespace channel_parts {
 constexpr auto template_fields = std::to_array<field>({
   {"apiVersion", &schemas::text,
    "API group and version of that kind of channel.", 0, true},
-  {"kind", &schemas::text, "The kind of channel that Knative would create.", 0,
+  {"kind", &schemas::text, "The kind of channel, such as KafkaChannel.", 0,
    true},
   {"spec", &schemas::open_object, "The options for that channel."},
 });
@@ -31,8 +32,9 @@ constexpr schema channel_template{value_type::object, template_fields};
 
 constexpr auto spec_fields = std::to_array<field>({
   {"channelTemplate", &channel_template,
-   "The backend that Knative would use. Stored, but has no effect: eventd "
-   "stores all channels itself."},
+   "Where the events are stored. A KafkaChannel or a NatsJetStreamChannel puts "
+   "them in that engine, if it is configured. Otherwise eventd stores them "
+   "itself."},
   {"delivery", &shapes::delivery,
    "The default delivery options for the Subscriptions of this Channel."},
   shapes::subscribers,
@@ -57,6 +59,18 @@ channel_settings read_settings(annotation_reader& own) {
   made.dedup_window_ms
     = own.duration("dedup-window").value_or(made.dedup_window_ms);
   return made;
+}
+
+/// Returns the engine that a Broker's class or a Channel's template names.
+engine_kind preferred_engine(const json::object& document) {
+  auto name = string_at(document, "kind") == "Broker"
+                ? annotation_of(document, "eventing.knative.dev/broker.class")
+                : std::string{string_at(document, "spec.channelTemplate.kind")};
+  if (name == "Kafka" || name == "KafkaNamespaced" || name == "KafkaChannel")
+    return engine_kind::kafka;
+  if (name == "NatsJetStreamBroker" || name == "NatsJetStreamChannel")
+    return engine_kind::jetstream;
+  return engine_kind::none;
 }
 
 /// Returns a field of the spec; null if it is missing or an empty object.
@@ -92,12 +106,48 @@ result<channel_manifest> read_channel(const json::object& document) {
   annotation_reader own{object_at(document, "metadata.annotations"), problem};
   made.settings = read_settings(own);
   made.in_memory = own.choice("durability", {"fsync", "memory"}) == size_t{1};
+  if (!made.in_memory)
+    made.engine = preferred_engine(document);
+  own.number("partitions", 1, partitions_max);
   if (string_at(document, "kind") == "Broker")
     own.choice("event-types", {"false", "true"});
   own.done();
   if (problem)
     return *problem;
   return made;
+}
+
+result<channel_manifest> read_engine_log(const json::object& document,
+                                         engine_kind engine) {
+  auto made = read_channel(document);
+  if (made) {
+    made->engine = engine;
+    made->needs_engine = true;
+    made->in_memory = false;
+  }
+  return made;
+}
+
+resolution log_address(const json::object& document, const service_map&) {
+  const auto* kind = kind_of_manifest(string_at(document, "apiVersion"),
+                                      string_at(document, "kind"));
+  if (!kind)
+    kind = &channel_kind;
+  std::string name{string_at(document, "metadata.name")};
+  auto url = channel_url(string_at(document, "metadata.namespace"),
+                         kind->run_name(name));
+  if (find_path(document, "status.eventd.id"))
+    return {url};
+  auto manifest = kind->read_log(document);
+  if (!manifest || manifest->engine == engine_kind::none)
+    return {url};
+  auto why = std::string{kind->name} + " '" + name + "' has no address yet";
+  for (const auto* x : objects_at(document, "status.conditions"))
+    if (string_at(*x, "type") == "Ready" && !string_at(*x, "reason").empty())
+      return {{},
+              std::string{string_at(*x, "reason")},
+              why.append(": ").append(string_at(*x, "message"))};
+  return {{}, "AddressUnknown", why};
 }
 
 result<void> admit_log(const json::object& given, const json::object* current) {
@@ -147,6 +197,7 @@ const resource_kind channel_kind{
   .admit = admit_channel,
   .complete = drop_exported,
   .read_log = read_channel,
+  .address = log_address,
 };
 
 } // namespace eventd::actors

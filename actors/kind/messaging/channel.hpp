@@ -16,6 +16,14 @@ extern const resource_kind channel_kind;
 /// @errors `ec::invalid_resource` with the path of the first wrong field
 result<channel_manifest> read_channel(const json::object& document);
 
+/// Reads an object that has no log without its engine.
+result<channel_manifest> read_engine_log(const json::object& document,
+                                         engine_kind engine);
+
+/// Returns the URL of a log. One that asks for an engine has none until it has
+/// been created, and its `Ready` condition says why.
+resolution log_address(const json::object& document, const service_map&);
+
 /// Knative lists a channel's Subscriptions in its spec. This removes that list
 /// if the object was exported from a cluster, which is the case if it has a
 /// uid.

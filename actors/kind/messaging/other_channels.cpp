@@ -25,30 +25,36 @@ constexpr auto in_memory_fields = shapes::spec_and_status(
 constexpr schema in_memory{value_type::object, in_memory_fields};
 
 constexpr auto kafka_spec_fields = std::to_array<field>({
-  {"numPartitions", &schemas::integer, "Number of partitions."},
+  {"numPartitions", &schemas::integer,
+   "Number of partitions. The default is 1. It can be raised, but not "
+   "lowered."},
   {"replicationFactor", &schemas::integer,
-   "Number of replicas of each partition."},
-  {"retentionDuration", &schemas::duration, "How long events are kept."},
+   "Number of replicas of each partition of a new topic. The default is 1."},
+  {"retentionDuration", &schemas::duration,
+   "How long events are kept. The default is PT168H."},
   delivery,
   shapes::subscribers,
 });
 constexpr schema kafka_spec{value_type::object, kafka_spec_fields};
 constexpr auto kafka_fields = shapes::spec_and_status(
-  kafka_spec, "Stored, but has no effect.", shapes::addressable);
+  kafka_spec, "The settings of the channel and its topic.",
+  shapes::addressable);
 constexpr schema kafka{value_type::object, kafka_fields};
 
 constexpr auto nats_spec_fields = std::to_array<field>({
-  {"stream", &schemas::open_object, "Options for the JetStream stream."},
+  {"stream", &schemas::open_object,
+   "The name of the stream in overrideName, and its options in config."},
   {"consumerConfigTemplate", &schemas::open_object,
-   "Options for its consumers."},
+   "Stored, but has no effect: eventd delivers the events itself."},
   {"deploymentSpecTemplate", &schemas::open_object,
-   "Options for Knative's dispatcher."},
+   "Options for Knative's dispatcher. Stored, but has no effect."},
   delivery,
   shapes::subscribers,
 });
 constexpr schema nats_spec{value_type::object, nats_spec_fields};
 constexpr auto nats_fields = shapes::spec_and_status(
-  nats_spec, "Stored, but has no effect.", shapes::addressable);
+  nats_spec, "The settings of the channel and its stream.",
+  shapes::addressable);
 constexpr schema nats{value_type::object, nats_fields};
 
 constexpr auto in_memory_names = std::to_array<std::string_view>({"imc"});
@@ -64,19 +70,12 @@ constexpr auto condition_names = std::to_array<resource_kind::renamed>({
 
 } // namespace other_channel_parts
 
-resolution find_no_backend(const json::object& document, const service_map&) {
-  return {{},
-          "BackendNotSupported",
-          "eventd has no backend for a "
-            + std::string{string_at(document, "kind")}
-            + " yet; use a Channel or an InMemoryChannel, which eventd stores "
-              "itself"};
+result<channel_manifest> read_kafka_channel(const json::object& document) {
+  return read_engine_log(document, engine_kind::kafka);
 }
 
-standing judge_no_backend(const json::object& document,
-                          const service_map& services) {
-  auto why = find_no_backend(document, services);
-  return {{{"Addressable", condition_status::no, why.reason, why.message}}, {}};
+result<channel_manifest> read_nats_channel(const json::object& document) {
+  return read_engine_log(document, engine_kind::jetstream);
 }
 
 } // namespace
@@ -109,18 +108,19 @@ const resource_kind kafka_channel_kind{
   .name = "KafkaChannel",
   .plural = "kafkachannels",
   .singular = "kafkachannel",
-  .about = "A channel in Apache Kafka. eventd accepts it, but it does not "
-           "become ready yet.",
+  .about = "A channel whose events are in a topic of Apache Kafka.",
   .short_names = other_channel_parts::kafka_names,
   .categories = shapes::channel_categories,
   .aliases = v1beta1_alias,
   .names = name_form::label,
   .fields = &other_channel_parts::kafka,
   .columns = shapes::channel_columns,
+  .role = kind_role::log,
+  .rank = 3,
   .admit = admit_log,
   .complete = drop_exported,
-  .judge = judge_no_backend,
-  .address = find_no_backend,
+  .read_log = read_kafka_channel,
+  .address = log_address,
 };
 
 const resource_kind nats_jet_stream_channel_kind{
@@ -129,17 +129,18 @@ const resource_kind nats_jet_stream_channel_kind{
   .name = "NatsJetStreamChannel",
   .plural = "natsjetstreamchannels",
   .singular = "natsjetstreamchannel",
-  .about = "A channel in NATS JetStream. eventd accepts it, but it does not "
-           "become ready yet.",
+  .about = "A channel whose events are in a stream of NATS JetStream.",
   .short_names = other_channel_parts::nats_names,
   .categories = shapes::channel_categories,
   .names = name_form::label,
   .fields = &other_channel_parts::nats,
   .columns = shapes::channel_columns,
+  .role = kind_role::log,
+  .rank = 4,
   .admit = admit_log,
   .complete = drop_exported,
-  .judge = judge_no_backend,
-  .address = find_no_backend,
+  .read_log = read_nats_channel,
+  .address = log_address,
 };
 
 } // namespace eventd::actors

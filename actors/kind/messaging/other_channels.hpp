@@ -12,8 +12,7 @@ namespace eventd::actors {
 /// Channel, and just as durably.
 extern const resource_kind in_memory_channel_kind;
 
-/// eventd accepts these so that manifests can be applied, but they never become
-/// ready.
+/// These have no log until their engine is configured.
 extern const resource_kind kafka_channel_kind;
 extern const resource_kind nats_jet_stream_channel_kind;
 

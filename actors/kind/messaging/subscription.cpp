@@ -52,6 +52,17 @@ void read_start(annotation_reader& own, subscription_spec& made) {
     made.start = start_kind::earliest;
     return;
   }
+  if (std::string_view name = *text; take_word(name, ':') == "group") {
+    made.start = start_kind::group;
+    made.start_group = name;
+    // The name becomes part of a subject in NATS.
+    if (name.empty() || name.size() > 255 || !is_host_name(name)
+        || name.find_first_of("*>") != name.npos)
+      own.refuse("start",
+                 "must have the name of a consumer group after "
+                 "'group:': 1 to 255 characters, without spaces, '*' and '>'");
+    return;
+  }
   if (auto offset = parse_number(*text);
       offset && *offset <= std::numeric_limits<int64_t>::max()) {
     made.start = start_kind::offset;
@@ -66,11 +77,12 @@ void read_start(annotation_reader& own, subscription_spec& made) {
     return;
   }
   auto typed = parse_time(*text);
-  own.refuse("start", "'" + *text
-                        + "' must be latest, earliest, an offset or an RFC "
-                          "3339 time such as "
-                        + (typed ? to_rfc3339(std::max<int64_t>(*typed, 0))
-                                 : "2026-01-31T12:00:00Z"));
+  own.refuse("start",
+             "'" + *text
+               + "' must be latest, earliest, group:NAME, an offset or an "
+                 "RFC 3339 time such as "
+               + (typed ? to_rfc3339(std::max<int64_t>(*typed, 0))
+                        : "2026-01-31T12:00:00Z"));
 }
 
 /// Our own annotation wins over those of Knative.

@@ -35,7 +35,11 @@ TEST_CASE("a Channel of 2019 is a log if its provisioner kept events in memory",
       old_channel_kind.read_log(object_of(old_channel_kind, provisioned(name)))
         ->no_log.empty());
   CHECK(old_channel_kind.read_log(object_of(old_channel_kind))->no_log.empty());
-  for (const auto* name : {"kafka", "natss", "nats", "gcp-pubsub"}) {
+  for (const auto* name : {"kafka", "natss", "gcp-pubsub"})
+    CHECK(
+      old_channel_kind.read_log(object_of(old_channel_kind, provisioned(name)))
+        ->needs_engine);
+  for (const auto* name : {"nats", "rabbitmq"}) {
     INFO(name);
     auto given = object_of(old_channel_kind, provisioned(name));
     CHECK(admitted(old_channel_kind, given).has_value());

@@ -43,17 +43,18 @@ TEST_CASE("an exported channel is accepted without its Subscriptions",
   CHECK(given["spec"] == json::object{});
 }
 
-TEST_CASE("a channel without a backend says so, and so do references to it",
+TEST_CASE("a channel has no address until it has its engine",
           "[kind][channel]") {
   for (const auto* kind :
        {&kafka_channel_kind, &nats_jet_stream_channel_kind}) {
     auto given = object_of(*kind);
-    auto judged = kind->judge(given, {});
-    REQUIRE(judged.conditions.size() == 1);
-    CHECK(judged.conditions[0].type == "Addressable");
-    CHECK(judged.conditions[0].status == condition_status::no);
-    CHECK(judged.conditions[0].message.find(kind->name) != std::string::npos);
-    CHECK(kind->address(given, {}).reason == "BackendNotSupported");
+    CHECK(kind->read_log(given)->needs_engine);
+    CHECK(kind->address(given, {}).reason == "AddressUnknown");
+    given["status"] = tests::document(
+      R"({"conditions": [{"type": "Ready", "reason": "Unreachable"}]})");
+    CHECK(kind->address(given, {}).reason == "Unreachable");
+    given["status"] = tests::document(R"({"eventd": {"id": 1}})");
+    CHECK(kind->address(given, {}).ok());
   }
   auto in_memory = object_of(in_memory_channel_kind);
   reference to{"messaging.knative.dev/v1", "InMemoryChannel", "prod", "shop"};
