@@ -1,0 +1,262 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/engine/kafka/producer.hpp"
+
+#include <algorithm>
+
+namespace eventd::runtime::engine::kafka {
+
+namespace {
+
+/// Returns the size up to which records share a batch. A larger record travels
+/// alone, and so it fails alone. The first size suits Kafka's default limit.
+size_t batch_bytes_below(size_t refused_bytes) {
+  for (size_t x : {size_t{512} << 10U, size_t{16} << 10U})
+    if (x < refused_bytes)
+      return x;
+  return 1;
+}
+
+settings producer_settings(size_t batch_bytes) {
+  return {
+    {"acks", "all"},
+    {"enable.idempotence", "true"},
+    {"linger.ms", "0"},
+    {"batch.size", std::to_string(batch_bytes)},
+    {"message.timeout.ms", std::to_string(patience.count())},
+    // eventd's largest event fits, also in base64. The broker decides.
+    {"message.max.bytes", "33554432"},
+    // `engine_queue_bytes_max` is the limit that counts.
+    {"queue.buffering.max.messages", "10000000"},
+    // Otherwise records without a key would bypass our partitioner.
+    {"sticky.partitioning.linger.ms", "0"},
+  };
+}
+
+/// Fails what the client still has, and waits for the reports.
+void retire(std::unique_ptr<client>& x) {
+  if (x && x->get()) {
+    rd_kafka_purge(x->get(),
+                   RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT);
+    // Each record times out, if the purge has missed it.
+    rd_kafka_flush(x->get(), -1);
+  }
+  x.reset();
+}
+
+} // namespace
+
+/// One event of a call. librdkafka hands it back with the delivery report.
+struct producer::slot {
+  call* owner = nullptr;
+  size_t index = 0;
+};
+
+/// One append. It deletes itself when its last part is settled.
+struct producer::call {
+  std::shared_ptr<log_target> to;
+  event_batch events;
+  std::function<void(actors::append_report)> then;
+  actors::append_report report = {};
+  std::vector<slot> slots = {};
+  bool is_sent = false;
+  /// The events that librdkafka has, and one more for the sender.
+  std::atomic<size_t> parts = 1;
+  std::atomic<bool> has_problem = false;
+};
+
+log_target::log_target(actors::topic_plan topic, std::optional<uint32_t> number)
+  : plan(std::move(topic)),
+    partition(number ? static_cast<int32_t>(*number) : RD_KAFKA_PARTITION_UA) {}
+
+producer::~producer() {
+  sender_.reset();
+  for (auto& x : clients_)
+    retire(x.second);
+}
+
+void producer::prepare(std::shared_ptr<log_target> to) {
+  // If this fails, so does the first append, and that one says why.
+  sender_->run<bool>([](const result<bool>&) {},
+                     [this, to = std::move(to)] {
+                       if (auto via = client_for(*to))
+                         if (auto topic = (*via)->topic(to->plan.name))
+                           (*via)->refresh(topic->get(), 0);
+                       return true;
+                     });
+}
+
+void producer::append(std::shared_ptr<log_target> to, event_batch events,
+                      std::function<void(actors::append_report)> then) {
+  auto bytes = events.records().size();
+  auto before = queued_bytes_.fetch_add(bytes);
+  if (before > 0 && before + bytes > limits::engine_queue_bytes_max) {
+    queued_bytes_ -= bytes;
+    return then(actors::refuse_all(
+      events.size(), {ec::unreachable, "too many events wait for Kafka"}));
+  }
+  auto* x = new call{std::move(to), std::move(events), std::move(then)};
+  sender_->run<bool>(
+    [this, x](const result<bool>& sent) {
+      if (!sent)
+        x->report = actors::refuse_all(x->events.size(),
+                                       {ec::unreachable, sent.error().detail});
+      settle(x);
+    },
+    [this, x] { return send(*x); });
+}
+
+result<client*> producer::client_for(log_target& to) {
+  auto batch_bytes = batch_bytes_below(to.refused_bytes);
+  // Events in two clients could overtake each other.
+  if (batch_bytes != to.batch_bytes && to.appends_open > 0)
+    return failure{ec::unreachable, "eventd is changing to smaller batches for "
+                                      + the_topic(to.plan.name)};
+  to.batch_bytes = batch_bytes;
+  auto& x = clients_[batch_bytes];
+  if (x && x->get() && rd_kafka_fatal_error(x->get(), nullptr, 0))
+    retire(x);
+  if (x && x->get())
+    return x.get();
+  x = std::make_unique<client>(brokers_, RD_KAFKA_PRODUCER,
+                               producer_settings(batch_bytes));
+  x->on_reports = [this](rd_kafka_event_t* batch) { take_reports(batch); };
+  auto started = x->start([](rd_kafka_conf_t* conf) {
+    rd_kafka_topic_conf_set_partitioner_cb(
+      rd_kafka_conf_get_default_topic_conf(conf),
+      [](const rd_kafka_topic_t*, const void*, size_t, int32_t count, void*,
+         void* opaque) {
+        const auto& y = *static_cast<slot*>(opaque);
+        return static_cast<int32_t>(actors::partition_of(
+          y.owner->events[y.index], static_cast<uint32_t>(count)));
+      });
+  });
+  if (!started)
+    return started.error();
+  return x.get();
+}
+
+result<bool> producer::send(call& x) {
+  auto via = client_for(*x.to);
+  if (!via)
+    return via.error();
+  auto topic = (*via)->topic(x.to->plan.name);
+  if (!topic)
+    return topic.error();
+  x.is_sent = true;
+  ++x.to->appends_open;
+  x.report.events.resize(x.events.size());
+  x.slots.resize(x.events.size());
+  x.parts += x.events.size();
+  message_writer writer{x.to->plan};
+  auto code = RD_KAFKA_RESP_ERR_NO_ERROR;
+  for (size_t i = 0; i < x.slots.size(); ++i) {
+    x.slots[i] = {&x, i};
+    // After any other error, a later event must not get ahead of this one.
+    if (!code || code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE)
+      code = produce(**via, topic->get(), x.slots[i], writer);
+    if (!code)
+      continue;
+    fail(x.slots[i],
+         code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE ? ec::payload_too_large
+                                                      : ec::unreachable,
+         code);
+    --x.parts;
+  }
+  return true;
+}
+
+rd_kafka_resp_err_t producer::produce(client& via, rd_kafka_topic_t* topic,
+                                      slot& x, message_writer& writer) {
+  writer.write(x.owner->events[x.index]);
+  auto* headers = rd_kafka_headers_new(writer.headers.size());
+  for (const auto& [name, value] : writer.headers)
+    rd_kafka_header_add(headers, name.data(), std::ssize(name),
+                        value.empty() ? "" : value.data(), std::ssize(value));
+  auto bytes = [](std::string_view y) -> void* {
+    return y.empty() ? nullptr : const_cast<char*>(y.data());
+  };
+  auto attempt = [&] {
+    return rd_kafka_producev(
+      via.get(), RD_KAFKA_VTYPE_RKT, topic, RD_KAFKA_VTYPE_PARTITION,
+      x.owner->to->partition, RD_KAFKA_VTYPE_MSGFLAGS, RD_KAFKA_MSG_F_COPY,
+      RD_KAFKA_VTYPE_KEY, bytes(writer.key), writer.key.size(),
+      RD_KAFKA_VTYPE_VALUE, bytes(writer.body), writer.body.size(),
+      RD_KAFKA_VTYPE_HEADERS, headers, RD_KAFKA_VTYPE_OPAQUE, &x,
+      RD_KAFKA_VTYPE_END);
+  };
+  auto code = attempt();
+  // The topic or the partition may be new. Other logs wait while we ask, so we
+  // do it rarely.
+  if ((code == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION
+       || code == RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC)
+      && clock::now() >= next_refresh_) {
+    via.refresh(topic, 200);
+    next_refresh_ = clock::now() + milliseconds{1'000};
+    code = attempt();
+  }
+  if (code)
+    rd_kafka_headers_destroy(headers);
+  return code;
+}
+
+void producer::take_reports(rd_kafka_event_t* batch) {
+  std::vector<const rd_kafka_message_t*> records;
+  records.reserve(rd_kafka_event_message_count(batch));
+  size_t bytes = 0;
+  while (const auto* record = rd_kafka_event_message_next(batch)) {
+    records.push_back(record);
+    const auto& x = *static_cast<slot*>(record->_private);
+    bytes += x.owner->events[x.index].record().size();
+  }
+  for (const auto* record : records) {
+    auto& x = *static_cast<slot*>(record->_private);
+    auto& to = *x.owner->to;
+    auto& outcome = x.owner->report.events[x.index];
+    outcome.partition = static_cast<uint32_t>(std::max(record->partition, 0));
+    auto is_too_large
+      = record->err == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE
+        || record->err == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE;
+    if (is_too_large && records.size() > 1) {
+      // We cannot tell which one it was. The next attempt will show it.
+      to.refused_bytes = std::min<size_t>(to.batch_bytes, bytes);
+      fail(x, ec::unreachable, record->err);
+    } else if (is_too_large) {
+      fail(x, ec::payload_too_large, record->err);
+    } else if (record->err) {
+      auto is_lost
+        = rd_kafka_message_status(record) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED;
+      fail(x, is_lost ? ec::unreachable : ec::timeout, record->err);
+    } else if (record->offset >= 0) {
+      outcome.offset = log_offset{static_cast<uint64_t>(record->offset)};
+    } else if (!to.plan.is_sink) {
+      // Kafka has recognized a retry, but has not said where the original is.
+      fail(x, ec::timeout, RD_KAFKA_RESP_ERR_DUPLICATE_SEQUENCE_NUMBER);
+    }
+    settle(x.owner);
+  }
+}
+
+void producer::fail(slot& x, ec code, rd_kafka_resp_err_t why) {
+  auto& report = x.owner->report;
+  report.events[x.index].code = code;
+  if (x.owner->has_problem.exchange(true))
+    return;
+  auto subject = the_topic(x.owner->to->plan.name);
+  report.problem = code == ec::payload_too_large
+                     ? "the event is too large for " + subject + " in Kafka"
+                     : brokers_.explain(why, subject).detail;
+}
+
+void producer::settle(call* x) {
+  if (--x->parts > 0)
+    return;
+  std::unique_ptr<call> done{x};
+  queued_bytes_ -= done->events.records().size();
+  if (done->is_sent)
+    --done->to->appends_open;
+  done->then(std::move(done->report));
+}
+
+} // namespace eventd::runtime::engine::kafka

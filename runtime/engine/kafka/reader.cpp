@@ -1,0 +1,230 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/engine/kafka/reader.hpp"
+
+#include <utility>
+
+namespace eventd::runtime::engine::kafka {
+
+namespace {
+
+/// How long `follow` waits for an event.
+constexpr milliseconds follow_wait{2'000};
+
+/// A stream that nobody asks for ends after the first time. What it has read
+/// ahead is dropped after the second.
+constexpr milliseconds stream_life{10'000};
+constexpr milliseconds read_ahead_life{2'000};
+
+/// About how much all streams together may hold that nobody has asked for. Past
+/// it they are stopped, and read the same again later.
+constexpr size_t read_ahead_bytes_max = size_t{24} << 20U;
+/// What librdkafka needs for a record, beside its bytes.
+constexpr size_t record_overhead_bytes = 512;
+
+settings reader_settings(bool is_tail) {
+  return {
+    {"isolation.level", "read_committed"},
+    {"auto.offset.reset", "error"},
+    {"enable.auto.commit", "false"},
+    {"enable.auto.offset.store", "false"},
+    // It tells us about holes at the end, such as the markers of transactions.
+    {"enable.partition.eof", "true"},
+    {"fetch.wait.max.ms", is_tail ? "100" : "5"},
+    {"fetch.error.backoff.ms", "100"},
+    {"fetch.max.bytes", "4194304"},
+    // These three are for each partition.
+    {"max.partition.fetch.bytes", std::to_string(limits::engine_page_bytes)},
+    {"queued.max.messages.kbytes", is_tail ? "256" : "1024"},
+    {"queued.min.messages", is_tail ? "1000" : "4000"},
+  };
+}
+
+} // namespace
+
+reader::reader(cluster& brokers, bool is_tail)
+  : brokers_(brokers), is_tail_(is_tail),
+    client_(brokers, RD_KAFKA_CONSUMER, reader_settings(is_tail)) {}
+
+reader::~reader() {
+  {
+    std::lock_guard lock{mutex_};
+    is_closed_ = true;
+  }
+  notify();
+  if (thread_.joinable())
+    thread_.join();
+}
+
+void reader::read(std::shared_ptr<log_target> log, log_offset from,
+                  actors::engine_handler<actors::engine_page> then) {
+  {
+    std::lock_guard lock{mutex_};
+    arrived_.push_back({std::move(log), from, std::move(then),
+                        clock::now() + (is_tail_ ? follow_wait : patience)});
+    if (!thread_.joinable())
+      thread_ = std::thread{[this] { serve(); }};
+  }
+  notify();
+}
+
+void reader::notify() {
+  std::lock_guard lock{mutex_};
+  has_news_ = true;
+  changed_.notify_one();
+}
+
+void reader::serve() {
+  for (auto is_busy = false, is_last = false; !is_last;) {
+    std::unique_lock lock{mutex_};
+    if (!is_busy)
+      changed_.wait_for(lock, milliseconds{streams_.empty() ? 60'000 : 100},
+                        [this] { return has_news_; });
+    has_news_ = false;
+    is_last = is_closed_;
+    auto arrived = std::exchange(arrived_, {});
+    lock.unlock();
+    for (auto& x : arrived)
+      streams_[{x.log->plan.name, x.log->partition}].requests.push_back(
+        std::move(x));
+    is_busy = !is_last && serve_streams();
+  }
+  for (auto& [key, x] : streams_) {
+    stop(x);
+    for (auto& y : x.requests)
+      y.then(closed());
+  }
+  streams_.clear();
+}
+
+/// Gives each stream one turn. Returns whether a request waits for the next.
+bool reader::serve_streams() {
+  auto is_busy = false;
+  auto now = clock::now();
+  size_t held_bytes = 0;
+  for (auto i = streams_.begin(); i != streams_.end();) {
+    auto& x = i->second;
+    if (!x.requests.empty()) {
+      x.used = now;
+      is_busy |= serve_request(x) && !x.requests.empty();
+    } else if (now > x.used + stream_life) {
+      stop(x);
+      i = streams_.erase(i);
+      continue;
+    } else if (auto held = x.queue ? rd_kafka_queue_length(x.queue.get()) : 0) {
+      held *= x.event_bytes + record_overhead_bytes;
+      if (now > x.used + read_ahead_life || held_bytes > read_ahead_bytes_max)
+        stop(x);
+      held_bytes += held;
+    }
+    ++i;
+  }
+  return is_busy;
+}
+
+/// Returns whether it has answered the first request.
+bool reader::serve_request(stream& x) {
+  const auto& y = x.requests.front();
+  std::optional<result<actors::engine_page>> answer;
+  if (y.log->is_closed)
+    answer = closed();
+  else if (auto started = start(x, y); !started)
+    answer = started.error();
+  else
+    answer = drain(x, y);
+  if (!answer && clock::now() < y.end)
+    return false;
+  if (!answer && is_tail_)
+    answer = actors::engine_page{{}, y.from};
+  if (!answer)
+    answer = brokers_.explain(RD_KAFKA_RESP_ERR__TIMED_OUT,
+                              the_topic(y.log->plan.name));
+  auto then = std::move(x.requests.front().then);
+  x.requests.pop_front();
+  then(std::move(*answer));
+  return true;
+}
+
+/// Returns nothing if the request has to wait.
+std::optional<result<actors::engine_page>> reader::drain(stream& x,
+                                                         const request& y) {
+  auto has_taken = rd_kafka_queue_length(x.queue.get()) > 0;
+  auto code = RD_KAFKA_RESP_ERR_NO_ERROR;
+  while (!code && page_.bytes() < limits::engine_page_bytes) {
+    owned<rd_kafka_message_t> record{rd_kafka_consume_queue(x.queue.get(), 0)};
+    if (!record)
+      break;
+    code = record->err;
+    log_offset at{static_cast<uint64_t>(record->offset)};
+    if (code == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+      x.next = std::max(x.next, at);
+      if (is_tail_)
+        code = RD_KAFKA_RESP_ERR_NO_ERROR;
+    } else if (!code && at >= x.next) {
+      add_record(page_, *record, y.log->plan.source, headers_);
+      x.next = at + 1;
+    }
+  }
+  // After an error behind some events, the next request meets it again.
+  if (code)
+    stop(x);
+  else if (has_taken)
+    client_.wake();
+  if (page_.size() > 0)
+    x.event_bytes = page_.bytes() / page_.size();
+  if (x.next > y.from || code == RD_KAFKA_RESP_ERR__PARTITION_EOF)
+    return page_.take_page(x.next);
+  if (!code)
+    return {};
+  auto subject = the_topic(y.log->plan.name);
+  if (code != RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET)
+    return brokers_.explain(code, subject);
+  return failure{ec::offset_out_of_range,
+                 subject + " has no offset " + std::to_string(y.from.value)};
+}
+
+/// Lets the stream continue where the request begins.
+result<void> reader::start(stream& x, const request& y) {
+  if (x.queue && x.next == y.from)
+    return {};
+  stop(x);
+  const auto& name = y.log->plan.name;
+  // librdkafka would take it for one of its special offsets.
+  if (y.from.value > INT64_MAX)
+    return failure{ec::offset_out_of_range, "Kafka has no such offset"};
+  if (!x.topic) {
+    if (auto started = client_.start(); !started)
+      return started;
+    auto topic = client_.topic(name);
+    if (!topic)
+      return topic.error();
+    x.topic = std::move(*topic);
+    x.partition = y.log->partition;
+    client_.refresh(x.topic.get(), 0);
+  }
+  owned<rd_kafka_queue_t> queue{rd_kafka_queue_new(client_.get())};
+  rd_kafka_queue_cb_event_enable(
+    queue.get(),
+    [](rd_kafka_t*, void* self) { static_cast<reader*>(self)->notify(); },
+    this);
+  if (rd_kafka_consume_start_queue(x.topic.get(), x.partition,
+                                   static_cast<int64_t>(y.from.value),
+                                   queue.get())
+      != 0)
+    return brokers_.explain(rd_kafka_last_error(), the_topic(name));
+  x.queue = std::move(queue);
+  x.next = y.from;
+  return {};
+}
+
+void reader::stop(stream& x) {
+  if (!x.queue)
+    return;
+  // This waits for a thread of the library, but not for the broker.
+  rd_kafka_consume_stop(x.topic.get(), x.partition);
+  rd_kafka_queue_cb_event_enable(x.queue.get(), nullptr, nullptr);
+  x.queue.reset();
+}
+
+} // namespace eventd::runtime::engine::kafka

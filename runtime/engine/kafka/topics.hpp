@@ -1,0 +1,66 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "runtime/engine/kafka/client.hpp"
+
+namespace eventd::runtime::engine::kafka {
+
+/// Creates, changes and deletes topics, and asks for their offsets. It has its
+/// own connections, so its questions never wait behind appends or reads.
+/// Threads: any. Blocking: all calls but `last_leader`.
+class topic_admin {
+public:
+  explicit topic_admin(cluster& brokers);
+
+  result<actors::topic_state> ensure(const actors::topic_plan& plan,
+                                     actors::topic_check how);
+  result<bool> remove(const actors::topic_plan& plan);
+  /// Returns the size of the largest batch of records that the topic takes.
+  result<size_t> batch_limit(const std::string& topic);
+
+  result<actors::log_bounds> bounds(const std::string& topic,
+                                    int32_t partition);
+  result<log_offset> locate(const std::string& topic, int32_t partition,
+                            log_time when);
+  result<std::optional<log_offset>> position_of(const std::string& topic,
+                                                int32_t partition,
+                                                const std::string& group);
+
+  /// Returns the broker that led the partition when we last asked, or -1.
+  int32_t last_leader(const std::string& topic, int32_t partition);
+
+private:
+  struct topic_settings {
+    settings all;
+    settings own; ///< Those that are not the broker's defaults.
+  };
+
+  using admin_call
+    = std::function<void(rd_kafka_AdminOptions_t*, rd_kafka_queue_t*)>;
+
+  result<std::vector<int32_t>> leaders(const std::string& topic,
+                                       milliseconds wait = patience);
+  owned<rd_kafka_event_t> ask(const admin_call& call);
+  result<void> verdict(rd_kafka_event_t* answer, const std::string& topic);
+  result<void> create(const actors::topic_plan& plan);
+  result<void> grow(const actors::topic_plan& plan);
+  result<topic_settings> describe(const std::string& topic,
+                                  const std::vector<int32_t>& leaders);
+  result<void> alter(const std::string& topic, const settings& all);
+  result<bool> check_mark(const actors::topic_plan& plan,
+                          actors::topic_check how,
+                          const std::vector<int32_t>& leaders);
+  result<std::vector<int32_t>> await_leaders(const std::string& topic,
+                                             size_t partitions);
+  result<int64_t> offset_at(const std::string& topic, int32_t partition,
+                            int64_t time);
+
+  cluster& brokers_;
+  client client_;
+  std::mutex mutex_;
+  std::map<std::string, std::vector<int32_t>> leaders_;
+};
+
+} // namespace eventd::runtime::engine::kafka
