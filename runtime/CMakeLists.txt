@@ -5,8 +5,9 @@ set_source_files_properties(cluster/hello.cpp
 eventd_module(NAME runtime
   PUBLIC eventd::actors OpenSSL::SSL Boost::headers Boost::json Boost::url spdlog::spdlog Threads::Threads
   PRIVATE CAres::cares PkgConfig::cjose simdjson::simdjson yaml-cpp CLI11::CLI11 OpenSSL::Crypto eventd::rocksdb
+    PkgConfig::rdkafka PkgConfig::engines
   PRECOMPILED gateway
-  JOIN "text/|cloudevents/|config/|observe/|api/" .)
+  JOIN "text/|cloudevents/|config/|observe/|api/|engine/" .)
 eventd_uses_asio(eventd_runtime)
 target_compile_definitions(eventd_runtime PRIVATE
   EVENTD_VERSION="${PROJECT_VERSION}")

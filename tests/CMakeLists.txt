@@ -187,6 +187,10 @@ add_test(NAME service-exposure
 add_executable(print_ticks npm/print_ticks.cpp)
 target_link_libraries(print_ticks PRIVATE eventd_rules eventd::actors)
 
+# A mock cluster of Kafka, and the administration of a real one, for tests/npm.
+add_executable(kafka_tool npm/kafka_tool.cpp)
+target_link_libraries(kafka_tool PRIVATE eventd_rules PkgConfig::rdkafka)
+
 # Real clients. Without a network they cannot be installed, and are skipped.
 # COST starts these long tests first, so that they do not run alone at the end.
 # Each also has a twin for tools/soak, which adds the cases that are `soakOnly`.

@@ -157,6 +157,18 @@ std::optional<log_offset> dedup_window::find_or_add(const event_view& event,
   return found;
 }
 
+void dedup_window::correct(const event_view& event,
+                           std::optional<log_offset> at) {
+  if (order_.empty())
+    return;
+  make_key(event);
+  auto found = places_[search(tag_, key_)];
+  if (found.tag != 0 && at)
+    order_[static_cast<uint32_t>(found.number - first_number_)].at = *at;
+  else if (found.tag != 0)
+    drop(found.number, found.tag);
+}
+
 void dedup_window::expire(log_time now) {
   while (!order_.empty()
          && order_.front().seen.value + static_cast<uint64_t>(window_ms_)

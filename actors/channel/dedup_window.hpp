@@ -44,6 +44,9 @@ public:
   std::optional<log_offset> find_or_add(const event_view& event, log_offset at,
                                         log_time now);
 
+  /// Gives an event that it remembers another offset, or with none forgets it.
+  void correct(const event_view& event, std::optional<log_offset> at);
+
   /// Forgets what lies before the window.
   void expire(log_time now);
 

@@ -19,8 +19,7 @@ void add_place(effect_scope& scope, const controller_core& core,
                const stored_object& x) {
   const auto* its_runner = x.kind ? core.runner_of(*x.kind) : nullptr;
   auto place = its_runner ? its_runner->where(x) : placement{};
-  if (place.shard)
-    scope.shards.insert(*place.shard);
+  scope.shards.merge(place.shards);
   scope.everywhere = scope.everywhere || place.is_bound;
 }
 

@@ -124,7 +124,8 @@ part_state state_of_part(const object_table& table, const json::object& flow,
             {"Ready", condition_status::no, "NameTaken",
              "an object that this flow does not own has that name; delete it, "
              "or give the flow another name"}};
-  if (object_at(*stored, "spec") != part.spec
+  // The spec of a Channel cannot be changed, so it keeps its first template.
+  if ((!part.kind->read_log && object_at(*stored, "spec") != part.spec)
       || object_at(*stored, "metadata.annotations")
            != annotations_for(part, *stored))
     return waits(part_phase::due, "Updating", "it is not up to date yet");
@@ -142,7 +143,8 @@ result<edit> plan_part(const json::object& flow, const flow_part& part,
   if (!old && part.kind->read_subscription)
     annotations[start_key] = start_of_part(flow, part);
   made["metadata"].get_object()["annotations"] = std::move(annotations);
-  made["spec"] = part.spec;
+  if (!old || !part.kind->read_log)
+    made["spec"] = part.spec;
   object_request request;
   request.verb = old ? object_verb::replace : object_verb::create;
   request.namespace_name = string_at(flow, "metadata.namespace");
@@ -202,6 +204,8 @@ json::object flow_status(const status_frame& in, const object_table& table,
   }
   if (auto starts = starts_of(in, parts); !starts.empty())
     made.status["eventd"].emplace_object()["starts"] = std::move(starts);
+  if (is_true_at(flow, by_administrator))
+    ensure_object(made.status["eventd"])["byAdministrator"] = true;
   made.conditions
     = {worst_of(channels, "ChannelsReady", "ChannelsNotReady"),
        worst_of(subscriptions, "SubscriptionsReady", "SubscriptionsNotReady"),

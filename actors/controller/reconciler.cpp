@@ -12,6 +12,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/flows/flow.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/registry/registry.hpp"
@@ -182,6 +183,7 @@ void reconciler::start(const step_ptr& what) {
 /// Writes the planned document, carries it out, and then answers.
 void reconciler::carry_out(const step_ptr& what, edit planned) {
   auto& document = planned.document;
+  note_author(*what, document);
   if (planned.created)
     if (auto ok = prepare_new(*what->kind, document); !ok)
       return close(what, ok.error());
@@ -194,6 +196,9 @@ void reconciler::carry_out(const step_ptr& what, edit planned) {
       document["status"] = std::move(status);
   }
   auto now = object_at(document, "status");
+  if (const auto& x = stored_condition(now, engine_settings);
+      planned.created && !x.empty())
+    what->made.warnings.emplace_back(string_at(x, "message"));
   write(what->key, document,
         [this, what, before = std::move(before),
          now = std::move(now)](result<void> done) {
@@ -206,6 +211,20 @@ void reconciler::carry_out(const step_ptr& what, edit planned) {
           note_stored(*what);
           conclude(what);
         });
+}
+
+/// An object may adopt a topic only while its spec is an administrator's.
+void reconciler::note_author(const step& what, json::object& document) const {
+  if (!what.kind->read_log && !what.kind->read_flow)
+    return;
+  auto old = document_in(core_.table.find(what.key));
+  if (!old)
+    set_by_administrator(
+      document, what.request.is_by_administrator
+                  && (what.kind->read_log || has_engine_template(document)));
+  else if (!what.request.is_by_administrator
+           && object_at(*old, "spec") != object_at(document, "spec"))
+    set_by_administrator(document, false);
 }
 
 /// Checks that a new object may be created, and lets its runner fill it in.
@@ -227,6 +246,9 @@ result<void> reconciler::prepare_new(const resource_kind& kind,
 
 /// Refuses or removes the fields that an older member would lose.
 result<void> reconciler::fit_members(json::object& document) const {
+  if (annotation_of(document, "eventd.dev/start").starts_with("group:")
+      || !annotation_of(document, "eventd.dev/partitions").empty())
+    return core_.wiring.members.all_speak(engines_protocol, "engines");
   if (object_at(document, "metadata.annotations").contains("eventd.dev/mode"))
     return core_.wiring.members.all_speak(groups_protocol, "groups");
   for (auto key : {"eventd.dev/token-secret", "eventd.dev/signing-secret"})

@@ -97,6 +97,7 @@ private:
   void start(const step_ptr& what);
   void carry_out(const step_ptr& what, edit planned);
   result<void> prepare_new(const resource_kind& kind, json::object& document);
+  void note_author(const step& what, json::object& document) const;
   result<void> fit_members(json::object& document) const;
   void note_stored(step& what) const;
   void close(const step_ptr& what, result<void> done);
@@ -104,7 +105,8 @@ private:
 
   // -- completing: each ends by calling `then`, whatever happened
   void complete(const std::string& key, next_step then);
-  void open_log(const std::string& key, const log_part& log, next_step then);
+  bool advance(const table_row& row, const json::object& document,
+               const next_step& then);
   void settle(const std::string& key, next_step then);
   void fail(const std::string& key, const failure& why);
 

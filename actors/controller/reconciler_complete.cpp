@@ -160,40 +160,33 @@ void reconciler::complete(const std::string& key, next_step then) {
     remove_for(key, {key}); // It begins when this step has ended.
   if (row->deleting && document && !has_finalizers(*document))
     tear_down(key, std::move(then));
-  else if (row->log && !row->log->opened)
-    open_log(key, *row->log, std::move(then));
   else if (is_live && kind.read_flow)
     build_flow(key, std::move(*document), std::move(then));
-  else
+  else if (!document || !advance(*row, *document, then))
     settle(key, std::move(then));
 }
 
-void reconciler::open_log(const std::string& key, const log_part& log,
-                          next_step then) {
-  const auto& x = log.info;
-  storage::open_channel open{x.id, x.epoch, x.namespace_name, x.name,
-                             x.in_memory};
-  core_.propose(x.shard, open, [this, key, then](result<void> done) {
-    if (!done) {
-      fail(key, done.error());
-      settle(key, then);
-      return;
-    }
-    const auto* row = core_.table.find(key);
-    auto document = document_in(row);
-    if (!row || !document) {
-      then();
-      return;
-    }
-    auto& status = (*document)["status"].get_object();
-    status["eventd"].get_object()["opened"] = true;
-    status = status_now(*row->object->kind, *document);
-    write(key, *document, [this, key, then](result<void> written) {
-      if (!written)
-        fail(key, written.error());
-      then();
-    });
-  });
+/// Lets the runner take its next step, if it has one, and stores the outcome.
+bool reconciler::advance(const table_row& row, const json::object& document,
+                         const next_step& then) {
+  const auto* kind = row.object->kind;
+  auto* its_runner = core_.runner_of(*kind);
+  auto store
+    = [this, kind, key = row.object->key, then](result<json::object> next) {
+        if (!next) {
+          fail(key, next.error());
+          return settle(key, then);
+        }
+        auto status = status_now(*kind, *next);
+        record_readiness(key, object_at(*next, "status"), status);
+        (*next)["status"] = std::move(status);
+        write(key, *next, [this, key, then](result<void> written) {
+          if (!written)
+            fail(key, written.error());
+          then();
+        });
+      };
+  return its_runner && its_runner->advance(row, document, store);
 }
 
 /// Returns the status that the object should have now.
@@ -294,6 +287,7 @@ reconciler::due_parts(const resource_kind& kind,
       continue;
     auto what = std::make_shared<step>();
     what->kind = x.kind;
+    what->request.is_by_administrator = is_true_at(*flow, by_administrator);
     what->key = x.kind->key(string_at(*flow, "metadata.namespace"), x.name);
     what->plan = [this, flow, part = std::move(x)](const stored_document& now) {
       return plan_part(*flow, part, now, core_.wiring.new_uid(), core_.now());

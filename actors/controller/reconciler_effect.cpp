@@ -56,6 +56,10 @@ void reconciler::conclude(const step_ptr& what) {
       return conclude_later(what, *why);
     if (removes_a_part(what->key))
       return conclude_later(what, {ec::timeout, "a part is being removed"});
+    if (auto* its_runner = core_.runner_of(*what->kind);
+        its_runner && its_runner->is_waiting(what->key)
+        && ticks + ticks_a_second < what->end_tick)
+      return unconfirmed_.push_back(what);
     if (what->on_stored)
       what->on_stored();
     what->scope->add(core_, what->key, what->is_new);
@@ -96,17 +100,21 @@ void reconciler::confirm(const step& what, const done_handler& then) {
   const auto& map = *core_.wiring.map;
   const auto* its_runner = core_.runner_of(*what.kind);
   for (auto shard : what.scope->shards) {
-    auto uid = its_runner ? its_runner->awaited_uid(what.key, shard) : "";
-    auto ask = [this, &map, shard, uid, node = map.owner(shard),
+    auto uids = its_runner ? its_runner->awaited_uids(what.key, shard)
+                           : std::vector<std::string>{};
+    uids.resize(std::max<size_t>(uids.size(), 1));
+    auto ask = [this, &map, shard, uids, node = map.owner(shard),
                 done = answers.expect()](const result<void>& fenced) {
       if (node == 0 || node != map.owner(shard))
-        done(failure{ec::not_leader, "the leader of shard "
-                                       + std::to_string(shard.value)
-                                       + " cannot be reached"});
-      else if (!fenced)
-        done(fenced);
-      else
-        reach(node, uid, done);
+        return done(failure{ec::not_leader, "the leader of shard "
+                                              + std::to_string(shard.value)
+                                              + " cannot be reached"});
+      if (!fenced)
+        return done(fenced);
+      answer_counter reached{done};
+      for (const auto& uid : uids)
+        reach(node, uid, reached.expect());
+      reached.close();
     };
     if (what.is_new)
       ask({});

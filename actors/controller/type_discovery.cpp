@@ -11,6 +11,7 @@
 
 #include "actors/kind/eventing/event_type.hpp"
 #include "actors/object/owner.hpp"
+#include "actors/protocol/partition.hpp"
 #include "actors/text/utf8.hpp"
 
 namespace eventd::actors {
@@ -29,9 +30,16 @@ bool asks_for_types(const json::object& broker) {
 
 } // namespace
 
+std::vector<type_discovery::watched_ptr> type_discovery::all_watched() const {
+  std::vector<watched_ptr> found;
+  for (const auto& [key, all] : brokers_)
+    found.insert(found.end(), all.begin(), all.end());
+  return found;
+}
+
 void type_discovery::changed(const stored_object& x) {
   if (x.kind == &event_type_kind && !core_.table.find(x.key))
-    for (auto& [key, other] : brokers_)
+    for (const auto& other : all_watched())
       if (other->log.namespace_name == x.namespace_name()) {
         other->known.clear();
         other->full = false;
@@ -41,21 +49,24 @@ void type_discovery::changed(const stored_object& x) {
   const auto* row = core_.table.find_live(x.key);
   auto broker = parse_document(x.document());
   auto asks = row && row->log && broker && asks_for_types(*broker);
-  if (auto old = brokers_.find(x.key); old != brokers_.end()) {
-    if (asks && old->second->log.id == row->log->info.id)
-      return;
-    old->second->ended = true;
-    brokers_.erase(old);
+  std::vector<channel_info> logs;
+  if (asks)
+    logs = row->log->partitions(core_.replicas.size());
+  auto& all = brokers_[x.key];
+  auto is_same = !all.empty() && !logs.empty() && all[0]->log.id == logs[0].id;
+  auto kept = is_same ? std::min(all.size(), logs.size()) : 0;
+  for (; all.size() > kept; all.pop_back())
+    all.back()->ended = true;
+  for (auto i = kept; i < logs.size(); ++i) {
+    auto& made = *all.emplace_back(std::make_shared<watched>());
+    made.broker = *broker;
+    made.log = logs[i];
+    // A new Broker is read from its first event.
+    if (!row->log->opened)
+      made.next = log_offset{0};
   }
-  if (!asks)
-    return;
-  auto made = std::make_shared<watched>();
-  made->broker = std::move(*broker);
-  made->log = row->log->info;
-  // A new Broker is read from its first event.
-  if (!row->log->opened)
-    made->next = log_offset{0};
-  brokers_[x.key] = std::move(made);
+  if (all.empty())
+    brokers_.erase(x.key);
 }
 
 /// After an error, the next tick continues from the same position.
@@ -77,14 +88,14 @@ void type_discovery::ask(const watched_ptr& x,
           if (auto why = from_caf(error);
               std::exchange(x->refusal, why.code) != why.code)
             core.note("no EventType can be created for " + x->log.namespace_name
-                      + '/' + x->log.name + ": " + why.detail);
+                      + '/' + std::string{whole_name(x->log.name)} + ": "
+                      + why.detail);
       });
 }
 
 void type_discovery::tick() {
   const auto& w = core_.wiring;
-  for (const auto& entry : brokers_) {
-    const auto& x = entry.second;
+  for (const auto& x : all_watched()) {
     if (x->busy)
       continue;
     if (x->full || w.map->owner(x->log.shard) != w.map->self())

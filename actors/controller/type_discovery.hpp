@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "actors/runner/core.hpp"
 
@@ -52,6 +53,7 @@ private:
   template <class T, class Actor, class... Ts>
   void ask(const watched_ptr& x, std::function<void(const T&)> then,
            const Actor& whom, Ts... what);
+  std::vector<watched_ptr> all_watched() const;
   void begin(const watched_ptr& x, const channel_actor& log);
   void read(const watched_ptr& x, const channel_actor& log);
   void look(const watched_ptr& x, const channel_actor& log,
@@ -61,7 +63,8 @@ private:
               const event_view& event);
 
   controller_core& core_;
-  std::map<std::string, watched_ptr> brokers_; ///< By key.
+  /// By key. A Broker in an engine has one for each partition.
+  std::map<std::string, std::vector<watched_ptr>> brokers_;
 };
 
 /// Whether it is an EventType that was created for a Broker that is gone. The

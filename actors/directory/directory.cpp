@@ -27,7 +27,7 @@ channel_actor directory_state::find(const std::string& name) {
   if (auto found = here_.find(name); found != here_.end())
     return found->second;
   auto found = known_.find(name);
-  if (found == known_.end() || !in_cluster())
+  if (found == known_.end() || (!found->second.forwarder && !in_cluster()))
     return {};
   auto& x = found->second;
   if (!x.forwarder) {
@@ -106,6 +106,12 @@ void directory_state::place(const channel_info& info, bool repeatable) {
   tell(name);
 }
 
+void directory_state::place(const std::string& name,
+                            const channel_actor& proxy) {
+  known_[name].forwarder = proxy;
+  tell(name);
+}
+
 void directory_state::shut(const std::string& name) {
   if (known_.erase(name) > 0 && !here_.contains(name))
     tell(name);
@@ -123,6 +129,9 @@ directory_actor::behavior_type directory(directory_state::pointer self,
     },
     [self](atom::place, const channel_info& info, bool repeatable) {
       self->state.place(info, repeatable);
+    },
+    [self](atom::place, const std::string& name, const channel_actor& proxy) {
+      self->state.place(name, proxy);
     },
     [self](atom::shut, const std::string& name) { self->state.shut(name); },
     [self](atom::confirm, const caf::actor& catalog) {

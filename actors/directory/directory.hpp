@@ -37,6 +37,7 @@ public:
   void route(const std::string& name, const channel_actor& channel);
   void unroute(const std::string& name);
   void place(const channel_info& info, bool repeatable);
+  void place(const std::string& name, const channel_actor& proxy);
   void shut(const std::string& name);
   /// Who knows whether a channel exists that is not known here.
   void ask_when_unknown(caf::actor catalog) { catalog_ = std::move(catalog); }
@@ -45,7 +46,7 @@ private:
   struct known_channel {
     channel_info info;
     bool repeatable = false;
-    channel_actor forwarder; ///< Made when somebody asks.
+    channel_actor forwarder; ///< Given, or made when somebody asks.
   };
 
   bool in_cluster() const { return wiring_.forwarding.link != nullptr; }

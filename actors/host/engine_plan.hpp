@@ -93,7 +93,7 @@ struct inbox_plan {
   /// Kafka's consumer group, or the exchange to bind RabbitMQ's queue to.
   std::string group;
   bool from_earliest = false; ///< Where a new consumer group begins.
-  bool may_create = false;    ///< RabbitMQ: declares the exchange and the queue.
+  bool may_create = false; ///< RabbitMQ: declares the exchange and the queue.
   /// The `source` of the event for a message that is no CloudEvent. Kafka adds
   /// "#" and the topic.
   std::string source;

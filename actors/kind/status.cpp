@@ -37,16 +37,6 @@ condition unknown(std::string type, std::string reason, std::string message) {
           std::move(message)};
 }
 
-/// Returns the condition of this type in a status, or an empty object.
-const json::object& stored_condition(const json::object& status,
-                                     std::string_view type) {
-  static const json::object none;
-  for (const auto* x : objects_at(status, "conditions"))
-    if (string_at(*x, "type") == type)
-      return *x;
-  return none;
-}
-
 json::object write_condition(const condition& x, const json::object& old_status,
                              int64_t now_ms) {
   json::object made;
@@ -110,10 +100,25 @@ condition backing(const channel_facts& facts) {
   if (!facts.problem.empty())
     return no(type, "OpenFailed", facts.problem);
   if (!facts.no_log.empty())
-    return no(type, "BackendNotSupported", facts.no_log);
-  if (!facts.opened)
+    return no(type, facts.no_log_reason, facts.no_log);
+  if (!is_true_at(facts.own, "opened"))
     return unknown(type, "Opening", "the channel's log is being opened");
   return yes(type);
+}
+
+std::optional<condition> settings_condition(const channel_facts& facts) {
+  auto made = no(engine_settings, "SettingsIgnored", {});
+  made.info = true;
+  for (const auto& x : facts.warnings)
+    made.message += (made.message.empty() ? "" : "; ") + x;
+  if (facts.lacks != engine_kind::none) {
+    made.reason = "EngineNotConfigured";
+    made.message = "it could not use " + std::string{title_of(facts.lacks)}
+                   + " when it was created, so its events are in eventd's own "
+                     "log; to change that, configure the engine, and create "
+                     "the object again";
+  }
+  return made.message.empty() ? std::nullopt : std::optional{made};
 }
 
 condition sink_condition(const resolution& sink) {
@@ -143,6 +148,8 @@ condition references(const subscription_facts& facts) {
 
 condition channel_ready(const subscription_facts& facts) {
   constexpr auto type = "ChannelReady";
+  if (!facts.channel_problem.empty())
+    return no(type, "ChannelNotReady", facts.channel_problem);
   if (!facts.found.channel_exists)
     return no(type, "ChannelNotFound",
               "there is no Channel '" + facts.channel.name
@@ -161,6 +168,8 @@ condition added(const subscription_facts& facts) {
   if (!facts.found.ok())
     return no(type, "NotResolved",
               "the subscription waits for the objects that it refers to");
+  if (!facts.found.channel_exists && !facts.channel_problem.empty())
+    return no(type, "ChannelNotReady", facts.channel_problem);
   if (!facts.found.channel_exists)
     return no(type, "NotResolved",
               "the subscription waits for the " + facts.channel.kind + " '"
@@ -223,6 +232,25 @@ condition_status status_in(const json::object& stored) {
                            : condition_status::unknown;
 }
 
+const json::object& stored_condition(const json::object& status,
+                                     std::string_view type) {
+  static const json::object none;
+  for (const auto* x : objects_at(status, "conditions"))
+    if (string_at(*x, "type") == type)
+      return *x;
+  return none;
+}
+
+void set_by_administrator(json::object& document, bool is_true) {
+  if (is_true == is_true_at(document, by_administrator))
+    return;
+  auto& own = ensure_object(ensure_object(document["status"])["eventd"]);
+  if (is_true)
+    own["byAdministrator"] = true;
+  else
+    own.erase("byAdministrator");
+}
+
 const json::object& ready_in(const json::object& status) {
   return stored_condition(status, "Ready");
 }
@@ -253,6 +281,9 @@ json::array write_conditions(const std::vector<condition>& all,
 json::object status_of(const status_frame& in, const channel_facts& facts,
                        std::string_view namespace_name, std::string_view name) {
   std::vector<condition> all{backing(facts)};
+  for (const auto& x : {facts.engine, settings_condition(facts)})
+    if (x)
+      all.push_back(*x);
   if (facts.no_log.empty())
     all.push_back(yes("Addressable"));
   auto is_broker = &in.kind == &broker_kind;
@@ -263,14 +294,13 @@ json::object status_of(const status_frame& in, const channel_facts& facts,
   auto made = begin_status(in, std::move(all));
   if (facts.dead_letter && facts.dead_letter->ok())
     made["deadLetterSinkUri"] = facts.dead_letter->uri;
+  if (!facts.own.empty())
+    made["eventd"] = facts.own;
   if (!facts.no_log.empty())
     return made;
   made["address"] = json::object{
     {"url", channel_url(namespace_name, in.kind.run_name(name))}};
-  made["eventd"] = json::object{{"id", facts.id},
-                                {"epoch", facts.epoch},
-                                {"shard", facts.shard},
-                                {"opened", facts.opened}};
+  ensure_object(made["eventd"]).emplace("opened", false);
   return made;
 }
 
@@ -305,43 +335,6 @@ json::object status_of(const status_frame& in, standing facts,
   if (address && address->ok())
     made["address"] = json::object{{"url", address->uri}};
   return made;
-}
-
-void add_figures(json::object& status, const channel_status& report) {
-  auto& own = ensure_object(status["eventd"]);
-  own["earliestOffset"] = report.earliest.value;
-  own["endOffset"] = report.end.value;
-  own["bytes"] = report.bytes;
-  own["published"] = report.published;
-  own["duplicates"] = report.duplicates;
-  if (report.corrupt_offset)
-    own["corruptOffset"] = *report.corrupt_offset;
-}
-
-void add_figures(json::object& status, const subscription_status& report) {
-  json::object own;
-  own["offset"] = report.low.value;
-  own["lag"] = report.end > report.low ? report.end - report.low : 0;
-  own["inFlight"] = report.in_flight;
-  own["waiting"] = report.waiting;
-  own["delivered"] = report.delivered;
-  own["attemptsFailed"] = report.attempts_failed;
-  own["deadLettered"] = report.dead_lettered;
-  own["givenUp"] = report.given_up;
-  own["skipped"] = report.skipped;
-  own["filterErrors"] = report.filter_errors;
-  own["paused"] = report.paused;
-  if (!report.paused_reason.empty())
-    own["pausedReason"] = report.paused_reason;
-  if (!report.last_error.empty())
-    own["lastError"] = report.last_error;
-  json::array given_up;
-  for (auto& x : report.last_given_up)
-    given_up.push_back(json::object{
-      {"offset", x.offset.value}, {"code", x.code}, {"reason", x.reason}});
-  if (!given_up.empty())
-    own["lastGivenUp"] = std::move(given_up);
-  status["eventd"] = std::move(own);
 }
 
 } // namespace eventd::actors

@@ -5,10 +5,12 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "actors/host/engine_plan.hpp"
 #include "actors/kind/condition.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/object/document.hpp"
@@ -18,16 +20,28 @@
 /// Pure.
 namespace eventd::actors {
 
+/// The conditions of a log in an engine. `Ready` depends only on the first.
+inline constexpr const char* engine_ready = "EngineReady";
+inline constexpr const char* engine_settings = "EngineSettings";
+
+/// Where an object says that an administrator has written its spec. Only then
+/// may it adopt a topic with the operator's credentials.
+inline constexpr std::string_view by_administrator
+  = "status.eventd.byAdministrator";
+void set_by_administrator(json::object& document, bool is_true);
+
 /// What is known of a Channel beyond its manifest.
 struct channel_facts {
-  uint64_t id = 0;
-  uint64_t epoch = 0;
-  uint64_t shard = 0;
-  bool opened = false; ///< Its shard has applied `open_channel`.
+  json::object own; ///< `status.eventd`, as it is stored.
   bool deleting = false;
   std::string problem; ///< Why the last step failed; empty: it did not.
   std::string no_log;  ///< Why it never gets a log; empty: it does.
+  std::string no_log_reason = "BackendNotSupported";
   std::optional<resolution> dead_letter; ///< None: no sink is set.
+  std::optional<condition> engine;       ///< `engine_ready`, if it has one.
+  /// It asks for this engine, but its events are in eventd's own log.
+  engine_kind lacks = engine_kind::none;
+  std::vector<std::string> warnings; ///< About settings of its engine.
 };
 
 /// What is known of a Subscription beyond its manifest.
@@ -35,6 +49,8 @@ struct subscription_facts {
   resolved_subscription found;
   reference channel;
   bool channel_opened = false;
+  std::string
+    channel_problem; ///< Why its engine does not work, if it does not.
   bool deleting = false;
   std::string problem; ///< Why it cannot be read; empty: it can.
   std::optional<subscription_status> report; ///< The newest of this spec's uid.
@@ -42,6 +58,10 @@ struct subscription_facts {
   std::optional<condition> broker;
   std::optional<condition> dependency;
 };
+
+/// Returns the condition of this type in a status, or an empty object.
+const json::object& stored_condition(const json::object& status,
+                                     std::string_view type);
 
 /// The condition `Ready` of a status, or an empty object: the kind has none.
 const json::object& ready_in(const json::object& status);
@@ -75,5 +95,10 @@ json::object status_of(const status_frame& in, standing facts,
 /// Adds the live figures that are shown and never stored: `status.eventd`.
 void add_figures(json::object& status, const channel_status& report);
 void add_figures(json::object& status, const subscription_status& report);
+
+/// The same for partitions: their sums, and each in `byPartition`.
+void add_figures(json::object& status, std::span<const channel_status> all);
+void add_figures(json::object& status,
+                 std::span<const subscription_status> all);
 
 } // namespace eventd::actors

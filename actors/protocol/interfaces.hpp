@@ -218,6 +218,8 @@ using directory_actor = caf::typed_actor<
   // The channel exists, here or on another node; `bool`: a publish whose
   // outcome is unknown may be repeated.
   caf::reacts_to<atom::place, channel_info, bool>,
+  // This actor stands for "namespace/name" unless a CHANNEL of this node does.
+  caf::reacts_to<atom::place, std::string, channel_actor>,
   // The channel "namespace/name" exists no more.
   caf::reacts_to<atom::shut, std::string>,
   // CONTROLLER, which knows whether a channel exists that is not known here.

@@ -41,6 +41,7 @@ std::string encode(const object_request& x) {
   out.number("dependents", static_cast<uint64_t>(x.dependents));
   out.text("uid", x.uid);
   out.text("wanted", x.version_wanted);
+  out.number("administrator", x.is_by_administrator);
   return out.end();
 }
 
@@ -71,6 +72,8 @@ result<object_request> decode_object_request(std::string_view text) {
           x.force = true;
         if (name == "dry")
           x.dry_run = true;
+        if (name == "administrator")
+          x.is_by_administrator = true;
         return true;
       });
   if (!done)

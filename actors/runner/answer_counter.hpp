@@ -14,6 +14,13 @@ namespace eventd::actors {
 
 using done_handler = std::function<void(result<void>)>;
 
+/// Returns a handler that takes `ec::not_found` for a success.
+inline done_handler unless_not_found(done_handler then) {
+  return [then = std::move(then)](const result<void>& x) {
+    then(x || x.error() == ec::not_found ? result<void>{} : x);
+  };
+}
+
 /// Waits for several answers, and passes on one of their failures.
 class answer_counter {
 public:

@@ -43,6 +43,13 @@ shard_id controller_core::home_of(std::string_view namespace_name,
     % replicas.size()};
 }
 
+placement controller_core::place_of(const log_part& log) const {
+  placement made;
+  for (const auto& x : log.partitions(replicas.size()))
+    made.shards.insert(x.shard);
+  return made;
+}
+
 std::set<uint64_t> controller_core::leaders() const {
   std::set<uint64_t> nodes{wiring.map->self()};
   for (uint32_t i = 0; i < wiring.map->shards(); ++i)

@@ -20,7 +20,9 @@
 
 #include "actors/cluster/forwarder.hpp"
 #include "actors/cluster/member_versions.hpp"
+#include "actors/host/engine_driver.hpp"
 #include "actors/host/host_actor.hpp"
+#include "actors/kind/engines/topic.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/node_interfaces.hpp"
@@ -58,6 +60,8 @@ struct controller_wiring {
   member_versions members;
   service_map services; ///< `--service`
   source_outlets outlets;
+  std::shared_ptr<engine> engines; ///< Null in tests that need none.
+  engine_flags engine_names;
   std::function<int64_t()> wall_ms;             ///< Unit: ms since 1970.
   std::function<std::string()> new_uid;         ///< A random UUID.
   std::function<void(const std::string&)> note; ///< A line for the log.
@@ -94,6 +98,12 @@ public:
   std::map<std::string, int> starting;
 };
 
+/// Where an object runs. Nowhere if neither member is set.
+struct placement {
+  std::set<shard_id> shards = {}; ///< On the leaders of these shards.
+  bool is_bound = false;          ///< On a node that the object names.
+};
+
 class runner;
 
 struct controller_core {
@@ -126,6 +136,9 @@ struct controller_core {
   shard_id home_of(const stored_object& x) const {
     return home_of(x.namespace_name(), x.name());
   }
+
+  /// Returns the shards of a log, or of its partitions.
+  placement place_of(const log_part& log) const;
 
   /// Whether the link to a node carries the messages of this version.
   bool speaks(uint64_t node, uint32_t version) const {

@@ -1,24 +1,41 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+// What each node does for logs. log_runner_lead.cpp has the part of the leader
+// of shard 0.
+
 #include "actors/runner/log_runner.hpp"
 
-#include <memory>
-#include <vector>
+#include <algorithm>
+#include <utility>
 
-#include "actors/kind/messaging/channel.hpp"
-#include "actors/object/metadata.hpp"
+#include "actors/engine/partitioner.hpp"
+#include "actors/kind/core/core.hpp"
 #include "actors/registry/registry.hpp"
-#include "actors/store/edit.hpp"
 #include "actors/supervisor/report_table.hpp"
 
 namespace eventd::actors {
 
-// -- on every node ------------------------------------------------------------
+namespace {
+
+std::string route_name(const channel_info& x) {
+  return x.namespace_name + '/' + x.name;
+}
+
+} // namespace
+
+log_runner::log_runner(controller_core& shared)
+  : runner(shared, kind_role::log, lead_stage::behind), reader(shared),
+    topics_(shared) {
+  topics_.route_of = [this](const log_part& log) {
+    auto found = routes_.find(route_name(log.info));
+    return found == routes_.end() ? channel_actor{} : found->second.partitioner;
+  };
+}
 
 void log_runner::take_over(shard_id shard) {
   for (const auto& [key, row] : core.table.rows())
-    if (row.log && row.log->info.shard == shard)
+    if (row.log && (row.log->engine || row.log->info.shard == shard))
       refresh(key);
 }
 
@@ -31,46 +48,131 @@ void log_runner::refresh(const std::string& key) {
 /// SUPERVISOR ends the subscriptions of the shard, too.
 void log_runner::let_go(shard_id shard) {
   core.self->send(core.wiring.supervisor, atom::release_v, shard);
-  for (const auto& [key, row] : core.table.rows())
-    if (row.log && row.log->info.shard == shard)
-      open_.erase(row.log->info.id);
+  std::erase_if(open_, [&](const auto& x) { return x.second.first == shard; });
 }
 
 void log_runner::changed(const stored_object& x, const table_row& before) {
+  if (x.kind == &config_map_kind || x.kind == &secret_kind)
+    config_changed(x.key);
   if (!runs(x.kind))
     return;
-  const auto& w = core.wiring;
+  topics_.read(x.key);
   auto name = x.kind->run_name(x.name());
   const auto* log = core.table.find_log(x.namespace_name(), name);
-  if (before.log && (!log || before.log->info.id != log->info.id)) {
-    const auto& old = before.log->info;
-    core.self->send(w.directory, atom::shut_v,
-                    std::string{x.namespace_name()} + '/' + name);
-    open_.erase(old.id);
-    if (leads(old.shard))
-      core.command(w.supervisor, caf::infinite, {}, atom::shut_v, old.id);
-  }
-  if (log && log->opened) {
-    core.self->send(w.directory, atom::place_v, log->info,
+  if (before.log && !before.log->engine
+      && (!log || before.log->info.id != log->info.id))
+    shut(before.log->info);
+  route(x.namespace_name(), name);
+  if (log && log->opened && !log->engine)
+    core.self->send(core.wiring.directory, atom::place_v, log->info,
                     log->settings.dedup_window_ms > 0);
+  if (log)
     open(*log);
+  if (!core.leader)
+    return;
+  // An object without a log may have waited for the name.
+  for (const auto& key : keys_of(kind_role::log, x.namespace_name(), name))
+    if (const auto* row = core.table.find(key);
+        row && !row->log && key != x.key)
+      core.leader->mark(key);
+  topics_.is_checking(x.key);
+}
+
+void log_runner::config_changed(const std::string& key) {
+  for (const auto& user : topics_.users_of(key)) {
+    // While the table is reloaded, it may have lost the object already.
+    if (const auto* row = core.table.find(user))
+      changed(*row->object, {});
+    if (core.leader)
+      core.leader->mark(user);
   }
 }
 
 void log_runner::open(const log_part& log) {
-  if (!log.opened || !leads(log.info.shard))
+  if (!log.opened)
     return;
-  auto settings = log.settings;
-  if (stage_of(log.info.shard) == lead_stage::behind)
-    settings = {0, 0, 0, settings.dedup_window_ms};
-  auto [known, fresh] = open_.try_emplace(log.info.id, settings);
-  if (!fresh && known->second == settings)
+  for (const auto& info : log.partitions(core.replicas.size())) {
+    if (!leads(info.shard))
+      continue;
+    auto settings = log.settings;
+    if (stage_of(info.shard) == lead_stage::behind)
+      settings = {0, 0, 0, settings.dedup_window_ms};
+    if (log.engine)
+      settings.topic = topics_.plan_of(log.engine->key);
+    auto [known, fresh] = open_.try_emplace(info.id, info.shard, settings);
+    if (!fresh && known->second.second == settings)
+      continue;
+    known->second.second = settings;
+    core.self
+      ->request(core.wiring.supervisor, caf::infinite, atom::open_v, info,
+                settings)
+      .then([](const channel_actor&) {}, [](const caf::error&) {});
+  }
+}
+
+void log_runner::shut(const channel_info& x) {
+  core.self->send(core.wiring.directory, atom::shut_v, route_name(x));
+  open_.erase(x.id);
+  if (leads(x.shard))
+    core.command(core.wiring.supervisor, caf::infinite, {}, atom::shut_v, x.id);
+}
+
+/// Makes the routes to a log in an engine follow its objects.
+void log_runner::route(std::string_view namespace_name,
+                       const std::string& name) {
+  auto whole = std::string{namespace_name} + '/' + name;
+  const auto* log = core.table.find_log(namespace_name, name);
+  engine_route now;
+  if (log && log->engine) {
+    now = {log->info.id, {},          topics_.plan_of(log->engine->key),
+           {},           log->opened, {}};
+    if (log->opened)
+      now.partitions = log->partitions(core.replicas.size());
+    // A partition knows best whether it can reach its engine.
+    if (!log->opened || !log->engine->has_offsets())
+      now.problem = log->engine->problem;
+  }
+  auto found = routes_.find(whole);
+  if (found != routes_.end()) {
+    const auto& old = found->second;
+    if (old.id == now.id && old.plan == now.plan && old.problem == now.problem
+        && old.is_open == now.is_open
+        && old.partitions.size() == now.partitions.size())
+      return;
+    for (size_t i = 0; i < old.partitions.size(); ++i)
+      if (old.id != now.id || i >= now.partitions.size())
+        shut(old.partitions[i]);
+    routes_.erase(found);
+    if (!now.plan)
+      core.self->send(core.wiring.directory, atom::shut_v, whole);
+  }
+  if (!log || !now.plan)
     return;
-  known->second = settings;
-  core.self
-    ->request(core.wiring.supervisor, caf::infinite, atom::open_v, log.info,
-              settings)
-    .then([](const channel_actor&) {}, [](const caf::error&) {});
+  now.partitioner = make_partitioner(*log, now);
+  core.self->send(core.wiring.directory, atom::place_v, whole, now.partitioner);
+  routes_[whole] = std::move(now);
+}
+
+channel_actor log_runner::make_partitioner(const log_part& log,
+                                           const engine_route& x) {
+  partitioner_wiring made;
+  made.engines = core.wiring.engines;
+  if (!log.engine->has_offsets())
+    made.topic = x.plan;
+  if (!x.problem.empty())
+    made.refusal = {ec::unreachable, x.problem};
+  else if (!x.is_open) // The gateway tries again for a while.
+    made.refusal = {ec::not_leader, "the topic is being prepared"};
+  for (const auto& info : x.partitions) {
+    call_address to{0,          call_target::channel,
+                    info.shard, info.id.value,
+                    {},         log.settings.dedup_window_ms > 0};
+    made.partitions.push_back(
+      core.self->spawn(forwarder, core.wiring.forwarding, std::move(to)));
+    core.self->send(core.wiring.directory, atom::place_v, route_name(info),
+                    caf::actor_cast<channel_actor>(made.partitions.back()));
+  }
+  return spawn_partitioner(core.self->system(), std::move(made));
 }
 
 void log_runner::reports(const object_query& what,
@@ -83,102 +185,6 @@ void log_runner::reports(const object_query& what,
                     made->channels[x.info.id] = x;
                   then(made);
                 });
-}
-
-// -- on the leader of shard 0 -------------------------------------------------
-
-/// Gives the object the log that another object of its name has, or a new one.
-result<void> log_runner::prepare(const resource_kind& kind,
-                                 json::object& document) {
-  auto wanted = kind.read_log(document);
-  if (!wanted)
-    return wanted.error();
-  if (!wanted->no_log.empty())
-    return {};
-  std::string space{string_at(document, "metadata.namespace")};
-  std::string own{string_at(document, "metadata.name")};
-  auto name = space + '/' + own;
-  for (const auto& key : keys_of(kind_role::log, space, kind.run_name(own))) {
-    const auto* other = kind_of_key(key);
-    if (other == &kind)
-      continue;
-    const auto* row = core.table.find(key);
-    if (!row && core.leader->is_busy(key))
-      return failure{ec::conflict, std::string{other->name} + " '" + name
-                                     + "' is being created with its log; try "
-                                       "again"};
-    if (!row || !row->log)
-      continue;
-    if (row->deleting)
-      return failure{ec::conflict, std::string{other->name} + " '" + name
-                                     + "' is being deleted with its log; try "
-                                       "again when it is gone"};
-    const auto& info = row->log->info;
-    if (wanted->in_memory != info.in_memory)
-      return failure{
-        ec::conflict,
-        "metadata.annotations[eventd.dev/durability]: the "
-          + std::string{other->name}
-          + " of this name shares the log, but has a different durability",
-        "metadata.annotations[eventd.dev/durability]"};
-    document["status"] = json::object{{"eventd",
-                                       {{"id", info.id.value},
-                                        {"epoch", info.epoch.value},
-                                        {"shard", info.shard.value},
-                                        {"opened", row->log->opened}}}};
-    return {};
-  }
-  if (core.leader->channel_ids_end > UINT32_MAX)
-    return failure{ec::overloaded, "all channel numbers are used up"};
-  auto id = core.leader->channel_ids_end++;
-  auto shard = core.home_of(space, own).value;
-  document["status"]
-    = json::object{{"eventd", {{"id", id}, {"epoch", id}, {"shard", shard}}}};
-  return {};
-}
-
-placement log_runner::where(const stored_object& x) const {
-  const auto* row = core.table.find(x.key);
-  return row && row->log ? placement{row->log->info.shard} : placement{};
-}
-
-std::optional<json::object> log_runner::status(const status_frame& in,
-                                               const json::object& document,
-                                               const std::string& problem) {
-  channel_facts facts;
-  facts.id = number_at(document, "status.eventd.id");
-  facts.epoch = number_at(document, "status.eventd.epoch");
-  facts.shard = number_at(document, "status.eventd.shard");
-  facts.opened = is_true_at(document, "status.eventd.opened");
-  facts.deleting = is_deleting(document);
-  facts.problem = problem;
-  if (auto manifest = in.kind.read_log(document)) {
-    facts.no_log = manifest->no_log;
-    if (const auto& sink = manifest->delivery.dead_letter)
-      facts.dead_letter = resolve(*sink, core.finder());
-  } else if (problem.empty()) {
-    // The object was valid by the rules of the time when it was stored.
-    facts.problem = manifest.error().detail;
-  }
-  return status_of(in, facts, string_at(document, "metadata.namespace"),
-                   string_at(document, "metadata.name"));
-}
-
-/// The log ends with the last of its objects.
-void log_runner::tear_down(const table_row& row, const done_handler& then) {
-  if (!row.log)
-    return then({});
-  auto info = row.log->info;
-  if (core.table.find_log(info.namespace_name, info.name)
-      || info.shard.value >= core.supervisors.size())
-    return then({});
-  auto close = [this, info, then](const result<void>& done) {
-    if (!done && done.error() != ec::not_found)
-      return then(done);
-    core.propose(info.shard, storage::close_channel{info.id}, then);
-  };
-  core.command(core.supervisors[info.shard.value], tear_down_patience,
-               core.in_term<const result<void>&>(close), atom::shut_v, info.id);
 }
 
 } // namespace eventd::actors

@@ -4,41 +4,81 @@
 #pragma once
 
 #include <map>
-#include <optional>
+#include <set>
 #include <string>
+#include <vector>
 
 #include "actors/runner/report_reader.hpp"
 #include "actors/runner/runner.hpp"
+#include "actors/runner/topic_table.hpp"
 
 namespace eventd::actors {
 
-/// Has SUPERVISOR run the logs of the shards that this node leads, and tells
-/// DIRECTORY about all logs. While this node is `behind`, its logs take events
-/// but remove none, because their retention may have changed.
+/// Has SUPERVISOR run the logs and partitions of the shards that this node
+/// leads, and tells DIRECTORY about all logs. While this node is `behind`, its
+/// logs take events but remove none, because their retention may have changed.
 class log_runner : public runner {
 public:
-  explicit log_runner(controller_core& shared)
-    : runner(shared, kind_role::log, lead_stage::behind), reader(shared) {}
+  explicit log_runner(controller_core& shared);
 
   void changed(const stored_object& x, const table_row& before) override;
   void reports(const object_query& what, const figures_handler& then) override;
+  void end() override { routes_.clear(); }
+
+  // log_runner_lead.cpp
   result<void> prepare(const resource_kind& kind,
                        json::object& document) override;
+  bool advance(const table_row& row, const json::object& document,
+               const step_handler& then) override;
+  bool is_waiting(const std::string& key) override {
+    return topics_.is_checking(key);
+  }
   placement where(const stored_object& x) const override;
   std::optional<json::object> status(const status_frame& in,
                                      const json::object& document,
                                      const std::string& problem) override;
+  void poll(bool /*wants_all*/) override { topics_.poll(); }
+  void forget_reports() override;
   void tear_down(const table_row& row, const done_handler& then) override;
 
   report_reader<channel_status, atom::chans> reader;
 
 private:
+  /// What this node has told DIRECTORY about a log in an engine.
+  struct engine_route {
+    channel_id id;
+    std::vector<channel_info> partitions;
+    std::shared_ptr<const topic_plan> plan;
+    std::string problem;
+    bool is_open = false;
+    channel_actor partitioner;
+  };
+
   void refresh(const std::string& key) override;
   void take_over(shard_id shard) override;
   void let_go(shard_id shard) override;
   void open(const log_part& log);
+  void shut(const channel_info& x);
+  void route(std::string_view namespace_name, const std::string& name);
+  channel_actor make_partitioner(const log_part& log, const engine_route& x);
+  void config_changed(const std::string& key);
 
-  std::map<channel_id, channel_settings> open_; ///< What runs here, and how.
+  result<const table_row*> twin_of(const resource_kind& kind,
+                                   const json::object& document) const;
+  result<json::object> choose_engine(const resource_kind& kind,
+                                     const json::object& document,
+                                     const channel_manifest& wanted) const;
+  result<void> give_log(json::object& document, json::object own);
+  void open_on_shards(const log_part& log, uint32_t partitions,
+                      const done_handler& then);
+  void close_on_shards(const log_part& log, const done_handler& then);
+
+  topic_table topics_;
+  /// What runs here: on which shard, and how.
+  std::map<channel_id, std::pair<shard_id, channel_settings>> open_;
+  std::map<std::string, engine_route> routes_; ///< By "namespace/name".
+  /// Stored objects that are getting a log, which the table does not show yet.
+  std::set<std::string> binding_;
 };
 
 } // namespace eventd::actors

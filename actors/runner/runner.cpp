@@ -32,7 +32,7 @@ void runner::take_over(shard_id shard) {
 }
 
 placement runner::where(const stored_object& x) const {
-  return {core.home_of(x)};
+  return {{core.home_of(x)}};
 }
 
 void runner::reports(const object_query&, const figures_handler& then) {

@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <caf/system_messages.hpp>
 
@@ -28,14 +29,10 @@ enum class lead_stage : uint8_t {
   current,
 };
 
-/// Where an object runs. Nowhere if neither member is set.
-struct placement {
-  std::optional<shard_id> shard = {}; ///< On the leader of this shard.
-  bool is_bound = false;              ///< On a node that the object names.
-};
-
 /// How long `tear_down` waits for an actor to end.
 inline constexpr std::chrono::seconds tear_down_patience{10};
+
+using step_handler = std::function<void(result<json::object>)>;
 
 using figures_handler
   = std::function<void(std::shared_ptr<const object_figures>)>;
@@ -88,16 +85,30 @@ public:
     return {};
   }
 
+  /// Carries out a step that changes what `status.eventd` stores, and passes
+  /// the new document to `then`.
+  /// @returns false, without calling `then`, if no such step is due
+  virtual bool advance(const table_row& /*row*/,
+                       const json::object& /*document*/,
+                       const step_handler& /*then*/) {
+    return false;
+  }
+
+  /// Whether another system is about to tell if the object works. The answer to
+  /// a change waits a little for that.
+  virtual bool is_waiting(const std::string& /*key*/) { return false; }
+
   /// Returns where an object runs. `x.text` is null if the object is gone.
   virtual placement where(const stored_object& x) const;
 
   /// Whether an object can name the node that runs it.
   virtual bool can_bind() const { return false; }
 
-  /// Returns the uid that the leader of `shard` must run before a change of the
-  /// object is in effect. If it is empty, the leader only has to know of it.
-  virtual std::string awaited_uid(const std::string& /*key*/,
-                                  shard_id /*shard*/) const {
+  /// Returns the uids that the leader of `shard` must run before a change of
+  /// the object is in effect. If there is none, the leader only has to know of
+  /// it.
+  virtual std::vector<std::string> awaited_uids(const std::string& /*key*/,
+                                                shard_id /*shard*/) const {
     return {};
   }
 

@@ -4,9 +4,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
-#include <unordered_map>
 
 #include "actors/protocol/messages.hpp"
 
@@ -30,7 +30,10 @@ public:
   /// Returns the fields of the last report that conditions need, if any.
   std::optional<subscription_status> last(const std::string& uid) const;
 
-  void forget(const std::string& uid) { seen_.erase(uid); }
+  /// Forgets the reports of its partitions, too.
+  void forget(const std::string& uid) {
+    seen_.erase(seen_.lower_bound(uid), seen_.lower_bound(uid + '!'));
+  }
 
 private:
   struct entry {
@@ -43,7 +46,7 @@ private:
     bool stuck = false; ///< The operator was told that it cannot deliver.
   };
 
-  std::unordered_map<std::string, entry> seen_; ///< By uid.
+  std::map<std::string, entry> seen_; ///< By uid.
 };
 
 } // namespace eventd::actors

@@ -3,6 +3,7 @@
 
 #include "actors/runner/subscription_runner.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>
@@ -11,7 +12,9 @@
 #include <caf/binary_serializer.hpp>
 
 #include "actors/filter/filter.hpp"
+#include "actors/kind/eventing/eventing.hpp"
 #include "actors/object/metadata.hpp"
+#include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/store/edit.hpp"
 #include "actors/supervisor/report_table.hpp"
@@ -43,22 +46,6 @@ uint64_t mark_of(const subscription_spec& x) {
 /// The mark of a subscription that waits for an object that it refers to.
 constexpr uint64_t held = 0;
 
-/// A condition such as "BrokerReady", which repeats `Ready` of another object.
-/// It leaves out the message, which would grow if objects wait for each other.
-condition readiness_of(const controller_core& core, const std::string& what,
-                       const reference& to) {
-  auto type = what + "Ready";
-  auto name = to.kind + " '" + to.name + "'";
-  auto document = document_in(core.table.find_live(to));
-  if (!document)
-    return {type, condition_status::no, what + "DoesNotExist",
-            name + " does not exist"};
-  const auto& ready = ready_in(object_at(*document, "status"));
-  if (ready.empty() || status_in(ready) == condition_status::yes)
-    return {type, condition_status::yes};
-  return {type, status_in(ready), what + "NotReady", name + " is not ready"};
-}
-
 } // namespace
 
 result<resolved_subscription> resolve(const controller_core& core,
@@ -70,9 +57,20 @@ result<resolved_subscription> resolve(const controller_core& core,
   const auto& to = manifest->channel;
   const auto* its_kind = kind_of_manifest(to.api_version, to.kind);
   auto known = its_kind && its_kind->role == kind_role::log;
-  auto exists = known && core.table.find_live(to);
-  const auto* log
-    = exists ? core.table.find_log(to.namespace_name, to.run_name()) : nullptr;
+  const auto* row = known ? core.table.find_live(to) : nullptr;
+  // Without its engine, a KafkaChannel does not stand for a log of its name.
+  const auto* log = row && (row->log || its_kind == &old_channel_kind)
+                      ? core.table.find_log(to.namespace_name, to.run_name())
+                      : nullptr;
+  if (log && log->engine && log->engine->is_sink)
+    return failure{ec::invalid_resource,
+                   "a " + to.kind + " takes events, but cannot be read"};
+  if (log && manifest->spec.start == start_kind::group
+      && !(log->engine && log->engine->has_offsets()))
+    return failure{
+      ec::invalid_resource,
+      "eventd.dev/start names a consumer group, but the events of '" + to.name
+        + "' are not in Kafka or NATS"};
   auto made = resolve(*manifest, log ? &log->delivery : nullptr, core.finder());
   made.channel_known = known;
   made.channel_exists = log != nullptr;
@@ -122,11 +120,45 @@ void subscription_runner::changed(const stored_object& x,
 /// Usually `tear_down` has ended it already. It still runs if this node took
 /// its shard over before it heard of the removal.
 void subscription_runner::unfollow(const stored_object& x) {
-  auto uid = uid_in(x);
-  reports_.forget(uid);
-  if (sent_.erase(uid) != 0)
+  reports_.forget(uid_in(x));
+  for (const auto& uid : sent_for(uid_in(x))) {
+    sent_.erase(uid);
     core.command(core.wiring.supervisor, caf::infinite, {}, atom::unfollow_v,
                  uid);
+  }
+}
+
+/// Returns the uids of the SUBSCRIPTIONs that run here for an object.
+std::vector<std::string>
+subscription_runner::sent_for(const std::string& uid) const {
+  std::vector<std::string> found;
+  for (auto i = sent_.lower_bound(uid);
+       i != sent_.end() && whole_name(i->first) == uid; ++i)
+    found.push_back(i->first);
+  return found;
+}
+
+std::vector<subscription_runner::part>
+subscription_runner::parts_of(const subscription_spec& spec,
+                              const log_part& log,
+                              const json::object& document) const {
+  if (!log.engine)
+    return {{spec, log.info.shard}};
+  auto all = log.partitions(core.replicas.size());
+  auto first = number_at(document, "status.eventd.firstPartitions");
+  std::vector<part> made;
+  for (uint32_t i = 0; i < all.size(); ++i) {
+    auto& x = made.emplace_back(part{spec, all[i].shard}).spec;
+    x.uid = partition_name(spec.uid, i);
+    x.name = partition_name(spec.name, i);
+    x.channel = all[i].name;
+    if (spec.rate > 0)
+      x.rate = std::max<uint32_t>(spec.rate / all.size(), 1);
+    // All events of a partition that was added are newer than the object.
+    if (first > 0 && i >= first && x.start != start_kind::time)
+      x.start = start_kind::earliest;
+  }
+  return made;
 }
 
 void subscription_runner::refresh(const std::string& key) {
@@ -140,21 +172,30 @@ void subscription_runner::refresh(const std::string& key) {
     return;
   const auto& spec = found->spec;
   const auto* log = core.table.find_log(spec.namespace_name, spec.channel);
-  if (!found->channel_exists || !log || !log->opened
-      || !leads(log->info.shard)) {
-    sent_.erase(spec.uid);
-    return;
-  }
-  auto mark = found->ok() ? mark_of(spec) : held;
-  auto known = sent_.find(spec.uid);
+  std::vector<part> parts;
+  if (found->channel_exists && log && log->opened)
+    parts = parts_of(spec, *log, *document);
+  std::erase_if(parts, [this](const part& x) { return !leads(x.shard); });
+  // The others have ended with their logs.
+  for (const auto& uid : sent_for(spec.uid))
+    if (std::ranges::none_of(parts,
+                             [&](const part& x) { return x.spec.uid == uid; }))
+      sent_.erase(uid);
+  for (const auto& x : parts)
+    send(x, found->ok());
+}
+
+void subscription_runner::send(const part& x, bool is_resolved) {
+  auto mark = is_resolved ? mark_of(x.spec) : held;
+  auto known = sent_.find(x.spec.uid);
   if (known != sent_.end() ? known->second.mark == mark : mark == held)
     return;
-  sent_[spec.uid] = {mark, log->info.shard};
+  sent_[x.spec.uid] = {mark, x.shard};
   const auto& supervisor = core.wiring.supervisor;
   // It only pauses, because ending it would remove its cursor.
   if (mark == held)
-    return core.self->send(supervisor, atom::pause_v, spec.uid);
-  core.self->request(supervisor, caf::infinite, atom::follow_v, spec)
+    return core.self->send(supervisor, atom::pause_v, x.spec.uid);
+  core.self->request(supervisor, caf::infinite, atom::follow_v, x.spec)
     .then([](const subscription_actor&) {}, [](const caf::error&) {});
 }
 
@@ -179,160 +220,30 @@ caf::result<subscription_actor>
 subscription_runner::lookup(const std::string& name) {
   auto slash = name.find('/');
   for (const auto& key : keys_of(kind_role::subscription, name.substr(0, slash),
-                                 name.substr(slash + 1))) {
+                                 whole_name(name).substr(slash + 1))) {
     const auto* row = core.table.find_live(key);
     const auto* log = row ? log_of(*row->object) : nullptr;
     if (!log)
       continue;
-    if (stage_of(log->info.shard) >= lead_stage::behind)
+    auto all = log->partitions(core.replicas.size());
+    auto i = partition_in(name);
+    if (i.value_or(0) >= all.size() || (i && !log->engine))
+      break;
+    auto shard = all[i.value_or(0)].shard;
+    auto own = log->engine && !i ? partition_name(name, 0) : name;
+    if (stage_of(shard) >= lead_stage::behind)
       return core.self->delegate(
         caf::actor_cast<supervisor_actor>(core.wiring.supervisor),
-        atom::lookup_v, name);
+        atom::lookup_v, own);
     call_address to;
     to.kind = call_target::subscription;
-    to.shard = log->info.shard;
-    to.name = name;
+    to.shard = shard;
+    to.name = own;
     return caf::actor_cast<subscription_actor>(
       core.self->spawn(forwarder, core.wiring.forwarding, std::move(to)));
   }
-  return to_caf(failure{ec::not_found, "no running subscription " + name});
-}
-
-// -- on the leader of shard 0 -------------------------------------------------
-
-std::string subscription_runner::key_of(const std::string& namespace_name,
-                                        const std::string& name) const {
-  auto keys = keys_of(kind_role::subscription, namespace_name, name);
-  for (const auto& key : keys)
-    if (core.table.find(key))
-      return key;
-  return keys.empty() ? "" : keys.front();
-}
-
-placement subscription_runner::where(const stored_object& x) const {
-  const auto* log = x.text ? log_of(x) : nullptr;
-  return log ? placement{log->info.shard} : placement{};
-}
-
-/// Returns nothing while it waits for an object that it refers to.
-std::optional<subscription_spec>
-subscription_runner::running_spec(const std::string& key) const {
-  const auto* row = core.table.find_live(key);
-  auto document = document_in(row);
-  if (!row || !document)
-    return {};
-  auto found = resolve(core, *row->object->kind, *document);
-  if (!found || !found->ok() || !found->channel_exists)
-    return {};
-  const auto* log = log_of(*row->object);
-  if (!log || !log->opened)
-    return {};
-  return std::move(found->spec);
-}
-
-std::string subscription_runner::awaited_uid(const std::string& key,
-                                             shard_id shard) const {
-  auto spec = running_spec(key);
-  return spec && where(*core.table.find(key)->object).shard == shard ? spec->uid
-                                                                     : "";
-}
-
-void subscription_runner::follow_again(const std::string& key) {
-  constexpr std::chrono::seconds patience{3};
-  auto spec = running_spec(key);
-  if (!spec)
-    return;
-  const auto* log = core.table.find_log(spec->namespace_name, spec->channel);
-  core.self
-    ->request(core.supervisors.at(log->info.shard.value), patience,
-              atom::follow_v, *spec)
-    .then([](const subscription_actor&) {}, [](const caf::error&) {});
-}
-
-std::optional<json::object>
-subscription_runner::status(const status_frame& in,
-                            const json::object& document, const std::string&) {
-  subscription_facts facts;
-  facts.deleting = is_deleting(document);
-  auto found = resolve(core, in.kind, document);
-  if (!found) {
-    facts.problem = found.error().detail;
-    return status_of(in, facts);
-  }
-  facts.found = std::move(*found);
-  if (auto manifest = in.kind.read_subscription(document)) {
-    facts.channel = manifest->channel;
-    if (facts.channel.kind == "Broker")
-      facts.broker = readiness_of(core, "Broker", facts.channel);
-    if (const auto& other = manifest->dependency)
-      facts.dependency = readiness_of(core, "Dependency", *other);
-  }
-  auto space = string_at(document, "metadata.namespace");
-  const auto* log = core.table.find_log(space, facts.found.spec.channel);
-  facts.channel_opened = log && log->opened;
-  if (!facts.channel_opened)
-    reports_.forget(facts.found.spec.uid);
-  facts.report = reports_.last(facts.found.spec.uid);
-  if (facts.found.ok() && facts.channel_opened
-      && !(facts.report && facts.report->ready))
-    core.leader->starting.try_emplace(
-      in.kind.key(space, string_at(document, "metadata.name")),
-      start_grace_ticks);
-  return status_of(in, facts);
-}
-
-void subscription_runner::poll(bool wants_all) {
-  if (wants_all)
-    reader.want_all();
-  reader.poll([this](uint64_t, const auto& news, bool) {
-    for (const auto& report : news)
-      take(report);
-    core.leader->pump();
-  });
-}
-
-void subscription_runner::take(const subscription_status& report) {
-  auto& leader = *core.leader;
-  for (const auto& key :
-       keys_of(kind_role::subscription, report.namespace_name, report.name)) {
-    const auto* row = core.table.find(key);
-    // A uid has 36 characters, which appear nowhere else in a document.
-    if (!row || row->object->document().find(report.uid) == std::string::npos)
-      continue;
-    auto news = reports_.take(report);
-    if (!news.text.empty())
-      core.note("subscription " + report.namespace_name + "/" + report.name
-                + ": " + news.text);
-    // A pause that a user has asked for needs no Event.
-    if (news.is_bad || news.reason == "DeliveryResumed")
-      leader.record(key, news.is_bad, news.reason, news.text);
-    if (report.ready)
-      leader.starting.erase(key);
-    if (news.changes_conditions)
-      leader.mark(key);
-  }
-}
-
-void subscription_runner::forget_reports() {
-  reader.clear();
-  reports_ = {};
-}
-
-/// Ends the SUBSCRIPTION, and removes its cursor.
-void subscription_runner::tear_down(const table_row& row,
-                                    const done_handler& then) {
-  const auto* log = log_of(*row.object);
-  if (!log)
-    return then({});
-  auto uid = uid_in(*row.object);
-  auto remove = [this, uid, info = log->info, then](const result<void>& done) {
-    if (!done && done.error() != ec::not_found)
-      return then(done);
-    core.propose(info.shard, storage::put_cursors{{{uid, info.id, ""}}}, then);
-  };
-  core.command(core.supervisors.at(log->info.shard.value), tear_down_patience,
-               core.in_term<const result<void>&>(remove), atom::unfollow_v,
-               uid);
+  return to_caf(failure{ec::not_found, "no running subscription "
+                                         + std::string{whole_name(name)}});
 }
 
 } // namespace eventd::actors

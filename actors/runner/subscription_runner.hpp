@@ -4,9 +4,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "actors/runner/report_reader.hpp"
@@ -33,8 +33,8 @@ public:
   void rest(shard_id shard, answer_counter& pending) override;
   void reports(const object_query& what, const figures_handler& then) override;
   placement where(const stored_object& x) const override;
-  std::string awaited_uid(const std::string& key,
-                          shard_id shard) const override;
+  std::vector<std::string> awaited_uids(const std::string& key,
+                                        shard_id shard) const override;
   std::optional<json::object> status(const status_frame& in,
                                      const json::object& document,
                                      const std::string& problem) override;
@@ -61,15 +61,27 @@ private:
     shard_id shard;
   };
 
+  /// One SUBSCRIPTION: an object has one for each partition of its log.
+  struct part {
+    subscription_spec spec;
+    shard_id shard;
+  };
+
   void refresh(const std::string& key) override;
   void take_over(shard_id shard) override;
   void let_go(shard_id shard) override;
   void unfollow(const stored_object& x);
   void take(const subscription_status& report);
   const log_part* log_of(const stored_object& x) const;
-  std::optional<subscription_spec> running_spec(const std::string& key) const;
+  std::vector<part> parts_of(const subscription_spec& spec, const log_part& log,
+                             const json::object& document) const;
+  std::vector<part> running_parts(const std::string& key) const;
+  void send(const part& x, bool is_resolved);
+  std::vector<std::string> sent_for(const std::string& uid) const;
+  std::optional<subscription_status> last_report(const std::string& uid,
+                                                 const log_part& log) const;
 
-  std::unordered_map<std::string, sent_spec> sent_; ///< By uid.
+  std::map<std::string, sent_spec> sent_; ///< By uid.
   subscription_reports reports_;
 };
 

@@ -16,29 +16,6 @@ namespace eventd::actors {
 
 namespace {
 
-/// Returns the settings of the object's log, or null if it has no log or cannot
-/// be read.
-std::unique_ptr<const log_part> log_of(const stored_object& x,
-                                       const json::object& document) {
-  if (!x.kind || x.kind->role != kind_role::log)
-    return nullptr;
-  auto manifest = x.kind->read_log(document);
-  if (!manifest || !manifest->no_log.empty())
-    return nullptr;
-  auto made = std::make_unique<log_part>();
-  made->info.id = channel_id{number_at(document, "status.eventd.id")};
-  made->info.epoch = incarnation{number_at(document, "status.eventd.epoch")};
-  made->info.shard = shard_id{number_at(document, "status.eventd.shard")};
-  made->info.namespace_name = x.namespace_name();
-  made->info.name = x.kind->run_name(x.name());
-  made->info.in_memory = manifest->in_memory;
-  made->opened = is_true_at(document, "status.eventd.opened");
-  made->rank = x.kind->rank;
-  made->settings = manifest->settings;
-  made->delivery = std::move(manifest->delivery);
-  return made;
-}
-
 void add_target(std::vector<std::string>& out, const reference& to) {
   if (const auto* kind = kind_of_manifest(to.api_version, to.kind))
     out.push_back(

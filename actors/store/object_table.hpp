@@ -16,6 +16,7 @@
 #include "actors/kind/kind.hpp"
 #include "actors/object/stored_object.hpp"
 #include "actors/protocol/objects.hpp"
+#include "actors/store/log_part.hpp"
 #include "storage/model/error.hpp"
 
 namespace eventd::limits {
@@ -31,15 +32,6 @@ inline constexpr size_t watched_changes_max = 500;
 } // namespace eventd::limits
 
 namespace eventd::actors {
-
-/// The settings of the log of an object, such as a Channel or a Broker.
-struct log_part {
-  channel_info info;
-  bool opened = false; ///< Its shard has applied `open_channel`.
-  uint8_t rank = 0;    ///< The rank of its kind.
-  channel_settings settings;
-  delivery_fields delivery; ///< Inherited by its Subscriptions.
-};
 
 /// One object, with the facts that are needed too often to parse it each time.
 struct table_row {

@@ -158,6 +158,9 @@ public:
   /// The attempt could not be made; it does not count, and is due again then.
   void put_back(const delivery_step& sent, int64_t due_ms);
 
+  /// The attempt could not be made, because the log has lost the event.
+  void skip(const delivery_step& sent);
+
   // -- groups ----------------------------------------------------------------
 
   /// As `put_back`, if the target takes no event at all now. Nothing goes to it

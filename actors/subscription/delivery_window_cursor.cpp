@@ -192,6 +192,13 @@ uint64_t delivery_window::on_trimmed(log_offset earliest) {
   return skipped_ - before;
 }
 
+void delivery_window::skip(const delivery_step& sent) {
+  if (auto event = end_attempt(sent); event != tracked_.end()) {
+    ++skipped_;
+    finish(event);
+  }
+}
+
 void delivery_window::drop_untried() {
   drop_fresh();
   if (queued_ == 0)

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/channel/lineage.hpp"
+#include "actors/protocol/partition.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
@@ -79,13 +80,15 @@ header_list::value_type lineage_after(const subscription_spec& spec,
                                       const channel_info& channel,
                                       log_offset offset,
                                       const event_view& event) {
-  auto here = visit_mark(spec.namespace_name, spec.channel,
+  auto here = visit_mark(spec.namespace_name, whole_name(spec.channel),
                          event.find("knativeerrordest").has_value());
   lineage made;
   if (auto stored = event.find_header(lineage_header))
     made = lineage::parse(stored->value);
   else
-    made.origin = lineage_hash(here + channel.epoch.value, {}) + offset.value;
+    made.origin
+      = lineage_hash(here + channel.epoch.value + (channel.id.value >> 32U), {})
+        + offset.value;
   made.path = lineage_hash(made.path, {spec.uid});
   made.visits.push_back(here);
   return {std::string{lineage_header}, made.text()};

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/protocol/error.hpp"
+#include "actors/protocol/partition.hpp"
 #include "storage/model/backoff.hpp"
 
 namespace eventd::actors {
@@ -73,7 +74,11 @@ void subscription_state::on_cursor(const std::string& bytes,
     begin(*from, true);
     return;
   }
-  // An in-memory channel begins again at 0 in each of its lives.
+  // An in-memory channel begins again at 0 in each of its lives, and so does a
+  // topic that was replaced.
+  if (partition_in(spec.channel))
+    last_error = "the topic was replaced; events that had not been delivered "
+                 "from it are lost";
   cursor anew;
   anew.epoch = channel.info.epoch;
   anew.low = from->epoch == anew.epoch ? channel.end : log_offset{0};
@@ -89,6 +94,17 @@ void subscription_state::resolve_start(const channel_status& channel) {
   first.epoch = channel.info.epoch;
   first.low = channel.end;
   auto value = static_cast<uint64_t>(std::max<int64_t>(spec.start_value, 0));
+  auto locate = [this, &first](auto what) {
+    self
+      ->request(caf::actor_cast<caf::actor>(wiring.channel), caf::infinite,
+                atom::locate_v, std::move(what))
+      .then(
+        [this, first](log_offset found) mutable {
+          first.low = found;
+          begin(first, false);
+        },
+        [this](const caf::error& why) { start_again(why); });
+  };
   switch (spec.start) {
   case start_kind::latest:
     break;
@@ -99,15 +115,9 @@ void subscription_state::resolve_start(const channel_status& channel) {
     first.low = std::clamp(log_offset{value}, channel.earliest, channel.end);
     break;
   case start_kind::time:
-    self
-      ->request(wiring.channel, caf::infinite, atom::locate_v, log_time{value})
-      .then(
-        [this, first](log_offset found) mutable {
-          first.low = found;
-          begin(first, false);
-        },
-        [this](const caf::error& why) { start_again(why); });
-    return;
+    return locate(log_time{value});
+  case start_kind::group:
+    return locate(spec.start_group);
   }
   begin(first, false);
 }
@@ -143,7 +153,8 @@ caf::result<log_offset> subscription_state::seek(log_offset offset) {
   auto is_starting = !placed && !stopped_at_damage;
   if (is_starting || seek_under_way)
     return to_caf(failure{ec::overloaded, "subscription " + spec.namespace_name
-                                            + "/" + spec.name
+                                            + "/"
+                                            + std::string{whole_name(spec.name)}
                                             + " is still starting"});
   seek_under_way = true;
   pending_seek request{self->make_response_promise<log_offset>(), offset, 0};

@@ -12,6 +12,7 @@
 #include <caf/actor_cast.hpp>
 
 #include "actors/protocol/error.hpp"
+#include "actors/protocol/partition.hpp"
 
 namespace eventd::actors {
 
@@ -55,7 +56,7 @@ void subscription_state::commit_changes(int64_t now) {
   self
     ->request(caf::actor_cast<caf::actor>(wiring.replica), caf::infinite,
               atom::commit_v,
-              cursor_commit{spec.uid, wiring.info.id,
+              cursor_commit{spec.uid, whole_id(wiring.info.id),
                             encode(window.to_cursor(now)), urgent})
     .then(
       [this, urgent, version] {

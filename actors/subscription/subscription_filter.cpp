@@ -30,10 +30,12 @@ event_batch copy_of_event(const event_batch& batch, size_t i) {
   return std::move(*made);
 }
 
-void take_every_event(const read_result& read, delivery_window& window,
-                      event_buffer& buffer) {
+/// It passes the holes before, between and after the batches.
+void take_every_event(log_offset from, const read_result& read,
+                      delivery_window& window, event_buffer& buffer) {
   std::vector<uint64_t> keys;
   for (const auto& batch : read.batches) {
+    window.pass(std::exchange(from, batch.end_offset()), batch.first_offset);
     keys.assign(batch.size(), 0);
     if (window.has_keys())
       for (size_t i = 0; i < batch.size(); ++i)
@@ -41,6 +43,7 @@ void take_every_event(const read_result& read, delivery_window& window,
     if (window.offer(batch.first_offset, keys))
       buffer.add(batch, window.low());
   }
+  window.pass(from, read.next);
 }
 
 } // namespace
@@ -76,7 +79,7 @@ void subscription_filter::take(const delivery_window::read_plan& plan,
                                const read_result& read, delivery_window& window,
                                event_buffer& buffer) {
   if (!filter_)
-    return take_every_event(read, window, buffer);
+    return take_every_event(plan.from, read, window, buffer);
   auto unwanted_from = plan.from;
   uint32_t taken = 0;
   uint64_t bytes = 0;

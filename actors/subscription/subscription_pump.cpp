@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "actors/protocol/error.hpp"
+#include "actors/protocol/partition.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "storage/model/limits.hpp"
 
@@ -116,6 +117,13 @@ void subscription_state::fetch(const delivery_step& step) {
           if (damaged_offset == step.offset)
             clear_damage();
           dispatch(step, read.batches.front().slice(0, 1));
+        } else if (!has_event && is_current && read.epoch == window.epoch()
+                   && read.next > step.offset) {
+          window.skip(step);
+          last_error = "the event at offset "
+                       + std::to_string(step.offset.value)
+                       + " was removed from the topic before it was delivered";
+          report_is_due = true;
         } else {
           window.put_back(step, now_ms() + put_back_ms);
         }
@@ -167,6 +175,7 @@ void subscription_state::dispatch(const delivery_step& step,
     request.secrets = spec.secrets;
     request.signed_id = spec.uid + '_' + std::to_string(window.epoch().value)
                         + '_' + std::to_string(step.offset.value);
+    std::ranges::replace(request.signed_id, ' ', '_'); // Before a partition.
   }
   request.ca = ca_for(spec, step.leg);
   auto id = next_attempt_id++;
@@ -251,7 +260,7 @@ void subscription_state::on_answer(uint64_t attempt_id,
   wiring.stats->delivery_duration.record(
     static_cast<uint64_t>(std::max<int64_t>(now_us() - sent.began_us, 0)));
   if (!sent.inherited.empty() && !outcome.reply.empty())
-    replies.mark(spec.uid, sent.inherited, outcome);
+    replies.mark(whole_name(spec.uid), sent.inherited, outcome);
   if (has_hint(outcome.headers, hint::broken))
     window.suspect(sent.step);
   auto failed_before = window.totals().attempts_failed;

@@ -136,7 +136,7 @@ void subscription_state::on_read(const read_result& read,
     read_elsewhere();
     return;
   }
-  if (read.batches.empty() && read.next < read.end) {
+  if (read.batches.empty() && read.next <= from && read.next < read.end) {
     read_backoff.on_failure(now_ms()); // It got no event, but there are more.
     return;
   }

@@ -9,7 +9,8 @@
 #include <caf/exit_reason.hpp>
 #include <caf/system_messages.hpp>
 
-#include "actors/channel/channel.hpp"
+#include "actors/protocol/error.hpp"
+#include "actors/protocol/partition.hpp"
 #include "actors/subscription/subscription.hpp"
 
 namespace eventd::actors {
@@ -48,22 +49,14 @@ int64_t supervisor_state::now_ms() const {
 // ------------------------------------------------------------------
 
 void supervisor_state::start(channel_child& x) {
-  channel_wiring wiring;
-  wiring.shard = wiring_.shards.at(x.info.shard.value);
-  wiring.reader = wiring_.readers.at(next_reader_++ % wiring_.readers.size());
-  wiring.supervisor = supervisor_self_actor{self_};
-  wiring.tail = wiring_.tail;
-  wiring.stats = wiring_.stats;
-  wiring.wall_ms = wiring_.wall_ms;
-  wiring.reserve = wiring_.reserve;
-  wiring.map = wiring_.map;
-  auto actor = self_->spawn(channel, x.info, x.settings, std::move(wiring));
+  auto actor = spawn_log(x);
   self_->monitor(actor);
-  x.actor = actor;
+  x.actor = caf::actor_cast<channel_actor>(actor);
+  start_bridge(x);
   x.due_ms = 0;
   x.policy.started(now_ms());
   if (wiring_.locals)
-    wiring_.locals->set_channel(x.info.id, caf::actor_cast<caf::actor>(actor));
+    wiring_.locals->set_channel(x.info.id, actor);
   self_->send(wiring_.directory, atom::route_v, label_of(x.info), x.actor);
 }
 
@@ -207,6 +200,7 @@ supervisor_state::open(const channel_info& info,
     return to_caf(not_here("channel " + label_of(info)));
   auto [found, fresh] = channels_.try_emplace(info.id);
   auto& x = found->second;
+  auto has_new_topic = x.settings.topic != settings.topic;
   x.settings = settings;
   if (fresh) {
     x.info = info;
@@ -217,6 +211,8 @@ supervisor_state::open(const channel_info& info,
     start(x);
   } else if (x.actor) {
     self_->send(x.actor, atom::configure_v, settings);
+    if (has_new_topic)
+      start_bridge(x);
   }
   return x.actor;
 }
@@ -326,7 +322,7 @@ void supervisor_state::forget_cursor(leaving_child x) {
   self_
     ->request(caf::actor_cast<caf::actor>(x.shard), caf::infinite,
               atom::commit_v,
-              cursor_commit{std::move(x.uid), x.channel, {}, true})
+              cursor_commit{std::move(x.uid), whole_id(x.channel), {}, true})
     .then([promise]() mutable { promise.deliver(caf::unit); },
           [promise](const caf::error& why) mutable { promise.deliver(why); });
 }

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -18,6 +19,7 @@
 
 #include "actors/cluster/local_actors.hpp"
 #include "actors/cluster/shard_map.hpp"
+#include "actors/host/engine_driver.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/node_interfaces.hpp"
 #include "actors/protocol/stats.hpp"
@@ -51,6 +53,7 @@ struct supervisor_wiring {
   std::shared_ptr<local_actors> locals; ///< Null: no other node calls.
   /// One line about a restart, or a subscriber's replies. Any thread.
   std::function<void(const std::string& line)> warn;
+  std::shared_ptr<engine> engines; ///< Needed only for logs in engines.
 };
 
 /// Starts channels and subscriptions and starts them again when they die.
@@ -94,6 +97,8 @@ private:
     restart_policy policy;
     int64_t due_ms = 0; ///< When to start again, while there is no actor.
     std::set<std::string> subscriptions; ///< Their uids.
+    caf::actor
+      bridge; ///< Fills it from a topic without offsets, if it has one.
   };
   struct subscription_child {
     subscription_spec spec;
@@ -125,6 +130,8 @@ private:
   void leave(const channel_child& x);
   void leave(subscription_child& x);
   void start(channel_child& x);
+  caf::actor spawn_log(const channel_child& x);
+  void start_bridge(channel_child& x);
   void start(subscription_child& x);
   void end(const caf::actor_addr& address, const caf::error& why);
   void restart(channel_child& x, const caf::error& why);
@@ -146,6 +153,9 @@ private:
   report_table<subscription_status> subscription_reports_;
   /// Not down yet. At most as many as there were subscriptions.
   std::map<caf::actor_addr, leaving_child> leaving_;
+  /// The bytes that the PARTITIONs have fetched, and still hold.
+  std::shared_ptr<std::atomic<size_t>> page_bytes_
+    = std::make_shared<std::atomic<size_t>>();
   size_t next_reader_ = 0;
   uint64_t next_seed_ = 1;
   bool stopping_ = false;

@@ -103,9 +103,8 @@ message_writer::message_writer(const actors::topic_plan& plan)
     is_structured_(plan.is_structured) {}
 
 void message_writer::add(std::string_view name, std::string_view value) {
-  auto since = [this](size_t begin) {
-    return std::string_view{text_}.substr(begin);
-  };
+  auto since
+    = [this](size_t begin) { return std::string_view{text_}.substr(begin); };
   auto begin = text_.size();
   text_.append(kind_ == engine_kind::kafka ? "ce_" : "ce-").append(name);
   name = since(begin);
@@ -243,8 +242,8 @@ void page_builder::add_foreign(const message_view& x,
   cloudevents::extra_attributes all;
   all.emplace_back("id", as_text(x.id));
   // These count only if the draft refuses the attribute before them.
-  all.emplace_back("id", "partition:" + std::to_string(x.partition) + "/offset:"
-                           + std::to_string(x.offset));
+  all.emplace_back("id", "partition:" + std::to_string(x.partition)
+                           + "/offset:" + std::to_string(x.offset));
   all.emplace_back("source", as_text(x.source));
   all.emplace_back("source", "/");
   all.emplace_back("type", foreign_type(kind_));
@@ -259,7 +258,7 @@ void page_builder::add_foreign(const message_view& x,
   draft_.begin(spec_version::v1_0);
   for (const auto& [name, value] : all)
     if (!value.empty())
-      (void) draft_.add({name, value, attribute_type::string, {}}, name);
+      (void)draft_.add({name, value, attribute_type::string, {}}, name);
   if (!x.body.empty())
     draft_.set_data(data_kind::binary, x.body);
   draft_.write(records_).value();

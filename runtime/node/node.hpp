@@ -20,6 +20,7 @@
 #include "actors/source/plan.hpp"
 #include "runtime/cluster/cluster.hpp"
 #include "runtime/config/config.hpp"
+#include "runtime/engine/engine_hub.hpp"
 #include "runtime/host/host_thread.hpp"
 #include "runtime/node/gateway.hpp"
 #include "storage/log/tail_cache.hpp"
@@ -88,6 +89,7 @@ private:
   void close();
   void spawn_shards();
   void spawn_disk_actors();
+  void make_engines();
   void spawn_services();
   void spawn_controller();
   void spawn_membership();
@@ -113,6 +115,7 @@ private:
   std::unique_ptr<caf::actor_system> system_;
   std::unique_ptr<gateway> gateway_;
   std::unique_ptr<host_thread> host_;
+  std::shared_ptr<engine::engine_hub> engines_;
   actors::kube_access kubernetes_; ///< The API that sources watch, if any.
   actors::log_writer_actor log_writer_;
   actors::reclaimer_actor reclaimer_;

@@ -149,7 +149,9 @@ void node::spawn_services() {
     *system_, gateway_->sender_wiring(directory_));
   group_proxy_
     = actors::make_group_proxy(*system_, directory.forwarding, channel_sender_);
+  make_engines();
   actors::supervisor_wiring wiring;
+  wiring.engines = engines_;
   wiring.shards = shards_;
   wiring.readers = readers_;
   wiring.directory = directory_;
@@ -201,7 +203,10 @@ void node::spawn_controller() {
   wiring.map = map_;
   wiring.forwarding = forwarding;
   wiring.services = settings_.services;
+  wiring.engines = engines_;
+  wiring.engine_names = settings_.engines;
   host_options options;
+  options.engines = engines_;
   options.allowed = settings_.sources;
   options.data_dir = settings_.data_dir;
   options.proxy = settings_.proxy;

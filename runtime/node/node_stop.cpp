@@ -120,6 +120,8 @@ void node::stop() {
     gateway_->stop();
   if (host_)
     host_->stop();
+  if (engines_)
+    engines_->stop();
   if (database_)
     database_->stop_compacting();
   if (cluster_)

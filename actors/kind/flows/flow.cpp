@@ -82,10 +82,18 @@ std::string stem_of_parts(const json::object& flow) {
          + std::string{kind_of_flow(flow).singular};
 }
 
+bool has_engine_template(const json::object& flow) {
+  auto kind = string_at(flow, "spec.channelTemplate.kind");
+  return kind == "KafkaChannel" || kind == "NatsJetStreamChannel";
+}
+
 flow_part channel_part(const json::object& flow, std::string name,
                        std::string field, status_slot slot) {
-  return {&channel_kind, std::move(name), std::move(field), slot,
-          options_of(flow, channel_options)};
+  flow_part made{&channel_kind, std::move(name), std::move(field), slot,
+                 options_of(flow, channel_options)};
+  if (has_engine_template(flow))
+    made.spec["channelTemplate"] = object_at(flow, "spec.channelTemplate");
+  return made;
 }
 
 flow_part subscription_part(const json::object& flow, std::string name,

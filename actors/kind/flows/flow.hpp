@@ -53,6 +53,9 @@ struct flow_part {
 /// Returns the prefix of the names of all parts: "orders-kn-sequence".
 std::string stem_of_parts(const json::object& flow);
 
+/// Whether its `channelTemplate` asks for Kafka or NATS.
+bool has_engine_template(const json::object& flow);
+
 flow_part channel_part(const json::object& flow, std::string name,
                        std::string field, status_slot slot);
 
@@ -107,8 +110,8 @@ inline constexpr auto template_fields = std::to_array<field>({
 inline constexpr schema template_type{value_type::object, template_fields};
 inline constexpr field channel_template{
   "channelTemplate", &template_type,
-  "A template for the channels of the flow. eventd uses only its "
-  "spec.delivery, and always creates objects of the kind Channel."};
+  "A template for the channels of the flow. eventd creates objects of the kind "
+  "Channel, which are in Kafka or NATS if the template names such a kind."};
 
 inline constexpr auto part_fields = std::to_array<field>({
   {"channel", &shapes::reference, "The Channel, if this part is a Channel."},

@@ -16,7 +16,8 @@ namespace {
 
 // The limits of Pub/Sub.
 constexpr size_t request_messages_max = 1'000;
-constexpr size_t request_bytes_max = 10'000'000 - 32;
+/// Pub/Sub takes 10 MB, but HOST holds only 4 MiB for one call.
+constexpr size_t request_bytes_max = 4'000'000;
 constexpr size_t attributes_max = 100;
 constexpr size_t attribute_name_bytes_max = 256;
 constexpr size_t attribute_value_bytes_max = 1'024;

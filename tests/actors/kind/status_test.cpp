@@ -73,7 +73,7 @@ TEST_CASE("Ready is false by the first false, unknown by the first unknown",
 
 TEST_CASE("a Channel's conditions tell how far it is", "[resource][status]") {
   channel_facts facts;
-  facts.id = 5;
+  facts.own["id"] = 5;
   CHECK(conditions(of(facts))
         == "BackingChannelReady=Unknown/Opening Addressable=True "
            "Ready=Unknown/Opening");
@@ -82,7 +82,7 @@ TEST_CASE("a Channel's conditions tell how far it is", "[resource][status]") {
         == "BackingChannelReady=False/OpenFailed Addressable=True "
            "Ready=False/OpenFailed");
   facts.problem.clear();
-  facts.opened = true;
+  facts.own["opened"] = true;
   auto status = of(facts);
   CHECK(conditions(status)
         == "BackingChannelReady=True Addressable=True Ready=True");
@@ -104,7 +104,7 @@ TEST_CASE("a condition's time changes only when its status does",
   auto first = of(facts, {}, 1'000);
   auto same = of(facts, first, 9'000);
   CHECK(same == first);
-  facts.opened = true;
+  facts.own["opened"] = true;
   auto second = of(facts, first, 9'000);
   CHECK(time_of(second, "BackingChannelReady") == "1970-01-01T00:00:09Z");
   CHECK(time_of(second, "Addressable") == "1970-01-01T00:00:01Z");
@@ -114,8 +114,7 @@ TEST_CASE("a condition's time changes only when its status does",
 TEST_CASE("a status read back from its text is the same status",
           "[resource][status]") {
   channel_facts facts;
-  facts.id = facts.epoch = 4;
-  facts.shard = 3;
+  facts.own = {{"id", 4}, {"epoch", 4}, {"shard", 3}};
   auto made = of(facts);
   auto read = tests::document(json::serialize(made));
   CHECK(of(facts, read, 9'000) == read);

@@ -1,0 +1,85 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/engine/bridge.hpp"
+
+#include <chrono>
+#include <utility>
+
+#include "actors/engine/driver_call.hpp"
+#include "actors/protocol/error.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+class topic_bridge final : public driver_caller {
+public:
+  topic_bridge(caf::actor_config& config, bridge_wiring wiring)
+    : driver_caller(config), wiring_(std::move(wiring)) {}
+
+  const char* name() const override { return "eventd.topic_bridge"; }
+
+  caf::behavior make_behavior() override {
+    monitor(wiring_.channel);
+    set_down_handler([this](caf::down_msg& x) { end(x.reason); });
+    go_on();
+    return {[this](atom::tick) { go_on(); }};
+  }
+
+private:
+  void go_on() {
+    if (!events_.empty())
+      return store();
+    const auto& topic = *wiring_.topic;
+    if (!topic.problem.empty())
+      return; // The conditions show it, and a new plan brings a new BRIDGE.
+    if (!inbox_)
+      inbox_ = wiring_.engines->open(inbox_plan{
+        topic.access, {topic.subject}, {}, false, false, topic.source});
+    inbox_->next(later<inbox_page>([this](result<inbox_page> x) {
+      if (!x) {
+        inbox_ = nullptr;
+        return pause(x.error().detail);
+      }
+      tell(x->warning);
+      events_ = std::move(x->events);
+      go_on();
+    }));
+  }
+
+  void store() {
+    request(wiring_.channel, caf::infinite, atom::append_v, events_)
+      .then(
+        [this](const append_result&) {
+          events_ = {};
+          go_on();
+        },
+        [this](const caf::error& why) { pause(from_caf(why).detail); });
+  }
+
+  void pause(const std::string& why) {
+    if (has_ended)
+      return;
+    tell(why);
+    delayed_send(this, std::chrono::seconds(1), atom::tick_v);
+  }
+
+  void tell(const std::string& problem) {
+    if (std::exchange(told_, problem) != problem && !problem.empty())
+      wiring_.warn("topic " + wiring_.topic->name + ": " + problem);
+  }
+
+  const bridge_wiring wiring_;
+  std::unique_ptr<engine_inbox> inbox_;
+  event_batch events_; ///< Pulled, and not stored yet.
+  std::string told_;
+};
+
+} // namespace
+
+caf::actor spawn_bridge(caf::actor_system& system, bridge_wiring wiring) {
+  return system.spawn<topic_bridge>(std::move(wiring));
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,29 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include <caf/actor_system.hpp>
+
+#include "actors/host/engine_driver.hpp"
+#include "actors/protocol/interfaces.hpp"
+
+namespace eventd::actors {
+
+struct bridge_wiring {
+  std::shared_ptr<engine> engines;
+  std::shared_ptr<const topic_plan> topic;
+  channel_actor channel;
+  std::function<void(const std::string&)> warn; ///< Writes a line to the log.
+};
+
+/// BRIDGE brings the events of a topic without offsets into a CHANNEL. It
+/// acknowledges them when they are stored, and ends with the CHANNEL.
+/// Thread: scheduler. Blocking: never.
+caf::actor spawn_bridge(caf::actor_system& system, bridge_wiring wiring);
+
+} // namespace eventd::actors

@@ -1,0 +1,291 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// How PARTITION learns the bounds of its log, and notices a replaced topic.
+
+#include "actors/engine/partition_log.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "actors/protocol/error.hpp"
+#include "actors/protocol/partition.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+constexpr std::chrono::milliseconds partition_tick{500};
+
+/// How often the end is stored while it moves. It shows a topic that was
+/// replaced while the partition did not run.
+constexpr int64_t partition_save_ms = 10'000;
+
+/// A broker that has just lost the lead may tell an old end. So an end that has
+/// gone back counts only if it stays there for this long.
+constexpr int64_t short_end_ms = 2'000;
+
+/// The name of the cursor that holds "EPOCH IDENTITY END".
+std::string epoch_row(channel_id id) {
+  return "partition " + std::to_string(id.value);
+}
+
+} // namespace
+
+partition_log::partition_log(caf::actor_config& config, channel_info info,
+                             channel_settings settings, partition_wiring wiring)
+  : driver_caller(config), info_(std::move(info)), wiring_(std::move(wiring)),
+    pages_(wiring_.page_bytes) {
+  configure(settings);
+}
+
+caf::behavior partition_log::make_behavior() {
+  auto tell = [this](promise answer) {
+    return later<log_offset>([this, answer](result<log_offset> x) mutable {
+      if (x)
+        answer.deliver(std::clamp(*x, start_, end_));
+      else
+        refuse(answer, x.error());
+    });
+  };
+  return {
+    [this](atom::write, event_batch& events) {
+      take({make_response_promise(), std::move(events)});
+    },
+    [this](atom::read, const read_request& x) {
+      read({make_response_promise(), x});
+    },
+    [this](atom::await, const await_request& x) {
+      await({make_response_promise(), x.seen,
+             steady_ms() + std::min(x.wait_ms, limits::wait_ms_max)});
+    },
+    [this](atom::status) {
+      look_for(make_response_promise(),
+               [this](promise answer) { answer.deliver(standing()); });
+    },
+    [this, tell](atom::locate, log_time when) {
+      look_for(make_response_promise(), [this, tell, when](promise answer) {
+        log_->locate(when, tell(std::move(answer)));
+      });
+    },
+    [this, tell](atom::locate, const std::string& group) {
+      look_for(make_response_promise(), [this, tell, group](promise answer) {
+        auto then = tell(std::move(answer));
+        log_->position_of(group, [then](result<std::optional<log_offset>> x) {
+          then(x ? result<log_offset>{x->value_or(log_offset{})} : x.error());
+        });
+      });
+    },
+    [this](atom::configure, const channel_settings& x) { configure(x); },
+    [this](atom::tick) { tick(); },
+  };
+}
+
+void partition_log::configure(const channel_settings& settings) {
+  auto before = std::exchange(settings_, settings);
+  const auto& plan = *settings.topic;
+  if (before.topic != settings.topic)
+    log_ = wiring_.engines->open(plan, partition_in(info_.name));
+  // JetStream finds duplicates itself.
+  auto window_ms
+    = plan.access.kind == engine_kind::kafka ? settings.dedup_window_ms : 0;
+  if (window_.enabled() == (window_ms > 0))
+    return window_.set_window(window_ms);
+  window_
+    = dedup_window{window_ms, std::max(limits::partition_dedup_events_min,
+                                       limits::dedup_events_max
+                                         / std::max(plan.partitions, 1U))};
+  unread_ = log_offset{0};
+}
+
+/// The reason for a condition would be taken for a field of the request.
+void partition_log::refuse(promise& answer, failure why) {
+  if (!is_retryable(why) && !why.offset)
+    why.code = ec::unreachable;
+  why.field.clear();
+  answer.deliver(to_caf(why));
+}
+
+// -- looking at the bounds ----------------------------------------------------
+
+/// Calls `then` when the bounds are newer than this call.
+void partition_log::look(look_handler then) {
+  if (has_ended)
+    return then(
+      failure{ec::not_leader, "the channel has stopped on this node"});
+  if (next_lookers_.size() >= limits::channel_waiters_max)
+    return then(
+      failure{ec::overloaded, "too many readers are waiting for the channel"});
+  next_lookers_.push_back(std::move(then));
+  if (std::exchange(is_looking_, true))
+    return;
+  if (has_row_)
+    ask_bounds();
+  else
+    read_row();
+}
+
+void partition_log::look_for(promise answer,
+                             std::function<void(promise)> then) {
+  look([answer, then](const result<void>& x) mutable {
+    if (x)
+      then(answer);
+    else
+      refuse(answer, x.error());
+  });
+}
+
+void partition_log::read_row() {
+  request(wiring_.replica, caf::infinite, atom::cursor_v, epoch_row(info_.id))
+    .then(
+      [this](const std::string& text) {
+        std::string_view rest = text;
+        info_.epoch.value
+          = parse_number(take_word(rest)).value_or(info_.epoch.value);
+        identity_ = parse_number(take_word(rest)).value_or(0);
+        saved_end_ = end_ = log_offset{parse_number(rest).value_or(0)};
+        has_row_ = true;
+        ask_bounds();
+      },
+      [this](const caf::error& why) { end(why); });
+}
+
+void partition_log::ask_bounds() {
+  lookers_ = std::exchange(next_lookers_, {});
+  log_->bounds(later<log_bounds>([this, seen = end_](result<log_bounds> x) {
+    auto outcome = x ? take_bounds(*x, seen) : x.error();
+    if (outcome || outcome.error() != ec::epoch_mismatch)
+      return end_look(outcome);
+    info_.epoch.value = std::max(info_.epoch.value + 1,
+                                 static_cast<uint64_t>(wiring_.wall_ms()));
+    identity_ = x->identity;
+    end_ = x->end;
+    // Nobody may see the new epoch before it is stored.
+    has_bounds_ = false;
+    down_ = failure{ec::not_leader, outcome.error().detail};
+    save_row(
+      [this, outcome](const result<void>&) { end(to_caf(outcome.error())); });
+  }));
+}
+
+void partition_log::end_look(const result<void>& outcome) {
+  auto all = std::exchange(lookers_, {});
+  down_.reset();
+  if (!outcome) {
+    down_ = outcome.error();
+    // They would wait as long again, for the same answer.
+    for (auto& x : std::exchange(next_lookers_, {}))
+      all.push_back(std::move(x));
+  }
+  is_looking_ = !next_lookers_.empty();
+  if (is_looking_)
+    ask_bounds();
+  for (const auto& then : all)
+    then(outcome);
+}
+
+/// @param seen the end as it was known when the engine was asked
+/// @errors `ec::epoch_mismatch` if the topic was replaced
+result<void> partition_log::take_bounds(const log_bounds& x, log_offset seen) {
+  failure replaced{ec::epoch_mismatch, "its topic was replaced, or has lost "
+                                       "events at its end"};
+  if (identity_ != 0 && x.identity != identity_)
+    return replaced;
+  if (x.end < seen) {
+    short_ms_ = short_ms_.value_or(steady_ms());
+    if (x.end.value == 0 || steady_ms() >= *short_ms_ + short_end_ms)
+      return replaced;
+    return failure{ec::not_leader, "the end of the topic has gone back"};
+  }
+  short_ms_.reset();
+  has_news_ = has_news_ || !has_bounds_ || start_ != x.start;
+  has_bounds_ = true;
+  advance(x.end);
+  start_ = std::min(x.start, end_);
+  auto is_new = std::exchange(identity_, x.identity) != x.identity;
+  if (is_new || (end_ != saved_end_ && steady_ms() >= save_ms_))
+    save_row([](const result<void>&) {}); // The next look repeats it.
+  if (has_news_)
+    tick_soon();
+  return {};
+}
+
+void partition_log::save_row(const look_handler& then) {
+  save_ms_ = steady_ms() + partition_save_ms;
+  auto text = std::to_string(info_.epoch.value) + ' '
+              + std::to_string(identity_) + ' ' + std::to_string(end_.value);
+  request(
+    caf::actor_cast<caf::actor>(wiring_.replica), caf::infinite, atom::commit_v,
+    cursor_commit{epoch_row(info_.id), whole_id(info_.id), text, !has_bounds_})
+    .then(
+      [this, then, end = end_] {
+        saved_end_ = end;
+        then({});
+      },
+      [then](const caf::error& why) { then(from_caf(why)); });
+}
+
+void partition_log::advance(log_offset end) {
+  if (end <= end_ || !has_bounds_)
+    return;
+  end_ = end;
+  has_news_ = true;
+  tick_soon();
+  std::erase_if(waiters_, [this](waiter& x) {
+    if (x.seen >= end_)
+      return false;
+    x.answer.deliver(end_);
+    return true;
+  });
+}
+
+channel_status partition_log::standing() const {
+  return {info_, start_, end_, 0, published_, duplicates_, {}};
+}
+
+// -- time ---------------------------------------------------------------------
+
+void partition_log::tick_soon() {
+  if (!std::exchange(is_tick_due_, true))
+    delayed_send(this, partition_tick, atom::tick_v);
+}
+
+void partition_log::tick() {
+  is_tick_due_ = false;
+  auto time = steady_ms();
+  pages_.expire(time);
+  window_.expire(now());
+  for (auto& x : std::exchange(stalled_, {}))
+    answer_read(x, {{}, x.what.from, {}});
+  std::erase_if(waiters_, [this, time](waiter& x) {
+    if (x.end_ms > time)
+      return false;
+    x.answer.deliver(end_);
+    return true;
+  });
+  watch_end();
+  if (std::exchange(has_news_, false) && has_bounds_)
+    send(wiring_.supervisor, atom::report_v, standing());
+  if (!waiters_.empty() || !pages_.empty() || window_.size() > 0)
+    tick_soon();
+}
+
+void partition_log::end(const caf::error& why) {
+  driver_caller::end(why);
+  failure stopped{ec::not_leader, "the channel has stopped on this node"};
+  end_look(stopped);
+  end_recovery(stopped);
+  for (auto& x : std::exchange(waiters_, {}))
+    refuse(x.answer, stopped);
+  for (auto* all : {&blocked_, &stalled_})
+    for (auto& x : std::exchange(*all, {}))
+      refuse(x.answer, stopped);
+  // Others may keep the handle of this actor for a long time.
+  pages_.expire(INT64_MAX);
+  window_ = dedup_window{};
+  log_ = nullptr;
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,178 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "actors/channel/dedup_window.hpp"
+#include "actors/engine/driver_call.hpp"
+#include "actors/engine/page_cache.hpp"
+#include "actors/protocol/interfaces.hpp"
+
+namespace eventd::limits {
+
+/// The most bytes that one partition has on their way to its engine. Past it,
+/// publishers get 503. One request always fits.
+inline constexpr size_t partition_queue_bytes_max = size_t{8} << 20;
+
+/// The most pages that one partition fetches at a time. Other readers wait.
+inline constexpr size_t partition_fetches_max = 4;
+
+/// The partitions of a channel share its dedup window, but each remembers at
+/// least this many events. It reads them again when it starts, or so many
+/// bytes.
+inline constexpr size_t partition_dedup_events_min = 8'192;
+inline constexpr size_t partition_dedup_bytes_max = size_t{32} << 20;
+
+} // namespace eventd::limits
+
+namespace eventd::actors {
+
+struct partition_wiring {
+  std::shared_ptr<engine> engines;
+  replica_actor replica;                           ///< Stores the epoch.
+  supervisor_actor supervisor;                     ///< Gets the reports.
+  std::shared_ptr<std::atomic<size_t>> page_bytes; ///< Of the whole node.
+  std::function<int64_t()> wall_ms;
+};
+
+/// PARTITION is a CHANNEL whose events are in one partition of an engine. It
+/// answers `read`, `locate`, `await`, `status` and `configure` as a CHANNEL
+/// does, and also:
+///
+/// - `write` with an `event_batch`: an encoded `append_report`;
+/// - `locate` with the name of a consumer group: its offset, or else the start.
+///
+/// If the topic was replaced, it stores a new epoch and ends. Its SUPERVISOR
+/// then starts it again, and its subscriptions, too.
+/// Thread: scheduler. Blocking: never.
+class partition_log final : public driver_caller {
+public:
+  partition_log(caf::actor_config& config, channel_info info,
+                channel_settings settings, partition_wiring wiring);
+
+  const char* name() const override { return "eventd.partition"; }
+  caf::behavior make_behavior() override;
+
+private:
+  using promise = caf::response_promise;
+  using look_handler = std::function<void(const result<void>&)>;
+
+  struct write {
+    promise answer;
+    event_batch events;
+    append_report report = {};
+    std::vector<uint32_t> sent = {};   ///< Indexes of the new events.
+    std::vector<uint32_t> copies = {}; ///< Their originals are on their way.
+    bool is_back = false;
+  };
+
+  struct reader {
+    promise answer;
+    read_request what;
+    bool has_looked = false; ///< It has asked the engine for the bounds.
+  };
+
+  struct waiter {
+    promise answer;
+    log_offset seen;
+    int64_t end_ms = 0;
+  };
+
+  /// How far the dedup window has been filled from the engine.
+  struct refill {
+    log_offset floor; ///< The window has the events below it.
+    log_offset top;   ///< And those from here on.
+    uint64_t events = 0;
+    uint64_t bytes = 0;
+  };
+
+  // -- bounds, epoch and life: partition_log.cpp
+  void configure(const channel_settings& settings);
+  void look(look_handler then);
+  void look_for(promise answer, std::function<void(promise)> then);
+  void read_row();
+  void ask_bounds();
+  void end_look(const result<void>& outcome);
+  result<void> take_bounds(const log_bounds& x, log_offset seen);
+  void save_row(const look_handler& then);
+  void advance(log_offset end);
+  channel_status standing() const;
+  void tick_soon();
+  void tick();
+  void end(const caf::error& why) override;
+  static void refuse(promise& answer, failure why);
+
+  // -- appending: partition_append.cpp
+  void take(write x);
+  void start(write x);
+  event_batch sort_out(write& x);
+  void written(write& x, append_report report, log_offset seen);
+  void answer_writes();
+  void recover();
+  void refill_more(refill at);
+  void refill_from(refill at, log_offset begin, log_offset from);
+  void end_recovery(const result<void>& outcome);
+  void finish(write& x);
+  log_time now() const;
+
+  // -- reading: partition_read.cpp
+  void read(reader x);
+  void answer_read(reader& x, page_cache::hit found);
+  void load(log_offset from);
+  void loaded(log_offset from, bool is_tail, result<engine_page> page);
+  void await(waiter x);
+  void watch_end();
+
+  channel_info info_;
+  channel_settings settings_;
+  const partition_wiring wiring_;
+  std::unique_ptr<engine_log> log_;
+
+  log_offset start_;
+  log_offset end_;
+  uint64_t identity_ = 0;
+  bool has_row_ = false;
+  bool has_bounds_ = false;
+  log_offset saved_end_;
+  int64_t save_ms_ = 0; ///< The row is not saved again before this time.
+  std::optional<failure> down_; ///< Why the last look has failed, if it has.
+  std::optional<int64_t> short_ms_; ///< Since when the end is too low.
+  bool is_looking_ = false;
+  std::vector<look_handler> lookers_; ///< They wait for the open look.
+  std::vector<look_handler> next_lookers_;
+
+  dedup_window window_;
+  /// The window may lack the events from this offset on.
+  std::optional<log_offset> unread_;
+  bool is_recovering_ = false;
+  std::deque<write> parked_; ///< They wait for the window.
+  std::deque<write> writes_; ///< They are answered in their order.
+  size_t write_bytes_ = 0;   ///< Of both.
+  uint64_t serial_ = 0;
+
+  page_cache pages_;
+  std::map<log_offset, std::vector<reader>> loading_; ///< By the page's offset.
+  std::vector<reader> blocked_; ///< They wait for a fetch to end.
+  std::vector<reader> stalled_; ///< They get an empty answer at the next tick.
+  size_t readers_ = 0;          ///< In `loading_`.
+  std::optional<log_offset> tail_; ///< Where `follow` continues.
+  bool is_following_ = false;
+  std::vector<waiter> waiters_;
+
+  uint64_t published_ = 0;
+  uint64_t duplicates_ = 0;
+  bool has_news_ = false;
+  bool is_tick_due_ = false;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,105 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The live figures in `status.eventd`.
+
+#include <utility>
+
+#include "actors/kind/status.hpp"
+#include "actors/protocol/partition.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// Adds the figures of one partition to those of all. Numbers add up, and of a
+/// text the first one counts.
+void add_partition(json::object& sums, json::object own,
+                   std::string_view name) {
+  auto partition = partition_in(name).value_or(0);
+  for (auto& [key, x] : own) {
+    auto [sum, is_new] = sums.emplace(key, x);
+    if (x.is_array()) {
+      auto& all
+        = is_new ? sum->value().emplace_array() : sum->value().get_array();
+      for (auto& item : x.get_array()) {
+        item.get_object()["partition"] = partition;
+        all.push_back(item);
+      }
+    } else if (!is_new && x.is_number()) {
+      sum->value() = number_at(sums, key) + number_at(own, key);
+    } else if (x == true) {
+      sum->value() = true;
+    }
+  }
+  own.erase("lastGivenUp");
+  own["partition"] = partition;
+  auto list = sums.emplace("byPartition", json::array{}).first;
+  list->value().get_array().push_back(std::move(own));
+}
+
+} // namespace
+
+void add_figures(json::object& status, const channel_status& report) {
+  auto& own = ensure_object(status["eventd"]);
+  own.emplace("engine", report.info.in_memory ? "memory" : "eventd");
+  own["earliestOffset"] = report.earliest.value;
+  own["endOffset"] = report.end.value;
+  own["bytes"] = report.bytes;
+  own["published"] = report.published;
+  own["duplicates"] = report.duplicates;
+  if (report.corrupt_offset)
+    own["corruptOffset"] = *report.corrupt_offset;
+}
+
+void add_figures(json::object& status, const subscription_status& report) {
+  json::object own;
+  own["offset"] = report.low.value;
+  own["lag"] = report.end > report.low ? report.end - report.low : 0;
+  own["inFlight"] = report.in_flight;
+  own["waiting"] = report.waiting;
+  own["delivered"] = report.delivered;
+  own["attemptsFailed"] = report.attempts_failed;
+  own["deadLettered"] = report.dead_lettered;
+  own["givenUp"] = report.given_up;
+  own["skipped"] = report.skipped;
+  own["filterErrors"] = report.filter_errors;
+  own["paused"] = report.paused;
+  if (!report.paused_reason.empty())
+    own["pausedReason"] = report.paused_reason;
+  if (!report.last_error.empty())
+    own["lastError"] = report.last_error;
+  json::array given_up;
+  for (auto& x : report.last_given_up)
+    given_up.push_back(json::object{
+      {"offset", x.offset.value}, {"code", x.code}, {"reason", x.reason}});
+  if (!given_up.empty())
+    own["lastGivenUp"] = std::move(given_up);
+  status["eventd"] = std::move(own);
+}
+
+void add_figures(json::object& status, std::span<const channel_status> all) {
+  for (const auto& x : all) {
+    json::object one;
+    add_figures(one, x);
+    auto& own = one["eventd"].get_object();
+    own.erase("engine");
+    if (x.info.id != whole_id(x.info.id))
+      own.erase("bytes"); // Only the engine knows.
+    add_partition(ensure_object(status["eventd"]), std::move(own), x.info.name);
+  }
+}
+
+void add_figures(json::object& status,
+                 std::span<const subscription_status> all) {
+  json::object sums;
+  for (const auto& x : all) {
+    json::object one;
+    add_figures(one, x);
+    add_partition(sums, std::move(one["eventd"].get_object()), x.name);
+  }
+  if (!all.empty())
+    status["eventd"] = std::move(sums);
+}
+
+} // namespace eventd::actors

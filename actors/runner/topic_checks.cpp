@@ -1,0 +1,224 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// How the leader of shard 0 creates, checks and deletes topics.
+
+#include <chrono>
+#include <utility>
+
+#include "actors/engine/driver_call.hpp"
+#include "actors/protocol/partition.hpp"
+#include "actors/registry/registry.hpp"
+#include "actors/runner/topic_table.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+constexpr uint64_t check_ticks = 2 * ticks_a_second;
+constexpr uint64_t removal_ticks_max = 60 * ticks_a_second;
+
+std::string topic_title(const topic_plan& x) {
+  return (x.access.kind == engine_kind::jetstream ? "the stream '"
+                                                  : "the topic '")
+         + x.name + "'";
+}
+
+/// Adds what the user can do about it.
+failure explained(failure why, const topic_plan& plan) {
+  if (why.field == "TopicExists")
+    why.detail = topic_title(plan)
+                 + " exists already, and only an administrator can adopt it: "
+                   "ask one to create this object, or choose another name";
+  return why;
+}
+
+} // namespace
+
+void topic_table::poll() {
+  std::vector<std::string> due;
+  for (const auto& [key, x] : topics_)
+    if (x.plan && core_.leader->ticks >= checks_[key].due_tick)
+      due.push_back(key);
+  for (const auto& key : due)
+    begin_check(key);
+}
+
+bool topic_table::is_checking(const std::string& key) {
+  auto x = topics_.find(key);
+  if (x == topics_.end() || !x->second.plan || !core_.table.find_live(key)
+      || checks_[key].plan == x->second.plan)
+    return false;
+  begin_check(key);
+  return checks_[key].is_open;
+}
+
+/// Whether another object that shares the log has opened it.
+bool topic_table::is_open_as_another(const log_part& log) const {
+  for (const auto& key :
+       keys_of(kind_role::log, log.info.namespace_name, log.info.name))
+    if (const auto* row = core_.table.find(key);
+        row && row->log && row->log->opened)
+      return true;
+  return false;
+}
+
+/// Whether the topic belongs to another log: one that is open, or else older.
+bool topic_table::is_taken(const std::string& key) const {
+  const auto& plan = *topics_.at(key).plan;
+  auto id = core_.table.find(key)->log->info.id;
+  for (const auto& [other_key, other] : topics_) {
+    const auto* x = other.plan.get();
+    if (!x || x->is_sink || x->name != plan.name
+        || x->access.kind != plan.access.kind
+        || (x->access.servers != plan.access.servers
+            && (x->access.is_guarded || plan.access.is_guarded)))
+      continue;
+    const auto* row = core_.table.find(other_key);
+    if (row && row->log && row->log->info.id != id
+        && (row->log->opened || row->log->info.id < id))
+      return true;
+  }
+  return false;
+}
+
+void topic_table::begin_check(const std::string& key) {
+  const auto* row = core_.table.find_live(key);
+  if (!row || !row->log || !core_.wiring.engines)
+    return;
+  const auto& x = topics_.at(key);
+  auto& now = checks_[key];
+  if (now.uid != x.uid)
+    now = {x.uid, {}, {}, {}, {engine_ready}};
+  if (std::exchange(now.is_open, true))
+    return;
+  auto is_new = !is_open_as_another(*row->log);
+  auto is_owner = x.plan->owner == x.uid
+                  || core_.table.find_log(row->log->info.namespace_name,
+                                          row->log->info.name)
+                       == row->log.get();
+  topic_check how{is_new && !x.may_adopt,
+                  now.applied != x.plan && x.has_settings && is_owner};
+  auto take = [this, key, uid = x.uid, plan = x.plan](result<topic_state> y) {
+    auto found = checks_.find(key);
+    if (found == checks_.end() || found->second.uid != uid)
+      return;
+    auto& done = found->second;
+    if (std::exchange(done.plan, plan) != plan)
+      done.ready = {engine_ready};
+    if (y && y->partitions > partitions_max)
+      y = failure{ec::invalid_resource,
+                  topic_title(*plan) + " has more than "
+                    + std::to_string(partitions_max) + " partitions",
+                  "TopicRefused"};
+    if (!y)
+      return end_check(key, explained(y.error(), *plan));
+    auto before = done.state.value_or(topic_state{0, {}});
+    done.applied = plan;
+    done.state = {y->partitions, y->is_own ? y->is_own : before.is_own};
+    if (before.partitions != y->partitions
+        || before.is_own != done.state->is_own)
+      done.ready = {engine_ready};
+    probe(key, [this, key, uid](const result<void>& outcome) {
+      if (checks_.contains(key) && checks_.at(key).uid == uid)
+        end_check(key, outcome);
+    });
+  };
+  auto then = answer_in<topic_state>(*core_.self,
+                                     core_.in_term<result<topic_state>>(take));
+  if (is_new && !x.plan->is_sink && is_taken(key))
+    then(failure{ec::conflict,
+                 topic_title(*x.plan) + " belongs to another object",
+                 "TopicTaken"});
+  else
+    core_.wiring.engines->ensure(*x.plan, how, then);
+}
+
+/// Asks the partitions, because their nodes may not reach what this one does.
+void topic_table::probe(const std::string& key, const done_handler& then) {
+  const auto* row = core_.table.find_live(key);
+  auto route = row && row->log && row->log->opened ? route_of(*row->log)
+                                                   : channel_actor{};
+  // News of the topic itself must not wait for a partition that is gone.
+  if (!route
+      || checks_.at(key).state->partitions != row->log->engine->partitions)
+    return then({});
+  core_.self
+    ->request(caf::actor_cast<caf::actor>(route), caf::infinite, atom::probe_v)
+    .then(core_.in_term<bool>([then](bool) { then({}); }),
+          core_.in_term<const caf::error&>(
+            [then](const caf::error& why) { then(from_caf(why)); }));
+}
+
+void topic_table::end_check(const std::string& key,
+                            const result<void>& outcome) {
+  auto& x = checks_.at(key);
+  x.is_open = false;
+  x.due_tick = core_.leader->ticks + check_ticks;
+  condition now{engine_ready, condition_status::yes};
+  if (!outcome) {
+    const auto& why = outcome.error();
+    now = {engine_ready, condition_status::no,
+           why.field.empty() ? "Unreachable" : why.field, why.detail};
+  }
+  // The message may differ from check to check, and each change is a write.
+  if (now.status == x.ready.status && now.reason == x.ready.reason)
+    return;
+  x.ready = std::move(now);
+  core_.leader->mark(key);
+  core_.leader->pump();
+}
+
+std::optional<topic_state> topic_table::state_of(const std::string& key) const {
+  auto x = checks_.find(key);
+  return x == checks_.end() ? std::nullopt : x->second.state;
+}
+
+void topic_table::describe(const std::string& key, const json::object& document,
+                           channel_facts& facts) const {
+  auto uid = string_at(document, "metadata.uid");
+  if (auto x = topics_.find(key); x != topics_.end() && x->second.uid == uid)
+    facts.warnings = x->second.warnings;
+  if (auto x = checks_.find(key);
+      x != checks_.end() && x->second.uid == uid
+      && x->second.ready.status != condition_status::unknown) {
+    facts.engine = x->second.ready;
+    return;
+  }
+  // What an earlier check has found holds until there is a new one.
+  const auto& old
+    = stored_condition(object_at(document, "status"), engine_ready);
+  facts.engine
+    = {engine_ready, status_in(old), std::string{string_at(old, "reason")},
+       std::string{string_at(old, "message")}};
+  if (old.empty())
+    facts.engine = {engine_ready, condition_status::unknown, "Checking",
+                    "eventd is looking at the topic"};
+}
+
+void topic_table::remove(const std::string& key, const done_handler& then) {
+  auto plan = plan_of(key);
+  if (!core_.wiring.engines || (!plan->may_create && plan->problem.empty()))
+    return then({});
+  auto& x = checks_[key];
+  if (x.is_open) // It might create the topic again.
+    return then(failure{ec::timeout, "the topic is being checked"});
+  x.removal_tick = x.removal_tick.value_or(core_.leader->ticks);
+  // A namespace that is deleted may have lost its Secrets already.
+  auto is_last = !plan->problem.empty()
+                 || core_.leader->ticks >= *x.removal_tick + removal_ticks_max;
+  auto take = [this, plan, is_last, then](const result<bool>& y) {
+    if (!y && !is_last)
+      return then(failure{ec::conflict, y.error().detail});
+    if (!y)
+      core_.note(topic_title(*plan) + " is left in "
+                 + std::string{title_of(plan->access.kind)}
+                 + ", if it exists: " + y.error().detail);
+    then({});
+  };
+  core_.wiring.engines->remove(
+    *plan,
+    answer_in<bool>(*core_.self, core_.in_term<const result<bool>&>(take)));
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,43 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Which actors SUPERVISOR starts for a log.
+
+#include "actors/channel/channel.hpp"
+#include "actors/engine/bridge.hpp"
+#include "actors/engine/partition_log.hpp"
+#include "actors/protocol/partition.hpp"
+#include "actors/supervisor/supervisor.hpp"
+
+namespace eventd::actors {
+
+caf::actor supervisor_state::spawn_log(const channel_child& x) {
+  if (x.info.id != whole_id(x.info.id))
+    return self_->spawn<partition_log>(
+      x.info, x.settings,
+      partition_wiring{wiring_.engines, wiring_.shards.at(x.info.shard.value),
+                       supervisor_self_actor{self_}, page_bytes_,
+                       wiring_.wall_ms});
+  channel_wiring wiring;
+  wiring.shard = wiring_.shards.at(x.info.shard.value);
+  wiring.reader = wiring_.readers.at(next_reader_++ % wiring_.readers.size());
+  wiring.supervisor = supervisor_self_actor{self_};
+  wiring.tail = wiring_.tail;
+  wiring.stats = wiring_.stats;
+  wiring.wall_ms = wiring_.wall_ms;
+  wiring.reserve = wiring_.reserve;
+  wiring.map = wiring_.map;
+  return caf::actor_cast<caf::actor>(
+    self_->spawn(channel, x.info, x.settings, std::move(wiring)));
+}
+
+/// A BRIDGE ends by itself when its CHANNEL does.
+void supervisor_state::start_bridge(channel_child& x) {
+  if (auto old = std::exchange(x.bridge, nullptr))
+    self_->send_exit(old, caf::exit_reason::user_shutdown);
+  if (x.settings.topic && x.info.id == whole_id(x.info.id))
+    x.bridge = spawn_bridge(self_->system(), {wiring_.engines, x.settings.topic,
+                                              x.actor, wiring_.warn});
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,252 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/engine/engine_hub.hpp"
+
+#include <chrono>
+#include <shared_mutex>
+#include <utility>
+#include <vector>
+
+namespace eventd::runtime::engine {
+
+using actors::engine_handler;
+
+/// One driver, with its logs and inboxes. Actors may hold theirs for longer
+/// than the driver lives, so the slot owns them.
+struct engine_hub::slot {
+  /// Calls share it. `close` takes it alone, and so does a change of `parts`.
+  std::shared_mutex mutex;
+  std::unique_ptr<actors::engine> driver; ///< Null once it is closed.
+  std::map<void*, std::shared_ptr<void>> parts;
+  bool is_used = true; ///< Since the last sweep. The hub's mutex guards it.
+
+  void close() {
+    std::unique_lock lock{mutex};
+    auto ended = std::move(driver);
+    auto open = std::exchange(parts, {});
+    lock.unlock();
+    open.clear();
+  }
+};
+
+namespace {
+
+/// A driver ends after one or two of these without a user. That is longer than
+/// any of its calls take.
+constexpr std::chrono::seconds driver_sweep{15};
+
+failure engines_stop() {
+  return {ec::unreachable, "the node is shutting down", "Unreachable"};
+}
+
+/// A log or an inbox of a slot, or the reason why there is none.
+template <class T>
+class held_part {
+public:
+  template <class Open>
+  held_part(const result<std::shared_ptr<engine_hub::slot>>& x, Open open) {
+    if (!x) {
+      why_ = x.error();
+      return;
+    }
+    slot_ = *x;
+    std::unique_lock lock{slot_->mutex};
+    if (!slot_->driver)
+      return;
+    std::shared_ptr<T> made = open(*slot_->driver);
+    part_ = made.get();
+    slot_->parts.emplace(part_, std::move(made));
+  }
+
+  ~held_part() {
+    if (!part_)
+      return;
+    std::unique_lock lock{slot_->mutex};
+    slot_->parts.erase(part_);
+  }
+
+  held_part(const held_part&) = delete;
+  held_part& operator=(const held_part&) = delete;
+
+  /// Calls `use` with the part, or else `fail` with the reason.
+  template <class Fail, class Use>
+  void call(const Fail& fail, Use use) {
+    if (part_) {
+      std::shared_lock lock{slot_->mutex};
+      if (slot_->driver)
+        return use(*part_);
+    }
+    fail(why_);
+  }
+
+private:
+  std::shared_ptr<engine_hub::slot> slot_;
+  T* part_ = nullptr;
+  failure why_ = engines_stop();
+};
+
+class held_log final : public actors::engine_log {
+public:
+  template <class... Ts>
+  explicit held_log(const Ts&... xs) : log_(xs...) {}
+
+  void append(event_batch events,
+              std::function<void(actors::append_report)> then) override {
+    log_.call(
+      [&](const failure& why) { then(actors::refuse_all(events.size(), why)); },
+      [&](engine_log& x) { x.append(std::move(events), std::move(then)); });
+  }
+
+  void fetch(log_offset from,
+             engine_handler<actors::engine_page> then) override {
+    log_.call(then, [&](engine_log& x) { x.fetch(from, then); });
+  }
+
+  void follow(log_offset from,
+              engine_handler<actors::engine_page> then) override {
+    log_.call(then, [&](engine_log& x) { x.follow(from, then); });
+  }
+
+  void bounds(engine_handler<actors::log_bounds> then) override {
+    log_.call(then, [&](engine_log& x) { x.bounds(then); });
+  }
+
+  void locate(log_time when, engine_handler<log_offset> then) override {
+    log_.call(then, [&](engine_log& x) { x.locate(when, then); });
+  }
+
+  void position_of(std::string group,
+                   engine_handler<std::optional<log_offset>> then) override {
+    log_.call(then, [&](engine_log& x) { x.position_of(group, then); });
+  }
+
+private:
+  held_part<engine_log> log_;
+};
+
+class held_inbox final : public actors::engine_inbox {
+public:
+  template <class... Ts>
+  explicit held_inbox(const Ts&... xs) : inbox_(xs...) {}
+
+  void next(engine_handler<actors::inbox_page> then) override {
+    inbox_.call(then, [&](engine_inbox& x) { x.next(then); });
+  }
+
+private:
+  held_part<engine_inbox> inbox_;
+};
+
+/// Calls `use` with the driver, or else `fail` with the reason.
+template <class Fail, class Use>
+void with_driver(const result<std::shared_ptr<engine_hub::slot>>& x,
+                 const Fail& fail, Use use) {
+  if (!x)
+    return fail(x.error());
+  std::shared_lock lock{(*x)->mutex};
+  if ((*x)->driver)
+    use(*(*x)->driver);
+  else
+    fail(engines_stop());
+}
+
+driver_maker* maker_of(actors::engine_kind kind) {
+  switch (kind) {
+  case actors::engine_kind::kafka:
+    return make_kafka_driver;
+  case actors::engine_kind::jetstream:
+    return make_nats_driver;
+  case actors::engine_kind::pubsub:
+    return make_pubsub_driver;
+  case actors::engine_kind::rabbitmq:
+    return make_rabbitmq_driver;
+  default:
+    return nullptr;
+  }
+}
+
+} // namespace
+
+result<std::shared_ptr<engine_hub::slot>>
+engine_hub::slot_of(const actors::engine_access& access,
+                    const std::string& problem) {
+  auto* make = maker_of(access.kind);
+  if (!problem.empty() || !make)
+    return failure{ec::unreachable, problem, "ConfigInvalid"};
+  std::lock_guard lock{mutex_};
+  if (is_stopped_)
+    return engines_stop();
+  if (auto found = slots_.find(access); found != slots_.end()) {
+    found->second->is_used = true;
+    return found->second;
+  }
+  // Users must not be able to lock out the engines of the operator.
+  if (access.is_guarded && slots_.size() >= drivers_max)
+    return failure{ec::unreachable,
+                   "this node is connected to " + std::to_string(drivers_max)
+                     + " engines, which is the limit",
+                   "TooManyEngines"};
+  if (!sweeper_.joinable())
+    sweeper_ = std::thread{[this] { sweep(); }};
+  auto made = std::make_shared<slot>();
+  made->driver = make(access, wiring_);
+  return slots_[access] = made;
+}
+
+void engine_hub::sweep() {
+  std::unique_lock lock{mutex_};
+  for (auto is_last = false; !is_last;) {
+    is_last
+      = stopped_.wait_for(lock, driver_sweep, [this] { return is_stopped_; });
+    // They end side by side, because each may wait for its engine.
+    std::vector<std::jthread> ending;
+    std::erase_if(slots_, [&](const auto& entry) {
+      const auto& x = entry.second;
+      if (std::exchange(x->is_used, x.use_count() > 1) && !is_last)
+        return false;
+      ending.emplace_back([x] { x->close(); });
+      return true;
+    });
+    lock.unlock();
+    ending.clear();
+    lock.lock();
+  }
+}
+
+void engine_hub::stop() {
+  {
+    std::lock_guard lock{mutex_};
+    is_stopped_ = true;
+  }
+  stopped_.notify_all();
+  if (sweeper_.joinable())
+    sweeper_.join();
+}
+
+void engine_hub::ensure(actors::topic_plan plan, actors::topic_check how,
+                        engine_handler<actors::topic_state> then) {
+  with_driver(slot_of(plan.access, plan.problem), then,
+              [&](engine& x) { x.ensure(plan, how, then); });
+}
+
+void engine_hub::remove(actors::topic_plan plan, engine_handler<bool> then) {
+  with_driver(slot_of(plan.access, plan.problem), then,
+              [&](engine& x) { x.remove(plan, then); });
+}
+
+std::unique_ptr<actors::engine_log>
+engine_hub::open(const actors::topic_plan& plan,
+                 std::optional<uint32_t> partition) {
+  return std::make_unique<held_log>(
+    slot_of(plan.access, plan.problem),
+    [&](engine& x) { return x.open(plan, partition); });
+}
+
+std::unique_ptr<actors::engine_inbox>
+engine_hub::open(const actors::inbox_plan& plan) {
+  return std::make_unique<held_inbox>(slot_of(plan.access, {}),
+                                      [&](engine& x) { return x.open(plan); });
+}
+
+} // namespace eventd::runtime::engine
