@@ -91,6 +91,12 @@ rd_kafka_resp_err_t first_error(const rd_kafka_topic_partition_list_t& list) {
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
+void discard(rd_kafka_queue_t* queue) {
+  for (auto n = queue ? rd_kafka_queue_length(queue) : 0; n > 0; --n)
+    if (auto* event = rd_kafka_queue_poll(queue, 0))
+      rd_kafka_event_destroy(event);
+}
+
 void add_record(page_builder& page, const rd_kafka_message_t& record,
                 std::string_view source, std::vector<field>& headers) {
   auto view = [](const void* bytes, size_t size) {
@@ -151,6 +157,9 @@ result<void> cluster::check_guard() {
 }
 
 void cluster::note_error(rd_kafka_resp_err_t code, std::string_view text) {
+  // For a frozen broker, the library guesses at causes that would mislead.
+  if (text.find("Timed out") != text.npos)
+    return;
   // TLS 1.3 refuses a client's certificate only after the handshake.
   auto is_login = code == RD_KAFKA_RESP_ERR__AUTHENTICATION
                   || code == RD_KAFKA_RESP_ERR__SSL

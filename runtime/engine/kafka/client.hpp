@@ -48,6 +48,11 @@ using settings = std::map<std::string, std::string>;
 /// Returns the error of the first partition that has one.
 rd_kafka_resp_err_t first_error(const rd_kafka_topic_partition_list_t& list);
 
+/// Empties the library's own queue of a partition that is no longer read. Late
+/// answers end up there. Before version 2.1, they keep the client from ending
+/// if the topic is deleted.
+void discard(rd_kafka_queue_t* queue);
+
 /// Adds a record to a page. `headers` is only there to save allocations.
 void add_record(page_builder& page, const rd_kafka_message_t& record,
                 std::string_view source, std::vector<field>& headers);

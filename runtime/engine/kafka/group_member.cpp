@@ -77,7 +77,10 @@ void group_member::serve() {
 }
 
 failure group_member::explain(rd_kafka_resp_err_t code) {
-  return brokers_.explain(code, "the consumer group \"" + plan_.group + '"');
+  auto why
+    = brokers_.explain(code, "the consumer group \"" + plan_.group + '"');
+  return why == ec::not_found ? brokers_.explain(code, "one of the topics")
+                              : why;
 }
 
 // -- the group ----------------------------------------------------------------
@@ -115,11 +118,8 @@ void group_member::leave() {
         rd_kafka_assign(handle, nullptr);
     }
   }
-  // Before version 2.1, what is left in the queue of a deleted partition keeps
-  // the client from ending.
   for (const auto& x : partition_queues_)
-    while (auto* event = rd_kafka_queue_poll(x.second.get(), 0))
-      rd_kafka_event_destroy(event);
+    discard(x.second.get());
   partition_queues_.clear();
   queue_.reset();
   client_.reset();
@@ -336,11 +336,8 @@ result<void> group_member::take_error(rd_kafka_event_t* event) {
   if (code != RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET) {
     if (auto found = check_topics(); !found)
       return found;
-    if (!key.first.empty())
-      return brokers_.explain(code, the_topic(key.first));
-    auto why = explain(code);
-    return why == ec::not_found ? brokers_.explain(code, "one of the topics")
-                                : why;
+    return key.first.empty() ? explain(code)
+                             : brokers_.explain(code, the_topic(key.first));
   }
   // The partition has stopped, and only a new assignment starts it again.
   rd_kafka_topic_partition_list_t* current = nullptr;

@@ -3,6 +3,7 @@
 
 #include "runtime/engine/kafka/reader.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace eventd::runtime::engine::kafka {
@@ -23,6 +24,14 @@ constexpr size_t read_ahead_bytes_max = size_t{24} << 20U;
 /// What librdkafka needs for a record, beside its bytes.
 constexpr size_t record_overhead_bytes = 512;
 
+/// librdkafka reads faster than we do, and its limits are for each partition.
+/// So only a few streams start at once; the others wait for their turn. One
+/// that brings nothing in `start_time` no longer counts.
+constexpr size_t starting_streams_max = 16;
+constexpr milliseconds start_time{50};
+/// The most streams that read ahead after a large page. The others stop.
+constexpr size_t busy_streams_max = 12;
+
 settings reader_settings(bool is_tail) {
   return {
     {"isolation.level", "read_committed"},
@@ -33,7 +42,7 @@ settings reader_settings(bool is_tail) {
     {"enable.partition.eof", "true"},
     {"fetch.wait.max.ms", is_tail ? "100" : "5"},
     {"fetch.error.backoff.ms", "100"},
-    {"fetch.max.bytes", "4194304"},
+    {"fetch.max.bytes", "2097152"},
     // These three are for each partition.
     {"max.partition.fetch.bytes", std::to_string(limits::engine_page_bytes)},
     {"queued.max.messages.kbytes", is_tail ? "256" : "1024"},
@@ -79,7 +88,8 @@ void reader::serve() {
   for (auto is_busy = false, is_last = false; !is_last;) {
     std::unique_lock lock{mutex_};
     if (!is_busy)
-      changed_.wait_for(lock, milliseconds{streams_.empty() ? 60'000 : 100},
+      changed_.wait_for(lock,
+                        streams_.empty() ? milliseconds{60'000} : start_time,
                         [this] { return has_news_; });
     has_news_ = false;
     is_last = is_closed_;
@@ -98,29 +108,52 @@ void reader::serve() {
   streams_.clear();
 }
 
-/// Gives each stream one turn. Returns whether a request waits for the next.
-bool reader::serve_streams() {
-  auto is_busy = false;
+/// Stops the streams that nobody asks for, if they are old or hold too much.
+void reader::sweep() {
   auto now = clock::now();
   size_t held_bytes = 0;
-  for (auto i = streams_.begin(); i != streams_.end();) {
-    auto& x = i->second;
+  for (auto& [key, x] : streams_) {
     if (!x.requests.empty()) {
       x.used = now;
-      is_busy |= serve_request(x) && !x.requests.empty();
-    } else if (now > x.used + stream_life) {
+    } else if (!x.queue || now > x.used + stream_life) {
       stop(x);
-      i = streams_.erase(i);
-      continue;
-    } else if (auto held = x.queue ? rd_kafka_queue_length(x.queue.get()) : 0) {
-      held *= x.event_bytes + record_overhead_bytes;
+    } else if (auto held = rd_kafka_queue_length(x.queue.get())) {
+      held_bytes += held * (x.event_bytes + record_overhead_bytes);
       if (now > x.used + read_ahead_life || held_bytes > read_ahead_bytes_max)
         stop(x);
-      held_bytes += held;
     }
-    ++i;
   }
-  return is_busy;
+  // By then, no answer for a stopped stream is on its way.
+  std::erase_if(streams_, [now](const auto& x) {
+    return !x.second.queue && now > x.second.used + stream_life + patience;
+  });
+}
+
+/// Gives each stream one turn. Returns whether it has answered a request.
+bool reader::serve_streams() {
+  sweep();
+  auto now = clock::now();
+  auto has_answered = false;
+  size_t starting = 0;
+  size_t busy = 0;
+  std::vector<stream*> waiting;
+  for (auto& [key, x] : streams_) {
+    if (!x.requests.empty() && x.queue && x.next == x.requests.front().from)
+      has_answered |= serve_request(x);
+    else if (!x.requests.empty())
+      waiting.push_back(&x);
+    if (x.queue && x.is_busy && ++busy > busy_streams_max && x.requests.empty())
+      stop(x);
+    if (x.queue && now < x.starting_until)
+      ++starting;
+  }
+  std::sort(waiting.begin(), waiting.end(), [](stream* x, stream* y) {
+    return x->requests.front().end < y->requests.front().end;
+  });
+  for (auto* x : waiting)
+    if (++starting <= starting_streams_max || now >= x->requests.front().end)
+      has_answered |= serve_request(*x);
+  return has_answered;
 }
 
 /// Returns whether it has answered the first request.
@@ -171,8 +204,11 @@ std::optional<result<actors::engine_page>> reader::drain(stream& x,
     stop(x);
   else if (has_taken)
     client_.wake();
-  if (page_.size() > 0)
+  if (page_.size() > 0) {
     x.event_bytes = page_.bytes() / page_.size();
+    x.is_busy = page_.bytes() > limits::engine_page_bytes / 4;
+    x.starting_until = {};
+  }
   if (x.next > y.from || code == RD_KAFKA_RESP_ERR__PARTITION_EOF)
     return page_.take_page(x.next);
   if (!code)
@@ -214,17 +250,22 @@ result<void> reader::start(stream& x, const request& y) {
       != 0)
     return brokers_.explain(rd_kafka_last_error(), the_topic(name));
   x.queue = std::move(queue);
+  x.leftovers.reset(
+    rd_kafka_queue_get_partition(client_.get(), name.c_str(), x.partition));
   x.next = y.from;
+  x.is_busy = false;
+  x.starting_until = clock::now() + start_time;
   return {};
 }
 
 void reader::stop(stream& x) {
-  if (!x.queue)
-    return;
-  // This waits for a thread of the library, but not for the broker.
-  rd_kafka_consume_stop(x.topic.get(), x.partition);
-  rd_kafka_queue_cb_event_enable(x.queue.get(), nullptr, nullptr);
-  x.queue.reset();
+  if (x.queue) {
+    // This waits for a thread of the library, but not for the broker.
+    rd_kafka_consume_stop(x.topic.get(), x.partition);
+    rd_kafka_queue_cb_event_enable(x.queue.get(), nullptr, nullptr);
+    x.queue.reset();
+  }
+  discard(x.leftovers.get());
 }
 
 } // namespace eventd::runtime::engine::kafka

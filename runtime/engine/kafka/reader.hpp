@@ -38,15 +38,19 @@ private:
   struct stream {
     int32_t partition = 0;
     owned<rd_kafka_topic_t> topic;
-    owned<rd_kafka_queue_t> queue; ///< Null while it is stopped.
-    log_offset next;               ///< The queue continues here.
-    std::deque<request> requests;  ///< They take turns.
+    owned<rd_kafka_queue_t> queue;     ///< Null while it is stopped.
+    log_offset next;                   ///< The queue continues here.
+    owned<rd_kafka_queue_t> leftovers; ///< See `discard`.
+    std::deque<request> requests;      ///< They take turns.
     clock::time_point used;
+    clock::time_point starting_until;
+    bool is_busy = false;       ///< The last page was large.
     size_t event_bytes = 1'024; ///< The average of the last page.
   };
 
   void notify();
   void serve();
+  void sweep();
   bool serve_streams();
   bool serve_request(stream& x);
   std::optional<result<actors::engine_page>> drain(stream& x, const request& y);
