@@ -212,6 +212,8 @@ std::optional<json::object> log_runner::status(const status_frame& in,
       if (!own && own.error() == ec::not_found)
         facts.no_log_reason = "EngineNotConfigured";
       facts.problem.clear();
+      facts.engine = {engine_ready, condition_status::no, facts.no_log_reason,
+                      facts.no_log};
     } else if (!has_engine && facts.no_log.empty()) {
       facts.lacks = manifest->engine;
       if (!annotation_of(document, "eventd.dev/partitions").empty())

@@ -12,6 +12,7 @@
 
 #include "runtime/net/target_guard.hpp"
 #include "runtime/node/node.hpp"
+#include "runtime/text/yaml.hpp"
 
 namespace eventd::runtime {
 
@@ -72,9 +73,22 @@ result<actors::http_reply> call_and_wait(caf::actor_system& system,
   return made;
 }
 
+result<boost::json::object> parse_engine_settings(std::string_view text) {
+  auto all = parse_manifests(text);
+  if (!all)
+    return failure{ec::invalid_resource,
+                   "it is not valid YAML at " + all.error().field};
+  if (all->empty())
+    return boost::json::object{};
+  if (!all->front().is_object())
+    return failure{ec::invalid_resource, "it must have keys, such as url"};
+  return all->front().get_object();
+}
+
 } // namespace
 
 void node::make_engines() {
+  settings_.engines.parse_settings = parse_engine_settings;
   engine::driver_wiring wiring;
   wiring.check_target
     = [guard = gateway_->authority().targets()](

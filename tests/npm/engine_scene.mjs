@@ -52,6 +52,8 @@ export function withEngine(title, start) {
 }
 
 export class EngineScene extends BrokerScene {
+  apis = { ...apis };
+
   get engine() {
     return this.node.engine;
   }
@@ -79,7 +81,15 @@ export class EngineScene extends BrokerScene {
 
   pathOf(kind, name) {
     const usual = super.pathOf(kind, name);
-    return apis[kind] ? usual.replace(/.*?(?=\/namespaces\/)/, `/apis/${apis[kind]}`) : usual;
+    const api = this.apis[kind];
+    return api ? usual.replace(/.*?(?=\/namespaces\/)/, `/apis/${api}`) : usual;
+  }
+
+  /** Creates `c` as a Channel of 2019, which "Channel" means from now on. */
+  provision(name, pattern) {
+    const apiVersion = this.apis.Channel = 'eventing.knative.dev/v1alpha1';
+    const provisioner = { apiVersion, kind: 'ClusterChannelProvisioner', name };
+    return this.make('Channel', 'c', { apiVersion, spec: { provisioner } }, pattern);
   }
 
   post(kind, name, fields, settings) {
@@ -130,8 +140,10 @@ export class EngineScene extends BrokerScene {
   /** Makes the ordered Subscription `s` of `c`, and returns its subscriber. */
   async follow({ name = 's', kind = 'Channel', answer, spec, ...settings } = {}) {
     const sink = await this.sink(answer);
+    const channel = refTo(kind, 'c');
+    channel.apiVersion = this.apis[kind] ?? channel.apiVersion;
     await this.make('Subscription', name,
-      { spec: { channel: refTo(kind, 'c'), subscriber: sink.to, ...spec } }, undefined,
+      { spec: { channel, subscriber: sink.to, ...spec } }, undefined,
       { start: 'earliest', ordering: 'ordered', ...settings });
     return sink;
   }

@@ -72,11 +72,8 @@ it('a KafkaChannel does not take the name of a local log', async (at) => {
 
 it('a Channel of 2019 has the topic of its time', async (at, kafka) => {
   const topic = `knative-eventing-channel.${at.namespace}.c`;
-  const api = 'eventing.knative.dev/v1alpha1';
   await kafka.prepare(topic);
-  const provisioner = { apiVersion: api, kind: 'ClusterChannelProvisioner', name: 'kafka' };
-  has(await at.declare('Channel', 'c', { provisioner }, {}, api), { status: 201 });
-  await at.reaches('Channel', 'c', { Ready: true, eventd: { engine: 'kafka', topic } });
+  await at.provision('kafka', { Ready: true, eventd: { engine: 'kafka', topic } });
 });
 
 it("kcat finds the events under Knative's names", async (at, kafka) => {

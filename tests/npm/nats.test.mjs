@@ -53,12 +53,8 @@ it('a channel does not take the name of a local log', async (at) => {
   await at.make(kind, 'c', {}, { EngineReady: 'NameTaken' });
 });
 
-it('a Channel of 2019 with natss gets JetStream', async (at) => {
-  const api = 'eventing.knative.dev/v1alpha1';
-  const provisioner = { apiVersion: api, kind: 'ClusterChannelProvisioner', name: 'natss' };
-  has(await at.declare('Channel', 'c', { provisioner }, {}, api), { status: 201 });
-  await at.reaches('Channel', 'c', { Ready: true, eventd: { engine: 'jetstream' } });
-});
+it('a Channel of 2019 with natss gets JetStream',
+  (at) => at.provision('natss', { Ready: true, eventd: { engine: 'jetstream' } }));
 
 it("a client finds the events under Knative's names", async (at, nats) => {
   await Promise.all([at.make(kind, 'my-c', withConfig({ maxMsgs: 7 })), at.brokerIn()]);

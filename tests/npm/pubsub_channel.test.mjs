@@ -16,10 +16,7 @@ const base64 = (text) => Buffer.from(text).toString('base64');
 
 async function createChannel(t, flags, status) {
   const at = new EngineScene(t, await launch(t, flags));
-  const api = 'eventing.knative.dev/v1alpha1';
-  const provisioner = { apiVersion: api, kind: 'ClusterChannelProvisioner', name: 'gcp-pubsub' };
-  has(await at.declare('Channel', 'c', { provisioner }, {}, api), { status: 201 });
-  return [at, await at.reaches('Channel', 'c', status)];
+  return [at, await at.provision('gcp-pubsub', status)];
 }
 
 test('without a project, the channel says what is missing', (t) => createChannel(t, [],

@@ -13,9 +13,6 @@ namespace eventd::actors::engines {
 
 namespace {
 
-/// `config-nats` needs four levels. Deeper text is refused.
-constexpr size_t nesting_max = 16;
-
 std::optional<entry_map> find_entries(const std::string& kind,
                                       std::string_view namespace_name,
                                       std::string_view name,
@@ -38,84 +35,6 @@ std::optional<entry_map> find_entries(const std::string& kind,
   }
   return made;
 }
-
-/// Returns a scalar without its quotes and its comment, or nothing if it is a
-/// construct that we do not read.
-std::optional<std::string> read_scalar(std::string_view text) {
-  if (text.empty() || text[0] == '#')
-    return "";
-  if (text[0] == '"' || text[0] == '\'') {
-    auto end = text.find(text[0], 1);
-    if (end == text.npos)
-      return {};
-    auto inside = text.substr(1, end - 1);
-    auto rest = trimmed(text.substr(end + 1));
-    if ((!rest.empty() && rest[0] != '#')
-        || (text[0] == '"' && inside.find('\\') != text.npos))
-      return {};
-    return std::string{inside};
-  }
-  text = trimmed(text.substr(0, std::min(text.find(" #"), text.find("\t#"))));
-  if (text == "{}" || text == "null" || text == "~")
-    return "";
-  if (text.find_first_of("[{&*!") == 0 || text.starts_with("- ")
-      || text.find(": ") != text.npos)
-    return {};
-  return std::string{text};
-}
-
-/// Builds nested maps from lines.
-class nested_maps {
-public:
-  /// Returns false if it cannot read the line.
-  bool add(std::string_view line) {
-    auto text = trimmed(line);
-    if (text.empty() || text[0] == '#' || line.starts_with("---"))
-      return true;
-    auto indent = line.find_first_not_of(' ');
-    if (is_block_ && indent > levels_.back().indent) {
-      last_->get_string().append(text);
-      return true;
-    }
-    auto colon = (std::string{text} + ' ').find(": ");
-    if (line[indent] == '\t' || colon == text.npos || !enter(indent))
-      return false;
-    auto key = read_scalar(text.substr(0, colon));
-    auto value = read_scalar(trimmed(text.substr(colon + 1)));
-    auto& members = *levels_.back().members;
-    if (!key || !value || members.contains(*key))
-      return false;
-    // Only base64 is long enough for a block, so its lines are joined.
-    is_block_ = value->size() <= 2 && value->find_first_of("|>") == 0;
-    last_ = &members[*key];
-    if (!value->empty())
-      *last_ = is_block_ ? "" : *value;
-    return true;
-  }
-
-  json::object root;
-
-private:
-  /// Goes to the map whose keys have this indentation.
-  bool enter(size_t indent) {
-    if (levels_.empty())
-      levels_.push_back({indent, &root});
-    else if (indent > levels_.back().indent && last_->is_null())
-      levels_.push_back({indent, &last_->emplace_object()});
-    while (levels_.size() > 1 && indent < levels_.back().indent)
-      levels_.pop_back();
-    return indent == levels_.back().indent && levels_.size() <= nesting_max;
-  }
-
-  struct level {
-    size_t indent = 0;
-    json::object* members = nullptr;
-  };
-
-  std::vector<level> levels_;
-  json::value* last_ = nullptr;
-  bool is_block_ = false;
-};
 
 } // namespace
 
@@ -171,24 +90,6 @@ result<std::string> find_secret_entry(std::string_view namespace_name,
   if (text.empty())
     return secret->lacks(key);
   return text;
-}
-
-result<json::object> parse_nested_maps(std::string_view text) {
-  if (text.starts_with("\xef\xbb\xbf"))
-    text.remove_prefix(3);
-  if (trimmed(text).starts_with('{')) {
-    if (auto parsed = parse_document(text))
-      return parsed;
-    return invalid_config("it begins with '{', but is not JSON");
-  }
-  nested_maps maps;
-  for (size_t line = 1; !text.empty(); ++line)
-    if (!maps.add(take_word(text, '\n')))
-      return invalid_config(
-        "eventd cannot read line " + std::to_string(line)
-        + "; write each key once, as 'key: value' on a line of its own, and "
-          "indent with spaces");
-  return std::move(maps.root);
 }
 
 } // namespace eventd::actors::engines

@@ -54,9 +54,4 @@ result<std::string> find_secret_entry(std::string_view namespace_name,
                                       std::string_view key,
                                       const object_finder& find);
 
-/// Reads JSON, or as much of YAML as `config-nats` needs: nested maps of
-/// scalars. All scalars of YAML become strings.
-/// @errors `invalid_config`. The detail has the line's number, but not its text
-result<json::object> parse_nested_maps(std::string_view text);
-
 } // namespace eventd::actors::engines

@@ -83,8 +83,10 @@ bool is_one_of(std::string_view x,
 /// Reads a member of `stream.config` that reaches beyond the stream.
 std::string read_reach(topic_plan& plan, std::string_view key,
                        const json::value& x) {
-  if (key == "mirror" ? !x.is_object() : !x.is_array())
-    return mismatch(key == "mirror" ? "an object" : "a list", x);
+  if (key == "mirror")
+    return "cannot be used, because nobody can publish to a mirror";
+  if (!x.is_array())
+    return mismatch("a list", x);
   if (key != "additionalSubjects") {
     plan.options[std::string{key}] = json::serialize(with_api_names(x));
     return {};
@@ -237,7 +239,8 @@ std::string read_nats_stream(topic_draft& draft) {
     = "eventing-nats in the ConfigMap knative-eventing/config-nats";
   draft.made.origin = "knative-eventing/config-nats";
   auto map = find_config_map(operator_namespace, "config-nats", draft.in.find);
-  auto config = parse_nested_maps(map ? map->first_of({"eventing-nats"}) : "");
+  auto text = map ? map->first_of({"eventing-nats"}) : "";
+  auto config = draft.in.flags.parse_settings(text.empty() ? "{}" : text);
   if (!config) {
     draft.refuse(where + ": " + config.error().detail);
     return {};

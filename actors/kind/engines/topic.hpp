@@ -25,6 +25,9 @@ struct engine_flags {
   std::string pubsub_project;
   std::string pubsub_url;    ///< If empty, Google's.
   std::string pubsub_secret; ///< "namespace/name/key"; may be empty.
+  /// Reads the YAML in `config-nats`. The node sets it, because actors know
+  /// only JSON. Other namespaces see its errors, so they quote no text.
+  result<json::object> (*parse_settings)(std::string_view) = parse_document;
 };
 
 struct topic_context {
