@@ -187,6 +187,10 @@ add_test(NAME service-exposure
 add_executable(print_ticks npm/print_ticks.cpp)
 target_link_libraries(print_ticks PRIVATE eventd_rules eventd::actors)
 
+if(EVENTD_SANITIZE STREQUAL "thread")
+  target_sources(eventd PRIVATE tsan/c11_threads.c)
+endif()
+
 # A mock cluster of Kafka, and the administration of a real one, for tests/npm.
 add_executable(kafka_tool npm/kafka_tool.cpp)
 target_link_libraries(kafka_tool PRIVATE eventd_rules PkgConfig::rdkafka)

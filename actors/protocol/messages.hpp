@@ -375,35 +375,8 @@ struct subscription_status {
   uint64_t filter_errors = 0; ///< Since the actor started.
 };
 
-// -- resources ----------------------------------------------------------------
-
-enum class resource_verb : uint8_t {
-  get,
-  list,
-  create,
-  replace,
-  apply,
-  remove
-};
-
-/// A request to the resource API. Kubernetes API conventions.
-struct resource_request {
-  resource_verb verb = resource_verb::get;
-  std::string group;          ///< "messaging.knative.dev"
-  std::string version;        ///< "v1"
-  std::string plural;         ///< "channels", "subscriptions"
-  std::string namespace_name; ///< Empty for a list: all namespaces.
-  std::string name;
-  std::string body; ///< JSON, where the verb has one.
-  bool dry_run = false;
-};
-
-struct resource_response {
-  bool created = false; ///< `create`, or an `apply` that made it.
-  std::string body;     ///< JSON: the object, or the list.
-};
-
 } // namespace eventd::actors
 
 // How CAF serialises all of these; it needs the types to be whole.
 #include "actors/protocol/inspect.hpp"
+#include "actors/protocol/resource_calls.hpp"

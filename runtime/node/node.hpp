@@ -95,6 +95,7 @@ private:
   void spawn_membership();
   void serve();
   void hand_over();
+  void end_threads();
   void end_actors();
   /// The node does not survive the end of this actor.
   template <class Handle>

@@ -116,6 +116,10 @@ void node::stop() {
           !done && done.error() == ec::timeout)
         spdlog::warn("a shard did not stop in time: {}", done.error().detail);
   }
+  end_threads();
+}
+
+void node::end_threads() {
   if (gateway_)
     gateway_->stop();
   if (host_)

@@ -44,6 +44,8 @@ std::string readiness_of(const json::object& document) {
   const auto& kind = kind_of(document);
   if (kind.read_log) {
     auto read = kind.read_log(document);
+    if (read->needs_engine)
+      return "needs " + std::string{title_of(read->engine)};
     return read->no_log.empty() ? "log" : read->no_log;
   }
   if (!kind.judge)
@@ -79,12 +81,12 @@ TEST_CASE("each object of the samples is ready, or says what is missing",
           "[kind][samples]") {
   const std::map<std::string, std::string> expected{
     {"clicks", "log"},
-    {"clicks-in-kafka", "provisioner 'kafka'"},
+    {"clicks-in-kafka", "needs Kafka"},
     {"printer", "eventd.dev/url"},
     {"kafka", "ready"},
     {"loans", "log"},
-    {"returns", "a KafkaChannel"},
-    {"fines", "a NatsJetStreamChannel"}};
+    {"returns", "needs Kafka"},
+    {"fines", "needs NATS"}};
   size_t seen = 0;
   for (const auto* name : {"2019.yaml", "today.yaml"})
     for (const auto& document : objects_of_file(name)) {

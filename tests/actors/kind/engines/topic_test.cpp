@@ -31,7 +31,7 @@ constexpr auto topic_world = R"({
     "default.topic.config.min.insync.replicas": "1"},
   "ConfigMap other/own": {"bootstrap.servers": "other:1"},
   "ConfigMap knative-eventing/config-nats": {"eventing-nats":
-    "{\"url\":\"nats://n:1\",\"auth\":{\"tls\":{\"secret\":{\"name\":\"n\"}}}}"},
+"{\"url\":\"nats://n:1\",\"auth\":{\"tls\":{\"secret\":{\"name\":\"n\"}}}}"},
   "Secret knative-eventing/n": {"tls.crt": "c", "tls.key": "k"},
   "Secret prod/oauth": {"protocol": "SASL_SSL",
     "sasl.mechanism": "OAUTHBEARER"},

@@ -1,0 +1,69 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/engine/message.hpp"
+
+#include <catch2/catch_test_macros.hpp>
+
+namespace eventd::runtime::engine {
+namespace {
+
+using actors::engine_kind;
+
+event_batch event_of_message(engine_kind kind, std::vector<field> headers,
+                             std::string_view body, bool is_channel = true) {
+  page_builder page{kind, is_channel};
+  page.add({headers, body, {}, "\xff", 0, "/topic"});
+  return page.take_events();
+}
+
+} // namespace
+
+TEST_CASE("a message of an engine is an event in each of its bindings",
+          "[engine]") {
+  for (std::string prefix : {"ce_", "ce-", "CE-", "cloudEvents:", ""}) {
+    std::string names[]{prefix + "specversion", prefix + "id",
+                        prefix + "source", prefix + "type"};
+    auto found = event_of_message(
+      engine_kind::rabbitmq,
+      {{names[0], "1.0"}, {names[1], "7"}, {names[2], "/a"}, {names[3], "b"}},
+      "x");
+    CHECK(found[0].id() == "7");
+    CHECK(found[0].data() == "x");
+  }
+}
+
+TEST_CASE("a message that is no valid event is the data of a new one",
+          "[engine]") {
+  const std::vector<field> broken[]{
+    {},
+    {{"ce_specversion", "1.0"}, {"ce_id", "7"}},
+    {{"ce_specversion", "1.0"},
+     {"ce_id", "a\r\nb"},
+     {"ce_source", "/a"},
+     {"ce_type", "b"}},
+    {{"content-type", "application/cloudevents+json"}},
+    {{"content-type", "\xff\n"}, {"\n", "\n"}}};
+  for (const auto& headers : broken) {
+    auto found = event_of_message(engine_kind::kafka, headers, "{");
+    CHECK(found[0].type() == "dev.knative.kafka.event");
+    CHECK(found[0].id() == "partition:0/offset:0");
+    CHECK(found[0].find("key").value().value == "/w==");
+    CHECK(found[0].data() == "{");
+  }
+}
+
+TEST_CASE("other clients of an engine cannot set the position of a source",
+          "[engine]") {
+  std::vector<field> headers{{"eventd-source", "uid 1"},
+                             {"eventd-hops", "3"},
+                             {"knative-a", "1\r\nb: 2"}};
+  auto in_channel = event_of_message(engine_kind::kafka, headers, "");
+  REQUIRE(in_channel[0].headers().size() == 1);
+  CHECK(in_channel[0].headers()[0].name == "eventd-hops");
+  CHECK(event_of_message(engine_kind::kafka, headers, "", false)[0]
+          .headers()
+          .empty());
+}
+
+} // namespace eventd::runtime::engine
