@@ -213,18 +213,27 @@ void reconciler::carry_out(const step_ptr& what, edit planned) {
         });
 }
 
-/// An object may adopt a topic only while its spec is an administrator's.
+/// An object may adopt a topic only while an administrator has named it.
 void reconciler::note_author(const step& what, json::object& document) const {
   if (!what.kind->read_log && !what.kind->read_flow)
     return;
+  auto names_in = [](const json::object& x) {
+    return json::array{
+      annotation_of(x, "kafka.eventing.knative.dev/external.topic"),
+      object_at(x, "spec.stream"), object_at(x, "spec.channelTemplate")};
+  };
   auto old = document_in(core_.table.find(what.key));
-  if (!old)
-    set_by_administrator(
-      document, what.request.is_by_administrator
-                  && (what.kind->read_log || has_engine_template(document)));
-  else if (!what.request.is_by_administrator
-           && object_at(*old, "spec") != object_at(document, "spec"))
-    set_by_administrator(document, false);
+  if (old && names_in(*old) == names_in(document))
+    return;
+  // The stored topic may be one that somebody else has named before.
+  auto is_pending = find_path(document, "status.eventd.topic")
+                    && !is_true_at(document, "status.eventd.opened");
+  auto has_engine = what.kind->read_flow
+                      ? has_engine_template(document)
+                      : !old || !find_path(document, "status.eventd.id")
+                          || find_path(document, "status.eventd.engine");
+  set_by_administrator(document, what.request.is_by_administrator && has_engine
+                                   && !is_pending);
 }
 
 /// Checks that a new object may be created, and lets its runner fill it in.

@@ -95,14 +95,17 @@ void partition_log::written(write& x, append_report report, log_offset seen) {
     if (outcome.code == ec::timeout) // It may be there all the same.
       unread_ = std::min(seen, unread_.value_or(seen));
     if (is_stored && !outcome.is_duplicate && outcome.offset < seen)
-      down_ = failure{ec::not_leader, "the end of the topic has gone back"};
+      is_replaced_ = true;
     if (is_stored)
       end = std::max(end, outcome.offset + 1);
     is_odd = is_odd || (!is_stored && outcome.code != ec::payload_too_large);
   }
   x.report.problem = std::move(report.problem);
   x.is_back = true;
-  advance(end);
+  if (is_replaced_)
+    down_ = failure{ec::not_leader, "the end of the topic has gone back"};
+  else
+    advance(end);
   if ((is_odd || down_) && !is_looking_)
     look([](const result<void>&) {});
   answer_writes();
@@ -152,7 +155,7 @@ void partition_log::recover() {
 
 void partition_log::refill_more(refill at) {
   auto floor = std::max(at.floor, start_);
-  if (at.top <= floor || at.events >= limits::partition_dedup_events_min
+  if (at.top <= floor || at.events >= limits::partition_dedup_events_min / 2
       || at.bytes >= limits::partition_dedup_bytes_max)
     return end_recovery({});
   auto step = std::max(first_refill_events, at.events);

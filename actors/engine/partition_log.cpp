@@ -155,6 +155,8 @@ void partition_log::read_row() {
 void partition_log::ask_bounds() {
   lookers_ = std::exchange(next_lookers_, {});
   log_->bounds(later<log_bounds>([this, seen = end_](result<log_bounds> x) {
+    if (!x)
+      short_ms_.reset();
     auto outcome = x ? take_bounds(*x, seen) : x.error();
     if (outcome || outcome.error() != ec::epoch_mismatch)
       return end_look(outcome);
@@ -191,7 +193,7 @@ void partition_log::end_look(const result<void>& outcome) {
 result<void> partition_log::take_bounds(const log_bounds& x, log_offset seen) {
   failure replaced{ec::epoch_mismatch, "its topic was replaced, or has lost "
                                        "events at its end"};
-  if (identity_ != 0 && x.identity != identity_)
+  if (is_replaced_ || (identity_ != 0 && x.identity != identity_))
     return replaced;
   if (x.end < seen) {
     short_ms_ = short_ms_.value_or(steady_ms());
@@ -273,6 +275,8 @@ void partition_log::tick() {
 }
 
 void partition_log::end(const caf::error& why) {
+  if (has_bounds_ && end_ != saved_end_)
+    save_row([](const result<void>&) {});
   driver_caller::end(why);
   failure stopped{ec::not_leader, "the channel has stopped on this node"};
   end_look(stopped);

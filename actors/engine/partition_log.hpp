@@ -28,8 +28,8 @@ inline constexpr size_t partition_queue_bytes_max = size_t{8} << 20;
 inline constexpr size_t partition_fetches_max = 4;
 
 /// The partitions of a channel share its dedup window, but each remembers at
-/// least this many events. It reads them again when it starts, or so many
-/// bytes.
+/// least this many events. When it starts, it reads half as many again, or so
+/// many bytes.
 inline constexpr size_t partition_dedup_events_min = 8'192;
 inline constexpr size_t partition_dedup_bytes_max = size_t{32} << 20;
 
@@ -147,6 +147,7 @@ private:
   int64_t save_ms_ = 0; ///< The row is not saved again before this time.
   std::optional<failure> down_; ///< Why the last look has failed, if it has.
   std::optional<int64_t> short_ms_; ///< Since when the end is too low.
+  bool is_replaced_ = false; ///< An event has got an offset below the end.
   bool is_looking_ = false;
   std::vector<look_handler> lookers_; ///< They wait for the open look.
   std::vector<look_handler> next_lookers_;

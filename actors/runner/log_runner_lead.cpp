@@ -83,7 +83,8 @@ log_runner::choose_engine(const resource_kind& kind,
 
 /// Stores `own` as `status.eventd`, with new numbers unless it has some.
 result<void> log_runner::give_log(json::object& document, json::object own) {
-  if (!own.contains("id")) {
+  auto is_new = !own.contains("id");
+  if (is_new) {
     if (core.leader->channel_ids_end > UINT32_MAX)
       return failure{ec::overloaded, "all channel numbers are used up"};
     own["id"] = own["epoch"] = core.leader->channel_ids_end++;
@@ -92,7 +93,10 @@ result<void> log_runner::give_log(json::object& document, json::object own) {
                               string_at(document, "metadata.name"))
                      .value;
   }
-  auto is_trusted = is_true_at(document, by_administrator);
+  // A log that another object is opening has the topic that it has named.
+  auto is_trusted = is_true_at(document, by_administrator)
+                    && (is_new || is_true_at(own, "opened")
+                        || is_true_at(own, "byAdministrator"));
   ensure_object(document["status"])["eventd"] = std::move(own);
   set_by_administrator(
     document, is_trusted && find_path(document, "status.eventd.engine"));
@@ -162,7 +166,7 @@ bool log_runner::advance(const table_row& row, const json::object& document,
       return false;
     own["partitions"] = state->partitions;
     if (state->is_own && !row.log->opened)
-      own["adopted"] = !*state->is_own;
+      own["adopted"] = is_true_at(own, "adopted") || !*state->is_own;
   }
   if (own == object_at(document, "status.eventd"))
     return false;

@@ -63,7 +63,22 @@ bool topic_table::is_open_as_another(const log_part& log) const {
   return false;
 }
 
-/// Whether the topic belongs to another log: one that is open, or else older.
+/// Of the objects that share a log, the one that has created it decides about
+/// the settings of its topic. When that is gone, the first of the others does.
+bool topic_table::sets_topic(const std::string& key,
+                             const log_part& log) const {
+  std::string found;
+  for (const auto& other :
+       keys_of(kind_role::log, log.info.namespace_name, log.info.name))
+    if (auto x = topics_.find(other);
+        x != topics_.end() && x->second.plan && x->second.has_settings
+        && (found.empty() || x->second.uid == x->second.plan->owner))
+      found = other;
+  return found == key;
+}
+
+/// Whether the topic belongs to another log: one that is open, or an older one
+/// that has not failed to open it.
 bool topic_table::is_taken(const std::string& key) const {
   const auto& plan = *topics_.at(key).plan;
   auto id = core_.table.find(key)->log->info.id;
@@ -75,8 +90,11 @@ bool topic_table::is_taken(const std::string& key) const {
             && (x->access.is_guarded || plan.access.is_guarded)))
       continue;
     const auto* row = core_.table.find(other_key);
+    auto its = checks_.find(other_key);
+    auto has_failed = its != checks_.end() && !its->second.state
+                      && its->second.ready.status == condition_status::no;
     if (row && row->log && row->log->info.id != id
-        && (row->log->opened || row->log->info.id < id))
+        && (row->log->opened || (row->log->info.id < id && !has_failed)))
       return true;
   }
   return false;
@@ -93,37 +111,35 @@ void topic_table::begin_check(const std::string& key) {
   if (std::exchange(now.is_open, true))
     return;
   auto is_new = !is_open_as_another(*row->log);
-  auto is_owner = x.plan->owner == x.uid
-                  || core_.table.find_log(row->log->info.namespace_name,
-                                          row->log->info.name)
-                       == row->log.get();
   topic_check how{is_new && !x.may_adopt,
-                  now.applied != x.plan && x.has_settings && is_owner};
-  auto take = [this, key, uid = x.uid, plan = x.plan](result<topic_state> y) {
-    auto found = checks_.find(key);
-    if (found == checks_.end() || found->second.uid != uid)
-      return;
-    auto& done = found->second;
-    if (std::exchange(done.plan, plan) != plan)
-      done.ready = {engine_ready};
-    if (y && y->partitions > partitions_max)
-      y = failure{ec::invalid_resource,
-                  topic_title(*plan) + " has more than "
-                    + std::to_string(partitions_max) + " partitions",
-                  "TopicRefused"};
-    if (!y)
-      return end_check(key, explained(y.error(), *plan));
-    auto before = done.state.value_or(topic_state{0, {}});
-    done.applied = plan;
-    done.state = {y->partitions, y->is_own ? y->is_own : before.is_own};
-    if (before.partitions != y->partitions
-        || before.is_own != done.state->is_own)
-      done.ready = {engine_ready};
-    probe(key, [this, key, uid](const result<void>& outcome) {
-      if (checks_.contains(key) && checks_.at(key).uid == uid)
-        end_check(key, outcome);
-    });
-  };
+                  now.applied != x.plan && sets_topic(key, *row->log)};
+  auto take
+    = [this, key, how, uid = x.uid, plan = x.plan](result<topic_state> y) {
+        auto found = checks_.find(key);
+        if (found == checks_.end() || found->second.uid != uid)
+          return;
+        auto& done = found->second;
+        if (std::exchange(done.plan, plan) != plan)
+          done.ready = {engine_ready};
+        if (y && y->partitions > partitions_max)
+          y = failure{ec::invalid_resource,
+                      topic_title(*plan) + " has more than "
+                        + std::to_string(partitions_max) + " partitions",
+                      "TopicRefused"};
+        if (!y)
+          return end_check(key, explained(y.error(), *plan));
+        auto before = done.state.value_or(topic_state{0, {}});
+        if (how.applies_settings)
+          done.applied = plan;
+        done.state = {y->partitions, y->is_own ? y->is_own : before.is_own};
+        if (before.partitions != y->partitions
+            || before.is_own != done.state->is_own)
+          done.ready = {engine_ready};
+        probe(key, [this, key, uid](const result<void>& outcome) {
+          if (checks_.contains(key) && checks_.at(key).uid == uid)
+            end_check(key, outcome);
+        });
+      };
   auto then = answer_in<topic_state>(*core_.self,
                                      core_.in_term<result<topic_state>>(take));
   if (is_new && !x.plan->is_sink && is_taken(key))

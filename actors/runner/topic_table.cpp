@@ -3,11 +3,17 @@
 
 #include "actors/runner/topic_table.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/registry/registry.hpp"
 
 namespace eventd::actors {
+
+/// A node that checks no callers has only administrators.
+bool topic_table::is_trusted(const json::object& document) const {
+  return !core_.wiring.outlets.tokens || is_true_at(document, by_administrator);
+}
 
 result<topic_order> topic_table::order_of(const json::object& document,
                                           engine_kind engine,
@@ -18,8 +24,7 @@ result<topic_order> topic_table::order_of(const json::object& document,
     auto found = document_in(core_.table.find_live(to));
     return found ? std::optional{std::move(*found)} : std::nullopt;
   };
-  topic_context in{core_.wiring.engine_names, find,
-                   is_true_at(document, by_administrator)};
+  topic_context in{core_.wiring.engine_names, find, is_trusted(document)};
   if (find_path(document, "status.eventd.origin"))
     in.origin = string_at(document, "status.eventd.origin");
   return read_topic(engine, document, in);
@@ -55,15 +60,16 @@ void topic_table::read(const std::string& key) {
                          + std::string{string_at(stored, "topic")}
                          + "', and does not move to '" + plan.name + "'");
   plan.access.kind = bound->kind;
+  plan.partitions = std::max(plan.partitions, bound->partitions);
   plan.name = string_at(stored, "topic");
   plan.subject = string_at(stored, "subject");
   plan.owner = string_at(stored, "owner");
   plan.may_create = plan.may_create && !is_true_at(stored, "adopted");
   if (is_true_at(stored, "adopted") && !bound->is_sink)
-    x.warnings.emplace_back("eventd has not created this topic, so it keeps "
-                            "its settings, and is never deleted");
-  x.may_adopt
-    = plan.access.is_guarded || is_true_at(*document, by_administrator);
+    x.warnings.emplace_back(
+      "eventd has not created this topic, so it keeps "
+      "its settings and partitions, and is never deleted");
+  x.may_adopt = plan.access.is_guarded || is_trusted(*document);
   x.has_settings = manifest->engine == bound->kind;
   auto is_same
     = before && before.mapped().plan && *before.mapped().plan == plan;
@@ -96,6 +102,8 @@ result<json::object> topic_table::bind(const json::object& document,
                     {"topic", order->plan.name},
                     {"origin", order->origin},
                     {"owner", string_at(document, "metadata.uid")}};
+  if (!order->plan.may_create && !order->plan.is_sink)
+    made["adopted"] = true;
   if (!order->plan.subject.empty())
     made["subject"] = order->plan.subject;
   return made;

@@ -89,6 +89,8 @@ private:
 
   result<topic_order> order_of(const json::object& document, engine_kind engine,
                                std::set<std::string>& asked) const;
+  bool is_trusted(const json::object& document) const;
+  bool sets_topic(const std::string& key, const log_part& log) const;
   void begin_check(const std::string& key);
   void probe(const std::string& key, const done_handler& then);
   void end_check(const std::string& key, const result<void>& outcome);

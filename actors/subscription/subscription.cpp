@@ -81,7 +81,8 @@ void subscription_state::on_cursor(const std::string& bytes,
                  "from it are lost";
   cursor anew;
   anew.epoch = channel.info.epoch;
-  anew.low = from->epoch == anew.epoch ? channel.end : log_offset{0};
+  if (from->epoch == anew.epoch)
+    anew.low = partition_in(spec.channel) ? channel.earliest : channel.end;
   anew.given_up = from->given_up;
   anew.skipped = from->skipped;
   anew.last_given_up = from->last_given_up;
@@ -117,6 +118,8 @@ void subscription_state::resolve_start(const channel_status& channel) {
   case start_kind::time:
     return locate(log_time{value});
   case start_kind::group:
+    if (!spec.is_complete) // Another node has sent it, without the name.
+      return start_again(to_caf(failure{ec::not_leader, "it is starting"}));
     return locate(spec.start_group);
   }
   begin(first, false);

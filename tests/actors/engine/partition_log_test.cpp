@@ -193,6 +193,18 @@ TEST_CASE_METHOD(partition_fixture,
   }
 }
 
+TEST_CASE_METHOD(partition_fixture,
+                 "an offset below the end makes a new epoch at once",
+                 "[engine]") {
+  store("a");
+  auto next = write("b");
+  topic->end = 0;
+  topic->answer(ec::none, true);
+  CHECK(outcome_of(next).code == ec::none);
+  start();
+  CHECK(status().value().info.epoch != incarnation{7});
+}
+
 TEST_CASE_METHOD(partition_fixture, "a read of a partition moves over holes",
                  "[engine]") {
   store("a");
