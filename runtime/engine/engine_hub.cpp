@@ -3,6 +3,7 @@
 
 #include "runtime/engine/engine_hub.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <shared_mutex>
 #include <utility>
@@ -20,6 +21,7 @@ struct engine_hub::slot {
   std::unique_ptr<actors::engine> driver; ///< Null once it is closed.
   std::map<void*, std::shared_ptr<void>> parts;
   bool is_used = true; ///< Since the last sweep. The hub's mutex guards it.
+  std::string payer;   ///< The namespace that a guarded driver counts for.
 
   void close() {
     std::unique_lock lock{mutex};
@@ -38,6 +40,13 @@ constexpr std::chrono::seconds driver_sweep{15};
 
 failure engines_stop() {
   return {ec::unreachable, "the node is shutting down", "Unreachable"};
+}
+
+/// Returns NS of "/apis/v1/namespaces/NS/…".
+std::string namespace_in_source(std::string_view source) {
+  constexpr std::string_view prefix = "/apis/v1/namespaces/";
+  source.remove_prefix(std::min(prefix.size(), source.size()));
+  return std::string{source.substr(0, source.find('/'))};
 }
 
 /// A log or an inbox of a slot, or the reason why there is none.
@@ -170,7 +179,7 @@ driver_maker* maker_of(actors::engine_kind kind) {
 
 result<std::shared_ptr<engine_hub::slot>>
 engine_hub::slot_of(const actors::engine_access& access,
-                    const std::string& problem) {
+                    const std::string& problem, std::string_view source) {
   auto* make = maker_of(access.kind);
   if (!problem.empty() || !make)
     return failure{ec::unreachable, problem, "ConfigInvalid"};
@@ -187,9 +196,20 @@ engine_hub::slot_of(const actors::engine_access& access,
                    "this node is connected to " + std::to_string(drivers_max)
                      + " engines, which is the limit",
                    "TooManyEngines"};
+  auto payer = access.is_guarded ? namespace_in_source(source) : "";
+  size_t share = 0;
+  for (const auto& x : slots_)
+    share += x.second->payer == payer ? 1U : 0U;
+  if (access.is_guarded && share >= namespace_drivers_max)
+    return failure{ec::unreachable,
+                   "the namespace '" + payer + "' is connected to "
+                     + std::to_string(namespace_drivers_max)
+                     + " engines on this node, which is the limit",
+                   "TooManyEngines"};
   if (!sweeper_.joinable())
     sweeper_ = std::thread{[this] { sweep(); }};
   auto made = std::make_shared<slot>();
+  made->payer = std::move(payer);
   made->driver = make(access, wiring_);
   return slots_[access] = made;
 }
@@ -226,12 +246,12 @@ void engine_hub::stop() {
 
 void engine_hub::ensure(actors::topic_plan plan, actors::topic_check how,
                         engine_handler<actors::topic_state> then) {
-  with_driver(slot_of(plan.access, plan.problem), then,
+  with_driver(slot_of(plan.access, plan.problem, plan.source), then,
               [&](engine& x) { x.ensure(plan, how, then); });
 }
 
 void engine_hub::remove(actors::topic_plan plan, engine_handler<bool> then) {
-  with_driver(slot_of(plan.access, plan.problem), then,
+  with_driver(slot_of(plan.access, plan.problem, plan.source), then,
               [&](engine& x) { x.remove(plan, then); });
 }
 
@@ -239,13 +259,13 @@ std::unique_ptr<actors::engine_log>
 engine_hub::open(const actors::topic_plan& plan,
                  std::optional<uint32_t> partition) {
   return std::make_unique<held_log>(
-    slot_of(plan.access, plan.problem),
+    slot_of(plan.access, plan.problem, plan.source),
     [&](engine& x) { return x.open(plan, partition); });
 }
 
 std::unique_ptr<actors::engine_inbox>
 engine_hub::open(const actors::inbox_plan& plan) {
-  return std::make_unique<held_inbox>(slot_of(plan.access, {}),
+  return std::make_unique<held_inbox>(slot_of(plan.access, {}, plan.source),
                                       [&](engine& x) { return x.open(plan); });
 }
 

@@ -15,7 +15,9 @@ namespace eventd::runtime::engine {
 
 /// The most drivers of a node. Each has threads and connections of its own.
 /// Past it, what needs another one fails with `ec::unreachable`.
-inline constexpr size_t drivers_max = 64;
+inline constexpr size_t drivers_max = 128;
+/// The share of one namespace, so that it cannot lock out the others.
+inline constexpr size_t namespace_drivers_max = 16;
 
 /// All drivers of a node. It makes one for each `engine_access` when that is
 /// first used, and ends it when it has not been used for a while. So a node
@@ -45,7 +47,8 @@ public:
 
 private:
   result<std::shared_ptr<slot>> slot_of(const actors::engine_access& access,
-                                        const std::string& problem);
+                                        const std::string& problem,
+                                        std::string_view source);
   void sweep();
 
   const driver_wiring wiring_;

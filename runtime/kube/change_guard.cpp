@@ -6,6 +6,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/engines/sinks.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/store/edit_wanted.hpp"
 #include "runtime/access/token_secret.hpp"
@@ -64,6 +65,25 @@ access::action adopting_topics() {
   return {"adopt", "eventd.dev", "topics", "", "", ""};
 }
 
+/// Whether the author chooses both a Secret and the server that gets it.
+bool sends_secrets(const actors::resource_kind& kind) {
+  return kind.read_subscription || &kind == &actors::kafka_sink_kind
+         || &kind == &actors::rabbitmq_sink_kind;
+}
+
+/// Returns the name of the Secret that a sink logs in with, or an empty text.
+std::string login_of_sink(const actors::resource_kind& kind,
+                          const boost::json::object& sink) {
+  if (&kind == &actors::kafka_sink_kind)
+    return std::string{actors::string_at(sink, "spec.auth.secret.ref.name")};
+  const auto& cluster
+    = actors::object_at(sink, "spec.rabbitmqClusterReference");
+  if (auto name = actors::string_at(cluster, "connectionSecret.name");
+      !name.empty())
+    return std::string{name};
+  return std::string{actors::string_at(cluster, "name")} + "-default-user";
+}
+
 bool needs_preview(http_session& session, const actors::object_request& x) {
   const auto& caller = *session.caller();
   const auto& kind = *session.request().kind;
@@ -74,7 +94,7 @@ bool needs_preview(http_session& session, const actors::object_request& x) {
          || (&kind == &actors::secret_kind
              && !caller.may(creating_token(session, "")))
          || (actors::has_manifest(x) && !caller.may(creation_by(session)))
-         || (kind.read_subscription && x.subresource.empty()
+         || (sends_secrets(kind) && x.subresource.empty()
              && !caller.may(reading_secret(session, "")));
 }
 
@@ -93,8 +113,13 @@ result<void> check_preview(http_session& session,
         = caller.rights().problem_of_grant(caller.who(), kind, *document);
         !why.empty())
       return caller.refuse(session.action(), {ec::forbidden, why});
-  if (!kind.read_subscription || !session.request().subresource.empty())
+  if (!sends_secrets(kind) || !session.request().subresource.empty())
     return {};
+  if (!kind.read_subscription) {
+    auto name = login_of_sink(kind, *document);
+    return name.empty() ? result<void>{}
+                        : caller.check(reading_secret(session, name));
+  }
   auto manifest = kind.read_subscription(*document);
   if (!manifest)
     return manifest.error();

@@ -190,6 +190,11 @@ it('a time finds its place in each partition', async (at) => {
   has(numbers(await sink.take(12)), range(12, 12));
 }, realKafkaOnly);
 
+it('an adopted topic does not grow', async (at, kafka) => {
+  await kafka.create(at.topic, 2);
+  await at.make(kind, 'c', { spec: { numPartitions: 3 } }, { Ready: true, eventd: { adopted: true, partitions: 2 } });
+});
+
 it('no event is lost when partitions are added, by eventd or behind its back', async (at, kafka) => {
   await at.make(kind, 'c', { spec: { numPartitions: 2 } });
   const sink = await at.follow({ kind, start: 'latest' });

@@ -202,7 +202,7 @@ it("no team gets another's stream by choosing a name", async (shared, nats) => {
   await Promise.all([addStream(team), other.channelIn()]);
   await team.make(kind, 'c', {}, { EngineReady: 'TopicExists' });
   await team.make(kind, 'd', { spec: { stream: { overrideName: other.topic } } },
-    { EngineReady: /TopicExists|TopicTaken/ });
+    { EngineReady: 'ConfigInvalid' });
   for (const name of ['c', 'd']) {
     has(await team.http('GET', `channels/${name}/events`), { status: (x) => x !== 200 });
     await team.remove(kind, name);

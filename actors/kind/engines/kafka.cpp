@@ -22,9 +22,9 @@ constexpr uint32_t kafka_replicas_max = INT16_MAX;
 /// The settings of a topic that users may choose on the operator's servers.
 /// Others name brokers or replicas, or can exhaust a broker's files.
 constexpr auto harmless_settings = std::to_array<std::string_view>(
-  {"cleanup.policy", "compression.type", "delete.retention.ms",
-   "max.compaction.lag.ms", "max.message.bytes", "min.compaction.lag.ms",
-   "retention.bytes", "retention.ms"});
+  {"cleanup.policy", "compression.type", "max.compaction.lag.ms",
+   "max.message.bytes", "min.compaction.lag.ms", "retention.bytes",
+   "retention.ms"});
 
 bool is_of_operator(const entry_map& map) {
   return map.namespace_name == operator_namespace;
@@ -202,8 +202,12 @@ void read_topic_defaults(topic_draft& draft, const entry_map& map,
     if (!entry.first.starts_with(prefix))
       continue;
     auto key = entry.first.substr(prefix.size());
-    if (is_trusted
-        || std::ranges::find(harmless_settings, key) != harmless_settings.end())
+    if (key == "delete.retention.ms")
+      draft.warn(entry.first + " in " + map.title
+                 + " has no effect: eventd marks its topics with this setting");
+    else if (is_trusted
+             || std::ranges::find(harmless_settings, key)
+                  != harmless_settings.end())
       plan.options[key] = trimmed(entry.second);
     else
       draft.warn(entry.first + " in " + map.title

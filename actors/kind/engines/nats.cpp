@@ -153,6 +153,21 @@ std::string read_stream_option(topic_draft& draft, const std::string& path,
   return {};
 }
 
+void override_name(topic_draft& draft, const json::value& x,
+                   const std::string& setting) {
+  std::string name{x.is_string() ? x.get_string().subview() : ""};
+  if (!is_made_of(name, "_-", 255))
+    draft.refuse(setting + " must be 1 to 255 letters, digits, '_' and '-'");
+  else if (!draft.in.is_by_administrator && name.starts_with("KN_")
+           && name != draft.made.plan.name
+           && name != string_at(draft.document, "status.eventd.topic"))
+    draft.refuse(setting
+                 + " begins with KN_, like the streams of other objects; only "
+                   "an administrator can choose such a name");
+  else
+    draft.choose_name(std::move(name), setting);
+}
+
 void read_stream(topic_draft& draft) {
   auto& plan = draft.made.plan;
   plan.replicas = 0;
@@ -164,13 +179,8 @@ void read_stream(topic_draft& draft) {
                    : draft.namespace_name + '.' + draft.name
                        + (draft.is_broker ? "._knative_broker" : "._knative");
   auto stream = draft.spec_path + ".stream";
-  if (const auto* x = draft.option("stream.overrideName"); x && *x != "") {
-    if (x->is_string() && is_made_of(x->get_string(), "_-", 255))
-      draft.choose_name(std::string{x->get_string()}, stream + ".overrideName");
-    else
-      draft.refuse(
-        stream + ".overrideName must be 1 to 255 letters, digits, '_' and '-'");
-  }
+  if (const auto* x = draft.option("stream.overrideName"); x && *x != "")
+    override_name(draft, *x, stream + ".overrideName");
   if (const auto* x = draft.option("stream.config"); x && !x->is_object())
     draft.refuse(stream + ".config " + mismatch("an object", *x));
   for (const auto& member : object_at(draft.document, stream + ".config")) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include <list>
+#include <system_error>
 
 #include "runtime/engine/kafka/group_member.hpp"
 #include "runtime/engine/kafka/reader.hpp"
@@ -17,6 +18,11 @@ constexpr size_t admin_threads_max = 16;
 constexpr size_t leader_threads_max = 4;
 /// Past this number, brokers share their threads.
 constexpr int32_t leader_pools_max = 61;
+/// Of all drivers together. Each has threads and connections of its own. Past
+/// it, a source fails and tries again.
+constexpr size_t group_members_max = 128;
+
+std::atomic<size_t> group_members_open = 0;
 
 /// What the logs of a driver share. The members end in the opposite order, so
 /// the jobs are gone before what they use.
@@ -95,7 +101,10 @@ private:
 class kafka_inbox final : public actors::engine_inbox {
 public:
   explicit kafka_inbox(group_member& member) : member_(member) {}
-  ~kafka_inbox() override { member_.close(); }
+  ~kafka_inbox() override {
+    member_.close();
+    --group_members_open;
+  }
 
   void next(engine_handler<actors::inbox_page> then) override {
     member_.next(std::move(then));
@@ -103,6 +112,18 @@ public:
 
 private:
   group_member& member_;
+};
+
+class refused_inbox final : public actors::engine_inbox {
+public:
+  explicit refused_inbox(std::string why) : why_(std::move(why)) {}
+
+  void next(engine_handler<actors::inbox_page> then) override {
+    then(failure{ec::unreachable, why_, "TooManySources"});
+  }
+
+private:
+  std::string why_;
 };
 
 class kafka_driver final : public actors::engine {
@@ -148,8 +169,17 @@ public:
     std::lock_guard lock{parts_.mutex};
     parts_.members.remove_if(
       [](const group_member& x) { return x.has_left(); });
-    return std::make_unique<kafka_inbox>(
-      parts_.members.emplace_back(*parts_.brokers, plan));
+    auto why = "this node runs " + std::to_string(group_members_max)
+               + " KafkaSources, which is the limit";
+    try {
+      if (group_members_open++ < group_members_max)
+        return std::make_unique<kafka_inbox>(
+          parts_.members.emplace_back(*parts_.brokers, plan));
+    } catch (const std::system_error&) {
+      why = "this node cannot start a thread for another KafkaSource";
+    }
+    --group_members_open;
+    return std::make_unique<refused_inbox>(std::move(why));
   }
 
 private:

@@ -91,7 +91,10 @@ void producer::append(std::shared_ptr<log_target> to, event_batch events,
                       std::function<void(actors::append_report)> then) {
   auto bytes = events.records().size();
   auto before = queued_bytes_.fetch_add(bytes);
-  if (before > 0 && before + bytes > limits::engine_queue_bytes_max) {
+  // One append of each log gets in, or a frozen broker would stop all logs.
+  if (to->appends_admitted++ > 0
+      && before + bytes > limits::engine_queue_bytes_max) {
+    --to->appends_admitted;
     queued_bytes_ -= bytes;
     return then(actors::refuse_all(
       events.size(), {ec::unreachable, "too many events wait for Kafka"}));
@@ -254,6 +257,7 @@ void producer::settle(call* x) {
     return;
   std::unique_ptr<call> done{x};
   queued_bytes_ -= done->events.records().size();
+  --done->to->appends_admitted;
   if (done->is_sent)
     --done->to->appends_open;
   done->then(std::move(done->report));

@@ -18,8 +18,9 @@ struct log_target {
   /// Kafka's size limit is for a whole batch of records. This is what we know
   /// about it: batches must be smaller.
   std::atomic<size_t> refused_bytes = SIZE_MAX;
-  std::atomic<size_t> appends_open = 0; ///< Those that librdkafka has.
-  std::atomic<size_t> batch_bytes = 0;  ///< Of those appends.
+  std::atomic<size_t> appends_admitted = 0; ///< Those without an answer.
+  std::atomic<size_t> appends_open = 0;     ///< Those that librdkafka has.
+  std::atomic<size_t> batch_bytes = 0;      ///< Of those appends.
   std::atomic<bool> is_closed = false;
 };
 

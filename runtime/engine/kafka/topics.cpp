@@ -94,13 +94,16 @@ result<actors::topic_state> topic_admin::ensure(const actors::topic_plan& plan,
       made.is_own = true;
     found = await_leaders(plan.name, created ? plan.partitions : 1);
   }
-  if (found && !made.is_own && (how.must_own || how.applies_settings)) {
+  auto is_small = found && found->size() < plan.partitions_min;
+  if (found && !made.is_own
+      && (how.must_own || how.applies_settings || is_small)) {
     auto is_own = check_mark(plan, how, *found);
     if (!is_own)
       return is_own.error();
     made.is_own = *is_own;
   }
-  if (found && found->size() < plan.partitions_min) {
+  // More partitions move the keys of other clients, and cannot be taken back.
+  if (is_small && made.is_own.value_or(false)) {
     if (auto grown = grow(plan); !grown)
       return grown.error();
     found = await_leaders(plan.name, plan.partitions_min);

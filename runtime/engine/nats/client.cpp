@@ -136,7 +136,7 @@ uint64_t client::send(request what) {
   auto id = x->id = ++last_id_;
   auto refusal = away_;
   if (calls_.size() >= open_requests_max
-      || (bytes_ > 0 && what.bytes > 0
+      || (!what.is_alone && what.bytes > 0
           && bytes_ + what.bytes > limits::engine_queue_bytes_max))
     refusal = unreachable("too many events wait for NATS to acknowledge them");
   if (refusal)

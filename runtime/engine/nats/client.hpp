@@ -26,6 +26,9 @@ using std::chrono::milliseconds;
 struct request {
   size_t count = 1;
   size_t bytes = 0; ///< What counts against `limits::engine_queue_bytes_max`.
+  /// Its log has no other append open, so it may pass that limit. Otherwise a
+  /// stream that does not answer would stop all others.
+  bool is_alone = false;
   milliseconds patience{limits::engine_patience_ms};
   /// Makes a message. It runs on the thread that sends.
   std::function<result<message_ptr>(size_t index, const char* reply_to)> make;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 
 #include <boost/json/monotonic_resource.hpp>
 #include <boost/json/parse.hpp>
@@ -67,6 +68,8 @@ public:
       return unreachable("cannot write the headers of an event for NATS");
     return made;
   }
+
+  std::atomic<size_t> appends_open = 0; ///< Threads: any.
 
 private:
   /// Returns 144 bits of SHA-256, or nothing if OpenSSL fails.
@@ -137,7 +140,8 @@ public:
     request what;
     what.count = events.size();
     what.bytes = events.records().size();
-    what.on_reply = [then = std::move(then), left = events.size(),
+    what.is_alone = writer_->appends_open++ == 0;
+    what.on_reply = [x = writer_, then = std::move(then), left = events.size(),
                      report = actors::refuse_all(events.size(), ec::timeout)](
                       size_t index, const result<natsMsg*>& reply) mutable {
       auto outcome = reply ? read_stream_ack(*reply) : reply.error();
@@ -147,8 +151,10 @@ public:
         report.events[index].code = outcome.error().code;
         report.problem = outcome.error().detail;
       }
-      if (--left == 0)
-        then(std::move(report));
+      if (--left > 0)
+        return;
+      --x->appends_open;
+      then(std::move(report));
     };
     what.make
       = [x = writer_, events = std::move(events)](

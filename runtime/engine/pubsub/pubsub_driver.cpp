@@ -71,10 +71,11 @@ private:
     auto found = server_.call("GET", path);
     if (!found && !is_missing(found))
       return found.error();
-    if (found && actors::string_at(*found, "topic") == wanted && !how.must_own
-        && !how.applies_settings)
+    auto is_cheap = !how.must_own && !how.applies_settings;
+    if (found && actors::string_at(*found, "topic") == wanted && is_cheap)
       return actors::topic_state{};
     auto topic = server_.call("GET", topic_path);
+    auto had_topic = topic.has_value();
     if (is_missing(topic) && plan.may_create)
       topic = create(topic_path, {}, plan);
     if (!topic)
@@ -88,6 +89,7 @@ private:
       if (found)
         found = failure{ec::not_found};
     }
+    auto is_lost = is_cheap && had_topic && is_missing(found);
     // The empty policy keeps a subscription that nobody pulls for a month.
     if (is_missing(found))
       found = create(path,
@@ -102,6 +104,13 @@ private:
                      "the subscription " + server_.full_name(path)
                        + " belongs to another topic",
                      "TopicExists"};
+    // The next check succeeds. This one tells the user.
+    if (is_lost)
+      return failure{ec::unreachable,
+                     "the subscription " + server_.full_name(path)
+                       + " was deleted, and eventd has created it again; "
+                         "events may be missing",
+                     "SubscriptionLost"};
     return actors::topic_state{1, is_marked(*topic, plan)};
   }
 

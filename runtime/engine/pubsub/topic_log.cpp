@@ -114,7 +114,9 @@ private:
         auto message = to_message(x.events[x.taken]);
         if (message.size() > request_bytes_max) {
           x.report.events[x.taken].code = ec::payload_too_large;
-          x.report.problem = "Pub/Sub takes at most 10 MB, counted in base64";
+          x.report.problem = "an event for Pub/Sub can have at most "
+                             + std::to_string(request_bytes_max)
+                             + " bytes, counted in base64";
           continue;
         }
         if (!outcomes.empty()
