@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/protocol/resource_calls.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
 
@@ -379,4 +380,3 @@ struct subscription_status {
 
 // How CAF serialises all of these; it needs the types to be whole.
 #include "actors/protocol/inspect.hpp"
-#include "actors/protocol/resource_calls.hpp"

@@ -62,6 +62,7 @@ struct controller_wiring {
   source_outlets outlets;
   std::shared_ptr<engine> engines; ///< Null in tests that need none.
   engine_flags engine_names;
+  bool checks_callers = true;
   std::function<int64_t()> wall_ms;             ///< Unit: ms since 1970.
   std::function<std::string()> new_uid;         ///< A random UUID.
   std::function<void(const std::string&)> note; ///< A line for the log.

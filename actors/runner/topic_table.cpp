@@ -12,7 +12,7 @@ namespace eventd::actors {
 
 /// A node that checks no callers has only administrators.
 bool topic_table::is_trusted(const json::object& document) const {
-  return !core_.wiring.outlets.tokens || is_true_at(document, by_administrator);
+  return !core_.wiring.checks_callers || is_true_at(document, by_administrator);
 }
 
 result<topic_order> topic_table::order_of(const json::object& document,

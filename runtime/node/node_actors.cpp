@@ -205,6 +205,7 @@ void node::spawn_controller() {
   wiring.services = settings_.services;
   wiring.engines = engines_;
   wiring.engine_names = settings_.engines;
+  wiring.checks_callers = settings_.access.checks_callers;
   host_options options;
   options.engines = engines_;
   options.allowed = settings_.sources;

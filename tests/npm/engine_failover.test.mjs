@@ -3,7 +3,7 @@
 
 // Three nodes on three servers of an engine, while both are killed and paused.
 //
-// For Kafka, EVENTD_TEST_KAFKA_RUNNER names a program. With the argument 3, it
+// For Kafka, TEST_KAFKA_RUNNER names a program. With the argument 3, it
 // starts three brokers and prints a line such as {"servers": "HOST:PORT,…",
 // "pids": [1, 2, 3]}. After SIGHUP it starts those again that have ended, and
 // prints such a line once more. SIGTERM ends it and the brokers.
@@ -23,7 +23,7 @@ import { startKafka } from './kafka_server.mjs';
 import { startNats } from './nats_server.mjs';
 import { event } from './scene.mjs';
 
-const runner = process.env.EVENTD_TEST_KAFKA_RUNNER;
+const runner = process.env.TEST_KAFKA_RUNNER;
 const [loadMs, faultMs, keys] = [60_000, 3_000, 8];
 
 /** Returns the processes that `startServer` has started, as victims of faults. */
@@ -143,7 +143,7 @@ test('on three NATS servers, nothing is lost and each key keeps its order', soak
 });
 
 test('on three Kafka brokers, nothing is lost and each key keeps its order',
-  { skip: soakOnly.skip || (!runner && 'NOT RUN: set EVENTD_TEST_KAFKA_RUNNER') }, async (t) => {
+  { skip: soakOnly.skip || (!runner && 'NOT RUN: set TEST_KAFKA_RUNNER') }, async (t) => {
     const [kafka, brokers] = await startBrokers(t);
     await kafka.create(kafka.topicOf(ownPrefix, 'c'), 6, 3, { 'min.insync.replicas': 2 });
     await survive(t, kafka, brokers, { numPartitions: 6, replicationFactor: 3 });
