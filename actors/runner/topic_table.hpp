@@ -84,7 +84,7 @@ private:
     condition ready;
     bool is_open = false;
     uint64_t due_tick = 0;
-    std::optional<uint64_t> removal_tick; ///< Of the first try.
+    std::optional<uint64_t> removal_tick = {}; ///< Of the first try.
   };
 
   result<topic_order> order_of(const json::object& document, engine_kind engine,
