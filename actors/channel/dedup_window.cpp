@@ -157,16 +157,15 @@ std::optional<log_offset> dedup_window::find_or_add(const event_view& event,
   return found;
 }
 
-void dedup_window::correct(const event_view& event,
+void dedup_window::correct(uint32_t number, log_offset was,
                            std::optional<log_offset> at) {
-  if (order_.empty())
+  uint32_t i = number - first_number_;
+  if (i >= order_.size() || order_[i].at != was)
     return;
-  make_key(event);
-  auto found = places_[search(tag_, key_)];
-  if (found.tag != 0 && at)
-    order_[static_cast<uint32_t>(found.number - first_number_)].at = *at;
-  else if (found.tag != 0)
-    drop(found.number, found.tag);
+  if (at)
+    order_[i].at = *at;
+  else
+    drop(number, order_[i].tag);
 }
 
 void dedup_window::expire(log_time now) {

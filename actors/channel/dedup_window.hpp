@@ -44,8 +44,14 @@ public:
   std::optional<log_offset> find_or_add(const event_view& event, log_offset at,
                                         log_time now);
 
-  /// Gives an event that it remembers another offset, or with none forgets it.
-  void correct(const event_view& event, std::optional<log_offset> at);
+  /// Returns the number by which `correct` finds the event that is added next.
+  uint32_t next_number() const {
+    return static_cast<uint32_t>(first_number_ + order_.size());
+  }
+
+  /// Gives an event another offset, or with none forgets it. It does nothing
+  /// unless the window still has that event at `was`.
+  void correct(uint32_t number, log_offset was, std::optional<log_offset> at);
 
   /// Forgets what lies before the window.
   void expire(log_time now);

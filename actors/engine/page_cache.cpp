@@ -4,6 +4,7 @@
 #include "actors/engine/page_cache.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace eventd::actors {
 
@@ -11,7 +12,9 @@ void page_cache::add(log_offset from, engine_page page, int64_t now_ms) {
   size_t bytes = 0;
   for (const auto& batch : page.batches)
     bytes += batch.records().size() + sizeof(batch);
-  pages_.push_front({from, std::move(page), bytes, now_ms});
+  auto goes_on = std::ranges::any_of(
+    pages_, [from](const entry& x) { return x.page.next == from; });
+  pages_.push_front({from, std::move(page), bytes, now_ms, goes_on});
   bytes_ += bytes;
   *node_bytes_ += bytes;
   while (pages_.size() > 1
@@ -43,12 +46,18 @@ std::optional<page_cache::hit> page_cache::read(const read_request& what,
   for (; batch != all.end(); ++batch) {
     size_t first
       = std::max(what.from, batch->first_offset) - batch->first_offset;
-    auto end = first;
-    for (; end < batch->size(); ++end, ++events) {
-      bytes += (*batch)[end].record().size();
-      if (events > 0 && (events >= what.events_max || bytes > what.bytes_max))
-        break;
-    }
+    auto count = std::min<uint64_t>(batch->size() - first,
+                                    std::max(what.events_max, 1U) - events);
+    auto size_of = [&](size_t n) {
+      return batch->slice(first, first + n).records().size();
+    };
+    // Halving is cheaper than a look at each event.
+    while (count > (events == 0 ? 1 : 0)
+           && bytes + size_of(count) > what.bytes_max)
+      count /= 2;
+    events += count;
+    bytes += size_of(count);
+    auto end = first + count;
     if (end > first)
       made.batches.push_back(batch->slice(first, end));
     if (end < batch->size()) {
@@ -56,7 +65,8 @@ std::optional<page_cache::hit> page_cache::read(const read_request& what,
       break;
     }
   }
-  if (what.events_max > 1 && (++x->reads > 1 || made.next == x->page.next))
+  if (what.events_max > 1
+      && (std::exchange(x->is_read_on, true) || made.next == x->page.next))
     made.ahead = x->page.next;
   return made;
 }

@@ -66,7 +66,7 @@ private:
     engine_page page;
     size_t bytes = 0;
     int64_t used_ms = 0;
-    uint64_t reads = 0;
+    bool is_read_on = false; ///< It, or the page before it, has been read.
 
     bool has(log_offset x) const { return from <= x && x < page.next; }
   };

@@ -65,8 +65,10 @@ void partition_log::start(write x) {
 event_batch partition_log::sort_out(write& x) {
   auto time = now();
   x.report.events.resize(x.events.size());
+  x.first_number = window_.next_number();
   for (uint32_t i = 0; i < x.events.size(); ++i) {
-    auto known = window_.find_or_add(x.events[i], unplaced + ++serial_, time);
+    auto known = window_.find_or_add(x.events[i],
+                                     unplaced + window_.next_number(), time);
     if (!known)
       x.sent.push_back(i);
     else if (*known >= unplaced)
@@ -90,7 +92,8 @@ void partition_log::written(write& x, append_report report, log_offset seen) {
   for (size_t i = 0; i < x.sent.size(); ++i) {
     const auto& outcome = x.report.events[x.sent[i]] = report.events.at(i);
     auto is_stored = outcome.code == ec::none;
-    window_.correct(x.events[x.sent[i]],
+    auto number = static_cast<uint32_t>(x.first_number + i);
+    window_.correct(number, unplaced + number,
                     is_stored ? std::optional{outcome.offset} : std::nullopt);
     if (outcome.code == ec::timeout) // It may be there all the same.
       unread_ = std::min(seen, unread_.value_or(seen));

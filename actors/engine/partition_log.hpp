@@ -73,6 +73,7 @@ private:
     append_report report = {};
     std::vector<uint32_t> sent = {};   ///< Indexes of the new events.
     std::vector<uint32_t> copies = {}; ///< Their originals are on their way.
+    uint32_t first_number = 0; ///< In the window, of the first new event.
     bool is_back = false;
   };
 
@@ -159,7 +160,6 @@ private:
   std::deque<write> parked_; ///< They wait for the window.
   std::deque<write> writes_; ///< They are answered in their order.
   size_t write_bytes_ = 0;   ///< Of both.
-  uint64_t serial_ = 0;
 
   page_cache pages_;
   std::map<log_offset, std::vector<reader>> loading_; ///< By the page's offset.

@@ -98,8 +98,7 @@ private:
         std::exchange(*answer, {}).deliver(true);
     };
     for (const auto& x : wiring_.partitions)
-      request(x, std::chrono::milliseconds(2 * limits::engine_patience_ms),
-              atom::status_v)
+      request(x, caf::infinite, atom::status_v)
         .then([done](const channel_status&) { done(); },
               [answer, done](const caf::error& why) {
                 // The other errors are those of eventd's own cluster.

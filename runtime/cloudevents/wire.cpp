@@ -56,6 +56,9 @@ data_form form_of(const event_view& event, std::string_view content_type) {
   case data_kind::binary:
     break;
   }
+  if (content_type == "application/json") // By far the most common one.
+    return is_json_text(event.data(), depth_max) ? data_form::json
+                                                 : data_form::base64;
   auto type = parse_media_type(content_type);
   if (!type)
     return data_form::base64;

@@ -22,6 +22,15 @@ namespace eventd::runtime::engine {
 
 using cloudevents::field;
 
+inline constexpr std::string_view structured_type
+  = "application/cloudevents+json";
+
+/// Whether it is one of the headers by which eventd ends loops.
+bool ends_loops(std::string_view name);
+
+/// Whether a header goes on with an event, as that of a trace does.
+bool goes_on(std::string_view name);
+
 /// Writes events in binary mode, unless the plan asks for structured mode or
 /// the event is older than CloudEvents 1.0.
 ///
@@ -91,6 +100,17 @@ private:
     int64_t time_ms = 0;
   };
 
+  /// A header of the last event that was read in binary mode.
+  struct known_header {
+    std::string name;
+    std::string value;
+    std::string attribute;
+    size_t index = 0;      ///< In `attributes_`; beyond them if it is none.
+    bool is_fixed = false; ///< With another value, the message is not alike.
+  };
+
+  bool add_alike(const message_view& x);
+  void learn(const message_view& x, size_t begin);
   void keep_headers(const message_view& x);
   bool add_binary(const message_view& x, std::string_view content_type);
   bool add_structured(const message_view& x, std::string_view content_type);
@@ -100,6 +120,8 @@ private:
   bool is_channel_;
   cloudevents::draft draft_{cloudevents::origin::reply};
   std::vector<attribute_view> headers_;
+  std::vector<known_header> known_;
+  std::vector<attribute_view> attributes_;
   std::string records_;
   uint32_t count_ = 0;
   std::vector<run> runs_;

@@ -211,7 +211,8 @@ void producer::take_reports(rd_kafka_event_t* batch) {
   while (const auto* record = rd_kafka_event_message_next(batch)) {
     records.push_back(record);
     const auto& x = *static_cast<slot*>(record->_private);
-    bytes += x.owner->events[x.index].record().size();
+    if (record->err)
+      bytes += x.owner->events[x.index].record().size();
   }
   for (const auto* record : records) {
     auto& x = *static_cast<slot*>(record->_private);

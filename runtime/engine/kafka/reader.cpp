@@ -4,6 +4,8 @@
 #include "runtime/engine/kafka/reader.hpp"
 
 #include <algorithm>
+#include <array>
+#include <span>
 #include <utility>
 
 namespace eventd::runtime::engine::kafka {
@@ -185,19 +187,18 @@ std::optional<result<actors::engine_page>> reader::drain(stream& x,
   auto has_taken = rd_kafka_queue_length(x.queue.get()) > 0;
   auto code = RD_KAFKA_RESP_ERR_NO_ERROR;
   while (!code && page_.bytes() < limits::engine_page_bytes) {
-    owned<rd_kafka_message_t> record{rd_kafka_consume_queue(x.queue.get(), 0)};
-    if (!record)
+    // One call for many records saves a lock and a look at the clock for each.
+    std::array<rd_kafka_message_t*, 256> records{};
+    auto room
+      = (limits::engine_page_bytes - page_.bytes()) / (x.event_bytes + 1);
+    auto count = rd_kafka_consume_batch_queue(
+      x.queue.get(), 0, records.data(),
+      std::clamp<size_t>(room, 1, records.size()));
+    if (count <= 0)
       break;
-    code = record->err;
-    log_offset at{static_cast<uint64_t>(record->offset)};
-    if (code == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
-      x.next = std::max(x.next, at);
-      if (is_tail_)
-        code = RD_KAFKA_RESP_ERR_NO_ERROR;
-    } else if (!code && at >= x.next) {
-      add_record(page_, *record, y.log->plan.source, headers_);
-      x.next = at + 1;
-    }
+    for (auto* each : std::span{records}.first(static_cast<size_t>(count)))
+      if (owned<rd_kafka_message_t> record{each}; !code)
+        code = take(x, *record, y);
   }
   // After an error behind some events, the next request meets it again.
   if (code)
@@ -218,6 +219,21 @@ std::optional<result<actors::engine_page>> reader::drain(stream& x,
     return brokers_.explain(code, subject);
   return failure{ec::offset_out_of_range,
                  subject + " has no offset " + std::to_string(y.from.value)};
+}
+
+/// Returns the error that ends the page, if the record is one.
+rd_kafka_resp_err_t reader::take(stream& x, const rd_kafka_message_t& record,
+                                 const request& y) {
+  log_offset at{static_cast<uint64_t>(record.offset)};
+  if (record.err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+    x.next = std::max(x.next, at);
+    if (is_tail_)
+      return RD_KAFKA_RESP_ERR_NO_ERROR;
+  } else if (!record.err && at >= x.next) {
+    add_record(page_, record, y.log->plan.source, headers_);
+    x.next = at + 1;
+  }
+  return record.err;
 }
 
 /// Lets the stream continue where the request begins.

@@ -54,6 +54,8 @@ private:
   bool serve_streams();
   bool serve_request(stream& x);
   std::optional<result<actors::engine_page>> drain(stream& x, const request& y);
+  rd_kafka_resp_err_t take(stream& x, const rd_kafka_message_t& record,
+                           const request& y);
   result<void> start(stream& x, const request& y);
   static void stop(stream& x);
 

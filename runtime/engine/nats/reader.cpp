@@ -9,6 +9,8 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "storage/model/words.hpp"
+
 namespace eventd::runtime::engine::nats {
 
 using actors::engine_page;
@@ -32,9 +34,36 @@ constexpr size_t kept_cursors_max = 6;
 /// With this many open reads of a log, further ones fail.
 constexpr size_t open_cursors_max = 64;
 
+/// Returns the lines of a delivered message's headers as they have arrived, or
+/// nothing if it cannot tell. libnats only offers them as a hash table, which
+/// takes as long to build as all other work for a message. Its version 3.4
+/// keeps the subject for the reply, the headers and the body in one block.
+std::optional<std::string_view> header_lines_of(natsMsg* x) {
+  static const bool is_known = nats_GetVersionNumber() >> 8U == 0x0304;
+  if (!is_known)
+    return {};
+  const auto* begin = natsMsg_GetReply(x);
+  std::string_view text{begin, natsMsg_GetData(x)};
+  take_word(text, '\0');
+  if (!text.empty() && !take_word(text, '\n').starts_with("NATS/1.0"))
+    return {};
+  return text;
+}
+
 /// The result points into the message.
 void read_nats_headers(natsMsg* x, std::vector<field>& out) {
   out.clear();
+  if (auto lines = header_lines_of(x)) {
+    while (!lines->empty()) {
+      auto line = take_word(*lines, '\n');
+      line = line.substr(0, line.find('\r'));
+      if (line.find(':') == line.npos)
+        continue;
+      auto name = take_word(line, ':');
+      out.push_back({name, cloudevents::trimmed(line)});
+    }
+    return;
+  }
   const char** names = nullptr;
   int count = 0;
   if (natsMsgHeader_Keys(x, &names, &count) != NATS_OK)

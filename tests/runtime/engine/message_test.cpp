@@ -53,6 +53,35 @@ TEST_CASE("a message that is no valid event is the data of a new one",
   }
 }
 
+TEST_CASE("a message becomes the same event, whichever came before it",
+          "[engine]") {
+  auto with = [](std::string_view id, std::string_view source = "/a",
+                 std::string_view type = "text/plain") {
+    return std::vector<field>{{"ce-specversion", "1.0"},
+                              {"ce-id", id},
+                              {"ce-source", source},
+                              {"ce-type", "b"},
+                              {"content-type", type}};
+  };
+  const std::vector<field> all[]{with("1"),
+                                 with("2", "/b"),
+                                 with("%41"),
+                                 with(""),
+                                 with("\n"),
+                                 with("3", ":"),
+                                 with("4", "/a", "application/cloudevents"),
+                                 {}};
+  for (auto kind : {engine_kind::kafka, engine_kind::jetstream})
+    for (const auto& first : all)
+      for (const auto& second : all) {
+        page_builder page{kind, true};
+        for (const auto* headers : {&first, &second})
+          page.add({*headers, "x", {}, "\xff", 0, "/topic"});
+        CHECK(page.take_events()[1].record()
+              == event_of_message(kind, second, "x")[0].record());
+      }
+}
+
 TEST_CASE("other clients of an engine cannot set the position of a source",
           "[engine]") {
   std::vector<field> headers{{"eventd-source", "uid 1"},
