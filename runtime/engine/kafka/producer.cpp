@@ -22,7 +22,7 @@ settings producer_settings(size_t batch_bytes) {
   return {
     {"acks", "all"},
     {"enable.idempotence", "true"},
-    {"linger.ms", "0"},
+    {"linger.ms", "10"}, // Only under load: see `hurry`.
     {"batch.size", std::to_string(batch_bytes)},
     {"message.timeout.ms", std::to_string(patience.count())},
     // eventd's largest event fits, also in base64. The broker decides.
@@ -100,14 +100,27 @@ void producer::append(std::shared_ptr<log_target> to, event_batch events,
       events.size(), {ec::unreachable, "too many events wait for Kafka"}));
   }
   auto* x = new call{std::move(to), std::move(events), std::move(then)};
+  ++unsent_;
   sender_->run<bool>(
     [this, x](const result<bool>& sent) {
       if (!sent)
         x->report = actors::refuse_all(x->events.size(),
                                        {ec::unreachable, sent.error().detail});
       settle(x);
+      if (--unsent_ == 0 && sent)
+        hurry();
     },
     [this, x] { return send(*x); });
+}
+
+/// Sends what waits at once, unless it is much. librdkafka spins while records
+/// wait beyond `linger.ms` for an earlier request, so under load they linger.
+void producer::hurry() {
+  constexpr size_t load_bytes = size_t{512} << 10U;
+  if (queued_bytes_ < load_bytes)
+    for (const auto& x : clients_)
+      if (x.second && x.second->get())
+        rd_kafka_flush(x.second->get(), 1);
 }
 
 result<client*> producer::client_for(log_target& to) {

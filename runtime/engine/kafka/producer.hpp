@@ -42,6 +42,7 @@ private:
   struct call;
   struct slot;
 
+  void hurry();
   result<client*> client_for(log_target& to);
   result<bool> send(call& x);
   rd_kafka_resp_err_t produce(client& via, rd_kafka_topic_t* topic, slot& x,
@@ -52,6 +53,7 @@ private:
 
   cluster& brokers_;
   std::atomic<size_t> queued_bytes_ = 0;
+  std::atomic<size_t> unsent_ = 0; ///< Appends that wait for the sender.
   /// By their largest batch. There is only one, unless a topic has a low limit.
   std::map<size_t, std::unique_ptr<client>> clients_;
   clock::time_point next_refresh_;
