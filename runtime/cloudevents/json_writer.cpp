@@ -27,24 +27,33 @@ constexpr bool has_zero(uint64_t x) {
   return ((x - eight_of(1)) & ~x & eight_of(0x80)) != 0;
 }
 
-/// Whether all of the text is ASCII that needs no escape: nearly all names and
-/// most values. Eight bytes at a time.
+/// Whether all eight bytes are ASCII that needs no escape.
+constexpr bool is_plain_word(uint64_t x) {
+  auto below_space = (x - eight_of(0x20)) & ~x;
+  return ((x | below_space) & eight_of(0x80)) == 0
+         && !has_zero(x ^ eight_of('"')) && !has_zero(x ^ eight_of('\\'))
+         && !has_zero(x ^ eight_of(0x7f));
+}
+
+/// The same for a text. It holds for nearly all names and most values. The last
+/// word overlaps the one before it, because a loop over bytes would cost more.
 bool is_plain_ascii(std::string_view text) {
-  size_t i = 0;
-  for (; i + 8 <= text.size(); i += 8) {
-    uint64_t x = 0;
-    std::memcpy(&x, text.data() + i, 8);
-    auto below_space = (x - eight_of(0x20)) & ~x;
-    if (((x | below_space) & eight_of(0x80)) != 0 || has_zero(x ^ eight_of('"'))
-        || has_zero(x ^ eight_of('\\')) || has_zero(x ^ eight_of(0x7f)))
+  auto load = [&text](auto word, size_t at) {
+    std::memcpy(&word, text.data() + at, sizeof word);
+    return uint64_t{word};
+  };
+  auto size = text.size();
+  if (size < 4)
+    return std::all_of(text.begin(), text.end(), [](unsigned char c) {
+      return c >= 0x20 && c < 0x7f && c != '"' && c != '\\';
+    });
+  if (size < 8)
+    return is_plain_word(load(uint32_t{}, 0) << 32U
+                         | load(uint32_t{}, size - 4));
+  for (size_t i = 0; i + 8 < size; i += 8)
+    if (!is_plain_word(load(uint64_t{}, i)))
       return false;
-  }
-  for (; i < text.size(); ++i) {
-    auto c = static_cast<unsigned char>(text[i]);
-    if (c < 0x20 || c >= 0x7f || c == '"' || c == '\\')
-      return false;
-  }
-  return true;
+  return is_plain_word(load(uint64_t{}, size - 8));
 }
 
 /// Begins U+0080 to U+00BF in UTF-8.

@@ -109,7 +109,7 @@ rd_kafka_t* connect_kafka(const job& x, rd_kafka_type_t type, size_t* open) {
   if (type == RD_KAFKA_PRODUCER) {
     set("acks", "all");
     set("enable.idempotence", "true");
-    set("linger.ms", "10");
+    set("linger.ms", "1");
     set("message.timeout.ms", "30000");
     rd_kafka_conf_set_opaque(conf, open);
     rd_kafka_conf_set_dr_msg_cb(
