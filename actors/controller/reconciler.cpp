@@ -20,6 +20,23 @@
 
 namespace eventd::actors {
 
+namespace {
+
+/// Tells whoever has created a log what they would otherwise have to look up.
+void warn_of_engine(object_response& made) {
+  auto document = parse_document(made.body);
+  if (!document)
+    return;
+  const auto& status = object_at(*document, "status");
+  if (const auto& x = stored_condition(status, engine_settings); !x.empty())
+    made.warnings.emplace_back(string_at(x, "message"));
+  if (string_at(stored_condition(status, engine_ready), "status") == "Unknown")
+    made.warnings.emplace_back("it is not ready, because its engine has not "
+                               "answered yet; see its conditions");
+}
+
+} // namespace
+
 reconciler::reconciler(controller_core& core, uint64_t ids_end) : core_(core) {
   channel_ids_end = ids_end;
   core_.leader = this;
@@ -196,9 +213,6 @@ void reconciler::carry_out(const step_ptr& what, edit planned) {
       document["status"] = std::move(status);
   }
   auto now = object_at(document, "status");
-  if (const auto& x = stored_condition(now, engine_settings);
-      planned.created && !x.empty())
-    what->made.warnings.emplace_back(string_at(x, "message"));
   write(what->key, document,
         [this, what, before = std::move(before),
          now = std::move(now)](result<void> done) {
@@ -289,6 +303,8 @@ void reconciler::note_stored(step& what) const {
 void reconciler::close(const step_ptr& what, result<void> done) {
   if (done && !what->request.dry_run)
     note_stored(*what);
+  if (done && what->made.created && what->kind->read_log)
+    warn_of_engine(what->made);
   if (open_.erase(what->number) != 0)
     what->then(done ? result<object_response>{std::move(what->made)}
                     : done.error());

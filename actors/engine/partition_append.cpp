@@ -101,7 +101,7 @@ void partition_log::written(write& x, append_report report, log_offset seen) {
       is_replaced_ = true;
     if (is_stored)
       end = std::max(end, outcome.offset + 1);
-    is_odd = is_odd || (!is_stored && outcome.code != ec::payload_too_large);
+    is_odd = is_odd || (!is_stored && !is_refusal(outcome.code));
   }
   x.report.problem = std::move(report.problem);
   x.is_back = true;

@@ -73,9 +73,13 @@ caf::behavior partition_log::make_behavior() {
     [this, tell](atom::locate, const std::string& group) {
       look_for(make_response_promise(), [this, tell, group](promise answer) {
         auto then = tell(std::move(answer));
-        log_->position_of(group, [then](result<std::optional<log_offset>> x) {
-          then(x ? result<log_offset>{x->value_or(log_offset{})} : x.error());
-        });
+        failure none{ec::not_found,
+                     "the consumer group '" + group + "' has no offset here",
+                     start_.value};
+        log_->position_of(
+          group, [then, none](result<std::optional<log_offset>> x) {
+            then(!x ? x.error() : *x ? result<log_offset>{**x} : none);
+          });
       });
     },
     [this](atom::configure, const channel_settings& x) { configure(x); },

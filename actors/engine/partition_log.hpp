@@ -50,7 +50,8 @@ struct partition_wiring {
 /// does, and also:
 ///
 /// - `write` with an `event_batch`: an encoded `append_report`;
-/// - `locate` with the name of a consumer group: its offset, or else the start.
+/// - `locate` with the name of a consumer group: its offset, or else
+///   `ec::not_found` with the start.
 ///
 /// If the topic was replaced, it stores a new epoch and ends. Its SUPERVISOR
 /// then starts it again, and its subscriptions, too.

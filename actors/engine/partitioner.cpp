@@ -27,6 +27,12 @@ failure failure_of_partition(const caf::error& error) {
   return why;
 }
 
+/// Says which error a request gets whose events have several. It is highest if
+/// repeating the request cannot help.
+int weight_of(ec code) {
+  return is_refusal(code) ? 2 : code == ec::timeout ? 1 : 0;
+}
+
 class partitioner final : public driver_caller {
 public:
   partitioner(caf::actor_config& config, partitioner_wiring wiring)
@@ -225,10 +231,8 @@ append_result sum_of(std::span<const event_outcome> events,
   std::optional<ec> worst;
   for (const auto& x : events) {
     if (x.code != ec::none) {
-      // To repeat the request would not help if one of its events is too large.
-      if (worst != ec::payload_too_large && worst != ec::timeout)
+      if (!worst || weight_of(x.code) > weight_of(*worst))
         worst = x.code;
-      worst = x.code == ec::payload_too_large ? x.code : worst;
       continue;
     }
     if (made.stored == 0 && (!x.is_duplicate || made.duplicates == 0)) {
@@ -240,10 +244,7 @@ append_result sum_of(std::span<const event_outcome> events,
   if (!worst)
     return made;
   // With `ec::not_leader`, the gateway would repeat the stored events, too.
-  failure why{worst == ec::payload_too_large || worst == ec::timeout
-                ? *worst
-                : ec::unreachable,
-              problem};
+  failure why{weight_of(*worst) > 0 ? *worst : ec::unreachable, problem};
   if (made.stored > 0)
     why.detail += "; " + std::to_string(made.stored) + " of the "
                   + std::to_string(events.size()) + " events are stored";

@@ -42,11 +42,16 @@ namespace eventd::actors {
 template <class T>
 using engine_handler = std::function<void(result<T>)>;
 
+/// Whether an engine that works will never take the event.
+constexpr bool is_refusal(ec code) {
+  return code == ec::payload_too_large || code == ec::invalid_event;
+}
+
 /// What has become of one event.
 struct event_outcome {
   /// `ec::none` if the engine has acknowledged it. `ec::timeout` if the engine
-  /// may have stored it, or may still do so. With `ec::unreachable` and
-  /// `ec::payload_too_large` it is not stored.
+  /// may have stored it, or may still do so. With `ec::unreachable` or an
+  /// `is_refusal` it is not stored.
   ec code = ec::none;
   bool is_duplicate = false; ///< `offset` is that of the earlier event.
   log_offset offset = {};    ///< 0 if the engine has no offsets.

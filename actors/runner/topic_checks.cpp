@@ -180,6 +180,10 @@ void topic_table::end_check(const std::string& key,
   // The message may differ from check to check, and each change is a write.
   if (now.status == x.ready.status && now.reason == x.ready.reason)
     return;
+  if (!outcome || x.has_failed)
+    core_.note(topic_title(*x.plan)
+               + (outcome ? " works again" : " does not work: " + now.message));
+  x.has_failed = !outcome;
   x.ready = std::move(now);
   core_.leader->mark(key);
   core_.leader->pump();

@@ -69,6 +69,9 @@ void topic_table::read(const std::string& key) {
     x.warnings.emplace_back(
       "eventd has not created this topic, so it keeps "
       "its settings and partitions, and is never deleted");
+  if (plan.partitions_min > 1 && bound->partitions > plan.partitions_min)
+    x.warnings.push_back("the topic has " + std::to_string(bound->partitions)
+                         + " partitions, and Kafka cannot remove any");
   x.may_adopt = plan.access.is_guarded || is_trusted(*document);
   x.has_settings = manifest->engine == bound->kind;
   auto is_same

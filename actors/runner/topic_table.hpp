@@ -83,6 +83,7 @@ private:
     std::optional<topic_state> state;
     condition ready;
     bool is_open = false;
+    bool has_failed = false; ///< The log of the node says so.
     uint64_t due_tick = 0;
     std::optional<uint64_t> removal_tick = {}; ///< Of the first try.
   };

@@ -15,6 +15,7 @@
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/group_target.hpp"
+#include "actors/protocol/http_status.hpp"
 #include "actors/source/event_text.hpp"
 #include "actors/source/source.hpp"
 #include "actors/subscription/dead_letter.hpp"
@@ -27,7 +28,10 @@ namespace {
 
 delivery_outcome outcome_of_append(const result<void>& x) {
   delivery_outcome made;
-  made.status = x ? 202 : x.error() == ec::payload_too_large ? 413 : 503;
+  made.status = x ? 202
+                : is_refusal(x.error().code)
+                  ? static_cast<int32_t>(http_status(x.error().code))
+                  : 503;
   if (!x)
     made.error = made.body = x.error().detail;
   return made;
@@ -155,7 +159,7 @@ void source_state::append_whole() {
       events_ += x.events.size();
       refusals_ = 0;
       sent(false);
-    } else if (answer.error() == ec::payload_too_large) {
+    } else if (is_refusal(answer.error().code)) {
       x.is_too_large = true;
       take_turn();
     } else {

@@ -104,7 +104,14 @@ void subscription_state::resolve_start(const channel_status& channel) {
           first.low = found;
           begin(first, false);
         },
-        [this](const caf::error& why) { start_again(why); });
+        [this, first](const caf::error& error) mutable {
+          auto why = from_caf(error);
+          if (why != ec::not_found || !why.offset)
+            return start_again(error);
+          last_error = why.detail + ", so it begins at the earliest event";
+          first.low = log_offset{*why.offset};
+          begin(first, false);
+        });
   };
   switch (spec.start) {
   case start_kind::latest:

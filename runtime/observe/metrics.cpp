@@ -197,6 +197,10 @@ void channel_figures(page& out, const std::vector<channel_status>& all) {
          [](const auto& x) { return x.end.value; });
   gauges(out, "eventd_channel_earliest_offset", "First readable offset.", items,
          [](const auto& x) { return x.earliest.value; });
+  // Only an engine knows the size of its partitions.
+  std::erase_if(items, [](const auto& x) {
+    return x.second->info.id != actors::whole_id(x.second->info.id);
+  });
   gauges(out, "eventd_channel_stored_bytes", "Payload bytes readable.", items,
          [](const auto& x) { return x.bytes; });
 }

@@ -46,6 +46,11 @@ result<channel_name> parse_channel(std::string_view text) {
                   + (is_label(text) ? std::string{text} : "orders"));
   channel_name x{std::string{text.substr(0, slash)},
                  std::string{text.substr(slash + 1)}};
+  // These kinds share their names with Channels, but have URLs of their own.
+  for (std::string_view kind :
+       {"inmemorychannels/", "kafkachannels/", "natsjetstreamchannels/"})
+    if (x.name.starts_with(kind))
+      x.name.erase(0, kind.size());
   if (!is_label(x.ns))
     return refuse("is not a channel: its namespace " + std::string{label_rule});
   if (!is_label(

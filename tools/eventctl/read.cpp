@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/protocol/partition.hpp"
 #include "runtime/bus/read_query.hpp"
 #include "tools/client/event_stream.hpp"
 #include "tools/client/partitions.hpp"
@@ -104,6 +105,13 @@ result<void> follow_one(tools::event_stream& stream,
     auto begun = stream.open(channel, range, "text/event-stream");
     if (!begun)
       return begun.error();
+    // Without an epoch it is all partitions in one stream, which would end when
+    // more are added.
+    if (!range.partition && begun->epoch.empty()) {
+      tools::http_client other{stream.client().address(), {}};
+      if (auto count = tools::count_partitions(other, channel); count > 0)
+        return actors::needs_partition(count);
+    }
     // The connection may break before the first id arrives.
     if (range.from == "latest" && begun->end) {
       range.from = std::to_string(*begun->end);

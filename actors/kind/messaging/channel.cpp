@@ -13,6 +13,7 @@
 #include "actors/kind/check.hpp"
 #include "actors/kind/shapes.hpp"
 #include "actors/protocol/partition.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
 
@@ -66,9 +67,10 @@ engine_kind preferred_engine(const json::object& document) {
   auto name = string_at(document, "kind") == "Broker"
                 ? annotation_of(document, "eventing.knative.dev/broker.class")
                 : std::string{string_at(document, "spec.channelTemplate.kind")};
-  if (name == "Kafka" || name == "KafkaNamespaced" || name == "KafkaChannel")
+  name = ascii::lower(name);
+  if (name == "kafka" || name == "kafkanamespaced" || name == "kafkachannel")
     return engine_kind::kafka;
-  if (name == "NatsJetStreamBroker" || name == "NatsJetStreamChannel")
+  if (name == "natsjetstreambroker" || name == "natsjetstreamchannel")
     return engine_kind::jetstream;
   return engine_kind::none;
 }

@@ -241,6 +241,10 @@ void producer::take_reports(rd_kafka_event_t* batch) {
       fail(x, ec::unreachable, record->err);
     } else if (is_too_large) {
       fail(x, ec::payload_too_large, record->err);
+    } else if (!record->key
+               && (record->err == RD_KAFKA_RESP_ERR_INVALID_MSG
+                   || record->err == RD_KAFKA_RESP_ERR_INVALID_RECORD)) {
+      fail(x, ec::invalid_event, record->err);
     } else if (record->err) {
       auto is_lost
         = rd_kafka_message_status(record) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED;
@@ -261,7 +265,10 @@ void producer::fail(slot& x, ec code, rd_kafka_resp_err_t why) {
   if (x.owner->has_problem.exchange(true))
     return;
   auto subject = the_topic(x.owner->to->plan.name);
-  report.problem = code == ec::payload_too_large
+  report.problem = code == ec::invalid_event
+                     ? "Kafka refuses the event; if " + subject
+                         + " is compacted, each event needs a partitionkey"
+                   : code == ec::payload_too_large
                      ? "the event is too large for " + subject + " in Kafka"
                      : brokers_.explain(why, subject).detail;
 }

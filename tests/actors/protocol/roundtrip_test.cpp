@@ -279,10 +279,25 @@ TEST_CASE_METHOD(roundtrip_world,
   check(trim_plan{log_offset{1}, 2});
   check(cursor_commit{"uid", channel_id{1}, std::string{"\0c", 2}, true});
   check(some_policy());
-  check(subscription_spec{"uid", "ns", "name", "channel", "http://s/",
-                          "http://r/", "http://d/", some_policy(),
-                          start_kind::time, -5, delivery_ordering::by_key, 6, 7,
-                          true, nullptr, nullptr, {}, false});
+  check(subscription_spec{"uid",
+                          "ns",
+                          "name",
+                          "channel",
+                          "http://s/",
+                          "http://r/",
+                          "http://d/",
+                          some_policy(),
+                          start_kind::time,
+                          -5,
+                          delivery_ordering::by_key,
+                          6,
+                          7,
+                          true,
+                          nullptr,
+                          nullptr,
+                          {},
+                          {},
+                          false});
   check(error_extensions{"http://d/", 500, "data"});
   check(delivery_request{"ns",
                          "http://t/",

@@ -144,6 +144,7 @@ fake_directory(actors::directory_actor::pointer self,
       self->send(watcher, atom::route_v, std::string{"prod/orders"}, orders);
     },
     [](atom::place, const actors::channel_info&, bool) {},
+    [](atom::place, const std::string&, const actors::channel_actor&) {},
     [](atom::shut, const std::string&) {},
     [](atom::confirm, const caf::actor&) {},
     [](atom::route, const std::string&, const actors::channel_actor&) {},
