@@ -105,7 +105,7 @@ test('watch resumes after skipped events, and before a torn one', async (t) => {
   const asked = [];
   const node = await serve(t, ({ url }, response) => {
     asked.push(url.split('?')[1]);
-    response.statusCode = asked.length < 3 ? 200 : 404;
+    response.writeHead(asked.length < 3 ? 200 : 404, { 'Eventd-Epoch': 3 });
     response.end(
       ['id: 3:41\n\nid: 3:42\ndata: {}\n', 'retry: 1000\n\n'][asked.length - 1]);
   });

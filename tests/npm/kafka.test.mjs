@@ -6,12 +6,15 @@
 
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { withIds } from './broker_scene.mjs';
+import { startProgram } from './client_tools.mjs';
 import {
   byKey, ids, idsOf, keyed, ofClass, unavailable, withEngine,
 } from './engine_scene.mjs';
+import { binDir } from './fixture.mjs';
 import { has, pluck, range, sorted, until } from './inbox.mjs';
 import { realKafkaOnly, startKafka, startMock } from './kafka_server.mjs';
 import { event, events } from './scene.mjs';
@@ -208,6 +211,27 @@ it('no event is lost when partitions are added, by eventd or behind its back', a
   await kafka.write(at.topic, keyed(24, 24, 24).map((x) => `${x.partitionkey}|${JSON.stringify(x)}`));
   await at.reaches(kind, 'c', { eventd: { partitions: 6 } });
   await until(() => sorted(new Set(numbers(sink.all()))), range(48));
+}, realKafkaOnly);
+
+it('eventctl watch goes on when partitions are added', async (at) => {
+  await at.make(kind, 'c', { spec: { numPartitions: 2 } });
+  const { lines } = startProgram(at.t, join(binDir, 'eventctl'),
+    ['--server', at.node.url, 'watch', at.channel, '--from', 'earliest']);
+  const seen = () => numbers(lines.filter((x) => x.startsWith('{')).map((x) => JSON.parse(x)));
+  await at.publish(keyed(12));
+  await until(seen, range(12));
+  has(await at.patch(kind, 'c', { spec: { numPartitions: 4 } }), { status: 200 });
+  await at.reaches(kind, 'c', { eventd: { partitions: 4 } });
+  await at.insist(keyed(24, 12, 24));
+  await until(seen, range(36));
+}, realKafkaOnly);
+
+it('a compacted topic refuses an event without a key, and says so', async (at, kafka) => {
+  await kafka.create(at.topic, 1, 1, { 'cleanup.policy': 'compact' });
+  await at.channelIn();
+  has(await at.offer(events(1)), { status: 400, body: { detail: /needs a partitionkey/ } });
+  await at.insist(keyed(1));
+  await at.lists([0]);
 }, realKafkaOnly);
 
 it('readers pass the holes that transactions leave', async (at, kafka) => {

@@ -172,7 +172,7 @@ it('a sink can name only a Secret that its author may get', async (shared) => {
   const { token } = await new User(admin.t, admin.node, admin.namespace)
     .account('author', [{ verbs: ['create'], apiGroups: ['*'], resources: ['kafkasinks', 'rabbitmqsinks'] }]);
   const author = admin.in(admin.namespace, token);
-  const refusal = { status: 403, body: { message: /secrets/ } };
+  const refusal = { status: 403, body: { detail: /secrets/ } };
   has(await author.post('KafkaSink', 'k', sinkSpec(admin, { auth: { secret: { ref: { name: 'login' } } } })), refusal);
   has(await author.post('RabbitmqSink', 'r', { spec: { rabbitmqClusterReference: { name: 'r' }, exchange: 'e' } }),
     refusal);

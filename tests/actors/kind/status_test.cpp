@@ -199,7 +199,9 @@ TEST_CASE("live figures are added to what is shown", "[resource][status]") {
   CHECK(find_path(status, "eventd.lastGivenUp")->at(0).at("code") == 400);
   channel_status channel;
   channel.end = log_offset{9};
-  auto shown = of(channel_facts{});
+  channel_facts facts;
+  facts.own["shard"] = 1;
+  auto shown = of(facts);
   add_figures(shown, channel);
   CHECK(number_at(shown, "eventd.endOffset") == 9);
   CHECK(find_path(shown, "eventd.shard") != nullptr);

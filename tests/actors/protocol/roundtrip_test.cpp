@@ -22,98 +22,21 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/protocol/interfaces.hpp"
+#include "tests/actors/protocol/every_field.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 #include "tests/fixtures/test_events.hpp"
 
 using namespace eventd;
 using namespace eventd::actors;
+using namespace eventd::actors::every_field;
 using namespace eventd::tests;
 
 namespace {
 
-// -- equal, and different in every field --------------------------------------
-
-template <class T>
-struct is_vector : std::false_type {};
-template <class T>
-struct is_vector<std::vector<T>> : std::true_type {};
-
-template <class T>
-struct is_optional : std::false_type {};
-template <class T>
-struct is_optional<std::optional<T>> : std::true_type {};
-
-/// What is compared field by field: our structs, which have no operator==.
-template <class T>
-inline constexpr bool has_fields
-  = std::is_aggregate_v<T>&&
-      std::is_class_v<T> && !std::is_same_v<T, shared_bytes>;
-
-template <class T>
-bool same(const T& x, const T& y);
-
-template <class T, class F, size_t... Is>
-bool all_fields(const T& x, const T& y, F f, std::index_sequence<Is...>) {
-  return (f(boost::pfr::get<Is>(x), boost::pfr::get<Is>(y)) && ...);
-}
-
-template <class T, class F>
-bool all_fields(const T& x, const T& y, F f) {
-  return all_fields(x, y, f,
-                    std::make_index_sequence<boost::pfr::tuple_size_v<T>>{});
-}
-
-template <class T>
-bool same(const T& x, const T& y) {
-  if constexpr (std::is_same_v<T, event_batch>) {
-    return x.records() == y.records() && x.size() == y.size()
-           && x.first_offset == y.first_offset && x.stored_at == y.stored_at;
-  } else if constexpr (std::is_same_v<T, shared_bytes>) {
-    return *x.data == *y.data;
-  } else if constexpr (is_vector<T>::value) {
-    return x.size() == y.size()
-           && std::equal(
-             x.begin(), x.end(), y.begin(),
-             [](const auto& a, const auto& b) { return same(a, b); });
-  } else if constexpr (is_optional<T>::value) {
-    return x.has_value() == y.has_value() && (!x || same(*x, *y));
-  } else if constexpr (has_fields<T>) {
-    return all_fields(x, y,
-                      [](const auto& a, const auto& b) { return same(a, b); });
-  } else {
-    return x == y;
-  }
-}
-
-/// What only this node has is never sent.
-template <class T>
-constexpr bool is_shared = false;
-template <class T>
-constexpr bool is_shared<std::shared_ptr<T>> = true;
-
-/// True where no field of `x`, however deep, is what it is in `T{}`: then a
-/// field that `inspect` forgets can not go unseen.
-template <class T>
-bool fully_set(const T& x, const T& fresh = {}) {
-  if constexpr (std::is_same_v<T, event_batch>) {
-    return !x.empty() && x.first_offset != log_offset{}
-           && x.stored_at != log_time{};
-  } else if constexpr (std::is_same_v<T, shared_bytes>) {
-    return x.data && !x.data->empty();
-  } else if constexpr (is_shared<T>) {
-    return !x;
-  } else if constexpr (is_vector<T>::value) {
-    return !x.empty() && std::all_of(x.begin(), x.end(), [](const auto& a) {
-      return fully_set(a);
-    });
-  } else if constexpr (is_optional<T>::value) {
-    return x && fully_set(*x);
-  } else if constexpr (has_fields<T>) {
-    return all_fields(
-      x, fresh, [](const auto& a, const auto& b) { return fully_set(a, b); });
-  } else {
-    return !(x == fresh);
-  }
+append_result in_a_partition(append_result x) {
+  x.partition = 1;
+  x.has_offset = false;
+  return x;
 }
 
 /// A value with something in every field, however deep.
@@ -163,6 +86,12 @@ struct roundtrip_world : actor_fixture {
       sent.secrets = filled<delivery_secrets>();
     if constexpr (requires { x.signed_id; })
       sent.signed_id = "id";
+    if constexpr (requires { x.start_group; })
+      sent.start_group = "group";
+    if constexpr (std::is_same_v<T, append_result>)
+      sent = in_a_partition(x);
+    if constexpr (std::is_same_v<T, std::vector<append_result>>)
+      std::transform(x.begin(), x.end(), sent.begin(), in_a_partition);
     CHECK(fully_set(sent));
     CHECK(same(roundtrip(sent), x));
     T arrived{};

@@ -206,8 +206,8 @@ TEST_CASE("a Subscription's channel and start cannot change",
 TEST_CASE("a Subscription of another kind of channel is not known to us",
           "[resource][subscription]") {
   auto given = subscription("", "{}", R"({"uri": "http://sink/"})",
-                            R"({"apiVersion": "messaging.knative.dev/v1beta1",
-                                "kind": "KafkaChannel", "name": "orders"})");
+                            R"({"apiVersion": "messaging.example.com/v1",
+                                "kind": "RedisChannel", "name": "orders"})");
   auto found = resolved(given);
   CHECK_FALSE(found.channel_known);
   CHECK_FALSE(found.channel_exists);
