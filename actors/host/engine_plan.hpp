@@ -45,9 +45,8 @@ struct engine_access {
   /// The text of a credentials file of NATS, or of a key file of Google Cloud.
   std::string key_file;
 
-  friend std::strong_ordering operator<=>(const engine_access&,
-                                          const engine_access&)
-    = default;
+  // NOLINTNEXTLINE(modernize-use-nullptr): a false alarm of clang-tidy 14
+  auto operator<=>(const engine_access&) const = default;
 };
 
 /// Where a channel or a sink keeps its events: a topic of Kafka or Pub/Sub, a
