@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 
 import { byKey, keyed, ofClass, refTo, unavailable, withEngine } from './engine_scene.mjs';
-import { has, until } from './inbox.mjs';
+import { has, range, until } from './inbox.mjs';
 import { realKafkaOnly, startKafka, startMock } from './kafka_server.mjs';
 import { channelRef, event, events } from './scene.mjs';
 import { User, launchSecured } from './secured.mjs';
@@ -177,4 +177,16 @@ it('a sink can name only a Secret that its author may get', async (shared) => {
   has(await author.post('RabbitmqSink', 'r', { spec: { rabbitmqClusterReference: { name: 'r' }, exchange: 'e' } }),
     refusal);
   await author.create('KafkaSink', 'k', sinkSpec(admin));
+});
+
+it('one namespace cannot use up the connections of a node', async (shared, kafka) => {
+  const at = await shared.alone([]);
+  const other = at.in(`${at.namespace}-other`);
+  await kafka.create(at.topic);
+  // Each list of servers gets connections of its own.
+  const nth = (n) => sinkSpec(at, { bootstrapServers: Array(n + 1).fill(kafka.servers.split(',')[0]) });
+  await Promise.all(range(16).map((n) => at.make('KafkaSink', `s${n}`, nth(n))));
+  await at.make('KafkaSink', 'more', nth(16), { EngineReady: 'TooManyEngines' });
+  await kafka.create(other.topic);
+  await other.make('KafkaSink', 's', { spec: { ...nth(16).spec, topic: other.topic } });
 });

@@ -50,3 +50,15 @@ test('eventd and other clients share the topic, until the channel is deleted', n
   await until(() => call('GET', 'topics'), { body: { topics: [{ name: /\/orders$/ }] } });
   await until(() => call('GET', 'subscriptions'), { body: { subscriptions: [{ name: /\/other$/ }] } });
 });
+
+test('a subscription that was deleted is reported, and created again', needsEmulator, async (t) => {
+  const { url, call } = await startEmulator(t);
+  const [at] = await createChannel(t, ['--pubsub-project', 'shop', '--pubsub-url', url]);
+  const { subscriptions } = (await call('GET', 'subscriptions')).body;
+  const { name } = subscriptions.find((x) => /knative/.test(x.topic));
+  has(await call('DELETE', `subscriptions/${name.split('/').pop()}`), { status: 200 });
+  await at.reaches('Channel', 'c', { EngineReady: 'SubscriptionLost' });
+  await at.reaches('Channel', 'c');
+  await at.insist(events(1));
+  await at.lists([0]);
+});
