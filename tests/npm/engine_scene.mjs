@@ -4,6 +4,7 @@
 // A namespace whose channels are in an engine, such as Kafka or NATS.
 
 import { randomBytes } from 'node:crypto';
+import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
 import { BrokerScene } from './broker_scene.mjs';
@@ -32,6 +33,19 @@ export const unavailable = { status: 503, headers: { 'retry-after': /^\d+$/ } };
 /** Returns events whose ids count up, and whose keys take turns. */
 export const keyed = (n, from, keys = 12) => range(n, from)
   .map((id) => event(id, { partitionkey: `key${id % keys}` }));
+
+/** Returns the names of the threads of a node that belong to an engine's library. */
+export function engineThreads({ pid }) {
+  const tasks = `/proc/${pid}/task`;
+  const nameOf = (task) => {
+    try {
+      return readFileSync(`${tasks}/${task}/comm`, 'utf8');
+    } catch {
+      return ''; // It has just ended.
+    }
+  };
+  return readdirSync(tasks).map(nameOf).filter((x) => /rdk|kafka|nats|rabbit/i.test(x));
+}
 
 /** Returns the ids of each key, in the order of their first arrival. */
 export function byKey(list) {

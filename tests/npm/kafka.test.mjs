@@ -5,14 +5,13 @@
 // their topics, what other clients see, partitions, and failures.
 
 import assert from 'node:assert/strict';
-import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { withIds } from './broker_scene.mjs';
 import { startProgram } from './client_tools.mjs';
 import {
-  byKey, ids, idsOf, keyed, ofClass, unavailable, withEngine,
+  byKey, engineThreads, ids, idsOf, keyed, ofClass, unavailable, withEngine,
 } from './engine_scene.mjs';
 import { binDir } from './fixture.mjs';
 import { has, pluck, range, sorted, until } from './inbox.mjs';
@@ -24,13 +23,6 @@ const it = withEngine('Kafka', startKafka);
 const kind = 'KafkaChannel';
 const foreign = (...offsets) => offsets.map((x) => `partition:0/offset:${x}`);
 const numbers = (list) => sorted(idsOf(list).map(Number));
-
-/** Returns the names of the threads of a node that belong to an engine's library. */
-function engineThreads({ pid }) {
-  const tasks = `/proc/${pid}/task`;
-  return readdirSync(tasks).map((x) => readFileSync(`${tasks}/${x}/comm`, 'utf8'))
-    .filter((x) => /rdk|kafka|nats|rabbit/i.test(x));
-}
 
 /** Returns the scene on a node and a mock of its own, so that faults hit no other test. */
 async function withOwnMock(shared) {

@@ -7,7 +7,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 
-import { byKey, keyed, ofClass, refTo, unavailable, withEngine } from './engine_scene.mjs';
+import {
+  byKey, engineThreads, keyed, ofClass, refTo, unavailable, withEngine,
+} from './engine_scene.mjs';
 import { has, range, until } from './inbox.mjs';
 import { realKafkaOnly, startKafka, startMock } from './kafka_server.mjs';
 import { channelRef, event, events } from './scene.mjs';
@@ -69,6 +71,17 @@ it('a KafkaSource commits nothing that its sink has not taken', async (at, kafka
   has(await kafka.position(at.topic, at.namespace), (x) => x <= 0);
   status = 204;
   await until(() => kafka.position(at.topic, at.namespace), 1);
+});
+
+it('deleted KafkaSources leave no thread behind', async (shared, kafka) => {
+  const at = await shared.alone([]);
+  await Promise.all([kafka.create(at.topic), at.createChannel()]);
+  // What a member finds in its queue when it leaves is a matter of chance.
+  const names = range(12).map((n) => `s${n}`);
+  await Promise.all(names.map((name) => at.make('KafkaSource', name,
+    source(at, { consumerGroup: `${at.namespace}-${name}`, sink: { ref: channelRef('c') } }))));
+  await Promise.all(names.map((name) => at.remove('KafkaSource', name)));
+  await until(() => engineThreads(at.node), []);
 });
 
 for (const [contentMode, record] of Object.entries({

@@ -121,6 +121,8 @@ void group_member::leave() {
   for (const auto& x : partition_queues_)
     discard(x.second.get());
   partition_queues_.clear();
+  // What is left here refers to the partitions, and the client would never end.
+  discard(queue_.get());
   queue_.reset();
   client_.reset();
 }
