@@ -72,9 +72,9 @@ bool same(const T& x, const T& y) {
 
 /// What only this node has is never sent.
 template <class T>
-constexpr bool is_shared = false;
+inline constexpr bool is_shared = false;
 template <class T>
-constexpr bool is_shared<std::shared_ptr<T>> = true;
+inline constexpr bool is_shared<std::shared_ptr<T>> = true;
 
 /// True where no field of `x`, however deep, is what it is in `T{}`: then a
 /// field that `inspect` forgets can not go unseen.

@@ -33,12 +33,6 @@ using namespace eventd::tests;
 
 namespace {
 
-append_result in_a_partition(append_result x) {
-  x.partition = 1;
-  x.has_offset = false;
-  return x;
-}
-
 /// A value with something in every field, however deep.
 template <class T>
 T filled() {
@@ -54,6 +48,25 @@ T filled() {
                                []<class U>(U& field) { field = filled<U>(); });
   else
     x = static_cast<T>(1);
+  return x;
+}
+
+/// Adds what must stay on this node.
+template <class T>
+T with_local_fields(T x) {
+  if constexpr (requires { x.secrets; })
+    x.secrets = filled<delivery_secrets>();
+  if constexpr (requires { x.signed_id; })
+    x.signed_id = "id";
+  if constexpr (requires { x.start_group; })
+    x.start_group = "group";
+  if constexpr (std::is_same_v<T, append_result>) {
+    x.partition = 1;
+    x.has_offset = false;
+  }
+  if constexpr (std::is_same_v<T, std::vector<append_result>>)
+    for (auto& each : x)
+      each = with_local_fields(each);
   return x;
 }
 
@@ -81,17 +94,7 @@ struct roundtrip_world : actor_fixture {
   template <class T>
   void check(const T& x) {
     INFO(system.types().portable_name(0, &typeid(T)));
-    auto sent = x; // With what must stay on this node.
-    if constexpr (requires { x.secrets; })
-      sent.secrets = filled<delivery_secrets>();
-    if constexpr (requires { x.signed_id; })
-      sent.signed_id = "id";
-    if constexpr (requires { x.start_group; })
-      sent.start_group = "group";
-    if constexpr (std::is_same_v<T, append_result>)
-      sent = in_a_partition(x);
-    if constexpr (std::is_same_v<T, std::vector<append_result>>)
-      std::transform(x.begin(), x.end(), sent.begin(), in_a_partition);
+    const auto sent = with_local_fields(x);
     CHECK(fully_set(sent));
     CHECK(same(roundtrip(sent), x));
     T arrived{};
