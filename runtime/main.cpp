@@ -10,6 +10,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "runtime/backup/restore.hpp"
 #include "runtime/config/config.hpp"
 #include "runtime/config/systemd.hpp"
 #include "runtime/node/node.hpp"
@@ -62,6 +63,18 @@ bool took_while_waiting(const sigset_t& signals) {
   return took(signals);
 }
 
+/// Fills the data directory from a backup, if there is one.
+eventd::result<void> prepare_data(const command_line& asked,
+                                  const sigset_t& signals) {
+  if (asked.restore.empty())
+    return refuse_partial_restore(asked.settings.data_dir);
+  notify("STATUS=restoring a backup");
+  return restore(asked.restore, asked.settings.data_dir, [&signals] {
+    timespec no_wait{};
+    return sigtimedwait(&signals, nullptr, &no_wait) > 0;
+  });
+}
+
 /// In a cluster the others may not be there yet; requests wait for them.
 /// @returns false if a signal came first
 bool await_ready(const node& which, const sigset_t& signals) {
@@ -98,6 +111,8 @@ int main(int argc, char** argv) {
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   std::signal(SIGPIPE, SIG_IGN);
   warn_of_sandbox(settings);
+  if (auto done = prepare_data(*asked, signals); !done)
+    return refuse(done.error());
   notify(settings.cluster ? "STATUS=opening the data, and joining the cluster"
                           : "STATUS=opening the data");
   auto node

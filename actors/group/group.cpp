@@ -60,12 +60,14 @@ private:
     auto rows = std::make_shared<group_rows>();
     load_row(rows, "");
     load_row(rows, kept_row);
+    load_row(rows, first_mark_row);
   }
 
   void load_row(const std::shared_ptr<group_rows>& rows,
                 const std::string& name) {
     ++unloaded_;
-    request(wiring_.replica, caf::infinite, atom::cursor_v, key() + name)
+    request(wiring_.replica, caf::infinite, atom::cursor_v,
+            name == first_mark_row ? name : key() + name)
       .then(
         [this, rows, name](const std::string& text) {
           (*rows)[name] = text;

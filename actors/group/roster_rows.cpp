@@ -3,6 +3,7 @@
 
 #include "actors/group/roster_rows.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/protocol/named_fields.hpp"
@@ -64,6 +65,9 @@ bool roster_rows::load(const group_rows& rows, roster& all) {
   for (auto& x : head.members)
     all.put(std::move(x));
   all.mark = std::move(head.mark);
+  auto first = parse_number(row(first_mark_row)).value_or(0);
+  all.mark.revision = std::max(all.mark.revision, first);
+  all.mark.fence = std::max(all.mark.fence, first);
   all.wills = std::move(head.wills);
   all.kept = head.kept;
   return true;

@@ -16,6 +16,11 @@ namespace eventd::actors {
 /// empty text removes the row.
 using group_rows = std::map<std::string, std::string>;
 
+/// A restore writes this row in each shard. It has a number above all fences
+/// and revisions that the old node can have given, also to groups that came
+/// later.
+inline constexpr const char* first_mark_row = "restored";
+
 /// Lays a roster out in rows, so that a change stores only the members that it
 /// concerns. The row "" has the mark and the wills, and each member has a slot:
 /// "/0", "/1" and so on. Nodes before protocol version 4 know no slots, and

@@ -220,6 +220,14 @@ void topic_table::remove(const std::string& key, const done_handler& then) {
   auto plan = plan_of(key);
   if (!core_.wiring.engines || (!plan->may_create && plan->problem.empty()))
     return then({});
+  // The eventd that the backup came from may still use the topic.
+  if (auto document = document_in(core_.table.find(key));
+      document && is_true_at(*document, "status.eventd.restored")) {
+    core_.note(topic_title(*plan) + " is left in "
+               + std::string{title_of(plan->access.kind)}
+               + ", because its channel was restored from a backup");
+    return then({});
+  }
   auto& x = checks_[key];
   if (x.is_open) // It might create the topic again.
     return then(failure{ec::timeout, "the topic is being checked"});

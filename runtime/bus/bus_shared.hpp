@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,6 +19,8 @@
 #include "storage/model/limits.hpp"
 
 namespace eventd::runtime {
+
+class backup_maker;
 
 /// The messages of the CONTROLLER that are about sources.
 using sources_actor = caf::typed_actor<
@@ -35,6 +38,9 @@ struct bus_wiring {
   actors::supervisor_actor supervisor; ///< Of this node.
   actors::supervisor_actor catalog;    ///< Of the whole cluster.
   actors::cluster_actor cluster;       ///< Null on a single node.
+  std::shared_ptr<backup_maker> backups;
+  std::vector<actors::shard_actor> replicas; ///< Of this node, by shard.
+  std::function<cluster_figures()> figures;
   /// Returns why the node cannot serve, if it cannot.
   std::function<result<void>()> ready;
   std::string version; ///< "0.1.0"

@@ -104,6 +104,7 @@ result<void> read_file(CLI::App& app, const std::string& path) {
       auto where = path + ":" + std::to_string(mark.line + 1) + ":"
                    + std::to_string(mark.column + 1);
       auto* option = key == "config" || key == "help" || key == "version"
+                         || key == "restore"
                        ? nullptr
                        : app.get_option_no_throw("--" + key);
       if (option == nullptr)
@@ -221,6 +222,27 @@ result<void> check_environment(const CLI::App& app) {
   return {};
 }
 
+/// Adds the flags that are no settings, and the end of the help.
+void add_actions(CLI::App& app, command_line& x, bool& version) {
+  app
+    .add_option("--restore", x.restore,
+                "Fill an empty --data-dir from this backup first; only a flag")
+    ->check(
+      [](const std::string& y) { return y.empty() ? "needs a file" : ""; });
+  app.add_flag("--version", version, "Print versions and exit");
+  app.footer("Every option is also an environment variable, EVENTD_DATA_DIR "
+             "for --data-dir,\nand a key of the YAML file, data-dir. A flag "
+             "beats the environment, which beats\nthe file.");
+}
+
+result<command_line> check_restore(command_line x) {
+  if (!x.restore.empty() && x.settings.cluster
+      && x.settings.cluster->node_id != 1)
+    return bad_option("restore", "a restored node is node 1; start the others "
+                                 "with empty directories, and add them");
+  return x;
+}
+
 } // namespace
 
 result<command_line> parse_command_line(int argc, const char* const* argv) {
@@ -240,10 +262,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   add_proxy_options(app, proxy);
   cluster_flags cluster;
   add_cluster_options(app, cluster);
-  app.add_flag("--version", version, "Print versions and exit");
-  app.footer("Every option is also an environment variable, EVENTD_DATA_DIR "
-             "for --data-dir,\nand a key of the YAML file, data-dir. A flag "
-             "beats the environment, which beats\nthe file.");
+  add_actions(app, x, version);
   try {
     app.parse(argc, const_cast<char**>(argv));
   } catch (const CLI::CallForHelp&) {
@@ -281,7 +300,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   if (!checked)
     return checked.error();
   x.settings.cluster = std::move(*checked);
-  return x;
+  return check_restore(std::move(x));
 }
 
 namespace {

@@ -49,6 +49,7 @@ struct config {
 struct command_line {
   config settings;
   std::optional<std::string> print; ///< `--help`, `--version`: print and end.
+  std::string restore; ///< The backup that fills the data directory first.
 };
 
 /// Reads flags, environment and file, and checks them together. A variable

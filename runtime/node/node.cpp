@@ -17,12 +17,15 @@
 
 #include "actors/cluster/member_plan.hpp"
 #include "actors/protocol/registration.hpp"
+#include "runtime/backup/backup_maker.hpp"
+#include "runtime/cluster/tls.hpp"
 #include "runtime/config/directories.hpp"
 #include "runtime/config/kube_access.hpp"
 #include "runtime/config/node_address.hpp"
 #include "runtime/net/clock.hpp"
 #include "runtime/net/url.hpp"
 #include "runtime/node/file_limit.hpp"
+#include "runtime/observe/expiry.hpp"
 #include "storage/raft/server_id.hpp"
 #include "storage/rocks/set_aside.hpp"
 #include "storage/state/identity.hpp"
@@ -56,12 +59,29 @@ gateway_options gateway_options_of(const config& settings) {
   options.plain_port = settings.plain_port;
   options.node_id = settings.cluster ? settings.cluster->node_id : 1;
   options.data_dir = settings.data_dir;
+  options.shards = settings.shards.value_or(limits::shards_default);
+  // If the files cannot be used, the cluster says so when it starts.
+  if (const auto& x = settings.cluster; x && !x->tls_cert.empty())
+    if (auto tls = load_tls({x->tls_cert, x->tls_key, x->tls_ca}))
+      add_expiry(options.cluster_certificates, (*tls)->native_handle(),
+                 "cluster", "cluster-ca");
   options.access = settings.access;
   for (const auto& [name, text] : settings.services)
     if (auto url = parse_http_url(text); url && settings.access.checks_targets)
       options.access.targets.push_back('[' + url->host
                                        + "]:" + std::to_string(url->port));
   return options;
+}
+
+cluster_figures figures_of(const actors::shard_map& map, const cluster* links) {
+  cluster_figures made;
+  for (uint32_t i = 0; i < map.shards(); ++i)
+    made.leaders.push_back(map.owner(shard_id{i}));
+  if (links)
+    for (const auto& x : links->nodes())
+      if (x.member && x.node != map.self())
+        made.peers[x.node] = x.connected;
+  return made;
 }
 
 } // namespace
@@ -303,6 +323,11 @@ void node::serve() {
   wiring.supervisor = supervisor_;
   wiring.catalog = caf::actor_cast<actors::supervisor_actor>(controller_);
   wiring.cluster = membership_;
+  wiring.replicas = shards_;
+  wiring.figures = [this] { return figures_of(*map_, cluster_.get()); };
+  wiring.backups = backups_ = std::make_shared<backup_maker>(
+    backup_wiring{settings_.data_dir, database_.get(), system_.get(), shards_,
+                  link_ ? link_.handle() : caf::actor{}, map_, reserve_});
   wiring.ready = [this] { return is_ready(); };
   wiring.version = EVENTD_VERSION;
   gateway_->serve(std::move(wiring));

@@ -116,6 +116,7 @@ private:
   std::unique_ptr<caf::actor_system> system_;
   std::unique_ptr<gateway> gateway_;
   std::unique_ptr<host_thread> host_;
+  std::shared_ptr<backup_maker> backups_;
   std::shared_ptr<engine::engine_hub> engines_;
   actors::kube_access kubernetes_; ///< The API that sources watch, if any.
   actors::log_writer_actor log_writer_;

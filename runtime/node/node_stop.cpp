@@ -13,6 +13,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/cluster/member_plan.hpp"
+#include "runtime/backup/backup_maker.hpp"
 #include "runtime/node/node.hpp"
 
 namespace eventd::runtime {
@@ -122,6 +123,8 @@ void node::stop() {
 void node::end_threads() {
   if (gateway_)
     gateway_->stop();
+  if (backups_)
+    backups_->close();
   if (host_)
     host_->stop();
   if (engines_)

@@ -88,8 +88,9 @@ task<result<void>> read_job::resolve() {
     resumes_ = false;
   } else if (query_.epoch && *query_.epoch != epoch_.value)
     co_return failure{ec::epoch_mismatch,
-                      "the channel was created again, or the position is of "
-                      "another channel; its epoch is "
+                      "the channel was created again or restored from a "
+                      "backup, or the position is of another channel; its "
+                      "epoch is "
                         + std::to_string(epoch_.value),
                       "epoch"};
   auto from = co_await bus_.find_offset(channel_, status, begin);

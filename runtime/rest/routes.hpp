@@ -19,6 +19,8 @@ task<> stream_partitions(http_session& session, uint32_t partitions);
 task<> handle_pause(http_session& session);
 task<> handle_resume(http_session& session);
 task<> handle_seek(http_session& session);
+task<> handle_failed(http_session& session);
+task<> handle_trace(http_session& session);
 task<> handle_members(http_session& session);
 task<> handle_member(http_session& session);
 task<> handle_call(http_session& session);
@@ -27,6 +29,7 @@ task<> handle_progress(http_session& session);
 task<> handle_kept(http_session& session);
 task<> handle_operation(http_session& session);
 task<> handle_cluster(http_session& session);
+task<> handle_backup(http_session& session);
 task<> handle_life(http_session& session);
 task<> handle_ready(http_session& session);
 task<> handle_started(http_session& session);
@@ -54,6 +57,14 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
    route_kinds::subscriptions, "resume"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/seek", "POST", handle_seek,
    route_kinds::subscriptions, "seek"},
+  // Who lists them must be allowed to read the channel: the handler checks it.
+  for_identified_readers({"/v1/namespaces/{namespace}/{resource}/{name}/failed",
+                          "GET, DELETE", handle_failed,
+                          route_kinds::subscriptions, "seek"}),
+  {"/v1/namespaces/{namespace}/{resource}/{name}/failed/retry", "POST",
+   handle_failed, route_kinds::subscriptions, "seek"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/trace", "GET", handle_trace,
+   route_kinds::logs, "events"},
 
   for_streams({"/v1/namespaces/{namespace}/{resource}/{name}/members", "GET",
                handle_members, route_kinds::groups, "members"}),
@@ -78,11 +89,12 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
    "nodes"},
   {"/v1/cluster/nodes/{name}/replace", "POST", handle_cluster,
    route_kinds::none, "replace", "nodes"},
+  {"/v1/backup", "POST", handle_backup, route_kinds::none, "", "backups"},
   for_probes({"/healthz", read_only, handle_life}),
   for_probes({"/livez", read_only, handle_life}),
   for_everybody({"/readyz", read_only, handle_ready}),
   for_everybody({"/startupz", read_only, handle_started}),
-  {"/metrics", read_only, handle_metrics},
+  from_the_start({"/metrics", read_only, handle_metrics}),
 });
 
 } // namespace eventd::runtime

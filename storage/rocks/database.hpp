@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "storage/model/error.hpp"
@@ -170,6 +171,13 @@ public:
 
   /// Bytes of all files of the family, as RocksDB counts them.
   uint64_t disk_bytes(family where) const;
+
+  /// Puts hard links to the files of this moment into an existing folder, and
+  /// returns their names and sizes. Writes go on, so a file may grow beyond its
+  /// size; the bytes beyond are not part of the checkpoint.
+  /// @errors `ec::io_error`, `ec::no_space`
+  result<std::vector<std::pair<std::string, uint64_t>>>
+  checkpoint(const std::string& folder);
 
   /// Writes memtables to files: all, or one family's.
   result<void> flush();

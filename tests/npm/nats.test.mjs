@@ -4,11 +4,12 @@
 // Channels and Brokers in JetStream, beyond channel_contract.test.mjs.
 
 import { withIds } from './broker_scene.mjs';
+import { eventctl } from './client_tools.mjs';
 import { idsOf, ofClass, unavailable, withEngine } from './engine_scene.mjs';
 import { has, pluck, until } from './inbox.mjs';
 import { newCredentials, startNats, startSecuredNats } from './nats_server.mjs';
 import { event, events } from './scene.mjs';
-import { User, launchSecured } from './secured.mjs';
+import { User, launchSecured, newFolder } from './secured.mjs';
 
 const it = withEngine('NATS', startNats);
 
@@ -181,6 +182,27 @@ it('only a stream that eventd has created is deleted with its channel', async (a
     await until(() => at.http('GET', at.pathOf(kind, name)), { status: 404 });
   }
   await until(() => nats.names(), (all) => !all.includes(own));
+  has(await nats.names(), (all) => all.includes(at.topic));
+});
+
+it('a restored channel keeps its offsets and cursors, and never deletes its stream', async (shared, nats) => {
+  const at = await shared.alone(nats.flags, nats);
+  await at.channelIn();
+  const sink = await at.follow();
+  await at.publish(events(2));
+  await at.figures({ offset: 2 });
+  await at.restart('SIGTERM');
+  const file = `${newFolder(at.t)}/backup`;
+  has((await eventctl(at.node, 'backup', file)).stdout, /\/c \(in jetstream\)/);
+  await at.publish([event(2)]);
+  const epoch = (await at.read({ from: 0 })).headers['eventd-epoch'];
+  await sink.take(3);
+  at.node.child.kill('SIGKILL');
+  const copy = await shared.alone([...nats.flags, '--restore', file], nats);
+  has(await sink.take(1), withIds(2));
+  has(await copy.read({ from: 1, epoch }), { status: 200, body: { length: 2 } });
+  await copy.remove('Channel', 'c');
+  await until(() => copy.http('GET', copy.pathOf('Channel', 'c')), { status: 404 });
   has(await nats.names(), (all) => all.includes(at.topic));
 });
 

@@ -48,6 +48,10 @@ export const table = [
   [`POST ${v1}/subscriptions/jobs/resume`, 200, 'edit', 'create subscriptions/resume jobs'],
   [`POST ${v1}/subscriptions/jobs/seek?to=latest`, 200, 'edit', 'create subscriptions/seek jobs'],
 
+  [`GET ${v1}/subscriptions/jobs/failed`, 200, 'view', 'get channels/events c'],
+  [`DELETE ${v1}/subscriptions/jobs/failed`, 200, 'edit', 'create subscriptions/seek jobs'],
+  [`POST ${v1}/subscriptions/jobs/failed/retry`, 202, 'edit', 'create subscriptions/seek jobs'],
+  [`GET ${v1}/channels/c/trace?id=missing`, 404, 'view', 'get channels/events c'],
   // They share their names with the channel and the subscription, but not their rights.
   ['POST /npm/brokers/c', 202, 'edit', 'create brokers/events c', event(1)],
   [`GET ${v1}/brokers/c/events`, 200, 'view', 'get brokers/events c'],
@@ -58,6 +62,9 @@ export const table = [
   [`POST ${v1}/triggers/jobs/pause`, 200, 'edit', 'create triggers/pause jobs'],
   [`POST ${v1}/triggers/jobs/resume`, 200, 'edit', 'create triggers/resume jobs'],
   [`POST ${v1}/triggers/jobs/seek?to=latest`, 200, 'edit', 'create triggers/seek jobs'],
+  [`GET ${v1}/triggers/jobs/failed`, 200, 'view', 'get brokers/events c'],
+  [`POST ${v1}/triggers/jobs/failed/retry`, 202, 'edit', 'create triggers/seek jobs'],
+  [`GET ${v1}/brokers/c/trace?id=missing`, 404, 'view', 'get brokers/events c'],
   ['POST /npm/sequences/c', 202, 'edit', 'create channels/events c-kn-sequence-0', event(1)],
   ['OPTIONS /npm/sequences/c', 200, 'edit', 'create channels/events c-kn-sequence-0'],
   ['POST /npm/parallels/c', 202, 'edit', 'create channels/events c-kn-parallel', event(1)],
@@ -129,12 +136,14 @@ export const table = [
   review('authentication.k8s.io/v1beta1', 'SelfSubjectReview'),
   ['GET /apis/apiextensions.k8s.io/v1/customresourcedefinitions', 200, 'known'],
 
+  ['POST /v1/backup?wrong', 400, 'right', 'create backups'],
   // The node is not part of a cluster.
   ['GET /v1/cluster', 404, 'right', 'get cluster'],
   ['POST /v1/cluster/nodes', 404, 'right', 'create nodes', {}],
   ['DELETE /v1/cluster/nodes/9', 404, 'right', 'delete nodes'],
   ['POST /v1/cluster/nodes/9/replace', 404, 'right', 'create nodes/replace'],
   ...pages(['/healthz', '/livez', '/readyz', '/startupz', '/version'], 'anybody'),
+  ...pages(['/console', '/console/app.js'], 'anybody'),
   ...pages(['/metrics'], 'right', 'get /metrics'),
   ...pages(['/api', '/apis', '/apis/eventd.dev', '/api/v1', messaging, '/openapi/v2',
     '/openapi/v3', '/openapi/v3/api/v1', `/openapi/v3${messaging}`], 'known'),

@@ -86,7 +86,7 @@ const groupOf = (resource) => [
   [/role/, 'rbac.authorization.k8s.io'],
   [/channels|subscriptions/, 'messaging.knative.dev'],
   [/brokers|triggers/, 'eventing.knative.dev'],
-  [/groups|cluster|nodes|filesources/, 'eventd.dev'],
+  [/groups|cluster|backups|nodes|filesources/, 'eventd.dev'],
   [/sources/, 'sources.knative.dev'],
 ].find(([names]) => names.test(resource))?.[1] ?? '';
 

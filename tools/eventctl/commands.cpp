@@ -8,6 +8,7 @@ namespace eventd::eventctl {
 namespace {
 
 constexpr auto footer = R"(Examples:
+  eventctl create channel orders
   eventctl apply -f channel.yaml
   eventctl get channels -A
   eventctl publish default/orders --data '{"n":1}'
@@ -15,7 +16,7 @@ constexpr auto footer = R"(Examples:
   eventctl call default/agents --all --data @rules.json
 
 Exit codes: 0 done, 1 error, 2 usage, 3 not found, 4 refused, 5 unreachable,
-6 some of it failed, 7 the called member failed, 8 a call got no answer.)";
+6 some of it failed, 7 the called member failed, 8 the outcome is unknown.)";
 
 } // namespace
 
@@ -41,6 +42,7 @@ void add_commands(tools::command app, globals& shared) {
   app.add_flag("--no-color", shared.no_color,
                "Do not use colours, as with NO_COLOR");
   add_apply(app, shared);
+  add_create(app, shared);
   add_get(app, shared);
   add_describe(app, shared);
   add_remove(app, shared);
@@ -50,7 +52,10 @@ void add_commands(tools::command app, globals& shared) {
   add_members(app, shared);
   add_call(app, shared);
   add_subscription(app, shared);
+  add_failed(app, shared);
+  add_trace(app, shared);
   add_cluster(app, shared);
+  add_backup(app, shared);
   add_kubeconfig(app, shared);
 }
 

@@ -14,6 +14,9 @@ void add_commands(tools::command app, globals& shared);
 /// Adds `apply`: creates or changes what manifests describe.
 void add_apply(tools::command app, const globals& shared);
 
+/// Adds `create`, which makes the usual objects and tokens from flags.
+void add_create(tools::command app, const globals& shared);
+
 /// Adds `get`: lists resources, or shows one.
 void add_get(tools::command app, const globals& shared);
 
@@ -41,8 +44,17 @@ void add_call(tools::command app, const globals& shared);
 /// Adds `subscription pause|resume|seek`.
 void add_subscription(tools::command app, const globals& shared);
 
+/// Adds `failed list|retry|drop`.
+void add_failed(tools::command app, const globals& shared);
+
+/// Adds `trace`, which prints where one event went.
+void add_trace(tools::command app, const globals& shared);
+
 /// Adds `cluster` and `cluster add|remove|replace`.
 void add_cluster(tools::command app, const globals& shared);
+
+/// Adds `backup`, which saves the data of a running node in a file.
+void add_backup(tools::command app, const globals& shared);
 
 /// Adds `kubeconfig`, which prints a kubeconfig for kubectl.
 void add_kubeconfig(tools::command app, const globals& shared);

@@ -16,6 +16,7 @@
 
 #include "actors/protocol/partition.hpp"
 #include "runtime/bus/read_query.hpp"
+#include "storage/model/words.hpp"
 #include "tools/client/event_stream.hpp"
 #include "tools/client/partitions.hpp"
 #include "tools/client/retry.hpp"
@@ -130,7 +131,9 @@ result<void> follow_one(tools::event_stream& stream,
   auto done = follow_stream(stream, {open, print, stop, stop != nullptr});
   if (done || range.epoch.empty() || !is_retryable(done.error()))
     return done;
-  auto words = done.error().detail + "; go on with --from " + range.from;
+  auto words = done.error().detail + "; go on with --from "
+               + (parse_number(range.from) ? range.epoch + ':' : "")
+               + range.from;
   if (range.partition)
     words += " --partition " + std::to_string(*range.partition);
   return failure{done.error().code, words};
@@ -196,6 +199,13 @@ result<void> follow_all(tools::event_stream& stream,
 /// The range with its places as every server reads them.
 result<tools::event_range> range_of(const read_options& x) {
   auto range = x.range;
+  // EPOCH:OFFSET is refused if the offset has another event now.
+  std::string_view offset = x.range.from;
+  if (auto epoch = take_word(offset, ':');
+      parse_number(epoch) && parse_number(offset)) {
+    range.epoch = epoch;
+    range.from = offset;
+  }
   for (auto [flag, place] :
        {std::pair{"--from", &range.from}, std::pair{"--to", &range.to}}) {
     if (place->empty())
@@ -251,8 +261,8 @@ void add_read(tools::command app, const globals& shared) {
                  "  eventctl read default/orders --from latest --follow");
   auto x = add_reader(command, shared);
   command.add_option("--from", &x->range.from,
-                     "Where to start: earliest (default), latest, OFFSET or a "
-                     "time such as 2026-01-31T12:00:00Z");
+                     "Where to start: earliest (default), latest, OFFSET, "
+                     "EPOCH:OFFSET or a time such as 2026-01-31T12:00:00Z");
   command.add_option("--to", &x->range.to, "Stop before this OFFSET or time");
   command.add_option("--limit", &x->range.limit,
                      "Print at most this many events");
@@ -276,8 +286,8 @@ void add_watch(tools::command app, const globals& shared) {
   x->follow = true;
   x->range.from = "latest";
   command.add_option("--from", &x->range.from,
-                     "Where to start: latest (default), earliest, OFFSET or a "
-                     "time such as 2026-01-31T12:00:00Z");
+                     "Where to start: latest (default), earliest, OFFSET, "
+                     "EPOCH:OFFSET or a time such as 2026-01-31T12:00:00Z");
 }
 
 } // namespace eventd::eventctl

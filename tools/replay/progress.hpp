@@ -7,7 +7,12 @@
 #include <optional>
 #include <string>
 
+#include "tools/client/progress.hpp"
+
 namespace eventd::replay {
+
+using tools::short_duration;
+using tools::short_number;
 
 /// How far a replay is; all since its start in this process.
 struct progress_state {
@@ -22,12 +27,6 @@ struct progress_state {
 /// One line that tells it: with a bar and the time left where the total is
 /// known. "[=====>    ] 52%  5200/10000  1040 events/s  410 kB/s  ETA 4 s".
 std::string progress_line(const progress_state& x, bool with_bar);
-
-/// 1234567 as "1.2 M", 950 as "950".
-std::string short_number(double x);
-
-/// 75 000 ms as "1 min 15 s".
-std::string short_duration(int64_t ms);
 
 /// Says when a line is due: ten times a second on a terminal, else each ten
 /// seconds. Reads no clock.

@@ -1,0 +1,319 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/backup/backup_maker.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <thread>
+
+#include <boost/json/serialize.hpp>
+#include <caf/scoped_actor.hpp>
+#include <spdlog/spdlog.h>
+
+#include "actors/object/document.hpp"
+#include "actors/protocol/error.hpp"
+#include "runtime/config/directories.hpp"
+#include "runtime/net/clock.hpp"
+#include "storage/log/records.hpp"
+#include "storage/model/bytes.hpp"
+#include "storage/model/calendar.hpp"
+#include "storage/model/limits.hpp"
+#include "storage/state/lone_shard.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// What a backup holds in memory, and gives to an I/O thread at a time.
+constexpr uint64_t backup_piece_bytes = uint64_t{256} << 10;
+
+/// How long a follower may take to get what its leaders have.
+constexpr int64_t catch_up_patience_us = 20'000'000;
+
+/// A backup names this many channels that it lacks, and counts the others.
+constexpr size_t named_channels_max = 100;
+
+failure backup_stopped() {
+  return {ec::shutting_down, "the node stops"};
+}
+
+failure backup_file_error(const std::filesystem::path& path,
+                          const std::error_code& why) {
+  return {ec::io_error, path.string() + ": " + why.message()};
+}
+
+/// Returns where each channel is that has no events on the disk, by its name.
+result<std::map<std::string, std::string>>
+channels_elsewhere(const storage::database& db) {
+  std::map<uint64_t, std::string> engines;
+  auto prefix = storage::state_key(storage::state_row::resource, shard_id{0});
+  auto walk = db.walk(storage::state_family, true);
+  for (walk.seek(prefix); walk.valid() && walk.key().starts_with(prefix);
+       walk.next()) {
+    auto body = storage::open_row(walk.value());
+    if (!body)
+      return body.error();
+    storage::byte_reader in{*body};
+    in.varint();
+    auto text = in.string();
+    if (text.find(R"("engine":)") == text.npos)
+      continue;
+    if (auto x = actors::parse_document(text))
+      engines[actors::number_at(*x, "status.eventd.id")]
+        = actors::string_at(*x, "status.eventd.engine");
+  }
+  if (auto ok = walk.status(); !ok)
+    return ok.error();
+  std::map<std::string, std::string> found;
+  for (uint32_t i = 0; i < db.shards(); ++i) {
+    auto rows = storage::shard_state::channel_rows(db, shard_id{i});
+    if (!rows)
+      return rows.error();
+    for (const auto& x : *rows)
+      if (auto where = x.in_memory ? "memory" : engines[x.id.value];
+          x.in_memory || where == "kafka" || where == "jetstream")
+        found[x.namespace_name + '/' + x.name] = where;
+  }
+  return found;
+}
+
+} // namespace
+
+backup_maker::backup_maker(backup_wiring wiring)
+  : folder_(std::filesystem::path{wiring.data_dir} / "checkpoint.partial"),
+    wiring_(std::move(wiring)) {
+  clean_up();
+}
+
+/// The shards of a node are not all equally far. A cursor could be ahead of the
+/// shard to which its subscription or source has written, and a restore would
+/// then lose those events. So the cursors are saved first, and the checkpoint
+/// waits for all that was committed until then.
+result<std::string> backup_maker::begin(bool without_majority) {
+  std::lock_guard guard{mutex_};
+  if (is_closed_)
+    return backup_stopped();
+  clean_up();
+  if (auto why = make_directories(folder_, std::filesystem::perms::owner_all))
+    return backup_file_error(folder_, why);
+  auto done = without_majority ? result<void>{} : catch_up();
+  if (done)
+    done = save_cursors();
+  if (done && !without_majority)
+    done = catch_up();
+  if (done)
+    done = save_keys();
+  if (!done)
+    return done.error();
+  auto files = wiring_.database->checkpoint(folder_.string());
+  if (!files)
+    return files.error();
+  files_.insert(files_.end(), files->begin(), files->end());
+  auto about = describe(without_majority);
+  if (!about)
+    return about;
+  had_room_ = !wiring_.reserve->low(steady_us() / 1'000);
+  std::string out;
+  writer_ = {};
+  writer_.add(out, backup_frame::about, *about);
+  return out;
+}
+
+/// Returns an index up to which the shard's log has all that is committed now.
+result<raft_index> backup_maker::confirmed(shard_id shard) {
+  constexpr std::chrono::seconds patience{2};
+  auto end_us = steady_us() + int64_t{limits::owner_patience_ms} * 1'000;
+  caf::scoped_actor self{*wiring_.system};
+  result<raft_index> answer = backup_stopped();
+  auto take = [&](raft_index x) { answer = x; };
+  auto fail = [&](const caf::error& why) { answer = from_caf(why); };
+  while (!is_closed_) {
+    actors::call_address to;
+    to.kind = actors::call_target::replica;
+    to.shard = shard;
+    to.node = wiring_.map->owner(shard);
+    if (to.node == 0 || to.node == wiring_.map->self())
+      self
+        ->request(wiring_.shards[shard.value], patience,
+                  actors::atom::confirm_v)
+        .receive(take, fail);
+    else
+      self
+        ->request(wiring_.link, patience, actors::atom::call_v, to,
+                  caf::make_message(actors::atom::confirm_v))
+        .receive(take, fail);
+    if (answer)
+      return answer;
+    if (steady_us() >= end_us)
+      return failure{ec::not_leader,
+                     "no leader of shard " + std::to_string(shard.value)
+                       + " answers, so this node may lack events; if the other "
+                         "nodes are lost for good, use eventctl backup "
+                         "--without-majority"};
+    std::this_thread::sleep_for(
+      std::chrono::milliseconds{limits::owner_retry_ms});
+  }
+  return backup_stopped();
+}
+
+/// Waits until the rows on this node's disk show all that is committed now.
+result<void> backup_maker::catch_up() {
+  std::vector<raft_index> wanted;
+  for (uint32_t i = 0; i < wiring_.shards.size(); ++i) {
+    auto index = confirmed(shard_id{i});
+    if (!index)
+      return index.error();
+    wanted.push_back(*index);
+  }
+  auto end_us = steady_us() + catch_up_patience_us;
+  for (uint32_t i = 0; i < wanted.size();) {
+    auto applied = storage::load_index(
+      *wiring_.database, storage::state_row::applied, shard_id{i});
+    if (!applied)
+      return applied.error();
+    if (*applied >= wanted[i])
+      ++i;
+    else if (is_closed_)
+      return backup_stopped();
+    else if (steady_us() >= end_us)
+      return failure{ec::not_leader, "this node is behind the leader of shard "
+                                       + std::to_string(i)
+                                       + "; take the backup from another one"};
+    else
+      std::this_thread::sleep_for(std::chrono::milliseconds{5});
+  }
+  return {};
+}
+
+result<void> backup_maker::save_cursors() {
+  auto path = folder_ / earlier_cursors_name;
+  std::ofstream out{path, std::ios::binary};
+  uint64_t size = 0;
+  for (uint32_t i = 0; i < wiring_.shards.size(); ++i) {
+    auto save = [&](const storage::put_cursors::row& x) {
+      std::string bytes;
+      storage::put_varint(bytes, i);
+      storage::put_string(bytes, x.subscription_uid);
+      storage::put_varint(bytes, x.channel.value);
+      storage::put_string(bytes, x.cursor);
+      out << bytes;
+      size += bytes.size();
+    };
+    if (auto ok = storage::each_cursor(*wiring_.database, shard_id{i}, save);
+        !ok)
+      return ok;
+  }
+  if (!out.flush())
+    return backup_file_error(path, {errno, std::generic_category()});
+  files_.emplace_back(earlier_cursors_name, size);
+  return {};
+}
+
+/// Copies them, because they may be replaced or be links to other disks.
+result<void> backup_maker::save_keys() {
+  namespace fs = std::filesystem;
+  auto from = fs::path{wiring_.data_dir} / "access";
+  std::error_code why;
+  if (!fs::exists(from, why) && !why)
+    return {};
+  if (!why)
+    fs::create_directory(folder_ / "access", why);
+  if (why)
+    return backup_file_error(from, why);
+  for (fs::directory_iterator x{from, why}; !why && x != fs::end(x);
+       x.increment(why)) {
+    auto name = "access/" + x->path().filename().string();
+    if (name.ends_with(".new") || !x->is_regular_file(why))
+      continue;
+    if (fs::copy_file(x->path(), folder_ / name, why))
+      files_.emplace_back(name, fs::file_size(folder_ / name, why));
+    if (why)
+      return backup_file_error(x->path(), why);
+  }
+  return why ? backup_file_error(from, why) : result<void>{};
+}
+
+result<std::string> backup_maker::describe(bool without_majority) const {
+  auto elsewhere = channels_elsewhere(*wiring_.database);
+  if (!elsewhere)
+    return elsewhere.error();
+  boost::json::array lacks;
+  for (const auto& [name, where] : *elsewhere)
+    if (lacks.size() < named_channels_max)
+      lacks.push_back(boost::json::object{{"channel", name}, {"in", where}});
+  uint64_t bytes = 0;
+  for (const auto& x : files_)
+    bytes += x.second;
+  return boost::json::serialize(
+    boost::json::object{{"version", EVENTD_VERSION},
+                        {"takenAt", to_rfc3339(wall_ms())},
+                        {"node", wiring_.map->self()},
+                        {"withoutMajority", without_majority},
+                        {"bytes", bytes},
+                        {"lacks", std::move(lacks)},
+                        {"lacksTotal", elsewhere->size()}});
+}
+
+result<std::string> backup_maker::next() {
+  std::lock_guard guard{mutex_};
+  if (is_closed_)
+    return backup_stopped();
+  // The checkpoint keeps files that retention wants to remove.
+  if (had_room_ && wiring_.reserve->low(steady_us() / 1'000))
+    return failure{ec::no_space, "the disk has become full"};
+  std::string out;
+  if (files_.empty())
+    return out;
+  if (auto done = read_piece(out); !done)
+    return done.error();
+  if (files_.empty())
+    writer_.add(out, backup_frame::end, {});
+  return out;
+}
+
+result<void> backup_maker::read_piece(std::string& out) {
+  auto& [name, left] = files_.back();
+  if (!file_.is_open()) {
+    file_.open(folder_ / name, std::ios::binary);
+    writer_.add(out, backup_frame::file, name);
+  }
+  std::string piece(std::min(left, backup_piece_bytes), '\0');
+  if (!file_ || !file_.read(piece.data(), std::ssize(piece)))
+    return failure{ec::io_error, (folder_ / name).string() + " cannot be read"};
+  writer_.add(out, backup_frame::data, piece);
+  left -= piece.size();
+  if (left == 0) {
+    file_.close();
+    std::error_code ignored; // `clean_up` tries again, and reports it.
+    std::filesystem::remove(folder_ / name, ignored);
+    files_.pop_back();
+  }
+  return {};
+}
+
+void backup_maker::end() {
+  std::lock_guard guard{mutex_};
+  if (!is_closed_)
+    clean_up();
+  is_claimed_ = false;
+}
+
+void backup_maker::close() {
+  is_closed_ = true;
+  std::lock_guard guard{mutex_};
+  clean_up();
+  wiring_ = {};
+}
+
+void backup_maker::clean_up() {
+  file_ = {};
+  files_.clear();
+  std::error_code why;
+  std::filesystem::remove_all(folder_, why);
+  if (why)
+    spdlog::warn("cannot remove {}: {}", folder_.string(), why.message());
+}
+
+} // namespace eventd::runtime

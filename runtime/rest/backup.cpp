@@ -1,0 +1,118 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include <spdlog/spdlog.h>
+
+#include "runtime/backup/backup_maker.hpp"
+#include "runtime/host/slow_work.hpp"
+#include "runtime/http/http_session.hpp"
+#include "runtime/http/worker.hpp"
+#include "runtime/net/response.hpp"
+#include "runtime/rest/routes.hpp"
+
+/// Streams a backup. Other threads read the disk, one piece at a time.
+namespace eventd::runtime {
+
+namespace {
+
+constexpr std::string_view without_majority_query = "withoutMajority=true";
+
+/// A `result` cannot hold another one.
+struct backup_piece {
+  result<std::string> bytes;
+};
+
+template <class Work>
+task<result<std::string>> backup_step(slow_work& threads, Work work) {
+  std::string place = "the data directory";
+  auto wrapped = [work] { return backup_piece{work()}; };
+  auto made = co_await threads.run(place, wrapped);
+  if (!made)
+    co_return made.error();
+  co_return std::move(made->bytes);
+}
+
+/// Sends all but the end of the answer, and returns the number of bytes.
+task<result<uint64_t>> send_backup(http_session& session, slow_work& threads) {
+  auto& shared = session.worker().shared();
+  auto maker = shared.wiring.backups;
+  auto is_alone = session.request().query == without_majority_query;
+  auto begin = [maker, is_alone] { return maker->begin(is_alone); };
+  auto next = [maker] { return maker->next(); };
+  auto piece = co_await backup_step(threads, begin);
+  if (!piece)
+    co_return piece.error();
+  auto& head = session.begin(200);
+  add_header(head, "Content-Type", "application/octet-stream");
+  add_header(head, "Cache-Control", "no-store");
+  auto is_there = co_await session.begin_stream();
+  uint64_t bytes = 0;
+  while (!piece->empty()) {
+    if (is_there)
+      is_there = co_await session.write(*piece);
+    if (!is_there)
+      co_return failure{ec::unreachable,
+                        "the client has left, or has stopped reading"};
+    if (shared.draining)
+      co_return failure{ec::shutting_down, "the node stops"};
+    bytes += piece->size();
+    piece = co_await backup_step(threads, next);
+    if (!piece)
+      co_return piece.error();
+  }
+  co_return bytes;
+}
+
+result<void> admit_backup(http_session& session) {
+  // Even a page that may use the API must not get the keys.
+  if (!session.header("origin").empty()
+      || !session.header("sec-fetch-site").empty())
+    return failure{ec::forbidden,
+                   "a web page may not take a backup; use eventctl backup"};
+  auto query = session.request().query;
+  if (!query.empty() && query != without_majority_query)
+    return failure{ec::invalid_request,
+                   "the only parameter is "
+                     + std::string{without_majority_query},
+                   std::string{query}};
+  const auto& maker = session.worker().shared().wiring.backups;
+  if (!maker)
+    return failure{ec::not_found, "this node has no data directory"};
+  if (!maker->claim())
+    return failure{ec::conflict, "this node is making a backup already"};
+  return {};
+}
+
+} // namespace
+
+task<> handle_backup(http_session& session) {
+  if (auto ok = admit_backup(session); !ok)
+    co_return co_await session.fail(ok.error());
+  slow_work threads{session.worker().context()};
+  auto sent = co_await send_backup(session, threads);
+  if (sent)
+    spdlog::info("backup: sent {} bytes", *sent);
+  else
+    spdlog::warn("backup: failed: {}", sent.error().detail);
+  // This comes before the end of the answer, so the client can ask again.
+  auto end = [maker = session.worker().shared().wiring.backups] {
+    maker->end();
+    return true;
+  };
+  std::string place = "the checkpoint";
+  auto ended = co_await threads.run(place, end);
+  if (!ended && ended.error() == ec::overloaded)
+    end();
+  if (sent)
+    co_await session.end_stream();
+  else if (session.status() == 0)
+    co_await session.fail_as_node(sent.error());
+  else
+    session.close();
+}
+
+} // namespace eventd::runtime

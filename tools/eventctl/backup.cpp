@@ -1,0 +1,212 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tools/eventctl/commands.hpp"
+
+#include <chrono>
+#include <filesystem>
+#include <iostream>
+#include <memory>
+#include <random>
+
+#include <unistd.h>
+
+#include "runtime/backup/backup_file.hpp"
+#include "runtime/backup/open_file.hpp"
+#include "runtime/config/directories.hpp"
+#include "runtime/text/json_check.hpp"
+#include "tools/client/problem.hpp"
+#include "tools/client/progress.hpp"
+
+namespace eventd::eventctl {
+
+namespace {
+
+/// The file is synced after so many bytes. One sync of gigabytes at the end
+/// would make publishers wait, if the node uses the same disk.
+constexpr uint64_t unsynced_bytes_max = uint64_t{8} << 20;
+
+struct backup_options {
+  std::string file;
+  bool without_majority = false;
+};
+
+/// Writes the answer of the server into a file, and checks it on the way.
+class backup_download {
+public:
+  explicit backup_download(runtime::open_file& out) : out_(out) {}
+
+  result<void> run(tools::http_client& server) {
+    runtime::backup_reader reader{
+      [this](runtime::backup_frame kind, std::string_view payload) {
+        return take(kind, payload);
+      }};
+    std::string buffer(runtime::backup_frame_bytes_max, '\0');
+    for (uint64_t synced = 0;;) {
+      auto n = server.read(buffer);
+      if (!n && tools::interrupted())
+        return failure{ec::io_error, "interrupted; no backup was written"};
+      if (!n)
+        return failure{n.error().code,
+                       "the backup broke off, and the node's log may say why: "
+                         + n.error().detail};
+      std::string_view bytes{buffer.data(), *n};
+      if (auto ok = *n == 0 ? reader.finish() : reader.feed(bytes); !ok)
+        return failure{ok.error().code,
+                       "what the server has sent " + ok.error().detail};
+      if (*n == 0)
+        return out_.sync();
+      auto done = out_.write(bytes);
+      bytes_ += *n;
+      if (done && bytes_ - synced >= unsynced_bytes_max) {
+        synced = bytes_;
+        done = out_.sync();
+      }
+      if (!done)
+        return done;
+      show_progress();
+    }
+  }
+
+  void clear_progress() const {
+    if (is_terminal_)
+      std::cerr << "\r\033[K";
+  }
+
+  void summarize(const std::string& file) const {
+    std::cout << "wrote " << file << ": "
+              << tools::short_bytes(static_cast<double>(bytes_))
+              << " from node " << about_.at("node") << " in "
+              << tools::short_duration(elapsed_ms()) << '\n';
+    if (about_.at("withoutMajority") == true)
+      std::cout << "It may lack the last events that the lost nodes have "
+                   "acknowledged.\n";
+    const auto& lacks = about_.at("lacks").as_array();
+    if (!lacks.empty())
+      std::cout << "It does not have the events of these channels:\n";
+    for (const auto& x : lacks)
+      std::cout << "  " << tools::printable(x.at("channel").as_string())
+                << " (in " << tools::printable(x.at("in").as_string()) << ")\n";
+    if (auto all = about_.at("lacksTotal").to_number<uint64_t>();
+        all > lacks.size())
+      std::cout << "  and " << all - lacks.size() << " more\n";
+  }
+
+private:
+  result<void> take(runtime::backup_frame kind, std::string_view payload) {
+    if (kind != runtime::backup_frame::about)
+      return {};
+    auto about = runtime::parse_json(payload);
+    if (!about || !about->is_object() || !about->get_object().contains("bytes"))
+      return failure{ec::corrupt_record, "has no description"};
+    about_ = about->get_object();
+    total_ = about_.at("bytes").to_number<uint64_t>();
+    return {};
+  }
+
+  int64_t elapsed_ms() const {
+    return (std::chrono::steady_clock::now() - start_)
+           / std::chrono::milliseconds{1};
+  }
+
+  void show_progress() {
+    auto now_ms = elapsed_ms();
+    if (!is_terminal_ || total_ == 0 || now_ms < next_line_ms_)
+      return;
+    next_line_ms_ = now_ms + 100;
+    auto done = static_cast<double>(std::min(bytes_, total_));
+    auto total = static_cast<double>(total_);
+    auto per_ms = done / static_cast<double>(now_ms + 1);
+    std::cerr << '\r' + tools::progress_bar(done / total, true)
+                   + tools::short_bytes(done) + " of "
+                   + tools::short_bytes(total) + "  "
+                   + tools::short_bytes(per_ms * 1'000) + "/s  ETA "
+                   + tools::short_duration(
+                     static_cast<int64_t>((total - done) / per_ms))
+                   + "\033[K";
+  }
+
+  runtime::open_file& out_;
+  boost::json::object about_;
+  uint64_t bytes_ = 0;
+  uint64_t total_ = 0;
+  bool is_terminal_ = isatty(STDERR_FILENO) != 0;
+  int64_t next_line_ms_ = 0;
+  std::chrono::steady_clock::time_point start_
+    = std::chrono::steady_clock::now();
+};
+
+result<void> ask_for_backup(tools::http_client& server,
+                            const backup_options& x) {
+  tools::http_request request{"POST", "/v1/backup", {}, {}};
+  if (x.without_majority)
+    request.target += "?withoutMajority=true";
+  request.is_repeatable = true;
+  auto answer = server.open(request);
+  if (!answer)
+    return answer.error();
+  if (answer->ok())
+    return {};
+  std::string body(size_t{16} << 10, '\0');
+  size_t size = 0;
+  while (size < body.size()) {
+    auto n = server.read(std::span{body}.subspan(size));
+    if (!n || *n == 0)
+      break;
+    size += *n;
+  }
+  return tools::failure_of(answer->status, body.substr(0, size));
+}
+
+/// An older file of the same name stays until the new one is complete.
+result<void> take_backup(const globals& shared, const backup_options& x) {
+  namespace fs = std::filesystem;
+  std::error_code why;
+  if (auto kind = fs::symlink_status(x.file, why);
+      x.file == "-" || (fs::exists(kind) && !fs::is_regular_file(kind)))
+    return failure{ec::invalid_config, x.file + " is not a regular file"};
+  auto server = client_of(shared);
+  if (!server)
+    return server.error();
+  tools::catch_interrupts();
+  runtime::open_file out;
+  auto draft = x.file + ".partial-" + std::to_string(std::random_device{}());
+  if (auto done = out.open(draft, O_WRONLY | O_CREAT | O_EXCL); !done)
+    return done;
+  backup_download download{out};
+  auto done = ask_for_backup(*server, x);
+  if (done)
+    done = download.run(*server);
+  download.clear_progress();
+  if (done) {
+    fs::rename(draft, x.file, why);
+    if (!why)
+      why = runtime::sync_directory(fs::absolute(x.file).parent_path());
+    if (why)
+      done = failure{ec::io_error, x.file + ": " + why.message()};
+  }
+  if (done)
+    download.summarize(x.file);
+  else
+    fs::remove(draft, why);
+  return done;
+}
+
+} // namespace
+
+void add_backup(tools::command app, const globals& shared) {
+  auto x = std::make_shared<backup_options>();
+  auto command = app.add_subcommand(
+    "backup", "Save the events, objects, cursors and keys of a running node");
+  command
+    .add_option("FILE", &x->file, "Where to write it, for eventd --restore")
+    .required();
+  command.add_flag("--without-majority", x->without_majority,
+                   "Take what this node has, as the other nodes are lost");
+  command.runs([&shared, x] {
+    auto done = take_backup(shared, *x);
+    return done ? tools::exit_code::ok : tools::report(done.error());
+  });
+}
+
+} // namespace eventd::eventctl
