@@ -64,7 +64,11 @@ add_subdirectory(docs/examples/tally)
 include(GNUInstallDirs)
 install(TARGETS eventd eventctl replay eventd-bench)
 install(FILES README.md CHANGELOG.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES ${CMAKE_BINARY_DIR}/runtime/web/out/licences.txt
+  RENAME console-licences.txt DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(DIRECTORY tools/deploy/ DESTINATION ${CMAKE_INSTALL_DATADIR}/eventd
+  PATTERN "*_test.yaml" EXCLUDE)
 foreach(program eventd eventctl replay eventd-bench)
   install(FILES tools/debian/completion RENAME ${program}
     DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)

@@ -26,6 +26,12 @@ void channel_state::request::refuse(const caf::error& why) {
 result<void> channel_state::admit(const request& x) {
   if (!memory_ && wiring_.reserve && wiring_.reserve->low(steady_ms()))
     return failure{ec::no_space, "the disk is nearly full"};
+  // An empty batch only claims the channel for a source.
+  if (!memory_ && !x.batch.empty())
+    if (auto ok
+        = wiring_.stats->storage.admit(info_.namespace_name, queue_bytes_);
+        !ok)
+      return ok;
   auto waiting = queue_requests_ + copy_requests_ + parked_requests_;
   if (waiting + x.count() > limits::channel_queue_requests_max
       || queue_bytes_ + x.batch.records().size()

@@ -66,6 +66,7 @@ void controller_state::tick() {
     catch_up(shard);
   give_up_on_rights();
   types_.tick();
+  quotas_.tick();
   wake(nullptr);
   if (core.wiring.every_second)
     core.wiring.every_second();
@@ -172,6 +173,7 @@ void controller_state::apply(const table_row& before, const stored_object& x) {
     for (auto* each : core.runners)
       each->changed(x, before);
     types_.changed(x);
+    quotas_.changed(x, before);
     if (reconciler_)
       reconciler_->changed(x);
   }

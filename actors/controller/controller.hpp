@@ -14,6 +14,7 @@
 
 #include <caf/typed_response_promise.hpp>
 
+#include "actors/controller/quotas.hpp"
 #include "actors/controller/reconciler.hpp"
 #include "actors/controller/type_discovery.hpp"
 #include "actors/runner/core.hpp"
@@ -110,6 +111,7 @@ private:
   void with_figures(const object_query& what, const figures_handler& then);
 
   type_discovery types_{core};
+  quota_follower quotas_{core};
   std::optional<reconciler> reconciler_; ///< While this node leads shard 0.
   std::vector<waiting_watch> watches_;
   std::map<shard_id, led_shard> led_;

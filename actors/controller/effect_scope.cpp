@@ -57,7 +57,7 @@ void effect_scope::add(const controller_core& core, const std::string& key,
   }
   if (is_new)
     everywhere = kind->group == role_kind.group || kind == &service_account_kind
-                 || kind == &secret_kind;
+                 || kind == &secret_kind || kind == &resource_quota_kind;
   else if (is_looked_up(core, *kind))
     everywhere = true;
 }

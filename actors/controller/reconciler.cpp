@@ -11,6 +11,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/controller/quotas.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/flows/flow.hpp"
 #include "actors/object/metadata.hpp"
@@ -169,6 +170,9 @@ void reconciler::start(const step_ptr& what) {
     return close(what, failure{ec::conflict,
                                "the namespace default cannot be deleted; "
                                "delete the objects in it"});
+  if (planned->created)
+    if (auto ok = check_quotas(core_, what->key, creating_); !ok)
+      return close(what, ok);
   what->made.warnings = planned->warnings;
   what->made.created = planned->created;
   if (what->request.dry_run) {
@@ -213,9 +217,12 @@ void reconciler::carry_out(const step_ptr& what, edit planned) {
       document["status"] = std::move(status);
   }
   auto now = object_at(document, "status");
+  if (planned.created)
+    creating_.insert(what->key);
   write(what->key, document,
         [this, what, before = std::move(before),
          now = std::move(now)](result<void> done) {
+          creating_.erase(what->key);
           if (!done) {
             if (done.error() == ec::timeout)
               retry_.insert(what->key); // It may have been written.
@@ -305,6 +312,11 @@ void reconciler::close(const step_ptr& what, result<void> done) {
     note_stored(*what);
   if (done && what->made.created && what->kind->read_log)
     warn_of_engine(what->made);
+  if (done && what->kind == &resource_quota_kind
+      && what->request.verb != object_verb::remove)
+    if (auto quota = parse_document(what->made.body))
+      for (auto& x : quota_warnings(*quota))
+        what->made.warnings.push_back(std::move(x));
   if (open_.erase(what->number) != 0)
     what->then(done ? result<object_response>{std::move(what->made)}
                     : done.error());

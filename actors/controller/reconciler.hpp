@@ -154,8 +154,9 @@ private:
   std::map<std::string, work, std::less<>> work_;
   std::map<uint64_t, step_ptr> open_; ///< Not answered yet; by number.
   uint64_t steps_ = 0;
-  std::set<std::string> dirty_; ///< To be completed soon.
-  std::set<std::string> retry_; ///< To be completed at the next second.
+  std::set<std::string> dirty_;    ///< To be completed soon.
+  std::set<std::string> retry_;    ///< To be completed at the next second.
+  std::set<std::string> creating_; ///< New objects that are being written.
   event_recorder events_;
   size_t completing_ = 0;        ///< At most `limits::reconciles_inflight_max`.
   bool pumping_ = false;         ///< `pump` is on the stack already.

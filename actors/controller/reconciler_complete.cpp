@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/controller/flow_state.hpp"
+#include "actors/controller/quotas.hpp"
 #include "actors/controller/reconciler.hpp"
 #include "actors/controller/type_discovery.hpp"
 #include "actors/kind/core/core.hpp"
@@ -202,6 +203,8 @@ json::object reconciler::status_now(const resource_kind& kind,
   if (auto* its_runner = core_.runner_of(kind))
     if (auto made = its_runner->status(frame, document, problem))
       return std::move(*made);
+  if (&kind == &resource_quota_kind)
+    return quota_status(core_, document);
   if (kind.read_flow)
     return flow_status(frame, core_.table, document, problem);
   if (kind.refers_to)

@@ -39,11 +39,13 @@ bool has_other_owner(const object_table& table, const json::object& document,
 
 /// Without this check, a right in one namespace could delete objects in
 /// another. Nothing can own a namespace, because anybody who may create
-/// namespaces can write the object of one that is in use.
+/// namespaces can write the object of one that is in use. Nothing that a quota
+/// limits can own it, or else deleting that would lift the limit.
 bool can_own(const stored_object& owner, const stored_object& x) {
   return x.kind != &namespace_kind
          && (!owner.kind->is_namespaced
-             || owner.namespace_name() == x.namespace_name());
+             || (owner.namespace_name() == x.namespace_name()
+                 && x.kind != &resource_quota_kind));
 }
 
 /// Returns the object without one of its owners.

@@ -16,6 +16,7 @@
 #include "actors/delivery/stored_event.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/http_status.hpp"
+#include "actors/protocol/storage_meter.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -235,7 +236,8 @@ private:
     auto why = from_caf(error.category() == caf::atom("exit")
                           ? caf::make_error(caf::sec::request_receiver_down)
                           : error);
-    if (why == ec::shutting_down)
+    // These do not count as attempts, so the event is never given up for them.
+    if (why == ec::shutting_down || is_over_quota(why))
       return finish(x, why);
     if (why == ec::not_found && x->second.asks_directory)
       why = no_such_channel(x->second.to->channel->key);

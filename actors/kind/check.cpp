@@ -117,6 +117,8 @@ private:
 
   void check_text(const schema& shape, const json::value& x,
                   const std::string& path) {
+    if (shape.format == "quantity" && x.is_number())
+      return;
     if (!x.is_string())
       return refuse(path, mismatch("a string", x));
     std::string_view text = x.get_string();

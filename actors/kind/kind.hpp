@@ -83,6 +83,7 @@ inline constexpr uint32_t groups_protocol = 3;
 inline constexpr uint32_t filters_protocol = 3;
 inline constexpr uint32_t flows_protocol = 3;
 inline constexpr uint32_t engines_protocol = 4;
+inline constexpr uint32_t quotas_protocol = 4;
 
 /// The `aliases` of the kinds that are also served as v1beta1.
 inline constexpr std::string_view v1beta1_alias[]{"v1beta1"};

@@ -6,6 +6,13 @@
 #include <array>
 #include <atomic>
 #include <cstdint>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "actors/protocol/storage_meter.hpp"
 
 namespace eventd::actors {
 
@@ -40,8 +47,46 @@ private:
 /// Counts one thing. Threads: any.
 using counter = std::atomic<uint64_t>;
 
-/// What the actors and the gateway of one node count for `/metrics`. Each
-/// figure is written where the thing happens and read by the gateway only.
+/// How many objects of one kind there are.
+struct kind_count {
+  std::string_view group;
+  std::string_view kind;
+  uint64_t all = 0;
+  uint64_t not_ready = 0; ///< Their condition `Ready` is False or Unknown.
+};
+
+/// One limit of a ResourceQuota, and how much of it is used.
+struct quota_use {
+  std::string quota;    ///< "namespace/name"
+  std::string resource; ///< "requests.storage"
+  uint64_t hard = 0;
+  uint64_t used = 0;
+};
+
+/// What CONTROLLER counts once a second. Threads: any.
+class object_stats {
+public:
+  struct counts {
+    std::vector<kind_count> kinds;
+    std::vector<quota_use> quotas;
+  };
+
+  void set(counts x) {
+    std::lock_guard guard{mutex_};
+    counts_ = std::move(x);
+  }
+  counts get() const {
+    std::lock_guard guard{mutex_};
+    return counts_;
+  }
+
+private:
+  mutable std::mutex mutex_;
+  counts counts_;
+};
+
+/// What the actors and the gateway of one node count, for `/metrics` and for
+/// quotas. Each figure is written where the thing happens.
 struct node_stats {
   counter fsyncs{0};            ///< Synced writes of the LOG WRITER.
   histogram fsync_duration;     ///< One synced write.
@@ -61,6 +106,8 @@ struct node_stats {
   counter dead_letters{0};      ///< Events handed to a dead letter sink.
   counter undelivered{0};       ///< Events given up without a sink.
   counter events_trimmed{0};    ///< Events hidden by retention.
+  storage_meter storage;
+  object_stats objects;
 };
 
 } // namespace eventd::actors

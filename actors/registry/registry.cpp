@@ -33,6 +33,7 @@ constexpr auto table = std::to_array<const resource_kind*>({
   &service_kind,
   &service_account_kind,
   &event_kind,
+  &resource_quota_kind,
   &channel_kind,
   &in_memory_channel_kind,
   &kafka_channel_kind,

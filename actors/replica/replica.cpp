@@ -32,8 +32,10 @@ void replica_state::init(pointer self, replica_wiring wiring) {
   reserve_ = std::move(wiring.reserve);
   driver_.emplace(std::move(wiring.recovered->driver));
   state_ = std::move(wiring.recovered->state);
-  for (const auto& [id, row] : state_.channels())
+  for (const auto& [id, row] : state_.channels()) {
     live_bytes_ += row.bytes_end - row.bytes_below;
+    meter(row);
+  }
   server_ = wiring.server;
   reader_ = std::move(wiring.reader);
   outlet_ = wiring.outlet;

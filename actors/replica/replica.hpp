@@ -237,6 +237,9 @@ private:
   void propose_plain(storage::entry_type type, std::string payload,
                      std::vector<index_promise> whom);
   bool is_alone() const;
+  void meter(const storage::channel_row& x) const {
+    stats_->storage.set(x.id, x.namespace_name, x.bytes_end - x.bytes_below);
+  }
   bool is_disk_full() const { return reserve_ && reserve_->low(now_ms()); }
   const std::vector<storage::raft_server>& servers() const;
   raft_index held_back(raft_index target) const;

@@ -111,8 +111,10 @@ void replica_state::note_events(raft_index index,
   auto header = storage::decode_events_header(*record.payload);
   stats_->events_committed.fetch_add(batch->size(), std::memory_order_relaxed);
   live_bytes_ += record.payload->size();
-  if (state_.channel(header->channel) != nullptr)
+  if (const auto* row = state_.channel(header->channel)) {
+    meter(*row);
     tail_->add(header->channel, shard_, index, std::move(*batch));
+  }
 }
 
 /// Counts the bytes of the log that a command makes useless: the events that it
@@ -129,8 +131,10 @@ void replica_state::note_garbage(std::string_view payload) {
     if (row != nullptr && trim->bytes_below > row->bytes_below)
       hidden = trim->bytes_below - row->bytes_below;
   } else if (auto* close = std::get_if<storage::close_channel>(&*command)) {
-    if (auto* row = state_.channel(close->id))
+    if (auto* row = state_.channel(close->id)) {
       hidden = row->bytes_end - row->bytes_below;
+      stats_->storage.set(row->id, row->namespace_name, 0);
+    }
   }
   // On a full disk any garbage starts a reclaim, which one cursor is not worth.
   garbage_bytes_ += hidden + (is_disk_full() ? 0 : payload.size());
@@ -144,11 +148,13 @@ void replica_state::note_command(raft_index index, std::string_view payload) {
   if (shard_ == shard_id{0})
     tell_resource(*command, index);
   if (auto* trim = std::get_if<storage::trim_channel>(&*command)) {
-    if (auto* row = state_.channel(trim->id))
+    if (auto* row = state_.channel(trim->id)) {
+      meter(*row);
       held_.rule_changes.push_back(
         [rules = rules_, shard = shard_, id = row->id, start = row->start] {
           rules->set_channel_start(shard, id, start);
         });
+    }
   } else if (auto* open = std::get_if<storage::open_channel>(&*command)) {
     if (auto* row = state_.channel(open->id))
       rules_->set_channel_start(shard_, open->id, row->start);

@@ -287,6 +287,7 @@ void replica_state::drop_hidden(const storage::shard_state& next) {
     tail_->drop(id);
     if (next.channel(id) != nullptr)
       continue;
+    stats_->storage.set(id, row.namespace_name, 0);
     drop(id, log_offset{0}, id + 1);
     rules_->close_channel(shard_, id);
   }
@@ -306,6 +307,7 @@ void replica_state::load_state() {
         live_bytes_ = 0;
         for (const auto& [id, row] : state_.channels()) {
           live_bytes_ += row.bytes_end - row.bytes_below;
+          meter(row);
           rules_->set_channel_start(shard_, id, row.start);
         }
         rules_->set_raft_start(shard_, driver_->start().index);

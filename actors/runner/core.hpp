@@ -26,6 +26,7 @@
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/node_interfaces.hpp"
+#include "actors/protocol/stats.hpp"
 #include "actors/runner/answer_counter.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/store/object_table.hpp"
@@ -56,6 +57,7 @@ struct controller_wiring {
   directory_actor directory;
   group_actor groups; ///< The GROUP PROXY.
   std::shared_ptr<shard_map> map;
+  std::shared_ptr<node_stats> stats = std::make_shared<node_stats>();
   forwarder_wiring forwarding;
   member_versions members;
   service_map services; ///< `--service`

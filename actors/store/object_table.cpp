@@ -9,6 +9,7 @@
 
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/sink.hpp"
+#include "actors/kind/status.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/store/edit.hpp"
 
@@ -118,6 +119,8 @@ table_row object_table::put(const std::string& key,
   x->version = version;
   table_row row;
   row.deleting = is_deleting(*parsed);
+  const auto& ready = ready_in(object_at(*parsed, "status"));
+  row.not_ready = !ready.empty() && string_at(ready, "status") != "True";
   row.log = log_of(*x, *parsed);
   row.object = x;
   auto before = set(key, std::move(row), version);
@@ -134,10 +137,12 @@ table_row object_table::set(const std::string& key, table_row row,
   newest_ = std::max(newest_, version);
   if (!reloading_)
     version_ = newest_;
+  count_kind(row, 1);
   table_row before;
   if (auto place = rows_.find(key); place != rows_.end()) {
     before = std::move(place->second);
     leave(*before.object);
+    count_kind(before, -1);
     if (!row.object)
       rows_.erase(place);
   }
@@ -168,6 +173,19 @@ void object_table::leave(const stored_object& x) {
     users_.erase({std::move(target), x.key});
   for (auto& uid : owners_of(*document))
     owned_.erase({std::move(uid), x.key});
+}
+
+void object_table::count_kind(const table_row& row, int step) {
+  const auto* kind = row.object ? row.object->kind : nullptr;
+  if (!kind)
+    return;
+  auto& total = kinds_.try_emplace(kind, kind_count{kind->group, kind->name})
+                  .first->second;
+  total.all += step;
+  total.not_ready += row.not_ready ? step : 0;
+  auto prefix = kind->key(row.object->namespace_name(), "");
+  if ((counts_[prefix] += step) == 0)
+    counts_.erase(prefix);
 }
 
 void object_table::imply_space(std::string_view name, uint64_t version) {
@@ -306,6 +324,26 @@ result<object_changes> object_table::changes_after(const object_query& what,
     made.version = next->version;
   }
   made.version = std::max(version, version_);
+  return made;
+}
+
+size_t object_table::count(const resource_kind* kind,
+                           std::string_view space) const {
+  if (kind) {
+    auto found = counts_.find(kind->key(space, ""));
+    return found == counts_.end() ? 0 : found->second;
+  }
+  auto found = spaces_used_.find(space);
+  return found == spaces_used_.end()
+           ? 0
+           : found->second - (space == "default" ? 1 : 0);
+}
+
+std::vector<kind_count> object_table::kind_counts() const {
+  std::vector<kind_count> made;
+  for (const auto* kind : kinds())
+    if (auto found = kinds_.find(kind); found != kinds_.end())
+      made.push_back(found->second);
   return made;
 }
 

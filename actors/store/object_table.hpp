@@ -16,6 +16,7 @@
 #include "actors/kind/kind.hpp"
 #include "actors/object/stored_object.hpp"
 #include "actors/protocol/objects.hpp"
+#include "actors/protocol/stats.hpp"
 #include "actors/store/log_part.hpp"
 #include "storage/model/error.hpp"
 
@@ -38,6 +39,7 @@ struct table_row {
   object_ptr object;
   bool deleting = false; ///< It has a deletionTimestamp.
   bool implied = false;  ///< A namespace that is in use, but was never created.
+  bool not_ready = false; ///< Its condition `Ready` is False or Unknown.
   std::unique_ptr<const log_part> log; ///< Null if the object is not a log.
 };
 
@@ -92,6 +94,10 @@ public:
   /// Returns the keys of the objects that this one owns.
   std::vector<std::string> owned_by(std::string_view uid) const;
 
+  /// Returns the number of objects in a namespace: of one kind, or of all.
+  size_t count(const resource_kind* kind, std::string_view space) const;
+  /// Returns the numbers of each kind that has had objects.
+  std::vector<kind_count> kind_counts() const;
   /// Whether there is any object in this namespace.
   bool is_used(std::string_view space) const {
     return spaces_used_.contains(space);
@@ -110,6 +116,7 @@ private:
   table_row set(const std::string& key, table_row row, uint64_t version);
   void leave(const stored_object& x);
   void count_space(const stored_object& x, bool came, uint64_t version);
+  void count_kind(const table_row& row, int step);
   void imply_space(std::string_view name, uint64_t version);
   void remember(object_change x);
 
@@ -118,6 +125,8 @@ private:
   /// Pairs of an owner's uid, and the key of an object that it owns.
   index owned_;
   std::map<std::string, size_t, std::less<>> spaces_used_;
+  std::map<std::string, size_t> counts_; ///< By the start of their keys.
+  std::map<const resource_kind*, kind_count> kinds_;
   std::deque<object_change> changes_;
   size_t changes_bytes_ = 0;
   uint64_t forgotten_ = 0; ///< Changes up to this version are forgotten.

@@ -61,8 +61,10 @@ std::map<std::string, rule_list> make_built_in_roles() {
   for (const auto* kind : actors::kinds()) {
     if (!kind->is_namespaced && kind != &actors::namespace_kind)
       continue;
-    // These reach beyond a namespace, so the roles may only read them.
-    auto is_kept = !kind->is_namespaced || kind->name == "ContainerSource"
+    // These reach beyond a namespace or limit it, so the roles may only read
+    // them.
+    auto is_kept = !kind->is_namespaced || kind == &actors::resource_quota_kind
+                   || kind->name == "ContainerSource"
                    || kind->name == "FileSource";
     made["admin"].push_back(rule_for(*kind, is_kept ? read : write));
     if (kind->group == actors::role_kind.group)

@@ -138,6 +138,16 @@ result<json::value> read_time(std::string_view bytes) {
   return json::value(format_time(seconds * 1'000));
 }
 
+/// `{1 text}`
+result<json::value> read_quantity(std::string_view bytes) {
+  wire_field text;
+  wire_reader in{bytes};
+  for (wire_field x; in.next(x);)
+    if (x.number == 1)
+      text = x;
+  return in.is_damaged() ? damaged() : read_text(text);
+}
+
 /// `{1 is it a text?, 2 number, 3 text}`
 result<json::value> read_number_or_text(std::string_view bytes) {
   bool is_text = false;
@@ -176,6 +186,7 @@ result<json::value> read_value(const wire_field& x, const schema& type,
   case value_type::text:
     return type.format == "byte"        ? json::value(to_base64(x.bytes))
            : type.format == "date-time" ? read_time(x.bytes)
+           : type.format == "quantity"  ? read_quantity(x.bytes)
                                         : read_text(x);
   case value_type::number_or_text:
     return read_number_or_text(x.bytes);

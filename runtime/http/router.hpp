@@ -29,8 +29,9 @@ enum class route_kinds : uint8_t {
 
 /// Who reaches the handler of a route, on a node that checks its callers.
 enum class route_audience : uint8_t {
-  allowed,    ///< Callers with a role that allows the request.
-  identified, ///< Any known caller. The handler checks further rights.
+  allowed,            ///< Callers with a role that allows the request.
+  identified,         ///< Any known caller. The handler checks further rights.
+  identified_readers, ///< The same for GET, and else as `allowed`.
   everybody,
 };
 
@@ -68,15 +69,24 @@ constexpr http_route for_identified(http_route x) {
   return x;
 }
 
+constexpr http_route for_identified_readers(http_route x) {
+  x.open_to = route_audience::identified_readers;
+  return x;
+}
+
 constexpr http_route for_everybody(http_route x) {
   x.open_to = route_audience::everybody;
   return x;
 }
 
-/// Open to everybody, and answered even before the node serves.
-constexpr http_route for_probes(http_route x) {
+/// Answered even before the node serves.
+constexpr http_route from_the_start(http_route x) {
   x.always = true;
-  return for_everybody(x);
+  return x;
+}
+
+constexpr http_route for_probes(http_route x) {
+  return for_everybody(from_the_start(x));
 }
 
 /// Events are published here. Metrics count such requests by channel.

@@ -29,6 +29,8 @@ access::action http_session::action_of_request() {
       for (const auto& given : *all)
         follows |= given.name == "watch" && is_true(given.value);
     made.verb = !reads ? "create" : follows ? "watch" : "get";
+  } else if (x.subresource == "seek" && !reads) {
+    made.verb = "create"; // Also to drop failed events.
   } else if (x.subresource == "events") {
     auto follows = reads && (wants_websocket() || is_event_source());
     made = access::on_events(follows ? "watch" : made.verb, x.key);
@@ -57,6 +59,10 @@ result<void> http_session::identify() {
 }
 
 task<> http_session::handle_unidentified(failure why) {
+  // Without a leader a node cannot learn the roles, and Prometheus must see
+  // that.
+  if (why == ec::not_leader && request().path == "/metrics")
+    co_return co_await answer_uncached(metrics_media_type, render_not_ready());
   auto* updater = worker_.shared().updater;
   if (why.field == access::unknown_key) {
     auto has_news = co_await updater->issuers().await_news();
@@ -73,7 +79,9 @@ result<void> http_session::authorize() {
   if (auto ok = caller_->count(action_, 0); !ok)
     return ok;
   is_admitted_ = true;
-  if (routed_.row->open_to == route_audience::identified
+  auto audience = routed_.row->open_to;
+  if (audience == route_audience::identified
+      || (audience == route_audience::identified_readers && method() == "GET")
       || !routed_.is_allowed) {
     const auto& who = caller_->who();
     if (caller_->is_checked() && who.is_anonymous()

@@ -44,6 +44,8 @@ struct gateway_options {
   std::string data_dir;       ///< For keys and the audit log.
   proxy_config proxy;         ///< For deliveries.
   bool counts_seconds = true; ///< False: `gateway::pass_second` does.
+  uint32_t shards = 0; ///< As configured, for the metrics before it serves.
+  certificate_ends cluster_certificates;
   std::shared_ptr<actors::node_stats> stats; ///< Not null.
   std::function<int64_t()> wall_ms;          ///< ms since 1970 UTC.
   std::function<int64_t()> mono_us;          ///< A clock that never goes back.

@@ -201,6 +201,7 @@ void node::spawn_controller() {
   wiring.supervisor = supervisor_;
   wiring.directory = directory_;
   wiring.map = map_;
+  wiring.stats = stats_;
   wiring.forwarding = forwarding;
   wiring.services = settings_.services;
   wiring.engines = engines_;

@@ -9,80 +9,28 @@
 #include <fstream>
 #include <sstream>
 
+#include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "actors/protocol/partition.hpp"
+#include "runtime/observe/metrics_page.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/raft/server_id.hpp"
 
 namespace eventd::runtime {
 
 namespace {
 
-using actors::channel_status;
-using actors::histogram;
-using actors::subscription_status;
+constexpr std::string_view ready_help = "1 while /readyz answers 200.";
 
-constexpr std::string_view other_channels = "other";
-
-/// Microseconds as seconds without a binary fraction's tail: 2500 is "0.0025".
-std::string seconds(uint64_t us) {
-  auto text = std::to_string(us / 1'000'000);
-  auto fraction = std::to_string(1'000'000 + us % 1'000'000).substr(1);
-  while (!fraction.empty() && fraction.back() == '0')
-    fraction.pop_back();
-  return fraction.empty() ? text : text + '.' + fraction;
+std::string numbered(const std::string& label, uint64_t number) {
+  return label + "=\"" + std::to_string(number) + '"';
 }
-
-/// Writes families one after the other.
-class page {
-public:
-  void family(std::string_view name, std::string_view type,
-              std::string_view help) {
-    out_.append("# HELP ").append(name).append(" ").append(help);
-    out_.append("\n# TYPE ").append(name).append(" ").append(type);
-    out_ += '\n';
-  }
-
-  void sample(std::string_view name, std::string_view labels,
-              const std::string& value) {
-    out_ += name;
-    if (!labels.empty())
-      out_.append("{").append(labels).append("}");
-    out_.append(" ").append(value) += '\n';
-  }
-
-  void one(std::string_view name, std::string_view type, std::string_view help,
-           uint64_t value) {
-    family(name, type, help);
-    sample(name, {}, std::to_string(value));
-  }
-
-  void durations(const std::string& name, std::string_view help,
-                 const histogram& x) {
-    family(name, "histogram", help);
-    uint64_t below = 0;
-    for (size_t i = 0; i < histogram::bounds_us.size(); ++i) {
-      below += x.bucket(i);
-      sample(name + "_bucket", "le=\"" + seconds(histogram::bounds_us[i]) + '"',
-             std::to_string(below));
-    }
-    below += x.bucket(histogram::bounds_us.size());
-    sample(name + "_bucket", "le=\"+Inf\"", std::to_string(below));
-    sample(name + "_sum", {}, seconds(x.sum_us()));
-    sample(name + "_count", {}, std::to_string(below));
-  }
-
-  std::string take() { return std::move(out_); }
-
-private:
-  std::string out_;
-};
 
 uint64_t value(const actors::counter& x) {
   return x.load(std::memory_order_relaxed);
 }
 
-void publishes(page& out, const publish_stats& x) {
+void publishes(metrics_page& out, const publish_stats& x) {
   out.family("eventd_publish_total", "counter",
              "Publish requests by channel and HTTP status.");
   for (const auto& [channel, counts] : x.snapshot()) {
@@ -98,7 +46,7 @@ void publishes(page& out, const publish_stats& x) {
                 x.duration);
 }
 
-void requests(page& out, const std::vector<request_stats::entry>& all) {
+void requests(metrics_page& out, const std::vector<request_stats::entry>& all) {
   out.family("eventd_http_requests_total", "counter",
              "Requests that publish nothing, by route, verb and HTTP status.");
   for (const auto& x : all)
@@ -109,7 +57,7 @@ void requests(page& out, const std::vector<request_stats::entry>& all) {
                std::to_string(x.count));
 }
 
-void node_figures(page& out, const actors::node_stats& x) {
+void node_figures(metrics_page& out, const actors::node_stats& x) {
   out.one("eventd_log_fsyncs_total", "counter", "Synced writes of the log.",
           value(x.fsyncs));
   out.durations("eventd_log_fsync_duration_seconds",
@@ -145,7 +93,7 @@ void node_figures(page& out, const actors::node_stats& x) {
           "Events hidden by retention.", value(x.events_trimmed));
 }
 
-void damage_figures(page& out, const actors::node_stats& x) {
+void damage_figures(metrics_page& out, const actors::node_stats& x) {
   out.one("eventd_corrupt_records_total", "counter",
           "Records that failed their check.", value(x.corrupt_records));
   out.one("eventd_mended_records_total", "counter",
@@ -162,102 +110,74 @@ void damage_figures(page& out, const actors::node_stats& x) {
     value(x.damaged_families));
 }
 
-/// One gauge or counter of every item, under its labels.
-template <class T, class Get>
-void gauges(page& out, std::string_view name, std::string_view help,
-            const std::vector<std::pair<std::string, const T*>>& items, Get get,
-            std::string_view type = "gauge") {
-  out.family(name, type, help);
-  for (const auto& [labels, item] : items)
-    out.sample(name, labels, std::to_string(get(*item)));
-}
-
-std::string name_label(const std::string& label, const std::string& space,
-                       std::string_view name) {
-  return label + "=\""
-         + escape_label(space + '/' + std::string{actors::whole_name(name)})
-         + '"';
-}
-
-std::string partition_label(std::string_view name) {
-  auto number = actors::partition_in(name);
-  return number ? ",partition=\"" + std::to_string(*number) + '"' : "";
-}
-
-void channel_figures(page& out, const std::vector<channel_status>& all) {
-  std::vector<std::pair<std::string, const channel_status*>> items;
-  for (const auto& x : all) {
-    if (items.size() >= limits::metric_channels_max)
-      break;
-    items.emplace_back(name_label("channel", x.info.namespace_name, x.info.name)
-                         + partition_label(x.info.name),
-                       &x);
+void health(metrics_page& out, const metrics_input& x) {
+  out.one("eventd_ready", "gauge", ready_help, x.is_ready ? 1 : 0);
+  out.one("eventd_metrics_complete", "gauge",
+          "0 if a part of the node has not answered this scrape in time.",
+          x.is_complete ? 1 : 0);
+  out.family("eventd_node_info", "gauge", "1, with the id of this node.");
+  out.sample("eventd_node_info", numbered("node", x.node), "1");
+  if (x.disk) {
+    out.one("eventd_disk_free_bytes", "gauge",
+            "Free space of the file system with the data directory.",
+            x.disk->free_bytes);
+    out.one("eventd_disk_size_bytes", "gauge", "Size of that file system.",
+            x.disk->size_bytes);
   }
-  gauges(out, "eventd_channel_end_offset", "Offset of the next event.", items,
-         [](const auto& x) { return x.end.value; });
-  gauges(out, "eventd_channel_earliest_offset", "First readable offset.", items,
-         [](const auto& x) { return x.earliest.value; });
-  // Only an engine knows the size of its partitions.
-  std::erase_if(items, [](const auto& x) {
-    return x.second->info.id != actors::whole_id(x.second->info.id);
-  });
-  gauges(out, "eventd_channel_stored_bytes", "Payload bytes readable.", items,
-         [](const auto& x) { return x.bytes; });
+  out.one("eventd_disk_reserve_bytes", "gauge",
+          "The node refuses events while less than this is free.",
+          limits::disk_reserve_bytes);
+  const auto* name = "eventd_certificate_expiry_timestamp_seconds";
+  out.family(name, "gauge",
+             "When the first certificate of a chain or of a list of "
+             "authorities expires.");
+  for (const auto& [use, end_s] : x.certificates)
+    out.sample(name, "certificate=\"" + use + '"', std::to_string(end_s));
+  out.family("eventd_peer_connected", "gauge",
+             "1 while this node has a link to another member.");
+  for (const auto& [node, is_connected] : x.cluster.peers)
+    out.sample("eventd_peer_connected", numbered("peer", node),
+               is_connected ? "1" : "0");
 }
 
-void subscription_figures(page& out,
-                          const std::vector<subscription_status>& all) {
-  std::vector<std::pair<std::string, const subscription_status*>> items;
-  for (const auto& x : all) {
-    if (items.size() >= limits::metric_channels_max)
-      break;
-    items.emplace_back(name_label("subscription", x.namespace_name, x.name)
-                         + ','
-                         + name_label("channel", x.namespace_name, x.channel)
-                         + partition_label(x.name),
-                       &x);
+void shard_figures(metrics_page& out, const metrics_input& x) {
+  const auto& leaders = x.cluster.leaders;
+  auto each = [&](const char* name, const char* help, auto get) {
+    out.family(name, "gauge", help);
+    for (size_t i = 0; i < leaders.size(); ++i)
+      out.sample(name, numbered("shard", i), std::to_string(get(leaders[i])));
+  };
+  each("eventd_shard_has_leader", "1 while this node knows a leader.",
+       [](uint64_t node) { return node != 0 ? 1 : 0; });
+  each("eventd_shard_is_leader", "1 while this node leads the shard.",
+       [&](uint64_t node) { return node == x.node ? 1 : 0; });
+  out.family("eventd_shard_term", "gauge",
+             "The Raft term, which grows with each election.");
+  for (const auto& shard : x.replicas)
+    out.sample("eventd_shard_term", numbered("shard", shard.shard.value),
+               std::to_string(shard.term.value));
+  out.family(
+    "eventd_replica_lag_entries", "gauge",
+    "Committed entries that another node has not confirmed to this leader.");
+  for (const auto& shard : x.replicas) {
+    if (!shard.ready)
+      continue;
+    // A node that is being replaced has two servers.
+    std::map<uint64_t, uint64_t> lags;
+    for (const auto& server : shard.servers) {
+      auto& lag = lags[storage::node_of(server.server)];
+      lag = std::max(lag, shard.commit - std::min(shard.commit, server.match));
+    }
+    lags.erase(x.node);
+    for (const auto& [node, lag] : lags)
+      out.sample("eventd_replica_lag_entries",
+                 numbered("shard", shard.shard.value) + ','
+                   + numbered("peer", node),
+                 std::to_string(lag));
   }
-  gauges(
-    out, "eventd_subscription_lag_events",
-    "Events stored and not yet delivered or given up.", items,
-    [](const auto& x) { return x.end > x.low ? x.end - x.low : uint64_t{0}; });
-  gauges(out, "eventd_subscription_in_flight_events",
-         "Delivery attempts in progress.", items,
-         [](const auto& x) { return x.in_flight; });
-  gauges(out, "eventd_subscription_waiting_events",
-         "Events that wait for another attempt.", items,
-         [](const auto& x) { return x.waiting; });
-  gauges(out, "eventd_subscription_paused", "1 while paused.", items,
-         [](const auto& x) { return x.paused ? 1 : 0; });
-  gauges(
-    out, "eventd_subscription_filter_errors_total",
-    "Events for which its filter failed since it was started.", items,
-    [](const auto& x) { return x.filter_errors; }, "counter");
 }
 
-void source_figures(page& out, const std::vector<actors::source_report>& all) {
-  std::vector<std::pair<std::string, const actors::source_report*>> items;
-  for (const auto& x : all) {
-    if (items.size() >= limits::metric_channels_max)
-      break;
-    items.emplace_back("source=\"" + escape_label(x.name) + "\",kind=\""
-                         + escape_label(x.kind) + '"',
-                       &x);
-  }
-  gauges(out, "eventd_source_up", "1 while it works.", items,
-         [](const auto& x) {
-           return x.standing == actors::source_standing::running ? 1 : 0;
-         });
-  gauges(
-    out, "eventd_source_events_total", "Events sent since it was started.",
-    items, [](const auto& x) { return x.events; }, "counter");
-  gauges(
-    out, "eventd_source_failures_total",
-    "Failures of its origin or its sink since it was started.", items,
-    [](const auto& x) { return x.failures; }, "counter");
-}
-
-void process(page& out, const metrics_input& x) {
+void process(metrics_page& out, const metrics_input& x) {
   out.family("process_cpu_seconds_total", "counter",
              "User and system CPU time.");
   std::array<char, 32> text{};
@@ -302,7 +222,7 @@ publish_stats::of(const std::string& channel) {
   if (auto found = channels_.find(channel); found != channels_.end())
     return found->second;
   auto full = channels_.size() >= limits::metric_channels_max;
-  auto& counts = channels_[full ? std::string{other_channels} : channel];
+  auto& counts = channels_[full ? std::string{other_label} : channel];
   if (!counts)
     counts = std::make_shared<channel_publishes>();
   return counts;
@@ -370,18 +290,32 @@ process_figures read_process_figures() {
   return out;
 }
 
+std::optional<disk_figures> read_disk_figures(const std::string& path) {
+  struct statvfs x {};
+  if (::statvfs(path.c_str(), &x) != 0)
+    return {};
+  return disk_figures{uint64_t{x.f_bavail} * x.f_frsize,
+                      uint64_t{x.f_blocks} * x.f_frsize};
+}
+
+std::string render_not_ready() {
+  metrics_page out;
+  out.one("eventd_ready", "gauge", ready_help, 0);
+  return out.take();
+}
+
 std::string render_metrics(const metrics_input& x) {
-  page out;
+  metrics_page out;
   out.family("eventd_build_info", "gauge", "1, with the version.");
   out.sample("eventd_build_info", "version=\"" + escape_label(x.version) + '"',
              "1");
+  health(out, x);
+  shard_figures(out, x);
   publishes(out, x.publishes);
   requests(out, x.requests);
   node_figures(out, x.stats);
   damage_figures(out, x.stats);
-  channel_figures(out, x.channels);
-  subscription_figures(out, x.subscriptions);
-  source_figures(out, x.sources);
+  write_object_metrics(out, x);
   process(out, x);
   return out.take();
 }

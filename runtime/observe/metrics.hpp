@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -19,6 +20,15 @@
 #include "actors/source/report.hpp"
 
 namespace eventd::runtime {
+
+/// How many of these `/metrics` names on one node; the rest is summed as
+/// "other". With 100 channels, a page stays below 5 000 series.
+inline constexpr size_t metric_subscriptions_max = 250;
+inline constexpr size_t metric_sources_max = 150;
+inline constexpr size_t metric_quotas_max = 150; ///< Each limit is one.
+
+inline constexpr std::string_view metrics_media_type
+  = "text/plain; version=0.0.4; charset=utf-8";
 
 /// Publish requests of one channel, by the status they were answered with.
 /// Threads: any.
@@ -90,6 +100,23 @@ struct process_figures {
 /// Reads /proc/self; what can not be read is zero. Blocking: no disk.
 process_figures read_process_figures();
 
+struct disk_figures {
+  uint64_t free_bytes = 0;
+  uint64_t size_bytes = 0;
+};
+
+/// Asks the file system of a path. Returns nothing if it does not answer.
+std::optional<disk_figures> read_disk_figures(const std::string& path);
+
+/// What a node knows of its cluster without asking anybody.
+struct cluster_figures {
+  std::vector<uint64_t> leaders;  ///< The node for each shard, or 0.
+  std::map<uint64_t, bool> peers; ///< Whether each other member is connected.
+};
+
+/// When certificates expire, in seconds since 1970, by what they are used for.
+using certificate_ends = std::map<std::string, int64_t>;
+
 /// All that one scrape shows.
 struct metrics_input {
   std::string_view version;
@@ -107,10 +134,21 @@ struct metrics_input {
   uint64_t refused_for_all = 0;     ///< Connections: too many in all.
   uint64_t refused_for_address = 0; ///< Too many of one address.
   uint64_t inflight_bytes = 0;
+  uint64_t node = 1;
+  bool is_ready = false;
+  bool is_complete = true; ///< Every actor has answered.
+  cluster_figures cluster = {};
+  std::vector<actors::shard_status> replicas = {}; ///< Those of this node.
+  std::optional<disk_figures> disk = {};
+  certificate_ends certificates = {};
 };
 
 /// The figures in Prometheus' text format 0.0.4. Pure.
 std::string render_metrics(const metrics_input& x);
+
+/// The page for a caller whose rights the node does not know yet. It tells no
+/// more than `/readyz` does.
+std::string render_not_ready();
 
 /// A label's value with backslash, quote and line end escaped.
 std::string escape_label(std::string_view text);

@@ -4,6 +4,7 @@
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
+#include "runtime/observe/expiry.hpp"
 #include "runtime/rest/routes.hpp"
 
 /// Health, metrics and version.
@@ -27,6 +28,39 @@ task<> answer_health(http_session& session, result<void> health) {
   co_await session.answer_uncached("text/plain; charset=utf-8", "ok\n");
 }
 
+/// How long a scrape waits for one actor.
+constexpr uint64_t scrape_patience_s = 2;
+
+/// Asks only actors of this node, so it needs no majority. It stops at the
+/// first that does not answer, which must not hide the other figures.
+task<bool> ask_for_metrics(http_session& session, metrics_input& out) {
+  const auto& wiring = session.worker().shared().wiring;
+  auto ask = [&asks = session.bus().asks()](const auto& whom, auto... what) {
+    return asks.wait_for(scrape_patience_s, whom, what...);
+  };
+  auto channels = co_await ask(wiring.supervisor, actors::atom::chans_v);
+  if (!channels)
+    co_return false;
+  out.channels = std::move(*channels);
+  auto subscriptions = co_await ask(wiring.supervisor, actors::atom::subs_v);
+  if (!subscriptions)
+    co_return false;
+  out.subscriptions = std::move(*subscriptions);
+  for (const auto& replica : wiring.replicas) {
+    auto status = co_await ask(replica, actors::atom::status_v);
+    if (!status)
+      co_return false;
+    out.replicas.push_back(std::move(*status));
+  }
+  auto sources = co_await ask(wiring.sources, actors::atom::sources_v, false);
+  if (!sources)
+    co_return false;
+  for (const auto& text : *sources)
+    if (auto x = actors::decode_source_report(text))
+      out.sources.push_back(std::move(*x));
+  co_return true;
+}
+
 } // namespace
 
 /// A node that can answer is alive.
@@ -46,25 +80,21 @@ task<> handle_started(http_session& session) {
 
 task<> handle_metrics(http_session& session) {
   auto& shared = session.worker().shared();
-  auto& asks = session.bus().asks();
-  metrics_input input{shared.wiring.version, shared.publishes,
-                      *shared.options.stats};
+  metrics_input input{EVENTD_VERSION, shared.publishes, *shared.options.stats};
   input.requests = shared.requests.snapshot();
-  // A supervisor that does not answer must not hide the other figures.
-  auto channels
-    = co_await asks.ask(shared.wiring.supervisor, actors::atom::chans_v);
-  if (channels)
-    input.channels = std::move(*channels);
-  auto subscriptions
-    = co_await asks.ask(shared.wiring.supervisor, actors::atom::subs_v);
-  if (subscriptions)
-    input.subscriptions = std::move(*subscriptions);
-  auto sources
-    = co_await asks.ask(shared.wiring.sources, actors::atom::sources_v, false);
-  if (sources)
-    for (const auto& text : *sources)
-      if (auto x = actors::decode_source_report(text))
-        input.sources.push_back(std::move(*x));
+  input.cluster.leaders.resize(shared.options.shards);
+  if (shared.serving) { // Until then there is nobody to ask.
+    input.version = shared.wiring.version;
+    input.is_complete = co_await ask_for_metrics(session, input);
+    input.is_ready = readiness(shared).has_value();
+    if (shared.wiring.figures)
+      input.cluster = shared.wiring.figures();
+  }
+  input.node = shared.options.node_id;
+  input.disk = read_disk_figures(shared.options.data_dir);
+  input.certificates = shared.options.cluster_certificates;
+  if (auto trusted = shared.authority.now().trusted)
+    add_expiry(input.certificates, trusted->tls.get(), "server", "client-ca");
   input.process = read_process_figures();
   input.connections = shared.connections;
   input.refusals = shared.authority.audit.refusals();
@@ -73,8 +103,7 @@ task<> handle_metrics(http_session& session) {
   input.refused_for_all = shared.clients.refused_for_all();
   input.refused_for_address = shared.clients.refused_for_address();
   input.inflight_bytes = shared.bodies.used();
-  co_await session.answer_uncached("text/plain; version=0.0.4; charset=utf-8",
-                                   render_metrics(input));
+  co_await session.answer_uncached(metrics_media_type, render_metrics(input));
 }
 
 task<> handle_nothing(http_session& session) {

@@ -32,6 +32,8 @@ for (const kubectl of kubectls) {
     (t) => runSteps(t, commands[kubectl], kubectl, startAlone));
   test(`every command of the ${kubectl} kubectl works with three nodes`, soakOnly,
     (t) => runSteps(t, commands[kubectl], kubectl, startThree));
+  test(`the ${kubectl} kubectl creates and describes a quota`,
+    (t) => runSteps(t, read('quota.txt'), kubectl, startAlone));
   // These use few commands, which the first test has shown for both versions.
   const options = kubectl === 'old' ? soakOnly : {};
   test(`the ${kubectl} kubectl applies Knative's manifests`, options,

@@ -13,6 +13,7 @@ namespace eventd::actors {
 extern const resource_kind config_map_kind;
 extern const resource_kind event_kind;
 extern const resource_kind namespace_kind;
+extern const resource_kind resource_quota_kind;
 extern const resource_kind secret_kind;
 extern const resource_kind service_account_kind;
 extern const resource_kind service_kind;
@@ -24,6 +25,9 @@ extern const resource_kind service_kind;
 result<void> admit_entries(const json::object& given,
                            const json::object* current,
                            std::initializer_list<std::string_view> fields);
+
+/// Returns a quantity as text. A manifest may also give it as a number.
+std::string quantity_text(const json::value& x);
 
 /// Returns the number of entries in `data` and `binaryData`, for tables.
 std::string count_entries(const json::object& document);

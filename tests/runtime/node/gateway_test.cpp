@@ -57,13 +57,14 @@ TEST_CASE("a gateway that is held says why it does not serve, and serves later",
     return client.read_answer();
   };
   for (const auto* target :
-       {"/v1/cluster", "/readyz", "/prod/orders?from=earliest", "/metrics"}) {
+       {"/v1/cluster", "/readyz", "/prod/orders?from=earliest"}) {
     INFO(target);
     auto held = ask(target);
     CHECK(held.status == 503);
     CHECK(held.body.find("node 2 was not reached yet") != std::string::npos);
   }
   CHECK(ask("/livez").status == 200);
+  CHECK(ask("/metrics").body.find("\neventd_ready 0\n") != std::string::npos);
   gate->hold("node 3 was not reached yet");
   CHECK(ask("/readyz").body.find("node 3") != std::string::npos);
   runtime::bus_wiring wiring;

@@ -3,6 +3,7 @@
 
 #include "runtime/observe/metrics.hpp"
 
+#include <algorithm>
 #include <set>
 
 #include <catch2/catch_test_macros.hpp>
@@ -164,4 +165,38 @@ TEST_CASE("requests are counted by route, verb and status",
                            "nodes/{name}\",verb=\"delete\",code=";
   CHECK(line(page, name + "\"200\"}").ends_with(" 2"));
   CHECK(line(page, name + "\"409\"}").ends_with(" 1"));
+}
+
+TEST_CASE("a page has fewer than 5 000 series, and names those in trouble",
+          "[observe][metrics]") {
+  publish_stats publishes;
+  actors::node_stats stats;
+  metrics_input input{"1", publishes, stats};
+  input.cluster.leaders.resize(8);
+  for (int i = 0; i < 100; ++i) {
+    auto name = input.channels.emplace_back().info.name = std::to_string(i);
+    for (auto status : channel_publishes::statuses)
+      publishes.of(name)->count(status);
+  }
+  actors::object_stats::counts objects;
+  for (int i = 0; i < 2'000; ++i) {
+    auto name = std::to_string(i);
+    input.subscriptions.emplace_back().name = name;
+    input.sources.emplace_back().name = name;
+    input.sources.back().standing = actors::source_standing::running;
+    objects.quotas.push_back({name, "secrets", 10, 1});
+  }
+  input.subscriptions.back().failures_in_row = 1;
+  input.sources.back().standing = actors::source_standing::failing;
+  objects.quotas.back().used = 9;
+  stats.objects.set(objects);
+  auto page = render_metrics(input);
+  CHECK(std::ranges::count(page, '\n') < 5'000);
+  CHECK(line(page, "eventd_subscription_failures_in_row{subscription=\"/1999\"")
+          .ends_with(" 1"));
+  CHECK(line(page, "eventd_source_up{source=\"1999\"").ends_with(" 0"));
+  CHECK(line(page, "eventd_quota_used{quota=\"1999\"").ends_with(" 9"));
+  CHECK(line(page, "eventd_source_up{source=\"other\"").ends_with(" 1850"));
+  CHECK(
+    line(page, "eventd_metrics_left_out{what=\"sources\"}").ends_with(" 1850"));
 }

@@ -1,0 +1,230 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The metrics whose number depends on what users create.
+
+#include <algorithm>
+#include <bit>
+#include <functional>
+
+#include "actors/protocol/partition.hpp"
+#include "runtime/observe/metrics_page.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// Names the items that need attention most, and sums up the others.
+template <class T>
+class metric_rows {
+public:
+  /// @param rank the items with the highest are named. It should seldom change,
+  ///   because an item that moves makes the sum jump
+  /// @param rest the labels of the sum
+  template <class Rank, class Labels>
+  metric_rows(metrics_page& out, const std::vector<T>& all, size_t most,
+              Rank rank, Labels labels, std::string rest)
+    : out_(out), rest_(std::move(rest)) {
+    for (const auto& x : all)
+      items_.push_back(&x);
+    if (all.size() > most)
+      std::ranges::stable_sort(items_, std::greater{},
+                               [&](const T* x) { return rank(*x); });
+    for (size_t i = 0; i < std::min(all.size(), most); ++i)
+      labels_.push_back(labels(*items_[i]));
+  }
+
+  /// Writes one family. `get` returns a number, or nothing to skip an item.
+  template <class Get>
+  void write(std::string_view name, std::string_view help, Get get) {
+    out_.family(name, name.ends_with("_total") ? "counter" : "gauge", help);
+    uint64_t sum = 0;
+    for (size_t i = 0; i < items_.size(); ++i) {
+      std::optional<uint64_t> number = std::invoke(get, *items_[i]);
+      if (i >= labels_.size())
+        sum += std::min(number.value_or(0), UINT64_MAX - sum);
+      else if (number)
+        out_.sample(name, labels_[i], std::to_string(*number));
+    }
+    if (left_out() > 0)
+      out_.sample(name, rest_, std::to_string(sum));
+  }
+
+  size_t left_out() const { return items_.size() - labels_.size(); }
+
+private:
+  metrics_page& out_;
+  std::string rest_;
+  std::vector<const T*> items_;
+  std::vector<std::string> labels_; ///< Of the first items.
+};
+
+std::string text_label(const std::string& label, std::string_view text) {
+  return label + "=\"" + escape_label(text) + '"';
+}
+
+std::string rest_labels(const std::string& first, const std::string& second) {
+  return text_label(first, other_label) + ',' + text_label(second, other_label);
+}
+
+std::string name_label(const std::string& label, const std::string& space,
+                       std::string_view name) {
+  return text_label(label, space + '/' + std::string{actors::whole_name(name)});
+}
+
+std::string partition_label(std::string_view name) {
+  auto number = actors::partition_in(name);
+  return number ? ',' + text_label("partition", std::to_string(*number)) : "";
+}
+
+size_t channel_metrics(metrics_page& out,
+                       const std::vector<actors::channel_status>& all) {
+  auto rank = [](const auto& x) { return std::bit_width(x.bytes >> 20U); };
+  auto labels = [](const auto& x) {
+    return name_label("channel", x.info.namespace_name, x.info.name)
+           + partition_label(x.info.name);
+  };
+  metric_rows rows{out,  all,    limits::metric_channels_max,
+                   rank, labels, text_label("channel", other_label)};
+  rows.write("eventd_channel_end_offset", "Offset of the next event.",
+             [](const auto& x) { return x.end.value; });
+  rows.write("eventd_channel_earliest_offset", "First readable offset.",
+             [](const auto& x) { return x.earliest.value; });
+  // Only an engine knows the size of its partitions.
+  rows.write("eventd_channel_stored_bytes", "Payload bytes readable.",
+             [](const auto& x) {
+               return x.info.id == actors::whole_id(x.info.id)
+                        ? std::optional{x.bytes}
+                        : std::nullopt;
+             });
+  return rows.left_out();
+}
+
+uint64_t lag_in(const actors::subscription_status& x) {
+  return x.end > x.low ? x.end - x.low : 0;
+}
+
+uint64_t failed_in(const actors::subscription_status& x) {
+  return x.failed + x.failed_lacking;
+}
+
+size_t
+subscription_metrics(metrics_page& out,
+                     const std::vector<actors::subscription_status>& all) {
+  using status = actors::subscription_status;
+  auto rank = [](const status& x) {
+    return std::tuple{
+      x.failures_in_row > 0 || (x.paused && x.paused_reason != "Requested"),
+      std::bit_width(lag_in(x) >> 10U),
+      failed_in(x) + x.skipped + x.filter_errors > 0, x.attempts_failed > 0};
+  };
+  auto labels = [](const status& x) {
+    return name_label("subscription", x.namespace_name, x.name) + ','
+           + name_label("channel", x.namespace_name, x.channel)
+           + partition_label(x.name);
+  };
+  metric_rows rows{out,  all,    metric_subscriptions_max,
+                   rank, labels, rest_labels("subscription", "channel")};
+  rows.write("eventd_subscription_lag_events",
+             "Events stored and not yet delivered or given up.", lag_in);
+  rows.write("eventd_subscription_in_flight_events",
+             "Delivery attempts in progress.", &status::in_flight);
+  rows.write("eventd_subscription_waiting_events",
+             "Events that wait for another attempt.", &status::waiting);
+  rows.write("eventd_subscription_paused", "1 while paused.", &status::paused);
+  rows.write("eventd_subscription_filter_errors_total",
+             "Events for which its filter failed since it was started.",
+             &status::filter_errors);
+  rows.write("eventd_subscription_delivered_total",
+             "Events delivered since it was started.", &status::delivered);
+  rows.write("eventd_subscription_failures_total",
+             "Failed attempts since it was started.", &status::attempts_failed);
+  rows.write("eventd_subscription_failures_in_row",
+             "Failed attempts since the subscriber last took an event.",
+             &status::failures_in_row);
+  rows.write(
+    "eventd_subscription_failed_events",
+    "Events given up or dead-lettered, and neither sent again nor dropped.",
+    failed_in);
+  rows.write("eventd_subscription_skipped_total",
+             "Events that retention removed before they were delivered.",
+             &status::skipped);
+  return rows.left_out();
+}
+
+size_t source_metrics(metrics_page& out,
+                      const std::vector<actors::source_report>& all) {
+  using report = actors::source_report;
+  auto is_up = [](const report& x) {
+    return x.standing == actors::source_standing::running;
+  };
+  auto rank = [&](const report& x) {
+    return std::pair{!is_up(x), x.failures > 0};
+  };
+  auto labels = [](const report& x) {
+    return text_label("source", x.name) + ',' + text_label("kind", x.kind);
+  };
+  metric_rows rows{out,  all,    metric_sources_max,
+                   rank, labels, rest_labels("source", "kind")};
+  rows.write("eventd_source_up", "1 while it works.", is_up);
+  rows.write("eventd_source_events_total", "Events sent since it was started.",
+             &report::events);
+  rows.write("eventd_source_failures_total",
+             "Failures of its origin or its sink since it was started.",
+             &report::failures);
+  return rows.left_out();
+}
+
+size_t quota_metrics(metrics_page& out,
+                     const std::vector<actors::quota_use>& all) {
+  // In tenths of the limit. A limit of 0 only forbids a kind.
+  auto rank
+    = [](const auto& x) { return x.used * 10 / std::max<uint64_t>(x.hard, 1); };
+  auto labels = [](const auto& x) {
+    return text_label("quota", x.quota) + ','
+           + text_label("resource", x.resource);
+  };
+  metric_rows rows{out,  all,    metric_quotas_max,
+                   rank, labels, rest_labels("quota", "resource")};
+  rows.write("eventd_quota_hard",
+             "A limit of a ResourceQuota, in objects or bytes.",
+             &actors::quota_use::hard);
+  rows.write("eventd_quota_used", "How much of that limit is used.",
+             &actors::quota_use::used);
+  return rows.left_out();
+}
+
+void kind_metrics(metrics_page& out,
+                  const std::vector<actors::kind_count>& all) {
+  auto labels = [](const auto& x) {
+    return text_label("group", x.group) + ',' + text_label("kind", x.kind);
+  };
+  metric_rows rows{out,    all, all.size(), [](const auto&) { return 0; },
+                   labels, {}};
+  rows.write("eventd_objects",
+             "Objects in the cluster, as far as this node knows.",
+             &actors::kind_count::all);
+  rows.write("eventd_objects_not_ready",
+             "Objects whose condition Ready is False or Unknown.",
+             &actors::kind_count::not_ready);
+}
+
+} // namespace
+
+void write_object_metrics(metrics_page& out, const metrics_input& x) {
+  auto objects = x.stats.objects.get();
+  kind_metrics(out, objects.kinds);
+  const std::pair<const char*, size_t> left_out[]{
+    {"channels", channel_metrics(out, x.channels)},
+    {"subscriptions", subscription_metrics(out, x.subscriptions)},
+    {"sources", source_metrics(out, x.sources)},
+    {"quotas", quota_metrics(out, objects.quotas)}};
+  out.family("eventd_metrics_left_out", "gauge",
+             "How many have no series of their own, and are summed as other.");
+  for (const auto& [what, count] : left_out)
+    out.sample("eventd_metrics_left_out", text_label("what", what),
+               std::to_string(count));
+}
+
+} // namespace eventd::runtime

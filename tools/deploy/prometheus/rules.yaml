@@ -1,0 +1,170 @@
+# Copyright 2026 The eventd authors.
+# SPDX-License-Identifier: Apache-2.0
+#
+# Alerts for eventd. Only EventdDown needs the job to be called "eventd". Give
+# each cluster a job of its own, because the rules combine the nodes of a job.
+groups:
+- name: eventd
+  rules:
+  - alert: EventdDown
+    expr: up{job="eventd"} == 0
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: >-
+        Prometheus cannot scrape {{ $labels.instance }}. Check that eventd runs,
+        and that the token of Prometheus is valid.
+  - alert: EventdNoLeader
+    expr: count by (job) (max by (job, shard) (eventd_shard_has_leader) == 0)
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: >-
+        Shards have no leader, so their channels take no events. Start the
+        missing nodes or repair the network, until a majority is connected.
+  - alert: EventdNotReady
+    expr: eventd_ready == 0
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: >-
+        {{ $labels.instance }} refuses events. Its /readyz says why.
+  - alert: EventdPeerUnreachable
+    expr: min by (job, peer) (eventd_peer_connected) == 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        A node has no link to node {{ $labels.peer }}. Start it or repair the
+        network, before another failure costs the majority.
+  - alert: EventdReplicaBehind
+    expr: max by (job, peer) (eventd_replica_lag_entries) > 10000
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        Node {{ $labels.peer }} is far behind its leaders. Check its disk and
+        its network.
+  - alert: EventdFrequentElections
+    expr: max by (job) (changes(eventd_shard_term[15m])) > 6
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        Leaders keep changing. Look for a slow disk or network, or raise
+        --election-timeout-ms.
+  - alert: EventdDiskLow
+    expr: >-
+      (eventd_disk_free_bytes - eventd_disk_reserve_bytes)
+      / eventd_disk_size_bytes < 0.1
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        Less than a tenth of the disk of {{ $labels.instance }} is left. Lower
+        the retention of the largest channels, or enlarge the disk.
+  - alert: EventdDiskFillsUp
+    expr: >-
+      predict_linear(eventd_disk_free_bytes[1h], 4 * 3600)
+      < eventd_disk_reserve_bytes
+      and eventd_disk_free_bytes / eventd_disk_size_bytes < 0.4
+    for: 15m
+    labels: {severity: critical}
+    annotations:
+      summary: >-
+        The disk of {{ $labels.instance }} will be full within 4 hours. Find the
+        channel that grows, and give its namespace a quota.
+  - alert: EventdDiskDamaged
+    expr: eventd_corrupt_records_total > 0 or eventd_damaged_families > 0
+    labels: {severity: critical}
+    annotations:
+      summary: >-
+        The disk of {{ $labels.instance }} has returned wrong data. Read the log
+        of eventd, and replace the disk.
+  - alert: EventdCertificateExpires
+    expr: eventd_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        The {{ $labels.certificate }} certificate of {{ $labels.instance }}
+        expires within 14 days, or has expired. Replace it.
+  - alert: EventdPublishesFail
+    expr: >-
+      sum by (job) (rate(eventd_publish_total{code=~"5.."}[5m]))
+      / sum by (job) (rate(eventd_publish_total[5m])) > 0.05
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        More than 5 % of all publishes fail. Look at their status: 503 means no
+        leader, and 507 a full disk or quota.
+  - alert: EventdSubscriptionFailing
+    expr: sum by (job, subscription) (eventd_subscription_failures_in_row) >= 3
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        The subscriber of {{ $labels.subscription }} takes no events. Its status
+        has the last error. Repair the subscriber.
+  - alert: EventdFailedEvents
+    expr: sum by (job, subscription) (eventd_subscription_failed_events) > 0
+    for: 15m
+    labels: {severity: info}
+    annotations:
+      summary: >-
+        {{ $labels.subscription }} has events that were not delivered. List them
+        with eventctl failed list, and retry or drop them.
+  - alert: EventdSubscriptionBehind
+    expr: >-
+      sum by (job, subscription) (eventd_subscription_lag_events) > 1000
+      and sum by (job, subscription)
+      (deriv(eventd_subscription_lag_events[10m])) >= 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        {{ $labels.subscription }} is behind, and does not catch up. Check
+        whether it is paused, and whether its subscriber is too slow.
+  - alert: EventdEventsSkipped
+    expr: >-
+      sum by (job, subscription)
+      (increase(eventd_subscription_skipped_total[15m])) > 0
+    labels: {severity: critical}
+    annotations:
+      summary: >-
+        Retention has removed events before {{ $labels.subscription }} delivered
+        them. Raise the retention, or repair the subscriber.
+  - alert: EventdSourceDown
+    expr: min by (job, source, kind) (eventd_source_up) == 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        The {{ $labels.kind }} {{ $labels.source }} does not work. Its status
+        says why.
+  - alert: EventdObjectsNotReady
+    expr: max by (job, kind) (eventd_objects_not_ready) > 0
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        A {{ $labels.kind }} is not ready. kubectl get {{ $labels.kind }} -A
+        shows which, and why.
+  - alert: EventdQuotaNearlyUsed
+    expr: >-
+      max by (job, quota, resource)
+      (eventd_quota_used / (eventd_quota_hard > 0)) >= 0.9
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        {{ $labels.quota }} has less than a tenth of {{ $labels.resource }}
+        left. Make room in the namespace, or raise the quota.
+  - alert: EventdActorRestarted
+    expr: increase(eventd_actor_restarts_total[15m]) > 0
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        A part of eventd on {{ $labels.instance }} has crashed and was started
+        again. That is a bug: report it with the log.

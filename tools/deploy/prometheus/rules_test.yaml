@@ -1,0 +1,263 @@
+# Copyright 2026 The eventd authors.
+# SPDX-License-Identifier: Apache-2.0
+#
+# For `promtool test rules`. Each case has a series that fires its alert, and
+# one that does not.
+rule_files: [rules.yaml]
+tests:
+- interval: 1m
+  input_series:
+  - {series: 'up{job="eventd",instance="a"}', values: 0x40}
+  - {series: 'up{job="eventd",instance="b"}', values: 1x40}
+  alert_rule_test:
+  - alertname: EventdDown
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: critical, job: eventd, instance: a}
+      exp_annotations:
+        summary: >-
+          Prometheus cannot scrape a. Check that eventd runs, and that the token
+          of Prometheus is valid.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_shard_has_leader{job="eventd",instance="a",shard="0"}', values: 0x40}
+  - {series: 'eventd_shard_has_leader{job="fine",instance="a",shard="0"}', values: 0x40}
+  - {series: 'eventd_shard_has_leader{job="fine",instance="b",shard="0"}', values: 1x40}
+  alert_rule_test:
+  - alertname: EventdNoLeader
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: critical, job: eventd}
+      exp_annotations:
+        summary: >-
+          Shards have no leader, so their channels take no events. Start the
+          missing nodes or repair the network, until a majority is connected.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_ready{job="eventd",instance="a"}', values: 0x40}
+  - {series: 'eventd_ready{job="eventd",instance="b"}', values: 1x28 0x11}
+  alert_rule_test:
+  - alertname: EventdNotReady
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: critical, job: eventd, instance: a}
+      exp_annotations:
+        summary: >-
+          a refuses events. Its /readyz says why.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_peer_connected{job="eventd",instance="a",peer="2"}', values: 0x40}
+  - {series: 'eventd_peer_connected{job="eventd",instance="a",peer="3"}', values: 1x40}
+  alert_rule_test:
+  - alertname: EventdPeerUnreachable
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, peer: "2"}
+      exp_annotations:
+        summary: >-
+          A node has no link to node 2. Start it or repair the network, before
+          another failure costs the majority.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_replica_lag_entries{job="eventd",instance="a",peer="2"}', values: 20000x40}
+  - {series: 'eventd_replica_lag_entries{job="eventd",instance="a",peer="3"}', values: 50x40}
+  alert_rule_test:
+  - alertname: EventdReplicaBehind
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, peer: "2"}
+      exp_annotations:
+        summary: >-
+          Node 2 is far behind its leaders. Check its disk and its network.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_shard_term{job="eventd",instance="a"}', values: 1+1x40}
+  - {series: 'eventd_shard_term{job="fine",instance="a"}', values: 1x20 2x19}
+  alert_rule_test:
+  - alertname: EventdFrequentElections
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd}
+      exp_annotations:
+        summary: >-
+          Leaders keep changing. Look for a slow disk or network, or raise
+          --election-timeout-ms.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_disk_free_bytes{job="eventd",instance="a"}', values: 10x40}
+  - {series: 'eventd_disk_reserve_bytes{job="eventd",instance="a"}', values: 1x40}
+  - {series: 'eventd_disk_size_bytes{job="eventd",instance="a"}', values: 100x40}
+  - {series: 'eventd_disk_free_bytes{job="eventd",instance="b"}', values: 12x40}
+  - {series: 'eventd_disk_reserve_bytes{job="eventd",instance="b"}', values: 1x40}
+  - {series: 'eventd_disk_size_bytes{job="eventd",instance="b"}', values: 100x40}
+  alert_rule_test:
+  - alertname: EventdDiskLow
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, instance: a}
+      exp_annotations:
+        summary: >-
+          Less than a tenth of the disk of a is left. Lower the retention of the
+          largest channels, or enlarge the disk.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_disk_free_bytes{job="eventd",instance="a"}', values: 300-2x40}
+  - {series: 'eventd_disk_reserve_bytes{job="eventd",instance="a"}', values: 1x40}
+  - {series: 'eventd_disk_size_bytes{job="eventd",instance="a"}', values: 1000x40}
+  - {series: 'eventd_disk_free_bytes{job="eventd",instance="b"}', values: 300x40}
+  - {series: 'eventd_disk_reserve_bytes{job="eventd",instance="b"}', values: 1x40}
+  - {series: 'eventd_disk_size_bytes{job="eventd",instance="b"}', values: 1000x40}
+  alert_rule_test:
+  - alertname: EventdDiskFillsUp
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: critical, job: eventd, instance: a}
+      exp_annotations:
+        summary: >-
+          The disk of a will be full within 4 hours. Find the channel that
+          grows, and give its namespace a quota.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_corrupt_records_total{job="eventd",instance="a"}', values: 0x20 1x19}
+  - {series: 'eventd_corrupt_records_total{job="eventd",instance="b"}', values: 0x40}
+  alert_rule_test:
+  - alertname: EventdDiskDamaged
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: critical, job: eventd, instance: a}
+      exp_annotations:
+        summary: >-
+          The disk of a has returned wrong data. Read the log of eventd, and
+          replace the disk.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_certificate_expiry_timestamp_seconds{job="eventd",instance="a",certificate="server"}', values: 864000x40}
+  - {series: 'eventd_certificate_expiry_timestamp_seconds{job="eventd",instance="a",certificate="cluster"}', values: 8640000x40}
+  alert_rule_test:
+  - alertname: EventdCertificateExpires
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, instance: a, certificate: server}
+      exp_annotations:
+        summary: >-
+          The server certificate of a expires within 14 days, or has expired.
+          Replace it.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_publish_total{job="eventd",instance="a",code="507"}', values: 0+10x40}
+  - {series: 'eventd_publish_total{job="eventd",instance="a",code="202"}', values: 0+90x40}
+  - {series: 'eventd_publish_total{job="fine",instance="a",code="400"}', values: 0+90x40}
+  alert_rule_test:
+  - alertname: EventdPublishesFail
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd}
+      exp_annotations:
+        summary: >-
+          More than 5 % of all publishes fail. Look at their status: 503 means
+          no leader, and 507 a full disk or quota.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_subscription_failures_in_row{job="eventd",instance="a",subscription="shop/bad"}', values: 0+1x40}
+  - {series: 'eventd_subscription_failures_in_row{job="eventd",instance="a",subscription="shop/good"}', values: 0x27 5 5 0x10}
+  alert_rule_test:
+  - alertname: EventdSubscriptionFailing
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, subscription: shop/bad}
+      exp_annotations:
+        summary: >-
+          The subscriber of shop/bad takes no events. Its status has the last
+          error. Repair the subscriber.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_subscription_failed_events{job="eventd",instance="a",subscription="shop/bad"}', values: 2x40}
+  - {series: 'eventd_subscription_failed_events{job="eventd",instance="a",subscription="shop/good"}', values: 0x40}
+  alert_rule_test:
+  - alertname: EventdFailedEvents
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: info, job: eventd, subscription: shop/bad}
+      exp_annotations:
+        summary: >-
+          shop/bad has events that were not delivered. List them with eventctl
+          failed list, and retry or drop them.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_subscription_lag_events{job="eventd",instance="a",subscription="shop/bad"}', values: 2000+10x40}
+  - {series: 'eventd_subscription_lag_events{job="eventd",instance="a",subscription="shop/good"}', values: 9000-10x40}
+  alert_rule_test:
+  - alertname: EventdSubscriptionBehind
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, subscription: shop/bad}
+      exp_annotations:
+        summary: >-
+          shop/bad is behind, and does not catch up. Check whether it is paused,
+          and whether its subscriber is too slow.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_subscription_skipped_total{job="eventd",instance="a",subscription="shop/bad"}', values: 0x25 7x14}
+  - {series: 'eventd_subscription_skipped_total{job="eventd",instance="a",subscription="shop/good"}', values: 7x40}
+  alert_rule_test:
+  - alertname: EventdEventsSkipped
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: critical, job: eventd, subscription: shop/bad}
+      exp_annotations:
+        summary: >-
+          Retention has removed events before shop/bad delivered them. Raise the
+          retention, or repair the subscriber.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_source_up{job="eventd",instance="a",source="shop/bad",kind="PingSource"}', values: 0x40}
+  - {series: 'eventd_source_up{job="eventd",instance="a",source="shop/good",kind="PingSource"}', values: 1x40}
+  alert_rule_test:
+  - alertname: EventdSourceDown
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, source: shop/bad, kind: PingSource}
+      exp_annotations:
+        summary: >-
+          The PingSource shop/bad does not work. Its status says why.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_objects_not_ready{job="eventd",instance="a",kind="KafkaChannel"}', values: 1x40}
+  - {series: 'eventd_objects_not_ready{job="eventd",instance="a",kind="Broker"}', values: 0x40}
+  alert_rule_test:
+  - alertname: EventdObjectsNotReady
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, kind: KafkaChannel}
+      exp_annotations:
+        summary: >-
+          A KafkaChannel is not ready. kubectl get KafkaChannel -A shows which,
+          and why.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_quota_used{job="eventd",instance="a",quota="shop/q",resource="secrets"}', values: 9x40}
+  - {series: 'eventd_quota_hard{job="eventd",instance="a",quota="shop/q",resource="secrets"}', values: 10x40}
+  - {series: 'eventd_quota_used{job="eventd",instance="a",quota="shop/q",resource="services"}', values: 1x40}
+  - {series: 'eventd_quota_hard{job="eventd",instance="a",quota="shop/q",resource="services"}', values: 0x40}
+  alert_rule_test:
+  - alertname: EventdQuotaNearlyUsed
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, quota: shop/q, resource: secrets}
+      exp_annotations:
+        summary: >-
+          shop/q has less than a tenth of secrets left. Make room in the
+          namespace, or raise the quota.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_actor_restarts_total{job="eventd",instance="a"}', values: 0x25 1x14}
+  - {series: 'eventd_actor_restarts_total{job="eventd",instance="b"}', values: 0x40}
+  alert_rule_test:
+  - alertname: EventdActorRestarted
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, instance: a}
+      exp_annotations:
+        summary: >-
+          A part of eventd on a has crashed and was started again. That is a
+          bug: report it with the log.
