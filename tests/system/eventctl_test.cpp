@@ -55,9 +55,6 @@ TEST_CASE("a watch shows each change, also after a restart",
   CHECK(watch.wait_for_line("ADDED " + kind + "second"));
   node.kill();
   node.start();
-  // A watch that was behind lists again, and a list does not show deletions.
-  node.create_channel("default/third");
-  CHECK(watch.wait_for_line("ADDED " + kind + "third"));
   CHECK(eventctl(node, {"delete", "channel", "first"}).code == 0);
   CHECK(watch.wait_for_line("DELETED " + kind + "first"));
   watch.signal(SIGINT);

@@ -4,6 +4,7 @@
 #include "tools/eventctl/watch.hpp"
 
 #include <iostream>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -97,6 +98,33 @@ private:
   std::vector<size_t> widths_;
 };
 
+/// Objects as the server last sent them, by namespace, name and uid. So an
+/// object that was deleted and created again counts as another one.
+using object_texts = std::map<std::string, std::string>;
+
+/// Takes a list, a Table or one object apart. A row becomes a Table of its own.
+object_texts texts_of(const json::value& x) {
+  object_texts out;
+  auto add = [&out](const json::value& object, const json::value& whole) {
+    std::string key;
+    for (auto part : {"namespace", "name", "uid"})
+      key += text_at(object, {"metadata", part}) + ' ';
+    out[key] = json::serialize(whole);
+  };
+  if (text_at(x, {"kind"}) == "Table") {
+    for (const auto& row : array_at(x, {"rows"}))
+      if (auto object = find_at(row, {"object"}))
+        add(*object,
+            json::object{{"kind", "Table"}, {"rows", json::array(1, row)}});
+  } else if (find_at(x, {"items"}) != nullptr) {
+    for (const auto& object : array_at(x, {"items"}))
+      add(object, object);
+  } else {
+    add(x, x);
+  }
+  return out;
+}
+
 /// Lists the objects, and then follows their changes.
 class watcher {
 public:
@@ -124,6 +152,11 @@ private:
     auto found = fetch_all(stream_.client(), what_);
     if (!found)
       return found.error();
+    auto before = std::exchange(known_, texts_of(*found));
+    for (const auto& [key, text] : before)
+      if (!known_.contains(key))
+        if (auto gone = parse_answer(text))
+          printer_.print("DELETED", *gone);
     printer_.print("ADDED", *found);
     version_ = text_at(*found, {"metadata", "resourceVersion"});
     has_listed_ = true;
@@ -172,11 +205,21 @@ private:
         static_cast<unsigned>(
           parse_number(text_at(*object, {"code"})).value_or(0)),
         json::serialize(*object));
-    if (type != "BOOKMARK")
+    if (type != "BOOKMARK") {
       printer_.print(type, *object);
+      remember(type, *object);
+    }
     if (auto version = version_of(*object); !version.empty())
       version_ = version;
     return {};
+  }
+
+  void remember(const std::string& type, const json::value& object) {
+    for (auto& [key, text] : texts_of(object))
+      if (type == "DELETED")
+        known_.erase(key);
+      else
+        known_[key] = std::move(text);
   }
 
   /// Starts over with a new list if the server no longer has the changes.
@@ -194,6 +237,7 @@ private:
   listing what_;
   change_printer printer_;
   std::string version_; ///< Where the watch continues. If empty, list first.
+  object_texts known_;  ///< A new list shows which of these have been deleted.
   bool has_listed_ = false;
   tools::retry again_;
 };

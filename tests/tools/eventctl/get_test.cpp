@@ -179,8 +179,8 @@ TEST_CASE("a watch prints the list, then each change, and lists again when "
   CHECK(x.code == exit_code::refused);
   const std::string kind = "channel.messaging.knative.dev/";
   CHECK(x.out
-        == "ADDED " + kind + "orders\nADDED " + kind + "new\nADDED " + kind
-             + "orders\nDELETED " + kind + "orders\n");
+        == "ADDED " + kind + "orders\nADDED " + kind + "new\nDELETED " + kind
+             + "new\nADDED " + kind + "orders\nDELETED " + kind + "orders\n");
   auto seen = server.seen();
   REQUIRE(seen.size() == 9);
   auto is_after = [&](size_t i, const std::string& version) {
