@@ -22,6 +22,8 @@ result<tools::url> server_of(const plan_flags& x) {
   auto server = tools::choose_server(x.server);
   if (!server)
     return server.error();
+  if (server->address.nodes)
+    return failure{ec::invalid_config, "--server: measure one node at a time"};
   return server->address;
 }
 

@@ -17,6 +17,7 @@
 namespace eventd::tools {
 
 class credentials;
+class node_list;
 
 /// An http or https URL taken apart.
 struct url {
@@ -31,6 +32,9 @@ struct url {
   /// Stands before the path of each request, if a proxy has the server below a
   /// path: "/bus".
   std::string prefix = {};
+  /// All nodes that the user has named, of which this is the first. An
+  /// `http_client` chooses among them. Null if there is only one.
+  std::shared_ptr<node_list> nodes = {};
 
   std::string origin() const {
     return (is_tls ? "https://" : "http://") + authority;

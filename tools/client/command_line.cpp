@@ -83,6 +83,10 @@ option option::one_at_a_time() const {
   return option{parser_->allow_extra_args(false)};
 }
 
+option option::joined() const {
+  return option{parser_->join(',')};
+}
+
 option option::in_seconds() const {
   return option{parser_->transform(CLI::AsNumberWithUnit(
     std::map<std::string, int64_t>{{"s", 1}, {"m", 60}}))};
@@ -120,6 +124,11 @@ option command::add_option(const std::string& name, variable value,
 }
 
 option command::add_flag(const std::string& name, bool& value,
+                         const std::string& about) const {
+  return option{parser_->add_flag(name, value, about)};
+}
+
+option command::add_flag(const std::string& name, std::string& value,
                          const std::string& about) const {
   return option{parser_->add_flag(name, value, about)};
 }

@@ -36,6 +36,8 @@ public:
   option excludes(const std::string& other) const;
   /// A list then gets one value each time that the option is given.
   option one_at_a_time() const;
+  /// Joins the values with commas if the option is given several times.
+  option joined() const;
   /// Takes "30s" and "2m" as well as a plain number of seconds.
   option in_seconds() const;
   option one_of(const std::vector<std::string>& words) const;
@@ -65,6 +67,10 @@ public:
   option add_option(const std::string& name, variable value,
                     const std::string& about) const;
   option add_flag(const std::string& name, bool& value,
+                  const std::string& about) const;
+  /// A flag that may have a value, as in "--dry-run{client}": `--dry-run` alone
+  /// then stands for `--dry-run=client`.
+  option add_flag(const std::string& name, std::string& value,
                   const std::string& about) const;
 
   /// Adds a group of options, of which exactly one must be given.

@@ -5,7 +5,10 @@
 
 #include <algorithm>
 #include <exception>
+#include <iostream>
 #include <optional>
+#include <set>
+#include <thread>
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
@@ -19,6 +22,7 @@
 #include "runtime/net/request_head.hpp"
 #include "storage/model/ascii.hpp"
 #include "tools/client/credentials.hpp"
+#include "tools/client/node_list.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/client/server_link.hpp"
 
@@ -30,11 +34,16 @@ namespace net = boost::asio;
 namespace beast = boost::beast;
 namespace http = beast::http;
 using boost::system::error_code;
+using std::chrono::steady_clock;
 
 /// An answer that is read whole. Past it: `ec::payload_too_large`.
 constexpr size_t answer_body_bytes_max = size_t{64} << 20;
 constexpr size_t read_buffer_bytes = size_t{64} << 10;
 constexpr std::chrono::milliseconds stop_poll{100};
+/// How long a request goes from node to node. An election takes less.
+constexpr std::chrono::seconds failover_time{10};
+/// A node may lose its cluster and still answer, so a client chooses again.
+constexpr std::chrono::seconds choice_kept{10};
 
 result<std::string> request_text(const http_request& what, const url& to) {
   std::string text;
@@ -59,9 +68,15 @@ bool peer_closed(const error_code& x) {
          || x == net::error::broken_pipe || x == net::error::eof;
 }
 
+bool is_sent_once(const http_request& what, const url& to) {
+  return what.is_once
+         || (to.nodes && !what.is_repeatable && what.method != "GET");
+}
+
 /// What a failure means once the request may have arrived.
-failure after_sending(const http_request& what, const failure& why) {
-  if (!what.is_once)
+failure after_sending(const http_request& what, const url& to,
+                      const failure& why) {
+  if (!is_sent_once(what, to))
     return why;
   return {ec::outcome_unknown,
           why.detail + "; the request may have been carried out"};
@@ -84,11 +99,33 @@ struct http_client::connection {
   server_link stream{context.get_executor(), to};
   beast::flat_buffer buffer;
   std::optional<parser_type> parser;
+  std::optional<size_t> node; ///< In `to.nodes`. None if no node answers.
+  steady_clock::time_point chosen_at;
+
+  const url& peer() const { return node ? to.nodes->at(*node) : to; }
+
+  void pass_over() const {
+    if (node)
+      to.nodes->pass_over(*node);
+  }
+
+  result<void> choose_node() {
+    if (!to.nodes)
+      return {};
+    node.reset();
+    auto chosen = to.nodes->choose(options);
+    if (!chosen)
+      return chosen.error();
+    node = *chosen;
+    chosen_at = steady_clock::now();
+    stream.set_address(peer());
+    return {};
+  }
 
   bool stopping() const { return options.stop && options.stop->load(); }
 
   failure explain(const error_code& why) const {
-    auto where = to.base();
+    auto where = peer().base();
     if (stopping())
       return {ec::shutting_down, "interrupted"};
     if (why == beast::error::timeout)
@@ -105,10 +142,17 @@ struct http_client::connection {
     context.restart();
     // Looking up a name blocks, and does not count as the server's time.
     context.poll();
-    auto end = std::chrono::steady_clock::now() + timeout;
+    auto end = steady_clock::now() + timeout;
+    auto check_at = steady_clock::now() + node_list::check_interval;
     while (!done) {
       context.run_one_for(std::min(stop_poll, timeout));
-      if (!done && (stopping() || std::chrono::steady_clock::now() >= end)) {
+      if (!done && node && steady_clock::now() >= check_at) {
+        if (to.nodes->is_lost(*node, options))
+          end = check_at;
+        check_at = steady_clock::now() + node_list::check_interval;
+        context.poll();
+      }
+      if (!done && (stopping() || steady_clock::now() >= end)) {
         stream.close();
         context.run();
         return beast::error::timeout;
@@ -178,13 +222,55 @@ std::string_view http_answer::header(std::string_view name) const {
   return {};
 }
 
-result<http_answer> http_client::open(const http_request& what) {
+result<http_answer> http_client::on_some_node(const http_request& what,
+                                              attempt once) {
   auto& c = *connection_;
-  auto text = request_text(what, c.to);
+  auto end = steady_clock::now() + failover_time;
+  std::set<size_t> tried;
+  for (size_t attempts = 1;; ++attempts) {
+    auto answer = (this->*once)(what);
+    auto has_failed = answer ? answer->status == 503
+                             : answer.error() == ec::unreachable
+                                 || answer.error() == ec::timeout;
+    if (!has_failed || !c.node)
+      return answer;
+    auto node = *c.node;
+    c.pass_over();
+    // Without an answer, only a failed connect gets here: see `after_sending`.
+    if (answer && is_sent_once(what, c.to))
+      return answer;
+    auto is_round_over = attempts >= c.to.nodes->size();
+    if (is_round_over && steady_clock::now() >= end)
+      return answer;
+    if (tried.insert(node).second)
+      std::cerr << printable(answer ? c.peer().base() + " answered 503"
+                                    : answer.error().detail)
+                     + "; trying another node\n";
+    close();
+    if (is_round_over)
+      std::this_thread::sleep_for(stop_poll);
+  }
+}
+
+result<http_answer> http_client::open(const http_request& what) {
+  return on_some_node(what, &http_client::open_once);
+}
+
+result<http_answer> http_client::send(const http_request& what) {
+  return on_some_node(what, &http_client::send_once);
+}
+
+result<http_answer> http_client::open_once(const http_request& what) {
+  auto& c = *connection_;
+  if (is_sent_once(what, c.to) || (c.parser && !c.parser->is_done())
+      || (c.node && steady_clock::now() >= c.chosen_at + choice_kept))
+    close();
+  if (!c.stream.is_open())
+    if (auto chosen = c.choose_node(); !chosen)
+      return chosen.error();
+  auto text = request_text(what, c.peer());
   if (!text)
     return text.error();
-  if (what.is_once || (c.parser && !c.parser->is_done()))
-    close();
   for (bool reused = c.stream.is_open();; reused = false) {
     if (!c.stream.is_open())
       if (auto connected = c.connect(); !connected)
@@ -195,7 +281,7 @@ result<http_answer> http_client::open(const http_request& what) {
     auto early = !c.parser || !c.parser->got_some();
     close();
     if (!reused || !early || !peer_closed(why))
-      return after_sending(what, c.explain(why));
+      return after_sending(what, c.to, c.explain(why));
   }
   http_answer answer;
   answer.status = c.parser->get().result_int();
@@ -220,6 +306,7 @@ result<size_t> http_client::read(std::span<char> out) {
       return n;
     if (why && why != http::error::need_buffer) {
       close();
+      c.pass_over();
       return c.explain(why);
     }
   }
@@ -236,15 +323,15 @@ std::string http_client::final_field(const std::string& name) const {
   return parser ? std::string{parser->get()[name]} : "";
 }
 
-result<http_answer> http_client::send(const http_request& what) {
-  auto answer = open(what);
+result<http_answer> http_client::send_once(const http_request& what) {
+  auto answer = open_once(what);
   if (!answer)
     return answer;
   std::string piece(size_t{16} << 10, '\0');
   for (;;) {
     auto n = read(piece);
     if (!n)
-      return after_sending(what, n.error());
+      return after_sending(what, address(), n.error());
     if (*n == 0)
       return answer;
     if (answer->body.size() + *n > answer_body_bytes_max) {

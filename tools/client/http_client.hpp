@@ -27,6 +27,9 @@ struct http_request {
   /// It must not arrive twice, so it is never sent again. A failure after the
   /// connection was made is `ec::outcome_unknown`.
   bool is_once = false;
+  /// It does no harm if it arrives twice, so another node gets it if one fails.
+  /// This always holds for a GET.
+  bool is_repeatable = false;
 };
 
 struct http_answer {
@@ -51,6 +54,11 @@ struct client_options {
 
 /// One HTTP/1.1 connection to one server, kept alive between requests and
 /// opened again when the server closed it meanwhile.
+///
+/// If the address has several `nodes`, it connects to one that is ready, and
+/// leaves one that stops answering. A repeatable request goes to the next node
+/// after a failure or a 503. Any other is treated like `is_once`.
+///
 /// Threads: one at a time. Blocking: every call, up to its timeout.
 ///
 ///   http_client server{*parse_url("http://127.0.0.1:8080")};
@@ -90,6 +98,12 @@ public:
 
 private:
   struct connection;
+  using attempt = result<http_answer> (http_client::*)(const http_request&);
+
+  result<http_answer> on_some_node(const http_request& what, attempt once);
+  result<http_answer> open_once(const http_request& what);
+  result<http_answer> send_once(const http_request& what);
+
   std::unique_ptr<connection> connection_;
 };
 

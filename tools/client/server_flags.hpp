@@ -13,7 +13,7 @@ namespace eventd::tools {
 
 /// The flags that choose the server and the identity, as the user typed them.
 struct server_flags {
-  std::string url = {};
+  std::string url = {}; ///< Several are separated by commas.
   std::string kubeconfig = {};
   std::string token_file = {};
   std::string ca = {};
@@ -34,5 +34,8 @@ struct chosen_server {
 /// @errors `ec::invalid_config` if a URL or a file is wrong, or if a token
 ///   would leave this machine without TLS
 result<chosen_server> choose_server(server_flags flags);
+
+/// Whether two values of --server have a node in common. Pure.
+bool share_a_node(const std::string& one, const std::string& other);
 
 } // namespace eventd::tools

@@ -30,6 +30,8 @@ public:
   /// after `close`.
   runtime::task<error_code> open();
   void close();
+  /// Sets where the next `open` connects.
+  void set_address(url to) { to_ = std::move(to); }
   bool is_open() const { return socket_.is_open(); }
 
   /// Whether TLS itself has failed, as with a wrong certificate.

@@ -56,11 +56,13 @@ result<applied> apply_one(tools::http_client& server, discovery& kinds,
     = server.send({"GET", path, {{"Accept", "application/json"}}, {}});
   if (!before)
     return before.error();
-  auto answer = server.call({"PATCH",
-                             path + "?fieldValidation=" + validation,
-                             {{"Content-Type", "application/apply-patch+yaml"},
-                              {"Accept", "application/json"}},
-                             boost::json::serialize(x.body)});
+  auto answer
+    = server.call({.method = "PATCH",
+                   .target = path + "?fieldValidation=" + validation,
+                   .headers = {{"Content-Type", "application/apply-patch+yaml"},
+                               {"Accept", "application/json"}},
+                   .body = boost::json::serialize(x.body),
+                   .is_repeatable = true});
   if (!answer)
     return answer.error();
   applied done{

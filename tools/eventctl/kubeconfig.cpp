@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <iostream>
 #include <memory>
+#include <utility>
 #include <vector>
 
 #include <boost/json/value.hpp>
@@ -116,6 +117,9 @@ exit_code print_kubeconfig(const globals& shared, const kubeconfig_options& x) {
     = x.is_admin ? server_of_admin(shared.flags, x.data_dir) : shared.server;
   if (!server)
     return tools::report(server.error());
+  if (std::exchange(server->address.nodes, nullptr))
+    std::cerr << "warning: a kubeconfig has one server, so it names only "
+              << server->address.base() << '\n';
   auto token = server->address.identity->token();
   // The file may be for somebody else, who must not get ours by accident.
   if (!token.empty() && !x.is_admin && shared.flags.token_file.empty()) {

@@ -53,6 +53,14 @@ void print_offsets(const tools::http_answer& answer) {
   std::cout.flush();
 }
 
+/// A channel drops an event that it has stored a moment ago. A sink does not.
+result<tools::http_answer> send_events(tools::http_client& server,
+                                       tools::http_request what) {
+  auto resource = what.target.substr(what.target.find('/', 1));
+  what.is_repeatable = resource.find("sinks/") == std::string::npos;
+  return server.call(what);
+}
+
 exit_code publish_one(tools::http_client& server, const std::string& path,
                       const publish_options& x) {
   auto event = x.event;
@@ -69,7 +77,7 @@ exit_code publish_one(tools::http_client& server, const std::string& path,
         : tools::binary_request(path, text);
   if (!request)
     return tools::report(request.error());
-  auto answer = server.call(*request);
+  auto answer = send_events(server, std::move(*request));
   if (!answer)
     return tools::report(answer.error());
   print_offsets(*answer);
@@ -88,13 +96,14 @@ exit_code publish_lines(tools::http_client& server, const std::string& path,
       {groups.error().code, name + ": " + groups.error().detail});
   bool some = false;
   for (auto& group : *groups) {
-    auto answer = server.call(tools::batch_request(path, group.joined));
+    auto answer = send_events(server, tools::batch_request(path, group.joined));
     if (!answer) {
       auto why = in_file(answer.error(), group);
       // An engine may have stored a part of the batch before it went away.
       std::cerr << "error: " << name << ": " << tools::one_line(why)
-                << (is_retryable(why) ? "; nothing was confirmed"
-                                      : "; nothing was stored")
+                << (is_retryable(why) || why == ec::outcome_unknown
+                      ? "; nothing was confirmed"
+                      : "; nothing was stored")
                 << " from line " << group.lines.front() << " on\n";
       return some ? exit_code::partial : tools::exit_code_of(why.code);
     }

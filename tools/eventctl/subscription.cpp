@@ -30,7 +30,9 @@ exit_code act(const globals& shared, const follower_kind& kind,
   auto path = "/v1/namespaces/" + tools::percent_encoded(shared.ns) + "/"
               + kind.word + "s/" + tools::percent_encoded(name) + "/" + verb
               + query;
-  auto answer = server->call({"POST", path, {}, {}});
+  // A second seek would deliver events again, or skip new ones.
+  auto answer = server->call(
+    {.method = "POST", .target = path, .is_repeatable = verb != "seek"});
   if (!answer) {
     auto why = answer.error();
     if (tools::partitions_in(why) > 1)

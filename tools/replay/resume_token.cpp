@@ -166,7 +166,8 @@ result<void> check_matches(const resume_token& token, const options& now) {
       asked != now.partition)
     return differs("partition", partition_text(asked),
                    partition_text(now.partition));
-  if (token.source != source)
+  if (token.source != source
+      && !(now.data_dir.empty() && tools::share_a_node(token.source, source)))
     return differs("source", token.source, source);
   if (token.target != target_name(now))
     return differs("target", token.target, target_name(now));

@@ -39,8 +39,8 @@ milliseconds pause_after(const retry_options& how, int attempt,
 retrying_client::retrying_client(tools::url to, retry_options how)
   : client_(std::move(to), patient()), how_(how) {}
 
-result<tools::http_answer>
-retrying_client::send(const tools::http_request& what) {
+result<tools::http_answer> retrying_client::send(tools::http_request what) {
+  what.is_repeatable = true;
   for (int attempt = 0;; ++attempt) {
     auto answer = client_.send(what);
     if (answer && !is_retriable(answer->status))

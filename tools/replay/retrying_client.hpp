@@ -36,7 +36,7 @@ public:
   /// @returns the last answer, of any status
   /// @errors `ec::unreachable`, `ec::timeout` after the last attempt;
   ///   `ec::shutting_down` when interrupted between two attempts.
-  result<tools::http_answer> send(const tools::http_request& what);
+  result<tools::http_answer> send(tools::http_request what);
 
   /// One attempt, whatever it answers.
   result<tools::http_answer> send_once(const tools::http_request& what) {
