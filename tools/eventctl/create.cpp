@@ -1,0 +1,371 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tools/eventctl/commands.hpp"
+
+#include <iostream>
+#include <memory>
+
+#include <boost/json/serialize.hpp>
+
+#include "storage/model/ascii.hpp"
+#include "storage/model/words.hpp"
+#include "tools/client/problem.hpp"
+#include "tools/eventctl/change.hpp"
+#include "tools/eventctl/fetch.hpp"
+#include "tools/eventctl/kind.hpp"
+#include "tools/eventctl/manifest_flags.hpp"
+#include "tools/eventctl/shorthand.hpp"
+#include "tools/eventctl/table.hpp"
+#include "tools/eventctl/yaml_text.hpp"
+
+namespace eventd::eventctl {
+
+namespace {
+
+namespace json = boost::json;
+using tools::exit_code;
+using field_value = result<json::value>;
+
+constexpr auto messaging_api = "messaging.knative.dev/v1";
+constexpr auto eventing_api = "eventing.knative.dev/v1";
+
+/// One subcommand of `create`, and what its command line says.
+struct creation {
+  creation(tools::command to, kind of)
+    : command(to), flags(to), what(std::move(of)) {}
+
+  tools::command command;
+  manifest_flags flags;
+  kind what;
+  std::string name;
+  std::string dry_run = "none";
+  /// Changes the manifest after the flags have filled it.
+  std::function<result<void>(json::object&)> finish;
+};
+
+template <class T>
+field_value as_field(const result<T>& x) {
+  return x ? field_value{json::value(*x)} : x.error();
+}
+
+field_value duration_field(const std::string& text) {
+  return as_field(iso_duration(text));
+}
+
+field_value sink_field(const std::string& text) {
+  return as_field(parse_sink(text));
+}
+
+field_value count_field(const std::string& text) {
+  if (auto count = parse_number(text))
+    return json::value(*count);
+  return failure{ec::invalid_config,
+                 "'" + text + "' is not a number from 0 up"};
+}
+
+field_value size_field(const std::string& text) {
+  if (auto bytes = parse_size(text))
+    return json::value(std::to_string(*bytes));
+  return failure{ec::invalid_config,
+                 "'" + text + "' is not a size such as 500M or 10Gi"};
+}
+
+field_value channel_field(const std::string& text) {
+  return as_field(
+    parse_reference(text.find(':') == text.npos ? "channel:" + text : text));
+}
+
+manifest_flags::path setting(const std::string& name) {
+  return {"metadata", "annotations", "eventd.dev/" + name};
+}
+
+result<json::object> manifest_of(const globals& shared, const creation& x) {
+  auto slash = x.name.find('/');
+  auto ns = slash == x.name.npos ? shared.ns : x.name.substr(0, slash);
+  auto name = slash == x.name.npos ? x.name : x.name.substr(slash + 1);
+  if (!is_label(ns) || !is_subdomain(name))
+    return failure{ec::invalid_config,
+                   "'" + ns + '/' + name
+                     + "' is not a name: write NAME or NAMESPACE/NAME with "
+                       "lower-case letters, digits and '-'"};
+  json::object out{{"apiVersion", x.what.api_version}, {"kind", x.what.name}};
+  out["metadata"] = json::object{{"name", name}, {"namespace", ns}};
+  auto done = x.flags.fill(out);
+  if (done && x.finish)
+    done = x.finish(out);
+  return done ? result<json::object>{std::move(out)} : done.error();
+}
+
+result<json::value> post_object(const globals& shared, const creation& x,
+                                const json::value& manifest) {
+  auto server = client_of(shared);
+  if (!server)
+    return server.error();
+  auto is_token = x.what.name == "TokenRequest";
+  auto path = x.what.path(text_at(manifest, {"metadata", "namespace"}));
+  if (is_token)
+    path += '/' + text_at(manifest, {"metadata", "name"}) + "/token";
+  auto is_dry = x.dry_run == "server";
+  auto answer = server->call({.method = "POST",
+                              .target = path + (is_dry ? "?dryRun=All" : ""),
+                              .headers = {{"Content-Type", "application/json"}},
+                              .body = json::serialize(manifest),
+                              .is_repeatable = is_token || is_dry});
+  if (!answer) {
+    auto why = answer.error();
+    if (auto flag = x.flags.flag_of(why.field); !flag.empty())
+      why.field = flag;
+    return why;
+  }
+  auto warnings = warnings_in(answer->headers);
+  warnings.push_back(warning_of(answer->body));
+  for (const auto& text : warnings)
+    if (!text.empty())
+      std::cerr << "warning: " << tools::printable(text) << '\n';
+  return parse_answer(answer->body);
+}
+
+exit_code create_object(const globals& shared, const creation& x) {
+  auto manifest = manifest_of(shared, x);
+  if (!manifest)
+    return tools::report(manifest.error());
+  auto made = x.dry_run == "client" ? field_value{json::value(*manifest)}
+                                    : post_object(shared, x, *manifest);
+  if (!made)
+    return tools::report(made.error());
+  auto is_dry = x.dry_run != "none";
+  if (shared.output == "json")
+    std::cout << to_pretty_json(*made);
+  else if (shared.output == "yaml" || (is_dry && shared.output != "name"))
+    std::cout << to_yaml(*made);
+  else if (x.what.name == "TokenRequest")
+    std::cout << text_at(*made, {"status", "token"}) << '\n';
+  else
+    std::cout << x.what.qualified() << '/'
+              << text_at(*made, {"metadata", "name"})
+              << (shared.output == "name" ? "\n" : " created\n");
+  return exit_code::ok;
+}
+
+std::shared_ptr<creation> add_creation(tools::command command,
+                                       const globals& shared, kind what,
+                                       const std::string& examples) {
+  auto x = std::make_shared<creation>(command, std::move(what));
+  command.footer("Examples:\n" + examples);
+  command.add_option("NAME", &x->name, "NAME, or NAMESPACE/NAME").required();
+  command.runs([&shared, x] { return create_object(shared, *x); });
+  return x;
+}
+
+/// Adds the command for a kind. `add_flags` adds what is special about it.
+void add_kind(tools::command parent, const globals& shared,
+              const char* api_version, const std::string& name,
+              const std::string& about, const std::string& examples,
+              void (*add_flags)(creation&)) {
+  auto word = ascii::lower(name);
+  auto x = add_creation(parent.add_subcommand(word, about), shared,
+                        {api_version, name, word + 's', word}, examples);
+  add_flags(*x);
+  x->flags.add_pairs("-l,--label", {"metadata", "labels"}, "a label");
+  x->flags.add_pairs("--annotation", {"metadata", "annotations"},
+                     "an annotation, such as eventd.dev/rate=10");
+  x->command
+    .add_flag("--dry-run{client}", x->dry_run,
+              "Print the manifest, and create nothing. With --dry-run=server, "
+              "the server checks it")
+    .one_of({"client", "server", "none"});
+}
+
+void add_delivery_flags(manifest_flags& flags) {
+  flags.add("--sink-dead-letter,--dl-sink",
+            {"spec", "delivery", "deadLetterSink"},
+            "Sink for the events that cannot be delivered", sink_field);
+  flags.add("--retry", {"spec", "delivery", "retry"},
+            "How many attempts follow the first; default: no limit, or 0 with "
+            "--sink-dead-letter",
+            count_field);
+  flags.add("--backoff-delay", {"spec", "delivery", "backoffDelay"},
+            "Pause before the first retry, such as 500ms", duration_field);
+  flags
+    .add("--backoff-policy", {"spec", "delivery", "backoffPolicy"},
+         "How the pauses grow")
+    .one_of({"exponential", "linear"});
+  flags.add("--timeout", {"spec", "delivery", "timeout"},
+            "How long one attempt may take; default: 30s", duration_field);
+}
+
+void add_log_flags(creation& x) {
+  x.flags.add("--retention-age,--retention", setting("retention-age"),
+              "How long to keep events, such as 12h; default: 7d",
+              duration_field);
+  x.flags.add("--retention-bytes", setting("retention-bytes"),
+              "How much data to keep, such as 10Gi", size_field);
+  x.flags.add("--retention-events", setting("retention-events"),
+              "How many events to keep");
+  x.flags.add("--dedup-window", setting("dedup-window"),
+              "How long to drop events with the same source and id; "
+              "default: 2m",
+              duration_field);
+  x.flags
+    .add("--durability", setting("durability"),
+         "memory loses the events when the node ends; default: fsync")
+    .one_of({"fsync", "memory"});
+  add_delivery_flags(x.flags);
+}
+
+void add_broker_flags(creation& x) {
+  x.flags.add("--class",
+              {"metadata", "annotations", "eventing.knative.dev/broker.class"},
+              "Class of the Broker, such as Kafka");
+  add_log_flags(x);
+}
+
+void add_follower_flags(creation& x) {
+  x.flags
+    .add("-s,--sink", {"spec", "subscriber"},
+         "Who gets the events: a URL, channel:NAME, broker:NAME, group:NAME, "
+         "sequence:NAME, parallel:NAME or service:NAME",
+         sink_field)
+    .required();
+  x.flags.add_pairs("--filter", {"spec", "filter", "attributes"},
+                    "deliver only events with this attribute");
+  x.flags.add("--filter-sql", setting("filter"),
+              "Deliver only events that match this CloudEvents SQL");
+  x.flags.add("--start", setting("start"),
+              "First event: latest (default), earliest, OFFSET or a time such "
+              "as 2026-01-31T12:00:00Z");
+  x.flags
+    .add("--ordering", setting("ordering"),
+         "Order of the deliveries; default: unordered")
+    .one_of({"unordered", "ordered", "by-key"});
+  add_delivery_flags(x.flags);
+}
+
+/// Only a Trigger has `spec.filter`, so a Subscription gets it as SQL.
+result<void> move_filter_to_sql(json::object& manifest) {
+  auto& spec = manifest["spec"].as_object();
+  if (!spec.contains("filter"))
+    return {};
+  std::string sql;
+  for (const auto& x : spec["filter"].at("attributes").as_object()) {
+    std::string name{x.key()};
+    auto value = text_of(x.value());
+    if (name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789")
+          != name.npos
+        || value.find('\\') != value.npos)
+      return failure{ec::invalid_config,
+                     "needs the name of an attribute, and a value without a "
+                     "backslash; use --filter-sql for more",
+                     "--filter"};
+    sql += (sql.empty() ? "" : " AND ") + name + " = '";
+    for (auto c : value)
+      sql.append(c == '\'' ? 2 : 1, c);
+    sql += '\'';
+  }
+  spec.stable_erase("filter");
+  auto& filter = manifest["metadata"]
+                   .as_object()
+                   .emplace("annotations", json::object{})
+                   .first->value()
+                   .as_object()["eventd.dev/filter"];
+  filter = filter.is_null() ? sql : sql + " AND (" + text_of(filter) + ')';
+  return {};
+}
+
+void add_subscription_flags(creation& x) {
+  x.flags
+    .add("--channel", {"spec", "channel"},
+         "Channel to follow, in the same namespace: NAME, or imc:NAME",
+         channel_field)
+    .required();
+  add_follower_flags(x);
+  x.flags.add("--sink-reply", {"spec", "reply"},
+              "Sink for the subscriber's replies", sink_field);
+  x.finish = move_filter_to_sql;
+  x.command.alias("sub");
+}
+
+void add_trigger_flags(creation& x) {
+  x.flags.add("--broker", {"spec", "broker"},
+              "Broker to follow, in the same namespace; default: default");
+  add_follower_flags(x);
+  x.finish = [](json::object& manifest) {
+    manifest["spec"].as_object().emplace("broker", "default");
+    return result<void>{};
+  };
+}
+
+void add_token(tools::command parent, const globals& shared) {
+  auto x = add_creation(
+    parent.add_subcommand("token", "Print a new token of a ServiceAccount"),
+    shared, {"v1", "TokenRequest", "serviceaccounts", "serviceaccount"},
+    "  eventctl create serviceaccount shop\n"
+    "  eventctl create token shop --duration 24h >shop.token");
+  x->flags.add("--duration", {"spec", "expirationSeconds"},
+               "How long the token lasts, such as 10m or 30d; default: 1h",
+               [](const std::string& text) -> field_value {
+                 auto ms = parse_short_duration(text);
+                 if (!ms)
+                   return ms.error();
+                 return json::value((*ms + 999) / 1'000);
+               });
+  x->flags.add("--audience", {"spec", "audiences"},
+               "Who accepts the token; default: eventd",
+               [](const std::string& text) -> field_value {
+                 return json::value(json::array(1, json::value(text)));
+               });
+  x->command
+    .add_flag("--dry-run{client}", x->dry_run,
+              "Print the request, and do not send it")
+    .one_of({"client", "none"});
+  x->finish = [](json::object& request) {
+    request["apiVersion"] = "authentication.k8s.io/v1";
+    request.emplace("spec", json::object{});
+    return result<void>{};
+  };
+}
+
+} // namespace
+
+void add_create(tools::command app, const globals& shared) {
+  auto parent
+    = app.add_subcommand("create", "Create an object without a manifest");
+  parent.require_subcommand();
+  parent.footer(
+    "Examples:\n  eventctl create channel orders\n"
+    "  eventctl create subscription billing --channel orders --sink "
+    "http://127.0.0.1:9101/\n"
+    "  eventctl create broker default --dry-run >broker.yaml");
+  add_kind(parent, shared, messaging_api, "Channel",
+           "Create a Channel, which keeps events in their order",
+           "  eventctl create channel orders -n shop\n"
+           "  eventctl create channel shop/clicks --retention-age 12h "
+           "--retention-bytes 10Gi",
+           add_log_flags);
+  add_kind(parent, shared, messaging_api, "Subscription",
+           "Deliver the events of a Channel to a sink",
+           "  eventctl create subscription billing --channel orders "
+           "--sink http://127.0.0.1:9101/\n"
+           "  eventctl create subscription jobs --channel orders --start "
+           "earliest \\\n    --sink group:workers --retry 5 --sink-dead-letter "
+           "channel:dead",
+           add_subscription_flags);
+  add_kind(parent, shared, eventing_api, "Broker",
+           "Create a Broker, whose Triggers select events by their attributes",
+           "  eventctl create broker default --retention-age 30d",
+           add_broker_flags);
+  add_kind(parent, shared, eventing_api, "Trigger",
+           "Deliver some events of a Broker to a sink",
+           "  eventctl create trigger paid --filter type=order.paid "
+           "--sink http://127.0.0.1:9101/\n"
+           "  eventctl create trigger large --broker shop --sink channel:large "
+           "\\\n    --filter-sql 'data.total > 100'",
+           add_trigger_flags);
+  add_kind(parent, shared, "v1", "ServiceAccount",
+           "Create a user for a program",
+           "  eventctl create serviceaccount shop", [](creation&) {});
+  add_token(parent, shared);
+}
+
+} // namespace eventd::eventctl

@@ -1,0 +1,61 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <list>
+#include <string>
+#include <vector>
+
+#include <boost/json/object.hpp>
+
+#include "tools/client/command_line.hpp"
+
+namespace eventd::eventctl {
+
+/// The flags of a command, each of which sets a field of a manifest. The server
+/// checks what they mean. Threads: main.
+class manifest_flags {
+public:
+  /// Member names, from the top of the manifest.
+  using path = std::vector<std::string>;
+  /// Turns what the user typed into the value of the field.
+  using reader = std::function<result<boost::json::value>(const std::string&)>;
+
+  explicit manifest_flags(tools::command to) : command_(to) {}
+
+  /// Adds a flag with one value. Without `read`, the field is that text.
+  tools::option add(const std::string& names, path field,
+                    const std::string& about, reader read = {});
+
+  /// Adds a flag that may be repeated. Each KEY=VALUE becomes a member of the
+  /// field.
+  void add_pairs(const std::string& names, path field,
+                 const std::string& about);
+
+  /// Sets the fields of the flags that were given.
+  /// @errors `ec::invalid_config`, whose `field` is the flag
+  result<void> fill(boost::json::object& manifest) const;
+
+  /// Returns the flag that sets a field which the server has refused, such as
+  /// "spec.subscriber.uri", or an empty text.
+  std::string flag_of(const std::string& field) const;
+
+private:
+  struct flag {
+    std::string name;
+    path field;
+    reader read = {};
+    std::string value = {};
+    std::vector<std::string> pairs = {};
+  };
+
+  flag& add_flag(const std::string& names, path field);
+  static result<void> set(const flag& x, boost::json::object& manifest);
+
+  tools::command command_;
+  std::list<flag> flags_; ///< The parser points into them.
+};
+
+} // namespace eventd::eventctl
