@@ -58,6 +58,9 @@ std::vector<table_row> rows_of(const std::string& kind,
   if (subscription)
     head.push_back("LAG");
   head.insert(head.end(), {"READY", "REASON"});
+  // These come last, because scripts count the older columns.
+  if (subscription)
+    head.insert(head.end(), {"FAILED", "DELIVERY"});
   for (auto& x : items) {
     auto& row = rows.emplace_back();
     if (with_namespace)
@@ -70,6 +73,9 @@ std::vector<table_row> rows_of(const std::string& kind,
       row.push_back(text_at(x, {"status", "eventd", "lag"}));
     auto ready = readiness_of(x);
     row.insert(row.end(), {ready.status, ready.reason});
+    if (subscription)
+      row.insert(row.end(), {text_at(x, {"status", "eventd", "failed"}),
+                             text_at(x, {"status", "eventd", "delivery"})});
   }
   return rows;
 }

@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "storage/model/calendar.hpp"
+#include "tools/client/problem.hpp"
 
 namespace eventd::eventctl {
 
@@ -63,9 +64,11 @@ std::string to_text(const std::vector<table_row>& rows, bool colors) {
   return to_text(rows, colors, widths);
 }
 
-std::string to_text(const std::vector<table_row>& rows, bool colors,
+std::string to_text(std::vector<table_row> rows, bool colors,
                     std::vector<size_t>& widths) {
   for (auto& row : rows) {
+    for (auto& cell : row)
+      cell = tools::printable(cell);
     widths.resize(std::max(widths.size(), row.size()));
     for (size_t i = 0; i < row.size(); ++i)
       widths[i] = std::max(widths[i], row[i].size());

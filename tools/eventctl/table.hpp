@@ -15,12 +15,13 @@ namespace eventd::eventctl {
 using table_row = std::vector<std::string>;
 
 /// Lines with columns of equal width, three spaces between, as kubectl does.
-/// With `colors`, cells "True" are green and "False" red.
+/// With `colors`, cells "True" are green and "False" red. A control character
+/// becomes a space.
 std::string to_text(const std::vector<table_row>& rows, bool colors);
 
 /// The same, with columns that are at least as wide as `widths`, which is then
 /// what they are: tables that are printed in pieces keep their columns.
-std::string to_text(const std::vector<table_row>& rows, bool colors,
+std::string to_text(std::vector<table_row> rows, bool colors,
                     std::vector<size_t>& widths);
 
 /// A value without quotes; "" for null. Numbers and booleans as JSON writes

@@ -12,6 +12,9 @@
 #include <yaml-cpp/node/impl.h>
 #include <yaml-cpp/node/node.h>
 
+#include "storage/model/ascii.hpp"
+#include "tools/client/problem.hpp"
+
 namespace eventd::eventctl {
 
 namespace {
@@ -20,7 +23,7 @@ namespace json = boost::json;
 
 /// Whether a plain scalar of this text would be read back as the same string.
 bool is_plain_string(const std::string& x) {
-  if (x.empty() || x == "~"
+  if (x.empty() || x != tools::printable(x) || x == "~"
       || x.find_first_of(":#{}[],&*!|>'\"%@`\\\n\t") != x.npos
       || x.front() == ' ' || x.back() == ' ' || x.front() == '-'
       || x.front() == '?' || x.front() == '.' || x.front() == '+'
@@ -77,12 +80,28 @@ void emit(YAML::Emitter& out, const json::value& x, bool for_people) {
   }
 }
 
+/// Escapes U+007F to U+009F, which a terminal may obey. They are only in quoted
+/// strings, where JSON and YAML have the same escape.
+std::string with_escapes(std::string_view text) {
+  std::string out;
+  for (unsigned char c : text) {
+    auto is_second = out.ends_with('\xc2') && c < 0xa0;
+    if (is_second)
+      out.pop_back();
+    if (is_second || c == 0x7f)
+      ascii::append_hex(out.append("\\u00"), c);
+    else
+      out += static_cast<char>(c);
+  }
+  return out;
+}
+
 std::string written(const json::value& x, bool for_people) {
   YAML::Emitter out;
   out.SetIndent(2);
   out.SetNullFormat(YAML::LowerNull);
   emit(out, x, for_people);
-  return std::string{out.c_str()} + "\n";
+  return with_escapes(out.c_str()) + "\n";
 }
 
 void indent(std::string& out, const json::value& x, size_t depth) {
@@ -127,7 +146,7 @@ std::string to_readable_yaml(const json::value& x) {
 std::string to_pretty_json(const json::value& x) {
   std::string out;
   indent(out, x, 0);
-  return out + "\n";
+  return with_escapes(out) + "\n";
 }
 
 } // namespace eventd::eventctl

@@ -39,8 +39,10 @@ TEST_CASE("all namespaces show the namespace first", "[eventctl][table]") {
 TEST_CASE("a subscription's row shows its lag, and Unknown without conditions",
           "[eventctl][table]") {
   auto rows = rows_of("Subscription", {subscription}, false, 0);
-  CHECK(rows[0] == table_row{"NAME", "AGE", "LAG", "READY", "REASON"});
-  CHECK(rows[1] == table_row{"b", "<unknown>", "7", "Unknown", ""});
+  CHECK(rows[0]
+        == table_row{"NAME", "AGE", "LAG", "READY", "REASON", "FAILED",
+                     "DELIVERY"});
+  CHECK(rows[1] == table_row{"b", "<unknown>", "7", "Unknown", "", "", ""});
 }
 
 TEST_CASE("a Table has the server's columns, all of them only when asked for",

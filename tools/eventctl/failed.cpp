@@ -1,0 +1,268 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "tools/eventctl/commands.hpp"
+
+#include <iostream>
+#include <memory>
+
+#include "runtime/net/clock.hpp"
+#include "storage/model/calendar.hpp"
+#include "storage/model/words.hpp"
+#include "tools/client/partitions.hpp"
+#include "tools/client/problem.hpp"
+#include "tools/eventctl/fetch.hpp"
+#include "tools/eventctl/table.hpp"
+#include "tools/eventctl/yaml_text.hpp"
+
+namespace eventd::eventctl {
+
+namespace {
+
+namespace json = boost::json;
+using tools::exit_code;
+
+struct failed_options {
+  std::vector<std::string> words;
+  std::optional<int64_t> offset;
+  std::optional<int64_t> partition;
+
+  std::string query() const {
+    return tools::query_of(
+      {{"offset", offset ? std::to_string(*offset) : ""},
+       {"partition", partition ? std::to_string(*partition) : ""}});
+  }
+};
+
+/// The Subscription or Trigger whose list is meant.
+struct list_owner {
+  std::string kind; ///< "subscription" or "trigger"; empty if it is not known.
+  std::string ns;
+  std::string name;
+
+  std::string text() const { return kind + ' ' + ns + '/' + name; }
+  std::string path() const {
+    return "/v1/namespaces/" + ns + '/' + kind + "s/" + name + "/failed";
+  }
+};
+
+result<list_owner> parse_owner(const globals& shared,
+                               const std::vector<std::string>& words) {
+  list_owner x{"", shared.ns, words.back()};
+  if (auto slash = x.name.find('/'); slash != x.name.npos) {
+    x.ns = x.name.substr(0, slash);
+    x.name.erase(0, slash + 1);
+  }
+  if (words.size() == 2)
+    x.kind = words.front() == "sub" ? "subscription" : words.front();
+  if (words.size() > 2 || !is_label(x.ns) || !is_subdomain(x.name)
+      || !(words.size() == 1 || x.kind == "subscription"
+           || x.kind == "trigger"))
+    return failure{ec::invalid_config,
+                   "write [subscription|trigger] [NAMESPACE/]NAME, as in "
+                   "shop/billing or trigger shop/paid"};
+  return x;
+}
+
+/// Returns the start of the list. If the user has named no kind, this takes a
+/// Subscription, or else a Trigger.
+result<json::value> peek_at_list(tools::http_client& server, list_owner& x,
+                                 std::optional<int64_t> partition) {
+  auto query = tools::query_of(
+    {{"limit", "1"},
+     {"partition", partition ? std::to_string(*partition) : ""}});
+  if (!x.kind.empty())
+    return fetch(server, x.path() + query);
+  for (auto kind : {"subscription", "trigger"}) {
+    x.kind = kind;
+    auto found = fetch(server, x.path() + query);
+    if (found || found.error() != ec::not_found)
+      return found;
+  }
+  return failure{ec::not_found,
+                 "there is no Subscription or Trigger " + x.ns + '/' + x.name};
+}
+
+/// Tells of the events that failed while the list was full, if there are any.
+bool warn_of_lacking(const json::value& list) {
+  const auto& all = array_at(list, {"lacking"});
+  for (const auto& x : all) {
+    auto partition = text_at(x, {"partition"});
+    std::cerr << "warning: the list was full, and lacks "
+              << text_at(x, {"count"}) << " failed events from offset "
+              << text_at(x, {"from"}) << " on"
+              << (partition.empty() ? "" : " in partition " + partition)
+              << "; a seek to that offset delivers all later events again\n";
+  }
+  return !all.empty();
+}
+
+result<json::value> fetch_failed(tools::http_client& server,
+                                 const list_owner& owner,
+                                 const failed_options& x) {
+  json::array items;
+  for (auto query = x.query();;) {
+    auto page = fetch(server, owner.path() + query);
+    if (!page)
+      return page;
+    if (!page->is_object())
+      return failure{ec::internal, "the server's answer is not an object"};
+    for (const auto& item : array_at(*page, {"items"}))
+      // Later pages go on into the next partitions.
+      if (!x.partition
+          || parse_number(text_at(item, {"partition"})).value_or(0)
+               == static_cast<uint64_t>(*x.partition))
+        items.push_back(item);
+    auto next
+      = tools::query_of({{"from", text_at(*page, {"next", "from"})},
+                         {"partition", text_at(*page, {"next", "partition"})}});
+    if (next.empty() || next == query) {
+      page->get_object()["items"] = std::move(items);
+      return page;
+    }
+    query = next;
+  }
+}
+
+std::string failed_table(const json::array& items, bool is_wide) {
+  auto has_partitions = find_at(items.front(), {"partition"}) != nullptr;
+  std::vector<table_row> rows{
+    {"OFFSET", "ID", "TYPE", "AGE", "ATTEMPTS", "OUTCOME", "ERROR"}};
+  if (has_partitions)
+    rows.front().insert(rows.front().begin(), "PARTITION");
+  if (is_wide)
+    rows.front().insert(rows.front().end(), {"SOURCE", "ANSWER"});
+  for (const auto& x : items) {
+    auto at = parse_rfc3339(text_at(x, {"at"}));
+    auto is_retrying = text_at(x, {"retrying"}) == "true";
+    table_row row{text_at(x, {"offset"}),
+                  text_at(x, {"id"}),
+                  text_at(x, {"type"}),
+                  at ? short_age(runtime::wall_ms() - *at) : "<unknown>",
+                  text_at(x, {"attempts"}),
+                  is_retrying ? "retrying" : text_at(x, {"outcome"}),
+                  text_at(x, {"error"})};
+    if (has_partitions)
+      row.insert(row.begin(), text_at(x, {"partition"}));
+    if (is_wide)
+      row.insert(row.end(), {text_at(x, {"source"}), text_at(x, {"answer"})});
+    rows.push_back(std::move(row));
+  }
+  return to_text(rows, false);
+}
+
+exit_code list_failed(const globals& shared, tools::http_client& server,
+                      const list_owner& owner, const failed_options& x) {
+  auto list = fetch_failed(server, owner, x);
+  if (!list)
+    return tools::report(list.error());
+  const auto& items = array_at(*list, {"items"});
+  if (items.empty() && x.offset)
+    return tools::report({ec::not_found, owner.text() + " does not list offset "
+                                           + std::to_string(*x.offset)
+                                           + " as failed"});
+  auto format = format_of(shared);
+  if (!is_table(format))
+    std::cout << (format == output_format::yaml ? to_yaml(*list)
+                                                : to_pretty_json(*list));
+  else if (items.empty())
+    std::cerr << owner.text() << " lists no failed events\n";
+  else
+    std::cout << failed_table(items, format == output_format::wide);
+  warn_of_lacking(*list);
+  return exit_code::ok;
+}
+
+/// Retries or drops events.
+exit_code change_failed(const globals& shared, tools::http_client& server,
+                        const list_owner& owner, const failed_options& x,
+                        bool is_retry) {
+  auto answer = server.call(
+    {.method = is_retry ? "POST" : "DELETE",
+     .target = owner.path() + (is_retry ? "/retry" : "") + x.query()});
+  auto said = answer ? parse_answer(answer->body) : answer.error();
+  if (!said) {
+    auto why = said.error();
+    if (tools::partitions_in(why) > 1)
+      why.detail += ", with --partition";
+    return tools::report(why);
+  }
+  auto count = text_at(*said, {is_retry ? "retried" : "dropped"});
+  if (shared.output == "json")
+    std::cout << to_pretty_json(*said);
+  else if (shared.output == "yaml")
+    std::cout << to_yaml(*said);
+  else
+    std::cout << owner.text() << (is_retry ? " sends " : " has dropped ")
+              << count << (count == "1" ? " failed event" : " failed events")
+              << (is_retry ? " again\n" : "\n");
+  auto removed = parse_number(text_at(*said, {"removed"})).value_or(0);
+  if (removed == 0)
+    return exit_code::ok;
+  std::cerr << "error: retention has removed " << removed
+            << " of the failed events, so they cannot be sent again; "
+               "'eventctl failed drop' takes them off the list\n";
+  return count == "0" ? exit_code::not_found : exit_code::partial;
+}
+
+exit_code run_failed(const globals& shared, const std::string& verb,
+                     const failed_options& x) {
+  if (shared.output == "name")
+    return tools::report({ec::invalid_config, "-o name works only with get"});
+  auto owner = parse_owner(shared, x.words);
+  if (!owner)
+    return tools::report(owner.error());
+  auto server = client_of(shared);
+  if (!server)
+    return tools::report(server.error());
+  // Somebody who may not read the events may still retry or drop them.
+  auto start = peek_at_list(*server, *owner, x.partition);
+  if (!start && start.error() != ec::forbidden)
+    return tools::report(start.error());
+  if (verb == "list")
+    return list_failed(shared, *server, *owner, x);
+  auto code = change_failed(shared, *server, *owner, x, verb == "retry");
+  auto is_incomplete
+    = verb == "retry" && !x.offset && start && warn_of_lacking(*start);
+  return is_incomplete && code == exit_code::ok ? exit_code::partial : code;
+}
+
+void add_failed_verb(tools::command parent, const globals& shared,
+                     const std::string& verb, const std::string& about) {
+  auto x = std::make_shared<failed_options>();
+  auto command = parent.add_subcommand(verb, about);
+  command
+    .add_option("NAME", &x->words,
+                "NAME or NAMESPACE/NAME of a Subscription or Trigger. If both "
+                "have this name, write 'trigger NAME' for the Trigger")
+    .required();
+  command.add_option("--offset", &x->offset, "Only this event; default: all")
+    .between(0, INT64_MAX);
+  tools::add_partition_flag(
+    command, x->partition,
+    "Only in this partition; --offset needs it if there are several");
+  command.runs([&shared, verb, x] { return run_failed(shared, verb, *x); });
+}
+
+} // namespace
+
+void add_failed(tools::command app, const globals& shared) {
+  auto parent = app.add_subcommand(
+    "failed", "List, retry or drop the events that could not be delivered");
+  parent.require_subcommand();
+  parent.footer(
+    "Examples:\n  eventctl failed list shop/billing -o wide\n"
+    "  eventctl failed retry shop/billing --offset 7\n"
+    "  eventctl failed drop trigger paid -n shop\n\n"
+    "retry ends with 6 if it cannot send all failed events again, because\n"
+    "retention has removed some or the list lacks some, and with 3 if "
+    "retention\nhas removed all.");
+  add_failed_verb(parent, shared, "list",
+                  "List the events that were given up or became dead letters");
+  add_failed_verb(parent, shared, "retry",
+                  "Send failed events again, to this subscriber only");
+  add_failed_verb(parent, shared, "drop",
+                  "Take events off the list; they stay in their channel");
+}
+
+} // namespace eventd::eventctl
