@@ -150,9 +150,9 @@ TEST_CASE("a change that the cluster refuses is told and is an exit code",
 TEST_CASE("a command line that is not understood is told in the user's words",
           "[eventctl][commands]") {
   CHECK(refusal_of({"aply", "-f", "x"})
-        == "eventctl: 'aply' is not a command; there are apply, get, describe, "
-           "delete, publish, read, watch, members, call, subscription, "
-           "trigger, cluster, kubeconfig");
+        == "eventctl: 'aply' is not a command; there are apply, create, get, "
+           "describe, delete, publish, read, watch, members, call, "
+           "subscription, trigger, failed, trace, cluster, backup, kubeconfig");
   CHECK(refusal_of({"sub", "stop", "billing"})
         == "eventctl: 'stop' is not a command; there are pause, resume, seek");
   CHECK(refusal_of({"publish", "default/orders", "--typ", "a"})
