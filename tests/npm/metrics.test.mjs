@@ -49,6 +49,21 @@ const startPrometheus = (t, nodes, token) => inFolder(t, async (dir) => {
     `http://${address}/api/v1/${path}?${new URLSearchParams(query)}`)).json(), { status: 'success' }).data;
 });
 
+/** Checks the form of a page, that the reference lists it all, and the facts of the machine. */
+async function checkPage(admin) {
+  const page = await admin.get('/metrics');
+  assert.equal(promtool(['check', 'metrics'], page), '');
+  const reference = textOf(fileOf('docs/reference/metrics.md'));
+  for (const name of page.match(/(?<=^# TYPE )\w+/gm))
+    assert.ok(new RegExp(`\`${name}[\`{]`).test(reference), `${name} is not in the reference`);
+  const { socket } = await admin.open('/metrics');
+  const { validTo } = new X509Certificate(socket.getPeerCertificate().raw);
+  has(seriesOf(page), {
+    'eventd_certificate_expiry_timestamp_seconds{certificate="server"}': Date.parse(validTo) / 1000,
+    'eventd_disk_free_bytes': (x) => x > 0 && x < seriesOf(page).eventd_disk_size_bytes,
+  });
+}
+
 test('every alert fires when it should, and only then', needsPrometheus, () => {
   const cases = fileOf('tools/deploy/prometheus/rules_test.yaml');
   promtool(['test', 'rules', cases]);
@@ -79,17 +94,7 @@ test('Prometheus has data for the dashboard, and sees a lost majority', needsPro
     }, ({ found }) => found.some((x) => Number.isFinite(Number(x.value[1]))));
   }
 
-  const page = await admin.get('/metrics');
-  assert.equal(promtool(['check', 'metrics'], page), '');
-  const reference = textOf(fileOf('docs/reference/metrics.md'));
-  for (const name of page.match(/(?<=^# TYPE )\w+/gm))
-    assert.ok(new RegExp(`\`${name}[\`{]`).test(reference), `${name} is not in the reference`);
-  const { socket } = await admin.open('/metrics');
-  const { validTo } = new X509Certificate(socket.getPeerCertificate().raw);
-  has(seriesOf(page), {
-    'eventd_certificate_expiry_timestamp_seconds{certificate="server"}': Date.parse(validTo) / 1000,
-    'eventd_disk_free_bytes': (x) => x > 0 && x < seriesOf(page).eventd_disk_size_bytes,
-  });
+  await checkPage(admin);
 
   const alerts = (await ask('rules')).groups[0].rules;
   for (const { query: text } of alerts) {
