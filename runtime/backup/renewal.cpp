@@ -96,7 +96,7 @@ private:
     std::vector<storage::command> changes{
       storage::put_resource{"-", "{}", ids_end}, storage::remove_resource{"-"}};
     for (const auto& [key, row] : home.state().resources()) {
-      if (row.document->find(R"("epoch":)") == std::string::npos)
+      if (row.document->find(R"("eventd":)") == std::string::npos)
         continue;
       auto document = actors::parse_document(*row.document);
       if (!document)

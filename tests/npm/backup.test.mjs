@@ -47,7 +47,10 @@ function keepPublishing(at) {
       await at.publish(range(5, load.count).map((n) => event(n, { data: { n } })));
     return load.count;
   })();
-  load.stop = () => (load.isOver = true) && running;
+  load.stop = () => {
+    load.isOver = true;
+    return running;
+  };
   return load;
 }
 
@@ -79,7 +82,10 @@ test('a backup under load has all that was acknowledged, and subscriptions and s
     { spec: { channel: channelRef('lines'), subscriber: { uri: sink.url } } }, { ordering: 'ordered' });
   await until(() => at.get(at.pathOf('FileSource', 's')),
     { status: { conditions: (x) => x?.every(({ status }) => status === 'True') } });
+  await at.create('Subscription', 'loop',
+    { spec: { channel: channelRef('lines'), subscriber: { ref: channelRef('lines') }, delivery: { retry: 0 } } });
   writeFileSync(`${directory}/log`, 'a\nb\n');
+  const failed = (await until(() => at.get('subscriptions/loop/failed'), { total: 2 })).items;
   await until(() => at.get(at.pathOf('Subscription', 'out')), { status: { eventd: { offset: 2 } } });
   await kill(at.node, 'SIGTERM'); // This stores the cursor.
   await at.node.start();
@@ -102,6 +108,7 @@ test('a backup under load has all that was acknowledged, and subscriptions and s
   await areCopied(copy, [...restored, event('new')]);
   has((await sink.wait(3)).map((x) => String(x.body)), ['a', 'b', 'c']);
   has(pluck(await all(copy, 'lines'), 'data'), ['a', 'b', 'c']);
+  await until(() => copy.get('subscriptions/loop/failed'), { items: [...failed, { offset: 2 }] });
   await copy.publish(events(1), 'brief');
 
   await kill(copy.node);
@@ -115,6 +122,9 @@ test('after a restore, readers are told of the gap, and no number comes twice', 
   await at.createChannel();
   await at.create('Group', 'g');
   await at.publish(events(2));
+  await at.createChannel('rancher');
+  const rancher = `/v3/projects/npm/subscribe?eventNames=a&lastEventId=${await epochOf(at, 'rancher')}:-1`;
+  await at.connect(rancher);
   const { file } = await backUp(t, at.node);
   const token = join(newFolder(t), 'token');
   const replay = (node) => run(join(binDir, 'replay'),
@@ -142,6 +152,7 @@ test('after a restore, readers are told of the gap, and no number comes twice', 
       { status: 410, body: { detail: /restored from a backup/ } });
     has(await copy.listen('channels/c/events', { 'last-event-id': last }).next(), { op: 'error', code: 410 });
     has((await copy.subscribe({ recover: last })).first, { gap: 'epoch', from: 0, recovered: false });
+    await assert.rejects(copy.connect(rancher), /410/);
     const gaps = [];
     startClient(t, copy.node.url).subscribe('npm/c', () => {}, { recover: last, onGap: (x) => gaps.push(x) });
     await until(() => gaps, [{ gap: 'epoch' }]);

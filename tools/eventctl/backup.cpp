@@ -44,7 +44,7 @@ public:
     std::string buffer(runtime::backup_frame_bytes_max, '\0');
     for (uint64_t synced = 0;;) {
       auto n = server.read(buffer);
-      if (!n && tools::interrupted())
+      if (tools::interrupted())
         return failure{ec::io_error, "interrupted; no backup was written"};
       if (!n)
         return failure{n.error().code,
