@@ -2,10 +2,23 @@
 set_source_files_properties(cluster/hello.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
+# The console is bundled in a copy of its folder, so that the packages from npm
+# stay out of the source tree.
+set(web ${CMAKE_CURRENT_BINARY_DIR}/web)
+file(GLOB web_sources CONFIGURE_DEPENDS LIST_DIRECTORIES false console/web/*)
+file(MAKE_DIRECTORY ${web})
+add_custom_command(OUTPUT ${web}/files.cpp DEPENDS ${web_sources}
+  COMMAND ${CMAKE_COMMAND} -E copy ${web_sources} .
+  COMMAND ${CMAKE_SOURCE_DIR}/tests/npm/install
+  COMMAND node bundle.mjs
+  WORKING_DIRECTORY ${web} COMMENT "Bundling the console")
+add_library(eventd_console_files STATIC ${web}/files.cpp)
+target_link_libraries(eventd_console_files PRIVATE eventd_rules)
+
 eventd_module(NAME runtime
   PUBLIC eventd::actors OpenSSL::SSL Boost::headers Boost::json Boost::url spdlog::spdlog Threads::Threads
   PRIVATE CAres::cares PkgConfig::cjose simdjson::simdjson yaml-cpp CLI11::CLI11 OpenSSL::Crypto eventd::rocksdb
-    PkgConfig::rdkafka PkgConfig::engines
+    PkgConfig::rdkafka PkgConfig::engines eventd_console_files
   PRECOMPILED gateway
   JOIN "text/|cloudevents/|config/|observe/|api/|engine/" .)
 eventd_uses_asio(eventd_runtime)

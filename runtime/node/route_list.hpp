@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include "runtime/console/routes.hpp"
 #include "runtime/kube/routes.hpp"
 #include "runtime/rancher/routes.hpp"
 #include "runtime/rest/routes.hpp"
@@ -15,7 +16,8 @@ namespace eventd::runtime {
 inline const router& all_routes() {
   // A WebSocket on a channel's events has the path of a read, so it is first.
   static const router made{
-    {session_routes, rest_routes, kube_routes, rancher::rancher_routes},
+    {session_routes, rest_routes, kube_routes, rancher::rancher_routes,
+     console_routes},
     {handle_no_object, handle_no_channel, handle_nothing}};
   return made;
 }

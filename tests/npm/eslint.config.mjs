@@ -5,8 +5,10 @@
 
 import js from '@eslint/js';
 import globals from 'globals';
+import ts from 'typescript-eslint';
 
 const client = 'tools/client-js/**';
+const typed = 'runtime/console/web/*.{ts,tsx}';
 const pages = 'docs/examples/**/*.js';
 
 export default [
@@ -22,6 +24,11 @@ export default [
     },
   },
   { ignores: [client, pages], languageOptions: { globals: globals.node } },
+  ...ts.configs.recommended.map((x) => ({ ...x, files: [typed] })),
+  {
+    files: [typed],
+    rules: { '@typescript-eslint/no-unused-vars': ['error', { ignoreRestSiblings: true }] },
+  },
   { files: [pages], languageOptions: { globals: globals.browser } },
   {
     files: [client],

@@ -1,0 +1,98 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+import { request } from './api';
+import { Chart } from './chart';
+import { Events } from './events';
+import { bytes, count, perSecond } from './format';
+import { CreateLink, ItemList, columns, storedEvents } from './lists';
+import { historyOf, rateOf, withRole } from './live';
+import { type Item, keyOfItem, keyOfLog } from './model';
+import type { View } from './object';
+import { canCall } from './session';
+import type { Action } from './state';
+import { Table } from './table';
+import { Trace } from './trace';
+import { Ask, Card, Empty, Facts, Field, Tile, type Values } from './ui';
+
+const readersOf = (log: Item) => withRole('subscription').filter((x) => keyOfLog(x) === keyOfItem(log));
+
+/** Uses the binary mode, which stores the data exactly as it was typed. */
+async function publish(log: Item, { data, contentType, ...attributes }: Values) {
+  if (/[/+]json/.test(contentType) && data)
+    JSON.parse(data);
+  attributes.id ||= `test-${Date.now().toString(36)}`;
+  const headers = Object.fromEntries(Object.entries({ ...attributes, specversion: '1.0' })
+    .filter(([, x]) => x).map(([name, x]) => [`ce-${name}`, encodeURIComponent(x)]));
+  const answer = await request(`${log.ns}/${log.kind.plural}/${log.name}`,
+    { method: 'POST', body: data, headers: { ...headers, 'content-type': contentType } });
+  const [offset, partition, duplicates] = ['offset', 'partition', 'duplicates'].map((x) => answer.headers.get(`eventd-${x}`));
+  return `The event ${attributes.id} ${duplicates ? 'was already' : 'is'} stored`
+    + `${offset ? ` at offset ${offset}` : ''}${partition ? ` of partition ${partition}` : ''}.`;
+}
+
+const Publish = ({ item, action }: { item: Item; action: Action<string> }) => (
+  <Ask label="Publish an event" title={`Publish to ${item.name}`} verb="Publish" look="primary"
+    may={canCall(item, 'create', 'events')} action={action} work={(values) => publish(item, values)}>
+    <p class="muted">Subscribers get it like any other event.</p>
+    <div class="pair">
+      <Field label="Type"><input name="type" required defaultValue="dev.eventd.test" /></Field>
+      <Field label="Source"><input name="source" required defaultValue="/console" /></Field>
+      <Field label="Id"><input name="id" placeholder="a new one" /></Field>
+      <Field label="Subject"><input name="subject" placeholder="none" /></Field>
+    </div>
+    <Field label="Content type"><input name="contentType" required pattern="[ -~]+" defaultValue="application/json" /></Field>
+    <Field label="Data"><textarea name="data" rows={6} spellcheck={false} defaultValue={'{"hello": "world"}'} /></Field>
+  </Ask>);
+
+const Summary = ({ item }: { item: Item }) => (
+  <div class="tiles">
+    <Tile label="Published" value={perSecond(rateOf(item, 'endOffset'))} />
+    <Tile label="Events" value={count(storedEvents(item))} />
+    <Tile label="Size" value={bytes(item.figures.bytes)} />
+    <Tile label="Subscribers" value={count(readersOf(item).length)} />
+    {item.figures.partitions && <Tile label="Partitions" value={item.figures.partitions} />}
+  </div>);
+
+function Readers({ item }: { item: Item }) {
+  const { name, state, subscriber, delivered, lag, failed } = columns;
+  return <ItemList rows={readersOf(item)} columns={[name, state, subscriber, delivered, lag, failed]} empty={
+    <Empty icon="subscription" title="Nothing subscribes yet">
+      <p>Events wait in the log until retention removes them.</p>
+      <CreateLink kind={item.kind.name === 'Broker' ? 'triggers' : 'subscriptions'} />
+    </Empty>} />;
+}
+
+function Log({ item }: { item: Item }) {
+  const { figures, object } = item;
+  return <>
+    <div class="grid">
+      <Chart title="Events a second" history={historyOf(item)} lines={[{ name: 'endOffsetRate', label: 'published', colour: 'accent' }]} />
+      <Card title="Log">
+        <Facts rows={{
+          'Address': object.status?.address?.url && <code>{object.status.address.url}</code>,
+          'Engine': figures.engine, 'Topic': figures.topic, 'Shard': figures.shard,
+          'Retention': object.metadata.annotations?.['eventd.dev/retention-age'],
+          'Duplicates dropped': count(figures.duplicates),
+        }} />
+      </Card>
+    </div>
+    {figures.byPartition && <Card title="Partitions">
+      <Table rows={figures.byPartition} columns={[
+        { title: 'Partition', cell: (x) => x.partition },
+        { title: 'Earliest offset', cell: (x) => count(x.earliestOffset), look: 'number' },
+        { title: 'Next offset', cell: (x) => count(x.endOffset), look: 'number' }]} />
+    </Card>}
+  </>;
+}
+
+export const channelView: View = {
+  Actions: Publish,
+  Summary,
+  tabs: [
+    { id: 'events', label: 'Events', Body: Events },
+    { id: 'trace', label: 'Trace', Body: Trace },
+    { id: 'subscribers', label: 'Subscribers', Body: Readers },
+    { id: 'log', label: 'Log', Body: Log },
+  ],
+};

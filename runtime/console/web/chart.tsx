@@ -1,0 +1,74 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+import { useEffect, useRef } from 'preact/hooks';
+import uPlot from 'uplot';
+
+import { compact, moment } from './format';
+import type { Sample } from './live';
+import { Card } from './ui';
+
+/** `colour` names a variable of the style sheet. */
+interface Line { name: string; label: string; colour: string }
+type Format = (n?: number) => string;
+
+/** Read at each drawing, so that the chart follows the theme. */
+const variable = (name: string) => getComputedStyle(document.body).getPropertyValue(`--${name}`);
+
+function optionsOf(lines: Line[], format: Format, onPoint: (plot: uPlot) => void): uPlot.Options {
+  const axis = { stroke: () => variable('muted'), font: `11px ${variable('sans')}`, ticks: { show: false } };
+  return {
+    width: 100, height: 160, padding: [10, 24, 0, 0], legend: { show: false },
+    cursor: { y: false, drag: { x: false }, points: { size: 7 } },
+    hooks: { setCursor: [onPoint], setData: [onPoint] },
+    scales: {
+      x: { range: (_, min, max) => max ? [Math.min(min, max - 30), max] : [Date.now() / 1000 - 30, Date.now() / 1000] },
+      y: { range: (_, __, max) => [0, Math.max(max * 1.2, 2)] },
+    },
+    axes: [
+      { ...axis, size: 28, space: 90, grid: { show: false }, values: (_, all) => all.map((x) => moment(x * 1000)) },
+      {
+        ...axis, size: format(1).length > 1 ? 64 : 44, space: 36, values: (_, all) => all.map(format),
+        grid: { stroke: () => variable('line'), width: 1 },
+      },
+    ],
+    series: [{}, ...lines.map(({ colour }) => ({
+      stroke: () => variable(colour), fill: () => `${variable(colour)}14`, width: 1.75,
+      points: { show: false },
+    }))],
+  };
+}
+
+/** The legend shows the newest values, or those below the pointer. */
+export function Chart({ title, history, lines, format = compact }: {
+  title: string; history: Sample[]; lines: Line[]; format?: Format;
+}) {
+  const box = useRef<HTMLDivElement>(null);
+  const values = useRef<(HTMLElement | null)[]>([]);
+  const plot = useRef<uPlot>();
+  useEffect(() => {
+    const tell = ({ cursor, data }: uPlot) => values.current.forEach((element, i) => (
+      element?.replaceChildren(format(data[i + 1]?.[cursor.idx ?? data[0].length - 1] ?? undefined))));
+    const made = plot.current = new uPlot(optionsOf(lines, format, tell), [[], ...lines.map(() => [])], box.current!);
+    const observer = new ResizeObserver(([{ contentRect }]) => made.setSize({ width: contentRect.width, height: 160 }));
+    observer.observe(box.current!);
+    return () => {
+      observer.disconnect();
+      made.destroy();
+    };
+  }, []);
+  useEffect(() => plot.current!.setData(
+    [history.map((x) => x.time), ...lines.map(({ name }) => history.map((x) => x[name] ?? null))]));
+  const legend = lines.map(({ label, colour }, i) => (
+    <span class="legend">
+      <i style={{ background: `var(--${colour})` }} /><b ref={(x) => void (values.current[i] = x)} /> {label}
+    </span>));
+  return <Card title={title} aside={legend}><div class="chart" ref={box} role="img" aria-label={`Chart: ${title}`} /></Card>;
+}
+
+export function Sparkline({ history, name }: { history: Sample[]; name: string }) {
+  const values = history.slice(-30).flatMap((x) => x[name] ?? []);
+  const max = Math.max(1, ...values);
+  const points = values.map((x, i) => `${60 * i / Math.max(1, values.length - 1)},${17 - 15 * x / max}`);
+  return <svg class="spark" viewBox="0 0 60 18" aria-hidden="true"><polyline points={points.join(' ')} /></svg>;
+}

@@ -1,0 +1,166 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Browses and follows the events of a channel.
+
+import { useRef } from 'preact/hooks';
+
+import { root } from './api';
+import { count, counted, cut, moment, sum } from './format';
+import { type Item, linkTo } from './model';
+import { type Slice, type StoredEvent, pageEvents, read, readBackward, readForward } from './reading';
+import { canCall } from './session';
+import { go, here, route, usePoll } from './state';
+import { type Column, Table } from './table';
+import { Await, Button, Card, Code, Copy, Empty, Facts, Field, Forbidden, Form, Modal } from './ui';
+
+/** So many partitions are shown together. Of more, the user chooses one. */
+const mergedMax = 16;
+
+export const partitionsOf = ({ figures }: Item) => figures.partitions ?? figures.byPartition?.length ?? 1;
+
+export const PartitionField = ({ of, value, all }: { of: Item; value?: string; all?: boolean }) => (
+  partitionsOf(of) < 2 ? null : (
+    <Field label="Partition">
+      <select name="partition">
+        {all && <option value="">All</option>}
+        {Array.from({ length: partitionsOf(of) }, (_, i) => <option selected={String(i) === value}>{i}</option>)}
+      </select>
+    </Field>));
+
+const textOf = (x: StoredEvent, indent?: number) => x.data_base64
+  ?? (typeof x.data === 'string' ? x.data : JSON.stringify(x.data, null, indent) ?? '');
+
+const linkToEvent = (x: StoredEvent) => here({ event: x.eventdoffset, in: x.eventdpartition });
+
+const previews = new WeakMap<StoredEvent, string>();
+const previewOf = (x: StoredEvent) => previews.get(x) ?? previews.set(x, cut(textOf(x), 200)).get(x);
+
+const columnsOf = (log: Item): Column<StoredEvent>[] => [
+  ...partitionsOf(log) > 1 ? [{ title: 'Partition', cell: (x: StoredEvent) => x.eventdpartition }] : [],
+  { title: 'Offset', cell: (x) => <a href={linkToEvent(x)}>{x.eventdoffset}</a> },
+  { title: 'Stored', cell: (x) => <span class="muted">{moment(x.eventdtime)}</span>, look: 'extra' },
+  { title: 'Type', cell: (x) => <span class="tag">{cut(x.type, 40)}</span> },
+  { title: 'Id', cell: (x) => <code>{cut(x.id, 18)}</code>, look: 'extra' },
+  { title: 'Data', cell: (x) => <code class="muted">{previewOf(x)}</code>, look: 'wide' },
+];
+
+function EventPanel({ log, offset, partition }: { log: Item; offset: string; partition?: string }) {
+  const page = usePoll(`${offset} ${partition}`, () => read(log, { from: offset, limit: 1, partition }), 0);
+  function show(x: StoredEvent) {
+    const { data, data_base64: base64, ...attributes } = x;
+    return <>
+      <div class="row">
+        <a class="button primary" href={linkTo(log, { tab: 'trace', offset, partition })}>Trace this event</a>
+        <Copy label="Copy as JSON" text={JSON.stringify(x, null, 2)} />
+      </div>
+      <Facts rows={Object.fromEntries(Object.entries(attributes).map(([name, y]) => [name, <code>{String(y)}</code>]))} />
+      <h3>{base64 ? 'Data, in base64' : data === undefined ? 'No data' : 'Data'}</h3>
+      {textOf(x) && <Code text={textOf(x, 2)} />}
+    </>;
+  }
+  return (
+    <Modal title={`Event at offset ${offset}`} look="drawer" onClose={() => go(here({ event: '', in: '' }))}>
+      <Await of={page}>
+        {({ events: [x] }) => x?.eventdoffset === offset ? show(x) : <Empty icon="search" title="There is no event at this offset" />}
+      </Await>
+    </Modal>);
+}
+
+function Paging({ slices, isHeld }: { slices: Slice[]; isHeld: boolean }) {
+  const { from, before, filter } = route().query;
+  const [x] = slices;
+  const matches = sum(slices.map((y) => y.events.length));
+  const told = filter && !from ? `${count(matches)} of ${counted(sum(slices.map((y) => y.to - y.from)), 'event')} match`
+    : slices.length > 1 ? 'The newest of all partitions. Choose one to see older events.'
+      : x.end > x.earliest ? `The log has the offsets ${count(x.earliest)} to ${count(x.end - 1)}` : '';
+  const follows = !before && (!from || matches < pageEvents);
+  return (
+    <header>
+      <span class="muted">{told}</span>
+      <div class="row">
+        {follows && <span class={isHeld ? 'live held' : 'live'}>{isHeld ? 'Holding still' : 'Following'}</span>}
+        {(from || before) && <a class="button small" href={here({ from: '', before: '' })}>Newest</a>}
+        {slices.length === 1 && <>
+          {follows && !from && <a class="button small" href={here({ before: x.to })}>Stop</a>}
+          {!follows && x.to < x.end && <a class="button small" href={here({ from: x.to, before: '' })}>Later</a>}
+          {x.from > x.earliest && <a key="earlier" class="button small" href={here({ from: '', before: x.from })}>Earlier</a>}
+        </>}
+      </div>
+    </header>);
+}
+
+function NoEvents({ log }: { log: Item }) {
+  const { filter, from, before } = route().query;
+  if (filter || from || before)
+    return <Empty icon="search" title={filter ? 'No event matches so far' : 'No events from here on yet'} />;
+  return (
+    <Empty icon="log" title="No events yet">
+      <p>Publish a test event with the button above, or from a shell:</p>
+      <Code text={`curl ${root}${log.ns}/${log.kind.plural}/${log.name} \\\n  -H 'ce-specversion: 1.0' -H 'ce-id: 1' `
+        + `-H 'ce-type: hello' -H 'ce-source: /shell' \\\n  --json '{"hello": "world"}'`} />
+    </Empty>);
+}
+
+function Results({ log }: { log: Item }) {
+  const { from, before, filter, partition } = route().query;
+  const merges = !partition && !from && !before && partitionsOf(log) <= mergedMax;
+  const partitions = merges ? [...Array(partitionsOf(log)).keys()] : [partition ?? 0];
+  const box = useRef<HTMLDivElement>(null);
+  // Nobody can click on a row that moves.
+  const isHeld = () => !!box.current?.querySelector('tbody:hover, tbody :focus-visible');
+  const loaded = usePoll<Slice[]>(JSON.stringify([from, before, filter, partitions]), async (last) => (
+    last && isHeld() ? last : Promise.all(partitions.map((x, i) => from
+      ? readForward(log, { from, filter, partition: x }, last?.[i])
+      : readBackward(log, { filter, partition: x }, before ? +before : Infinity, last?.[i])))), before ? 0 : 1000);
+  function show(slices: Slice[]) {
+    const events = slices.flatMap((x) => x.events);
+    if (slices.length > 1)
+      events.sort((a, b) => Date.parse(b.eventdtime) - Date.parse(a.eventdtime));
+    return (
+      <Card>
+        <Paging slices={slices} isHeld={isHeld()} />
+        {events.length === 0 ? <NoEvents log={log} /> : (
+          <Table rows={events.slice(0, pageEvents)} columns={columnsOf(log)} linkOf={linkToEvent}
+            keyOf={(x) => `${x.eventdpartition} ${x.eventdoffset}`} />)}
+      </Card>);
+  }
+  return <div ref={box} class="stack"><Await of={loaded}>{show}</Await></div>;
+}
+
+export function Events({ item: log }: { item: Item }) {
+  const { query } = route();
+  if (!canCall(log, 'get', 'events'))
+    return <Card><Forbidden right="read the events of this channel" /></Card>;
+  const partition = query.partition ?? (query.from || query.before ? '0' : '');
+  return <>
+    <Form key={[query.from, query.filter, partition].join()} look="toolbar"
+      onSubmit={(values) => go(here({ ...values, from: values.from.trim(), before: '' }))}>
+      <Field label="Filter" isWide>
+        <input name="filter" class="mono" spellcheck={false} defaultValue={query.filter}
+          placeholder="type = 'order.paid' AND data.total > 100" />
+      </Field>
+      <Field label="From an offset or time">
+        <input name="from" list="positions" autocomplete="off" defaultValue={query.from} placeholder="the newest" />
+      </Field>
+      <PartitionField of={log} value={partition} all={partitionsOf(log) <= mergedMax} />
+      <Button>Show</Button>
+      <Positions />
+    </Form>
+    <Results log={log} />
+    {query.event && <EventPanel log={log} offset={query.event} partition={query.in} />}
+  </>;
+}
+
+/** Suggestions for a position in the log. */
+export function Positions() {
+  const now = useRef(Date.now()).current;
+  const ago = (minutes: number) => new Date(now - minutes * 60_000).toISOString().replace(/\.\d+/, '');
+  return (
+    <datalist id="positions">
+      <option value="earliest" />
+      <option value="latest" />
+      <option value={ago(5)}>5 minutes ago</option>
+      <option value={ago(60)}>an hour ago</option>
+    </datalist>);
+}

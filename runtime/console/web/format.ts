@@ -1,0 +1,33 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Numbers and times as people read them.
+
+const whole = new Intl.NumberFormat('en');
+const short = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });
+
+export const count = (n?: number) => n === undefined ? '–' : whole.format(n);
+export const counted = (n = 0, noun: string) => `${count(n)} ${noun}${n === 1 ? '' : 's'}`;
+export const compact = (n?: number) => n === undefined ? '–' : short.format(n >= 10 ? Math.round(n) : n);
+export const perSecond = (n?: number) => n === undefined ? '–' : `${compact(n)}/s`;
+export const cut = (text: string, max: number) => text.length > max ? `${text.slice(0, max - 1)}…` : text;
+export const sum = (all: (number | undefined)[]) => all.reduce<number>((a, b) => a + (b ?? 0), 0);
+
+export function bytes(n?: number) {
+  if (n === undefined)
+    return '–';
+  const power = Math.max(0, Math.min(4, Math.floor(Math.log2(n) / 10)));
+  return `${+(n / 1024 ** power).toFixed(1)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
+}
+
+const clock = new Intl.DateTimeFormat('sv', { timeStyle: 'medium' });
+const calendar = new Intl.DateTimeFormat('sv', { dateStyle: 'short' });
+
+/** Returns the local time, with the date unless that is today. */
+export function moment(time?: string | number) {
+  const date = new Date(time ?? NaN);
+  if (isNaN(+date))
+    return '–';
+  const day = calendar.format(date);
+  return `${day === calendar.format() ? '' : `${day} `}${clock.format(date)}`;
+}

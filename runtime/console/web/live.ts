@@ -1,0 +1,155 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// What is going on: the objects that move events, this node, and their recent past.
+// eventd keeps no history, so the charts begin when the console is opened.
+
+import { type ApiError, json, request } from './api';
+import { sum } from './format';
+import { type Item, type Kind, type Manifest, itemOf, keyOfItem, pathOf } from './model';
+import { canOnKind, canSeeCluster, canSeeMetrics, session } from './session';
+import { changed, repeat } from './state';
+
+/** A list ends here, and the page says so. */
+export const objectsMax = 50_000;
+export const historyS = 300;
+/** Beyond so many objects, each keeps only the samples that its rate needs. */
+const historiesMax = 300;
+const rateWindowS = 6;
+
+/** `time` is in seconds since 1970. */
+export type Sample = { time: number } & Partial<Record<string, number>>;
+
+const histories = new Map<string, Sample[]>();
+const counters = ['endOffset', 'events', 'delivered', 'attemptsFailed', 'deadLettered'] as const;
+
+function append(history: Sample[], sample: Sample, keepS = historyS) {
+  history.push(sample);
+  while (history.length > 2 && history[0].time < sample.time - keepS)
+    history.shift();
+}
+
+/** Notes the figures of an object. A counter `x` also gives the rate `xRate`. */
+export function record({ object, figures }: Item, keepS = historyS) {
+  const history = histories.get(object.metadata.uid) ?? [];
+  histories.set(object.metadata.uid, history);
+  const sample: Sample = { time: Date.now() / 1000, lag: figures.lag };
+  if (sample.time - (history.at(-1)?.time ?? 0) < 1)
+    return;
+  const base = history.findLast((x) => x.time <= sample.time - rateWindowS) ?? history.at(0);
+  for (const name of counters.filter((x) => figures[x] !== undefined)) {
+    const [then, now] = [base?.[name], sample[name] = figures[name]!];
+    // A counter begins again at 0 after a restart or failover.
+    if (then !== undefined)
+      sample[`${name}Rate`] = Math.max(0, now - then) / (sample.time - base!.time);
+  }
+  append(history, sample, keepS);
+}
+
+export const historyOf = (x: Item) => histories.get(x.object.metadata.uid) ?? [];
+export const rateOf = (x: Item, name: typeof counters[number]) => historyOf(x).at(-1)?.[`${name}Rate`];
+
+const emptyWorld = () => ({
+  items: [] as Item[], totals: [] as Sample[], isLoaded: false, isCut: false,
+  error: undefined as Error | undefined,
+});
+
+/** The chosen namespace. */
+export let world = emptyWorld();
+
+export const withRole = (role: Kind['role']) => world.items.filter((x) => x.kind.role === role);
+
+/** Objects that share a log count once. */
+export const logs = () => [...new Map(withRole('log').reverse().map((x) => [keyOfItem(x), x])).values()].reverse();
+
+function addTotals() {
+  const subscriptions = withRole('subscription');
+  const total = (all: Item[], name: typeof counters[number]) => (
+    world.isLoaded ? sum(all.map((x) => rateOf(x, name))) : undefined);
+  append(world.totals, {
+    time: Date.now() / 1000,
+    published: total(logs(), 'endOffset'),
+    delivered: total(subscriptions, 'delivered'),
+    failures: total(subscriptions, 'attemptsFailed'),
+    lag: sum(subscriptions.map((x) => x.figures.lag)),
+  });
+}
+
+/** Keeps `world` up to date until the function that it returns is called. */
+export function watchNamespace(ns: string) {
+  const own = world = emptyWorld();
+  const lists = new Map<Kind, Item[]>();
+  let round = 0;
+  async function load(kind: Kind) {
+    const list = await json<{ items: Manifest[]; metadata: { continue?: string } }>(
+      pathOf(kind, ns), { query: { limit: objectsMax } });
+    own.isCut ||= !!list.metadata.continue;
+    lists.set(kind, list.items.map((x) => itemOf(kind, x)));
+  }
+  return repeat(async (isForced) => {
+    // Most kinds have no objects, so those are asked for less often.
+    const asksAll = isForced || ++round % 5 === 0;
+    const kinds = session.kinds.filter((x) => x.role && canOnKind(ns, 'list', x));
+    const outcomes = await Promise.allSettled(
+      kinds.filter((x) => asksAll || lists.get(x)?.length !== 0).map(load));
+    if (own !== world)
+      return;
+    own.error = outcomes.find((x) => x.status === 'rejected')?.reason;
+    own.items = kinds.flatMap((x) => lists.get(x) ?? []);
+    if (!own.error) {
+      own.items.forEach((x) => record(x, own.items.length > historiesMax ? 2 * rateWindowS : historyS));
+      addTotals();
+    }
+    own.isLoaded = true;
+    for (const [uid, history] of histories) {
+      if (history.at(-1)!.time < Date.now() / 1000 - historyS)
+        histories.delete(uid);
+    }
+    changed();
+  }, 2000);
+}
+
+export interface Cluster {
+  nodes: {
+    id: number; address: string; self?: boolean; member: boolean; connected: boolean;
+    version: string; leads: number; waitsFor?: string;
+  }[];
+  shards: {
+    shard: number; leader: number; term?: number; commit?: number; health: string;
+    replicas: { node: number; role: string; lag?: number }[];
+  }[];
+}
+
+/** The node that serves the page. What the caller may not see is missing. */
+export const node = {
+  history: [] as Sample[], isLoaded: false, isAlone: false, notReady: '',
+  metrics: undefined as string | undefined,
+  cluster: undefined as Cluster | undefined,
+  error: undefined as Error | undefined,
+};
+
+/** Returns the values of all series of a metric. */
+export const metric = (name: string) => [
+  ...node.metrics?.matchAll(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)$`, 'gm')) ?? []].map((x) => +x[1]);
+
+async function loadNode() {
+  node.notReady = await request('readyz').then(() => '', (x: ApiError) => x.status ? x.message : '');
+  node.metrics = canSeeMetrics() ? await (await request('metrics')).text() : undefined;
+  if (canSeeCluster() && !node.isAlone) {
+    const answer = await request('v1/cluster', { allow: [404] });
+    node.isAlone = !answer.ok;
+    node.cluster = answer.ok ? await answer.json() : undefined;
+  }
+  append(node.history, {
+    time: Date.now() / 1000,
+    diskFree: metric('eventd_disk_free_bytes').at(0),
+    nodes: node.cluster?.nodes.filter((x) => x.member && x.connected).length ?? 1,
+    replicaLag: Math.max(0, ...node.cluster?.shards.flatMap((x) => x.replicas.map((y) => y.lag ?? 0)) ?? []),
+  });
+}
+
+export const watchNode = () => repeat(async () => {
+  node.error = await loadNode().then(() => undefined, (why) => why);
+  node.isLoaded = true;
+  changed();
+}, 3000);

@@ -1,0 +1,125 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The page of one object. Some roles add tabs and buttons to it.
+
+import type { FunctionComponent } from 'preact';
+
+import { type ApiError, json, request } from './api';
+import { channelView } from './channel';
+import { Edit, toYaml } from './editor';
+import { count, moment } from './format';
+import { groupView } from './group';
+import { record } from './live';
+import { type Condition, type Item, type Kind, type Manifest, itemOf, linkTo, pathOf, urgency } from './model';
+import { canOnKind, kindById } from './session';
+import { type Action, everywhere, go, link, route, useAction, usePoll } from './state';
+import { subscriptionView } from './subscription';
+import { Table } from './table';
+import { Ask, Await, Badge, Card, Code, Empty, Loading, Notice, Outcome, Page, Problem } from './ui';
+
+type Part = FunctionComponent<{ item: Item }>;
+
+export interface View {
+  Actions?: FunctionComponent<{ item: Item; action: Action<string> }>;
+  Summary?: Part;
+  tabs: { id: string; label: string; Body: Part; count?: (x: Item) => number | undefined }[];
+}
+
+interface Report { type: string; reason: string; message: string; count?: number; lastTimestamp?: string }
+
+function Reports({ item }: { item: Item }) {
+  const query = { fieldSelector: `involvedObject.kind=${item.kind.name},involvedObject.name=${item.name.replace(/[\\,=]/g, '\\$&')}`, limit: 200 };
+  const list = usePoll('', () => json<{ items: Report[] }>(pathOf(kindById('events')!, item.ns), { query }), 5000);
+  return <Await of={list}>{({ items }) => (
+    <Card title="Events about this object">
+      {items.length === 0 ? <p class="padded muted">eventd has reported nothing lately.</p> : (
+        <Table rows={items.toSorted((a, b) => (b.lastTimestamp ?? '').localeCompare(a.lastTimestamp ?? ''))} columns={[
+          { title: 'Last seen', cell: (x) => moment(x.lastTimestamp) },
+          { title: 'Reason', cell: (x) => <Badge tone={x.type === 'Warning' ? 'warn' : 'idle'} label={x.reason} /> },
+          { title: 'Message', cell: (x) => x.message, look: 'prose' },
+          { title: 'Times', cell: (x) => count(x.count), look: 'number' }]} />)}
+    </Card>)}</Await>;
+}
+
+function Status({ item }: { item: Item }) {
+  const { conditions, ...rest } = item.object.status ?? {};
+  const tone = (x: Condition) => x.status === 'True' ? 'ok' : x.status === 'False' ? 'bad' : 'warn';
+  return <>
+    {canOnKind(item.ns, 'list', kindById('events')!) && <Reports item={item} />}
+    {conditions && <Card title="Conditions">
+      <Table rows={conditions} columns={[
+        { title: 'Condition', cell: (x) => x.type },
+        { title: 'Status', cell: (x) => <Badge tone={tone(x)} label={x.status} /> },
+        { title: 'Why', cell: (x) => [x.reason, x.message].filter(Boolean).join(': '), look: 'prose' },
+        { title: 'Since', cell: (x) => moment(x.lastTransitionTime), look: 'number extra' }]} />
+    </Card>}
+    {Object.keys(rest).length > 0 && <Card title="Status"><div class="padded"><Code text={toYaml(rest)} /></div></Card>}
+  </>;
+}
+
+const status = { id: 'status', label: 'Status', Body: Status };
+const manifest = { id: 'yaml', label: 'YAML', Body: Edit };
+
+function listOf(kind: Kind, ns: string) {
+  const page = kind.role && { log: 'channels', subscription: 'subscriptions', group: 'groups', source: '' }[kind.role];
+  return link(page ? [ns, page] : [ns, 'objects', kind.id]);
+}
+
+function Delete({ item: { kind, ns, name } }: { item: Item }) {
+  async function remove() {
+    await request(pathOf(kind, ns, name), { method: 'DELETE' });
+    go(listOf(kind, ns));
+    return '';
+  }
+  const loses = kind.role === 'log' ? 'Its events are deleted with it. '
+    : kind.name === 'Namespace' ? 'All its objects and events are deleted with it. ' : '';
+  return (
+    <Ask label="Delete" title={`Delete ${kind.name} ${name}?`} verb="Delete" look="danger"
+      may={canOnKind(ns, 'delete', kind, name)} action={useAction()} work={remove}>
+      <p>{loses}You cannot undo this.</p>
+    </Ask>);
+}
+
+function Loaded({ item, above, error }: { item: Item; above: preact.ComponentChildren; error?: Error }) {
+  const action = useAction();
+  const views: Record<string, View | undefined> = { log: channelView, subscription: subscriptionView, group: groupView };
+  const { Actions, Summary, tabs: own = [] } = views[item.kind.role ?? ''] ?? {};
+  const tabs: View['tabs'] = [...own, ...item.object.status ? [status, manifest] : [manifest, status]];
+  const open = tabs.find((x) => x.id === route().query.tab) ?? tabs[0];
+  const { health } = item;
+  return (
+    <Page title={item.name} above={above} badge={health.tone !== 'idle' && <Badge {...health} />}
+      actions={<><Delete item={item} />{Actions && <Actions item={item} action={action} />}</>}>
+      <Problem error={error} />
+      {urgency(health) < 2 && health.detail && health.label !== `${count(item.figures.failed)} failed`
+        && <Notice tone={health.tone}><b>{health.label}:</b> {health.detail}</Notice>}
+      <Outcome of={action} />
+      {Summary && <Summary item={item} />}
+      <nav class="tabs" aria-label="Views of this object">
+        {tabs.map((x) => (
+          <a href={linkTo(item, { tab: x.id })} aria-current={x === open ? 'page' : undefined}>
+            {x.label}{!!x.count?.(item) && <span class="count">{count(x.count(item))}</span>}
+          </a>))}
+      </nav>
+      <open.Body key={open.id} item={item} />
+    </Page>);
+}
+
+export function ObjectPage({ kind }: { kind: Kind }) {
+  const { ns, name } = route();
+  const { data, error } = usePoll('', async () => {
+    const item = itemOf(kind, await json<Manifest>(pathOf(kind, ns, name)));
+    record(item);
+    return item;
+  });
+  const above = <><a href={listOf(kind, ns)}>{kind.name}</a>{ns !== everywhere && kind.isNamespaced && ` in ${ns}`}</>;
+  const isGone = (error as ApiError)?.status === 404;
+  if (data && !isGone)
+    return <Loaded item={data} above={above} error={error} />;
+  return (
+    <Page title={name} above={above}>
+      {isGone ? <Card><Empty icon="search" title={`There is no such ${kind.name}`}><a href={listOf(kind, ns)}>See the list</a></Empty></Card>
+        : error ? <Problem error={error} /> : <Loading />}
+    </Page>);
+}

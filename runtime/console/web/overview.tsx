@@ -1,0 +1,132 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+import { Chart } from './chart';
+import { bytes, compact, count, counted, sum } from './format';
+import { CreateLink, columns, scopeName } from './lists';
+import { logs, metric, node, rateOf, withRole, world } from './live';
+import { type Health, type Item, linkTo, urgency } from './model';
+import { canOnKind, kindById } from './session';
+import { link, route } from './state';
+import { type Column, Table } from './table';
+import { Badge, Card, Empty, Forbidden, Icon, Loading, Notice, Page, Tile } from './ui';
+
+interface Finding extends Health { what: string; href: string }
+
+const findingsShown = 8;
+
+function findingsOfNodes() {
+  const found: Finding[] = [];
+  const add = (tone: Health['tone'], what: string, label: string, detail: string) => (
+    found.push({ tone, what, label, detail, href: link([route().ns, 'cluster']) }));
+  const [[free], [size]] = [metric('eventd_disk_free_bytes'), metric('eventd_disk_size_bytes')];
+  const leaderless = node.cluster?.shards.filter((x) => !x.leader).length;
+  if (node.notReady)
+    add('bad', 'This node', 'Not ready', node.notReady);
+  if (leaderless)
+    add('bad', counted(leaderless, 'shard'), 'No leader', 'Their channels take no events.');
+  for (const { id, address } of node.cluster?.nodes.filter((x) => x.member && !x.connected) ?? [])
+    add('bad', `Node ${id}`, 'Away', `This node has no connection to ${address}.`);
+  if (free < size / 10)
+    add(free < size / 50 ? 'bad' : 'warn', 'The disk', 'Nearly full', `${bytes(free)} of ${bytes(size)} are free.`);
+  if (metric('eventd_corrupt_records_total')[0] > 0)
+    add('bad', 'The disk', 'Damaged data', 'This node has read damaged records. Its log names them.');
+  return found;
+}
+
+function Attention() {
+  const found = [...findingsOfNodes(), ...world.items.filter((x) => urgency(x.health) < 2).map((x) => (
+    { ...x.health, what: `${x.kind.name} ${x.ns}/${x.name}`, href: linkTo(x, { tab: x.health.tab }) }))]
+    .sort((a, b) => urgency(a) - urgency(b));
+  const limit = route().query.all ? 1000 : findingsShown;
+  if (found.length === 0)
+    return world.error || world.items.length === 0 ? null : <Notice tone="ok">Nothing needs attention.</Notice>;
+  const more = found.length > limit && limit === findingsShown
+    && <a href={link([route().ns, 'overview'], { all: 1 })}>Show more</a>;
+  return (
+    <Card title={<>Needs attention <span class="count">{count(found.length)}</span></>} aside={more}>
+      <ul class="findings">
+        {found.slice(0, limit).map((x) => (
+          <li key={x.what + x.label}>
+            <a href={x.href} class={x.tone}>
+              <Icon name={x.tone} /><strong>{x.what}</strong><Badge {...x} /><span class="muted">{x.detail}</span>
+            </a>
+          </li>))}
+      </ul>
+    </Card>);
+}
+
+function Tiles() {
+  const now = world.totals.at(-1);
+  const subscriptions = withRole('subscription');
+  const failed = sum(subscriptions.map((x) => x.figures.failed));
+  const [free] = metric('eventd_disk_free_bytes');
+  const members = node.cluster?.nodes.filter((x) => x.member).length ?? 1;
+  const up = node.history.at(-1)?.nodes ?? members;
+  return (
+    <div class="tiles">
+      <Tile label="Published" value={<>{compact(now?.published)}<small>/s</small></>} note={`to ${counted(logs().length, 'channel')}`} />
+      <Tile label="Delivered" value={<>{compact(now?.delivered)}<small>/s</small></>} note={`by ${counted(subscriptions.length, 'subscription')}`} />
+      <Tile label="Lag" value={compact(now?.lag)} note="events behind" />
+      <Tile label="Failed events" value={count(failed)} note="can be sent again" tone={failed > 0 && 'bad'} />
+      <Tile label="Stored" value={bytes(sum(logs().map((x) => x.figures.bytes)))} note={free !== undefined && `${bytes(free)} free`} />
+      {(node.cluster || node.isAlone) && (
+        <Tile label="Nodes" value={<>{up}<small> of {members}</small></>} tone={up < members && 'bad'}
+          note={node.cluster ? counted(node.cluster.shards.length, 'shard') : 'a single node'} />)}
+    </div>);
+}
+
+function Top({ title, page, rows, by, shown }: {
+  title: string; page: string; rows: Item[]; by: (x: Item) => number | undefined; shown: Column<Item>[];
+}) {
+  const top = rows.map((item) => ({ item, weight: by(item) ?? 0 })).sort((a, b) => b.weight - a.weight);
+  return rows.length === 0 ? null : (
+    <Card title={title} aside={<a href={link([route().ns, page])}>All {count(rows.length)}</a>}>
+      <Table rows={top.slice(0, 5).map((x) => x.item)} columns={shown} linkOf={linkTo} keyOf={(x) => x.object.metadata.uid} />
+    </Card>);
+}
+
+export const FirstSteps = () => (
+  <Card>
+    {canOnKind(route().ns, 'list', kindById('channels')!)
+      ? <Empty icon="flow" title="No events flow here yet">
+        <ol>
+          <li>Create a channel, which stores events.</li>
+          <li>Publish a test event on its page.</li>
+          <li>Create a Subscription, which delivers the events to your service.</li>
+        </ol>
+        <CreateLink kind="channels" isPrimary />
+      </Empty>
+      : <Forbidden right="list channels here, or choose another namespace" />}
+  </Card>);
+
+const Traffic = () => <>
+  <Tiles />
+  <div class="grid three">
+    <Chart title="Events a second" history={world.totals} lines={[
+      { name: 'published', label: 'in', colour: 'accent' }, { name: 'delivered', label: 'out', colour: 'teal' }]} />
+    <Chart title="Lag" history={world.totals} lines={[{ name: 'lag', label: 'events', colour: 'amber' }]} />
+    <Chart title="Failed attempts" history={world.totals} lines={[{ name: 'failures', label: 'a second', colour: 'red' }]} />
+  </div>
+  <div class="grid">
+    <Top title="Busiest channels" page="channels" rows={logs()} by={(x) => rateOf(x, 'endOffset')}
+      shown={[columns.name, columns.published, columns.size]} />
+    <Top title="Furthest behind" page="subscriptions" rows={withRole('subscription')} by={(x) => x.figures.lag}
+      shown={[columns.name, columns.state, columns.lag]} />
+  </div>
+</>;
+
+export const NodeCharts = () => (
+  <div class="grid">
+    {node.metrics && <Chart key="disk" title="Disk of this node" history={node.history} format={bytes}
+      lines={[{ name: 'diskFree', label: 'free', colour: 'teal' }]} />}
+    {(node.cluster || node.isAlone) && <Chart key="nodes" title="Nodes" history={node.history}
+      lines={[{ name: 'nodes', label: 'connected', colour: 'accent' }]} />}
+  </div>);
+
+export const Overview = () => (
+  <Page title="Overview" above={scopeName()}>
+    <Attention />
+    {!world.isLoaded ? <Loading /> : world.items.length ? <Traffic /> : !world.error && <FirstSteps />}
+    <NodeCharts />
+  </Page>);

@@ -1,0 +1,112 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Where an event went, as a tree.
+
+import { json } from './api';
+import { PartitionField } from './events';
+import { counted, moment } from './format';
+import { type Item, type Tone, callPath, linkTo } from './model';
+import { canCall } from './session';
+import { go, link, route, usePoll } from './state';
+import { Await, Badge, Button, Card, Empty, Field, Forbidden, Form, Icon } from './ui';
+
+interface Delivery {
+  name: string; kind: string; state: string; detail?: string; subscriber?: string; attempts?: number;
+  error?: string; answer?: string; at?: string; next?: Step[];
+}
+
+interface Step {
+  event?: {
+    namespace: string; resource: string; channel: string; offset: number; partition?: number;
+    storedAt?: string; id: string; source: string; type: string;
+    cause?: { namespace: string; subscription: string; offset: number };
+  };
+  subscriptions?: Delivery[];
+  via?: string;
+  target?: string;
+  unknown?: string;
+}
+
+const tones: Record<string, Tone> = { delivered: 'ok', failed: 'bad', retrying: 'warn', waiting: 'info' };
+const ways: Record<string, string> = { 'reply': 'The reply is', 'dead-letter': 'The dead letter is' };
+
+function Branch({ of, ns }: { of: Delivery; ns: string }) {
+  const tone = tones[of.state] ?? 'idle';
+  const attempts = [of.attempts && counted(of.attempts, 'attempt'), of.at && `the last at ${moment(of.at)}`];
+  return (
+    <li>
+      <div class={`step ${tone}`}>
+        <Icon name={tone} />
+        <div>
+          <div class="row">
+            <a class="name" href={link([ns, `${of.kind.toLowerCase()}s`, of.name], { tab: of.state === 'failed' ? 'failed' : '' })}>
+              <span class="muted">{of.kind}</span> {of.name}
+            </a>
+            <Badge tone={tone} label={of.state.replace('-', ' ')} />
+            {of.subscriber && <code class="muted">{of.subscriber}</code>}
+          </div>
+          {of.detail && <p class="muted">{of.detail}</p>}
+          {(of.error || of.answer) && <div class="reason">
+            <b>{of.error}</b> <span class="muted">{attempts.filter(Boolean).join(', ')}</span>
+            {of.answer && <code>{of.answer}</code>}
+          </div>}
+        </div>
+      </div>
+      {of.next && <ul>{of.next.map((x) => <Stored step={x} />)}</ul>}
+    </li>);
+}
+
+function Stored({ step: { event: x, subscriptions = [], via = '', target, unknown } }: { step: Step }) {
+  if (!x)
+    return <li><div class="step idle"><Icon name="idle" /><p><b>{target}</b> <span class="muted">({via}) is not followed: {unknown}</span></p></div></li>;
+  const place = link([x.namespace, x.resource, x.channel], { event: x.offset, in: x.partition });
+  return (
+    <li>
+      <div class="step info stored">
+        <Icon name="log" />
+        <div>
+          <div class="row"><span class="tag">{x.type}</span><code>{x.id}</code><span class="muted">from</span><code>{x.source}</code></div>
+          <p class="muted">
+            {ways[via] ?? 'It is'} stored in <a href={place}>{x.namespace}/{x.channel} at offset {x.offset}
+              {x.partition !== undefined && ` of partition ${x.partition}`}</a>{x.storedAt && `, since ${moment(x.storedAt)}`}.
+            {!via && x.cause && ` It came from ${x.cause.namespace}/${x.cause.subscription}, for its offset ${x.cause.offset}.`}
+            {subscriptions.length === 0 && ' Nothing subscribes here.'}
+          </p>
+        </div>
+      </div>
+      {subscriptions.length > 0 && <ul>{subscriptions.map((y) => <Branch of={y} ns={x.namespace} />)}</ul>}
+    </li>);
+}
+
+function Tree({ log }: { log: Item }) {
+  const { id, source, offset, partition } = route().query;
+  // Finding an id takes a search. After that, the offset is known.
+  const trace = usePoll<Step>(JSON.stringify([id, source, offset, partition]), (last) => json(callPath(log, 'trace'), {
+    query: last?.event ? { offset: last.event.offset, partition: last.event.partition }
+      : id ? { id, source } : { offset, partition },
+  }), 3000);
+  return <Await of={trace}>{(x) => <Card><ul class="tree"><Stored step={x} /></ul></Card>}</Await>;
+}
+
+export function Trace({ item: log }: { item: Item }) {
+  const { id, source, offset, partition } = route().query;
+  if (!canCall(log, 'get', 'events'))
+    return <Card><Forbidden right="read the events of this channel" /></Card>;
+  return <>
+    <Form key={[id, source, offset].join()} look="toolbar"
+      onSubmit={(x) => go(linkTo(log, { tab: 'trace', ...x.id ? { id: x.id, source: x.source } : x }))}>
+      <Field label="Id of the event" isWide><input name="id" defaultValue={id} /></Field>
+      <Field label="Its source"><input name="source" defaultValue={source} placeholder="any" /></Field>
+      <Field label="Or its offset"><input name="offset" inputMode="numeric" defaultValue={offset} /></Field>
+      <PartitionField of={log} value={partition} />
+      <Button>Trace</Button>
+    </Form>
+    {id || offset ? <Tree log={log} /> : (
+      <Card>
+        <Empty icon="flow" title="Where did an event go?">
+          <p>Enter its id, or open it in the list of events. You see who got it, who did not, and why.</p>
+        </Empty>
+      </Card>)}
+  </>;
+}

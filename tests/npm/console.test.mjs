@@ -1,0 +1,327 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The console in Chromium, as an operator and as a viewer use it. This
+// needs the program `chromium` on PATH, or in the variable CHROMIUM.
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { request } from 'node:http';
+import { delimiter, join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import test from 'node:test';
+
+import { chromium } from 'playwright-core';
+
+import { launch, patienceMs, patientServer } from './fixture.mjs';
+import { has, pluck, range, until } from './inbox.mjs';
+import { startMock } from './kafka_server.mjs';
+import { Scene, channelRef, event } from './scene.mjs';
+import { bindingOf, startSecured } from './secured.mjs';
+
+const markup = '<img src=x onerror=alert(1)><script>alert(2)</script>"\'&amp;';
+
+const startBrowser = () => chromium.launch({
+  executablePath: process.env.CHROMIUM
+    ?? process.env.PATH.split(delimiter).map((x) => join(x, 'chromium')).find(existsSync),
+  args: ['--disable-gpu', '--disable-quic'],
+});
+
+async function listen(t, handler) {
+  const server = patientServer(handler).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.after(() => server.close().closeAllConnections());
+  return `http://127.0.0.1:${server.address().port}`;
+}
+
+/** One tab. It notes all that must never happen, and `close` checks that. */
+class Tab {
+  wrongs = [];
+  /** Answers that the console has to provoke to learn something. */
+  refusals = [/^401 .*\/selfsubjectreviews$/, /^404 .*\/v1\/cluster$/];
+
+  static async open(browser, root, path = 'console') {
+    const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: { width: 1400, height: 900 } });
+    const tab = Object.assign(new Tab(), { page, root });
+    const note = (x) => tab.wrongs.push(x);
+    page.setDefaultTimeout(patienceMs);
+    page.on('pageerror', note).on('dialog', (x) => note(x.message()));
+    // Violations of the policy arrive here, too.
+    page.on('console', (x) => x.text().startsWith('Failed to load resource') || note(x.text()));
+    page.on('request', (x) => x.url().startsWith(`${root}/`) && !/token|eyJ/.test(x.url()) || note(x.url()));
+    page.on('response', (x) => {
+      const line = `${x.status()} ${x.url()}`;
+      if (x.status() >= 400 && !tab.refusals.some((y) => y.test(line)))
+        note(line);
+    });
+    await page.goto(`${root}/${path}`);
+    return tab;
+  }
+
+  async signIn(token) {
+    await this.fill('Token', token);
+    await this.page.keyboard.press('Enter');
+  }
+
+  go(view) {
+    return this.page.goto(`${this.root}/console#/${view}`);
+  }
+
+  control(name) {
+    const scope = this.page.locator('dialog, main:not(:has(dialog))');
+    const options = { name, exact: true };
+    return scope.getByRole('button', options).or(scope.getByRole('link', options)).first();
+  }
+
+  async click(...names) {
+    for (const name of names)
+      await this.control(name).click();
+  }
+
+  fill(label, value) {
+    return this.page.getByLabel(new RegExp(`^${label}`)).fill(value);
+  }
+
+  /** Waits until the page has each text, and checks that none of it became an element. */
+  async shows(...texts) {
+    for (const hasText of texts)
+      await this.page.locator('main', { hasText }).waitFor();
+    has(await this.page.locator('body script, img[src=x]').count(), 0);
+  }
+
+  /** Waits until a column of the table has these texts. */
+  column(n, pattern) {
+    return until(() => this.page.locator(`tbody td:nth-child(${n})`).allTextContents(), pattern);
+  }
+
+  async close() {
+    await this.page.close();
+    assert.deepEqual(this.wrongs, []);
+  }
+}
+
+/** `billing` refuses all three events, `audit` takes them, and one member is in `g`. */
+async function furnish(t, admin) {
+  const got = [];
+  const url = await listen(t, async (asked, answer) => {
+    await text(asked);
+    got.push(`${asked.url} ${asked.headers['ce-id']}`);
+    answer.writeHead(asked.url === '/old' ? 401 : 200, { 'content-type': 'text/html' })
+      .end(asked.url === '/old' || asked.headers['eventd-call'] ? markup : '');
+  });
+  await Promise.all([admin.createChannel(), admin.createChannel('dead')]);
+  const delivery = { retry: 0, deadLetterSink: { ref: channelRef('dead') } };
+  for (const [name, path] of [['billing', 'old'], ['audit', 'audit']]) {
+    await admin.create('Subscription', name, {
+      metadata: { annotations: { 'eventd.dev/start': 'earliest', 'note': markup } },
+      spec: { channel: channelRef('c'), subscriber: { uri: `${url}/${path}` }, delivery },
+    });
+  }
+  await admin.publish([event('a'), event('b'), event(markup, { type: markup, subject: markup, data: { [markup]: markup } })]);
+  has(await admin.put('m', { url: `${url}/member`, leaseMs: 3_600_000, meta: { markup } }), { status: 200 });
+  await until(() => admin.get('subscriptions/billing/failed'), { total: 3 });
+  return got;
+}
+
+/** Goes from the overview to the reason, and back to the failed events. */
+async function investigate(tab) {
+  await tab.shows(/Needs attention.*Subscription npm\/billing.*Failing.*401/);
+  await tab.click(/Subscription npm\/billing/);
+  await tab.shows('3 failed events', markup);
+  await tab.page.getByRole('link', { name: 'Trace' }).last().click();
+  await tab.shows(/Subscription audit\s*delivered/, /Subscription billing\s*failed.*401/, markup,
+    /The dead letter is stored in npm\/dead/);
+  await tab.click('Subscription billing');
+  await tab.shows('3 failed events');
+}
+
+const views = {
+  'overview': 'Busiest channels',
+  'flow': /Failing/,
+  'channels': 'dead',
+  'channels/c': '<img src=x onerror',
+  'channels/c?event=2': `subject${markup}`,
+  'channels/c?tab=subscribers': 'billing',
+  'channels/c?tab=log': 'Engine',
+  'subscriptions': 'Failing',
+  'subscriptions/billing': /Last error.*401/,
+  'subscriptions/billing?tab=status': 'DeadLettered',
+  'subscriptions/billing?tab=yaml': '<img src=x onerror',
+  'groups': 'Ready',
+  'groups/g': '<img src=x onerror',
+  'objects/subscriptions': 'Failing: 401',
+  'objects/events': 'DeadLettered',
+};
+
+async function tour(tab) {
+  for (const [view, expected] of Object.entries(views)) {
+    await tab.go(`npm/${view}`);
+    await tab.shows(expected);
+    has(await tab.page.evaluate('document.documentElement.scrollWidth <= innerWidth'), true);
+  }
+}
+
+async function asViewer(browser, admin) {
+  const viewer = await admin.account('viewer');
+  await admin.create('RoleBinding', 'viewer', bindingOf('ClusterRole', 'view', viewer.subject));
+  await admin.settle();
+  const tab = await Tab.open(browser, admin.node.url);
+  await tab.signIn('wrong');
+  await tab.shows('refused your token');
+  await tab.signIn(viewer.token);
+  await investigate(tab);
+  const disabled = async (...names) => {
+    for (const name of names)
+      assert.ok(await tab.control(name).isDisabled(), name);
+  };
+  await disabled('Send all again', 'Send again', 'Drop', 'Pause', 'Seek', 'Delete');
+  await tab.click('YAML');
+  await disabled('Save');
+  await tab.page.setViewportSize({ width: 380, height: 800 });
+  await tab.page.emulateMedia({ colorScheme: 'dark' });
+  await tour(tab);
+  for (const view of ['npm/cluster', 'npm/objects/secrets', 'other/overview']) {
+    await tab.go(view);
+    await tab.shows('You may not see this');
+  }
+  await tab.page.getByRole('button', { name: 'Sign out' }).click();
+  await tab.shows('Sign in');
+  await tab.close();
+}
+
+async function asOperator(browser, admin, got) {
+  const tab = await Tab.open(browser, admin.node.url);
+  await tab.signIn(admin.token);
+  await investigate(tab);
+  await tour(tab);
+  await admin.create('ClusterRole', '<img src=x onerror=alert(1)>?#');
+  await tab.go('-/objects/clusterroles');
+  await tab.click('<img src=x onerror=alert(1)>?#');
+  await tab.shows('kind: ClusterRole');
+  await tab.go('npm/groups/g');
+  await tab.click('Call');
+  await tab.shows('200 from m', markup);
+  await tab.go('-/cluster');
+  await tab.shows('runs alone', 'Leader');
+
+  await tab.go('npm/flow');
+  await tab.click(/Subscription npm\/billing/, 'YAML');
+  const manifest = await tab.page.getByLabel('Manifest').inputValue();
+  tab.refusals.push(/^4(00|22) .*dryRun/);
+  await tab.fill('Manifest', manifest.replace('retry:', 'retyr:'));
+  await tab.click('Dry run');
+  await tab.page.getByRole('alert').getByText('retyr').waitFor();
+  await tab.fill('Manifest', manifest.replace('/old', '/new'));
+  await tab.click('Dry run');
+  await tab.shows(/would accept this.*- .*\/old.*\+ .*\/new/);
+  has(await admin.object('subscriptions/billing'), { body: { spec: { subscriber: { uri: /old$/ } } } });
+  await tab.click('Save');
+  await tab.shows('Saved');
+  await tab.click(/^Failed events/, 'Send all again');
+  await tab.shows('No failed events');
+  has(['/new', '/audit'].map((path) => got.filter((x) => x.startsWith(path)).length), [3, 3]);
+  await tab.go('npm/overview');
+  await tab.shows('Nothing needs attention');
+  await tab.close();
+}
+
+async function firstSteps(t, browser, node) {
+  const proxy = await listen(t, (asked, answer) => asked.pipe(
+    request(node.url + asked.url.replace('/bus', ''), { method: asked.method, headers: asked.headers },
+      (x) => x.pipe(answer.writeHead(x.statusCode, x.headers))).on('error', () => answer.destroy())));
+  const tab = await Tab.open(browser, `${proxy}/bus`, 'console/');
+  await tab.shows('No events flow here yet');
+  await tab.click('Create Channel', 'Create');
+  await tab.shows('No events yet');
+  await tab.click('Publish an event');
+  await tab.fill('Data', '{"n": 12345678901234567890}');
+  await tab.click('Publish');
+  await tab.shows('is stored at offset 0', '{"n":12345678901234567890}');
+  await tab.go('default/objects/subscriptions?new=1');
+  await tab.click('Create', 'Pause');
+  await tab.shows('Paused');
+  await tab.click('Seek');
+  await tab.fill('To an offset, a time, earliest or latest', 'earliest');
+  await tab.click('Move');
+  await tab.shows('goes on at offset 0');
+  await tab.click('Delete');
+  await tab.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
+  tab.refusals.push(/^404 .*my-subscription$/);
+  await tab.shows('No subscriptions yet');
+  await tab.close();
+}
+
+async function browsing(browser, scene) {
+  const offsets = (n, from) => range(n, from).map(String);
+  const publish = (n, from) => scene.publish(range(n, from).map((i) => event(i, { data: { i } })));
+  await scene.createChannel();
+  await publish(1000, 0);
+  const tab = await Tab.open(browser, scene.node.url, 'console#/npm/channels/c');
+  await tab.column(1, offsets(50, 950).reverse());
+  await publish(5, 1000);
+  await tab.column(1, offsets(50, 955).reverse());
+  await tab.click('Earlier');
+  await tab.column(1, offsets(50, 905).reverse());
+  await tab.click('Later');
+  await tab.column(1, offsets(50, 955));
+  await tab.go('npm/channels/c');
+  await tab.column(1, offsets(50, 955).reverse());
+  await tab.page.keyboard.press('/');
+  await tab.page.keyboard.type('data.i < 300 OR data.i = 900\n');
+  await tab.column(1, ['900', ...offsets(49, 251).reverse()]);
+  await tab.fill('From an offset or time', '298');
+  await tab.click('Show');
+  await tab.page.reload();
+  await tab.column(1, ['298', '299', '900']);
+  tab.refusals.push(/^400 .*filter=/);
+  await tab.fill('Filter', 'type = ');
+  await tab.click('Show');
+  await tab.shows('expected a value');
+  await tab.close();
+}
+
+async function partitions(t, browser) {
+  const scene = new Scene(t, await launch(t, (await startMock(t)).flags));
+  await scene.create('KafkaChannel', 'c', { spec: { numPartitions: 4 } });
+  await until(() => scene.http('GET', 'channels/c/events?partition=3'), { status: 200 });
+  await scene.publish(range(20).map((i) => event(i, { partitionkey: `key ${i}` })));
+  const tab = await Tab.open(browser, scene.node.url, 'console#/npm/kafkachannels/c');
+  await tab.column(1, (all) => all.length === 20 && new Set(all).size === 4);
+  await tab.page.getByLabel('Partition').selectOption('2');
+  await tab.click('Show');
+  await tab.column(1, (all) => all.length > 0 && all.every((x) => x === '2'));
+  await tab.click('0', 'Trace this event');
+  await tab.shows(/at offset 0\s+of partition 2/);
+  await tab.close();
+}
+
+test('the files need no token, are small, and come with a strict policy', async (t) => {
+  const anybody = (await startSecured(t)).as();
+  const files = await Promise.all(['', '/app.js', '/app.css', '/icon.svg', '/licences.txt']
+    .map((x) => anybody.http('GET', `/console${x}`)));
+  for (const file of files) {
+    has(file, { status: 200, headers: {
+      'content-encoding': 'gzip', 'x-content-type-options': 'nosniff',
+      'content-security-policy': (x) => /default-src 'none'.*frame-ancestors 'none'/.test(x) && !/unsafe|\*/.test(x),
+    } });
+  }
+  assert.ok(pluck(files, 'headers').reduce((sum, x) => sum + Number(x['content-length']), 0) <= 300_000);
+  has(files.at(-1).body, /preact[^]*Permission is hereby granted/);
+  const script = (headers) => anybody.http('GET', '/console/app.js', undefined, headers);
+  has(await script({ 'if-none-match': files[1].headers.etag }), { status: 304 });
+  has(await script({ 'accept-encoding': 'identity' }), { body: files[1].body, headers: { 'content-encoding': undefined } });
+  has(await anybody.http('GET', '/console/missing.js'), { status: 404 });
+});
+
+test('in Chromium', async (t) => {
+  const browser = await startBrowser();
+  t.after(() => browser.close());
+  const [admin, node] = await Promise.all([startSecured(t), launch(t)]);
+  const got = await furnish(t, admin);
+  await t.test('a viewer finds out why a subscriber fails, but changes nothing', () => asViewer(browser, admin));
+  await t.test('an operator repairs it, and sends its failed events again', () => asOperator(browser, admin, got));
+  await t.test('a new user begins with nothing, below a prefix', (own) => firstSteps(own, browser, node));
+  await t.test('a channel is followed, paged and filtered', (own) => browsing(browser, new Scene(own, node)));
+  await t.test('partitions are shown together, or one by one', (own) => partitions(own, browser));
+});
