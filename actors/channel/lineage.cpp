@@ -54,6 +54,19 @@ lineage lineage::parse(std::string_view text) {
   return made;
 }
 
+std::string event_cause::text() const {
+  auto out = std::to_string(offset) + ' ' + std::to_string(stored_at_ms) + ' ';
+  return out += subscription;
+}
+
+event_cause event_cause::parse(std::string_view text) {
+  event_cause made;
+  made.offset = parse_number(take_word(text)).value_or(0);
+  made.stored_at_ms = parse_number(take_word(text)).value_or(0);
+  made.subscription = text;
+  return made;
+}
+
 uint64_t lineage_hash(uint64_t seed,
                       std::initializer_list<std::string_view> texts) {
   auto x = spread_bits(seed + 0x9e3779b97f4a7c15);

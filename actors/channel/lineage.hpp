@@ -29,6 +29,9 @@ inline constexpr uint32_t rounds_max = 255;
 /// Holds the text of a `lineage`.
 inline constexpr std::string_view lineage_header = "eventd-lineage";
 
+/// Holds the text of an `event_cause`.
+inline constexpr std::string_view cause_header = "eventd-cause";
+
 /// The longest chain of replies; ten of the longest Sequences fit. A channel
 /// refuses the next reply.
 inline constexpr uint64_t replies_max = 1'000;
@@ -53,6 +56,21 @@ struct lineage {
 
   /// The reverse of `text`. Fields that cannot be read are 0.
   static lineage parse(std::string_view text);
+};
+
+/// The event that a subscription has answered, passed on or sent to its dead
+/// letter sink, and so caused another one.
+struct event_cause {
+  uint64_t offset = 0;
+  uint64_t stored_at_ms = 0; ///< Tells it from events of other epochs.
+  /// "namespace/name", with the names that SUBSCRIPTIONs have.
+  std::string_view subscription;
+
+  /// Returns the fields in their order, joined by spaces.
+  std::string text() const;
+
+  /// The reverse of `text`. The result points into it.
+  static event_cause parse(std::string_view text);
 };
 
 /// Hashes a number and some texts. The result is stored with events, so it is

@@ -52,7 +52,7 @@ public:
       return {x.is, x.number, x.text};
     if (error != error_kind::none)
       return {};
-    return x.op ? x.op->apply(*this, x) : read(x);
+    return x.op ? x.op->apply(*this, x) : read(*(last_read = &x));
   }
 
   value cast(const value& x, type to) {
@@ -88,6 +88,7 @@ public:
 
   error_kind error = error_kind::none;
   size_t steps_left;
+  const node* last_read = nullptr; ///< The last attribute or data that it read.
 
 private:
   value convert(const value& x, type to);

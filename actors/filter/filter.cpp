@@ -111,6 +111,28 @@ filter_verdict event_filter::evaluate(const event_view& event) const {
   return is_match ? filter_verdict::match : filter_verdict::no_match;
 }
 
+std::string event_filter::problem_with(const event_view& event) const {
+  cesql::evaluation run{event};
+  if (!takes_all())
+    run.boolean(compiled_->root);
+  switch (run.error) {
+  case cesql::error_kind::none:
+    return "";
+  case cesql::error_kind::math:
+    return "a calculation divides by zero, or its result is too large";
+  case cesql::error_kind::cast:
+    return "a value does not have the type that the filter needs";
+  case cesql::error_kind::missing_attribute:
+    return "the event has no "
+           + (run.last_read ? cesql::print(*run.last_read) : "such attribute");
+  case cesql::error_kind::function_evaluation:
+    return "a function got an argument that is out of range";
+  case cesql::error_kind::generic:
+    break;
+  }
+  return "the filter needs too many steps or too much text";
+}
+
 std::string_view event_filter::text() const {
   return takes_all() ? "TRUE" : std::string_view{compiled_->text};
 }

@@ -51,6 +51,9 @@ public:
 
   filter_verdict evaluate(const event_view& event) const;
 
+  /// Returns why the verdict for this event is an error, or else "".
+  std::string problem_with(const event_view& event) const;
+
   bool matches(const event_view& event) const {
     return takes_all() || evaluate(event) == filter_verdict::match;
   }

@@ -7,13 +7,23 @@
 
 #include "actors/kind/status.hpp"
 #include "actors/protocol/partition.hpp"
+#include "actors/text/utf8.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
+std::string delivery_in_a_word(const subscription_status& x) {
+  if (x.paused)
+    return "Paused";
+  if (x.failures_in_row == 0)
+    return "OK";
+  return "Failing: "
+         + (x.last_status == 0 ? "no answer" : std::to_string(x.last_status));
+}
+
 /// Adds the figures of one partition to those of all. Numbers add up, and of a
-/// text the first one counts.
+/// text the first one counts, unless it is the "OK" of `delivery`.
 void add_partition(json::object& sums, json::object own,
                    std::string_view name) {
   auto partition = partition_in(name).value_or(0);
@@ -28,8 +38,8 @@ void add_partition(json::object& sums, json::object own,
       }
     } else if (!is_new && x.is_number()) {
       sum->value() = number_at(sums, key) + number_at(own, key);
-    } else if (x == true) {
-      sum->value() = true;
+    } else if (x == true || (key == "delivery" && x != "OK")) {
+      sum->value() = x;
     }
   }
   own.erase("lastGivenUp");
@@ -63,12 +73,20 @@ void add_figures(json::object& status, const subscription_status& report) {
   own["deadLettered"] = report.dead_lettered;
   own["givenUp"] = report.given_up;
   own["skipped"] = report.skipped;
+  own["failed"] = report.failed;
+  own["failedLacking"] = report.failed_lacking;
+  own["failuresInRow"] = report.failures_in_row;
+  own["filterPassed"] = report.filter_passed;
+  own["filterRejected"] = report.filter_rejected;
   own["filterErrors"] = report.filter_errors;
+  if (!report.filter_error.empty())
+    own["filterLastError"] = report.filter_error;
+  own["delivery"] = delivery_in_a_word(report);
   own["paused"] = report.paused;
   if (!report.paused_reason.empty())
     own["pausedReason"] = report.paused_reason;
   if (!report.last_error.empty())
-    own["lastError"] = report.last_error;
+    own["lastError"] = readable(report.last_error);
   json::array given_up;
   for (auto& x : report.last_given_up)
     given_up.push_back(json::object{

@@ -14,6 +14,7 @@
 
 #include "actors/link/link_bytes.hpp"
 #include "actors/protocol/groups.hpp"
+#include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/model/limits.hpp"
@@ -79,6 +80,15 @@ caf::atom_value atom_of(const caf::message& what) {
   if (what.empty() || !what.match_element<caf::atom_value>(0))
     return {};
   return what.get_as<caf::atom_value>(0);
+}
+
+void remove_new_figures(caf::message& answer) {
+  using status_list = std::vector<subscription_status>;
+  if (answer.match_elements<subscription_status>())
+    remove_new_figures(answer.get_mutable_as<subscription_status>(0));
+  else if (answer.match_elements<status_list>())
+    for (auto& x : answer.get_mutable_as<status_list>(0))
+      remove_new_figures(x);
 }
 
 /// How long the answer may take. Unit: ms.
@@ -147,7 +157,9 @@ result<void> link_actor::send_call(uint64_t id, const call_address& to,
                                    const caf::message& what) {
   failure away{ec::not_leader, "node " + std::to_string(to.node)
                                  + " cannot be reached at the moment"};
-  auto needed = version_for(to.kind);
+  auto is_inquiry = to.kind == call_target::subscription
+                    && atom_of(what) == atom::find::value;
+  auto needed = is_inquiry ? inquiries_protocol : version_for(to.kind);
   if (needed > 1 && wiring_.outlet->version(to.node) < needed) {
     if (wiring_.outlet->connected(to.node))
       away.detail = "node " + std::to_string(to.node)
@@ -320,6 +332,8 @@ void link_actor::send_answer(caf::mailbox_element& what) {
                     {ec::not_leader, "the actor ended before it answered"});
     return refuse(from.node, from.call, from_caf(why));
   }
+  if (wiring_.outlet->version(from.node) < inquiries_protocol)
+    remove_new_figures(content);
   auto out = begin(peer_message::answer, from.call);
   auto is_handle = content.match_elements<channel_actor>()
                    || content.match_elements<subscription_actor>();

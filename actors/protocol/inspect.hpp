@@ -232,19 +232,18 @@ typename Inspector::result_type inspect(Inspector& f, undelivered& x) {
   return f(x.offset, x.code, x.reason);
 }
 
+/// The newer figures of a status, as text that follows the name of its channel.
+/// Older nodes would misread another field. They never see this text: filters
+/// are refused while they are there, and LINK takes the other figures out.
+std::string channel_with_figures(const subscription_status& x);
+void read_channel_with_figures(std::string_view text, subscription_status& x);
+void remove_new_figures(subscription_status& x);
+
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, subscription_status& x) {
-  // Older nodes would misread another field, so the count follows the name of
-  // the channel. They never see one: filters are refused while they are there.
-  auto channel = x.channel;
-  if (x.filter_errors > 0)
-    channel += '\n' + std::to_string(x.filter_errors);
+  auto channel = channel_with_figures(x);
   auto load = [&]() -> caf::error {
-    auto end = channel.find('\n');
-    x.channel = channel.substr(0, end);
-    x.filter_errors = end == std::string::npos
-                        ? 0
-                        : parse_number(channel.substr(end + 1)).value_or(0);
+    read_channel_with_figures(channel, x);
     return caf::none;
   };
   return f(x.uid, x.namespace_name, x.name, channel, x.ready, x.paused,

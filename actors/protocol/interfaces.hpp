@@ -199,6 +199,10 @@ using subscription_actor = caf::typed_actor<
   // Goes on from another offset: what waits is forgotten, `low` is set.
   // Answers the offset. Fails: offset_trimmed, offset_out_of_range.
   caf::replies_to<atom::seek, log_offset>::with<log_offset>,
+  // About its failed events, or the fate of one event: `inquiry` and
+  // `inquiry_answer` as text. A change is durable when it is answered.
+  // Fails: not_leader (it is starting), corrupt_record, overloaded.
+  caf::replies_to<atom::find, std::string>::with<std::string>,
   // Where the subscription stands. Never fails.
   caf::replies_to<atom::status>::with<subscription_status>>;
 

@@ -374,6 +374,15 @@ struct subscription_status {
   std::vector<undelivered> last_given_up; ///< The newest 10.
   std::string last_error;     ///< Of the last failed attempt; empty: none.
   uint64_t filter_errors = 0; ///< Since the actor started.
+  // Only nodes of protocol version 4 are sent these.
+  uint64_t filter_passed = 0;   ///< Since the actor started.
+  uint64_t filter_rejected = 0; ///< Since the actor started.
+  std::string filter_error;     ///< The last one; empty: none.
+  uint64_t failed = 0;          ///< Events in the list of failed ones.
+  uint64_t failed_lacking = 0;  ///< Those that failed while it was full.
+  /// Failed attempts since an event was last delivered.
+  uint64_t failures_in_row = 0;
+  int32_t last_status = 0; ///< Of the last of these; 0: no answer.
 };
 
 } // namespace eventd::actors

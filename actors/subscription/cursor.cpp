@@ -81,9 +81,11 @@ void put_reply(std::string& out, const waiting_event& x,
 void put_waiting(std::string& out, const cursor& x) {
   payload_budget budget;
   auto urls = urls_of(x);
-  put_varint(out, urls.size());
+  put_varint(out, urls.size() + (x.history.empty() ? 0 : 1));
   for (auto url : urls)
     put_string(out, url);
+  if (!x.history.empty())
+    put_string(out, '\0' + x.history);
   put_varint(out, x.waiting.size());
   auto previous = x.low;
   for (const auto& event : x.waiting) {
@@ -162,6 +164,10 @@ result<void> read_events(byte_reader& in, cursor& x) {
   std::vector<std::string> urls;
   for (auto n = read_count(in, limits::waiting_events_max * 4); n > 0; --n)
     urls.emplace_back(in.string());
+  if (!urls.empty() && urls.back().starts_with('\0')) {
+    x.history = urls.back().substr(1);
+    urls.pop_back();
+  }
   auto previous = x.low;
   auto max = limits::waiting_events_max + limits::in_flight_max;
   for (auto n = read_count(in, max); n > 0; --n) {

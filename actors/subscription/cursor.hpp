@@ -51,6 +51,7 @@ struct cursor {
   uint64_t skipped = 0;                   ///< Left retention undelivered.
   std::vector<undelivered> last_given_up; ///< The newest last.
   bool gone = false;                      ///< The subscriber answered 410.
+  std::string history = {}; ///< A `cursor_history`; empty: there is none.
 };
 
 /// Writes the cursor. Times are relative, so that a restart waits at most what
@@ -65,6 +66,10 @@ struct cursor {
 /// [key]
 /// reply leg: [string: record][n][n x (string, string): headers]
 /// dead letter leg: [number of URL][code][string: data]
+///
+/// The history follows a zero byte in one more URL, which no event refers to.
+/// Older versions read such a cursor, and write it without. That shows that
+/// they have delivered events of which the history knows nothing.
 std::string encode(const cursor& x);
 
 /// @errors `ec::corrupt_record`, `ec::format_too_new`

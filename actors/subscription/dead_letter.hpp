@@ -7,7 +7,9 @@
 #include <string>
 #include <string_view>
 
+#include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/messages.hpp"
+#include "actors/subscription/delivery_window.hpp"
 
 /// Says why an event is dead-lettered. Pure; any thread; never blocks.
 namespace eventd::actors {
@@ -23,13 +25,26 @@ inline constexpr int32_t bad_reply_code = 502;
 error_extensions make_error_extensions(std::string url,
                                        const delivery_outcome& outcome);
 
-/// Returns the `knativeerror…` attributes that a dead letter gets, and none on
-/// the other legs. It leaves out a value that a header cannot hold.
+/// Returns the `knativeerror…` and `eventddead…` attributes that a dead letter
+/// gets, and none on the other legs. It leaves out a value that a header cannot
+/// hold.
 header_list extra_attributes_of(const delivery_request& request);
 
 /// What a person reads about a failed attempt: "503 from URL", or the words
 /// why there was no answer; at most `limits::given_up_reason_bytes_max` bytes.
 std::string describe(std::string_view url, const delivery_outcome& outcome);
+
+/// Sets the id, the source and the type, each cut like `describe`.
+void name_event(failed_event& x, const event_view& event);
+
+/// Adds an attempt that went to `url`, and has failed.
+void add_failure(failed_event& x, std::string_view url,
+                 const delivery_outcome& outcome, int64_t wall_ms);
+
+/// Returns what a cursor keeps of the failures of an event that waits. It has
+/// no run if no attempt has failed.
+failed_event failure_in_cursor(log_offset offset,
+                               const delivery_window::tracked_event& event);
 
 /// Whether a channel refused the event because it goes round in a loop. Another
 /// attempt would be refused, too.

@@ -175,8 +175,7 @@ event_fate delivery_window::on_outcome(const delivery_step& sent,
   unpark(std::exchange(event->second.parked_for, {}), 2);
   if (!has_hint(outcome.headers, hint::one_member))
     judge_target(sent.leg, outcome, now_ms);
-  if (classify(outcome.status) == verdict::delivered
-      && !has_bad_reply(sent.leg, outcome))
+  if (!is_failure(sent.leg, outcome))
     return on_delivered(event, sent.leg, outcome, now_ms);
   return on_failed(event, sent.leg, outcome, now_ms, chance_permille);
 }

@@ -161,6 +161,24 @@ public:
   /// The attempt could not be made, because the log has lost the event.
   void skip(const delivery_step& sent);
 
+  // -- failed events ---------------------------------------------------------
+
+  /// Returns the event if it is tracked, or else null.
+  const tracked_event* find(log_offset offset) const;
+
+  /// Whether the event is finished, or was passed.
+  bool is_done(log_offset offset) const;
+
+  /// Returns the offset after the last event that is tracked or done.
+  log_offset touched() const;
+
+  /// Sends an event that is done once more, with new attempts. `low` goes back
+  /// to it. Does nothing while the window is paused or has no room.
+  void reopen(log_offset offset, uint64_t key, int64_t now_ms);
+
+  /// Makes no more attempts for a tracked event, unless one is on the wire.
+  void abandon(log_offset offset);
+
   // -- groups ----------------------------------------------------------------
 
   /// As `put_back`, if the target takes no event at all now. Nothing goes to it
@@ -199,6 +217,9 @@ public:
   /// Makes the newest change urgent, and answers its version.
   uint64_t hurry() { return urgent_version_ = version_; }
 
+  /// The same for a change of something else that is stored with the cursor.
+  uint64_t touch() { return urgent_version_ = ++version_; }
+
   /// The cursor as it was at `version`, or a newer one, is durable.
   void on_committed(uint64_t version);
 
@@ -215,6 +236,9 @@ public:
   const counts& totals() const { return totals_; }
   uint64_t given_up() const { return given_up_; }
   uint64_t skipped() const { return skipped_; }
+
+  /// Whether `on_outcome` would count this as a failed attempt.
+  bool is_failure(delivery_leg leg, const delivery_outcome& outcome) const;
   const std::vector<undelivered>& last_given_up() const {
     return last_given_up_;
   }

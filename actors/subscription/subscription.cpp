@@ -31,6 +31,10 @@ void subscription_state::backoff::on_failure(int64_t now_ms) {
 
 void subscription_state::start() {
   starting = true;
+  load_failures();
+}
+
+void subscription_state::load_cursor() {
   self->request(wiring.replica, caf::infinite, atom::cursor_v, spec.uid)
     .then(
       [this](std::string& bytes) {
@@ -54,6 +58,7 @@ void subscription_state::on_cursor(const std::string& bytes,
                                    const channel_status& channel) {
   end = channel.end;
   if (bytes.empty()) {
+    forget_epoch();
     resolve_start(channel);
     return;
   }
@@ -67,6 +72,8 @@ void subscription_state::on_cursor(const std::string& bytes,
     cursor nowhere;
     nowhere.epoch = channel.info.epoch;
     window = delivery_window{spec, nowhere, now_ms()};
+    history.reached = channel.end.value;
+    history.filter_mark = filter.mark();
     pump();
     return;
   }
@@ -79,10 +86,13 @@ void subscription_state::on_cursor(const std::string& bytes,
   if (partition_in(spec.channel))
     last_error = "the topic was replaced; events that had not been delivered "
                  "from it are lost";
+  forget_epoch();
   cursor anew;
   anew.epoch = channel.info.epoch;
   if (from->epoch == anew.epoch)
     anew.low = partition_in(spec.channel) ? channel.earliest : channel.end;
+  history.mark(0, anew.low.value, event_state::unknown);
+  anew.history = encode(history);
   anew.given_up = from->given_up;
   anew.skipped = from->skipped;
   anew.last_given_up = from->last_given_up;
@@ -134,8 +144,17 @@ void subscription_state::resolve_start(const channel_status& channel) {
 
 void subscription_state::begin(const cursor& from, bool is_durable) {
   window = delivery_window{spec, from, now_ms()};
+  auto known = decode_history(from.history);
+  history = known.value_or(cursor_history{.filter_mark = filter.mark()});
+  // Without a history, the cursor is new, or an older eventd has written it.
+  // The list is shorter if it is damaged, or was stored just before a crash.
+  if (!known || failures.size() < history.listed) {
+    auto state = is_durable ? event_state::unknown : event_state::before_start;
+    history.mark(0, window.touched().value, state);
+  }
   starting = false;
   placed = true;
+  note_filter();
   ready = is_durable;
   report_is_due = true;
   if (is_durable)
@@ -155,6 +174,7 @@ void subscription_state::configure(subscription_spec changed) {
     read_elsewhere();
   if (filter.configure(spec.filter))
     change_filter(was_paused);
+  note_filter();
   report_is_due = true;
   pump();
 }
@@ -198,7 +218,13 @@ void subscription_state::seek_in(const channel_status& channel,
            channel.end);
     return;
   }
+  if (window.epoch() != channel.info.epoch)
+    begin_epoch(channel.info.epoch);
+  history.on_seek(window.to_cursor(0), window.touched().value,
+                  request.offset.value);
   window.reset(channel.info.epoch, request.offset);
+  troubles.clear();
+  filter.count_again();
   buffer.clear();
   read_elsewhere();
   placed = true;
@@ -234,7 +260,11 @@ subscription_status subscription_state::status() const {
   x.skipped = window.skipped();
   x.last_given_up = window.last_given_up();
   x.last_error = last_error;
-  x.filter_errors = filter.errors();
+  filter.add_figures(x);
+  x.failed = failures.size();
+  x.failed_lacking = history.lacking;
+  x.failures_in_row = history.failures_in_row;
+  x.last_status = history.failures_in_row > 0 ? history.last_status : 0;
   return x;
 }
 
@@ -288,7 +318,9 @@ subscription(subscription_self_actor::stateful_pointer<subscription_state> self,
   state.random.seed(static_cast<uint32_t>(wiring.seed));
   state.wiring = std::move(wiring);
   state.spec = std::move(spec);
+  state.key = state.spec.namespace_name + '/' + state.spec.name;
   state.filter.configure(state.spec.filter);
+  state.filter.has_holes = partition_in(state.spec.channel).has_value();
   if (!state.wiring.stats)
     state.wiring.stats = std::make_shared<node_stats>();
   state.start();
@@ -297,6 +329,9 @@ subscription(subscription_self_actor::stateful_pointer<subscription_state> self,
       self->state.configure(std::move(changed));
     },
     [self](atom::seek, log_offset offset) { return self->state.seek(offset); },
+    [self](atom::find, const std::string& text) {
+      return self->state.inquire(text);
+    },
     [self](atom::status) { return self->state.status(); },
     [self](atom::rest) { return self->state.rest(); },
     [self](atom::tick) { self->state.on_tick(); },

@@ -22,8 +22,10 @@
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
+#include "actors/subscription/cursor_history.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/event_buffer.hpp"
+#include "actors/subscription/failure_list.hpp"
 #include "actors/subscription/inheritance.hpp"
 #include "actors/subscription/subscription_filter.hpp"
 
@@ -59,6 +61,7 @@ struct subscription_wiring {
   std::shared_ptr<node_stats> stats;
   uint64_t seed = 0; ///< For the jitter of the default retry schedule.
   std::function<void(const std::string&)> warn; ///< A line for the log.
+  std::function<int64_t()> wall_ms = [] { return int64_t{0}; };
 };
 
 /// Follows one channel for one subscriber: carries out what `delivery_window`
@@ -78,6 +81,7 @@ struct subscription_state {
     /// of them until it is over, also after the answer.
     int64_t deadline_ms = 0;
     header_list inherited; ///< What a reply gets from the event.
+    event_batch event;     ///< Empty on the reply leg.
   };
 
   /// Waits longer each time it is told of a failure: 0.1 s doubling to 5 s.
@@ -104,9 +108,20 @@ struct subscription_state {
     uint64_t version = 0;
   };
 
+  using text_promise = caf::typed_response_promise<std::string>;
+
+  /// A change of the list of failed events that is not durable yet.
+  struct pending_answer {
+    text_promise promise;
+    std::string text;
+    uint64_t version = 0;
+  };
+
   // -- the way to ready ------------------------------------------------------
 
   void start();
+  void load_failures();
+  void load_cursor();
   void on_cursor(const std::string& bytes, const channel_status& channel);
   void resolve_start(const channel_status& channel);
   void begin(const cursor& from, bool is_durable);
@@ -117,6 +132,8 @@ struct subscription_state {
   void pump();
   void make_attempt(const delivery_step& step);
   void fetch(const delivery_step& step);
+  delivery_request request_for(const delivery_step& step,
+                               event_batch event) const;
   void dispatch(const delivery_step& step, event_batch event);
   void tell_group_about(const delivery_step& step, delivery_request& request);
   void ask_for_room(int64_t now_ms);
@@ -132,13 +149,29 @@ struct subscription_state {
   void note_damage(log_offset offset, log_offset from);
   void clear_damage();
   void read_elsewhere();
+  void begin_epoch(incarnation epoch);
+  void note_filter();
   void note_receipts(const attempt& sent, const std::string& token,
                      event_fate fate);
   void commit_changes(int64_t now_ms);
+  void store_cursor(const cursor_commit& x, uint64_t version);
+  void on_commit_failed(bool was_urgent, const caf::error& why);
   void on_committed(uint64_t version);
   caf::result<caf::unit_t> rest();
   void answer_rest(int64_t now_ms);
   void report_changes(int64_t now_ms);
+
+  // -- failed events ---------------------------------------------------------
+
+  failed_event& trouble_of(log_offset offset,
+                           const delivery_window::tracked_event& tracked);
+  void note_failure(const attempt& sent, const delivery_outcome& outcome);
+  void note_fate(const attempt& sent, event_fate fate);
+  void read_name(log_offset offset);
+  void store_failures(cursor_commit then, uint64_t version);
+  void resend(int64_t now_ms);
+  void stop_resending(uint64_t first, uint64_t end);
+  void forget_epoch();
 
   // -- what others ask -------------------------------------------------------
 
@@ -146,6 +179,12 @@ struct subscription_state {
   caf::result<log_offset> seek(log_offset offset);
   void seek_in(const channel_status& channel, pending_seek request);
   subscription_status status() const;
+  caf::result<std::string> inquire(const std::string& text);
+  inquiry_answer trace(const inquiry& x) const;
+  inquiry_answer list_failures(const inquiry& x) const;
+  inquiry_answer retry_failures(const inquiry& x);
+  inquiry_answer drop_failures(const inquiry& x);
+  void answer_when_stored(text_promise promise, const inquiry_answer& answer);
 
   // -- time ------------------------------------------------------------------
 
@@ -162,11 +201,19 @@ struct subscription_state {
   subscription_filter filter;
   reply_marker replies;
   std::minstd_rand random;
+  std::string key; ///< "namespace/name"
+
+  cursor_history history;
+  failure_list failures;
+  /// Why the events in the window have failed so far.
+  std::map<log_offset, failed_event> troubles;
+  std::vector<pending_answer> pending_answers;
 
   bool starting = false; ///< The cursor and the channel's end are asked for.
   bool placed = false;   ///< `window` stands at a place in the channel.
   bool ready = false;    ///< That place is durable.
   log_offset end{};      ///< The channel's, as last heard.
+  log_offset earliest{}; ///< The same.
   std::string last_error;
   bool warned_of_reply = false; ///< Since the last change of the spec.
 

@@ -42,7 +42,7 @@ void subscription_state::commit_changes(int64_t now) {
     return;
   }
   // An urgent commit does not wait for an ordinary one.
-  auto urgent = !rest_promises.empty()
+  auto urgent = !rest_promises.empty() || failures.has_changes()
                 || window.urgent_version()
                      > std::max(committed_version, urgent_sent_version);
   if (committing_urgent || (!urgent && committing))
@@ -51,28 +51,43 @@ void subscription_state::commit_changes(int64_t now) {
   (urgent ? committing_urgent : committing) = true;
   if (urgent)
     urgent_sent_version = version;
+  auto here = window.to_cursor(now);
+  history.listed = failures.size();
+  here.history = encode(history);
+  cursor_commit x{spec.uid, whole_id(wiring.info.id), encode(here), urgent};
+  if (failures.has_changes())
+    store_failures(std::move(x), version);
+  else
+    store_cursor(x, version);
+}
+
+void subscription_state::store_cursor(const cursor_commit& x,
+                                      uint64_t version) {
   // In CAF 0.17, an answer of `unit_t` is an empty message. Only the
   // continuation of an untyped request accepts that.
   self
     ->request(caf::actor_cast<caf::actor>(wiring.replica), caf::infinite,
-              atom::commit_v,
-              cursor_commit{spec.uid, whole_id(wiring.info.id),
-                            encode(window.to_cursor(now)), urgent})
+              atom::commit_v, x)
     .then(
-      [this, urgent, version] {
+      [this, urgent = x.urgent, version] {
         (urgent ? committing_urgent : committing) = false;
         commit_backoff.on_success();
         on_committed(version);
         pump();
       },
-      [this, urgent](const caf::error& why) {
-        (urgent ? committing_urgent : committing) = false;
-        urgent_sent_version = committed_version;
-        commit_backoff.on_failure(now_ms());
-        last_error = "the cursor was not stored: " + from_caf(why).detail;
-        report_is_due = true;
-        pump();
+      [this, urgent = x.urgent](const caf::error& why) {
+        on_commit_failed(urgent, why);
       });
+}
+
+void subscription_state::on_commit_failed(bool was_urgent,
+                                          const caf::error& why) {
+  (was_urgent ? committing_urgent : committing) = false;
+  urgent_sent_version = committed_version;
+  commit_backoff.on_failure(now_ms());
+  last_error = "the cursor was not stored: " + from_caf(why).detail;
+  report_is_due = true;
+  pump();
 }
 
 void subscription_state::on_committed(uint64_t version) {
@@ -86,6 +101,11 @@ void subscription_state::on_committed(uint64_t version) {
                 group_request{x.group, group_verb::receipt{x.token}})
       .then([](const group_answer&) {}, [](const caf::error&) {});
     return true;
+  });
+  std::erase_if(pending_answers, [version](pending_answer& x) {
+    if (x.version <= version)
+      x.promise.deliver(x.text);
+    return x.version <= version;
   });
   ready = true;
   report_is_due = true;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "actors/channel/event_index.hpp"
+#include "actors/channel/lineage.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 
@@ -48,12 +49,17 @@ void take_every_event(log_offset from, const read_result& read,
 
 } // namespace
 
+uint64_t mark_of(const event_filter* filter) {
+  return filter ? lineage_hash(0, {filter->text()}) : 0;
+}
+
 bool subscription_filter::configure(
   std::shared_ptr<const event_filter> filter) {
   if (filter && filter_ ? *filter == *filter_ : filter == filter_)
     return false;
   filter_ = std::move(filter);
   interest_ = filter_ ? interest_of(*filter_) : nullptr;
+  mark_ = mark_of(filter_.get());
   missed_ = 0;
   counted_end_ = {};
   return true;
@@ -66,11 +72,33 @@ subscription_filter::request_for(const delivery_window::read_plan& plan) const {
           interest_};
 }
 
+void subscription_filter::add_figures(subscription_status& x) const {
+  x.filter_passed = passed_;
+  x.filter_rejected = rejected_;
+  x.filter_errors = errors_;
+  x.filter_error = last_error_;
+}
+
+/// The index of the channel has rejected the events that it did not return.
+void subscription_filter::count_unread(log_offset end) {
+  if (end <= counted_end_)
+    return;
+  rejected_ += has_holes ? 0 : end - counted_end_;
+  counted_end_ = end;
+}
+
 bool subscription_filter::matches(const event_view& event, log_offset offset) {
   auto verdict = filter_->evaluate(event);
-  if (verdict == filter_verdict::error && offset >= counted_end_) {
-    ++errors_;
+  count_unread(offset);
+  if (offset >= counted_end_) {
     counted_end_ = offset + 1;
+    if (verdict == filter_verdict::error) {
+      ++errors_;
+      last_error_ = "offset " + std::to_string(offset.value) + ": "
+                    + filter_->problem_with(event);
+    } else {
+      ++(verdict == filter_verdict::match ? passed_ : rejected_);
+    }
   }
   return verdict == filter_verdict::match;
 }
@@ -80,6 +108,7 @@ void subscription_filter::take(const delivery_window::read_plan& plan,
                                event_buffer& buffer) {
   if (!filter_)
     return take_every_event(plan.from, read, window, buffer);
+  counted_end_ = std::max(counted_end_, plan.from);
   auto unwanted_from = plan.from;
   uint32_t taken = 0;
   uint64_t bytes = 0;
@@ -100,6 +129,7 @@ void subscription_filter::take(const delivery_window::read_plan& plan,
         return;
     }
   }
+  count_unread(read.next);
   window.pass(unwanted_from, read.next);
 }
 

@@ -12,6 +12,9 @@
 
 namespace eventd::actors {
 
+/// Identifies a filter in every build and on every node. Null has the mark 0.
+uint64_t mark_of(const event_filter* filter);
+
 /// Passes the events that match a subscription's filter from the log to its
 /// window. Threads: one. Blocking: never.
 class subscription_filter {
@@ -33,16 +36,31 @@ public:
   void take(const delivery_window::read_plan& plan, const read_result& read,
             delivery_window& window, event_buffer& buffer);
 
-  /// Returns for how many events the filter has failed.
-  uint64_t errors() const { return errors_; }
+  /// Returns `mark_of` its filter.
+  uint64_t mark() const { return mark_; }
+
+  /// Makes it count events that it has seen before, as after a seek.
+  void count_again() { counted_end_ = {}; }
+
+  /// Sets the fields of the status that are about the filter.
+  void add_figures(subscription_status& x) const;
+
+  /// Whether a gap in a read may be a hole in the log, and not a rejected
+  /// event.
+  bool has_holes = false;
 
 private:
   bool matches(const event_view& event, log_offset offset);
+  void count_unread(log_offset end);
 
   std::shared_ptr<const event_filter> filter_;
   std::shared_ptr<const event_interest> interest_;
   uint32_t missed_ = 0; ///< Events of the last read that did not match.
+  uint64_t mark_ = 0;
+  uint64_t passed_ = 0;
+  uint64_t rejected_ = 0;
   uint64_t errors_ = 0;
+  std::string last_error_;
   log_offset counted_end_; ///< An event that is read again counts only once.
 };
 

@@ -11,6 +11,7 @@
 #include <memory>
 #include <utility>
 
+#include "actors/channel/lineage.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/subscription/dead_letter.hpp"
@@ -74,6 +75,7 @@ void subscription_state::pump() {
   if (now < rests_until_ms) {
     wake_at(rests_until_ms);
   } else if (ready && spec.is_complete) {
+    resend(now);
     auto step = window.next(now);
     for (; step.what == delivery_step::kind::send; step = window.next(now))
       make_attempt(step);
@@ -120,6 +122,7 @@ void subscription_state::fetch(const delivery_step& step) {
         } else if (!has_event && is_current && read.epoch == window.epoch()
                    && read.next > step.offset) {
           window.skip(step);
+          stop_resending(step.offset.value, step.offset.value + 1);
           last_error = "the event at offset "
                        + std::to_string(step.offset.value)
                        + " was removed from the topic before it was delivered";
@@ -127,11 +130,8 @@ void subscription_state::fetch(const delivery_step& step) {
         } else {
           window.put_back(step, now_ms() + put_back_ms);
         }
-        if (is_current && window.epoch() != read.epoch) {
-          window.reset(read.epoch, log_offset{0});
-          buffer.clear();
-          read_elsewhere();
-        }
+        if (is_current && window.epoch() != read.epoch)
+          begin_epoch(read.epoch);
         pump();
       },
       [this, step](const caf::error& why) {
@@ -145,8 +145,8 @@ void subscription_state::fetch(const delivery_step& step) {
       });
 }
 
-void subscription_state::dispatch(const delivery_step& step,
-                                  event_batch event) {
+delivery_request subscription_state::request_for(const delivery_step& step,
+                                                 event_batch event) const {
   const auto& tracked = window.at(step);
   delivery_request request;
   request.namespace_name = spec.namespace_name;
@@ -161,15 +161,14 @@ void subscription_state::dispatch(const delivery_step& step,
   } else {
     request.headers.push_back(
       lineage_after(spec, wiring.info, step.offset, request.event[0]));
+    request.headers.emplace_back(
+      cause_header,
+      event_cause{step.offset.value, request.event.stored_at.value, key}
+        .text());
   }
   if (step.leg == delivery_leg::dead_letter) {
     request.target = spec.dead_letter_uri;
     request.error = tracked.error;
-  }
-  auto patience_ms = request.timeout_ms;
-  if (group_target_of(request.target)) {
-    tell_group_about(step, request);
-    patience_ms *= job_extensions_max;
   }
   if (step.leg == delivery_leg::subscriber && !spec.secrets.empty()) {
     request.secrets = spec.secrets;
@@ -178,10 +177,27 @@ void subscription_state::dispatch(const delivery_step& step,
     std::ranges::replace(request.signed_id, ' ', '_'); // Before a partition.
   }
   request.ca = ca_for(spec, step.leg);
+  return request;
+}
+
+void subscription_state::dispatch(const delivery_step& step,
+                                  event_batch event) {
+  auto request = request_for(step, std::move(event));
+  if (step.leg == delivery_leg::dead_letter)
+    trouble_of(step.offset, window.at(step));
+  auto patience_ms = request.timeout_ms;
+  if (group_target_of(request.target)) {
+    tell_group_about(step, request);
+    patience_ms *= job_extensions_max;
+  }
   auto id = next_attempt_id++;
   attempts[id]
-    = {step, request.target, now_us(), now_ms() + patience_ms + answer_grace_ms,
-       inherited_by_reply(spec, request)};
+    = {step,
+       request.target,
+       now_us(),
+       now_ms() + patience_ms + answer_grace_ms,
+       inherited_by_reply(spec, request),
+       step.leg == delivery_leg::reply ? event_batch{} : request.event};
   if (request.target.empty()) {
     // The leg's URL was taken away while the event was on it.
     delivery_outcome none;
@@ -263,12 +279,16 @@ void subscription_state::on_answer(uint64_t attempt_id,
     replies.mark(whole_name(spec.uid), sent.inherited, outcome);
   if (has_hint(outcome.headers, hint::broken))
     window.suspect(sent.step);
-  auto failed_before = window.totals().attempts_failed;
+  auto has_failed
+    = window.is_current(sent.step) && window.is_failure(sent.step.leg, outcome);
+  if (has_failed)
+    note_failure(sent, outcome);
   auto was_probing = window.probing();
   auto fate = window.on_outcome(sent.step, outcome, now_ms(),
                                 static_cast<uint32_t>(random() % 1'001));
   note_receipts(sent, outcome.receipt, fate);
-  if (window.totals().attempts_failed != failed_before) {
+  note_fate(sent, fate);
+  if (has_failed) {
     ++wiring.stats->deliveries_failed;
     last_error = describe(sent.url, outcome);
     if (sent.step.leg == delivery_leg::subscriber

@@ -87,10 +87,12 @@ void subscription_state::change_filter(bool was_paused) {
     .then(
       [this, from = end, turn = read_turn](const read_result& read) {
         reading = false;
-        if (turn == read_turn)
+        if (turn == read_turn) {
           window.pass(from, read.batches.empty()
                               ? read.next
                               : read.batches.front().first_offset);
+          history.filter_from = window.touched().value;
+        }
         end = read.end;
         pump();
       },
@@ -98,6 +100,14 @@ void subscription_state::change_filter(bool was_paused) {
         reading = false;
         pump();
       });
+}
+
+/// A spec from another node has no filter, and nothing is delivered by it.
+void subscription_state::note_filter() {
+  if (!placed || !spec.is_complete || history.filter_mark == filter.mark())
+    return;
+  history.filter_mark = filter.mark();
+  history.filter_from = window.touched().value;
 }
 
 void subscription_state::await_end(bool wants_events) {
@@ -130,12 +140,9 @@ void subscription_state::on_read(const read_result& read,
   auto from = plan.from;
   report_is_due = true;
   end = read.end;
-  if (read.epoch != window.epoch()) {
-    window.reset(read.epoch, log_offset{0});
-    buffer.clear();
-    read_elsewhere();
-    return;
-  }
+  if (read.epoch != window.epoch())
+    return begin_epoch(read.epoch);
+  earliest = read.earliest;
   if (read.batches.empty() && read.next <= from && read.next < read.end) {
     read_backoff.on_failure(now_ms()); // It got no event, but there are more.
     return;
@@ -159,6 +166,7 @@ void subscription_state::on_read_failed(const caf::error& why,
     last_error = std::to_string(skipped) + " events below offset "
                  + std::to_string(*failed.offset)
                  + " were removed by retention before they were delivered";
+    stop_resending(0, *failed.offset);
     ++read_turn;
     if (damaged_offset && damaged_offset->value < *failed.offset)
       clear_damage();
@@ -182,6 +190,14 @@ void subscription_state::clear_damage() {
   damage_look_ms = 0;
   stopped_at_damage = false;
   report_is_due = true;
+}
+
+void subscription_state::begin_epoch(incarnation epoch) {
+  window.reset(epoch, log_offset{0});
+  buffer.clear();
+  read_elsewhere();
+  filter.count_again();
+  forget_epoch();
 }
 
 void subscription_state::read_elsewhere() {

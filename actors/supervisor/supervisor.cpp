@@ -98,6 +98,7 @@ void supervisor_state::start(subscription_child& x) {
   wiring.stats = wiring_.stats;
   wiring.seed = next_seed_++;
   wiring.warn = wiring_.warn;
+  wiring.wall_ms = wiring_.wall_ms;
   x.actor = self_->spawn(subscription, std::move(wiring), x.spec);
   self_->monitor(x.actor);
   uids_[x.actor.address()] = x.spec.uid;

@@ -26,7 +26,6 @@ using actors::column;
 using cloudevents::json_object_writer;
 
 constexpr std::string_view name_path = "metadata.name";
-constexpr std::string_view url_path = "status.address.url";
 
 /// `kubectl apply` keeps the whole manifest here, including its secrets.
 constexpr std::string_view applied_manifest
@@ -87,7 +86,6 @@ std::string age_of(const std::string& time, int64_t now_ms) {
 
 /// @param document an object
 std::string text_of(const column& column, const table_view& view,
-                    const actors::stored_object& x,
                     const json::value& document) {
   if (column.text)
     return column.text(document.get_object());
@@ -95,8 +93,6 @@ std::string text_of(const column& column, const table_view& view,
   append_values(text, document, column.path);
   if (column.is_time)
     return age_of(text, view.now_ms);
-  if (column.path == url_path && !text.empty() && x.kind->has_log())
-    return object_url(x, view.base_url);
   return text;
 }
 
@@ -169,14 +165,12 @@ void begin_table(std::string& out, const table_view& view,
 void append_row(std::string& out, const table_view& view,
                 const actors::stored_object& x) {
   EVENTD_ASSERT(x.kind == view.kind);
-  auto parsed = actors::parse_document(x.document());
-  EVENTD_ASSERT(parsed);
-  json::value document = std::move(*parsed);
+  json::value document = shown(x, view.base_url, view.figures);
   out += R"({"cells":[)";
   for (const auto& cell : view.kind->columns) {
     if (out.back() != '[')
       out += ',';
-    if (auto text = text_of(cell, view, x, document); text.empty())
+    if (auto text = text_of(cell, view, document); text.empty())
       out += "null";
     else
       cloudevents::append_json_string(out, text);

@@ -9,6 +9,7 @@
 
 #include "actors/kind/kind.hpp"
 #include "actors/object/stored_object.hpp"
+#include "actors/protocol/objects.hpp"
 
 /// What `kubectl get` prints: a Table of `meta.k8s.io/v1`. It is written piece
 /// by piece, so that a long one needs little memory:
@@ -35,7 +36,8 @@ struct table_view {
   std::string_view base_url;                   ///< See `shown`.
   std::string_view version;                    ///< See `shown`.
   row_object object = row_object::metadata;
-  int64_t now_ms = 0; ///< For ages.
+  int64_t now_ms = 0;                              ///< For ages.
+  const actors::object_figures* figures = nullptr; ///< Null: none are shown.
 };
 
 /// The `metadata` of a list.

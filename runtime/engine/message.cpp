@@ -14,7 +14,7 @@ using actors::engine_kind;
 
 bool ends_loops(std::string_view name) {
   return name == actors::hops_header || name == actors::rounds_header
-         || name == actors::lineage_header;
+         || name == actors::lineage_header || name == actors::cause_header;
 }
 
 bool goes_on(std::string_view name) {

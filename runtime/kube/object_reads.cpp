@@ -113,6 +113,7 @@ task<> write_list(http_session& session, const read_options& options,
   auto version = std::to_string(found.version);
   auto base = session.base_url();
   auto view = view_of(session, options, base);
+  view.figures = found.figures.get();
   std::string text;
   if (options.is_table)
     begin_table(text, view, {version, page.next, page.remaining});
@@ -157,6 +158,7 @@ task<> write_one(http_session& session, const read_options& options,
   std::string text;
   if (options.is_table) {
     auto view = view_of(session, options, base);
+    view.figures = found.figures.get();
     begin_table(text, view, {std::to_string(x.version), {}, 0});
     append_row(text, view, x);
     end_table(text);
@@ -181,7 +183,11 @@ actors::object_query query_of(const api_request& request,
   auto runs = x.kind->role == actors::kind_role::log
               || x.kind->role == actors::kind_role::subscription
               || x.kind->role == actors::kind_role::source;
-  x.figures = runs && !options.is_table && !options.watch;
+  // Only the columns of subscriptions show figures.
+  x.figures
+    = !options.watch
+      && (options.is_table ? x.kind->role == actors::kind_role::subscription
+                           : runs);
   return x;
 }
 

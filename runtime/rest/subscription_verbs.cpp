@@ -10,6 +10,7 @@
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
+#include "runtime/rest/inquiries.hpp"
 #include "runtime/rest/routes.hpp"
 
 /// Pauses, resumes and moves subscriptions.
@@ -64,54 +65,27 @@ task<> set_paused(http_session& session, bool paused) {
 }
 
 /// One SUBSCRIPTION that a seek moves.
-struct seek_step {
-  actors::subscription_actor subscription;
-  std::string log; ///< The key of the channel or partition that it follows.
+struct seek_step : subscription_part {
   log_offset to = {};
 };
-
-/// Returns one step for each partition, in their order.
-task<result<std::vector<seek_step>>> find_seek_steps(http_session& session) {
-  auto& asks = session.bus().asks();
-  const auto& catalog = session.worker().shared().wiring.catalog;
-  std::string key{session.request().key};
-  auto first = co_await asks.ask(catalog, actors::atom::lookup_v, key);
-  if (!first)
-    co_return first.error();
-  auto status = co_await asks.ask(*first, actors::atom::status_v);
-  if (!status)
-    co_return status.error();
-  auto log = status->namespace_name + '/' + status->channel;
-  std::vector<seek_step> all;
-  all.push_back({*first, log});
-  for (uint32_t i = 1; actors::partition_in(log) && i < actors::partitions_max;
-       ++i) {
-    auto name = actors::partition_name(key, i);
-    auto other = co_await asks.ask(catalog, actors::atom::lookup_v, name);
-    if (!other && other.error() == ec::not_found)
-      break;
-    if (!other)
-      co_return other.error();
-    all.push_back({*other, actors::partition_name(actors::whole_name(log), i)});
-  }
-  co_return all;
-}
 
 /// Finds all offsets first, so that an engine which is away leaves all
 /// partitions where they are.
 task<result<std::vector<seek_step>>> seek(http_session& session,
                                           seek_query query) {
-  auto all = co_await find_seek_steps(session);
-  if (!all)
-    co_return all;
-  auto count = static_cast<uint32_t>(all->size());
+  auto& on = session.bus();
+  auto parts = co_await find_parts(on, std::string{session.request().key});
+  if (!parts)
+    co_return parts.error();
+  auto count = static_cast<uint32_t>(parts->size());
   if (query.partition ? *query.partition >= count
                       : count > 1 && query.to.what == position::kind::offset)
     co_return actors::needs_partition(count);
-  if (query.partition)
-    *all = {(*all)[*query.partition]};
-  auto& on = session.bus();
-  for (auto& x : *all) {
+  std::vector<seek_step> all;
+  for (uint32_t i = 0; i < count; ++i)
+    if (query.partition.value_or(i) == i)
+      all.push_back({(*parts)[i]});
+  for (auto& x : all) {
     auto log = co_await on.status_of(x.log);
     if (!log)
       co_return log.error();
@@ -120,10 +94,9 @@ task<result<std::vector<seek_step>>> seek(http_session& session,
       co_return offset.error();
     x.to = *offset;
   }
-  for (size_t i = 0; i < all->size(); ++i) {
-    auto& x = (*all)[i];
-    auto offset
-      = co_await on.asks().ask(x.subscription, actors::atom::seek_v, x.to);
+  for (size_t i = 0; i < all.size(); ++i) {
+    auto& x = all[i];
+    auto offset = co_await on.asks().ask(x.actor, actors::atom::seek_v, x.to);
     if (!offset) {
       failure why = offset.error();
       if (i > 0)

@@ -8,6 +8,7 @@
 #include "storage/codec/key.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/state/failure_rows.hpp"
 #include "storage/state/source_rows.hpp"
 
 namespace eventd::storage {
@@ -88,6 +89,12 @@ struct shard_state::command_applier {
                     idx_key(x.id, log_offset{0}), idx_key(x.id, x.start)});
   }
 
+  void remove_failures(std::string_view uid) {
+    for (size_t i = 0; state.cursors_.erase(failure_row(uid, i)) > 0; ++i)
+      rows.push_back(remove_row(
+        state_key(state_row::cursor, state.shard_, failure_row(uid, i))));
+  }
+
   void operator()(const put_cursors& x) {
     for (const auto& row : x.rows) {
       auto key
@@ -95,7 +102,8 @@ struct shard_state::command_applier {
       if (row.cursor.empty()
           || (row.channel != no_channel
               && !state.channels_.contains(row.channel))) {
-        state.cursors_.erase(row.subscription_uid);
+        if (state.cursors_.erase(row.subscription_uid) > 0)
+          remove_failures(row.subscription_uid);
         rows.push_back(remove_row(std::move(key)));
         continue;
       }

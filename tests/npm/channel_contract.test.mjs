@@ -168,7 +168,19 @@ it('a Subscription tries again, and then sends a dead letter', async (at) => {
   has(await sink.take(7), withIds(0, 0, 0, 1, 1, 1, 2));
   await at.holds('dead', [{ id: '1', knativeerrorcode: (x) => String(x) === '500' }]);
   await at.figures({ offset: 3, lag: 0, delivered: 2, deadLettered: 1 });
+  has(await at.get('channels/c/trace?id=1'), { subscriptions: [{ state: 'failed', attempts: 3 }] });
+  has(await at.http('POST', 'subscriptions/s/failed/retry'), { body: { retried: 1 } });
+  has(await sink.take(3), withIds(1, 1, 1));
 });
+
+it('a trace follows an event into another channel', async (at) => {
+  await at.channelIn('next');
+  await at.follow({ spec: { subscriber: { ref: channelRef('next') } } });
+  await at.publish(events(3));
+  await at.holds('next', withIds(0, 1, 2));
+  await until(() => at.get('channels/c/trace?id=1'), { subscriptions: [
+    { state: 'delivered', next: [{ event: { channel: 'next', id: '1', cause: { offset: 1 } } }] }] });
+}, { kafka: realKafkaOnly });
 
 it('a Subscription gets what its filter lets through, from where it starts', async (at) => {
   await fill(at, 2);

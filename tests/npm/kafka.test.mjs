@@ -139,6 +139,24 @@ it('a reader must name one of several partitions', async (at) => {
   has(await (await at.connect(`channels/c/events?partition=${partition}`)).next(), event(0));
 });
 
+it('failed events and traces name their partition', async (at) => {
+  await at.channelIn('c', { numPartitions: 3 });
+  const sink = await at.follow({ answer: () => 400 });
+  await at.publish(keyed(12));
+  await at.figures({ failed: 12, delivery: 'Failing: 400' });
+  const path = 'subscriptions/s/failed';
+  const { items, next } = await at.get(`${path}?limit=7`);
+  const rest = await at.get(`${path}?${new URLSearchParams(next)}`);
+  has(rest, { total: 12, next: undefined });
+  assert.deepEqual(idsOf([...items, ...rest.items]).sort(), ids(12).sort());
+  const { id, offset, partition } = rest.items.at(-1);
+  has(await at.get(`channels/c/trace?id=${id}`),
+    { event: { offset, partition }, subscriptions: [{ state: 'failed' }] });
+  has(await at.http('POST', `${path}/retry?offset=0`), { status: 400, body: { partitions: 3 } });
+  await at.http('POST', `${path}/retry?offset=${offset}&partition=${partition}`);
+  has((await sink.take(13)).at(-1), { id });
+});
+
 it('SSE follows all partitions, and resumes in each', async (at) => {
   await at.channelIn('c', { numPartitions: 3 });
   await at.publish(keyed(24));

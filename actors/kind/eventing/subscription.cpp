@@ -107,7 +107,7 @@ const resource_kind old_subscription_kind{
   .about = "A Subscription in Knative's format of 2019.",
   .categories = shapes::eventing_categories,
   .fields = &old_subscription_parts::whole,
-  .columns = shapes::knative_columns,
+  .columns = subscription_columns,
   .role = kind_role::subscription,
   .admit = admit_old_subscription,
   .read_subscription = read_old_subscription,

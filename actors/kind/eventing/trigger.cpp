@@ -64,6 +64,8 @@ constexpr auto columns = std::to_array<column>({
   age_column,
   ready_column,
   reason_column,
+  failed_column,
+  delivery_column,
 });
 
 constexpr auto condition_names = std::to_array<resource_kind::renamed>({

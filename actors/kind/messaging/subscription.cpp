@@ -270,7 +270,7 @@ const resource_kind subscription_kind{
   .aliases = v1beta1_alias,
   .since = first_protocol,
   .fields = &subscription_parts::subscription_fields,
-  .columns = shapes::knative_columns,
+  .columns = subscription_columns,
   .role = kind_role::subscription,
   .admit = admit_subscription,
   .read_subscription = read_subscription,

@@ -5,10 +5,22 @@
 
 #include "actors/kind/kind.hpp"
 
+#include <array>
+
 /// The kind Subscription of `messaging.knative.dev/v1`.
 namespace eventd::actors {
 
 extern const resource_kind subscription_kind;
+
+/// What all kinds of subscriptions show after the columns that Knative has.
+inline constexpr column failed_column{"Failed", "status.eventd.failed",
+                                      "The events in the list of failed ones."};
+inline constexpr column delivery_column{
+  "Delivery", "status.eventd.delivery",
+  "OK, Paused, or how the attempts fail since the last delivery."};
+inline constexpr auto subscription_columns
+  = std::to_array<column>({name_column, age_column, ready_column, reason_column,
+                           failed_column, delivery_column});
 
 /// Reads a Subscription.
 /// @errors `ec::invalid_resource` with the path of the first wrong field

@@ -153,6 +153,13 @@ subscription_status some_subscription_status() {
   x.last_given_up = {some_undelivered(), some_undelivered()};
   x.last_error = "why";
   x.filter_errors = 10;
+  x.filter_passed = 11;
+  x.filter_rejected = 12;
+  x.filter_error = "two\nlines";
+  x.failed = 13;
+  x.failed_lacking = 14;
+  x.failures_in_row = 15;
+  x.last_status = 401;
   return x;
 }
 

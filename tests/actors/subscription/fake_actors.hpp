@@ -146,8 +146,10 @@ run_channel(fake_channel_actor::pointer self, std::shared_ptr<fake_channel> x) {
 struct fake_replica {
   std::string durable;
   std::vector<cursor> commits;
+  std::map<std::string, std::string> failures; ///< The rows of the list.
   uint64_t urgent = 0;
   bool fails = false;
+  bool fails_failures = false;
   bool holds = false;
   std::vector<std::pair<caf::typed_response_promise<caf::unit_t>, std::string>>
     held;
@@ -163,6 +165,12 @@ run_replica(fake_replica_actor::pointer self, std::shared_ptr<fake_replica> x) {
     },
     [x, self](atom::commit,
               const cursor_commit& what) -> caf::result<caf::unit_t> {
+      if (what.subscription_uid.starts_with("failed/")) {
+        if (x->fails_failures)
+          return to_caf(failure{ec::overloaded, "too much"});
+        x->failures[what.subscription_uid] = what.cursor;
+        return caf::unit;
+      }
       x->commits.push_back(*decode_cursor(what.cursor));
       x->urgent += what.urgent ? 1 : 0;
       if (x->fails)
@@ -175,8 +183,8 @@ run_replica(fake_replica_actor::pointer self, std::shared_ptr<fake_replica> x) {
       x->durable = what.cursor;
       return caf::unit;
     },
-    [x](atom::cursor, const std::string&) -> caf::result<std::string> {
-      return x->durable;
+    [x](atom::cursor, const std::string& key) -> caf::result<std::string> {
+      return key.starts_with("failed/") ? x->failures[key] : x->durable;
     },
     [](atom::confirm) { return raft_index{1}; },
     [x](atom::tick) {

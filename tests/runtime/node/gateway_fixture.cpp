@@ -189,6 +189,7 @@ fake_subscription(actors::subscription_actor::pointer, no_arguments) {
   return {
     [](atom::configure, const actors::subscription_spec&) {},
     [](atom::seek, log_offset to) { return to; },
+    [](atom::find, const std::string&) { return std::string{}; },
     [](atom::status) {
       actors::subscription_status out;
       out.namespace_name = "prod";

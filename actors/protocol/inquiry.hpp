@@ -1,0 +1,114 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/model/error.hpp"
+
+/// Questions to a SUBSCRIPTION about its failed events, and about the fate of
+/// one event. They travel as text with named fields. Pure.
+namespace eventd::actors {
+
+/// The version of the protocol between nodes that has brought them.
+inline constexpr uint32_t inquiries_protocol = 4;
+
+/// The most failed events in one answer, so that it fits between two nodes.
+inline constexpr size_t inquiry_events_max = 1'000;
+
+/// What has become of an event in one subscription. Cursors store the numbers.
+enum class event_state : uint8_t {
+  unknown,
+  before_start,
+  filtered,
+  waiting,
+  retrying,
+  delivered,
+  failed,
+  skipped,
+};
+
+/// Returns the word that users see, such as "before-start".
+std::string_view word_of(event_state x);
+
+/// Attempts in a row that have failed in the same way.
+struct attempt_run {
+  uint32_t count = 0; ///< 0: it is not known any more.
+  int32_t status = 0; ///< 0: there was no answer.
+  std::string error;
+
+  bool operator==(const attempt_run&) const = default;
+};
+
+/// The part of a failed event that it often shares with the one before.
+struct failure_cause {
+  std::string source;
+  std::string type;
+  uint32_t attempts = 0;         ///< 0: it is not known any more.
+  std::vector<attempt_run> runs; ///< The newest few, oldest first.
+  std::string answer;            ///< The start of the last one.
+  bool is_dead_letter = false;
+
+  bool operator==(const failure_cause&) const = default;
+};
+
+/// An event of which at least one attempt has failed. All texts are UTF-8.
+struct failed_event {
+  uint64_t offset = 0;
+  std::string id;
+  int64_t at_ms = 0;        ///< Wall time of the last failure; 0: not known.
+  uint64_t key = 0;         ///< As `delivery_window::key_of` returns it.
+  bool is_retrying = false; ///< A user has asked to send it again.
+  failure_cause cause;
+};
+
+enum class inquiry_verb : uint8_t { list, retry, drop, trace };
+
+struct inquiry {
+  inquiry_verb verb = inquiry_verb::list;
+  uint64_t first = 0; ///< It is about the offsets from `first` up to `end`.
+  uint64_t end = 0;
+  uint64_t limit = 0; ///< Only for a list.
+
+  // Only for a trace. The asker has the event, so it applies the filter.
+  uint64_t epoch = 0;
+  uint64_t filter_mark = 0;
+  bool matches = false;
+};
+
+struct inquiry_answer {
+  /// Ascending. In a trace it has the event, if an attempt has failed.
+  std::vector<failed_event> events;
+  uint64_t total = 0;   ///< All events in the list.
+  uint64_t lacking = 0; ///< Those that failed while the list was full.
+  uint64_t lacking_from = 0;
+
+  uint64_t changed = 0; ///< Events that are sent again, or were dropped.
+  uint64_t removed = 0; ///< Not sent again, because the log has lost them.
+
+  // Only in a trace.
+  event_state state = event_state::unknown;
+  std::string detail;
+  std::string subscriber_uri;
+  std::string reply_uri; ///< Empty if the event surely had no reply.
+  std::string dead_letter_uri;
+};
+
+std::string encode(const inquiry& x);
+std::string encode(const inquiry_answer& x);
+
+/// @errors `ec::invalid_request` if the text is malformed
+result<inquiry> decode_inquiry(std::string_view text);
+result<inquiry_answer> decode_inquiry_answer(std::string_view text);
+
+/// Writes a cause only if it differs from the one before. Never returns "".
+std::string encode_failed_events(std::vector<failed_event> all);
+
+/// @errors `ec::corrupt_record`
+result<std::vector<failed_event>> decode_failed_events(std::string_view text);
+
+} // namespace eventd::actors

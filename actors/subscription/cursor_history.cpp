@@ -1,0 +1,101 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/subscription/cursor_history.hpp"
+
+#include <algorithm>
+
+#include "storage/model/bytes.hpp"
+
+namespace eventd::actors {
+
+void cursor_history::mark(uint64_t first, uint64_t end, event_state state) {
+  if (first >= end)
+    return;
+  std::vector<span> made;
+  auto add = [&made](const span& x) {
+    if (x.first >= x.end || x.state == event_state::delivered)
+      return;
+    if (!made.empty() && made.back().end == x.first
+        && made.back().state == x.state)
+      made.back().end = x.end;
+    else
+      made.push_back(x);
+  };
+  for (const auto& x : spans)
+    add({x.first, std::min(x.end, first), x.state});
+  add({first, end, state});
+  for (const auto& x : spans)
+    add({std::max(x.first, end), x.end, x.state});
+  while (made.size() > history_spans_max) {
+    auto oldest
+      = made.begin() + (made[0].state == event_state::before_start ? 1 : 0);
+    *oldest = {oldest->first, (oldest + 1)->end, event_state::unknown};
+    made.erase(oldest + 1);
+  }
+  spans = std::move(made);
+}
+
+std::optional<event_state> cursor_history::state_at(uint64_t offset) const {
+  for (const auto& x : spans)
+    if (offset >= x.first && offset < x.end)
+      return x.state;
+  return {};
+}
+
+void cursor_history::add_lacking(uint64_t offset) {
+  lacking_from = lacking++ == 0 ? offset : std::min(lacking_from, offset);
+  mark(offset, offset + 1, event_state::failed);
+}
+
+void cursor_history::on_seek(const cursor& from, uint64_t touched,
+                             uint64_t to) {
+  // An event that was sought back to may have been delivered before.
+  auto skip = [this, to](uint64_t first, uint64_t end) {
+    end = std::min(end, to);
+    mark(first, std::min(end, reached), event_state::unknown);
+    mark(std::max(first, reached), end, event_state::skipped);
+  };
+  auto next = from.low.value;
+  for (const auto& done : from.done) {
+    skip(next, done.first.value);
+    next = done.end.value;
+  }
+  skip(next, to);
+  mark(to, UINT64_MAX, event_state::delivered);
+  reached = std::max(reached, touched);
+  filter_from = std::min(filter_from, to);
+  if (to <= lacking_from)
+    lacking = lacking_from = 0;
+}
+
+std::string encode(const cursor_history& x) {
+  std::string out;
+  for (auto number :
+       {x.filter_mark, x.filter_from, x.reached, x.listed, x.lacking,
+        x.lacking_from, x.failures_in_row, x.replied_end,
+        static_cast<uint64_t>(x.last_status), x.spans.size()})
+    storage::put_varint(out, number);
+  for (const auto& y : x.spans)
+    for (auto number : {y.first, y.end, static_cast<uint64_t>(y.state)})
+      storage::put_varint(out, number);
+  return out;
+}
+
+std::optional<cursor_history> decode_history(std::string_view text) {
+  storage::byte_reader in{text};
+  cursor_history x;
+  for (auto* number :
+       {&x.filter_mark, &x.filter_from, &x.reached, &x.listed, &x.lacking,
+        &x.lacking_from, &x.failures_in_row, &x.replied_end})
+    *number = in.varint();
+  x.last_status = static_cast<int32_t>(in.varint());
+  for (auto n = in.varint(); n > 0 && in.ok(); --n)
+    x.spans.push_back(
+      {in.varint(), in.varint(), static_cast<event_state>(in.varint())});
+  if (!in.ok())
+    return {};
+  return x;
+}
+
+} // namespace eventd::actors

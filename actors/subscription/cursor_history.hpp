@@ -1,0 +1,60 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/protocol/inquiry.hpp"
+#include "actors/subscription/cursor.hpp"
+
+namespace eventd::actors {
+
+/// The most spans in a history. Past it, the oldest become one that is unknown.
+inline constexpr size_t history_spans_max = 16;
+
+/// What a trace must know besides the cursor. An event that the cursor has
+/// passed was delivered or filtered, unless the list of failed events or this
+/// history says otherwise. It is stored inside the cursor. Pure.
+struct cursor_history {
+  struct span {
+    uint64_t first = 0;
+    uint64_t end = 0;
+    event_state state = event_state::unknown;
+  };
+
+  std::vector<span> spans; ///< Ascending, and none overlaps another.
+  uint64_t filter_mark = 0;
+  uint64_t filter_from = 0; ///< Events below it may have met another filter.
+  uint64_t reached = 0;     ///< How far it had got before any seek.
+  uint64_t listed = 0;      ///< The size of the list of failed events.
+  uint64_t lacking = 0;     ///< Events that failed while the list was full.
+  uint64_t lacking_from = 0;
+  uint64_t failures_in_row = 0; ///< As in `subscription_status`.
+  uint64_t replied_end = 0;     ///< No event from here on has had a reply.
+  int32_t last_status = 0;
+
+  /// Says what has become of these offsets. `delivered` needs no span.
+  void mark(uint64_t first, uint64_t end, event_state state);
+
+  std::optional<event_state> state_at(uint64_t offset) const;
+
+  /// Counts a failed event for which the list has no room.
+  void add_lacking(uint64_t offset);
+
+  /// @param from the cursor before the seek
+  /// @param touched the offset after the last event that was tried or passed
+  void on_seek(const cursor& from, uint64_t touched, uint64_t to);
+};
+
+/// Never returns "".
+std::string encode(const cursor_history& x);
+
+/// Returns none if the text is empty or malformed.
+std::optional<cursor_history> decode_history(std::string_view text);
+
+} // namespace eventd::actors

@@ -1,0 +1,142 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/subscription/failure_list.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "storage/state/failure_rows.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+constexpr size_t page_events_max = 64;
+
+static_assert(page_events_max * storage::failure_rows_max >= failed_events_max);
+
+} // namespace
+
+bool failure_list::page::has(uint64_t first, uint64_t end) const {
+  return std::ranges::any_of(offsets,
+                             [=](uint64_t x) { return x >= first && x < end; });
+}
+
+result<void> failure_list::load(std::string_view bytes) {
+  auto events = decode_failed_events(bytes);
+  auto number = pages_.size();
+  pages_.emplace_back();
+  write(number, events ? std::move(*events) : std::vector<failed_event>{});
+  if (!events)
+    return events.error();
+  changed_.erase(number);
+  return {};
+}
+
+std::vector<failed_event> failure_list::events_of(size_t number) const {
+  auto events = decode_failed_events(pages_[number].bytes);
+  return events ? std::move(*events) : std::vector<failed_event>{};
+}
+
+void failure_list::write(size_t number, std::vector<failed_event> events) {
+  auto& to = pages_[number];
+  for (auto offset : to.offsets)
+    retrying_.erase(offset);
+  size_ = size_ - to.offsets.size() + events.size();
+  to.offsets.clear();
+  for (const auto& x : events) {
+    to.offsets.push_back(x.offset);
+    end_ = std::max(end_, x.offset + 1);
+    if (x.is_retrying)
+      retrying_[x.offset] = x.key;
+  }
+  to.bytes = encode_failed_events(std::move(events));
+  changed_.insert(number);
+}
+
+std::vector<failed_event> failure_list::list(uint64_t first, uint64_t end,
+                                             size_t limit) const {
+  std::vector<uint64_t> offsets;
+  for (const auto& x : pages_)
+    std::ranges::copy_if(x.offsets, std::back_inserter(offsets),
+                         [=](uint64_t y) { return y >= first && y < end; });
+  std::ranges::sort(offsets);
+  if (offsets.size() > limit)
+    end = offsets[limit];
+  std::vector<failed_event> found;
+  for (size_t i = 0; i < pages_.size(); ++i)
+    if (pages_[i].has(first, end))
+      for (auto& x : events_of(i))
+        if (x.offset >= first && x.offset < end)
+          found.push_back(std::move(x));
+  std::ranges::sort(found, {}, &failed_event::offset);
+  return found;
+}
+
+bool failure_list::put(const failed_event& x) {
+  if (update(x.offset, x.offset + 1, [&x](failed_event& y) { y = x; }) > 0)
+    return true;
+  if (size_ >= failed_events_max)
+    return false;
+  size_t number = 0;
+  while (number < pages_.size()
+         && pages_[number].offsets.size() >= page_events_max)
+    ++number;
+  if (number == pages_.size())
+    pages_.emplace_back();
+  auto events = events_of(number);
+  events.push_back(x);
+  write(number, std::move(events));
+  return true;
+}
+
+size_t failure_list::update(uint64_t first, uint64_t end,
+                            const std::function<void(failed_event&)>& edit) {
+  size_t count = 0;
+  for (size_t i = 0; first < end_ && i < pages_.size(); ++i) {
+    if (!pages_[i].has(first, end))
+      continue;
+    auto events = events_of(i);
+    for (auto& x : events) {
+      if (x.offset >= first && x.offset < end) {
+        edit(x);
+        ++count;
+      }
+    }
+    write(i, std::move(events));
+  }
+  return count;
+}
+
+std::vector<uint64_t> failure_list::remove(uint64_t first, uint64_t end) {
+  std::vector<uint64_t> removed;
+  for (size_t i = 0; first < end_ && i < pages_.size(); ++i) {
+    if (!pages_[i].has(first, end))
+      continue;
+    auto events = events_of(i);
+    std::erase_if(events, [&](const failed_event& x) {
+      auto goes = x.offset >= first && x.offset < end;
+      if (goes)
+        removed.push_back(x.offset);
+      return goes;
+    });
+    write(i, std::move(events));
+  }
+  std::ranges::sort(removed);
+  return removed;
+}
+
+std::vector<failure_list::change> failure_list::take_changes() {
+  // An empty page before another one stays, because loading ends at a gap.
+  while (!pages_.empty() && pages_.back().offsets.empty()) {
+    pages_.pop_back();
+    changed_.insert(pages_.size());
+  }
+  std::vector<change> made;
+  for (auto i : std::exchange(changed_, {}))
+    made.emplace_back(i, i < pages_.size() ? pages_[i].bytes : "");
+  return made;
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,85 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "actors/protocol/inquiry.hpp"
+
+namespace eventd::actors {
+
+/// The failed events that one subscription lists. Past it, they are only
+/// counted.
+inline constexpr size_t failed_events_max = 10'000;
+
+/// The events that a subscription has given up or sent to its dead letter sink.
+/// They lie in pages, so that a change rewrites little. The pages stay encoded,
+/// because thousands of subscriptions may have a full list.
+/// Threads: one. Blocking: never.
+class failure_list {
+public:
+  /// The number of a page, and its bytes. No bytes: remove its row.
+  using change = std::pair<size_t, std::string>;
+
+  /// Adds the next stored page. If it cannot be read, it counts as empty.
+  /// @errors `ec::corrupt_record`
+  result<void> load(std::string_view bytes);
+
+  size_t pages() const { return pages_.size(); }
+  size_t size() const { return size_; }
+
+  /// The offsets that are to be sent again, with their keys.
+  const std::map<uint64_t, uint64_t>& retrying() const { return retrying_; }
+
+  /// Returns the first `limit` events from `first` up to `end`, ascending.
+  std::vector<failed_event> list(uint64_t first, uint64_t end,
+                                 size_t limit) const;
+
+  /// Adds an event, or replaces the one with its offset.
+  /// @pre `x.cause` has a run
+  /// @returns false if the list is full
+  bool put(const failed_event& x);
+
+  /// Lets `edit` change the events from `first` up to `end`, but not their
+  /// offsets. Returns their number.
+  size_t update(uint64_t first, uint64_t end,
+                const std::function<void(failed_event&)>& edit);
+
+  /// Removes the events from `first` up to `end`, and returns their offsets in
+  /// ascending order.
+  std::vector<uint64_t> remove(uint64_t first, uint64_t end);
+
+  bool has_changes() const { return !changed_.empty(); }
+
+  /// Returns the pages that must be stored, ascending.
+  std::vector<change> take_changes();
+
+  /// Storing this page has failed, so it is a change again.
+  void put_back(size_t number) { changed_.insert(number); }
+
+private:
+  struct page {
+    std::string bytes;
+    std::vector<uint64_t> offsets;
+
+    bool has(uint64_t first, uint64_t end) const;
+  };
+
+  std::vector<failed_event> events_of(size_t number) const;
+  void write(size_t number, std::vector<failed_event> events);
+
+  std::vector<page> pages_;
+  std::set<size_t> changed_;
+  std::map<uint64_t, uint64_t> retrying_;
+  size_t size_ = 0;
+  uint64_t end_ = 0; ///< No listed offset is so high.
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,53 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "runtime/bus/bus.hpp"
+
+/// Finds events by reading their log. There is no index, so publishers pay
+/// nothing for it.
+namespace eventd::runtime {
+
+/// What a trace needs of one stored event.
+struct found_event {
+  std::string log; ///< The key of its channel, without a partition.
+  std::optional<uint32_t> partition;
+  incarnation epoch;
+  event_batch event; ///< Exactly one, with its offset and its time.
+};
+
+struct caused_events {
+  std::vector<found_event> found;
+  std::string doubt; ///< Why there may be more; empty: there are none.
+};
+
+struct event_search {
+  bus& on;
+  /// Once it returns true, a search fails with `ec::timeout`.
+  std::function<bool()> is_over;
+
+  /// @errors `ec::not_found`; those of `bus::find_log` and `bus::read`
+  task<result<found_event>> at(std::string channel, uint64_t offset,
+                               std::optional<uint32_t> partition) const;
+
+  /// Returns the newest event with this id, in the first partition that turns
+  /// out to have one. An empty `source` stands for any.
+  /// @errors `ec::not_found`; those of `bus::find_log` and `bus::read`
+  task<result<found_event>> by_id(std::string channel, std::string id,
+                                  std::string source,
+                                  std::optional<uint32_t> partition) const;
+
+  /// Returns at most `limit` events that subscriptions have put into the
+  /// channel because of `cause`. It reads on from the time when that was
+  /// stored.
+  task<caused_events> caused_by(std::string channel, const found_event& cause,
+                                size_t limit) const;
+};
+
+} // namespace eventd::runtime

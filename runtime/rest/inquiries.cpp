@@ -1,0 +1,80 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/rest/inquiries.hpp"
+
+#include "actors/protocol/partition.hpp"
+#include "storage/model/calendar.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::runtime {
+
+task<result<std::vector<subscription_part>>> find_parts(bus& on,
+                                                        std::string key) {
+  auto& asks = on.asks();
+  const auto& catalog = on.shared().wiring.catalog;
+  auto first = co_await asks.ask(catalog, actors::atom::lookup_v, key);
+  if (!first)
+    co_return first.error();
+  auto status = co_await asks.ask(*first, actors::atom::status_v);
+  if (!status)
+    co_return status.error();
+  auto log = status->namespace_name + '/' + status->channel;
+  std::vector<subscription_part> all;
+  all.push_back({*first, log});
+  for (uint32_t i = 1; actors::partition_in(log) && i < actors::partitions_max;
+       ++i) {
+    auto name = actors::partition_name(key, i);
+    auto other = co_await asks.ask(catalog, actors::atom::lookup_v, name);
+    if (!other && other.error() == ec::not_found)
+      break;
+    if (!other)
+      co_return other.error();
+    all.push_back({*other, actors::partition_name(actors::whole_name(log), i)});
+  }
+  co_return all;
+}
+
+task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
+                                             actors::inquiry what) {
+  auto actor = co_await on.asks().ask(on.shared().wiring.catalog,
+                                      actors::atom::lookup_v, key);
+  if (!actor)
+    co_return actor.error();
+  auto question = actors::encode(what);
+  auto text = co_await on.asks().ask(*actor, actors::atom::find_v, question);
+  if (!text)
+    co_return text.error();
+  co_return actors::decode_inquiry_answer(*text);
+}
+
+void add_attempts(boost::json::object& out, const actors::failed_event& x) {
+  const auto& runs = x.cause.runs;
+  if (runs.empty())
+    return;
+  if (x.cause.attempts > 0)
+    out["attempts"] = x.cause.attempts;
+  out["status"] = runs.back().status;
+  out["error"] = runs.back().error;
+  out["answer"] = x.cause.answer;
+  if (x.at_ms > 0)
+    out["at"] = to_rfc3339(x.at_ms);
+  if (runs.size() == 1)
+    return;
+  auto& history = out["history"].emplace_array();
+  for (const auto& run : runs)
+    history.push_back(boost::json::object{
+      {"attempts", run.count}, {"status", run.status}, {"error", run.error}});
+}
+
+result<uint64_t> number_in(const query_parameter& x) {
+  auto number = parse_number(x.value);
+  if (!number || *number == UINT64_MAX)
+    return failure{ec::invalid_request,
+                   "parameter " + x.name + " must be a number, not \"" + x.value
+                     + '"',
+                   x.name};
+  return *number;
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,39 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/json/object.hpp>
+
+#include "actors/protocol/inquiry.hpp"
+#include "runtime/bus/bus.hpp"
+
+/// What the routes for seeks, failed events and traces share.
+namespace eventd::runtime {
+
+/// One SUBSCRIPTION of a Subscription or Trigger.
+struct subscription_part {
+  actors::subscription_actor actor;
+  std::string log; ///< The key of the channel or partition that it follows.
+};
+
+/// Returns one part for each partition, in their order.
+/// @errors `ec::not_found` if "namespace/name" does not run
+task<result<std::vector<subscription_part>>> find_parts(bus& on,
+                                                        std::string key);
+
+/// Asks the SUBSCRIPTION with this key once. It does not wait for a leader.
+task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
+                                             actors::inquiry what);
+
+/// Adds `attempts`, `status`, `error`, `answer`, `at` and `history`.
+void add_attempts(boost::json::object& out, const actors::failed_event& x);
+
+/// @errors `ec::invalid_request`
+result<uint64_t> number_in(const query_parameter& x);
+
+} // namespace eventd::runtime

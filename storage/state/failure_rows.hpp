@@ -1,0 +1,22 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+/// The cursor rows that hold the failed events of a subscription. They are
+/// numbered from 0 without gaps, and are removed with its cursor. Pure.
+namespace eventd::storage {
+
+inline constexpr size_t failure_rows_max = 160;
+
+/// The number has three digits, so that the rows are written in their order.
+inline std::string failure_row(std::string_view uid, size_t number) {
+  return "failed/" + std::string{uid} + '/'
+         + std::to_string(1'000 + number).substr(1);
+}
+
+} // namespace eventd::storage
