@@ -22,9 +22,9 @@
 namespace eventd::runtime {
 
 /// How many of these `/metrics` names on one node; the rest is summed as
-/// "other". With 100 channels, a page stays below 5 000 series.
-inline constexpr size_t metric_subscriptions_max = 250;
-inline constexpr size_t metric_sources_max = 150;
+/// "other". Released versions have named as many subscriptions and sources.
+inline constexpr size_t metric_subscriptions_max = 1'000;
+inline constexpr size_t metric_sources_max = 1'000;
 inline constexpr size_t metric_quotas_max = 150; ///< Each limit is one.
 
 inline constexpr std::string_view metrics_media_type

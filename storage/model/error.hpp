@@ -35,7 +35,7 @@ enum class ec : uint8_t {
   overloaded,          ///< A bound is reached; the call may be repeated later.
   timeout,             ///< The outcome is unknown.
   shutting_down,       ///< The node drains.
-  no_space,            ///< The disk's reserve is reached.
+  no_space,            ///< The disk, or a namespace's quota, is full.
   corrupt_record,      ///< A record failed its check and is not served.
   corrupt_store,       ///< A file of the database is damaged.
   format_too_new,      ///< Written by a newer eventd.

@@ -167,7 +167,7 @@ TEST_CASE("requests are counted by route, verb and status",
   CHECK(line(page, name + "\"409\"}").ends_with(" 1"));
 }
 
-TEST_CASE("a page has fewer than 5 000 series, and names those in trouble",
+TEST_CASE("a page has a bound on its series, and names those in trouble",
           "[observe][metrics]") {
   publish_stats publishes;
   actors::node_stats stats;
@@ -191,12 +191,12 @@ TEST_CASE("a page has fewer than 5 000 series, and names those in trouble",
   objects.quotas.back().used = 9;
   stats.objects.set(objects);
   auto page = render_metrics(input);
-  CHECK(std::ranges::count(page, '\n') < 5'000);
+  CHECK(std::ranges::count(page, '\n') < 15'000);
   CHECK(line(page, "eventd_subscription_failures_in_row{subscription=\"/1999\"")
           .ends_with(" 1"));
   CHECK(line(page, "eventd_source_up{source=\"1999\"").ends_with(" 0"));
   CHECK(line(page, "eventd_quota_used{quota=\"1999\"").ends_with(" 9"));
-  CHECK(line(page, "eventd_source_up{source=\"other\"").ends_with(" 1850"));
+  CHECK(line(page, "eventd_source_up{source=\"other\"").ends_with(" 1000"));
   CHECK(
-    line(page, "eventd_metrics_left_out{what=\"sources\"}").ends_with(" 1850"));
+    line(page, "eventd_metrics_left_out{what=\"sources\"}").ends_with(" 1000"));
 }
