@@ -18,12 +18,12 @@ namespace eventd::runtime {
 
 /// A file that can be synced, which a stream cannot. Every call blocks, and
 /// fails with `ec::io_error`, naming the file.
-class open_file {
+class synced_file {
 public:
-  open_file() = default;
-  open_file(const open_file&) = delete;
-  open_file& operator=(const open_file&) = delete;
-  ~open_file() { close(); }
+  synced_file() = default;
+  synced_file(const synced_file&) = delete;
+  synced_file& operator=(const synced_file&) = delete;
+  ~synced_file() { close(); }
 
   /// Closes the previous file. Only its owner may read a file that this makes.
   result<void> open(std::string path, int flags) {

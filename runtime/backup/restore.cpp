@@ -85,10 +85,10 @@ private:
   }
 
   std::filesystem::path folder_;
-  open_file out_;
+  synced_file out_;
 };
 
-result<void> unpack_backup(open_file& in, const std::filesystem::path& folder,
+result<void> unpack_backup(synced_file& in, const std::filesystem::path& folder,
                            const std::function<bool()>& interrupted) {
   unpacker files{folder};
   backup_reader reader{[&](backup_frame kind, std::string_view payload) {
@@ -152,7 +152,7 @@ result<void> move_up(const std::filesystem::path& folder,
 }
 
 /// Makes sure that the directory is empty, and that no other restore uses it.
-result<void> claim_directory(const std::string& data_dir, open_file& lock) {
+result<void> claim_directory(const std::string& data_dir, synced_file& lock) {
   if (auto done = lock.open(data_dir, O_RDONLY | O_DIRECTORY); !done)
     return done;
   if (::flock(lock.descriptor(), LOCK_EX | LOCK_NB) != 0
@@ -175,14 +175,14 @@ result<void> claim_directory(const std::string& data_dir, open_file& lock) {
 
 result<void> restore(const std::string& file, const std::string& data_dir,
                      const std::function<bool()>& interrupted) {
-  open_file in;
+  synced_file in;
   if (auto done = in.open(file, O_RDONLY); !done)
     return done;
   std::error_code why;
   auto is_new = !std::filesystem::exists(data_dir, why);
   if (why = make_directories(data_dir); why)
     return cannot_restore(data_dir, why);
-  open_file lock;
+  synced_file lock;
   if (auto done = claim_directory(data_dir, lock); !done)
     return done;
   auto folder = std::filesystem::path{data_dir} / restore_folder;

@@ -34,7 +34,7 @@ struct backup_options {
 /// Writes the answer of the server into a file, and checks it on the way.
 class backup_download {
 public:
-  explicit backup_download(runtime::open_file& out) : out_(out) {}
+  explicit backup_download(runtime::synced_file& out) : out_(out) {}
 
   result<void> run(tools::http_client& server) {
     runtime::backup_reader reader{
@@ -126,7 +126,7 @@ private:
                    + "\033[K";
   }
 
-  runtime::open_file& out_;
+  runtime::synced_file& out_;
   boost::json::object about_;
   uint64_t bytes_ = 0;
   uint64_t total_ = 0;
@@ -169,7 +169,7 @@ result<void> take_backup(const globals& shared, const backup_options& x) {
   if (!server)
     return server.error();
   tools::catch_interrupts();
-  runtime::open_file out;
+  runtime::synced_file out;
   auto draft = x.file + ".partial-" + std::to_string(std::random_device{}());
   if (auto done = out.open(draft, O_WRONLY | O_CREAT | O_EXCL); !done)
     return done;
