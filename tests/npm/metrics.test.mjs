@@ -136,7 +136,7 @@ test('a subscription that fails is named among more than are shown', async (t) =
   const sink = await startSink(t);
   await s.createChannel();
   await Promise.all(range(10).map(async (i) => {
-    for (const k of range(26))
+    for (const k of range(101))
       await subscribe(s, `a${i}-${k}`, sink.url);
   }));
   await subscribe(s, 'zz', s.url('/npm/missing'));
@@ -147,6 +147,6 @@ test('a subscription that fails is named among more than are shown', async (t) =
     'eventd_subscription_failures_in_row{subscription="npm/zz",channel="npm/c"}': (x) => x > 0,
     'eventd_subscription_delivered_total{subscription="other",channel="other"}': 11,
     'eventd_metrics_left_out{what="subscriptions"}': 11,
-    'eventd_objects{group="messaging.knative.dev",kind="Subscription"}': 261,
+    'eventd_objects{group="messaging.knative.dev",kind="Subscription"}': 1011,
   });
 });

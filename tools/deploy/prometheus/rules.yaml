@@ -117,7 +117,8 @@ groups:
         with eventctl failed list, and retry or drop them.
   - alert: EventdSubscriptionBehind
     expr: >-
-      sum by (job, subscription) (eventd_subscription_lag_events) > 1000
+      sum by (job, subscription)
+      (eventd_subscription_lag_events{subscription!="other"}) > 1000
       and sum by (job, subscription)
       (deriv(eventd_subscription_lag_events[10m])) >= 0
     for: 15m
@@ -126,10 +127,14 @@ groups:
       summary: >-
         {{ $labels.subscription }} is behind, and does not catch up. Check
         whether it is paused, and whether its subscriber is too slow.
+  # The count moves to the next leader, where increase() would begin anew.
   - alert: EventdEventsSkipped
     expr: >-
-      sum by (job, subscription)
-      (increase(eventd_subscription_skipped_total[15m])) > 0
+      count by (job, subscription) (
+      max by (job, subscription, partition)
+      (eventd_subscription_skipped_total{subscription!="other"})
+      > min by (job, subscription, partition)
+      (min_over_time(eventd_subscription_skipped_total[15m])))
     labels: {severity: critical}
     annotations:
       summary: >-
@@ -161,6 +166,14 @@ groups:
       summary: >-
         {{ $labels.quota }} has less than a tenth of {{ $labels.resource }}
         left. Make room in the namespace, or raise the quota.
+  - alert: EventdMetricsIncomplete
+    expr: eventd_metrics_complete == 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        {{ $labels.instance }} is too busy to report its subscriptions or
+        sources, so their alerts cannot fire. Check its load.
   - alert: EventdActorRestarted
     expr: increase(eventd_actor_restarts_total[15m]) > 0
     labels: {severity: warning}

@@ -186,6 +186,7 @@ tests:
   input_series:
   - {series: 'eventd_subscription_lag_events{job="eventd",instance="a",subscription="shop/bad"}', values: 2000+10x40}
   - {series: 'eventd_subscription_lag_events{job="eventd",instance="a",subscription="shop/good"}', values: 9000-10x40}
+  - {series: 'eventd_subscription_lag_events{job="eventd",instance="a",subscription="other"}', values: 2000x40}
   alert_rule_test:
   - alertname: EventdSubscriptionBehind
     eval_time: 30m
@@ -197,7 +198,11 @@ tests:
           and whether its subscriber is too slow.
 - interval: 1m
   input_series:
-  - {series: 'eventd_subscription_skipped_total{job="eventd",instance="a",subscription="shop/bad"}', values: 0x25 7x14}
+  - {series: 'eventd_subscription_skipped_total{job="eventd",instance="a",subscription="shop/bad"}', values: 0x25 stale}
+  - {series: 'eventd_subscription_skipped_total{job="eventd",instance="b",subscription="shop/bad"}', values: _x26 7x14}
+  - {series: 'eventd_subscription_skipped_total{job="eventd",instance="a",subscription="shop/moved"}', values: 7x25 stale}
+  - {series: 'eventd_subscription_skipped_total{job="eventd",instance="b",subscription="shop/moved"}', values: _x26 7x14}
+  - {series: 'eventd_subscription_skipped_total{job="eventd",instance="a",subscription="other"}', values: 0x25 7x14}
   - {series: 'eventd_subscription_skipped_total{job="eventd",instance="a",subscription="shop/good"}', values: 7x40}
   alert_rule_test:
   - alertname: EventdEventsSkipped
@@ -248,6 +253,19 @@ tests:
         summary: >-
           shop/q has less than a tenth of secrets left. Make room in the
           namespace, or raise the quota.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_metrics_complete{job="eventd",instance="a"}', values: 0x40}
+  - {series: 'eventd_metrics_complete{job="eventd",instance="b"}', values: 1x28 0x11}
+  alert_rule_test:
+  - alertname: EventdMetricsIncomplete
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, instance: a}
+      exp_annotations:
+        summary: >-
+          a is too busy to report its subscriptions or sources, so their alerts
+          cannot fire. Check its load.
 - interval: 1m
   input_series:
   - {series: 'eventd_actor_restarts_total{job="eventd",instance="a"}', values: 0x25 1x14}
