@@ -16,8 +16,9 @@ namespace {
 std::string delivery_in_a_word(const subscription_status& x) {
   if (x.paused)
     return "Paused";
+  // A node of an older version reports no failures in a row.
   if (x.failures_in_row == 0)
-    return "OK";
+    return x.attempts_failed > 0 && x.delivered == 0 ? "Failing" : "OK";
   return "Failing: "
          + (x.last_status == 0 ? "no answer" : std::to_string(x.last_status));
 }

@@ -201,7 +201,10 @@ delivery_window::end_attempt(const delivery_step& sent) {
   --in_flight_;
   excused_ -= excused_ > 0 ? 1 : 0;
   --leg_in_flight_[index_of(sent.leg)];
-  return event;
+  if (!event->second.is_abandoned)
+    return event;
+  finish(event);
+  return tracked_.end();
 }
 
 void delivery_window::judge_target(delivery_leg leg,
@@ -289,13 +292,6 @@ event_fate delivery_window::on_failed(tracked_map::iterator event,
   x.due_ms = now_ms + move.delay_ms;
   must_commit(event->first, x);
   return event_fate::goes_on;
-}
-
-/// The subscriber did its work, and its reply cannot go anywhere.
-bool delivery_window::has_bad_reply(delivery_leg leg,
-                                    const delivery_outcome& outcome) const {
-  return leg == delivery_leg::subscriber && !spec_.reply_uri.empty()
-         && !outcome.reply_error.empty();
 }
 
 void delivery_window::record_given_up(log_offset offset,

@@ -50,7 +50,7 @@ enum class event_fate : uint8_t {
   delivered,
   dead_lettered,
   given_up,
-  forgotten, ///< The attempt was made before a `reset`.
+  forgotten, ///< The attempt was made before a `reset` or `abandon`.
 };
 
 /// Decides what one subscriber gets next. Sends nothing, reads no clock, holds
@@ -70,8 +70,9 @@ public:
     delivery_leg leg = delivery_leg::subscriber;
     bool in_flight = false;
     bool is_suspect = false; ///< A member of a group was lost while it had it.
-    bool is_queued = false;  ///< Counts towards `limits::queued_events_max`.
-    uint32_t attempts = 0;   ///< That failed, on this leg.
+    bool is_abandoned = false; ///< It is done when its attempt has ended.
+    bool is_queued = false;    ///< Counts towards `limits::queued_events_max`.
+    uint32_t attempts = 0;     ///< That failed, on this leg.
     int64_t due_ms = 0;
     int32_t last_status = 0;
     uint64_t key = 0;
@@ -173,10 +174,10 @@ public:
   log_offset touched() const;
 
   /// Sends an event that is done once more, with new attempts. `low` goes back
-  /// to it. Does nothing while the window is paused or has no room.
+  /// to it. Does nothing if it cannot go now, so call it again later.
   void reopen(log_offset offset, uint64_t key, int64_t now_ms);
 
-  /// Makes no more attempts for a tracked event, unless one is on the wire.
+  /// Makes no more attempts for an event. One that is on the wire is forgotten.
   void abandon(log_offset offset);
 
   // -- groups ----------------------------------------------------------------

@@ -288,6 +288,8 @@ cursor delivery_window::to_cursor(int64_t now_ms) const {
   auto end = frontier();
   auto done_from = x.low;
   for (const auto& [offset, event] : tracked_) {
+    if (event.is_abandoned)
+      continue;
     if (offset < end) {
       add_done(done_from, offset);
       done_from = offset + 1;

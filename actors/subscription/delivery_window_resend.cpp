@@ -16,6 +16,13 @@ delivery_window::find(log_offset offset) const {
   return event == tracked_.end() ? nullptr : &event->second;
 }
 
+/// The subscriber did its work, and its reply cannot go anywhere.
+bool delivery_window::has_bad_reply(delivery_leg leg,
+                                    const delivery_outcome& outcome) const {
+  return leg == delivery_leg::subscriber && !spec_.reply_uri.empty()
+         && !outcome.reply_error.empty();
+}
+
 bool delivery_window::is_failure(delivery_leg leg,
                                  const delivery_outcome& outcome) const {
   return classify(outcome.status) != verdict::delivered
@@ -42,6 +49,16 @@ log_offset delivery_window::touched() const {
 void delivery_window::reopen(log_offset offset, uint64_t key, int64_t now_ms) {
   if (spec_.paused || !may_wait() || !is_done(offset))
     return;
+  key = has_keys() ? key : 0;
+  // It goes before the newer events of its key, but never beside one.
+  if (auto queue = queues_.find(key);
+      queue != queues_.end() && *queue->second.begin() > offset) {
+    auto first = *queue->second.begin();
+    const auto& newer = tracked_.at(first);
+    if (newer.in_flight)
+      return;
+    ready_[static_cast<size_t>(wire_leg(newer))].erase({newer.due_ms, first});
+  }
   if (offset >= frontier()) {
     auto range = range_reaching(offset);
     auto whole = *range;
@@ -52,16 +69,25 @@ void delivery_window::reopen(log_offset offset, uint64_t key, int64_t now_ms) {
       done_ahead_.insert(range, {whole.first, offset});
   }
   tracked_event event;
-  event.key = has_keys() ? key : 0;
+  event.key = key;
   event.due_ms = now_ms;
   track(offset, std::move(event));
   forget_passed_ranges();
 }
 
 void delivery_window::abandon(log_offset offset) {
-  if (auto event = tracked_.find(offset);
-      event != tracked_.end() && !event->second.in_flight)
+  auto event = tracked_.find(offset);
+  if (event != tracked_.end() && event->second.in_flight) {
+    event->second.is_abandoned = true;
+  } else if (event != tracked_.end()) {
     finish(event);
+  } else if (!is_done(offset)) { // After a restart it is a hole in the cursor.
+    drop_fresh();
+    done_ahead_.insert(range_reaching(offset), {offset, offset + 1});
+    read_end_ = skip_known(read_end_);
+    forget_passed_ranges();
+  }
+  ++version_;
 }
 
 } // namespace eventd::actors

@@ -223,6 +223,7 @@ void subscription_state::seek_in(const channel_status& channel,
   history.on_seek(window.to_cursor(0), window.touched().value,
                   request.offset.value);
   window.reset(channel.info.epoch, request.offset);
+  stop_resending(0, UINT64_MAX);
   troubles.clear();
   filter.count_again();
   buffer.clear();

@@ -144,13 +144,15 @@ void subscription_state::read_name(log_offset offset) {
 void subscription_state::resend(int64_t now) {
   size_t count = 0;
   for (auto [offset, key] : failures.retrying()) {
-    if (++count > resent_at_once)
-      break;
     window.reopen(log_offset{offset}, key, now);
+    // Those that fail again wait like any event, and do not hold up the rest.
+    const auto* tracked = window.find(log_offset{offset});
+    if ((!tracked || tracked->attempts == 0) && ++count == resent_at_once)
+      break;
   }
 }
 
-/// The log has lost these events, so they stay failed.
+/// These events stay in the list, and are not sent again.
 void subscription_state::stop_resending(uint64_t first, uint64_t end) {
   auto next = failures.retrying().lower_bound(first);
   if (next == failures.retrying().end() || next->first >= end)

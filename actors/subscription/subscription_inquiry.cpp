@@ -113,10 +113,13 @@ inquiry_answer subscription_state::drop_failures(const inquiry& x) {
   inquiry_answer made;
   auto retrying = failures.retrying();
   for (auto offset : failures.remove(x.first, x.end)) {
+    log_offset at{offset};
     if (retrying.contains(offset))
-      window.abandon(log_offset{offset});
-    if (window.is_done(log_offset{offset}))
+      window.abandon(at);
+    if (window.is_done(at))
       history.mark(offset, offset + 1, event_state::failed);
+    else if (retrying.contains(offset)) // Its attempt may still succeed.
+      history.mark(offset, offset + 1, event_state::unknown);
     ++made.changed;
   }
   if (x.first == 0 && x.end == UINT64_MAX)

@@ -86,7 +86,7 @@ plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
   std::string key{session.request().key};
   auto parts = co_await find_owner<std::vector<subscription_part>>(
     [&] { return find_parts(session.bus(), key); });
-  if (verb == inquiry_verb::list)
+  if (verb == inquiry_verb::list && (parts || parts.error() == ec::not_found))
     if (auto ok = check_reader(session, parts); !ok)
       co_return ok.error();
   if (!parts)
@@ -124,21 +124,25 @@ boost::json::object in_partition(boost::json::object made,
   return made;
 }
 
-std::string failed_item(const actors::failed_event& x,
-                        const failed_step& step) {
+std::string failed_item(const actors::failed_event& x, const failed_step& step,
+                        const url_view& shown) {
   auto made = in_partition({{"offset", x.offset}}, step);
   made["id"] = x.id;
   made["source"] = x.cause.source;
   made["type"] = x.cause.type;
-  add_attempts(made, x);
+  add_attempts(made, x, shown);
   made["outcome"] = x.cause.is_dead_letter ? "dead-lettered" : "given-up";
   if (x.is_retrying)
     made["retrying"] = true;
   return boost::json::serialize(made);
 }
 
-task<result<std::string>> list_failed(bus& on, std::vector<failed_step> steps,
+task<result<std::string>> list_failed(http_session& session,
+                                      std::vector<failed_step> steps,
                                       uint64_t room) {
+  const auto& request = session.request();
+  url_view shown{*session.caller(), *request.kind, request.namespace_name,
+                 request.name};
   std::string items;
   boost::json::object rest;
   boost::json::array lacking;
@@ -148,7 +152,7 @@ task<result<std::string>> list_failed(bus& on, std::vector<failed_step> steps,
     do {
       // One more than there is room for shows where the next page begins.
       step.what.limit = rest.empty() ? room + 1 : 0;
-      found = co_await take_step(on, step);
+      found = co_await take_step(session.bus(), step);
       if (!found)
         co_return found.error();
       for (const auto& x : found->events) {
@@ -157,7 +161,7 @@ task<result<std::string>> list_failed(bus& on, std::vector<failed_step> steps,
           break;
         }
         --room;
-        items += (items.empty() ? "" : ",") + failed_item(x, step);
+        items += (items.empty() ? "" : ",") + failed_item(x, step, shown);
         step.what.first = x.offset + 1;
       }
     } while (found->events.size() == actors::inquiry_events_max);
@@ -221,7 +225,7 @@ task<result<std::string>> failed_answer(http_session& session,
   if (!steps)
     co_return steps.error();
   if (is_list)
-    co_return co_await list_failed(session.bus(), std::move(*steps),
+    co_return co_await list_failed(session, std::move(*steps),
                                    query->limit.value_or(failed_page_max));
   co_return co_await change_failed(session, std::move(*steps), query->offset);
 }

@@ -3,6 +3,7 @@
 
 #include "runtime/rest/inquiries.hpp"
 
+#include "actors/kind/kind.hpp"
 #include "actors/protocol/partition.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
@@ -48,14 +49,29 @@ task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
   co_return actors::decode_inquiry_answer(*text);
 }
 
-void add_attempts(boost::json::object& out, const actors::failed_event& x) {
+url_view::url_view(const access::caller& caller,
+                   const actors::resource_kind& kind,
+                   std::string_view namespace_name, std::string_view name)
+  : has_paths_(
+    caller.may({"get", kind.group, kind.plural, "", namespace_name, name})) {}
+
+std::string url_view::operator()(std::string text) const {
+  auto host = has_paths_ ? text.npos : text.find("://");
+  auto path = host == text.npos ? host : text.find_first_of("/?", host + 3);
+  if (path != text.npos)
+    text.resize(path);
+  return text;
+}
+
+void add_attempts(boost::json::object& out, const actors::failed_event& x,
+                  const url_view& shown) {
   const auto& runs = x.cause.runs;
   if (runs.empty())
     return;
   if (x.cause.attempts > 0)
     out["attempts"] = x.cause.attempts;
   out["status"] = runs.back().status;
-  out["error"] = runs.back().error;
+  out["error"] = shown(runs.back().error);
   out["answer"] = x.cause.answer;
   if (x.at_ms > 0)
     out["at"] = to_rfc3339(x.at_ms);
@@ -63,8 +79,9 @@ void add_attempts(boost::json::object& out, const actors::failed_event& x) {
     return;
   auto& history = out["history"].emplace_array();
   for (const auto& run : runs)
-    history.push_back(boost::json::object{
-      {"attempts", run.count}, {"status", run.status}, {"error", run.error}});
+    history.push_back(boost::json::object{{"attempts", run.count},
+                                          {"status", run.status},
+                                          {"error", shown(run.error)}});
 }
 
 result<uint64_t> number_in(const query_parameter& x) {

@@ -10,6 +10,7 @@
 #include <boost/json/object.hpp>
 
 #include "actors/protocol/inquiry.hpp"
+#include "runtime/access/caller.hpp"
 #include "runtime/bus/bus.hpp"
 
 /// What the routes for seeks, failed events and traces share.
@@ -30,8 +31,23 @@ task<result<std::vector<subscription_part>>> find_parts(bus& on,
 task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
                                              actors::inquiry what);
 
+/// The path of a subscriber's URL may be a secret. So a caller sees it only if
+/// it may read the object that has the URL.
+class url_view {
+public:
+  url_view(const access::caller& caller, const actors::resource_kind& kind,
+           std::string_view namespace_name, std::string_view name);
+
+  /// Returns the text as this caller may see it.
+  std::string operator()(std::string text) const;
+
+private:
+  bool has_paths_ = false;
+};
+
 /// Adds `attempts`, `status`, `error`, `answer`, `at` and `history`.
-void add_attempts(boost::json::object& out, const actors::failed_event& x);
+void add_attempts(boost::json::object& out, const actors::failed_event& x,
+                  const url_view& shown);
 
 /// @errors `ec::invalid_request`
 result<uint64_t> number_in(const query_parameter& x);

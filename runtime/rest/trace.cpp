@@ -36,6 +36,7 @@ constexpr size_t traces_max = 8;
 /// The bounds of one trace. What lies beyond them is shown as unknown.
 constexpr int64_t trace_ms_max = 20'000;
 constexpr size_t traced_events_max = 200;
+constexpr size_t traced_fates_max = 20'000; ///< Of an event in a subscription.
 constexpr size_t trace_depth_max = 32;
 
 struct trace_query {
@@ -116,9 +117,17 @@ class tracer {
 public:
   explicit tracer(http_session& session)
     : session_(session), deadline_ms_(session.bus().now_ms() + trace_ms_max),
-      search_{session.bus(), [this] { return is_over(); }} {}
+      search_{session.bus(), [this] { return is_over(); }},
+      has_room_(running++ < traces_max) {}
+
+  ~tracer() { --running; }
+  tracer(const tracer&) = delete;
+  tracer& operator=(const tracer&) = delete;
 
   task<result<boost::json::object>> run(trace_query query) {
+    if (!has_room_)
+      co_return failure{ec::overloaded,
+                        "too many traces are running on this node"};
     std::string key{session_.request().key};
     auto search = query.offset ? search_.at(key, *query.offset, query.partition)
                                : search_.by_id(key, query.id, query.source,
@@ -177,6 +186,7 @@ private:
     auto followers = co_await followers_of(x.log);
     if (!followers)
       co_return followers.error();
+    fates_ += followers->size();
     // First the states, because the searches may use up the time.
     for (auto& follower : *followers)
       if (!is_over())
@@ -221,9 +231,11 @@ private:
     }
     if (!answer->detail.empty())
       made["detail"] = answer->detail;
-    made["subscriber"] = answer->subscriber_uri;
+    url_view shown{*session_.caller(), *x.object->kind,
+                   x.object->namespace_name(), x.object->name()};
+    made["subscriber"] = shown(answer->subscriber_uri);
     if (!answer->events.empty())
-      add_attempts(made, answer->events[0]);
+      add_attempts(made, answer->events[0], shown);
     auto next = co_await next_steps(x.key, *answer, from);
     if (!next.empty())
       made["next"] = std::move(next);
@@ -275,9 +287,11 @@ private:
                != subscription
           || (via == "dead-letter" && !event.find("knativeerrordest")))
         continue;
-      if (events_ >= traced_events_max || from.depth >= trace_depth_max)
-        co_return failure{ec::overloaded,
-                          "the trace ends here, because it is too large"};
+      if (events_ >= traced_events_max || from.depth >= trace_depth_max
+          || fates_ >= traced_fates_max || is_over())
+        co_return failure{
+          ec::overloaded,
+          "the trace ends here, because it is too large or too slow"};
       auto node = co_await node_of(x, from.depth + 1);
       if (!node)
         co_return node.error();
@@ -299,25 +313,27 @@ private:
     return to ? to->key : "";
   }
 
+  static inline std::atomic<size_t> running{0};
+
   http_session& session_;
   const int64_t deadline_ms_;
   const event_search search_;
+  const bool has_room_;
   size_t events_ = 0;
+  size_t fates_ = 0;
 };
 
 } // namespace
 
 task<> handle_trace(http_session& session) {
-  static std::atomic<size_t> running{0};
   auto query = parse_trace_query(session.request().query);
   if (!query)
     co_return co_await session.fail(query.error());
-  result<boost::json::object> made
-    = failure{ec::overloaded, "too many traces are running on this node"};
-  tracer one{session};
-  if (running++ < traces_max)
+  result<boost::json::object> made = boost::json::object{};
+  {
+    tracer one{session};
     made = co_await one.run(std::move(*query));
-  --running;
+  }
   if (!made)
     co_return co_await session.fail(made.error());
   auto text = boost::json::serialize(*made);

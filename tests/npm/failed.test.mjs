@@ -79,6 +79,43 @@ it('dropping an event ends its new attempts', async (at) => {
   await figures(at, { waiting: 0, inFlight: 0, lag: 0, failed: 0 });
 });
 
+/** Lets `n` events fail, and returns a subscriber that the test answers. */
+async function failedAtMember(at, n, ordering) {
+  await at.createChannel();
+  const member = await at.endpoint('m');
+  await at.create('Subscription', 's',
+    { spec: { channel: channelRef('c'), subscriber: { uri: member.url } } }, { ordering });
+  for (const id of range(n)) {
+    await at.publish([event(id, { partitionkey: 'k' })]);
+    (await member.next({})).reply(401);
+  }
+  await lists(at, range(n));
+  return member;
+}
+
+it('an event that is sent again waits for the attempt of its key', async (at) => {
+  const member = await failedAtMember(at, 1, 'by-key');
+  await at.publish([event('new', { partitionkey: 'k' })]);
+  const open = await member.next({ headers: { 'ce-id': 'new' } });
+  await at.http('POST', `${list}/retry`);
+  has(await at.get('channels/c/trace?id=0'), { subscriptions: [{ detail: /waits to be sent again/ }] });
+  open.reply(204);
+  (await member.next({ headers: { 'ce-id': '0' } })).reply(204);
+  await lists(at, []);
+});
+
+for (const [way, method, path] of [['drop', 'DELETE', list], ['seek', 'POST', 'subscriptions/s/seek?to=1']]) {
+  it(`a ${way} ends the attempts of an event that is on the wire`, async (at) => {
+    const member = await failedAtMember(at, 1, 'ordered');
+    await at.http('POST', `${list}/retry`);
+    const open = await member.next({});
+    has(await at.http(method, path), { status: 200 });
+    open.reply(503);
+    await at.publish(events(1, 1));
+    has(await member.next({}), { headers: { 'ce-id': '1' } });
+  });
+}
+
 it('a dead letter is listed, and names its Subscription and offset', async (at) => {
   await at.createChannel();
   await at.createChannel('dead');
@@ -94,10 +131,7 @@ it('a dead letter is listed, and names its Subscription and offset', async (at) 
 });
 
 it('the start of the answer is kept as text', async (at) => {
-  await at.createChannel();
-  const member = await at.endpoint('m');
-  await at.create('Subscription', 's',
-    { spec: { channel: channelRef('c'), subscriber: { uri: member.url } } }, { ordering: 'ordered' });
+  const member = await failedAtMember(at, 0, 'ordered');
   await at.publish(events(2));
   (await member.next({})).reply(400, `<b>${'é'.repeat(999)}`);
   (await member.next({})).reply(400, Buffer.from([0xff, 0x41, 0x42, 0x43, 0x44]));
@@ -209,11 +243,16 @@ test('the list and the trace show only what the caller may read', async (t) => {
   await admin.publish(events(1));
   await admin.holds('next', withIds(0));
   const reader = await admin.account('reader', ['get channels/events c']);
-  const stranger = await admin.account('stranger', ['get channels/events next', 'get subscriptions']);
+  await admin.create('Subscription', 't', { spec: { channel: channelRef('next'),
+    subscriber: { uri: 'http://c-kn-channel.npm.svc.cluster.local/secret' }, delivery: { retry: 0 } } },
+  { start: 'earliest' });
+  const stranger = await admin.account('stranger', ['get channels/events next', 'get subscriptions s']);
   has(await reader.http('GET', list), { status: 200 });
   has(await reader.http('DELETE', list), { status: 403, body: { detail: /subscriptions\/seek/ } });
+  await until(() => admin.get('subscriptions/t/failed'), { items: [{ error: /local\/secret/ }] });
+  has(await stranger.get('subscriptions/t/failed'), { items: [{ error: /local$/ }] });
   for (const path of [list, 'subscriptions/none/failed', 'channels/c/trace?id=0'])
     has(await stranger.http('GET', path), { status: 403 });
   await until(() => reader.get('channels/c/trace?id=0'), { subscriptions: [{ state: 'delivered',
-    next: [{ event: undefined, target: 'npm/next', unknown: /may not read/ }] }] });
+    subscriber: /local$/, next: [{ event: undefined, target: 'npm/next', unknown: /may not read/ }] }] });
 });

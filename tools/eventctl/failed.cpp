@@ -73,11 +73,18 @@ result<json::value> peek_at_list(tools::http_client& server, list_owner& x,
      {"partition", partition ? std::to_string(*partition) : ""}});
   if (!x.kind.empty())
     return fetch(server, x.path() + query);
+  std::optional<failure> refusal;
   for (auto kind : {"subscription", "trigger"}) {
     x.kind = kind;
     auto found = fetch(server, x.path() + query);
-    if (found || found.error() != ec::not_found)
+    if (!found && found.error() == ec::forbidden)
+      refusal = refusal.value_or(found.error());
+    else if (found || found.error() != ec::not_found)
       return found;
+  }
+  if (refusal) {
+    x.kind = "subscription";
+    return *refusal;
   }
   return failure{ec::not_found,
                  "there is no Subscription or Trigger " + x.ns + '/' + x.name};

@@ -64,6 +64,22 @@ TEST_CASE("a history travels in a cursor where older versions skip it",
   CHECK(!decode_history(""));
 }
 
+TEST_CASE("an event that is abandoned is not sent, also after a restart",
+          "[actors][subscription]") {
+  window_world world{plain(1), 3, at_offset(3)};
+  for (uint64_t offset : {0, 1, 2})
+    world.window.reopen(log_offset{offset}, 0, 0);
+  world.send();
+  world.window.abandon(log_offset{0}); // On the wire.
+  world.restart(plain(1));
+  world.read();
+  world.window.abandon(log_offset{1}); // Only a hole in the cursor.
+  auto step = world.send();
+  CHECK(step.offset == log_offset{2});
+  world.answer(step, answered(204));
+  CHECK(world.send_all().empty());
+}
+
 TEST_CASE("an event that is done can be sent once more",
           "[actors][subscription]") {
   auto from = at_offset(2);
