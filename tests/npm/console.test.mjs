@@ -14,7 +14,7 @@ import test from 'node:test';
 
 import { chromium } from 'playwright-core';
 
-import { launch, patienceMs, patientServer } from './fixture.mjs';
+import { launch, patienceMs, patientServer, startSink } from './fixture.mjs';
 import { has, pluck, range, until } from './inbox.mjs';
 import { startMock } from './kafka_server.mjs';
 import { Scene, channelRef, event } from './scene.mjs';
@@ -239,7 +239,11 @@ async function firstSteps(t, browser, node) {
   await tab.click('Publish');
   await tab.shows('is stored at offset 0', '{"n":12345678901234567890}');
   await tab.go('default/objects/subscriptions?new=1');
-  await tab.click('Create', 'Pause');
+  const example = await tab.page.getByLabel('Manifest').inputValue();
+  await tab.fill('Manifest', example.replace(/http:.*/, (await startSink(t)).url));
+  await tab.click('Create');
+  await tab.shows(/Ready.*at offset 1/);
+  await tab.click('Pause');
   await tab.shows('Paused');
   await tab.click('Seek');
   await tab.fill('To an offset, a time, earliest or latest', 'earliest');
@@ -278,6 +282,19 @@ async function browsing(browser, scene) {
   await tab.fill('Filter', 'type = ');
   await tab.click('Show');
   await tab.shows('expected a value');
+  await tab.close();
+}
+
+async function longList(browser, scene) {
+  const tab = await Tab.open(browser, scene.node.url);
+  // The server would take a minute to create so many.
+  const items = range(10_000).map((i) => ({ metadata: { namespace: 'many', name: `c${i}`, uid: `u${i}` } }));
+  await tab.page.route(/messaging.knative.dev\/v1\/namespaces\/many\/channels\?/,
+    (route) => route.fulfill({ json: { metadata: {}, items } }));
+  await tab.go('many/channels?sort=-Name&page=2');
+  await tab.column(1, range(50).map((i) => `c${9949 - i}`));
+  await tab.fill('Search', 'c1234');
+  await tab.column(1, ['c1234']);
   await tab.close();
 }
 
@@ -323,5 +340,6 @@ test('in Chromium', async (t) => {
   await t.test('an operator repairs it, and sends its failed events again', () => asOperator(browser, admin, got));
   await t.test('a new user begins with nothing, below a prefix', (own) => firstSteps(own, browser, node));
   await t.test('a channel is followed, paged and filtered', (own) => browsing(browser, new Scene(own, node)));
+  await t.test('a list of 10 000 objects is sorted, paged and searched', (own) => longList(browser, new Scene(own, node)));
   await t.test('partitions are shown together, or one by one', (own) => partitions(own, browser));
 });

@@ -96,9 +96,10 @@ tree load_tree(const fs::path& root) {
       continue;
     std::ifstream in{i->path(), std::ios::binary};
     std::string text{std::istreambuf_iterator<char>{in}, {}};
-    if (text.find('\0') == std::string::npos)
-      files.emplace(i->path().lexically_relative(root).generic_string(),
-                    std::move(text));
+    if (text.find('\0') != std::string::npos)
+      text.clear(); // A page may still link to it, as to an image.
+    files.emplace(i->path().lexically_relative(root).generic_string(),
+                  std::move(text));
   }
   return files;
 }

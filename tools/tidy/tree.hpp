@@ -16,7 +16,7 @@ namespace eventd::tidy {
 using tree = std::map<std::string, std::string>;
 
 /// Reads all text files below `root`, but what is built, fetched or stored by
-/// git. Blocking: reads the disk.
+/// git. Binary files are listed as empty. Blocking: reads the disk.
 tree load_tree(const std::filesystem::path& root);
 
 /// True for .hpp, .cpp, .h and .c.

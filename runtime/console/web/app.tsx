@@ -156,7 +156,7 @@ function Frame({ onSignIn }: { onSignIn: () => void }) {
     <button class="skip button" onClick={() => main.current!.focus()}>Skip to the content</button>
     <Menu ns={ns} onSignIn={onSignIn} />
     <main ref={main} tabIndex={-1}>
-      {world.error && <Notice tone="bad">{world.error.message}. The figures may be old. The console keeps trying.</Notice>}
+      {world.error && <Notice tone="bad">The figures may be old or missing: {world.error.message}</Notice>}
       {world.isCut && <Notice tone="warn">The figures cover only the first {count(objectsMax)} objects of each kind.</Notice>}
       {isKnown ? <Content key={`${ns}/${page}/${page === 'objects' ? '' : name}`} /> : rights.error ? <Problem error={rights.error} /> : <Loading />}
     </main>
@@ -168,7 +168,7 @@ function App() {
   const [gate, setGate] = useState<'' | 'refused' | 'wanted'>('');
   useLayoutEffect(() => {
     token.onRefused = () => setGate('refused');
-    for (const name of ['changed', 'hashchange'])
+    for (const name of ['changed', 'hashchange', 'resize'])
       addEventListener(name, () => redraw({}));
   }, []);
   const { error } = usePoll('', async () => session.user || gate || signIn(), session.user || gate ? 0 : 3000);

@@ -4,7 +4,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import uPlot from 'uplot';
 
-import { compact, moment } from './format';
+import { bytes, compact, moment } from './format';
 import type { Sample } from './live';
 import { Card } from './ui';
 
@@ -13,7 +13,7 @@ interface Line { name: string; label: string; colour: string }
 type Format = (n?: number) => string;
 
 /** Read at each drawing, so that the chart follows the theme. */
-const variable = (name: string) => getComputedStyle(document.body).getPropertyValue(`--${name}`);
+export const variable = (name: string) => getComputedStyle(document.body).getPropertyValue(`--${name}`);
 
 function optionsOf(lines: Line[], format: Format, onPoint: (plot: uPlot) => void): uPlot.Options {
   const axis = { stroke: () => variable('muted'), font: `11px ${variable('sans')}`, ticks: { show: false } };
@@ -22,19 +22,25 @@ function optionsOf(lines: Line[], format: Format, onPoint: (plot: uPlot) => void
     cursor: { y: false, drag: { x: false }, points: { size: 7 } },
     hooks: { setCursor: [onPoint], setData: [onPoint] },
     scales: {
-      x: { range: (_, min, max) => max ? [Math.min(min, max - 30), max] : [Date.now() / 1000 - 30, Date.now() / 1000] },
+      x: {
+        range({ data: [times] }) {
+          const last = times[times.length - 1] ?? Date.now() / 1000;
+          return [Math.min(times[0] ?? last, last - 30), last];
+        },
+      },
       y: { range: (_, __, max) => [0, Math.max(max * 1.2, 2)] },
     },
     axes: [
       { ...axis, size: 28, space: 90, grid: { show: false }, values: (_, all) => all.map((x) => moment(x * 1000)) },
       {
-        ...axis, size: format(1).length > 1 ? 64 : 44, space: 36, values: (_, all) => all.map(format),
+        ...axis, size: 44, space: 30, values: (_, all) => all.map(format),
+        ...format === bytes && { size: 64, incrs: Array.from({ length: 52 }, (_, i) => 2 ** i) },
         grid: { stroke: () => variable('line'), width: 1 },
       },
     ],
     series: [{}, ...lines.map(({ colour }) => ({
       stroke: () => variable(colour), fill: () => `${variable(colour)}14`, width: 1.75,
-      points: { show: false },
+      points: { show: (plot: uPlot) => plot.data[0].length < 3, size: 5 },
     }))],
   };
 }

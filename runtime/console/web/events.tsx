@@ -83,7 +83,7 @@ function Paging({ slices, isHeld }: { slices: Slice[]; isHeld: boolean }) {
         {(from || before) && <a class="button small" href={here({ from: '', before: '' })}>Newest</a>}
         {slices.length === 1 && <>
           {follows && !from && <a class="button small" href={here({ before: x.to })}>Stop</a>}
-          {!follows && x.to < x.end && <a class="button small" href={here({ from: x.to, before: '' })}>Later</a>}
+          {!follows && <a class="button small" href={here({ from: x.to, before: '' })}>Later</a>}
           {x.from > x.earliest && <a key="earlier" class="button small" href={here({ from: '', before: x.from })}>Earlier</a>}
         </>}
       </div>

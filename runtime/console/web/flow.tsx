@@ -6,7 +6,8 @@
 import dagre from '@dagrejs/dagre';
 import { useMemo } from 'preact/hooks';
 
-import { compact, count, cut, perSecond } from './format';
+import { variable } from './chart';
+import { compact, count, cut, perSecond, sum } from './format';
 import { scopeName } from './lists';
 import { logs, rateOf, withRole, world } from './live';
 import {
@@ -19,7 +20,7 @@ import { Search, isWanted } from './table';
 import { Empty, type IconName, Loading, Notice, Page, icons } from './ui';
 
 interface Box {
-  icon: IconName; name: string; note: string; noteLength: number; tone: Tone; href?: string; title?: string;
+  icon: IconName; name: string; note: string; longestNote?: string; tone: Tone; href?: string; title?: string;
 }
 interface Arrow { from: string; to: string; rate?: number; label?: string; tone?: Tone | false }
 interface Graph { boxes: Map<string, Box>; arrows: Arrow[] }
@@ -27,10 +28,17 @@ interface Graph { boxes: Map<string, Box>; arrows: Arrow[] }
 /** Nobody can read a larger graph, and its layout would block the page. */
 const drawnMax = 60;
 const boxHeight = 52;
-const nameMax = 26;
+const [nameMax, noteMax] = [26, 32];
+
+const ruler = document.createElement('canvas').getContext('2d')!;
+
+function measure(text: string, font: string) {
+  ruler.font = `${font} ${variable('sans')}`;
+  return Math.ceil(ruler.measureText(text).width);
+}
 
 /** It leaves room for the figures, so that the layout stays as they change. */
-const widthOf = ({ name, noteLength }: Box) => 56 + Math.max(7.4 * Math.min(name.length, nameMax), 5.7 * Math.min(noteLength, 32));
+const widthOf = (x: Box) => 58 + Math.max(measure(cut(x.name, nameMax), '600 13px'), measure(cut(x.longestNote ?? x.note, noteMax), '11px'));
 
 function boxOf(x: Item): Box {
   const { tone, label, detail, tab } = x.health;
@@ -38,7 +46,8 @@ function boxOf(x: Item): Box {
     : x.figures.lag ? `lag ${compact(x.figures.lag)}` : '';
   return {
     icon: x.kind.role!, name: x.name, tone, href: linkTo(x, { tab }),
-    noteLength: x.kind.name.length + (x.kind.role === 'group' || x.kind.role === 'source' && urgency(x.health) > 1 ? 0 : 9),
+    longestNote: x.kind.role === 'log' || x.kind.role === 'subscription'
+      ? `${x.kind.name} · ${urgency(x.health) < 2 ? label.replace(/\d/g, '0') : '00000/s'}` : undefined,
     note: [x.kind.name, urgency(x.health) < 2 ? label : figure].filter(Boolean).join(' · '),
     title: `${x.kind.name} ${x.ns}/${x.name}: ${detail ?? label}`,
   };
@@ -50,15 +59,13 @@ function addTarget({ boxes }: Graph, known: Map<string, Item>, ns: string, to: D
   if (!ref) {
     const [, host, path] = (to.uri ?? '').match(/^(?:\w+:\/\/)?(?:[^/]*@)?([^/?]*)([^?]*)/)!;
     const [name, note] = path.length > 1 ? [path, host] : [host, 'URL'];
-    boxes.set(`url ${to.uri}`, boxes.get(`url ${to.uri}`) ?? {
-      icon: 'url', name, note, noteLength: note.length, tone: 'idle', title: to.uri,
-    });
+    boxes.set(`url ${to.uri}`, boxes.get(`url ${to.uri}`) ?? { icon: 'url', name, note, tone: 'idle', title: to.uri });
     return `url ${to.uri}`;
   }
   const key = keyOf(ref.namespace || ns, ref.kind, ref.name);
   const [item, kind] = [known.get(key), kindByName(ref.kind, ref.apiVersion)];
   boxes.set(key, item ? boxOf(item) : {
-    icon: kind?.role ?? 'objects', name: ref.name, note: ref.kind, noteLength: ref.kind.length, tone: 'idle',
+    icon: kind?.role ?? 'objects', name: ref.name, note: ref.kind, tone: 'idle',
     href: kind && link([ref.namespace || ns, kind.id, ref.name]),
   });
   return key;
@@ -79,7 +86,7 @@ function graphOf(items: Item[]) {
       continue;
     const [delivered, dead, failures] = [rateOf(x, 'delivered'), rateOf(x, 'deadLettered'), rateOf(x, 'attemptsFailed')];
     const log = addTarget(graph, known, x.ns, { ref: logOf(x) });
-    graph.arrows.push({ from: log, to: from, rate: delivered === undefined ? undefined : delivered + dead! });
+    graph.arrows.push({ from: log, to: from, rate: delivered === undefined ? undefined : sum([delivered, dead, rateOf(x, 'givenUp')]) });
     connect(spec?.subscriber, tone && failures ? { rate: failures, label: 'fail', tone } : { rate: delivered, tone });
     connect(spec?.reply, { label: 'replies' });
     connect(spec?.delivery?.deadLetterSink ?? known.get(keyOfLog(x))?.object.spec?.delivery?.deadLetterSink,
@@ -88,37 +95,58 @@ function graphOf(items: Item[]) {
   return graph;
 }
 
-function layOut({ boxes, arrows }: Graph) {
+function layOut({ boxes, arrows }: Graph, rankdir: 'LR' | 'TB') {
+  const nodesep = boxes.size > 20 || rankdir === 'TB' ? 16 : 52;
   const plan = new dagre.graphlib.Graph({ multigraph: true })
-    .setGraph({ rankdir: 'LR', nodesep: 52, edgesep: 20, ranksep: 24, marginx: 16, marginy: 28 });
+    .setGraph({ rankdir, nodesep, edgesep: 20, ranksep: 24, marginx: 16, marginy: 24 });
   for (const [key, box] of boxes)
     plan.setNode(key, { width: widthOf(box), height: boxHeight });
-  arrows.forEach((x, i) => plan.setEdge(x.from, x.to, { width: x.label ? 64 : 38, height: 20, labelpos: 'c' }, String(i)));
+  arrows.forEach((x, i) => {
+    const bend = arrows.some((y) => y !== x && y.from === x.from) ? 24 : 0;
+    plan.setEdge(x.from, x.to, { width: (x.label ? 64 : 38) + bend, height: 24 + bend, labelpos: 'c' }, String(i));
+  });
   dagre.layout(plan);
   return plan;
 }
 
 type Plan = ReturnType<typeof layOut>;
 
+/** Events flow to the right. They flow down if that is the only way to fit the window. */
+function bestPlan(graph: Graph, room: number) {
+  const across = layOut(graph, 'LR');
+  const down = across.graph().width! * 0.8 > room && layOut(graph, 'TB');
+  return down && down.graph().width! < across.graph().width! ? down : across;
+}
+
+/** It is computed as `[along, across]` the flow. */
 function Edge({ arrow, plan, name }: { arrow: Arrow; plan: Plan; name: string }) {
-  const { points, x, y } = plan.edge({ v: arrow.from, w: arrow.to, name });
-  const [from, to] = [plan.node(arrow.from), plan.node(arrow.to)];
-  const sign = from.x < to.x ? 1 : -1;
-  const [start, tip] = [from.x + sign * from.width / 2, to.x - sign * to.width / 2];
-  // A short edge is one curve, and has its label on the way.
-  const isShort = points.length === 3 && sign > 0;
-  const way = [{ x: start, y: from.y }, ...isShort ? [] : points.slice(1, -1), { x: tip - sign * 5, y: to.y }];
-  const path = way.map((p, i) => {
-    const middle = i && (way[i - 1].x + p.x) / 2;
-    return i ? `C${middle} ${way[i - 1].y} ${middle} ${p.y} ${p.x} ${p.y}` : `M${p.x} ${p.y}`;
-  }).join('');
+  const isDown = plan.graph().rankdir === 'TB';
+  const turned = ({ x, y }: { x: number; y: number }) => isDown ? [y, x] : [x, y];
+  const at = (along: number, across: number) => turned({ x: along, y: across }).join(' ');
+  const edge = plan.edge({ v: arrow.from, w: arrow.to, name });
+  const [from, to] = [arrow.from, arrow.to].map((x) => plan.node(x))
+    .map((x) => [...turned(x), (isDown ? x.height : x.width) / 2]);
+  const sign = from[0] < to[0] ? 1 : -1;
+  const [start, tip] = [from[0] + sign * from[2], to[0] - sign * to[2]];
   const text = [arrow.rate !== undefined && perSecond(arrow.rate), arrow.label].filter(Boolean).join(' ');
-  const width = text.length * 6.2 + 12;
+  const width = text.length * 5.9 + 12;
+  // Where edges fan out, their labels are at the far end, so that they do not overlap.
+  const reach = (isDown ? 18 : width) / 2 + 9;
+  const isShort = edge.points.length === 3 && sign > 0;
+  const fansOut = isShort && plan.outEdges(arrow.from)!.length > 1;
+  const label = fansOut ? [tip - reach, to[1]]
+    : isShort ? [(start + tip) / 2 - 2, (from[1] + to[1]) / 2] : turned({ x: edge.x, y: edge.y });
+  const between = fansOut ? [[tip - 1.8 * reach, to[1]]] : isShort ? [] : edge.points.slice(1, -1).map(turned);
+  const way = [[start, from[1]], ...between, [tip - sign * 5, to[1]]];
+  const path = way.map(([along, across], i) => {
+    const middle = i && (way[i - 1][0] + along) / 2;
+    return (i ? `C${at(middle, way[i - 1][1])} ${at(middle, across)} ` : 'M') + at(along, across);
+  }).join('');
   return (
     <g class={`edge ${arrow.tone || ''} ${arrow.rate ? 'busy' : ''}`}>
       <path d={path} />
-      <path class="tip" d={`M${tip} ${to.y}l${-7 * sign} -4v8z`} />
-      {text && <g transform={`translate(${isShort ? (start + tip) / 2 - 2 : x} ${isShort ? (from.y + to.y) / 2 : y})`}>
+      <path class="tip" d={`M${at(tip, to[1])}l${at(-7 * sign, -4)} ${at(0, 8)}z`} />
+      {text && <g transform={`translate(${at(label[0], label[1])})`}>
         <rect x={-width / 2} y={-9} width={width} height={18} rx={9} /><text y={4}>{text}</text>
       </g>}
     </g>);
@@ -132,17 +160,18 @@ const Node = ({ box, at }: { box: Box; at: dagre.Node }) => (
       <rect class="chip" x={9} y={11} width={30} height={30} rx={7} />
       <path d={icons[box.icon]} transform="translate(15 17) scale(.75)" />
       <text x={47} y={23}>{cut(box.name, nameMax)}</text>
-      <text x={47} y={39} class="note">{cut(box.note, Math.floor((at.width - 50) / 5.2))}</text>
+      <text x={47} y={39} class="note">{cut(box.note, noteMax)}</text>
     </g>
   </a>);
 
 function Drawing({ graph }: { graph: Graph }) {
   const shape = JSON.stringify([[...graph.boxes].map(([key, x]) => [key, widthOf(x)]), graph.arrows.map((x) => [x.from, x.to])]);
-  const plan = useMemo(() => layOut(graph), [shape]);
+  const room = Math.round((document.querySelector('main')!.clientWidth - 56) / 50) * 50;
+  const plan = useMemo(() => bestPlan(graph, room), [shape, room]);
   const { width = 0, height = 0 } = plan.graph();
   return (
     <div class="canvas">
-      <svg viewBox={`0 0 ${width} ${height}`} style={{ minWidth: `${width * 0.7}px`, maxWidth: `${width * 1.1}px` }}>
+      <svg viewBox={`0 0 ${width} ${height}`} style={{ minWidth: `${width * 0.65}px`, maxWidth: `${width * 1.1}px` }}>
         {graph.arrows.map((x, i) => <Edge arrow={x} plan={plan} name={String(i)} />)}
         {[...graph.boxes].map(([key, box]) => <Node key={key} box={box} at={plan.node(key)} />)}
       </svg>

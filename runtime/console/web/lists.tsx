@@ -53,7 +53,7 @@ export const columns = {
 } satisfies Record<string, Column<Item>>;
 
 export const ItemList = (props: { rows: Item[]; columns: Column<Item>[]; empty: Children }) => (
-  world.isLoaded
+  world.error && props.rows.length === 0 ? null : world.isLoaded
     ? <List {...props} keyOf={(x) => x.object.metadata.uid} linkOf={linkTo}
       textOf={(x) => `${x.ns}/${x.name} ${x.kind.name} ${x.health.label}`} />
     : <Loading />);

@@ -21,7 +21,7 @@ const rateWindowS = 6;
 export type Sample = { time: number } & Partial<Record<string, number>>;
 
 const histories = new Map<string, Sample[]>();
-const counters = ['endOffset', 'events', 'delivered', 'attemptsFailed', 'deadLettered'] as const;
+const counters = ['endOffset', 'events', 'delivered', 'attemptsFailed', 'deadLettered', 'givenUp'] as const;
 
 function append(history: Sample[], sample: Sample, keepS = historyS) {
   history.push(sample);
@@ -75,6 +75,19 @@ function addTotals() {
   });
 }
 
+/**
+ * Makes a request for each kind, and returns the last error. A browser opens six
+ * connections. Some must stay free to ask why a cluster keeps these requests waiting.
+ */
+async function forEach(kinds: Kind[], load: (kind: Kind) => Promise<void>) {
+  let error: ApiError | undefined;
+  await Promise.all([1, 2, 3].map(async () => {
+    while (kinds.length > 0 && error?.status !== 503 && error?.status !== 0)
+      await load(kinds.shift()!).catch((why) => error = why);
+  }));
+  return error;
+}
+
 /** Keeps `world` up to date until the function that it returns is called. */
 export function watchNamespace(ns: string) {
   const own = world = emptyWorld();
@@ -90,11 +103,10 @@ export function watchNamespace(ns: string) {
     // Most kinds have no objects, so those are asked for less often.
     const asksAll = isForced || ++round % 5 === 0;
     const kinds = session.kinds.filter((x) => x.role && canOnKind(ns, 'list', x));
-    const outcomes = await Promise.allSettled(
-      kinds.filter((x) => asksAll || lists.get(x)?.length !== 0).map(load));
+    const error = await forEach(kinds.filter((x) => asksAll || lists.get(x)?.length !== 0), load);
     if (own !== world)
       return;
-    own.error = outcomes.find((x) => x.status === 'rejected')?.reason;
+    own.error = error;
     own.items = kinds.flatMap((x) => lists.get(x) ?? []);
     if (!own.error) {
       own.items.forEach((x) => record(x, own.items.length > historiesMax ? 2 * rateWindowS : historyS));

@@ -35,7 +35,7 @@ function Rows({ kind, ns }: { kind: Kind; ns: string }) {
   const linkOf = ({ object: { metadata } }: Row) => link([metadata.namespace ?? ns, kind.id, metadata.name]);
   function show({ columnDefinitions, rows, metadata }: Listing) {
     const columns: Column<Row>[] = columnDefinitions.flatMap(({ name: title, type, priority }, i) => priority ? [] : {
-      title, look: type === 'integer' ? 'number' : '',
+      title: title.replaceAll('_', ' '), look: type === 'integer' ? 'number' : '',
       value: (x) => title === 'Age' ? -Date.parse(x.object.metadata.creationTimestamp ?? '') || 0 : x.cells[i] ?? '',
       cell: (x) => i === 0 ? <a class="name" href={linkOf(x)}>{x.cells[i]}</a> : <Cell title={title} text={String(x.cells[i] ?? '')} />,
     });

@@ -4,7 +4,7 @@
 // Reads pages of a channel. To follow it, the console asks for the newest page
 // again and again. So it does the same work however busy the channel is.
 
-import { type Query, parseExactly, request } from './api';
+import { type ApiError, type Query, parseExactly, request } from './api';
 import { type Item, callPath } from './model';
 
 export interface StoredEvent {
@@ -55,7 +55,13 @@ export async function readBackward(log: Item, query: Query, before: number, last
   // The steps grow while few events match. A step with more than a page of them is tried smaller.
   for (let i = 0, step = pageEvents; from > floor && events.length < pageEvents && i < requestsMax; ++i) {
     const begin = Math.max(floor, from - step);
-    const page = await readForward(log, { ...query, from: begin, to: from });
+    const page = await readForward(log, { ...query, from: begin, to: from }).catch((why: ApiError) => {
+      if (why.status !== 410)
+        throw why;
+    });
+    // Retention has overtaken the search.
+    if (!page)
+      break;
     if (page.to < from) {
       step = Math.ceil((from - begin) / 4);
       continue;

@@ -16,8 +16,8 @@ import {
 } from './ui';
 
 interface Failure {
-  offset: number; partition?: number; id: string; type: string; attempts: number; error: string;
-  answer?: string; at: string; outcome?: string; retrying?: boolean;
+  offset: number; partition?: number; id: string; type: string; attempts?: number; error: string;
+  answer?: string; at?: string; outcome?: string; retrying?: boolean;
 }
 
 interface Failures {
@@ -123,7 +123,7 @@ function columnsOf(item: Item, log: Item, action: Action<string>): Column<Failur
     },
     {
       title: 'Failed', look: 'extra',
-      cell: (x) => <>{moment(x.at)}<small class="block muted">{counted(x.attempts, 'attempt')}, {x.outcome?.replace('-', ' ')}</small></>,
+      cell: (x) => <>{moment(x.at)}<small class="block muted">{x.attempts && `${counted(x.attempts, 'attempt')}, `}{x.outcome?.replace('-', ' ')}</small></>,
     },
     {
       title: 'Actions', look: 'number',

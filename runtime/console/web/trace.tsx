@@ -14,6 +14,7 @@ import { Await, Badge, Button, Card, Empty, Field, Forbidden, Form, Icon } from 
 interface Delivery {
   name: string; kind: string; state: string; detail?: string; subscriber?: string; attempts?: number;
   error?: string; answer?: string; at?: string; next?: Step[];
+  history?: { attempts: number; error: string }[];
 }
 
 interface Step {
@@ -46,10 +47,12 @@ function Branch({ of, ns }: { of: Delivery; ns: string }) {
             <Badge tone={tone} label={of.state.replace('-', ' ')} />
             {of.subscriber && <code class="muted">{of.subscriber}</code>}
           </div>
-          {of.detail && <p class="muted">{of.detail}</p>}
+          {of.detail && <p class="muted sentence">{of.detail}</p>}
           {(of.error || of.answer) && <div class="reason">
-            <b>{of.error}</b> <span class="muted">{attempts.filter(Boolean).join(', ')}</span>
+            <b>{of.error}</b>
             {of.answer && <code>{of.answer}</code>}
+            <div class="muted">{attempts.filter(Boolean).join(', ')}</div>
+            {of.history?.map((x) => <div class="muted">{x.attempts} × {x.error}</div>)}
           </div>}
         </div>
       </div>
@@ -95,7 +98,8 @@ export function Trace({ item: log }: { item: Item }) {
     return <Card><Forbidden right="read the events of this channel" /></Card>;
   return <>
     <Form key={[id, source, offset].join()} look="toolbar"
-      onSubmit={(x) => go(linkTo(log, { tab: 'trace', ...x.id ? { id: x.id, source: x.source } : x }))}>
+      onSubmit={(x) => go(linkTo(log, { tab: 'trace', ...x.id && (!x.offset || x.offset === offset) ? { id: x.id, source: x.source }
+        : { offset: x.offset, partition: x.partition } }))}>
       <Field label="Id of the event" isWide><input name="id" defaultValue={id} /></Field>
       <Field label="Its source"><input name="source" defaultValue={source} placeholder="any" /></Field>
       <Field label="Or its offset"><input name="offset" inputMode="numeric" defaultValue={offset} /></Field>
