@@ -9,6 +9,8 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/post.hpp>
 
+#include "actors/object/document.hpp"
+#include "actors/protocol/storage_meter.hpp"
 #include "runtime/delivery/outgoing.hpp"
 #include "runtime/net/url.hpp"
 
@@ -18,6 +20,21 @@ namespace {
 
 /// Targets that are known. Past it: only those with an attempt on the wire.
 constexpr size_t targets_max = 1'024;
+
+/// The URL of a channel may lead to another node. Its quota must not use up the
+/// retries either, so its refusal becomes the error that a local channel gives.
+/// A member of a group is no channel, even if it passes such a refusal on.
+result<actors::delivery_outcome>
+unless_over_quota(const actors::delivery_request& request,
+                  actors::delivery_outcome x) {
+  if (x.status == 507 && request.origin.subscription.empty())
+    if (auto problem = actors::parse_document(x.body);
+        problem && actors::string_at(*problem, "field") == actors::storage_key)
+      return failure{ec::no_space,
+                     std::string{actors::string_at(*problem, "detail")},
+                     actors::storage_key};
+  return x;
+}
 
 /// A subscription's status goes on with "from URL".
 failure unsent(failure why) {
@@ -152,7 +169,8 @@ dispatcher::attempt(const actors::delivery_request& request, target& to) {
   auto answer = co_await client_.exchange(url, std::move(text), timeout_ms,
                                           to.answers, to.trust);
   if (answer)
-    co_return outcome_of(**answer, options_.wall_ms());
+    co_return unless_over_quota(request,
+                                outcome_of(**answer, options_.wall_ms()));
   // Cut by ourselves: the event is delivered by the next start, and this
   // attempt must not count against its subscriber.
   if (is_closed_)

@@ -111,12 +111,23 @@ it('lets subscriptions and sources wait, without using up their retries', async 
     channel: channelRef('c'), subscriber: { uri: s.url(`/${s.channel}`) }, delivery: { retry: 0 } } });
   await from.publish([event(1), event(2)]);
   await s.create('PingSource', 'p', { spec: { schedule: '* * * * * *', sink: { ref: channelRef('ticks') } } });
-  await shows(from, 'Subscription', 'on', { eventd: { lag: 2, givenUp: 0, lastError: /exceeded quota/ } });
+  await shows(from, 'Subscription', 'on',
+    { eventd: { lag: 2, givenUp: 0, delivery: 'Failing: 507', lastError: /exceeded quota/ } });
   await shows(s, 'PingSource', 'p', mentions(/exceeded quota/));
   await s.remove('ResourceQuota', 'q');
-  await shows(from, 'Subscription', 'on', { eventd: { delivered: 2, givenUp: 0 } });
+  await shows(from, 'Subscription', 'on', { eventd: { delivered: 2, givenUp: 0, delivery: 'OK' } });
   await s.holds('c', (all) => all.length === 2);
   await s.holds('ticks', (all) => all.length > 0);
+});
+
+it('does not excuse a member of a group that passes its refusal on', async (s) => {
+  await Promise.all([s.createChannel(), s.createChannel('full')]);
+  const member = await s.endpoint('m');
+  await s.share({}, { delivery: { retry: 0 } });
+  await s.publish([event(1)]);
+  await limit(s, { [storage]: 0 });
+  (await member.next()).reply(507, (await send(s, 'full')).body);
+  await shows(s, 'Subscription', 'jobs', { eventd: { givenUp: 1 } });
 });
 
 test('the roles edit and admin can read a quota, but not get rid of it', async (t) => {
@@ -137,12 +148,27 @@ test('the roles edit and admin can read a quota, but not get rid of it', async (
       user.http('DELETE', path),
       user.http('DELETE', root.pathOf('ResourceQuota')),
       user.http('DELETE', root.pathOf('Namespace', root.namespace)),
+      user.post('RoleBinding', 'up', bindingOf('ClusterRole', 'cluster-admin', user.subject)),
       user.post('Role', 'r', { rules: [{ verbs: ['delete'], apiGroups: [''], resources: ['resourcequotas'] }] }),
     ]))
       has(answer, { status: 403 });
   }
   await user.remove('ConfigMap', 'owner');
   has(await user.post('Secret', 's'), { status: 403, body: { detail: /exceeded quota/ } });
+});
+
+test('a subscription waits for a quota, whichever node its URL names', async (t) => {
+  const { nodes } = await startCluster(t);
+  const [s, from] = ['full', 'sender'].map((name) => new Scene(t, nodes[0], name));
+  await Promise.all([s.createChannel('c', { 'dedup-window': 'PT0S' }), from.createChannel(), limit(s, { [storage]: 0 })]);
+  await Promise.all(nodes.map(({ url }, i) => from.create('Subscription', `s${i}`, { spec: {
+    channel: channelRef('c'), subscriber: { uri: `${url}/${s.channel}` }, delivery: { retry: 0 } } },
+  { start: 'earliest' })));
+  await from.publish([event(1)]);
+  const allShow = (eventd) => Promise.all(range(3).map((i) => shows(from, 'Subscription', `s${i}`, { eventd })));
+  await allShow({ lag: 1, givenUp: 0, lastError: /^exceeded quota/ });
+  await s.remove('ResourceQuota', 'q');
+  await s.holds('c', (all) => all.length >= 3);
 });
 
 test('a cluster adds up the channels of all nodes, also after a failover', async (t) => {
