@@ -33,7 +33,7 @@ void each_field(auto& f, failed_event& x) {
   f("cause", x.cause);
 }
 
-void each_field(auto& f, inquiry& x) {
+void each_field(auto& f, inquiry_request& x) {
   f("verb", x.verb);
   f("first", x.first);
   f("end", x.end);
@@ -88,7 +88,7 @@ std::string_view word_of(event_state x) {
   return words[i < words.size() ? i : 0];
 }
 
-std::string encode(const inquiry& x) {
+std::string encode(const inquiry_request& x) {
   return to_fields(x);
 }
 
@@ -96,8 +96,8 @@ std::string encode(const inquiry_answer& x) {
   return to_fields(x);
 }
 
-result<inquiry> decode_inquiry(std::string_view text) {
-  return decode_inquiry_part<inquiry>(text);
+result<inquiry_request> decode_inquiry(std::string_view text) {
+  return decode_inquiry_part<inquiry_request>(text);
 }
 
 result<inquiry_answer> decode_inquiry_answer(std::string_view text) {

@@ -68,7 +68,7 @@ struct failed_event {
 
 enum class inquiry_verb : uint8_t { list, retry, drop, trace };
 
-struct inquiry {
+struct inquiry_request {
   inquiry_verb verb = inquiry_verb::list;
   uint64_t first = 0; ///< It is about the offsets from `first` up to `end`.
   uint64_t end = 0;
@@ -98,11 +98,11 @@ struct inquiry_answer {
   std::string dead_letter_uri;
 };
 
-std::string encode(const inquiry& x);
+std::string encode(const inquiry_request& x);
 std::string encode(const inquiry_answer& x);
 
 /// @errors `ec::invalid_request` if the text is malformed
-result<inquiry> decode_inquiry(std::string_view text);
+result<inquiry_request> decode_inquiry(std::string_view text);
 result<inquiry_answer> decode_inquiry_answer(std::string_view text);
 
 /// Writes a cause only if it differs from the one before. Never returns "".

@@ -145,8 +145,9 @@ void subscription_state::resolve_start(const channel_status& channel) {
 void subscription_state::begin(const cursor& from, bool is_durable) {
   window = delivery_window{spec, from, now_ms()};
   auto known = decode_history(from.history);
-  history = known.value_or(cursor_history{.filter_mark = filter.mark()});
-  // Without a history, the cursor is new, or an older eventd has written it.
+  history = known.value_or(cursor_history{});
+  if (!known) // The cursor is new, or an older eventd has written it.
+    history.filter_mark = filter.mark();
   // The list is shorter if it is damaged, or was stored just before a crash.
   if (!known || failures.size() < history.listed) {
     auto state = is_durable ? event_state::unknown : event_state::before_start;

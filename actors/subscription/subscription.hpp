@@ -180,10 +180,10 @@ struct subscription_state {
   void seek_in(const channel_status& channel, pending_seek request);
   subscription_status status() const;
   caf::result<std::string> inquire(const std::string& text);
-  inquiry_answer trace(const inquiry& x) const;
-  inquiry_answer list_failures(const inquiry& x) const;
-  inquiry_answer retry_failures(const inquiry& x);
-  inquiry_answer drop_failures(const inquiry& x);
+  inquiry_answer trace(const inquiry_request& x) const;
+  inquiry_answer list_failures(const inquiry_request& x) const;
+  inquiry_answer retry_failures(const inquiry_request& x);
+  inquiry_answer drop_failures(const inquiry_request& x);
   void answer_when_stored(text_promise promise, const inquiry_answer& answer);
 
   // -- time ------------------------------------------------------------------

@@ -50,7 +50,7 @@ finding passed(const cursor_history& history, uint64_t offset, bool matches) {
 
 } // namespace
 
-inquiry_answer subscription_state::trace(const inquiry& x) const {
+inquiry_answer subscription_state::trace(const inquiry_request& x) const {
   inquiry_answer made;
   made.subscriber_uri = spec.subscriber_uri;
   if (x.first < history.replied_end)
@@ -89,7 +89,8 @@ inquiry_answer subscription_state::trace(const inquiry& x) const {
   return made;
 }
 
-inquiry_answer subscription_state::list_failures(const inquiry& x) const {
+inquiry_answer
+subscription_state::list_failures(const inquiry_request& x) const {
   inquiry_answer made;
   made.events = failures.list(x.first, x.end,
                               std::min<uint64_t>(x.limit, inquiry_events_max));
@@ -99,7 +100,7 @@ inquiry_answer subscription_state::list_failures(const inquiry& x) const {
   return made;
 }
 
-inquiry_answer subscription_state::retry_failures(const inquiry& x) {
+inquiry_answer subscription_state::retry_failures(const inquiry_request& x) {
   inquiry_answer made;
   made.removed
     = failures.update(x.first, std::min(x.end, earliest.value),
@@ -109,7 +110,7 @@ inquiry_answer subscription_state::retry_failures(const inquiry& x) {
   return made;
 }
 
-inquiry_answer subscription_state::drop_failures(const inquiry& x) {
+inquiry_answer subscription_state::drop_failures(const inquiry_request& x) {
   inquiry_answer made;
   auto retrying = failures.retrying();
   for (auto offset : failures.remove(x.first, x.end)) {

@@ -35,7 +35,7 @@ struct failed_query {
 struct failed_step {
   std::string key; ///< Of the SUBSCRIPTION.
   std::optional<uint32_t> partition;
-  actors::inquiry what;
+  actors::inquiry_request what;
 };
 
 result<failed_query> parse_failed_query(std::string_view query, bool is_list) {

@@ -37,7 +37,7 @@ task<result<std::vector<subscription_part>>> find_parts(bus& on,
 }
 
 task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
-                                             actors::inquiry what) {
+                                             actors::inquiry_request what) {
   auto actor = co_await on.asks().ask(on.shared().wiring.catalog,
                                       actors::atom::lookup_v, key);
   if (!actor)

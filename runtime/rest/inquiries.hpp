@@ -29,7 +29,7 @@ task<result<std::vector<subscription_part>>> find_parts(bus& on,
 
 /// Asks the SUBSCRIPTION with this key once. It does not wait for a leader.
 task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
-                                             actors::inquiry what);
+                                             actors::inquiry_request what);
 
 /// The path of a subscriber's URL may be a secret. So a caller sees it only if
 /// it may read the object that has the URL.

@@ -160,7 +160,7 @@ private:
     for (const auto* kind : actors::kinds()) {
       if (kind->role != actors::kind_role::subscription)
         continue;
-      actors::object_query query{kind, std::string{named.namespace_name}};
+      actors::object_query query{kind, std::string{named.namespace_name}, ""};
       auto found = co_await session_.bus().find_objects(query);
       if (!found)
         co_return found.error();
@@ -208,8 +208,8 @@ private:
     if (at.partition)
       x.key = actors::partition_name(x.key, *at.partition);
     const auto* filter = x.spec.filter.get();
-    actors::inquiry what{actors::inquiry_verb::trace,
-                         at.event.first_offset.value};
+    actors::inquiry_request what{actors::inquiry_verb::trace,
+                                 at.event.first_offset.value};
     what.epoch = at.epoch.value;
     what.filter_mark = actors::mark_of(filter);
     what.matches = !filter || filter->matches(at.event[0]);
