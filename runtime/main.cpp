@@ -13,6 +13,7 @@
 #include "runtime/backup/restore.hpp"
 #include "runtime/config/config.hpp"
 #include "runtime/config/systemd.hpp"
+#include "runtime/node/file_limit.hpp"
 #include "runtime/node/node.hpp"
 #include "runtime/observe/log.hpp"
 
@@ -69,6 +70,7 @@ eventd::result<void> prepare_data(const command_line& asked,
   if (asked.restore.empty())
     return refuse_partial_restore(asked.settings.data_dir);
   notify("STATUS=restoring a backup");
+  raise_file_limit(); // The database opens all its files at once.
   return restore(asked.restore, asked.settings.data_dir, [&signals] {
     timespec no_wait{};
     return sigtimedwait(&signals, nullptr, &no_wait) > 0;

@@ -25,7 +25,7 @@ enum class backup_frame : char {
   about = 'a', ///< The first frame: a JSON object that describes the backup.
   file = 'f',  ///< The name of the next file.
   data = 'd',  ///< The next bytes of that file.
-  end = 'e',
+  end = 'e',   ///< Empty, or the first damage in the files of the node.
 };
 
 /// Whether a backup may have a file of this name: one of the database, or one

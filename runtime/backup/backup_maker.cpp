@@ -20,6 +20,7 @@
 #include "storage/model/bytes.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
+#include "storage/rocks/file_check.hpp"
 #include "storage/state/lone_shard.hpp"
 
 namespace eventd::runtime {
@@ -87,14 +88,34 @@ backup_maker::backup_maker(backup_wiring wiring)
   clean_up();
 }
 
-/// The shards of a node are not all equally far. A cursor could be ahead of the
-/// shard to which its subscription or source has written, and a restore would
-/// then lose those events. So the cursors are saved first, and the checkpoint
-/// waits for all that was committed until then.
 result<std::string> backup_maker::begin(bool without_majority) {
   std::lock_guard guard{mutex_};
   if (is_closed_)
     return backup_stopped();
+  auto done = take_checkpoint(without_majority);
+  if (done && !damage_.empty()) {
+    // The node still has in its memory what the write-ahead log should have.
+    done = wiring_.database->flush();
+    if (done)
+      done = take_checkpoint(without_majority);
+  }
+  if (!done)
+    return done.error();
+  auto about = describe(without_majority);
+  if (!about)
+    return about;
+  had_room_ = !wiring_.reserve->low(steady_us() / 1'000);
+  std::string out;
+  writer_ = {};
+  writer_.add(out, backup_frame::about, *about);
+  return out;
+}
+
+/// The shards of a node are not all equally far. A cursor could be ahead of the
+/// shard to which its subscription or source has written, and a restore would
+/// then lose those events. So the cursors are saved first, and the checkpoint
+/// waits for all that was committed until then.
+result<void> backup_maker::take_checkpoint(bool without_majority) {
   clean_up();
   if (auto why = make_directories(folder_, std::filesystem::perms::owner_all))
     return backup_file_error(folder_, why);
@@ -106,19 +127,27 @@ result<std::string> backup_maker::begin(bool without_majority) {
   if (done)
     done = save_keys();
   if (!done)
-    return done.error();
+    return done;
   auto files = wiring_.database->checkpoint(folder_.string());
   if (!files)
     return files.error();
   files_.insert(files_.end(), files->begin(), files->end());
-  auto about = describe(without_majority);
-  if (!about)
-    return about;
-  had_room_ = !wiring_.reserve->low(steady_us() / 1'000);
-  std::string out;
-  writer_ = {};
-  writer_.add(out, backup_frame::about, *about);
-  return out;
+  return note_damage(storage::check_logs(folder_.string()));
+}
+
+/// Damage does not end a backup, because the rest may be all that is left.
+result<void> backup_maker::note_damage(const result<void>& checked) {
+  if (checked || checked.error() != ec::corrupt_store)
+    return checked;
+  // The files of the checkpoint are those of the data directory.
+  auto text = checked.error().detail;
+  auto part = folder_.filename().string() + '/';
+  for (size_t at = 0; (at = text.find(part)) != text.npos;)
+    text.erase(at, part.size());
+  spdlog::error("backup: a file is damaged: {}", text);
+  if (damage_.empty())
+    damage_ = std::move(text);
+  return {};
 }
 
 /// Returns an index up to which the shard's log has all that is committed now.
@@ -269,13 +298,16 @@ result<std::string> backup_maker::next() {
   if (auto done = read_piece(out); !done)
     return done.error();
   if (files_.empty())
-    writer_.add(out, backup_frame::end, {});
+    writer_.add(out, backup_frame::end, damage_);
   return out;
 }
 
 result<void> backup_maker::read_piece(std::string& out) {
   auto& [name, left] = files_.back();
   if (!file_.is_open()) {
+    if (name.ends_with(".sst") && !name.starts_with("access/"))
+      if (auto done = note_damage(storage::check_table(folder_ / name)); !done)
+        return done;
     file_.open(folder_ / name, std::ios::binary);
     writer_.add(out, backup_frame::file, name);
   }
@@ -310,6 +342,7 @@ void backup_maker::close() {
 void backup_maker::clean_up() {
   file_ = {};
   files_.clear();
+  damage_.clear();
   std::error_code why;
   std::filesystem::remove_all(folder_, why);
   if (why)

@@ -63,6 +63,8 @@ public:
   void close();
 
 private:
+  result<void> take_checkpoint(bool without_majority);
+  result<void> note_damage(const result<void>& checked);
   result<void> catch_up();
   result<raft_index> confirmed(shard_id shard);
   result<void> save_cursors();
@@ -81,6 +83,7 @@ private:
   /// it. The last one goes first.
   std::vector<std::pair<std::string, uint64_t>> files_;
   std::ifstream file_;
+  std::string damage_;    ///< The first that was found in the files.
   bool had_room_ = false; ///< The disk was not full at the beginning.
 };
 

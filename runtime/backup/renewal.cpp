@@ -15,6 +15,7 @@
 #include "actors/group/roster_rows.hpp"
 #include "actors/object/document.hpp"
 #include "actors/source/source_position.hpp"
+#include "storage/log/records.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/model/words.hpp"
 #include "storage/state/lone_shard.hpp"
@@ -24,9 +25,9 @@ namespace eventd::runtime {
 
 namespace {
 
-/// A resource version is an index in the log of shard 0. We assume that the old
-/// node has written fewer entries than this in a millisecond, on average.
-constexpr uint64_t entries_a_ms = 100;
+/// We assume that the old node has used fewer resource versions, fences and
+/// revisions than this in a millisecond, on average.
+constexpr uint64_t numbers_a_ms = 100;
 
 /// A new channel has its id as its epoch. So a restore skips at least this many
 /// ids, and by chance up to twice as many.
@@ -47,9 +48,14 @@ public:
   renewal(storage::database& db, uint64_t now_ms) : db_(db), now_ms_(now_ms) {}
 
   result<void> run(std::string_view cursors, uint32_t random) {
+    // A resource version is an index in the log of shard 0.
+    auto version
+      = storage::load_index(db_, storage::state_row::applied, shard_id{0});
+    if (!version)
+      return version.error();
     for (uint32_t i = 0; i < db_.shards(); ++i) {
       auto shard = storage::lone_shard::take_over(
-        db_, shard_id{i}, i == 0 ? now_ms_ * entries_a_ms : 0);
+        db_, shard_id{i}, i == 0 ? jump_from(version->value) : 0);
       if (!shard)
         return shard.error();
       for (const auto& x : shard->state().channels())
@@ -70,6 +76,14 @@ public:
   }
 
 private:
+  /// Returns how far a number must jump. Where it lands depends only on the
+  /// time, because the backup may be older than other restores. If a clock was
+  /// wrong, it still goes ahead.
+  uint64_t jump_from(uint64_t number) const {
+    auto goal = now_ms_ * numbers_a_ms;
+    return number < goal ? goal - number : goal;
+  }
+
   result<void> read_cursors(std::string_view bytes) {
     earlier_.resize(shards_.size());
     for (storage::byte_reader in{bytes}; !in.at_end();) {
@@ -217,7 +231,8 @@ private:
       return done;
     std::string mark{actors::first_mark_row};
     auto old = parse_number(shard.state().cursor_of(mark)).value_or(0);
-    rows[mark] = {mark, storage::no_channel, std::to_string(old + now_ms_)};
+    rows[mark]
+      = {mark, storage::no_channel, std::to_string(old + jump_from(old))};
     storage::put_cursors all;
     for (auto& x : rows)
       move_epoch(all.rows.emplace_back(std::move(x.second)));

@@ -59,9 +59,14 @@ public:
       return out_.write(payload);
     if (auto done = out_.is_open() ? out_.sync() : result<void>{}; !done)
       return done;
-    auto path = folder_ / payload;
-    if (kind == backup_frame::end)
+    if (kind == backup_frame::end) {
+      if (!payload.empty())
+        spdlog::warn("a file was damaged when the backup was taken, so some "
+                     "events may be unreadable: {}",
+                     payload);
       return {};
+    }
+    auto path = folder_ / payload;
     if (auto why = make_directories(path.parent_path(),
                                     std::filesystem::perms::owner_all))
       return cannot_restore(path, why);

@@ -51,9 +51,12 @@ public:
                        "the backup broke off, and the node's log may say why: "
                          + n.error().detail};
       std::string_view bytes{buffer.data(), *n};
-      if (auto ok = *n == 0 ? reader.finish() : reader.feed(bytes); !ok)
+      auto ok = *n == 0 ? reader.finish() : reader.feed(bytes);
+      if (!ok && ok.error() != ec::no_space)
         return failure{ok.error().code,
                        "what the server has sent " + ok.error().detail};
+      if (!ok)
+        return ok;
       if (*n == 0)
         return out_.sync();
       auto done = out_.write(bytes);
@@ -67,6 +70,9 @@ public:
       show_progress();
     }
   }
+
+  /// Empty unless a file of the node is damaged.
+  const std::string& damage() const { return damage_; }
 
   void clear_progress() const {
     if (is_terminal_)
@@ -94,6 +100,8 @@ public:
 
 private:
   result<void> take(runtime::backup_frame kind, std::string_view payload) {
+    if (kind == runtime::backup_frame::end)
+      damage_ = tools::printable(payload);
     if (kind != runtime::backup_frame::about)
       return {};
     auto about = runtime::parse_json(payload);
@@ -101,7 +109,16 @@ private:
       return failure{ec::corrupt_record, "has no description"};
     about_ = about->get_object();
     total_ = about_.at("bytes").to_number<uint64_t>();
-    return {};
+    // A node that has the same disk would end if we filled it.
+    std::error_code unknown;
+    auto disk = std::filesystem::space(out_.path(), unknown);
+    if (unknown || disk.capacity == 0 || disk.available >= total_)
+      return {};
+    return failure{
+      ec::no_space,
+      "the backup needs " + tools::short_bytes(static_cast<double>(total_))
+        + ", and its disk has only "
+        + tools::short_bytes(static_cast<double>(disk.available)) + " free"};
   }
 
   int64_t elapsed_ms() const {
@@ -128,6 +145,7 @@ private:
 
   runtime::synced_file& out_;
   boost::json::object about_;
+  std::string damage_;
   uint64_t bytes_ = 0;
   uint64_t total_ = 0;
   bool is_terminal_ = isatty(STDERR_FILENO) != 0;
@@ -158,7 +176,7 @@ result<void> ask_for_backup(tools::http_client& server,
   return tools::failure_of(answer->status, body.substr(0, size));
 }
 
-/// An older file of the same name stays until the new one is complete.
+/// An older file of the same name stays unless the new one is whole.
 result<void> take_backup(const globals& shared, const backup_options& x) {
   namespace fs = std::filesystem;
   std::error_code why;
@@ -178,18 +196,24 @@ result<void> take_backup(const globals& shared, const backup_options& x) {
   if (done)
     done = download.run(*server);
   download.clear_progress();
+  auto file = download.damage().empty() ? x.file : x.file + ".damaged";
   if (done) {
-    fs::rename(draft, x.file, why);
+    fs::rename(draft, file, why);
     if (!why)
       why = runtime::sync_directory(fs::absolute(x.file).parent_path());
     if (why)
-      done = failure{ec::io_error, x.file + ": " + why.message()};
+      done = failure{ec::io_error, file + ": " + why.message()};
   }
-  if (done)
-    download.summarize(x.file);
-  else
+  if (!done) {
     fs::remove(draft, why);
-  return done;
+    return done;
+  }
+  if (!download.damage().empty())
+    return failure{ec::corrupt_store,
+                   "the node has a damaged file: " + download.damage()
+                     + "; its backup has the same damage, and is in " + file};
+  download.summarize(file);
+  return {};
 }
 
 } // namespace

@@ -1,0 +1,22 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <string>
+
+#include "storage/model/error.hpp"
+
+/// Looks for damage in the files of a checkpoint. It reads the files, because
+/// the database may answer from its memory. Threads: any. Blocking: all calls.
+namespace eventd::storage {
+
+/// Checks the write-ahead logs and the MANIFEST. They may be growing.
+/// @errors `ec::corrupt_store` naming the file, `ec::io_error`
+result<void> check_logs(const std::string& folder);
+
+/// Checks every block and every value of a table file.
+/// @errors `ec::corrupt_store` naming the file, `ec::io_error`
+result<void> check_table(const std::string& path);
+
+} // namespace eventd::storage
