@@ -6,15 +6,14 @@
 
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:http';
-import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const [server, port] = process.argv.slice(2);
 const packers = `${server}/v1/namespaces/shop/groups/packers`;
 const oneOf = (...all) => all[randomInt(all.length)];
 
-createServer(async (request, response) => {
-  const body = await text(request).catch(() => '');
+createServer((request, response) => {
+  request.resume();
   const answer = (status, data, headers) => response
     .writeHead(status, { 'content-type': 'application/json', ...headers })
     .end(JSON.stringify(data));
@@ -24,7 +23,7 @@ createServer(async (request, response) => {
     return answer(401, { error: 'keys of API v1 have expired; use /v2/invoices' });
   if (request.url !== '/warehouse')
     return response.writeHead(204).end();
-  answer(200, { order: JSON.parse(body).order, carrier: oneOf('DHL', 'UPS', 'DPD') }, {
+  answer(200, { order: request.headers['ce-id'], carrier: oneOf('DHL', 'UPS', 'DPD') }, {
     'ce-specversion': '1.0',
     'ce-id': `ship-${request.headers['ce-id']}`,
     'ce-source': '/warehouse',

@@ -218,7 +218,9 @@ async function asOperator(browser, admin, got) {
   has(await admin.object('subscriptions/billing'), { body: { spec: { subscriber: { uri: /old$/ } } } });
   await tab.click('Save');
   await tab.shows('Saved');
-  await tab.click(/^Failed events/, 'Send all again');
+  await tab.click(/^Failed events/, 'Drop');
+  await tab.shows('Drop the event at offset 0?');
+  await tab.click('Cancel', 'Send all again');
   await tab.shows('No failed events');
   has(['/new', '/audit'].map((path) => got.filter((x) => x.startsWith(path)).length), [3, 3]);
   await tab.go('npm/overview');
@@ -250,8 +252,8 @@ async function firstSteps(t, browser, node) {
   await tab.click('Move');
   await tab.shows('goes on at offset 0');
   await tab.click('Delete');
-  await tab.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
   tab.refusals.push(/^404 .*my-subscription$/);
+  await tab.click('Delete');
   await tab.shows('No subscriptions yet');
   await tab.close();
 }
@@ -282,6 +284,26 @@ async function browsing(browser, scene) {
   await tab.fill('Filter', 'type = ');
   await tab.click('Show');
   await tab.shows('expected a value');
+
+  await tab.page.mouse.move(0, 0);
+  await tab.go('npm/channels/c?from=900');
+  await tab.column(1, offsets(50, 900));
+  await tab.control('Follow from here').press('Enter');
+  await tab.column(1, offsets(50, 955));
+  await publish(60, 1005);
+  await tab.column(1, offsets(50, 1015));
+  await tab.go('npm/channels/c');
+  await tab.column(1, offsets(50, 1015).reverse());
+  await publish(120, 1065);
+  await tab.shows('Skipped 70 events');
+  has(await tab.control('Follow without gaps').getAttribute('href'), /from=1065&follow=1$/);
+
+  await scene.publish([event('long', { data: '-'.repeat(150_000) })]);
+  await tab.go('npm/channels/c?event=1185');
+  await tab.shows('the first 100,000 of 150,000 characters');
+  // This would be the list of channels.
+  await tab.go('npm/channels/.');
+  await tab.shows('A browser cannot ask');
   await tab.close();
 }
 

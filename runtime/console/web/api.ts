@@ -50,6 +50,9 @@ function detailOf(body: string) {
 
 export async function request(path: string, options: Options = {}) {
   const { method, query, headers, body, allow, timeoutS = 60 } = options;
+  // No escaping keeps a browser from resolving these, which would address something else.
+  if (/(^|\/)\.\.?(\/|$)/.test(path))
+    throw new ApiError(400, 'A browser cannot ask for anything that is named "." or "..".');
   const answer = await fetch(root + withQuery(path, query), {
     method,
     body: typeof body === 'object' ? JSON.stringify(body) : body,
@@ -76,7 +79,7 @@ export const json = async <T>(path: string, options?: Options): Promise<T> => (
 const { rawJSON } = JSON as { rawJSON?: (text: string) => unknown };
 
 /** Parses JSON for display. Long numbers keep their digits, if the browser can do that. */
-export const parseExactly = (text: string) => !rawJSON || !/\d{16}/.test(text)
+export const parseExactly = (text: string) => !rawJSON || !/[\d.]{16}/.test(text)
   ? JSON.parse(text)
   : JSON.parse(text, (_, x, context?: { source: string }) => (
     typeof x === 'number' && context!.source.length > 15 ? rawJSON(context!.source) : x));

@@ -65,6 +65,8 @@ function changeToken(text: string) {
 
 const Brand = () => <span class="brand"><img src="console/icon.svg" alt="" />eventd</span>;
 
+const focus = (x: HTMLElement | null) => x?.focus();
+
 function SignIn({ onCancel }: { onCancel?: () => void }) {
   const action = useAction();
   const submit = ({ text }: Record<string, string>) => action.run(async () => {
@@ -82,7 +84,7 @@ function SignIn({ onCancel }: { onCancel?: () => void }) {
             <h1>Sign in</h1>
             {token.get() && <Notice tone="bad">eventd has refused your token. It may have expired.</Notice>}
             <Problem error={action.error} />
-            <Field label="Token"><input name="text" type="password" required autocomplete="off" ref={(x) => x?.focus()} /></Field>
+            <Field label="Token"><input name="text" type="password" required autocomplete="off" ref={focus} /></Field>
             <Button look="primary">Sign in</Button>
             {onCancel && <Button onClick={onCancel}>Cancel</Button>}
             <p class="muted">

@@ -6,15 +6,17 @@ import { Chart } from './chart';
 import { Events } from './events';
 import { bytes, count, perSecond } from './format';
 import { CreateLink, ItemList, columns, storedEvents } from './lists';
-import { historyOf, rateOf, withRole } from './live';
+import { historyOf, rateOf, withRole, world } from './live';
 import { type Item, keyOfItem, keyOfLog } from './model';
 import type { View } from './object';
-import { canCall } from './session';
+import { canCall, canOnKind, kindById } from './session';
 import type { Action } from './state';
 import { Table } from './table';
 import { Trace } from './trace';
-import { Ask, Card, Empty, Facts, Field, Tile, type Values } from './ui';
+import { Ask, Card, Empty, Facts, Field, Forbidden, Tile, type Values } from './ui';
 
+const readersKind = (log: Item) => log.kind.name === 'Broker' ? 'triggers' : 'subscriptions';
+const seesReaders = (log: Item) => canOnKind(log.ns, 'list', kindById(readersKind(log))!);
 const readersOf = (log: Item) => withRole('subscription').filter((x) => keyOfLog(x) === keyOfItem(log));
 
 /** Uses the binary mode, which stores the data exactly as it was typed. */
@@ -50,16 +52,18 @@ const Summary = ({ item }: { item: Item }) => (
     <Tile label="Published" value={perSecond(rateOf(item, 'endOffset'))} />
     <Tile label="Events" value={count(storedEvents(item))} />
     <Tile label="Size" value={bytes(item.figures.bytes)} />
-    <Tile label="Subscribers" value={count(readersOf(item).length)} />
+    <Tile label="Subscribers" value={count(world.isLoaded && seesReaders(item) ? readersOf(item).length : undefined)} />
     {item.figures.partitions && <Tile label="Partitions" value={item.figures.partitions} />}
   </div>);
 
 function Readers({ item }: { item: Item }) {
   const { name, state, subscriber, delivered, lag, failed } = columns;
+  if (!seesReaders(item))
+    return <Card><Forbidden right={`list ${readersKind(item)} here`} /></Card>;
   return <ItemList rows={readersOf(item)} columns={[name, state, subscriber, delivered, lag, failed]} empty={
     <Empty icon="subscription" title="Nothing subscribes yet">
       <p>Events wait in the log until retention removes them.</p>
-      <CreateLink kind={item.kind.name === 'Broker' ? 'triggers' : 'subscriptions'} />
+      <CreateLink kind={readersKind(item)} />
     </Empty>} />;
 }
 

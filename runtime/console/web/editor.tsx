@@ -6,7 +6,7 @@
 import { CORE_SCHEMA, dump, load } from 'js-yaml';
 import { useState } from 'preact/hooks';
 
-import { json } from './api';
+import { type ApiError, json } from './api';
 import { type Item, type Kind, type Manifest, apiOf, itemOf, linkTo, pathOf } from './model';
 import { canOnKind } from './session';
 import { everywhere, go, useAction, usePoll } from './state';
@@ -116,12 +116,13 @@ function Editor({ kind, stored, may, verb, submit }: {
 export function Edit({ item: { kind, ns, name, object } }: { item: Item }) {
   const path = pathOf(kind, ns, name);
   // A new status gives a new version, too. Only a change of the manifest is a conflict.
-  async function submit(body: Manifest, base: string, dryRun?: string) {
+  async function submit(body: Manifest, base: string, dryRun?: string, triesLeft = 3): Promise<Manifest> {
     const now = await json<Manifest>(path);
     if (textOf(now) !== base)
       throw new Error('Somebody else has changed this object meanwhile. Copy your changes, and discard them to see the new version.');
     body.metadata.resourceVersion = now.metadata.resourceVersion;
-    return json<Manifest>(path, { method: 'PUT', body, query: { dryRun } });
+    return json<Manifest>(path, { method: 'PUT', body, query: { dryRun } }).catch((why: ApiError) => (
+      why.status === 409 && triesLeft ? submit(body, base, dryRun, triesLeft - 1) : Promise.reject(why)));
   }
   return <Editor kind={kind} stored={textOf(object)} may={canOnKind(ns, 'update', kind, name)} verb="Save" submit={submit} />;
 }

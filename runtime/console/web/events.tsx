@@ -3,16 +3,16 @@
 
 // Browses and follows the events of a channel.
 
-import { useRef } from 'preact/hooks';
+import { useMemo, useRef } from 'preact/hooks';
 
-import { root } from './api';
-import { count, counted, cut, moment, sum } from './format';
+import { type Query, root } from './api';
+import { count, counted, cut, indented, moment, sum } from './format';
 import { type Item, linkTo } from './model';
-import { type Slice, type StoredEvent, pageEvents, read, readBackward, readForward } from './reading';
+import { type Slice, type StoredEvent, pageEvents, read, readBackward, readForward, readOn } from './reading';
 import { canCall } from './session';
 import { go, here, route, usePoll } from './state';
 import { type Column, Table } from './table';
-import { Await, Button, Card, Code, Copy, Empty, Facts, Field, Forbidden, Form, Modal } from './ui';
+import { Await, Button, Card, Code, Copy, Empty, Facts, Field, Forbidden, Form, Modal, type Values } from './ui';
 
 /** So many partitions are shown together. Of more, the user chooses one. */
 const mergedMax = 16;
@@ -28,10 +28,12 @@ export const PartitionField = ({ of, value, all }: { of: Item; value?: string; a
       </select>
     </Field>));
 
-const textOf = (x: StoredEvent, indent?: number) => x.data_base64
-  ?? (typeof x.data === 'string' ? x.data : JSON.stringify(x.data, null, indent) ?? '');
+const textOf = (x: StoredEvent, print: (data: unknown) => string = JSON.stringify) => x.data_base64
+  ?? (typeof x.data === 'string' ? x.data : print(x.data) ?? '');
 
 const linkToEvent = (x: StoredEvent) => here({ event: x.eventdoffset, in: x.eventdpartition });
+
+const at = (position: Query) => here({ from: '', before: '', follow: '', ...position });
 
 const previews = new WeakMap<StoredEvent, string>();
 const previewOf = (x: StoredEvent) => previews.get(x) ?? previews.set(x, cut(textOf(x), 200)).get(x);
@@ -52,39 +54,77 @@ function EventPanel({ log, offset, partition }: { log: Item; offset: string; par
     return <>
       <div class="row">
         <a class="button primary" href={linkTo(log, { tab: 'trace', offset, partition })}>Trace this event</a>
-        <Copy label="Copy as JSON" text={JSON.stringify(x, null, 2)} />
+        <Copy label="Copy as JSON" text={indented(x)} />
       </div>
       <Facts rows={Object.fromEntries(Object.entries(attributes).map(([name, y]) => [name, <code>{String(y)}</code>]))} />
       <h3>{base64 ? 'Data, in base64' : data === undefined ? 'No data' : 'Data'}</h3>
-      {textOf(x) && <Code text={textOf(x, 2)} />}
+      {textOf(x) && <Code text={textOf(x, indented)} />}
     </>;
   }
+  const [found] = page.data?.events ?? [];
+  const body = useMemo(() => found?.eventdoffset === offset ? show(found)
+    : <Empty icon="search" title="There is no event at this offset" />, [found]);
   return (
     <Modal title={`Event at offset ${offset}`} look="drawer" onClose={() => go(here({ event: '', in: '' }))}>
-      <Await of={page}>
-        {({ events: [x] }) => x?.eventdoffset === offset ? show(x) : <Empty icon="search" title="There is no event at this offset" />}
-      </Await>
+      <Await of={page}>{() => body}</Await>
     </Modal>);
 }
 
-function Paging({ slices, isHeld }: { slices: Slice[]; isHeld: boolean }) {
+/** What the list shows. It has a slice for each partition. */
+interface Shown {
+  slices: Slice[];
+  events: StoredEvent[];
+  follows: boolean;
+  /** Events that came too fast to be listed, and the offset of the first. */
+  skipped?: { count: number; from: number };
+}
+
+/** From a position, it begins to follow if the user asks, or at the end of the log. */
+async function showFrom(log: Item, { from, filter, partition = '0', follow }: Values, last?: Shown): Promise<Shown> {
+  const query = { from, filter, partition };
+  const x = await (last?.follows ? readOn(log, query, last.slices[0]) : readForward(log, query, last?.slices[0]));
+  return { slices: [x], events: x.events, follows: !!follow || last?.follows || x.to >= x.end };
+}
+
+async function showNewest(log: Item, { before, filter, partition }: Values, last?: Shown): Promise<Shown> {
+  const merges = !partition && !before && partitionsOf(log) <= mergedMax;
+  const slices = await Promise.all((merges ? [...Array(partitionsOf(log)).keys()] : [partition ?? 0]).map((x, i) => (
+    readBackward(log, { filter, partition: x }, before ? +before : Infinity, last?.slices[i]))));
+  const all = slices.flatMap((x) => x.events);
+  if (slices.length > 1)
+    all.sort((a, b) => Date.parse(b.eventdtime) - Date.parse(a.eventdtime));
+  const events = all.slice(0, pageEvents);
+  let skipped = last?.skipped;
+  slices.forEach((x, i) => {
+    const seen = last?.slices[i]?.epoch === x.epoch ? last.slices[i].to : Infinity;
+    const n = Math.max(0, x.from - seen) + x.events.filter((y) => +y.eventdoffset >= seen && !events.includes(y)).length;
+    if (n > 0)
+      skipped = { count: (skipped?.count ?? 0) + n, from: skipped?.from ?? seen };
+  });
+  return { slices, events, follows: !before, skipped };
+}
+
+function Paging({ of: { slices, follows, skipped }, isStill }: { of: Shown; isStill: boolean }) {
   const { from, before, filter } = route().query;
   const [x] = slices;
   const matches = sum(slices.map((y) => y.events.length));
   const told = filter && !from ? `${count(matches)} of ${counted(sum(slices.map((y) => y.to - y.from)), 'event')} match`
     : slices.length > 1 ? 'The newest of all partitions. Choose one to see older events.'
       : x.end > x.earliest ? `The log has the offsets ${count(x.earliest)} to ${count(x.end - 1)}` : '';
-  const follows = !before && (!from || matches < pageEvents);
+  const state = isStill ? 'Holding still' : from && x.to < x.end ? `Following, ${count(x.end - x.to)} behind` : 'Following';
   return (
     <header>
       <span class="muted">{told}</span>
       <div class="row">
-        {follows && <span class={isHeld ? 'live held' : 'live'}>{isHeld ? 'Holding still' : 'Following'}</span>}
-        {(from || before) && <a class="button small" href={here({ from: '', before: '' })}>Newest</a>}
+        {skipped && <span class="muted">Skipped {filter && 'up to '}{counted(skipped.count, 'event')} to keep up</span>}
+        {follows && <span class={isStill ? 'live held' : 'live'}>{state}</span>}
+        {(from || before) && <a class="button small" href={at({})}>Newest</a>}
         {slices.length === 1 && <>
-          {follows && !from && <a class="button small" href={here({ before: x.to })}>Stop</a>}
-          {!follows && <a class="button small" href={here({ from: x.to, before: '' })}>Later</a>}
-          {x.from > x.earliest && <a key="earlier" class="button small" href={here({ from: '', before: x.from })}>Earlier</a>}
+          {skipped && <a class="button small" href={at({ from: skipped.from, follow: 1 })}>Follow without gaps</a>}
+          {follows ? <a key="follow" class="button small" href={at({ before: x.to })}>Stop</a>
+            : <a key="follow" class="button small" href={at({ from: x.from, follow: 1 })}>Follow from here</a>}
+          {!follows && <a key="later" class="button small" href={at({ from: x.to })}>Later</a>}
+          {x.from > x.earliest && <a key="earlier" class="button small" href={at({ before: x.from })}>Earlier</a>}
         </>}
       </div>
     </header>);
@@ -103,28 +143,19 @@ function NoEvents({ log }: { log: Item }) {
 }
 
 function Results({ log }: { log: Item }) {
-  const { from, before, filter, partition } = route().query;
-  const merges = !partition && !from && !before && partitionsOf(log) <= mergedMax;
-  const partitions = merges ? [...Array(partitionsOf(log)).keys()] : [partition ?? 0];
+  const { query, query: { from, before, filter, partition, follow } } = route();
   const box = useRef<HTMLDivElement>(null);
   // Nobody can click on a row that moves.
   const isHeld = () => !!box.current?.querySelector('tbody:hover, tbody :focus-visible');
-  const loaded = usePoll<Slice[]>(JSON.stringify([from, before, filter, partitions]), async (last) => (
-    last && isHeld() ? last : Promise.all(partitions.map((x, i) => from
-      ? readForward(log, { from, filter, partition: x }, last?.[i])
-      : readBackward(log, { filter, partition: x }, before ? +before : Infinity, last?.[i])))), before ? 0 : 1000);
-  function show(slices: Slice[]) {
-    const events = slices.flatMap((x) => x.events);
-    if (slices.length > 1)
-      events.sort((a, b) => Date.parse(b.eventdtime) - Date.parse(a.eventdtime));
-    return (
-      <Card>
-        <Paging slices={slices} isHeld={isHeld()} />
-        {events.length === 0 ? <NoEvents log={log} /> : (
-          <Table rows={events.slice(0, pageEvents)} columns={columnsOf(log)} linkOf={linkToEvent}
-            keyOf={(x) => `${x.eventdpartition} ${x.eventdoffset}`} />)}
-      </Card>);
-  }
+  const loaded = usePoll<Shown>(JSON.stringify([from, before, filter, partition, follow, partitionsOf(log)]),
+    async (last) => last && isHeld() ? last : (from ? showFrom : showNewest)(log, query, last), before ? 0 : 1000);
+  const show = (shown: Shown) => (
+    <Card>
+      <Paging of={shown} isStill={isHeld() || !!loaded.error} />
+      {shown.events.length === 0 ? <NoEvents log={log} /> : (
+        <Table rows={shown.events} columns={columnsOf(log)} linkOf={linkToEvent}
+          keyOf={(x) => `${x.eventdpartition} ${x.eventdoffset}`} />)}
+    </Card>);
   return <div ref={box} class="stack"><Await of={loaded}>{show}</Await></div>;
 }
 
@@ -135,7 +166,7 @@ export function Events({ item: log }: { item: Item }) {
   const partition = query.partition ?? (query.from || query.before ? '0' : '');
   return <>
     <Form key={[query.from, query.filter, partition].join()} look="toolbar"
-      onSubmit={(values) => go(here({ ...values, from: values.from.trim(), before: '' }))}>
+      onSubmit={(values) => go(at({ ...values, from: values.from.trim() }))}>
       <Field label="Filter" isWide>
         <input name="filter" class="mono" spellcheck={false} defaultValue={query.filter}
           placeholder="type = 'order.paid' AND data.total > 100" />

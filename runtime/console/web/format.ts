@@ -13,6 +13,12 @@ export const perSecond = (n?: number) => n === undefined ? '–' : `${compact(n)
 export const cut = (text: string, max: number) => text.length > max ? `${text.slice(0, max - 1)}…` : text;
 export const sum = (all: (number | undefined)[]) => all.reduce<number>((a, b) => a + (b ?? 0), 0);
 
+/** Indents only short JSON. Deep nesting makes it up to a hundred times as long. */
+export function indented(x: unknown) {
+  const text = JSON.stringify(x) ?? '';
+  return text && text.length <= 40_000 ? JSON.stringify(x, null, 2) : text;
+}
+
 export function bytes(n?: number) {
   if (n === undefined)
     return '–';

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { json, parseExactly, request, root } from './api';
-import { count, moment } from './format';
+import { count, indented, moment } from './format';
 import { type Item, callPath } from './model';
 import type { View } from './object';
 import { canCall } from './session';
@@ -19,7 +19,7 @@ interface Roster { revision: number; holder?: string; fence?: number; keptNumber
 
 function pretty(text: string) {
   try {
-    return JSON.stringify(parseExactly(text), null, 2);
+    return indented(parseExactly(text));
   } catch {
     return text;
   }

@@ -118,6 +118,7 @@ export function watchNamespace(ns: string) {
         histories.delete(uid);
     }
     changed();
+    return error;
   }, 2000);
 }
 
@@ -164,4 +165,5 @@ export const watchNode = () => repeat(async () => {
   node.error = await loadNode().then(() => undefined, (why) => why);
   node.isLoaded = true;
   changed();
+  return node.error;
 }, 3000);

@@ -23,6 +23,8 @@ function findingsOfNodes() {
   const leaderless = node.cluster?.shards.filter((x) => !x.leader).length;
   if (node.notReady)
     add('bad', 'This node', 'Not ready', node.notReady);
+  if (node.error && !world.error)
+    add('warn', 'Nodes and disk', 'Unknown', node.error.message);
   if (leaderless)
     add('bad', counted(leaderless, 'shard'), 'No leader', 'Their channels take no events.');
   for (const { id, address } of node.cluster?.nodes.filter((x) => x.member && !x.connected) ?? [])
@@ -40,7 +42,7 @@ function Attention() {
     .sort((a, b) => urgency(a) - urgency(b));
   const limit = route().query.all ? 1000 : findingsShown;
   if (found.length === 0)
-    return world.error || world.items.length === 0 ? null : <Notice tone="ok">Nothing needs attention.</Notice>;
+    return world.error || !node.isLoaded || world.items.length === 0 ? null : <Notice tone="ok">Nothing needs attention.</Notice>;
   const more = found.length > limit && limit === findingsShown
     && <a href={link([route().ns, 'overview'], { all: 1 })}>Show more</a>;
   return (

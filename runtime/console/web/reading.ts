@@ -1,8 +1,8 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Reads pages of a channel. To follow it, the console asks for the newest page
-// again and again. So it does the same work however busy the channel is.
+// Reads pages of a channel. To follow it, the console asks for one page at a time,
+// the next or the newest. So it does the same work however busy the channel is.
 
 import { type ApiError, type Query, parseExactly, request } from './api';
 import { type Item, callPath } from './model';
@@ -43,6 +43,13 @@ export async function readForward(log: Item, query: Query, last?: Slice): Promis
     if (events.length >= pageEvents || page.to >= Math.min(page.end, Number(query.to ?? Infinity)) || i === requestsMax)
       return { ...page, events, from: Number(events[0]?.eventdoffset ?? page.to) };
   }
+}
+
+/** Moves a page on by at most its length, so that it skips no event. */
+export async function readOn(log: Item, query: Query, last: Slice): Promise<Slice> {
+  const page = await readForward(log, query, { ...last, events: [] });
+  const events = [...last.events, ...page.events].slice(-pageEvents);
+  return { ...page, events, from: Number(events[0]?.eventdoffset ?? page.to) };
 }
 
 /** Reads the newest page before an offset, newest first. What `last` has is not read again. */

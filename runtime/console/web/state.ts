@@ -5,7 +5,7 @@
 
 import { useEffect, useState } from 'preact/hooks';
 
-import { type Query, withQuery } from './api';
+import { type ApiError, type Query, withQuery } from './api';
 
 /** Stands for all namespaces in an address. */
 export const everywhere = '-';
@@ -44,20 +44,23 @@ export const refresh = () => dispatchEvent(new Event('refresh'));
 
 /**
  * Calls `step` again and again, and returns a function that stops this. It rests
- * while the tab is hidden. It slows down if steps are slow, to spare the server.
+ * while the tab is hidden. To spare the server and its audit log, it slows down if
+ * steps are slow, or if the errors that they return are refusals.
  */
-export function repeat(step: (isForced: boolean) => Promise<unknown>, everyMs: number) {
-  let timer = 0, isBusy = false, isWanted = true, hasEnded = false;
+export function repeat(step: (isForced: boolean) => Promise<Error | undefined>, everyMs: number) {
+  let timer = 0, refusals = 0, isBusy = false, isWanted = true, hasEnded = false;
   async function run() {
     clearTimeout(timer);
     if (isBusy || hasEnded)
       return;
     const began = performance.now(), isForced = isWanted;
     [isBusy, isWanted] = [true, false];
-    if (isForced || !document.hidden)
-      await step(isForced);
+    if (isForced || !document.hidden) {
+      const { status = 0 } = await step(isForced) as ApiError | undefined ?? {};
+      refusals = status >= 400 && status < 500 ? refusals + 1 : 0;
+    }
     isBusy = false;
-    const pauseMs = Math.max(everyMs, Math.min(4 * (performance.now() - began), 30_000));
+    const pauseMs = Math.max(Math.min(everyMs * 2 ** refusals, 60_000), Math.min(4 * (performance.now() - began), 30_000));
     if (isWanted || everyMs > 0)
       timer = setTimeout(run, isWanted ? 0 : pauseMs);
   }
@@ -89,6 +92,7 @@ export function usePoll<T>(key: string, load: (last?: T) => Promise<T>, everyMs 
       }
       if (isCurrent)
         setState({ key, data, error });
+      return error;
     }, everyMs);
     return () => {
       isCurrent = false;

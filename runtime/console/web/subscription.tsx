@@ -132,7 +132,10 @@ function columnsOf(item: Item, log: Item, action: Action<string>): Column<Failur
         <Button look="small" may={may} isBusy={x.retrying} onClick={() => action.run(() => sendAgain(item, place(x)))}>
           {x.retrying ? 'Sending…' : 'Send again'}
         </Button>
-        <Button look="small" may={may} onClick={() => action.run(() => drop(item, place(x)))}>Drop</Button>
+        <Ask label="Drop" title={`Drop the event at offset ${x.offset}?`} verb="Drop" look="danger" isSmall may={may}
+          action={action} work={() => drop(item, place(x))}>
+          <p>You cannot send it again from here afterwards. It stays in the channel.</p>
+        </Ask>
       </div>,
     },
   ];

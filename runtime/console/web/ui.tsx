@@ -4,8 +4,9 @@
 // The parts that all pages are made of. Text is always a text node.
 
 import type { ComponentChildren as Children } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 
+import { count } from './format';
 import { type Destination, type Health, type Reference, type Tone, referenceOf } from './model';
 import { kindByName } from './session';
 import { type Action, type Loaded, link } from './state';
@@ -149,8 +150,8 @@ export function Modal({ title, look = '', onClose, children }: {
 }
 
 /** A button that asks first. Its dialog stays open if the work fails. */
-export function Ask({ label, title, verb, may, look, action, work, children }: {
-  label: string; title: string; verb: string; may: boolean; look?: 'primary' | 'danger';
+export function Ask({ label, title, verb, may, look, isSmall, action, work, children }: {
+  label: string; title: string; verb: string; may: boolean; look?: 'primary' | 'danger'; isSmall?: boolean;
   action: Action<string>; work: (values: Values) => Promise<string>; children: Children;
 }) {
   const [isOpen, setOpen] = useState(false);
@@ -159,7 +160,7 @@ export function Ask({ label, title, verb, may, look, action, work, children }: {
     setOpen(shows);
   }
   return <>
-    <Button may={may} look={look === 'primary' ? look : undefined} onClick={() => show(true)}>{label}</Button>
+    <Button may={may} look={isSmall ? 'small' : look === 'primary' ? look : undefined} onClick={() => show(true)}>{label}</Button>
     {isOpen && <Modal title={title} onClose={() => show(false)}>
       <Form onSubmit={async (values) => setOpen(!await action.run(() => work(values)))}>
         {children}
@@ -185,16 +186,22 @@ export function Target({ ns, to }: { ns: string; to?: Destination }) {
   return reference ? <ObjectLink ns={ns} to={reference} /> : <code>{to?.uri ?? '–'}</code>;
 }
 
-/** Longer text gets no colours, which would take too long. */
-const colouredMax = 40_000;
+/** Longer text gets no colours. Their cost grows with the square of a line's length. */
+const [colouredMax, colouredLineMax] = [40_000, 500];
 const tokens = /("(?:[^"\\\n]|\\.)*"(?=:)|^[ -]*[\w./-]+(?=:(?: |$)))|("(?:[^"\\\n]|\\.)*")|((?<= )(?:-?\d[\d.]*|true|false|null)(?=,?$))|((?<=^| )#.*)/gm;
 
 /** Colours JSON and YAML. */
 export function coloured(text: string) {
   if (text.length > colouredMax)
     return text;
-  return text.split(tokens).map((part, i) => (
-    part && i % 5 ? <span class={['key', 'string', 'number', 'comment'][i % 5 - 1]}>{part}</span> : part));
+  return text.split(/^/m).flatMap((line) => line.length > colouredLineMax ? line : line.split(tokens).map((part, i) => (
+    part && i % 5 ? <span class={['key', 'string', 'number', 'comment'][i % 5 - 1]}>{part}</span> : part)));
 }
 
-export const Code = ({ text }: { text: string }) => <pre class="code" tabIndex={0}>{coloured(text)}</pre>;
+/** The layout of more would block the page. */
+const codeMax = 100_000;
+
+export const Code = ({ text }: { text: string }) => useMemo(() => <>
+  {text.length > codeMax && <Notice tone="info">These are the first {count(codeMax)} of {count(text.length)} characters.</Notice>}
+  <pre class="code" tabIndex={0}>{coloured(text.slice(0, codeMax))}</pre>
+</>, [text]);
