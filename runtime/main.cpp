@@ -5,6 +5,7 @@
 #include <csignal>
 #include <cstdio>
 #include <ctime>
+#include <filesystem>
 #include <string>
 #include <utility>
 
@@ -43,6 +44,19 @@ void warn_of_sandbox(const config& settings) {
     if (auto advice = sandbox::of_this_process().advice_for_path(path);
         !advice.empty())
       spdlog::warn("{} is not the directory that others see{}", path, advice);
+}
+
+/// A backup has the keys of a node, but not the flags that secured it.
+void warn_of_open_restore(const config& settings) {
+  std::error_code ignored;
+  if (!settings.access.checks_callers
+      && std::filesystem::exists(settings.data_dir + "/access/admin.token",
+                                 ignored))
+    spdlog::warn(
+      "the backup is of a node that checked its callers, but this one does "
+      "not: anyone who reaches {} may read and change everything, also the "
+      "Secrets. Start it with the same flags as before, such as --tls",
+      settings.listen);
 }
 
 /// Waits for one of the signals, for a moment.
@@ -115,6 +129,8 @@ int main(int argc, char** argv) {
   warn_of_sandbox(settings);
   if (auto done = prepare_data(*asked, signals); !done)
     return refuse(done.error());
+  if (!asked->restore.empty())
+    warn_of_open_restore(settings);
   notify(settings.cluster ? "STATUS=opening the data, and joining the cluster"
                           : "STATUS=opening the data");
   auto node

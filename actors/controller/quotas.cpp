@@ -42,6 +42,16 @@ std::optional<quota_limit> limit_in(const json::key_value_pair& x) {
   return made;
 }
 
+/// Names the right key, if this one lacks only the group of a kind.
+std::string advice_for_key(std::string_view key) {
+  for (const auto* kind : kinds()) {
+    auto right = "count/" + std::string{kind->plural};
+    if (kind->is_namespaced && (key == right || key == kind->plural))
+      return " (write " + right.append(".").append(kind->group) + ')';
+  }
+  return {};
+}
+
 std::vector<quota_limit> limits_in(const stored_object& quota) {
   std::vector<quota_limit> made;
   if (auto document = parse_document(quota.document()))
@@ -79,12 +89,22 @@ std::vector<object_ptr> quotas_in(const object_table& table,
 std::vector<std::string> quota_warnings(const json::object& quota) {
   constexpr size_t keys_bytes_max = 500; // A warning is a header.
   std::string keys;
-  for (const auto& x : object_at(quota, "spec.hard"))
-    if (!limit_in(x))
-      keys += (keys.empty() ? "" : ", ") + std::string{x.key()};
+  std::vector<std::string> made;
+  for (const auto& x : object_at(quota, "spec.hard")) {
+    auto limit = limit_in(x);
+    if (!limit)
+      keys += (keys.empty() ? "" : ", ") + std::string{x.key()}
+              + advice_for_key(x.key());
+    // kubectl sends 2000m as 2.
+    else if (limit->key == storage_key
+             && (limit->text.ends_with('m')
+                 || (limit->most > 0 && limit->most < 1'000)))
+      made.push_back("spec.hard: " + limit->key + '=' + limit->text
+                     + " is only " + std::to_string(limit->most)
+                     + " byte(s); for megabytes, write M and not m");
+  }
   if (keys.size() > keys_bytes_max)
     keys = keys.substr(0, keys_bytes_max) + "...";
-  std::vector<std::string> made;
   if (!keys.empty())
     made.push_back("spec.hard: these have no effect: " + keys
                    + "; eventd limits " + storage_key + ", " + all_objects_key
@@ -102,9 +122,9 @@ json::object quota_status(const controller_core& core,
   json::object used;
   for (const auto& x : object_at(quota, "spec.hard")) {
     auto limit = limit_in(x);
-    auto now = limit
-                 ? use_of(core, *limit, string_at(quota, "metadata.namespace"))
-                 : 0;
+    if (!limit) // kubectl would show "0 used" for any key of status.hard.
+      continue;
+    auto now = use_of(core, *limit, string_at(quota, "metadata.namespace"));
     hard[x.key()] = quantity_text(x.value());
     used[x.key()]
       = x.key() == storage_key ? quantity_of(now) : std::to_string(now);

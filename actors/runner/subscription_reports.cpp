@@ -25,7 +25,7 @@ subscription_reports::take(const subscription_status& now) {
          now.paused ? "Paused" : "Resumed");
   if (!is_first && now.given_up > x.given_up)
     tell("gave up " + std::to_string(now.given_up - x.given_up)
-           + " event(s) for good: " + now.last_error,
+           + " event(s), see eventctl failed: " + now.last_error,
          true, "EventsLost");
   if (now.dead_lettered > x.dead_lettered)
     tell(std::to_string(now.dead_lettered - x.dead_lettered)

@@ -38,6 +38,31 @@ it('makes a Trigger of the default Broker', async (s) => {
   await s.holds('out', [{ id: '2' }]);
 });
 
+it('takes NAMESPACE/NAME, as pause, resume and seek do', async (s) => {
+  const ns = s.namespace;
+  const bare = (line) => run(`eventctl --server ${s.node.url} ${line} --kubeconfig`, [s.node.file('admin.kubeconfig')]);
+  await Promise.all([s.createChannel(), s.createChannel('out'), s.create('Broker', 'b')]);
+  for (const [word, kind, from] of [['subscription', 'Subscription', `--channel ${ns}/c`],
+    ['trigger', 'Trigger', `--broker ${ns}/b`]]) {
+    has(await bare(`create ${word} ${ns}/x ${from} --sink channel:out`), { code: 0 });
+    await s.becomes(kind, 'x', { type: 'Ready', status: 'True' });
+    for (const verb of ['pause', 'seek --to earliest', 'resume'])
+      has(await bare(`${word} ${verb} ${ns}/x`), { code: 0, out: /dev\/x / });
+  }
+  has(await bare(`trigger pause ${ns}/x -n other`), { code: 2, err: /different namespaces/ });
+  for (const verb of ['get', 'describe', 'delete'])
+    has(await bare(`${verb} channel shop/c`), { code: 2, err: /write channel c -n shop/ });
+});
+
+it('ends with 4 if a quota refuses, as publish does', async (s) => {
+  await s.createChannel();
+  await s.create('ResourceQuota', 'q', { spec: { hard: { 'requests.storage': 0, 'eventd.dev/objects': 0 } } });
+  const file = join(newFolder(s.t), 'events');
+  writeFileSync(file, JSON.stringify(event(1)));
+  for (const line of [['create channel d'], [`publish ${s.channel}`], [`publish ${s.channel} --ndjson`, [file]]])
+    has(await eventctl(s, ...line), { code: 4, err: /exceeded quota/ });
+});
+
 it('puts each flag into its field', async (s) => {
   has(JSON.parse(await create(s, 'channel c -o json --retention-age 36h --retention-bytes 1Mi',
     '--retention-events 5 --dedup-window 0s --durability memory -l app=shop')), {
@@ -93,6 +118,10 @@ it('names the flag that is wrong', async (s) => {
     ['subscription s --channel c --sink ftp://127.0.0.1/', 4, /--sink: /],
     ['channel c --retention-age 7', 2, /--retention-age: .*7d/],
     ['channel c --dry-run=maybe', 2, /--dry-run/],
+    ['channel shop/c', 2, /'shop\/c' and -n .* different namespaces/],
+    ['subscription s --sink channel:d --channel other/c', 2, /--channel: .*namespace of the Subscription/],
+    ['subscription s --sink channel:d --channel c:other', 2, /--channel: .*not NAME or \S+\/NAME/],
+    ['trigger t --sink channel:d --broker other/b', 2, /--broker: .*namespace of the Trigger/],
     ['channel Orders', 2, /lower-case/],
   ])
     has(await eventctl(s, 'create', line), { code, err, out: '' });

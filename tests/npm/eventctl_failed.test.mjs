@@ -39,6 +39,7 @@ it('lists, retries and drops the failed events of a Subscription', async (s) => 
     /^OFFSET +ID +TYPE +AGE +ATTEMPTS +OUTCOME +ERROR\n1 +1 +a +\d+s +1 +given-up .*401 .*\n$/);
   await until(() => output(s, 'get subscriptions -o table'), /FAILED +DELIVERY\n.* 3 +Failing: 401\n/);
   has(await output(s, 'describe subscription s'), /failed: 3\n/);
+  await until(() => output(s, 'get events -o table'), /EventsLost.*gave up \d event\(s\), see eventctl failed: /);
   for (const line of ['failed list s -o wide', 'failed list s -o json', 'failed list s -o yaml',
     'trace NS/c --id 1', 'trace NS/c --id 1 -o json', 'describe subscription s'])
     has({ line, out: await output(s, line.replace('NS', s.namespace)) }, { out: isCalm });

@@ -206,7 +206,7 @@ int run_program(const std::string& name, const std::string& about, int argc,
 
 exit_code report(const failure& what) {
   std::cerr << "error: " << one_line(what) << '\n';
-  return exit_code_of(what.code);
+  return exit_code_of(what);
 }
 
 const std::atomic<bool>& interrupted() {

@@ -62,4 +62,11 @@ constexpr exit_code exit_code_of(ec code) {
   }
 }
 
+/// As above. A full quota is a refusal, although it has the code of a full
+/// disk.
+inline exit_code exit_code_of(const failure& why) {
+  auto is_quota = why.code == ec::no_space && why.field == "requests.storage";
+  return is_quota ? exit_code::refused : exit_code_of(why.code);
+}
+
 } // namespace eventd::tools

@@ -5,6 +5,7 @@
 
 #include <vector>
 
+#include "tools/client/command_line.hpp"
 #include "tools/client/credentials.hpp"
 
 namespace eventd::tools {
@@ -53,9 +54,12 @@ std::string server_link::explain(const error_code& why) const {
   // The message advises a field of a manifest. Name the tool's setting instead.
   constexpr std::string_view field = "CACerts";
   auto words = tls_->problem();
-  if (words.ends_with(field))
-    words.replace(words.size() - field.size(), field.size(),
-                  to_.identity ? "--ca or --kubeconfig" : "SSL_CERT_FILE");
+  if (!words.ends_with(field))
+    return words;
+  words.replace(words.size() - field.size(), field.size(),
+                to_.identity ? "--ca or --kubeconfig" : "SSL_CERT_FILE");
+  if (to_.identity && !environment("KUBECONFIG").empty())
+    words += "; KUBECONFIG counts only for the address that is written in it";
   return words;
 }
 

@@ -29,7 +29,8 @@ void add_commands(tools::command app, globals& shared) {
   tools::add_server_flags(app, shared.flags);
   app.when_parsed([app, &shared] {
     shared.server = tools::choose_server(shared.flags);
-    if (shared.server && !shared.server->ns.empty() && !app.has("-n"))
+    shared.has_ns_flag = app.has("-n");
+    if (shared.server && !shared.server->ns.empty() && !shared.has_ns_flag)
       shared.ns = shared.server->ns;
   });
   app.add_option("-n,--namespace", &shared.ns, "Namespace of the objects")

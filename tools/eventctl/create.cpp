@@ -39,6 +39,7 @@ struct creation {
   manifest_flags flags;
   kind what;
   std::string name;
+  std::string ns; ///< Set before the flags are read.
   std::string dry_run = "none";
   /// Changes the manifest after the flags have filled it.
   std::function<result<void>(json::object&)> finish;
@@ -71,19 +72,39 @@ field_value size_field(const std::string& text) {
                  "'" + text + "' is not a size such as 500M or 10Gi"};
 }
 
-field_value channel_field(const std::string& text) {
-  return as_field(
-    parse_reference(text.find(':') == text.npos ? "channel:" + text : text));
+/// Reads NAME, or NAMESPACE/NAME with the namespace of the new object.
+result<std::string> name_beside(const creation& x, const std::string& text) {
+  auto name
+    = text.starts_with(x.ns + '/') ? text.substr(x.ns.size() + 1) : text;
+  if (is_subdomain(name))
+    return name;
+  return failure{ec::invalid_config,
+                 "'" + text + "' is not NAME or " + x.ns
+                   + "/NAME, in lower-case letters, digits and '-'; it must be "
+                     "in the namespace of the "
+                   + x.what.name};
+}
+
+field_value channel_field(const creation& x, const std::string& text) {
+  if (auto ref = parse_reference(text))
+    return json::value(*ref);
+  auto is_imc = text.starts_with("imc:");
+  auto name = name_beside(x, is_imc ? text.substr(4) : text);
+  if (!name)
+    return name.error();
+  return as_field(parse_reference((is_imc ? "imc:" : "channel:") + *name));
 }
 
 manifest_flags::path setting(const std::string& name) {
   return {"metadata", "annotations", "eventd.dev/" + name};
 }
 
-result<json::object> manifest_of(const globals& shared, const creation& x) {
-  auto slash = x.name.find('/');
-  auto ns = slash == x.name.npos ? shared.ns : x.name.substr(0, slash);
-  auto name = slash == x.name.npos ? x.name : x.name.substr(slash + 1);
+result<json::object> manifest_of(const globals& shared, creation& x) {
+  auto parts = split_name(shared, x.name);
+  if (!parts)
+    return parts.error();
+  const auto& [ns, name] = *parts;
+  x.ns = ns;
   if (!is_label(ns) || !is_subdomain(name))
     return failure{ec::invalid_config,
                    "'" + ns + '/' + name
@@ -126,7 +147,7 @@ result<json::value> post_object(const globals& shared, const creation& x,
   return parse_answer(answer->body);
 }
 
-exit_code create_object(const globals& shared, const creation& x) {
+exit_code create_object(const globals& shared, creation& x) {
   auto manifest = manifest_of(shared, x);
   if (!manifest)
     return tools::report(manifest.error());
@@ -277,7 +298,7 @@ void add_subscription_flags(creation& x) {
   x.flags
     .add("--channel", {"spec", "channel"},
          "Channel to follow, in the same namespace: NAME, or imc:NAME",
-         channel_field)
+         [&x](const std::string& text) { return channel_field(x, text); })
     .required();
   add_follower_flags(x);
   x.flags.add("--sink-reply", {"spec", "reply"},
@@ -287,8 +308,10 @@ void add_subscription_flags(creation& x) {
 }
 
 void add_trigger_flags(creation& x) {
-  x.flags.add("--broker", {"spec", "broker"},
-              "Broker to follow, in the same namespace; default: default");
+  x.flags.add(
+    "--broker", {"spec", "broker"},
+    "Broker to follow, in the same namespace; default: default",
+    [&x](const std::string& text) { return as_field(name_beside(x, text)); });
   add_follower_flags(x);
   x.finish = [](json::object& manifest) {
     manifest["spec"].as_object().emplace("broker", "default");

@@ -156,7 +156,12 @@ discovery::targets(const std::vector<std::string>& words) {
     auto slash = words[i].find('/');
     if (in_one_word != (slash != std::string::npos))
       return failure{ec::invalid_config,
-                     "write either KIND NAME… or KIND/NAME…, not both"};
+                     "write either KIND NAME… or KIND/NAME…, not both"
+                       + (in_one_word
+                            ? ""
+                            : "; for a namespace, write " + words.front() + ' '
+                                + words[i].substr(slash + 1) + " -n "
+                                + words[i].substr(0, slash))};
     auto ok = in_one_word
                 ? add(words[i].substr(0, slash), words[i].substr(slash + 1))
                 : add(words.front(), words[i]);

@@ -17,6 +17,17 @@ result<tools::http_client> client_of(const globals& x,
   return tools::http_client{x.server->address, how};
 }
 
+result<object_name> split_name(const globals& x, const std::string& text) {
+  auto slash = text.find('/');
+  if (slash == text.npos)
+    return object_name{x.ns, text};
+  if (x.has_ns_flag && text.substr(0, slash) != x.ns)
+    return failure{ec::invalid_config,
+                   "'" + text + "' and -n " + x.ns
+                     + " name different namespaces; leave out one of them"};
+  return object_name{text.substr(0, slash), text.substr(slash + 1)};
+}
+
 output_format format_of(const globals& x) {
   if (x.output == "yaml")
     return output_format::yaml;

@@ -23,6 +23,7 @@ struct globals {
   tools::server_flags flags = {};
   result<tools::chosen_server> server = {}; ///< What `flags` stand for.
   std::string ns = "default";
+  bool has_ns_flag = false;
   std::string output = {}; ///< As typed: an `output_format` or empty.
   bool no_color = false;
 };
@@ -31,6 +32,15 @@ struct globals {
 /// @errors as `tools::choose_server`
 result<tools::http_client> client_of(const globals& x,
                                      tools::client_options how = {});
+
+struct object_name {
+  std::string ns = {};
+  std::string name = {};
+};
+
+/// Takes NAME or NAMESPACE/NAME apart. It does not check their characters.
+/// @errors `ec::invalid_config`: `-n` names another namespace
+result<object_name> split_name(const globals& x, const std::string& text);
 
 /// What `-o` says; without it a table on a terminal, else JSON.
 output_format format_of(const globals& x);

@@ -105,7 +105,7 @@ exit_code publish_lines(tools::http_client& server, const std::string& path,
                       ? "; nothing was confirmed"
                       : "; nothing was stored")
                 << " from line " << group.lines.front() << " on\n";
-      return some ? exit_code::partial : tools::exit_code_of(why.code);
+      return some ? exit_code::partial : tools::exit_code_of(answer.error());
     }
     some = true;
     print_offsets(*answer);

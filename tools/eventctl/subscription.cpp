@@ -22,13 +22,16 @@ struct follower_kind {
 };
 
 exit_code act(const globals& shared, const follower_kind& kind,
-              const std::string& name, const std::string& verb,
+              const std::string& text, const std::string& verb,
               const std::string& query, const std::string& done) {
+  auto x = split_name(shared, text);
+  if (!x)
+    return tools::report(x.error());
   auto server = client_of(shared);
   if (!server)
     return tools::report(server.error());
-  auto path = "/v1/namespaces/" + tools::percent_encoded(shared.ns) + "/"
-              + kind.word + "s/" + tools::percent_encoded(name) + "/" + verb
+  auto path = "/v1/namespaces/" + tools::percent_encoded(x->ns) + "/"
+              + kind.word + "s/" + tools::percent_encoded(x->name) + "/" + verb
               + query;
   // A second seek would deliver events again, or skip new ones.
   auto answer = server->call(
@@ -39,7 +42,7 @@ exit_code act(const globals& shared, const follower_kind& kind,
       why.detail += ", with --partition";
     return tools::report(why);
   }
-  std::cout << kind.word + '.' + kind.group + '/' << name << ' ' << done
+  std::cout << kind.word + '.' + kind.group + '/' << x->name << ' ' << done
             << std::endl;
   return exit_code::ok;
 }
@@ -49,7 +52,7 @@ void add_verb(tools::command parent, const globals& shared,
               const std::string& done, const char* description) {
   auto name = std::make_shared<std::string>();
   auto command = parent.add_subcommand(verb, description);
-  command.add_option("NAME", name.get(), "Name of the " + kind.name).required();
+  command.add_option("NAME", name.get(), "NAME, or NAMESPACE/NAME").required();
   command.runs([&shared, kind, name, verb, done] {
     return act(shared, kind, *name, verb, "", done);
   });
@@ -70,7 +73,7 @@ tools::command add_follower(tools::command app, const globals& shared,
   auto to = std::make_shared<std::string>();
   auto seek
     = parent.add_subcommand("seek", "Continue the delivery from another event");
-  seek.add_option("NAME", name.get(), "Name of the " + kind.name).required();
+  seek.add_option("NAME", name.get(), "NAME, or NAMESPACE/NAME").required();
   seek
     .add_option("--to", to.get(),
                 "OFFSET, earliest, latest or a time such as "
