@@ -59,7 +59,7 @@ public:
     wiring.stats = stats;
     wiring.seed = 42;
     wiring.warn = [this](const std::string& line) { warnings.push_back(line); };
-    subscriber = system.spawn(subscription, wiring, spec);
+    subscriber = system.spawn(actors::subscription, wiring, spec);
     advance(0);
   }
 
