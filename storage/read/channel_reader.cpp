@@ -18,6 +18,11 @@ namespace {
 /// has. Past it: the row counts as damaged.
 constexpr uint64_t probe_rows_max = 20'000;
 
+/// A long read walks through the log for its small entries. Many share a block,
+/// and to look each up by its key takes several times as long.
+constexpr size_t walk_after_entries = 32;
+constexpr uint32_t walked_entry_bytes_max = 4'096;
+
 } // namespace
 
 channel_reader::channel_reader(const database& from, shard_id shard,
@@ -139,9 +144,34 @@ result<event_batch> channel_reader::read_entry(const idx_place& place) {
     return missing(
       place.first, place.end(),
       damaged(place, {ec::corrupt_record, "the entry is missing"}));
-  if (auto ok = decode_record(**record); !ok)
+  return open_entry(place, std::move(**record));
+}
+
+std::optional<event_batch>
+channel_reader::walk_to_entry(const idx_place& place) {
+  if (!log_)
+    log_.emplace(from_.walk(log_family(place.row.shard)));
+  auto key = log_key(place.row.index);
+  if (log_->valid()
+      && log_->key() == log_key(raft_index{place.row.index.value - 1}))
+    log_->next();
+  else
+    log_->seek(key);
+  if (!log_->valid() || log_->key() != key)
+    return {};
+  // A walk also finds removed entries, even those that were never committed.
+  auto batch = open_entry(place, std::string{log_->value()});
+  if (!batch || batch->stored_at != place.row.stored_at
+      || batch->logged_at != place.row.logged_at)
+    return {};
+  return std::move(*batch);
+}
+
+result<event_batch> channel_reader::open_entry(const idx_place& place,
+                                               std::string record) {
+  if (auto ok = decode_record(record); !ok)
     return damaged(place, ok.error());
-  auto buffer = std::make_shared<const std::string>(std::move(**record));
+  auto buffer = std::make_shared<const std::string>(std::move(record));
   auto payload = std::string_view{*buffer}.substr(record_header_bytes);
   auto header = decode_events_header(payload);
   if (!header)
@@ -175,7 +205,10 @@ result<void> channel_reader::read(log_offset from, log_offset end,
       return {};
     if (bytes > 0 && bytes + place.row.bytes > bytes_max)
       return {};
-    auto batch = read_entry(place);
+    auto walks = out.size() >= walk_after_entries
+                 && place.row.bytes <= walked_entry_bytes_max;
+    auto walked = walks ? walk_to_entry(place) : std::nullopt;
+    result<event_batch> batch = walked ? std::move(*walked) : read_entry(place);
     if (!batch) {
       // What was read before the damage is good; the next read meets it again.
       if (!out.empty())

@@ -59,6 +59,9 @@ public:
 
 private:
   result<event_batch> read_entry(const idx_place& place);
+  /// The same by `log_`. None: `read_entry` must do it, and say what is wrong.
+  std::optional<event_batch> walk_to_entry(const idx_place& place);
+  result<event_batch> open_entry(const idx_place& place, std::string record);
   /// An error that names the record of the place, or the row at an offset.
   failure damaged(const idx_place& place, const failure& why) const;
   failure damaged_row(log_offset at, const failure& why) const;
@@ -77,6 +80,7 @@ private:
   channel_id channel_;
   std::string label_;
   cursor idx_;
+  std::optional<cursor> log_;
   /// Its rows below are as good as removed; beyond all offsets where there is
   /// no such channel. None: not looked up yet.
   std::optional<log_offset> start_;

@@ -251,3 +251,29 @@ TEST_CASE_METHOD(reader_fixture, "a damaged idx row is reported with its place",
   CHECK(out.error() == ec::corrupt_record);
   CHECK(out.error().offset == 30);
 }
+
+TEST_CASE_METHOD(reader_fixture,
+                 "a long read of small entries is whole, or ends at damage",
+                 "[storage][channel_reader]") {
+  for (uint64_t i = 0; i < 100; ++i) {
+    REQUIRE(node->append(shard, channel, {"data"}));
+    if (i % 3 == 0)
+      REQUIRE(node->append(shard, channel_id{2}, {"other"}));
+  }
+  uint64_t end = 180;
+  SECTION("whole") {
+    end = 200;
+  }
+  SECTION("damaged") {
+    overwrite(index_of(180), "no record");
+  }
+  SECTION("missing") {
+    overwrite(index_of(180), std::nullopt);
+  }
+  auto out = read(100, 200);
+  REQUIRE(out);
+  REQUIRE(out->size() == end - 100);
+  for (const auto& batch : *out)
+    CHECK(batch[0].id() == std::to_string(batch.first_offset.value));
+  CHECK(read(end, 200).has_value() == (end == 200));
+}
