@@ -22,6 +22,9 @@ import { bindingOf, startSecured } from './secured.mjs';
 
 const markup = '<img src=x onerror=alert(1)><script>alert(2)</script>"\'&amp;';
 
+/** Where it is about noon, and not UTC. So no test runs across midnight. */
+const timezoneId = `Etc/GMT${new Intl.NumberFormat('en', { signDisplay: 'always' }).format(new Date().getUTCHours() - 12 || 1)}`;
+
 const startBrowser = () => chromium.launch({
   executablePath: process.env.CHROMIUM
     ?? process.env.PATH.split(delimiter).map((x) => join(x, 'chromium')).find(existsSync),
@@ -42,7 +45,7 @@ class Tab {
   refusals = [/^401 .*\/selfsubjectreviews$/, /^404 .*\/v1\/cluster$/];
 
   static async open(browser, root, path = 'console') {
-    const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: { width: 1400, height: 900 } });
+    const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: { width: 1400, height: 900 }, timezoneId });
     const tab = Object.assign(new Tab(), { page, root });
     const note = (x) => tab.wrongs.push(x);
     page.setDefaultTimeout(patienceMs);
@@ -137,21 +140,13 @@ async function investigate(tab) {
 }
 
 const views = {
-  'overview': 'Busiest channels',
-  'flow': /Failing/,
-  'channels': 'dead',
-  'channels/c': '<img src=x onerror',
-  'channels/c?event=2': `subject${markup}`,
-  'channels/c?tab=subscribers': 'billing',
-  'channels/c?tab=log': 'Engine',
-  'subscriptions': 'Failing',
-  'subscriptions/billing': /Last error.*401/,
-  'subscriptions/billing?tab=status': 'DeadLettered',
-  'subscriptions/billing?tab=yaml': '<img src=x onerror',
-  'groups': 'Ready',
-  'groups/g': '<img src=x onerror',
-  'objects/subscriptions': 'Failing: 401',
-  'objects/events': 'DeadLettered',
+  'overview': 'Busiest channels', 'flow': /Failing/,
+  'channels': 'dead', 'channels/c': '<img src=x onerror', 'channels/c?event=2': `subject${markup}`,
+  'channels/c?tab=subscribers': 'billing', 'channels/c?tab=log': 'Engine',
+  'subscriptions': 'Failing', 'subscriptions/billing': /Last error.*401/,
+  'subscriptions/billing?tab=status': 'DeadLettered', 'subscriptions/billing?tab=yaml': '<img src=x onerror',
+  'groups': 'Ready', 'groups/g': '<img src=x onerror',
+  'objects/subscriptions': 'Failing: 401', 'objects/events': 'DeadLettered',
 };
 
 async function tour(tab) {
@@ -213,18 +208,51 @@ async function asOperator(browser, admin, got) {
   await tab.click('Dry run');
   await tab.page.getByRole('alert').getByText('retyr').waitFor();
   await tab.fill('Manifest', manifest.replace('/old', '/new'));
-  await tab.click('Dry run');
+  await tab.click('Status', 'YAML', 'Dry run');
   await tab.shows(/would accept this.*- .*\/old.*\+ .*\/new/);
   has(await admin.object('subscriptions/billing'), { body: { spec: { subscriber: { uri: /old$/ } } } });
   await tab.click('Save');
   await tab.shows('Saved');
   await tab.click(/^Failed events/, 'Drop');
   await tab.shows('Drop the event at offset 0?');
-  await tab.click('Cancel', 'Send all again');
+  await tab.click('Cancel', 'Send again');
+  await tab.shows('2 failed events');
+  await tab.page.locator('main .stack:focus').waitFor();
+  await tab.click('Pause');
+  await tab.shows('Paused: Nothing is delivered until you resume');
+  await tab.click('Send all again');
+  await tab.shows('sends 2 events again when you resume', 'Waits for Resume');
+  await tab.click('Resume');
   await tab.shows('No failed events');
   has(['/new', '/audit'].map((path) => got.filter((x) => x.startsWith(path)).length), [3, 3]);
   await tab.go('npm/overview');
   await tab.shows('Nothing needs attention');
+  await tab.close();
+}
+
+async function troubles(browser, scene) {
+  await scene.createChannel();
+  await scene.publish([event('a', { data: 'x'.repeat(2000) })]);
+  for (const [name, channel, sink] of [['s1', 'typo', 'c'], ['s2', 'c', 'daed']]) {
+    await scene.create('Subscription', name, { spec: {
+      channel: channelRef(channel), subscriber: { uri: scene.url('/never') }, delivery: { deadLetterSink: { ref: channelRef(sink) } } } });
+  }
+  await scene.create('ResourceQuota', 'q', { spec: { hard: { 'requests.storage': '1Ki' } } });
+  await scene.create('ResourceQuota', 'near', { spec: { hard: { 'requests.storage': '2300', 'secrets': 0 } } });
+  const tab = await Tab.open(browser, scene.node.url, 'console#/troubled/overview');
+  await tab.shows(/troubled\/qFull.*of 1 KiB. New events are refused/, /troubled\/nearNearly full/);
+  await tab.page.setViewportSize({ width: 380, height: 800 });
+  await tab.go('troubled/flow');
+  await tab.shows('typoChannel · Does not exist', 'daedChannel · Does not exist');
+  has(await tab.page.locator('.canvas').evaluate((x) => [x.querySelectorAll('.edge.bad').length, x.scrollWidth - x.clientWidth]), [2, 0]);
+  for (const [view, live, stale] of [['channels/c', 'Following', 'Not following'], ['cluster', 'Connected', /Unknown.*unknown/]]) {
+    await tab.go(`troubled/${view}`);
+    await tab.page.locator('main:not(.stale)').getByText(live, { exact: true }).waitFor();
+    await tab.page.context().setOffline(true);
+    await tab.shows(stale, 'eventd does not answer');
+    has(await tab.page.locator('main.stale').getByRole('alert').count(), 1);
+    await tab.page.context().setOffline(false);
+  }
   await tab.close();
 }
 
@@ -276,6 +304,10 @@ async function browsing(browser, scene) {
   await tab.page.keyboard.press('/');
   await tab.page.keyboard.type('data.i < 300 OR data.i = 900\n');
   await tab.column(1, ['900', ...offsets(49, 251).reverse()]);
+  await tab.page.locator('[name=filter]:focus').waitFor();
+  await tab.fill('From an offset or time', await tab.page.locator('tbody td:nth-child(2)').last().textContent());
+  await tab.click('Show');
+  await tab.column(1, (all) => all.length === 50 && +all[0] < +all[1] && +all[0] <= 251);
   await tab.fill('From an offset or time', '298');
   await tab.click('Show');
   await tab.page.reload();
@@ -362,6 +394,7 @@ test('in Chromium', async (t) => {
   await t.test('an operator repairs it, and sends its failed events again', () => asOperator(browser, admin, got));
   await t.test('a new user begins with nothing, below a prefix', (own) => firstSteps(own, browser, node));
   await t.test('a channel is followed, paged and filtered', (own) => browsing(browser, new Scene(own, node)));
+  await t.test('a full quota, missing channels and a lost node show', (own) => troubles(browser, new Scene(own, node, 'troubled')));
   await t.test('a list of 10 000 objects is sorted, paged and searched', (own) => longList(browser, new Scene(own, node)));
   await t.test('partitions are shown together, or one by one', (own) => partitions(own, browser));
 });

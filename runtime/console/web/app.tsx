@@ -10,7 +10,7 @@ import './parts.css';
 import { type FunctionComponent, render } from 'preact';
 import { useEffect, useErrorBoundary, useLayoutEffect, useRef, useState } from 'preact/hooks';
 
-import { type ApiError, json, token } from './api';
+import { type ApiError, json, root, token } from './api';
 import { Cluster } from './cluster';
 import { Flow } from './flow';
 import { count } from './format';
@@ -23,9 +23,9 @@ import { Overview } from './overview';
 import {
   can, homeNamespace, isAnonymous, kindById, knowsRights, loadRights, session, signIn,
 } from './session';
-import { changed, everywhere, go, link, route, useAction, usePoll } from './state';
+import { changed, everywhere, go, isAway, link, route, useAction, usePoll } from './state';
 import {
-  Button, Card, Empty, Field, Form, Icon, type IconName, Loading, Notice, Page, Problem,
+  Button, Card, Empty, Field, Form, Icon, type IconName, Loading, Notice, Page, PollProblem, Problem,
 } from './ui';
 
 const pages: { id: string; label: string; icon: IconName; Body: FunctionComponent }[] = [
@@ -146,6 +146,7 @@ function Frame({ onSignIn }: { onSignIn: () => void }) {
   const main = useRef<HTMLElement>(null);
   const rights = usePoll(ns, () => loadRights(ns).then(changed), 15_000);
   const isKnown = knowsRights(ns);
+  const trouble = isAway() ? `eventd does not answer at ${root}` : world.error?.message;
   useEffect(watchNode, []);
   useLayoutEffect(() => isKnown ? watchNamespace(ns) : undefined, [ns, isKnown]);
   useEffect(() => {
@@ -157,10 +158,10 @@ function Frame({ onSignIn }: { onSignIn: () => void }) {
   return <>
     <button class="skip button" onClick={() => main.current!.focus()}>Skip to the content</button>
     <Menu ns={ns} onSignIn={onSignIn} />
-    <main ref={main} tabIndex={-1}>
-      {world.error && <Notice tone="bad">The figures may be old or missing: {world.error.message}</Notice>}
+    <main ref={main} tabIndex={-1} class={isAway() ? 'stale' : undefined}>
+      {trouble && <Notice tone="bad">The figures may be old or missing: {trouble}</Notice>}
       {world.isCut && <Notice tone="warn">The figures cover only the first {count(objectsMax)} objects of each kind.</Notice>}
-      {isKnown ? <Content key={`${ns}/${page}/${page === 'objects' ? '' : name}`} /> : rights.error ? <Problem error={rights.error} /> : <Loading />}
+      {isKnown ? <Content key={`${ns}/${page}/${page === 'objects' ? '' : name}`} /> : rights.error ? <PollProblem error={rights.error} /> : <Loading />}
     </main>
   </>;
 }

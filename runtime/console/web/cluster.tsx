@@ -8,7 +8,7 @@ import type { Tone } from './model';
 import { NodeCharts } from './overview';
 import { canSeeCluster, session } from './session';
 import { type Column, Table } from './table';
-import { Badge, Card, Facts, Forbidden, Loading, Notice, Page, Problem } from './ui';
+import { Badge, Card, Facts, Forbidden, Loading, Notice, Page, PollProblem } from './ui';
 
 type Member = View['nodes'][number];
 type Shard = View['shards'][number];
@@ -27,7 +27,7 @@ function viewOfSingleNode(): View {
 }
 
 function Node({ of }: { of: Member }) {
-  const [tone, label]: [Tone, string] = !of.member ? ['idle', 'Not a member']
+  const [tone, label]: [Tone, string] = node.error ? ['idle', 'Unknown'] : !of.member ? ['idle', 'Not a member']
     : !of.connected ? ['bad', 'Away'] : of.waitsFor ? ['bad', 'Not ready'] : ['ok', 'Connected'];
   const own = (name: string) => of.self && node.metrics && bytes(metric(name).at(0));
   return (
@@ -55,7 +55,7 @@ function Shards({ view }: { view: View }) {
   const channels = logs();
   const columns: Column<Shard>[] = [
     { title: 'Shard', cell: (x) => <b>{x.shard}</b> },
-    { title: 'Health', cell: (x) => <Badge tone={tones[x.health] ?? 'warn'} label={x.health} /> },
+    { title: 'Health', cell: (x) => <Badge tone={node.error ? 'idle' : tones[x.health] ?? 'warn'} label={node.error ? 'unknown' : x.health} /> },
     ...view.nodes.filter((x) => x.member).map((member) => (
       { title: `Node ${member.id}`, cell: (x: Shard) => <Replica shard={x} member={member} /> })),
     { title: 'Channels', look: 'number extra', cell: (x) => count(channels.filter((y) => y.figures.shard === x.shard).length) },
@@ -70,7 +70,7 @@ export function Cluster() {
   const view = node.isAlone ? viewOfSingleNode() : node.cluster;
   return (
     <Page title="Cluster" above="As the node that serves this page sees it">
-      <Problem error={node.error} />
+      <PollProblem error={node.error} />
       {!canSeeCluster() ? <Card><Forbidden right="get the resource cluster.eventd.dev" /></Card> : !node.isLoaded && <Loading />}
       {node.isAlone && <Notice tone="info">
         This node runs alone, so it has the only copy of your events. Three nodes survive the loss of one:

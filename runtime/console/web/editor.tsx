@@ -10,7 +10,7 @@ import { type ApiError, json } from './api';
 import { type Item, type Kind, type Manifest, apiOf, itemOf, linkTo, pathOf } from './model';
 import { canOnKind } from './session';
 import { everywhere, go, useAction, usePoll } from './state';
-import { Await, Button, Card, Notice, Problem, coloured } from './ui';
+import { Await, Badge, Button, Card, Notice, Problem, coloured } from './ui';
 
 export const toYaml = (x: unknown) => dump(x, { lineWidth: -1, noRefs: true });
 
@@ -70,12 +70,19 @@ function Reference({ kind }: { kind: Kind }) {
   return <Card title={`Fields of a ${kind.name}`}><div class="padded fields"><Await of={schemas}>{show}</Await></div></Card>;
 }
 
-function Editor({ kind, stored, may, verb, submit }: {
-  kind: Kind; stored: string; may: boolean; verb: string;
+interface Draft { text: string; base: string }
+
+/** What is not saved yet, by uid. It outlasts the editor, but not the page. */
+export const drafts = new Map<string, Draft>();
+addEventListener('beforeunload', (event) => drafts.size > 0 && event.preventDefault());
+
+function Editor({ id, kind, stored, may, verb, submit }: {
+  id: string; kind: Kind; stored: string; may: boolean; verb: string;
   /** `base` is the stored text at the time of the first edit. */
   submit: (object: Manifest, base: string, dryRun?: string) => Promise<Manifest>;
 }) {
-  const [draft, setDraft] = useState<{ text: string; base: string }>();
+  const draft = drafts.get(id);
+  const setDraft = (to?: Draft) => to ? drafts.set(id, to) : drafts.delete(id);
   const action = useAction<{ isDry: boolean; lines: ReturnType<typeof changes> }>();
   const { text, base } = draft ?? { text: stored, base: stored };
   const send = (isDry: boolean) => action.run(async () => {
@@ -89,7 +96,7 @@ function Editor({ kind, stored, may, verb, submit }: {
     action.clear();
   }
   const tools = <>
-    {draft && <Button onClick={() => edit()}>Discard changes</Button>}
+    {draft && <><Badge tone="warn" label="Not saved" /><Button onClick={() => edit()}>Discard changes</Button></>}
     <Button key="dry" may={may} isBusy={action.isBusy} onClick={() => send(true)}>Dry run</Button>
     <Button key="send" look="primary" may={may} isBusy={action.isBusy} onClick={() => send(false)}>{verb}</Button>
   </>;
@@ -124,7 +131,8 @@ export function Edit({ item: { kind, ns, name, object } }: { item: Item }) {
     return json<Manifest>(path, { method: 'PUT', body, query: { dryRun } }).catch((why: ApiError) => (
       why.status === 409 && triesLeft ? submit(body, base, dryRun, triesLeft - 1) : Promise.reject(why)));
   }
-  return <Editor kind={kind} stored={textOf(object)} may={canOnKind(ns, 'update', kind, name)} verb="Save" submit={submit} />;
+  return <Editor id={object.metadata.uid} kind={kind} stored={textOf(object)}
+    may={canOnKind(ns, 'update', kind, name)} verb="Save" submit={submit} />;
 }
 
 const channel = { apiVersion: 'messaging.knative.dev/v1', kind: 'Channel', name: 'my-channel' };
@@ -144,6 +152,6 @@ export function Create({ kind, ns }: { kind: Kind; ns: string }) {
       go(linkTo(itemOf(kind, made)));
     return made;
   }
-  return <Editor kind={kind} may={canOnKind(ns, 'create', kind)} verb="Create" submit={submit}
+  return <Editor id={`${ns}/${kind.id}`} kind={kind} may={canOnKind(ns, 'create', kind)} verb="Create" submit={submit}
     stored={toYaml({ apiVersion: kind.apiVersion, kind: kind.name, metadata, spec: examples[kind.id] })} />;
 }

@@ -6,11 +6,11 @@
 import { useMemo, useRef } from 'preact/hooks';
 
 import { type Query, root } from './api';
-import { count, counted, cut, indented, moment, sum } from './format';
+import { count, counted, cut, indented, moment, positionOf, sum } from './format';
 import { type Item, linkTo } from './model';
 import { type Slice, type StoredEvent, pageEvents, read, readBackward, readForward, readOn } from './reading';
 import { canCall } from './session';
-import { go, here, route, usePoll } from './state';
+import { go, here, isAway, route, usePoll } from './state';
 import { type Column, Table } from './table';
 import { Await, Button, Card, Code, Copy, Empty, Facts, Field, Forbidden, Form, Modal, type Values } from './ui';
 
@@ -24,7 +24,7 @@ export const PartitionField = ({ of, value, all }: { of: Item; value?: string; a
     <Field label="Partition">
       <select name="partition">
         {all && <option value="">All</option>}
-        {Array.from({ length: partitionsOf(of) }, (_, i) => <option selected={String(i) === value}>{i}</option>)}
+        {Array.from({ length: partitionsOf(of) }, (_, i) => <option {...{ defaultSelected: String(i) === value }}>{i}</option>)}
       </select>
     </Field>));
 
@@ -111,7 +111,8 @@ function Paging({ of: { slices, follows, skipped }, isStill }: { of: Shown; isSt
   const told = filter && !from ? `${count(matches)} of ${counted(sum(slices.map((y) => y.to - y.from)), 'event')} match`
     : slices.length > 1 ? 'The newest of all partitions. Choose one to see older events.'
       : x.end > x.earliest ? `The log has the offsets ${count(x.earliest)} to ${count(x.end - 1)}` : '';
-  const state = isStill ? 'Holding still' : from && x.to < x.end ? `Following, ${count(x.end - x.to)} behind` : 'Following';
+  const state = isAway() ? 'Not following' : isStill ? 'Holding still'
+    : from && x.to < x.end ? `Following, ${count(x.end - x.to)} behind` : 'Following';
   return (
     <header>
       <span class="muted">{told}</span>
@@ -151,7 +152,7 @@ function Results({ log }: { log: Item }) {
     async (last) => last && isHeld() ? last : (from ? showFrom : showNewest)(log, query, last), before ? 0 : 1000);
   const show = (shown: Shown) => (
     <Card>
-      <Paging of={shown} isStill={isHeld() || !!loaded.error} />
+      <Paging of={shown} isStill={isHeld() || isAway() || !!loaded.error} />
       {shown.events.length === 0 ? <NoEvents log={log} /> : (
         <Table rows={shown.events} columns={columnsOf(log)} linkOf={linkToEvent}
           keyOf={(x) => `${x.eventdpartition} ${x.eventdoffset}`} />)}
@@ -165,8 +166,8 @@ export function Events({ item: log }: { item: Item }) {
     return <Card><Forbidden right="read the events of this channel" /></Card>;
   const partition = query.partition ?? (query.from || query.before ? '0' : '');
   return <>
-    <Form key={[query.from, query.filter, partition].join()} look="toolbar"
-      onSubmit={(values) => go(at({ ...values, from: values.from.trim() }))}>
+    <Form defaults={[query.from, query.filter, partition].join()} look="toolbar"
+      onSubmit={(values) => go(at({ ...values, from: positionOf(values.from) }))}>
       <Field label="Filter" isWide>
         <input name="filter" class="mono" spellcheck={false} defaultValue={query.filter}
           placeholder="type = 'order.paid' AND data.total > 100" />

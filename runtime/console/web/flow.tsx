@@ -11,16 +11,18 @@ import { compact, count, cut, perSecond, sum } from './format';
 import { scopeName } from './lists';
 import { logs, rateOf, withRole, world } from './live';
 import {
-  type Destination, type Item, type Tone, keyOf, keyOfItem, keyOfLog, linkTo, logOf, referenceOf, urgency,
+  type Destination, type Item, type Kind, type Tone, keyOf, keyOfItem, keyOfLog, linkTo, logOf, referenceOf,
+  urgency,
 } from './model';
 import { FirstSteps } from './overview';
-import { kindByName } from './session';
+import { kindByName, session } from './session';
 import { everywhere, link, route } from './state';
 import { Search, isWanted } from './table';
 import { Empty, type IconName, Loading, Notice, Page, icons } from './ui';
 
 interface Box {
   icon: IconName; name: string; note: string; longestNote?: string; tone: Tone; href?: string; title?: string;
+  isMissing?: boolean;
 }
 interface Arrow { from: string; to: string; rate?: number; label?: string; tone?: Tone | false }
 interface Graph { boxes: Map<string, Box>; arrows: Arrow[] }
@@ -53,6 +55,13 @@ function boxOf(x: Item): Box {
   };
 }
 
+/** Whether the console has listed all that could have this name. All kinds of channel share their names. */
+function hasListed(ns: string, kind: Kind) {
+  const namesakes = session.kinds.filter((x) => x.role && keyOf(ns, x.name, '') === keyOf(ns, kind.name, ''));
+  return (kind.role === 'log' || kind.role === 'group') && !world.isCut && !world.error
+    && [ns, everywhere].includes(route().ns) && namesakes.every((x) => world.lists.has(x));
+}
+
 /** Adds the box of a destination, and returns its key. */
 function addTarget({ boxes }: Graph, known: Map<string, Item>, ns: string, to: Destination) {
   const ref = referenceOf(to);
@@ -64,8 +73,10 @@ function addTarget({ boxes }: Graph, known: Map<string, Item>, ns: string, to: D
   }
   const key = keyOf(ref.namespace || ns, ref.kind, ref.name);
   const [item, kind] = [known.get(key), kindByName(ref.kind, ref.apiVersion)];
+  const isMissing = kind && hasListed(ref.namespace || ns, kind);
   boxes.set(key, item ? boxOf(item) : {
-    icon: kind?.role ?? 'objects', name: ref.name, note: ref.kind, tone: 'idle',
+    icon: kind?.role ?? 'objects', name: ref.name, isMissing,
+    note: isMissing ? `${ref.kind} · Does not exist` : ref.kind, tone: isMissing ? 'bad' : 'idle',
     href: kind && link([ref.namespace || ns, kind.id, ref.name]),
   });
   return key;
@@ -77,7 +88,8 @@ function graphOf(items: Item[]) {
   for (const x of items) {
     const from = known.has(keyOfItem(x)) ? keyOfItem(x) : x.object.metadata.uid;
     const { spec } = x.object;
-    const tone = x.health.tone === 'bad' && 'bad';
+    // A subscription can be in trouble without its subscriber being the cause.
+    const tone = x.health.tone === 'bad' && (x.kind.role !== 'subscription' || !!x.figures.failuresInRow) && 'bad';
     const connect = (to: Destination | undefined, more: Partial<Arrow>) => (
       (to?.uri || referenceOf(to)) && graph.arrows.push({ from, to: addTarget(graph, known, x.ns, to!), ...more }));
     graph.boxes.set(from, boxOf(x));
@@ -92,10 +104,14 @@ function graphOf(items: Item[]) {
     connect(spec?.delivery?.deadLetterSink ?? known.get(keyOfLog(x))?.object.spec?.delivery?.deadLetterSink,
       { rate: dead, label: 'dead', tone: !!dead && 'warn' });
   }
+  for (const x of graph.arrows) {
+    if (graph.boxes.get(x.from)!.isMissing || graph.boxes.get(x.to)!.isMissing)
+      x.tone = 'bad';
+  }
   return graph;
 }
 
-function layOut({ boxes, arrows }: Graph, rankdir: 'LR' | 'TB') {
+function layOut({ boxes, arrows }: Graph, rankdir: 'LR' | 'TB', order: string[] = []) {
   const nodesep = boxes.size > 20 || rankdir === 'TB' ? 16 : 52;
   const plan = new dagre.graphlib.Graph({ multigraph: true })
     .setGraph({ rankdir, nodesep, edgesep: 20, ranksep: 24, marginx: 16, marginy: 24 });
@@ -105,16 +121,19 @@ function layOut({ boxes, arrows }: Graph, rankdir: 'LR' | 'TB') {
     const bend = arrows.some((y) => y !== x && y.from === x.from) ? 24 : 0;
     plan.setEdge(x.from, x.to, { width: (x.label ? 64 : 38) + bend, height: 24 + bend, labelpos: 'c' }, String(i));
   });
+  // These edges are not drawn. They put each box below the one before.
+  order.slice(1).forEach((key, i) => plan.setEdge(order[i], key, { weight: 9 }));
   dagre.layout(plan);
   return plan;
 }
 
 type Plan = ReturnType<typeof layOut>;
 
-/** Events flow to the right. They flow down if that is the only way to fit the window. */
+/** Events flow to the right. They flow down if that is the only way to fit the window, on a phone in one column. */
 function bestPlan(graph: Graph, room: number) {
   const across = layOut(graph, 'LR');
-  const down = across.graph().width! * 0.8 > room && layOut(graph, 'TB');
+  const inOrder = () => dagre.graphlib.alg.postorder(across, across.nodes().reverse()).reverse();
+  const down = across.graph().width! * 0.8 > room && layOut(graph, 'TB', room < 500 ? inOrder() : []);
   return down && down.graph().width! < across.graph().width! ? down : across;
 }
 

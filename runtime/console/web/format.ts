@@ -26,6 +26,12 @@ export function bytes(n?: number) {
   return `${+(n / 1024 ** power).toFixed(1)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
 }
 
+/** Reads a quantity of Kubernetes, such as `10Gi`, `500M` or `1e3`. */
+export function quantity(text = '0') {
+  const [, digits, unit, isBinary] = text.match(/^(.*?)(?:([mkKMGTPE])(i)?)?$/)!;
+  return +digits * (isBinary ? 1024 : 1000) ** (unit ? 'm KMGTPE'.indexOf(unit.replace('k', 'K')) - 1 : 0);
+}
+
 const clock = new Intl.DateTimeFormat('sv', { timeStyle: 'medium' });
 const calendar = new Intl.DateTimeFormat('sv', { dateStyle: 'short' });
 
@@ -36,4 +42,10 @@ export function moment(time?: string | number) {
     return '–';
   const day = calendar.format(date);
   return `${day === calendar.format() ? '' : `${day} `}${clock.format(date)}`;
+}
+
+/** Turns what `moment` returns into a time that eventd takes. Other positions stay as they are. */
+export function positionOf(text: string) {
+  const [, day = calendar.format(), time] = text.trim().match(/^(?:([\d-]{10}) +)?(\d\d:\d\d(?::\d\d)?)$/) ?? [];
+  return time && new Date(`${day}T${time}`).toJSON() || text.trim();
 }

@@ -50,7 +50,8 @@ export const historyOf = (x: Item) => histories.get(x.object.metadata.uid) ?? []
 export const rateOf = (x: Item, name: typeof counters[number]) => historyOf(x).at(-1)?.[`${name}Rate`];
 
 const emptyWorld = () => ({
-  items: [] as Item[], totals: [] as Sample[], isLoaded: false, isCut: false,
+  items: [] as Item[], quotas: [] as Item[], lists: new Map<Kind, Item[]>(),
+  totals: [] as Sample[], isLoaded: false, isCut: false,
   error: undefined as Error | undefined,
 });
 
@@ -91,7 +92,7 @@ async function forEach(kinds: Kind[], load: (kind: Kind) => Promise<void>) {
 /** Keeps `world` up to date until the function that it returns is called. */
 export function watchNamespace(ns: string) {
   const own = world = emptyWorld();
-  const lists = new Map<Kind, Item[]>();
+  const { lists } = own;
   let round = 0;
   async function load(kind: Kind) {
     const list = await json<{ items: Manifest[]; metadata: { continue?: string } }>(
@@ -102,12 +103,13 @@ export function watchNamespace(ns: string) {
   return repeat(async (isForced) => {
     // Most kinds have no objects, so those are asked for less often.
     const asksAll = isForced || ++round % 5 === 0;
-    const kinds = session.kinds.filter((x) => x.role && canOnKind(ns, 'list', x));
+    const kinds = session.kinds.filter((x) => (x.role || x.name === 'ResourceQuota') && canOnKind(ns, 'list', x));
     const error = await forEach(kinds.filter((x) => asksAll || lists.get(x)?.length !== 0), load);
     if (own !== world)
       return;
     own.error = error;
-    own.items = kinds.flatMap((x) => lists.get(x) ?? []);
+    const all = kinds.flatMap((x) => lists.get(x) ?? []);
+    [own.items, own.quotas] = [all.filter((x) => x.kind.role), all.filter((x) => !x.kind.role)];
     if (!own.error) {
       own.items.forEach((x) => record(x, own.items.length > historiesMax ? 2 * rateWindowS : historyS));
       addTotals();

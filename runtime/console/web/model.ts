@@ -5,7 +5,7 @@
 
 import { everywhere, link } from './state';
 import type { Query } from './api';
-import { count, counted } from './format';
+import { bytes, count, counted, quantity } from './format';
 
 export interface Kind {
   /** The plural. If an earlier kind has the same, the group follows. */
@@ -49,7 +49,10 @@ export interface Manifest {
     subscriber?: Destination; sink?: Destination; reply?: Destination & { channel?: Reference };
     delivery?: { deadLetterSink?: Destination; retry?: number };
   };
-  status?: { conditions?: Condition[]; eventd?: Figures; address?: { url?: string } };
+  status?: {
+    conditions?: Condition[]; eventd?: Figures; address?: { url?: string };
+    hard?: Record<string, string>; used?: Record<string, string>;
+  };
 }
 
 export type Tone = 'ok' | 'warn' | 'bad' | 'idle' | 'info';
@@ -62,10 +65,16 @@ export interface Item {
 /** A lag of so many events needs attention. */
 const lagWorrying = 1000;
 
+const pauses: Partial<Record<string, string>> = {
+  Requested: 'Nothing is delivered until you resume.',
+  Gone: 'The subscriber answered 410 Gone. Nothing is delivered until you resume.',
+  CorruptRecord: 'The next event is damaged. Seek past it.',
+};
+
 function healthOfDelivery(x: Figures): Health | undefined {
   const failed = x.failed ? `${counted(x.failed, 'failed event')} can be sent again.` : '';
   if (x.paused)
-    return { tone: 'warn', label: 'Paused', detail: x.pausedReason ?? `${counted(x.lag, 'event')} behind.` };
+    return { tone: 'warn', label: 'Paused', detail: pauses[x.pausedReason ?? 'Requested'] ?? x.pausedReason };
   if (x.failuresInRow)
     return { tone: 'bad', label: 'Failing', detail: x.lastError, tab: failed && 'failed' };
   if (failed)
@@ -74,6 +83,18 @@ function healthOfDelivery(x: Figures): Health | undefined {
     return { tone: 'warn', label: 'Behind', detail: `${counted(x.lag, 'event')} behind.` };
   if (x.filterErrors)
     return { tone: 'warn', label: 'Filter errors', detail: x.filterLastError };
+}
+
+/** It warns at 90 %, as the alert does. A limit of 0 objects forbids a kind, which is no trouble. */
+function healthOfQuota({ hard = {}, used = {} }: Manifest['status'] = {}): Health | undefined {
+  const tight = Object.keys(hard)
+    .map((name) => ({ name, isBytes: name === 'requests.storage', max: quantity(hard[name]), now: quantity(used[name]) }))
+    .filter((x) => x.now >= 0.9 * x.max && (x.max > 0 || x.isBytes));
+  const detail = tight.map(({ name, isBytes, max, now }) => `${name}: ${[now, max].map(isBytes ? bytes : count).join(' of ')}.`
+    + (now < max ? '' : ` New ${isBytes ? 'events' : 'objects'} are refused.`)).join(' ');
+  if (tight.some((x) => x.now >= x.max))
+    return { tone: 'bad', label: 'Full', detail };
+  return detail ? { tone: 'warn', label: 'Nearly full', detail } : undefined;
 }
 
 function healthOf({ status }: Manifest): Health {
@@ -85,7 +106,8 @@ function healthOf({ status }: Manifest): Health {
   }
   if (figures.corruptOffset !== undefined)
     return { tone: 'bad', label: 'Damaged', detail: `The event at offset ${figures.corruptOffset} is damaged.` };
-  return healthOfDelivery(figures) ?? (ready ? { tone: 'ok', label: 'Ready' } : { tone: 'idle', label: 'Stored' });
+  return healthOfDelivery(figures) ?? healthOfQuota(status)
+    ?? (ready ? { tone: 'ok', label: 'Ready' } : { tone: 'idle', label: 'Stored' });
 }
 
 export const itemOf = (kind: Kind, object: Manifest): Item => ({

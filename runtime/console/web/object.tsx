@@ -7,7 +7,7 @@ import type { FunctionComponent } from 'preact';
 
 import { type ApiError, json, request } from './api';
 import { channelView } from './channel';
-import { Edit, toYaml } from './editor';
+import { Edit, drafts, toYaml } from './editor';
 import { count, moment } from './format';
 import { groupView } from './group';
 import { record } from './live';
@@ -16,7 +16,7 @@ import { canOnKind, kindById } from './session';
 import { type Action, everywhere, go, link, route, useAction, usePoll } from './state';
 import { subscriptionView } from './subscription';
 import { Table } from './table';
-import { Ask, Await, Badge, Card, Code, Empty, Loading, Notice, Outcome, Page, Problem } from './ui';
+import { Ask, Await, Badge, Card, Code, Empty, Loading, Notice, Outcome, Page, PollProblem } from './ui';
 
 type Part = FunctionComponent<{ item: Item }>;
 
@@ -66,9 +66,10 @@ function listOf(kind: Kind, ns: string) {
   return link(page ? [ns, page] : [ns, 'objects', kind.id]);
 }
 
-function Delete({ item: { kind, ns, name } }: { item: Item }) {
+function Delete({ item: { kind, ns, name, object } }: { item: Item }) {
   async function remove() {
     await request(pathOf(kind, ns, name), { method: 'DELETE' });
+    drafts.delete(object.metadata.uid);
     go(listOf(kind, ns));
     return '';
   }
@@ -91,7 +92,7 @@ function Loaded({ item, above, error }: { item: Item; above: preact.ComponentChi
   return (
     <Page title={item.name} above={above} badge={health.tone !== 'idle' && <Badge {...health} />}
       actions={<><Delete item={item} />{Actions && <Actions item={item} action={action} />}</>}>
-      <Problem error={error} />
+      <PollProblem error={error} />
       {urgency(health) < 2 && health.detail && health.label !== `${count(item.figures.failed)} failed`
         && <Notice tone={health.tone}><b>{health.label}:</b> {health.detail}</Notice>}
       <Outcome of={action} />
@@ -120,6 +121,6 @@ export function ObjectPage({ kind }: { kind: Kind }) {
   return (
     <Page title={name} above={above}>
       {isGone ? <Card><Empty icon="search" title={`There is no such ${kind.name}`}><a href={listOf(kind, ns)}>See the list</a></Empty></Card>
-        : error ? <Problem error={error} /> : <Loading />}
+        : error ? <PollProblem error={error} /> : <Loading />}
     </Page>);
 }

@@ -37,7 +37,7 @@ function findingsOfNodes() {
 }
 
 function Attention() {
-  const found = [...findingsOfNodes(), ...world.items.filter((x) => urgency(x.health) < 2).map((x) => (
+  const found = [...findingsOfNodes(), ...[...world.quotas, ...world.items].filter((x) => urgency(x.health) < 2).map((x) => (
     { ...x.health, what: `${x.kind.name} ${x.ns}/${x.name}`, href: linkTo(x, { tab: x.health.tab }) }))]
     .sort((a, b) => urgency(a) - urgency(b));
   const limit = route().query.all ? 1000 : findingsShown;

@@ -42,6 +42,10 @@ export const changed = () => dispatchEvent(new Event('changed'));
 /** Makes everything that polls ask again now. */
 export const refresh = () => dispatchEvent(new Event('refresh'));
 
+/** The frequent polls whose last request got no answer. The others would notice too late that eventd is back. */
+const unanswered = new Set<object>();
+export const isAway = () => unanswered.size > 0;
+
 /**
  * Calls `step` again and again, and returns a function that stops this. It rests
  * while the tab is hidden. To spare the server and its audit log, it slows down if
@@ -49,6 +53,10 @@ export const refresh = () => dispatchEvent(new Event('refresh'));
  */
 export function repeat(step: (isForced: boolean) => Promise<Error | undefined>, everyMs: number) {
   let timer = 0, refusals = 0, isBusy = false, isWanted = true, hasEnded = false;
+  function note(isUnanswered: boolean) {
+    if (isUnanswered ? unanswered.add(run) : unanswered.delete(run))
+      changed();
+  }
   async function run() {
     clearTimeout(timer);
     if (isBusy || hasEnded)
@@ -56,8 +64,9 @@ export function repeat(step: (isForced: boolean) => Promise<Error | undefined>, 
     const began = performance.now(), isForced = isWanted;
     [isBusy, isWanted] = [true, false];
     if (isForced || !document.hidden) {
-      const { status = 0 } = await step(isForced) as ApiError | undefined ?? {};
+      const { status = 200 } = await step(isForced) as ApiError | undefined ?? {};
       refusals = status >= 400 && status < 500 ? refusals + 1 : 0;
+      note(status === 0 && !hasEnded && everyMs > 0 && everyMs <= 3000);
     }
     isBusy = false;
     const pauseMs = Math.max(Math.min(everyMs * 2 ** refusals, 60_000), Math.min(4 * (performance.now() - began), 30_000));
@@ -72,6 +81,7 @@ export function repeat(step: (isForced: boolean) => Promise<Error | undefined>, 
   run();
   return () => {
     hasEnded = true;
+    note(false);
     removeEventListener('refresh', force);
   };
 }

@@ -4,7 +4,7 @@
 import { type Query, json, request } from './api';
 import { Chart } from './chart';
 import { PartitionField, Positions } from './events';
-import { count, counted, cut, moment, perSecond } from './format';
+import { count, counted, cut, moment, perSecond, positionOf } from './format';
 import { historyOf, rateOf } from './live';
 import { type Item, callPath, linkTo, logOf } from './model';
 import type { View } from './object';
@@ -12,7 +12,8 @@ import { canCall, kindByName } from './session';
 import { type Action, here, route, useAction, usePoll } from './state';
 import { type Column, Table } from './table';
 import {
-  Ask, Await, Button, Card, Empty, Facts, Field, Forbidden, Notice, ObjectLink, Outcome, Target, Tile,
+  Ask, Await, Button, Card, Empty, Facts, Field, Forbidden, KeepFocus, Notice, ObjectLink, Outcome, Target, Tile,
+  type Values,
 } from './ui';
 
 interface Failure {
@@ -31,7 +32,8 @@ function Controls({ item, action }: { item: Item; action: Action<string> }) {
     await request(callPath(item, verb), { method: 'POST' });
     return verb === 'pause' ? '' : 'The delivery goes on.';
   });
-  async function seek(query: Query) {
+  async function seek(values: Values) {
+    const query = { ...values, to: positionOf(values.to) };
     const { offset } = await json<{ offset: number }>(callPath(item, 'seek'), { method: 'POST', query });
     return item.figures.byPartition ? 'The position has moved.' : `The delivery goes on at offset ${offset}.`;
   }
@@ -100,7 +102,7 @@ async function sendAgain(item: Item, query?: Query) {
     callPath(item, 'failed/retry'), { method: 'POST', query });
   if (detail && !retried)
     throw new Error(detail);
-  return `eventd sends ${counted(retried, 'event')} again. ${detail ?? ''}`;
+  return `eventd sends ${counted(retried, 'event')} again${item.figures.paused ? ' when you resume' : ''}. ${detail ?? ''}`;
 }
 
 async function drop(item: Item, query?: Query) {
@@ -130,7 +132,7 @@ function columnsOf(item: Item, log: Item, action: Action<string>): Column<Failur
       cell: (x) => <div class="row end tight">
         <a class="button small" href={linkTo(log, { tab: 'trace', ...place(x) })}>Trace</a>
         <Button look="small" may={may} isBusy={x.retrying} onClick={() => action.run(() => sendAgain(item, place(x)))}>
-          {x.retrying ? 'Sending…' : 'Send again'}
+          {!x.retrying ? 'Send again' : item.figures.paused ? 'Waits for Resume' : 'Sending…'}
         </Button>
         <Ask label="Drop" title={`Drop the event at offset ${x.offset}?`} verb="Drop" look="danger" isSmall may={may}
           action={action} work={() => drop(item, place(x))}>
@@ -169,7 +171,7 @@ function FailedList({ item, log }: { item: Item; log: Item }) {
         </footer>
       </Card>)}
   </>;
-  return <><Outcome of={action} /><Await of={list}>{show}</Await></>;
+  return <KeepFocus><Outcome of={action} /><Await of={list}>{show}</Await></KeepFocus>;
 }
 
 function Failed({ item }: { item: Item }) {

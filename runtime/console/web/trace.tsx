@@ -97,7 +97,7 @@ export function Trace({ item: log }: { item: Item }) {
   if (!canCall(log, 'get', 'events'))
     return <Card><Forbidden right="read the events of this channel" /></Card>;
   return <>
-    <Form key={[id, source, offset].join()} look="toolbar"
+    <Form defaults={[id, source, offset].join()} look="toolbar"
       onSubmit={(x) => go(linkTo(log, { tab: 'trace', ...x.id && (!x.offset || x.offset === offset) ? { id: x.id, source: x.source }
         : { offset: x.offset, partition: x.partition } }))}>
       <Field label="Id of the event" isWide><input name="id" defaultValue={id} /></Field>

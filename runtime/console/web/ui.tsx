@@ -4,12 +4,13 @@
 // The parts that all pages are made of. Text is always a text node.
 
 import type { ComponentChildren as Children } from 'preact';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 
+import type { ApiError } from './api';
 import { count } from './format';
 import { type Destination, type Health, type Reference, type Tone, referenceOf } from './model';
 import { kindByName } from './session';
-import { type Action, type Loaded, link } from './state';
+import { type Action, type Loaded, isAway, link } from './state';
 
 export const icons = {
   overview: 'M3 12h4l3-8 4 16 3-8h4',
@@ -82,6 +83,10 @@ export const Notice = ({ tone, children }: { tone: Tone; children: Children }) =
 export const Problem = ({ error }: { error?: Error }) => (
   error ? <Notice tone="bad">{error.message}</Notice> : null);
 
+/** The frame says once for all polls that eventd does not answer. */
+export const PollProblem = ({ error }: { error?: Error }) => (
+  isAway() && (error as ApiError)?.status === 0 ? null : <Problem error={error} />);
+
 export const Outcome = ({ of }: { of: Loaded<string> }) => (
   of.data ? <Notice tone="ok">{of.data}</Notice> : <Problem error={of.error} />);
 
@@ -89,7 +94,7 @@ export const Loading = () => <div class="loading" role="status">Loading…</div>
 
 /** Shows the last data, and also the error if the newest request has failed. */
 export const Await = <T,>({ of, children }: { of: Loaded<T>; children: (data: T) => Children }) => <>
-  <Problem error={of.error} />
+  <PollProblem error={of.error} />
   {of.data === undefined ? !of.error && <Loading /> : children(of.data)}
 </>;
 
@@ -118,13 +123,29 @@ export function Copy({ text, label }: { text: string; label: string }) {
 
 export type Values = Record<string, string>;
 
-export const Form = ({ onSubmit, children, look = 'stack' }: {
-  onSubmit: (values: Values) => void; children: Children; look?: 'stack' | 'toolbar';
-}) => (
-  <form class={look} onSubmit={(event) => {
-    event.preventDefault();
-    onSubmit(Object.fromEntries(new FormData(event.currentTarget)) as Values);
-  }}>{children}</form>);
+/** If `defaults` changes, the fields show their defaults again, and keep the focus. */
+export function Form({ onSubmit, children, defaults, look = 'stack' }: {
+  onSubmit: (values: Values) => void; children: Children; defaults?: string; look?: 'stack' | 'toolbar';
+}) {
+  const ref = useRef<HTMLFormElement>(null);
+  useLayoutEffect(() => ref.current!.reset(), [defaults]);
+  return (
+    <form ref={ref} class={look} onSubmit={(event) => {
+      event.preventDefault();
+      onSubmit(Object.fromEntries(new FormData(event.currentTarget)) as Values);
+    }}>{children}</form>);
+}
+
+/** Takes the focus if what had it inside is removed. */
+export function KeepFocus({ children }: { children: Children }) {
+  const ref = useRef<HTMLDivElement>(null);
+  const hadFocus = ref.current?.contains(document.activeElement);
+  useLayoutEffect(() => {
+    if (hadFocus && document.activeElement === document.body)
+      ref.current!.focus({ preventScroll: true });
+  });
+  return <div ref={ref} class="stack" tabIndex={-1}>{children}</div>;
+}
 
 export const Field = ({ label, isWide, children }: { label: string; isWide?: boolean; children: Children }) => (
   <label class={isWide ? 'field wide' : 'field'}><span>{label}</span>{children}</label>);
