@@ -21,7 +21,6 @@ import { Scene, channelRef, event } from './scene.mjs';
 import { bindingOf, startSecured } from './secured.mjs';
 
 const markup = '<img src=x onerror=alert(1)><script>alert(2)</script>"\'&amp;';
-
 /** Where it is about noon, and not UTC. So no test runs across midnight. */
 const timezoneId = `Etc/GMT${new Intl.NumberFormat('en', { signDisplay: 'always' }).format(new Date().getUTCHours() - 12 || 1)}`;
 
@@ -34,7 +33,8 @@ const startBrowser = () => chromium.launch({
 async function listen(t, handler) {
   const server = patientServer(handler).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  t.after(() => server.close().closeAllConnections());
+  t.after(() => server.close());
+  t.after(() => server.closeAllConnections());
   return `http://127.0.0.1:${server.address().port}`;
 }
 
