@@ -129,6 +129,10 @@ struct resource_kind {
   /// Fills in fields before the object is stored, such as a Secret's `data`
   /// from its `stringData`. Optional.
   void (*complete)(json::object& given) = nullptr;
+  /// Returns warnings for whoever writes this admitted object, such as "PATH
+  /// has no effect: why". actors/kind/warnings.hpp adds the general ones.
+  /// Optional.
+  std::vector<std::string> (*warn)(const json::object& document) = nullptr;
   /// These read what the runner needs. Each is set for one role only.
   result<channel_manifest> (*read_log)(const json::object& document) = nullptr;
   result<subscription_manifest> (*read_subscription)(
