@@ -109,10 +109,6 @@ std::vector<std::string> quota_warnings(const json::object& quota) {
     made.push_back("spec.hard: these have no effect: " + keys
                    + "; eventd limits " + storage_key + ", " + all_objects_key
                    + " and count/RESOURCE.GROUP of its own kinds");
-  if (!array_at(quota, "spec.scopes").empty()
-      || !object_at(quota, "spec.scopeSelector").empty())
-    made.emplace_back(
-      "scopes have no effect: the limits hold for the whole namespace");
   return made;
 }
 

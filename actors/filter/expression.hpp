@@ -93,7 +93,9 @@ struct expression {
 
 /// @errors `ec::invalid_request` with the position, in characters from 1. These
 ///   are the specification's ParseError and MissingFunctionError.
-result<node> parse(std::string_view text);
+/// @param is_mixed is set if the text has two of AND, OR and XOR side by side,
+///   with no brackets that say which comes first. May be null.
+result<node> parse(std::string_view text, bool* is_mixed = nullptr);
 
 /// Returns a text that `parse` turns into an equal node.
 std::string print(const node& x);

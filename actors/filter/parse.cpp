@@ -37,6 +37,8 @@ public:
     return made;
   }
 
+  bool is_mixed() const { return is_mixed_; }
+
 private:
   // -- tokens -----------------------------------------------------------------
 
@@ -126,7 +128,11 @@ private:
       return read_prefix();
     auto tighter = static_cast<syntax>(static_cast<int>(level) + 1);
     auto made = read_level(tighter);
+    const operation* last = nullptr;
     while (const auto* op = take_operator(level)) {
+      if (level == syntax::logic && last && last != op)
+        is_mixed_ = true;
+      last = op;
       auto left = std::exchange(made, node_of(op));
       add(made, std::move(left));
       if (level != syntax::postfix) {
@@ -307,15 +313,20 @@ private:
   size_t begin_ = 0;  ///< Where the token begins.
   size_t end_ = 0;
   size_t depth_ = 0;
+  bool is_mixed_ = false;
   std::optional<failure> problem_;
 };
 
 } // namespace
 
-result<node> parse(std::string_view text) {
+result<node> parse(std::string_view text, bool* is_mixed) {
   if (!is_utf8(text))
     return failure{ec::invalid_request, "is not UTF-8"};
-  return parser{text}.read_all();
+  parser reader{text};
+  auto made = reader.read_all();
+  if (is_mixed)
+    *is_mixed = reader.is_mixed();
+  return made;
 }
 
 } // namespace eventd::actors::cesql

@@ -9,6 +9,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/kind/warnings.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/store/edit_document.hpp"
@@ -209,6 +210,9 @@ result<edit> plan(const resource_kind& kind, const object_request& request,
     return ok.error();
   auto done = settled(old, std::move(*made));
   done.warnings = std::move(wanted->warnings);
+  if (request.subresource.empty() && !is_deleting(done.document))
+    for (auto& x : warnings_of(kind, done.document))
+      done.warnings.push_back(std::move(x));
   return done;
 }
 

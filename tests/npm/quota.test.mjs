@@ -77,7 +77,7 @@ it('holds for the parts of a flow, which goes on when there is room', async (s) 
 
 it('warns of what has no effect, and refuses what is no quantity', async (s) => {
   has(await s.post('ResourceQuota', 'q', { spec: { hard: { cpu: 0.5, pods: '1', secrets: 1 }, scopes: ['BestEffort'] } }),
-    { status: 201, headers: { warning: /no effect: cpu, pods;.*scopes have no effect/ } });
+    { status: 201, headers: { warning: /scopes has no effect.*no effect: cpu, pods;/ } });
   has(await s.post('ResourceQuota', 'slips', { spec: { hard: { [storage]: '500m', 'count/channels': 1 } } }), {
     headers: { warning: /500m is only 1 byte.*count\/channels \(write count\/channels.messaging.knative.dev\)/ } });
   const onlyBytes = (x) => Object.keys(x ?? {}).join() === storage;

@@ -51,8 +51,10 @@ constexpr auto spec_fields = std::to_array<field>({
    "Brokers, count/RESOURCE.GROUP for the objects of one kind, and "
    "eventd.dev/objects for those of all kinds.",
    1},
-  {"scopes", &schemas::texts, "Stored, but has no effect.", 2},
-  {"scopeSelector", &selector, "Stored, but has no effect.", 3},
+  {"scopes", &schemas::texts,
+   "Stored, but has no effect: the limits hold for the whole namespace.", 2},
+  {"scopeSelector", &selector,
+   "Stored, but has no effect: the limits hold for the whole namespace.", 3},
 });
 constexpr schema spec{value_type::object, spec_fields};
 

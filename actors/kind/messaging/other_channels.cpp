@@ -47,7 +47,7 @@ constexpr auto nats_spec_fields = std::to_array<field>({
   {"consumerConfigTemplate", &schemas::open_object,
    "Stored, but has no effect: eventd delivers the events itself."},
   {"deploymentSpecTemplate", &schemas::open_object,
-   "Options for Knative's dispatcher. Stored, but has no effect."},
+   "Stored, but has no effect: eventd needs no dispatcher."},
   delivery,
   shapes::subscribers,
 });

@@ -1,0 +1,150 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/kind/warnings.hpp"
+
+#include <array>
+#include <string_view>
+
+#include "actors/filter/expression.hpp"
+#include "actors/text/utf8.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace warning_parts {
+
+/// Clients and proxies take about 8 KiB of headers. One last warning counts
+/// those that are left out, and a longer one is cut.
+constexpr size_t count_max = 12;
+constexpr size_t bytes_max = 400;
+
+constexpr auto marks = std::to_array<std::string_view>(
+  {"Stored, but has no effect", "Accepted, but has no effect"});
+
+struct idle_key {
+  std::string_view key;
+  std::string_view why;
+};
+
+constexpr std::string_view no_injection = "create the Broker yourself";
+constexpr std::string_view no_pods = "eventd needs no pods to deliver events";
+constexpr auto idle_keys = std::to_array<idle_key>({
+  {"eventing.knative.dev/injection", no_injection},
+  {"knative-eventing-injection", no_injection},
+  {"eventing.knative.dev/scope", no_pods},
+  {"rabbitmq.eventing.knative.dev/cpu-request", no_pods},
+  {"rabbitmq.eventing.knative.dev/cpu-limit", no_pods},
+  {"rabbitmq.eventing.knative.dev/memory-request", no_pods},
+  {"rabbitmq.eventing.knative.dev/memory-limit", no_pods},
+  {"messaging.knative.dev/async-handler",
+   "eventd answers a publisher as soon as it has stored the event"},
+});
+
+} // namespace warning_parts
+
+struct warning_finder {
+  void look_at_value(const schema& shape, const json::value& x,
+                     const std::string& path) {
+    if (shape.type == value_type::object && x.is_object())
+      look_at_fields(shape, x.get_object(), path);
+    if (shape.type != value_type::list || !x.is_array())
+      return;
+    size_t i = 0;
+    for (const auto& item : x.get_array())
+      look_at_value(*shape.items, item, path + '[' + std::to_string(i++) + ']');
+  }
+
+  void look_at_fields(const schema& shape, const json::object& members,
+                      const std::string& path) {
+    for (const auto& x : shape.fields) {
+      const auto* given = members.if_contains(x.name);
+      if (!x.read_only && given && !says_nothing(*given))
+        look_at_field(x, *given, path_to(path, x.name));
+    }
+  }
+
+  void look_at_field(const field& x, const json::value& given,
+                     const std::string& path) {
+    for (auto mark : warning_parts::marks)
+      if (x.about.starts_with(mark)) {
+        auto rest = x.about.substr(mark.size());
+        rest.remove_suffix(rest.ends_with('.') ? 1 : 0);
+        found.push_back(path + " has no effect" + std::string{rest});
+        return;
+      }
+    look_at_value(*x.type, given, path);
+  }
+
+  void look_at_keys(const json::object& document, const std::string& path) {
+    for (const auto& [key, why] : warning_parts::idle_keys)
+      if (const auto* x = object_at(document, path).if_contains(key);
+          x && *x != "disabled")
+        found.push_back(path + '[' + std::string{key}
+                        + "] has no effect: " + std::string{why});
+  }
+
+  void look_at_condition(std::string_view text, const std::string& path) {
+    bool is_mixed = false;
+    if (auto read = cesql::parse(text, &is_mixed); read && is_mixed)
+      found.push_back(path
+                      + " mixes AND, OR or XOR without brackets. Knative may "
+                        "group them differently; eventd goes from left to "
+                        "right: "
+                      + cesql::print(*read));
+  }
+
+  /// Takes one of Knative's filters, or a list of them.
+  void look_at_filters(const json::value& x, const std::string& path) {
+    size_t i = 0;
+    if (const auto* list = x.if_array())
+      for (const auto& item : *list)
+        look_at_filters(item, path + '[' + std::to_string(i++) + ']');
+    if (!x.is_object())
+      return;
+    for (const auto& [key, value] : x.get_object())
+      if (key == "all" || key == "any" || key == "not")
+        look_at_filters(value, path_to(path, key));
+      else if (key.ends_with("sql") && value.is_string())
+        look_at_condition(value.get_string(), path_to(path, key));
+  }
+
+  std::vector<std::string> found;
+};
+
+} // namespace
+
+std::vector<std::string> warnings_of(const resource_kind& kind,
+                                     const json::object& document) {
+  using warning_parts::bytes_max;
+  using warning_parts::count_max;
+  warning_finder finder;
+  auto& all = finder.found;
+  if (kind.warn)
+    all = kind.warn(document);
+  if (const auto* x = find_path(document, "spec.filters"))
+    finder.look_at_filters(*x, "spec.filters");
+  if (kind.read_subscription)
+    finder.look_at_condition(annotation_of(document, "eventd.dev/filter"),
+                             "metadata.annotations[eventd.dev/filter]");
+  finder.look_at_keys(document, "metadata.annotations");
+  finder.look_at_keys(document, "metadata.labels");
+  finder.look_at_fields(*kind.fields, document, "");
+  if (auto count = all.size(); count > count_max) {
+    all.resize(count_max);
+    all.push_back(std::to_string(count - count_max) + " more warnings");
+  }
+  for (auto& x : all)
+    if (x.size() > bytes_max)
+      x = readable(x.substr(0, bytes_max)) + "...";
+  return std::move(all);
+}
+
+bool says_nothing(const json::value& x) {
+  return x.is_null() || (x.is_object() && x.get_object().empty())
+         || (x.is_array() && x.get_array().empty())
+         || (x.is_string() && x.get_string().empty());
+}
+
+} // namespace eventd::actors
