@@ -164,6 +164,10 @@ result<bool> read_listen(const std::string& flag, const std::string& text,
 }
 
 result<void> check_listen(config& x) {
+  if (auto sinks = read_listen("sink-listen", x.sources.sink_listen,
+                               x.sources.sink_host, x.sources.sink_port);
+      !sinks)
+    return sinks.error();
   auto is_local = read_listen("listen", x.listen, x.host, x.port);
   auto ok = is_local ? check_access(x.access, *is_local, x.insecure)
                      : is_local.error();

@@ -4,13 +4,17 @@
 #include "runtime/config/source_config.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <cerrno>
+#include <cstdlib>
 #include <filesystem>
+#include <sstream>
 #include <system_error>
 #include <utility>
 
 #include <unistd.h>
 
+#include "actors/kind/workloads/workload_spec.hpp"
 #include "runtime/config/options.hpp"
 
 namespace eventd::runtime {
@@ -46,7 +50,86 @@ result<void> resolve_dirs(const char* flag, std::vector<std::string>& dirs) {
   return {};
 }
 
+bool is_executable_file(const std::string& path) {
+  std::error_code problem;
+  return std::filesystem::is_regular_file(path, problem)
+         && ::access(path.c_str(), X_OK) == 0;
+}
+
+result<void> find_container_runtime(std::string& name) {
+  constexpr const char* flag = "container-runtime";
+  if (name.empty() || (name.starts_with('/') && is_executable_file(name)))
+    return {};
+  if (name.starts_with('/'))
+    return bad_path(flag, name, "is not an executable file");
+  if (name != "podman" && name != "docker")
+    return bad_path(flag, name, "must be podman, docker or an absolute path");
+  const auto* path = std::getenv("PATH");
+  std::istringstream dirs{path ? path : "/usr/local/bin:/usr/bin"};
+  for (std::string dir; std::getline(dirs, dir, ':');)
+    if (dir.append("/").append(name).starts_with('/')
+        && is_executable_file(dir)) {
+      name = dir;
+      return {};
+    }
+  return bad_path(flag, name, "is not in $PATH: install it, or give its path");
+}
+
+result<void> check_image_prefixes(source_config& x) {
+  constexpr const char* flag = "allow-image";
+  constexpr std::string_view marks = "._-/:@";
+  for (auto& prefix : x.allowed_images) {
+    prefix.erase(0, prefix.find_first_not_of(' '));
+    auto is_plain = [&](char c) {
+      return std::isalnum(static_cast<unsigned char>(c)) != 0
+             || marks.find(c) != marks.npos;
+    };
+    if (prefix.empty() || marks.find(prefix.front()) != marks.npos
+        || !std::ranges::all_of(prefix, is_plain))
+      return bad_path(flag, prefix,
+                      "must be the beginning of an image's name, such as "
+                      "ghcr.io/acme/");
+  }
+  if (x.allowed_images.size() > source_dirs_max)
+    return bad_option(flag, "more than " + std::to_string(source_dirs_max)
+                              + " of them");
+  if (!x.allowed_images.empty() && x.container_runtime.empty())
+    return bad_option(flag, "needs --container-runtime");
+  return {};
+}
+
+result<void> check_service_domain(std::string& domain) {
+  // A Service's name and its namespace come first, each with up to 63 letters.
+  constexpr size_t domain_bytes_max = 125;
+  domain = ascii::lower(domain);
+  auto dotted = '.' + domain + '.';
+  auto has = [&](const char* x) { return dotted.find(x) != dotted.npos; };
+  if (domain.size() > domain_bytes_max || has("..") || has(".-") || has("-.")
+      || domain.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-")
+           != domain.npos)
+    return bad_path("domain", domain,
+                    "must be a DNS name of at most 125 characters, such as "
+                    "example.com");
+  return {};
+}
+
 } // namespace
+
+actors::workload_policy policy_of(const source_config& x) {
+  actors::workload_policy made;
+  made.program_dirs = x.program_dirs;
+  for (const auto& dir : x.given_program_dirs) {
+    auto plain = std::filesystem::path{dir + '/'}.lexically_normal().string();
+    if (plain.size() > 1)
+      plain.pop_back();
+    if (std::ranges::count(made.program_dirs, plain) == 0)
+      made.program_dirs.push_back(std::move(plain));
+  }
+  made.runs_images = !x.container_runtime.empty();
+  made.images = x.allowed_images;
+  made.domain = x.domain;
+  return made;
+}
 
 void add_source_options(CLI::App& app, source_config& x) {
   add_list_setting(app, "--program-dir", x.program_dirs,
@@ -57,9 +140,28 @@ void add_source_options(CLI::App& app, source_config& x) {
                    "repeated, or be a list with commas");
   add_setting(app, "--kubeconfig", x.kubeconfig,
               "File that says how sources reach the Kubernetes API");
+  add_setting(app, "--container-runtime", x.container_runtime,
+              "Runs the images of workloads: podman, docker, or the path of "
+              "one of them");
+  add_list_setting(app, "--allow-image", x.allowed_images,
+                   "Workloads may run images whose names begin with this; may "
+                   "be repeated, or be a list with commas");
+  add_setting(app, "--domain", x.domain,
+              "A Service answers to the host NAME.NAMESPACE.DOMAIN");
+  add_setting(app, "--sink-listen", x.sink_listen,
+              "ADDRESS:PORT at which containers reach their sinks");
 }
 
 result<void> check_source_config(source_config& x) {
+  x.given_program_dirs = x.program_dirs;
+  for (auto& dir : x.given_program_dirs)
+    dir.erase(0, dir.find_first_not_of(' '));
+  if (auto done = find_container_runtime(x.container_runtime); !done)
+    return done;
+  if (auto done = check_image_prefixes(x); !done)
+    return done;
+  if (auto done = check_service_domain(x.domain); !done)
+    return done;
   if (auto done = resolve_dirs("program-dir", x.program_dirs); !done)
     return done;
   if (auto done = resolve_dirs("file-dir", x.file_dirs); !done)

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,10 @@
 
 namespace CLI {
 class App;
+}
+
+namespace eventd::actors {
+struct workload_policy;
 }
 
 namespace eventd::runtime {
@@ -31,14 +36,29 @@ struct source_config {
   /// be a symbolic link, which Kubernetes changes when it renews a mounted
   /// file.
   std::string kubeconfig;
+
+  /// The `program_dirs` as the operator has written them.
+  std::vector<std::string> given_program_dirs;
+  /// The absolute path of podman or docker. If empty, no image runs.
+  std::string container_runtime;
+  std::vector<std::string> allowed_images; ///< How their names may begin.
+  std::string domain = "example.com";      ///< The end of each Service's host.
+  /// Where containers reach their sinks, and its two parts.
+  std::string sink_listen = "0.0.0.0:0";
+  std::string sink_host = "0.0.0.0";
+  uint16_t sink_port = 0;
 };
 
-/// Adds `--program-dir`, `--file-dir` and `--kubeconfig`, which write into `x`.
+/// What workloads may run. The caller includes workload_spec.hpp.
+actors::workload_policy policy_of(const source_config& x);
+
+/// Adds the options for sources and workloads, which write into `x`.
 /// @pre `x` outlives `app`
 void add_source_options(CLI::App& app, source_config& x);
 
 /// Checks the values of the options, and resolves symbolic links in the
-/// directories. Blocks while it asks the file system.
+/// directories. Looks for the container runtime in `$PATH`. Blocks while it
+/// asks the file system.
 /// @errors `ec::invalid_config`, naming the flag
 result<void> check_source_config(source_config& x);
 
