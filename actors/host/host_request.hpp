@@ -72,8 +72,9 @@ struct pull_inbox {
 };
 
 /// A lane has at most one stream or program. Opening another ends the first.
-using host_request = std::variant<http_call, next_piece, await_change,
-                                  read_file, run_program, pull_inbox>;
+using host_request
+  = std::variant<http_call, next_piece, await_change, read_file, run_program,
+                 pull_inbox, end_program>;
 using host_answer = std::variant<http_reply, folder_listing, file_piece,
                                  program_news, inbox_page>;
 

@@ -13,18 +13,61 @@
 /// The requests with which a source asks HOST to run programs.
 namespace eventd::actors {
 
-/// Starts a program, without a shell. HOST answers with `program_news` when the
-/// program has run for a second, or has ended. `next_piece` waits for more, and
-/// gets empty news after its timeout. The program ends with its lane. If the
-/// lane had another program, the new one starts once that has ended.
+/// A file that an instance finds when it starts.
+struct program_file {
+  /// Absolute, as a container sees it. A program finds it below a directory of
+  /// its own instead.
+  std::string path;
+  std::string content;
+
+  friend bool operator==(const program_file&, const program_file&) = default;
+};
+
+/// Starts a program or a container, without a shell. HOST answers with
+/// `program_news` as soon as it runs, and `next_piece` waits for more, or gets
+/// empty news after its timeout. It ends with its lane. If the lane had another
+/// one, the new one starts once that has ended.
+///
+/// If it cannot be started, the `field` of the failure is Kubernetes' reason:
+/// ErrImagePull, CreateContainerError, RunContainerError or Unschedulable.
 struct run_program {
-  std::vector<std::string> command; ///< An absolute path, and arguments.
-  /// Each is "NAME=value". HOST adds only `mark_variable` and HOME, which is
-  /// the real path of the working directory.
+  /// An absolute path, and arguments. For an image it replaces the entry point,
+  /// and may be empty.
+  std::vector<std::string> command;
+  /// Each is "NAME=value". HOST adds PORT if there is a `port`. For a program
+  /// it also adds `mark_variable`, and HOME, which is the real path of the
+  /// working directory.
   std::vector<std::string> environment;
-  /// The working directory. If empty, the directory that holds the program.
+  /// The working directory. If empty, the directory that holds the program, or
+  /// that of the image.
   std::string folder;
   uint64_t memory_bytes_max = 0; ///< If 0, the configured default applies.
+
+  std::string image = {};                  ///< If empty, it is a program.
+  std::string pull_policy = {};            ///< `imagePullPolicy`
+  std::vector<std::string> arguments = {}; ///< They follow the command.
+  std::string user = {}; ///< "1000" or "1000:1000"; only for an image.
+  /// The port on which a container may listen; 0: none. HOST gives a program a
+  /// free one instead, and replaces $(PORT) in its command.
+  uint16_t port = 0;
+  /// If set, it listens only once a GET of this path succeeds.
+  std::string probe_path = {};
+  std::vector<program_file> files = {};
+  /// Variables whose value is the path of one of the `files`, or of a directory
+  /// of them. For a program, HOST changes them to where the files are.
+  std::vector<std::string> path_variables = {};
+  /// Variables that WORKLOAD sets to the name of the Pod.
+  std::vector<std::string> name_variables = {};
+  int64_t grace_ms = 5'000; ///< The time between SIGTERM and SIGKILL.
+
+  friend bool operator==(const run_program&, const run_program&) = default;
+};
+
+/// Sends SIGTERM to what the lane runs, and later SIGKILL. The lane may send
+/// this while it waits for other news: that request then gets empty news. HOST
+/// answers this one like `next_piece`. A start that is in progress is given up.
+struct end_program {
+  int64_t grace_ms = 5'000;
 };
 
 /// Each program gets a unique value in this variable. Child processes inherit
@@ -38,6 +81,10 @@ struct program_news {
   std::string output;
   /// Set when the program has ended: "exit code 1", "killed by signal 9".
   std::optional<std::string> end;
+  int32_t exit_code = 0;         ///< With `end`; 128 plus a signal.
+  bool is_out_of_memory = false; ///< With `end`: its limit has killed it.
+  /// Set once, as soon as it listens on its port: "127.0.0.1:41234".
+  std::string address = {};
 };
 
 inline constexpr size_t program_output_bytes_max = 8 * 1024;

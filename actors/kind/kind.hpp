@@ -23,6 +23,8 @@ class source_plan;
 struct source_context;
 // Defined in actors/kind/flows/flow.hpp.
 struct flow_part;
+// Defined in actors/kind/workloads/workload_spec.hpp.
+struct workload_spec;
 
 /// What runs the objects of a kind. Each role but `flow` has a runner.
 enum class kind_role : uint8_t {
@@ -32,6 +34,7 @@ enum class kind_role : uint8_t {
   source,       ///< SOURCE: an origin, a position, and a sink.
   group,        ///< GROUP: members with leases, and their work.
   flow,         ///< The Channels and Subscriptions that they own.
+  workload,     ///< WORKLOAD: instances of a program, and their requests.
 };
 
 /// One column of `kubectl get`, in the order in which it prints them.
@@ -84,6 +87,7 @@ inline constexpr uint32_t filters_protocol = 3;
 inline constexpr uint32_t flows_protocol = 3;
 inline constexpr uint32_t engines_protocol = 4;
 inline constexpr uint32_t quotas_protocol = 4;
+inline constexpr uint32_t workloads_protocol = 4;
 
 /// The `aliases` of the kinds that are also served as v1beta1.
 inline constexpr std::string_view v1beta1_alias[]{"v1beta1"};
@@ -146,6 +150,11 @@ struct resource_kind {
     = nullptr;
   /// Returns the objects that a flow consists of.
   std::vector<flow_part> (*read_flow)(const json::object& document) = nullptr;
+  /// Returns what its instances run. A source and a flow can have this, too.
+  /// @errors `ec::invalid_resource` if eventd does not start such an object.
+  ///   The failure's `field` is the reason, such as "TrafficSplit"
+  result<workload_spec> (*read_workload)(const json::object& document)
+    = nullptr;
   /// Returns the objects that its status depends on. If the kind has no role,
   /// the object is ready when they all exist.
   std::vector<reference> (*refers_to)(const json::object& document) = nullptr;

@@ -146,12 +146,15 @@ enum class call_target : uint8_t {
   store,
   controller, ///< Of the node itself, whatever it leads.
   group,      ///< `name` is "namespace/name".
+  workload,   ///< `name` is the key of its object.
 };
 
 /// The version of the protocol between nodes that a node must speak to be
 /// called so. docs/internals/actors.md says how a message gains a version.
 constexpr uint32_t version_for(call_target x) {
   switch (x) {
+  case call_target::workload:
+    return 4;
   case call_target::controller:
   case call_target::group:
     return 3;
@@ -330,6 +333,8 @@ struct delivery_request {
   // Never sent to another node either:
   delivery_secrets secrets = {};
   std::string signed_id = {}; ///< The same for all attempts of one event.
+  /// The target is an instance that this node has started, so it is allowed.
+  bool is_to_instance = false;
 };
 
 /// How the attempt ended.

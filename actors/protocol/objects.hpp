@@ -65,6 +65,8 @@ struct object_request {
   std::string version_wanted;
   /// The caller may adopt topics with the operator's credentials.
   bool is_by_administrator = false;
+  /// The caller may write ContainerSources here, and so may start programs.
+  bool may_run_programs = false;
 
   friend bool operator==(const object_request&, const object_request&)
     = default;

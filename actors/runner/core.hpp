@@ -23,10 +23,12 @@
 #include "actors/host/engine_driver.hpp"
 #include "actors/host/host_actor.hpp"
 #include "actors/kind/engines/topic.hpp"
+#include "actors/kind/workloads/workload_spec.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/node_interfaces.hpp"
 #include "actors/protocol/stats.hpp"
+#include "actors/protocol/workloads.hpp"
 #include "actors/runner/answer_counter.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/store/object_table.hpp"
@@ -49,6 +51,11 @@ struct source_outlets {
   std::string public_url;                     ///< `--public-url`; may be empty.
   kube_access cluster;                        ///< As configured.
   std::shared_ptr<const local_tokens> tokens; ///< Null: none are needed.
+  /// Returns a URL at which a program or container on this machine can post
+  /// events to `target`, in the name of a namespace, and do nothing else.
+  std::function<std::string(const std::string& namespace_name,
+                            const std::string& target, bool for_container)>
+    sink_url;
 };
 
 struct controller_wiring {
@@ -61,12 +68,16 @@ struct controller_wiring {
   forwarder_wiring forwarding;
   member_versions members;
   service_map services; ///< `--service`
+  workload_policy allowed;
+  std::shared_ptr<served_hosts> hosts = std::make_shared<served_hosts>();
   source_outlets outlets;
   std::shared_ptr<engine> engines; ///< Null in tests that need none.
   engine_flags engine_names;
   bool checks_callers = true;
-  std::function<int64_t()> wall_ms;             ///< Unit: ms since 1970.
-  std::function<std::string()> new_uid;         ///< A random UUID.
+  std::function<int64_t()> wall_ms;     ///< Unit: ms since 1970.
+  std::function<std::string()> new_uid; ///< A random UUID.
+  /// If it is empty, new objects get no defaults.
+  std::function<result<json::value>(std::string_view)> parse_yaml;
   std::function<void(const std::string&)> note; ///< A line for the log.
   std::function<void()> every_second;           ///< May be empty.
 };

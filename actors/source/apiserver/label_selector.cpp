@@ -5,7 +5,7 @@
 
 #include <utility>
 
-#include "actors/source/parsing.hpp"
+#include "actors/text/parsing.hpp"
 
 namespace eventd::actors {
 

@@ -13,7 +13,7 @@
 
 #include "actors/source/file/file_name.hpp"
 #include "actors/source/file/problem_list.hpp"
-#include "actors/source/parsing.hpp"
+#include "actors/text/parsing.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 

@@ -9,9 +9,9 @@
 #include "actors/source/github/registration.hpp"
 #include "actors/source/github/webhook.hpp"
 #include "actors/source/kinds.hpp"
-#include "actors/source/parsing.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/source/secret_value.hpp"
+#include "actors/text/parsing.hpp"
 
 namespace eventd::actors {
 

@@ -15,7 +15,7 @@
 
 #include "actors/source/github/event_attributes.hpp"
 #include "actors/source/origin_reply.hpp"
-#include "actors/source/parsing.hpp"
+#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 

@@ -8,8 +8,8 @@
 #include "actors/kind/engines/access.hpp"
 #include "actors/source/inbox/inbox_lane.hpp"
 #include "actors/source/kinds.hpp"
-#include "actors/source/parsing.hpp"
 #include "actors/source/secret_value.hpp"
+#include "actors/text/parsing.hpp"
 
 namespace eventd::actors {
 
@@ -211,6 +211,11 @@ plan_kafka_source(const json::object& document, const source_context& in) {
   return plan_inbox(std::move(*order));
 }
 
+std::vector<std::string> warn_of_kafka_source(const json::object& document) {
+  auto order = read_kafka_source(document);
+  return order ? order->warnings : std::vector<std::string>{};
+}
+
 } // namespace
 
 const resource_kind kafka_source_kind{
@@ -227,6 +232,7 @@ const resource_kind kafka_source_kind{
   .columns = shapes::source_columns,
   .role = kind_role::source,
   .admit = admit_after<read_kafka_source>,
+  .warn = warn_of_kafka_source,
   .read_source = plan_kafka_source,
 };
 

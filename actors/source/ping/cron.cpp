@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/source/parsing.hpp"
+#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 

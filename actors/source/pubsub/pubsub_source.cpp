@@ -9,10 +9,10 @@
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/source/kinds.hpp"
-#include "actors/source/parsing.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/source/pubsub/pull_lane.hpp"
 #include "actors/source/secret_value.hpp"
+#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::actors {

@@ -7,7 +7,7 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/source/parsing.hpp"
+#include "actors/text/parsing.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::actors {

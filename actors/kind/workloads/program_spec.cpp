@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/container/program_spec.hpp"
+#include "actors/kind/workloads/program_spec.hpp"
 
 #include <algorithm>
 #include <array>
@@ -9,7 +9,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/host/program_requests.hpp"
-#include "actors/source/parsing.hpp"
+#include "actors/text/parsing.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

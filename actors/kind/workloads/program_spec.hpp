@@ -25,6 +25,8 @@ struct program_variable {
 };
 
 struct program_spec {
+  std::string name;                 ///< Of the container; never empty.
+  std::string image;                ///< May be empty.
   std::vector<std::string> command; ///< Empty if only an image is given.
   std::vector<std::string> arguments;
   std::vector<program_variable> variables;

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/parsing.hpp"
+#include "actors/text/parsing.hpp"
 
 #include <optional>
 

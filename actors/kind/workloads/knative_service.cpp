@@ -4,8 +4,8 @@
 #include <array>
 
 #include "actors/kind/service_address.hpp"
-#include "actors/kind/serving/serving.hpp"
 #include "actors/kind/shapes.hpp"
+#include "actors/kind/workloads/workloads.hpp"
 
 namespace eventd::actors {
 
