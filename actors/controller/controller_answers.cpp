@@ -8,6 +8,7 @@
 
 #include "actors/controller/controller.hpp"
 #include "actors/controller/old_calls.hpp"
+#include "actors/controller/subscribers.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/registry/registry.hpp"
@@ -99,8 +100,12 @@ controller_state::change_for_other(const std::string& text) {
 caf::result<object_list> controller_state::find(const object_query& what) {
   auto promise = core.self->make_response_promise<object_list>();
   auto finish = [this, what, promise](auto figures) mutable {
-    promise.deliver(object_list{core.table.list(what), core.table.version(),
-                                std::move(figures)});
+    auto found = core.table.list(what);
+    if (figures && !what.name.empty())
+      for (auto& x : found)
+        x = with_subscribers(core, x);
+    promise.deliver(
+      object_list{std::move(found), core.table.version(), std::move(figures)});
   };
   auto go_on = [this, what, finish]() mutable {
     if (what.figures)

@@ -17,13 +17,14 @@
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/registry/registry.hpp"
+#include "actors/store/edit_defaults.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// Tells whoever has created a log what they would otherwise have to look up.
+/// Tells whoever has written a log what they would otherwise have to look up.
 void warn_of_engine(object_response& made) {
   auto document = parse_document(made.body);
   if (!document)
@@ -93,7 +94,12 @@ void reconciler::change(object_request request, answer then) {
   what->then = std::move(then);
   what->scope.emplace();
   what->plan = [this, x = what.get()](const stored_document& current) {
-    return plan(*x->kind, x->request, current, x->uid, core_.now());
+    default_source defaults{core_.table, core_.wiring.parse_yaml};
+    // An older leader would refuse a manifest that lacks what was filled in.
+    auto fills
+      = defaults.parse_yaml && core_.wiring.members.all_speak(engines_protocol);
+    return plan(*x->kind, x->request, current, x->uid, core_.now(),
+                fills ? &defaults : nullptr);
   };
   submit(std::move(what));
 }
@@ -276,6 +282,13 @@ result<void> reconciler::prepare_new(const resource_kind& kind,
 
 /// Refuses or removes the fields that an older member would lose.
 result<void> reconciler::fit_members(json::object& document) const {
+  if (refers_to_other_namespace(document))
+    return core_.wiring.members.all_speak(engines_protocol,
+                                          "references to other namespaces");
+  if (find_path(document, "spec.filter.sourceAndType")
+      || (string_at(document, "kind") == "Trigger"
+          && find_path(document, "spec.subscriber.dnsName")))
+    return core_.wiring.members.all_speak(engines_protocol, "Triggers of 2019");
   if (annotation_of(document, "eventd.dev/start").starts_with("group:")
       || !annotation_of(document, "eventd.dev/partitions").empty())
     return core_.wiring.members.all_speak(engines_protocol, "engines");
@@ -310,7 +323,10 @@ void reconciler::note_stored(step& what) const {
 void reconciler::close(const step_ptr& what, result<void> done) {
   if (done && !what->request.dry_run)
     note_stored(*what);
-  if (done && what->made.created && what->kind->read_log)
+  const auto& request = what->request;
+  auto is_written = !request.body.empty() && request.subresource.empty()
+                    && request.verb != object_verb::remove;
+  if (done && is_written && what->kind->read_log)
     warn_of_engine(what->made);
   if (done && what->kind == &resource_quota_kind
       && what->request.verb != object_verb::remove)

@@ -27,10 +27,20 @@ constexpr auto dialect_fields = std::to_array<field>({
   {"cesql", &schemas::text, "A condition in CloudEvents SQL."},
   {"sql", &schemas::text, "Another name for cesql."},
 });
+constexpr auto source_and_type_fields = std::to_array<field>({
+  {"source", &schemas::text, "The source. Any, or no value, matches all."},
+  {"type", &schemas::text, "The type. Any, or no value, matches all."},
+});
+constexpr schema source_and_type{.type = value_type::object,
+                                 .fields = source_and_type_fields,
+                                 .is_open = true};
 constexpr auto attribute_filter_fields = std::to_array<field>({
   {"attributes", &schemas::text_map,
    "The attributes that an event must have, with their values. An empty value "
    "matches any value."},
+  {"sourceAndType", &source_and_type,
+   "The form of 2019: the source and type that an event must have. It cannot "
+   "be set together with attributes."},
 });
 // The schema is open, so that a misspelt field reaches this file and is
 // refused. If it were dropped, the filter would let more events through.
@@ -116,6 +126,19 @@ std::string translate_map(strict_reader& in, std::string_view dialect) {
   return chain_of(parts, " AND ");
 }
 
+std::string translate_source_and_type(strict_reader members) {
+  std::vector<std::string> parts;
+  for (const auto* name : {"source", "type"}) {
+    auto wanted = members.string(name).value_or("");
+    if (wanted.size() > filter_bytes_max)
+      members.refuse(name, "is longer than a filter may be");
+    else if (!wanted.empty() && wanted != "Any")
+      parts.push_back(attribute_condition("exact", name, wanted));
+  }
+  members.done();
+  return chain_of(parts, " AND ");
+}
+
 std::string translate_filter(strict_reader in, bool is_required);
 
 std::string translate_list(strict_reader& in, std::string_view key,
@@ -149,9 +172,18 @@ std::string translate_dialect(strict_reader& in, std::string_view dialect,
 
 /// @param is_required true if an event must match this filter to match at all
 std::string translate_filter(strict_reader in, bool is_required) {
+  auto is_filled = [&](const field& x) {
+    const auto* given = in.any(x.name);
+    return given
+           && (x.name == "not"
+               || (*given != json::object{} && *given != json::array{}
+                   && *given != ""));
+  };
+  // As in Knative, an empty dialect beside a filled one does not count.
+  auto has_filled = std::ranges::any_of(dialect_fields, is_filled);
   std::string dialect;
   for (const auto& x : dialect_fields) {
-    if (!in.any(x.name))
+    if (!in.any(x.name) || (has_filled && !is_filled(x)))
       continue;
     if (!dialect.empty())
       in.refuse("multiple dialects found: " + dialect + " and "
@@ -183,6 +215,11 @@ result<event_filter> filter_of_spec(const json::object& spec) {
   strict_reader in{spec, "spec", problem};
   auto simple = in.object("filter");
   auto attributes = translate_map(simple, "attributes");
+  if (auto old = simple.object("sourceAndType"); old.present()) {
+    if (!attributes.empty())
+      simple.refuse("must have only one of attributes and sourceAndType");
+    attributes = translate_source_and_type(old);
+  }
   simple.done();
   auto list = translate_list(in, "filters", true);
   event_filter made;

@@ -16,15 +16,14 @@ inline constexpr auto reference_fields = std::to_array<field>({
   {"kind", &schemas::text, "Kind of the object, such as Service.", 1, true},
   {"name", &schemas::text, "Name of the object.", 3, true},
   {"namespace", &schemas::text,
-   "Namespace of the object. It defaults to that of the referring object, and "
-   "cannot be another one.",
+   "Namespace of the object. It defaults to that of the referring object. Only "
+   "a destination and the config of a Broker can name another one.",
    2},
 });
 inline constexpr schema reference{value_type::object, reference_fields};
 
 inline constexpr auto destination_fields = std::to_array<field>({
-  {"ref", &reference,
-   "An object in the same namespace that receives the events."},
+  {"ref", &reference, "An object that receives the events."},
   {"uri", &schemas::uri,
    "An absolute URL. If ref is also set, a relative one, which is resolved "
    "against the address of that object."},
@@ -106,6 +105,9 @@ inline constexpr auto addressable_fields = std::to_array<field>({
   {"conditions", &conditions, "Whether the object is ready, and if not, why."},
   dead_letter_uri,
   applied_generation,
+  {"subscribers", &schemas::any,
+   "Whether each Subscription of a channel is ready. It is shown only if you "
+   "ask for the channel by name, and has at most 100 entries."},
   {"eventd", &schemas::open_object,
    "The state of the log: offsets, size and counters."},
 });

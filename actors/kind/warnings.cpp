@@ -117,12 +117,9 @@ struct warning_finder {
 
 std::vector<std::string> warnings_of(const resource_kind& kind,
                                      const json::object& document) {
-  using warning_parts::bytes_max;
-  using warning_parts::count_max;
   warning_finder finder;
-  auto& all = finder.found;
   if (kind.warn)
-    all = kind.warn(document);
+    finder.found = kind.warn(document);
   if (const auto* x = find_path(document, "spec.filters"))
     finder.look_at_filters(*x, "spec.filters");
   if (kind.read_subscription)
@@ -131,6 +128,12 @@ std::vector<std::string> warnings_of(const resource_kind& kind,
   finder.look_at_keys(document, "metadata.annotations");
   finder.look_at_keys(document, "metadata.labels");
   finder.look_at_fields(*kind.fields, document, "");
+  return std::move(finder.found);
+}
+
+std::vector<std::string> bounded_warnings(std::vector<std::string> all) {
+  using warning_parts::bytes_max;
+  using warning_parts::count_max;
   if (auto count = all.size(); count > count_max) {
     all.resize(count_max);
     all.push_back(std::to_string(count - count_max) + " more warnings");
@@ -138,7 +141,7 @@ std::vector<std::string> warnings_of(const resource_kind& kind,
   for (auto& x : all)
     if (x.size() > bytes_max)
       x = readable(x.substr(0, bytes_max)) + "...";
-  return std::move(all);
+  return all;
 }
 
 bool says_nothing(const json::value& x) {

@@ -18,10 +18,11 @@ namespace eventd::actors {
 ///   begins with "Stored, but has no effect" or "Accepted, but has no effect";
 /// - annotations and labels that only Knative's own controllers read;
 /// - filters that mix AND and OR without brackets.
-///
-/// Each becomes a header, so their number and their length are bounded.
 std::vector<std::string> warnings_of(const resource_kind& kind,
                                      const json::object& document);
+
+/// Each warning becomes a header, so this bounds their number and length.
+std::vector<std::string> bounded_warnings(std::vector<std::string> all);
 
 /// Whether the value is null, or an empty object, list or text.
 bool says_nothing(const json::value& x);

@@ -9,9 +9,11 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/kind/core/core.hpp"
 #include "actors/kind/warnings.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/registry/registry.hpp"
+#include "actors/store/edit_defaults.hpp"
 #include "actors/store/edit_document.hpp"
 #include "actors/store/edit_managers.hpp"
 #include "actors/store/edit_wanted.hpp"
@@ -157,6 +159,24 @@ result<void> check_state(const resource_kind& kind,
   return {};
 }
 
+/// Returns the fields that a new object has got as defaults.
+json::object add_defaults(const resource_kind& kind, wanted_object& wanted,
+                          const json::object* old, const default_source* from,
+                          std::vector<std::string>& warnings) {
+  json::object filled;
+  if (old)
+    keep_defaults(kind, wanted.document, *old);
+  else if (from)
+    filled = fill_defaults(kind, wanted.document, *from, warnings);
+  std::optional<failure> problem; // Admission finds it, too.
+  auto meta = strict_reader{wanted.document, "", problem}.object("metadata");
+  wanted.meta.labels = meta.strings("labels");
+  wanted.meta.annotations = meta.strings("annotations");
+  if (from && &kind == &config_map_kind)
+    warnings = check_defaults(wanted.document, *from);
+  return filled;
+}
+
 } // namespace
 
 result<object_request> prepare(const resource_kind& kind,
@@ -181,7 +201,7 @@ result<object_request> prepare(const resource_kind& kind,
 
 result<edit> plan(const resource_kind& kind, const object_request& request,
                   const stored_document& current, std::string_view uid,
-                  int64_t now_ms) {
+                  int64_t now_ms, const default_source* defaults) {
   const auto* old = current.document;
   if (request.verb == object_verb::remove) {
     if (!old)
@@ -202,17 +222,22 @@ result<edit> plan(const resource_kind& kind, const object_request& request,
     if (auto ok = check_finalizers(wanted->meta, *old); !ok)
       return ok.error();
   }
+  std::vector<std::string> warnings;
+  auto filled = add_defaults(kind, *wanted, old, defaults, warnings);
   auto made = object_after(kind, request, *wanted, old, uid, now_ms);
   if (!made)
     return made.error();
-  note_managers(kind, request, old, wanted->document, *made, now_ms);
+  note_managers(kind, request, old, wanted->document, *made, now_ms, filled);
   if (auto ok = check_extent(*made); !ok)
     return ok.error();
   auto done = settled(old, std::move(*made));
   done.warnings = std::move(wanted->warnings);
-  if (request.subresource.empty() && !is_deleting(done.document))
-    for (auto& x : warnings_of(kind, done.document))
-      done.warnings.push_back(std::move(x));
+  if (!request.subresource.empty() || is_deleting(done.document))
+    return done;
+  for (auto& x : warnings_of(kind, done.document))
+    warnings.push_back(std::move(x));
+  for (auto& x : bounded_warnings(std::move(warnings)))
+    done.warnings.push_back(std::move(x));
   return done;
 }
 

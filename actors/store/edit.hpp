@@ -45,6 +45,9 @@ struct edit {
   std::vector<std::string> warnings = {}; ///< For the user: one sentence each.
 };
 
+// Defined in actors/store/edit_defaults.hpp.
+struct default_source;
+
 /// Decides what happens to `current`. Applying the same manifest again changes
 /// nothing. `generation` counts the changes of the spec and of our annotations.
 ///
@@ -53,12 +56,13 @@ struct edit {
 /// manifests usually leave out: `eventd.dev/paused`, finalizers and owners.
 ///
 /// The caller handles `dry_run`, and the objects that this one owns.
+/// @param defaults null if a new object gets none
 /// @pre `request` comes from `prepare`
 /// @errors `ec::not_found`, `ec::already_exists`, `ec::conflict`,
 ///   `ec::invalid_resource`, `ec::immutable_field`
 result<edit> plan(const resource_kind& kind, const object_request& request,
                   const stored_document& current, std::string_view uid,
-                  int64_t now_ms);
+                  int64_t now_ms, const default_source* defaults = nullptr);
 
 /// Sets or clears `eventd.dev/paused`.
 /// @errors `ec::not_found`, `ec::conflict`: it is being deleted

@@ -179,7 +179,8 @@ result<json::object> apply_fields(const resource_kind& kind,
 
 void note_managers(const resource_kind& kind, const object_request& request,
                    const json::object* old, const json::object& given,
-                   json::object& made, int64_t now_ms) {
+                   json::object& made, int64_t now_ms,
+                   const json::object& filled) {
   if (is_apply(request)) {
     write(made, managers_in(&given));
     return;
@@ -189,7 +190,7 @@ void note_managers(const resource_kind& kind, const object_request& request,
     = old && !is_status ? managers_before(*old, given) : managers_in(old);
   if (old ? !all.empty() : !request.field_manager.empty()) {
     document_schema shape{*kind.fields};
-    auto before = old ? managed_part(*old, is_status) : json::object{};
+    auto before = managed_part(old ? *old : filled, is_status);
     all.update(manager_of(kind, request, now_ms),
                compare(shape.get(), before, managed_part(made, is_status)));
   }

@@ -32,8 +32,10 @@ result<json::object> apply_fields(const resource_kind& kind,
 /// Writes into `made` who manages its fields after the request.
 /// @param given the object that the client wants. It may have `managedFields`
 ///   of its own, as the result of `apply_fields` does.
+/// @param filled the defaults of a new object, which get no manager
 void note_managers(const resource_kind& kind, const object_request& request,
                    const json::object* old, const json::object& given,
-                   json::object& made, int64_t now_ms);
+                   json::object& made, int64_t now_ms,
+                   const json::object& filled);
 
 } // namespace eventd::actors

@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/kind/status.hpp"
 #include "actors/registry/registry.hpp"
@@ -267,9 +268,18 @@ const table_row* object_table::find_live(std::string_view key) const {
 
 const table_row* object_table::find_live(const reference& to) const {
   const auto* kind = kind_of_manifest(to.api_version, to.kind);
-  return kind ? find_live(
-           kind->key(kind->is_namespaced ? to.namespace_name : "", to.name))
-              : nullptr;
+  if (!kind)
+    return nullptr;
+  const auto* row = find_live(
+    kind->key(kind->is_namespaced ? to.namespace_name : "", to.name));
+  if (row || kind->role != kind_role::log || kind->group != channel_kind.group)
+    return row;
+  // Knative makes a channel of the same name from a Channel's template.
+  row = find_live(channel_kind.key(to.namespace_name, to.name));
+  auto channel = parse_document(row ? row->object->document() : "{}");
+  return channel && string_at(*channel, "spec.channelTemplate.kind") == to.kind
+           ? row
+           : nullptr;
 }
 
 const log_part* object_table::find_log(std::string_view namespace_name,

@@ -71,7 +71,8 @@ public:
   const table_row* find(std::string_view key) const;
   /// Like `find`, but returns null if the object is being deleted.
   const table_row* find_live(std::string_view key) const;
-  /// Returns the live object that a reference names, or null.
+  /// Returns the live object that a reference names, or null. A Channel also
+  /// stands for the kind of channel that its template names.
   const table_row* find_live(const reference& to) const;
 
   /// Returns the log of this name, or null. If several live objects share the

@@ -9,6 +9,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "runtime/api/definitions.hpp"
 #include "runtime/api/shown.hpp"
 #include "runtime/kube/object_answers.hpp"
 #include "runtime/kube/routes.hpp"
@@ -101,8 +102,8 @@ std::string begin_list(const api_request& request, const std::string& version,
 
 /// Writes a list in pieces. A short list gets a length, as older clients
 /// expect.
-task<> write_list(http_session& session, const read_options& options,
-                  actors::object_list found) {
+task<> write_list(http_session& session, const api_request& request,
+                  const read_options& options, actors::object_list found) {
   auto& all = found.objects;
   if (!options.after.empty())
     std::erase_if(all,
@@ -113,12 +114,13 @@ task<> write_list(http_session& session, const read_options& options,
   auto version = std::to_string(found.version);
   auto base = session.base_url();
   auto view = view_of(session, options, base);
+  view.kind = request.kind;
   view.figures = found.figures.get();
   std::string text;
   if (options.is_table)
     begin_table(text, view, {version, page.next, page.remaining});
   else
-    text = begin_list(session.request(), version, page);
+    text = begin_list(request, version, page);
   auto& out = session.begin(200);
   add_header(out, "Content-Type",
              options.is_table ? table_media_type : "application/json");
@@ -130,7 +132,7 @@ task<> write_list(http_session& session, const read_options& options,
       append_row(text, view, *x);
     } else {
       text += boost::json::serialize(
-        shown(*x, base, found.figures.get(), session.request().version));
+        shown(*x, base, found.figures.get(), request.version));
     }
     if (text.size() < piece_bytes)
       continue;
@@ -151,24 +153,35 @@ task<> write_list(http_session& session, const read_options& options,
     co_await session.end_stream();
 }
 
-task<> write_one(http_session& session, const read_options& options,
+task<> write_one(http_session& session, const api_request& request,
+                 const read_options& options,
                  const actors::object_list& found) {
   const auto& x = *found.objects.front();
   auto base = session.base_url();
   std::string text;
   if (options.is_table) {
     auto view = view_of(session, options, base);
+    view.kind = request.kind;
     view.figures = found.figures.get();
     begin_table(text, view, {std::to_string(x.version), {}, 0});
     append_row(text, view, x);
     end_table(text);
   } else {
     text = boost::json::serialize(
-      shown(x, base, found.figures.get(), session.request().version));
+      shown(x, base, found.figures.get(), request.version));
   }
   add_header(session.begin(200), "Content-Type",
              options.is_table ? table_media_type : "application/json");
   co_await session.finish(text);
+}
+
+task<> write_found(http_session& session, const api_request& request,
+                   const read_options& options, actors::object_list found) {
+  if (request.name.empty())
+    co_return co_await write_list(session, request, options, std::move(found));
+  if (found.objects.empty())
+    co_return co_await session.fail(no_such(request));
+  co_await write_one(session, request, options, found);
 }
 
 } // namespace
@@ -215,15 +228,38 @@ task<> answer_read(http_session& session) {
     co_return co_await session.fail(options.error());
   if (options->watch && session.request().name.empty())
     co_return co_await answer_watch(session, *options);
-  auto found = co_await session.bus().find_objects(
-    query_of(session.request(), *options));
+  auto query = query_of(session.request(), *options);
+  // It compares the object with the result of a dry run, which has no figures.
+  if (session.header("kubectl-command") == "kubectl diff")
+    query.figures = false;
+  auto found = co_await session.bus().find_objects(query);
   if (!found)
     co_return co_await session.fail(found.error());
-  if (session.request().name.empty())
-    co_return co_await write_list(session, *options, std::move(*found));
-  if (found->objects.empty())
-    co_return co_await session.fail(no_such(session.request()));
-  co_await write_one(session, *options, *found);
+  co_await write_found(session, session.request(), *options, std::move(*found));
+}
+
+task<> handle_definitions(http_session& session) {
+  api_request request;
+  request.kind = &definition_kind;
+  request.group = definition_kind.group;
+  request.version = definition_kind.version;
+  request.name = session.request().name;
+  request.query = session.request().query;
+  if (asks_to_watch(request.query)) {
+    failure why{
+      ec::method_not_allowed,
+      "CustomResourceDefinitions never change, so they cannot be watched"};
+    co_return co_await session.fail(why, 0, "Allow: GET\r\n");
+  }
+  auto options = read_options_of(request, session.header("accept"));
+  if (!options)
+    co_return co_await session.fail(options.error());
+  actors::object_list found;
+  found.version = 1;
+  for (const auto& x : definitions())
+    if (request.name.empty() || x->name() == request.name)
+      found.objects.push_back(x);
+  co_await write_found(session, request, *options, std::move(found));
 }
 
 } // namespace eventd::runtime

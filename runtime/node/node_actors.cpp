@@ -25,6 +25,7 @@
 #include "actors/supervisor/supervisor.hpp"
 #include "runtime/net/clock.hpp"
 #include "runtime/node/node.hpp"
+#include "runtime/text/yaml.hpp"
 
 namespace eventd::runtime {
 
@@ -44,6 +45,14 @@ void warn_of_clock(int64_t back_ms) {
     spdlog::warn("the machine's clock went back by {} s: new events have its "
                  "time, older ones keep theirs",
                  back_ms / 1'000);
+}
+
+/// Returns the first document of a text in YAML or JSON, or null.
+result<boost::json::value> first_document(std::string_view text) {
+  auto all = parse_manifests(text);
+  if (!all)
+    return all.error();
+  return all->empty() ? boost::json::value{} : std::move(all->front());
 }
 
 } // namespace
@@ -145,10 +154,10 @@ void node::spawn_services() {
   actors::directory_wiring directory;
   directory.forwarding = {map_, locals_, link_ ? link_.handle() : caf::actor{}};
   directory_ = system_->spawn(actors::directory, directory);
-  channel_sender_ = actors::spawn_channel_sender(
-    *system_, gateway_->sender_wiring(directory_));
-  group_proxy_
-    = actors::make_group_proxy(*system_, directory.forwarding, channel_sender_);
+  auto sending = gateway_->sender_wiring(directory_);
+  channel_sender_ = actors::spawn_channel_sender(*system_, sending);
+  group_proxy_ = actors::make_group_proxy(*system_, directory.forwarding,
+                                          channel_sender_, sending.check);
   make_engines();
   actors::supervisor_wiring wiring;
   wiring.engines = engines_;
@@ -222,6 +231,7 @@ void node::spawn_controller() {
   wiring.outlets.public_url = settings_.web.public_url;
   wiring.wall_ms = wall_ms;
   wiring.new_uid = new_uuid;
+  wiring.parse_yaml = first_document;
   wiring.note = [](const std::string& line) { spdlog::info("{}", line); };
   wiring.every_second = [link = link_, watch = clock_watch{}]() mutable {
     if (link)

@@ -31,6 +31,16 @@ constexpr auto columns = std::to_array<column>({
   age_column,
 });
 
+/// The settings of Knative's own programs. actors/store/edit_defaults.hpp reads
+/// the two that are not here.
+constexpr auto of_knative = std::to_array<std::string_view>(
+  {"config-autoscaler", "config-br-default-channel", "config-defaults",
+   "config-deployment", "config-domain", "config-features", "config-gc",
+   "config-imc-event-dispatcher", "config-kafka-features",
+   "config-kreference-mapping", "config-leader-election", "config-logging",
+   "config-network", "config-observability", "config-ping-defaults",
+   "config-sugar", "config-tracing"});
+
 } // namespace config_map_parts
 
 /// Whether the key is a valid file name, as Kubernetes requires.
@@ -41,6 +51,16 @@ bool is_entry_name(std::string_view x) {
                      || (c >= '0' && c <= '9') || c == '-' || c == '_'
                      || c == '.';
             });
+}
+
+std::vector<std::string> warn_of_config_map(const json::object& document) {
+  auto space = string_at(document, "metadata.namespace");
+  auto name = string_at(document, "metadata.name");
+  if ((space != "knative-eventing" && space != "knative-serving")
+      || std::ranges::count(config_map_parts::of_knative, name) == 0)
+    return {};
+  return {"this ConfigMap has no effect: eventd does not read "
+          + std::string{name}};
 }
 
 result<void> admit_config_map(const json::object& given,
@@ -95,6 +115,7 @@ const resource_kind config_map_kind{
   .fields = &config_map_parts::whole,
   .columns = config_map_parts::columns,
   .admit = admit_config_map,
+  .warn = warn_of_config_map,
 };
 
 } // namespace eventd::actors

@@ -23,6 +23,11 @@ constexpr auto spec_fields = std::to_array<field>({
    "defaults for its topic. Other classes ignore it. It cannot be changed."},
   {"delivery", &shapes::delivery,
    "The default delivery options for the Triggers of this Broker."},
+  {"channelTemplate", &schemas::open_object,
+   "Stored, but has no effect: the class says where the events are."},
+  {"channelTemplateSpec", &schemas::open_object,
+   "Stored, but has no effect: the class says where the events are."},
+  {"generation", &schemas::integer, "Not used.", 0, false, true},
 });
 constexpr schema spec{value_type::object, spec_fields};
 constexpr auto fields = shapes::spec_and_status(
@@ -66,7 +71,7 @@ const resource_kind broker_kind{
   .singular = "broker",
   .about = "Receives and stores events. Its Triggers select and deliver them.",
   .categories = shapes::eventing_categories,
-  .aliases = v1beta1_alias,
+  .aliases = broker_aliases,
   .names = name_form::label,
   .since = filters_protocol,
   .fields = &broker_parts::whole,
@@ -74,6 +79,7 @@ const resource_kind broker_kind{
   .role = kind_role::log,
   .has_own_names = true,
   .admit = admit_broker,
+  .warn = warn_of_backend,
   .read_log = read_channel,
   .condition_names = broker_parts::condition_names,
   .address = log_address,

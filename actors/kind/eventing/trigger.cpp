@@ -19,6 +19,15 @@ namespace {
 
 namespace trigger_parts {
 
+constexpr auto subscriber_fields = [] {
+  std::array<field, shapes::destination_fields.size() + 1> made{};
+  std::ranges::copy(shapes::destination_fields, made.begin());
+  made.back() = {"dnsName", &schemas::text,
+                 "The form of 2019: a host or a URL, instead of ref and uri."};
+  return made;
+}();
+constexpr schema subscriber{value_type::object, subscriber_fields};
+
 constexpr auto spec_fields = std::to_array<field>({
   {"broker", &schemas::text,
    "The name of the Broker whose events are delivered. If it is not set, the "
@@ -31,13 +40,14 @@ constexpr auto spec_fields = std::to_array<field>({
    "is set."},
   {"filters", &schemas::filter_list,
    "Selects events. An event is delivered if it matches all of these filters."},
-  {"subscriber", &shapes::destination,
+  {"subscriber", &subscriber,
    "Where the events are sent. The subscriber's replies go back into the "
    "Broker.",
    0, true},
   {"delivery", &shapes::delivery,
    "Retries, timeouts and the dead letter sink. If it is not set, the Broker's "
    "options apply."},
+  {"generation", &schemas::integer, "Not used.", 0, false, true},
 });
 constexpr schema spec{value_type::object, spec_fields};
 
@@ -123,7 +133,10 @@ result<subscription_manifest> read_trigger(const json::object& document) {
       ref.present()
       && read_reference(ref, ns).run_name() != made.channel.run_name())
     ref.refuse("must name the Broker '" + made.channel.name + "'");
-  made.subscriber = read_destination(spec.object("subscriber"), ns);
+  auto subscriber = spec.object("subscriber");
+  made.subscriber = subscriber.string("dnsName").value_or("").empty()
+                      ? read_destination(subscriber, ns)
+                      : read_old_subscriber(subscriber, ns);
   made.reply.emplace().ref = made.channel;
   made.delivery = read_delivery(spec.object("delivery"), ns);
   made.dependency
@@ -135,6 +148,13 @@ result<subscription_manifest> read_trigger(const json::object& document) {
   if (problem)
     return *problem;
   return made;
+}
+
+std::vector<std::string> warn_of_trigger(const json::object& document) {
+  if (array_at(document, "spec.filters").empty()
+      || object_at(document, "spec.filter.attributes").empty())
+    return {};
+  return {"spec.filter has no effect, because spec.filters is set"};
 }
 
 result<void> admit_trigger(const json::object& given,
@@ -155,7 +175,7 @@ const resource_kind trigger_kind{
   .singular = "trigger",
   .about = "Delivers the matching events of one Broker to one subscriber.",
   .categories = shapes::eventing_categories,
-  .aliases = v1beta1_alias,
+  .aliases = broker_aliases,
   .since = filters_protocol,
   .fields = &trigger_parts::whole,
   .columns = trigger_parts::columns,
@@ -163,6 +183,7 @@ const resource_kind trigger_kind{
   .has_own_names = true,
   .admit = admit_trigger,
   .complete = complete_trigger,
+  .warn = warn_of_trigger,
   .read_subscription = read_trigger,
   .condition_names = trigger_parts::condition_names,
 };

@@ -93,6 +93,8 @@ flow_part channel_part(const json::object& flow, std::string name,
                  options_of(flow, channel_options)};
   if (has_engine_template(flow))
     made.spec["channelTemplate"] = object_at(flow, "spec.channelTemplate");
+  else if (!string_at(flow, "spec.channelTemplate.kind").empty())
+    made.spec["channelTemplate"] = plain_template();
   return made;
 }
 

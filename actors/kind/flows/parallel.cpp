@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/kind/flows/flow.hpp"
+#include "actors/kind/messaging/channel.hpp"
 
 namespace eventd::actors {
 
@@ -133,6 +134,7 @@ const resource_kind parallel_kind{
   .role = kind_role::flow,
   .log_suffix = "-kn-parallel",
   .admit = admit_parallel,
+  .warn = warn_of_backend,
   .read_flow = read_parallel,
   .refers_to = flow_references,
   .address = flow_address,

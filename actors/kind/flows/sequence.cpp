@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/kind/flows/flow.hpp"
+#include "actors/kind/messaging/channel.hpp"
 
 namespace eventd::actors {
 
@@ -96,6 +97,7 @@ const resource_kind sequence_kind{
   .role = kind_role::flow,
   .log_suffix = "-kn-sequence-0",
   .admit = admit_sequence,
+  .warn = warn_of_backend,
   .read_flow = read_sequence,
   .refers_to = flow_references,
   .address = flow_address,

@@ -12,6 +12,7 @@
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/check.hpp"
 #include "actors/kind/shapes.hpp"
+#include "actors/kind/warnings.hpp"
 #include "actors/protocol/partition.hpp"
 #include "storage/model/ascii.hpp"
 
@@ -35,7 +36,8 @@ constexpr auto spec_fields = std::to_array<field>({
   {"channelTemplate", &channel_template,
    "Where the events are stored. A KafkaChannel or a NatsJetStreamChannel puts "
    "them in that engine, if it is configured. Otherwise eventd stores them "
-   "itself."},
+   "itself, on disk. The default is an InMemoryChannel, or what the ConfigMap "
+   "default-ch-webhook says."},
   {"delivery", &shapes::delivery,
    "The default delivery options for the Subscriptions of this Channel."},
   shapes::subscribers,
@@ -75,10 +77,10 @@ engine_kind preferred_engine(const json::object& document) {
   return engine_kind::none;
 }
 
-/// Returns a field of the spec; null if it is missing or an empty object.
+/// Returns a field of the spec; null if it is missing or changes nothing.
 json::value spec_field(const json::object& document, std::string_view key) {
   auto* x = find_path(document, "spec." + std::string{key});
-  if (!x || x->is_null() || (x->is_object() && x->get_object().empty()))
+  if (!x || x->is_null() || *x == json::object{} || *x == plain_template())
     return nullptr;
   return *x;
 }
@@ -173,6 +175,39 @@ result<void> admit_log(const json::object& given, const json::object* current) {
   return {};
 }
 
+json::object plain_template() {
+  return {{"apiVersion", "messaging.knative.dev/v1"},
+          {"kind", "InMemoryChannel"}};
+}
+
+std::vector<std::string> warn_of_backend(const json::object& document) {
+  std::vector<std::string> made;
+  auto is_own = preferred_engine(document) == engine_kind::none;
+  auto note = [&](const std::string& path) {
+    made.push_back(path + " has no effect: eventd stores the events itself");
+  };
+  const std::string class_key = "eventing.knative.dev/broker.class";
+  if (auto name = annotation_of(document, class_key);
+      is_own && !name.empty() && name != "MTChannelBasedBroker")
+    note("the class " + name);
+  if (is_own && !object_at(document, "spec.config").empty())
+    note("spec.config");
+  if (string_at(document, "kind") == "Broker")
+    return made;
+  if (auto name = string_at(document, "spec.channelTemplate.kind");
+      is_own && !name.empty() && name != "InMemoryChannel")
+    note("the template " + std::string{name});
+  const std::string path = "spec.channelTemplate.spec";
+  for (const auto& [key, x] : object_at(document, path))
+    if (is_own && key != "delivery" && !says_nothing(x))
+      note(path_to(path, key));
+  if (const auto* x = find_path(document, path + ".delivery");
+      x && !says_nothing(*x) && string_at(document, "kind") == "Channel"
+      && *x != spec_field(document, "delivery"))
+    made.push_back(path + ".delivery has no effect: only spec.delivery counts");
+  return made;
+}
+
 void drop_exported(json::object& given) {
   auto* spec = given.if_contains("spec");
   // An empty list stays. Otherwise, writing an object back would change it.
@@ -198,6 +233,7 @@ const resource_kind channel_kind{
   .role = kind_role::log,
   .admit = admit_channel,
   .complete = drop_exported,
+  .warn = warn_of_backend,
   .read_log = read_channel,
   .address = log_address,
 };

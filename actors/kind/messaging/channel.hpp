@@ -24,6 +24,14 @@ result<channel_manifest> read_engine_log(const json::object& document,
 /// been created, and its `Ready` condition says why.
 resolution log_address(const json::object& document, const service_map&);
 
+/// Returns the template that a Channel gets by default: an InMemoryChannel
+/// without options. It means the same as no template.
+json::object plain_template();
+
+/// Returns what has no effect in the `channelTemplate` of a Channel or a flow,
+/// or in the class and `config` of a Broker. Engines add their own warnings.
+std::vector<std::string> warn_of_backend(const json::object& document);
+
 /// Knative lists a channel's Subscriptions in its spec. This removes that list
 /// if the object was exported from a cluster, which is the case if it has a
 /// uid.

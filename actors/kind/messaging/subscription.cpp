@@ -180,7 +180,8 @@ result<subscription_manifest> read_subscription(const json::object& document) {
   made.channel = read_reference(spec.object("channel"), ns);
   if (auto subscriber = spec.object("subscriber"); subscriber.present())
     made.subscriber = read_destination(subscriber, ns);
-  if (auto reply = spec.object("reply"); reply.present())
+  if (auto reply = spec.object("reply");
+      !object_at(document, "spec.reply").empty())
     made.reply = read_destination(reply, ns);
   made.delivery = read_delivery(spec.object("delivery"), ns);
   read_options(document, problem, made);

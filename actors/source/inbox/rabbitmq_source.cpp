@@ -107,6 +107,11 @@ plan_rabbitmq_source(const json::object& document, const source_context& in) {
   return plan_inbox(std::move(*order));
 }
 
+std::vector<std::string> warn_of_rabbitmq_source(const json::object& document) {
+  auto order = read_rabbitmq_source(document);
+  return order ? order->warnings : std::vector<std::string>{};
+}
+
 } // namespace
 
 const resource_kind rabbitmq_source_kind{
@@ -122,6 +127,7 @@ const resource_kind rabbitmq_source_kind{
   .columns = shapes::source_columns,
   .role = kind_role::source,
   .admit = admit_after<read_rabbitmq_source>,
+  .warn = warn_of_rabbitmq_source,
   .read_source = plan_rabbitmq_source,
 };
 

@@ -102,7 +102,8 @@ constexpr auto admit_ping = admit_after<read_ping>;
 
 void complete_ping(json::object& given) {
   auto* spec = given.if_contains("spec");
-  if (spec && spec->is_object() && !find_path(given, "spec.schedule"))
+  const auto* schedule = find_path(given, "spec.schedule");
+  if (spec && spec->is_object() && (!schedule || *schedule == ""))
     spec->get_object()["schedule"] = ping_parts::default_schedule;
 }
 

@@ -161,7 +161,7 @@ TEST_CASE("a Subscription's wrong field is refused by its path",
           "uid": "1"})",
         "spec.channel.uid");
   check(channel, "spec.subscriber");
-  check(ok + R"(, "reply": {})", "spec.reply");
+  check(ok + R"(, "reply": {"uri": ""})", "spec.reply");
   check(ok + R"(, "filter": {})", "spec.filter");
   check(ok + R"(, "delivery": {"retries": 3})", "spec.delivery.retries");
   check(ok + R"(, "delivery": {"deadLetterSink": {"ref": {"kind": "K"}}})",
