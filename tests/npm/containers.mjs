@@ -1,0 +1,86 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+//
+// Images for tests. They are made from Debian's busybox-static, so no test
+// needs a registry.
+
+import { execFileSync, spawnSync } from 'node:child_process';
+import {
+  chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+/** The value of `--allow-image` that allows these images. */
+export const imagePrefix = 'localhost/eventd-test/';
+
+const busybox = '/bin/busybox';
+const images = new Set();
+let verdict;
+
+function podman(...words) {
+  const ran = spawnSync('podman', words, { encoding: 'utf8', timeout: 60_000 });
+  if (ran.status !== 0) {
+    throw new Error(`podman ${words[0]}: ${ran.error?.message ?? ran.stderr.trim().split('\n').at(-1)}`);
+  }
+}
+
+/**
+ * Imports an image with busybox (sh, httpd, nc, wget, ...), and returns its
+ * name. `script` is the text of a shell script, which becomes the entry point
+ * `/app`. Without it, the image runs `sh` unless a manifest has a command.
+ */
+export function makeImage(name, { script } = {}) {
+  const work = mkdtempSync(join(tmpdir(), 'eventd-image-'));
+  try {
+    const root = join(work, 'root');
+    for (const dir of ['bin', 'etc', 'tmp']) mkdirSync(join(root, dir), { recursive: true });
+    chmodSync(join(root, 'tmp'), 0o1777);
+    copyFileSync(busybox, join(root, 'bin/busybox'));
+    for (const tool of execFileSync(busybox, ['--list'], { encoding: 'utf8' }).trim().split('\n')) {
+      if (tool !== 'busybox') symlinkSync('busybox', join(root, 'bin', tool));
+    }
+    if (script !== undefined) {
+      const text = script.startsWith('#!') ? script : `#!/bin/sh\n${script}\n`;
+      writeFileSync(join(root, 'app'), text, { mode: 0o755 });
+    }
+    const archive = join(work, 'image.tar');
+    execFileSync('tar', ['-C', root, '-cf', archive, '.']);
+    // Test files run side by side, and each removes its own images.
+    const image = `${imagePrefix}${name}:${process.pid}`;
+    const start = script === undefined ? 'CMD ["/bin/sh"]' : 'ENTRYPOINT ["/app"]';
+    podman('import', '--quiet', '--change', 'ENV PATH=/bin', '--change', start, archive, image);
+    images.add(image);
+    return image;
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+/** Removes the images that this process has made, and their containers. */
+export function removeImages() {
+  if (images.size > 0) podman('rmi', '--force', ...images);
+  images.clear();
+}
+
+/**
+ * Returns true, or the reason why containers cannot run on this machine:
+ * `{ skip: canRunContainers() !== true && canRunContainers() }`.
+ */
+export function canRunContainers() {
+  if (verdict !== undefined) return verdict;
+  try {
+    const image = makeImage('probe');
+    images.delete(image);
+    try {
+      podman('run', '--rm', '--network=slirp4netns', '--ulimit=nofile=1024:1024',
+        '--ulimit=nproc=1024:1024', '--memory=64m', image, 'true');
+    } finally {
+      podman('rmi', '--force', image);
+    }
+    verdict = true;
+  } catch (error) {
+    verdict = `containers cannot run here: ${error.message}`;
+  }
+  return verdict;
+}
