@@ -62,6 +62,8 @@ public:
     set_exit_handler([this](caf::exit_msg& x) {
       while (!open_.empty())
         finish(open_.begin(), stopping());
+      for (auto& [id, asked] : std::exchange(undecided_, {}))
+        answer(asked.promise, stopping());
       routes_.clear();
       quit(x.reason);
     });
@@ -72,6 +74,8 @@ public:
       [this](uint64_t id, const caf::message& answer) {
         if (auto x = open_.find(id); x != open_.end())
           on_answer(x, answer);
+        else if (auto asked = undecided_.extract(id))
+          decide(asked.mapped(), answer);
       },
       [this](atom::route, const std::string& key, const channel_actor& x) {
         routes_[key] = x;
@@ -110,6 +114,12 @@ private:
     bool asks_directory = false;
   };
 
+  /// A delivery that waits to hear whether its Broker is in this cluster.
+  struct undecided {
+    caf::response_promise promise;
+    delivery_request request;
+  };
+
   using attempt_ref = std::map<uint64_t, attempt>::iterator;
 
   static failure stopping() {
@@ -138,7 +148,7 @@ private:
   result<void> admit(const delivery_request& x, const target& to) const {
     if (is_stopped_)
       return stopping();
-    if (open_.size() >= limits::deliveries_max)
+    if (open_.size() + undecided_.size() >= limits::deliveries_max)
       return failure{ec::overloaded, "too many deliveries are in progress"};
     if (x.event.size() != 1)
       return failure{ec::internal, "a delivery holds exactly one event"};
@@ -160,7 +170,8 @@ private:
                                                      const target& to) const {
     if (auto ok = admit(x, to); !ok)
       return result<delivery_outcome>{ok.error()};
-    const auto& [key, path] = *to.channel;
+    const auto& key = to.channel->key;
+    const auto& path = to.channel->path;
     if (path != "/" && !path.starts_with("/?"))
       return refused_by_channel(
         {ec::not_found, "a channel takes events at / only, not at " + path});
@@ -184,6 +195,32 @@ private:
       promise.delegate(http_, atom::deliver_v, std::move(x));
       return;
     }
+    if (!to.channel->may_be_elsewhere || routes_.contains(to.channel->key))
+      return begin_here(x, promise, to);
+    if (auto ok = admit(x, to); !ok)
+      return answer(promise, ok.error());
+    undecided_[++last_id_] = {std::move(promise), std::move(x)};
+    caf::actor_cast<caf::abstract_actor*>(wiring_.directory)
+      ->eq_impl(caf::make_message_id(last_id_), ctrl(), context(),
+                atom::lookup_v, to.channel->key);
+  }
+
+  void decide(undecided& x, const caf::message& found) {
+    if (is_stopped_ || !found.match_elements<caf::error>()
+        || from_caf(found.get_as<caf::error>(0)) != ec::not_found)
+      return begin_here(x.request, x.promise, target_of(x.request.target));
+    // The check of the own namespace fails only while the node does not know
+    // its channels. The Broker may then be among them.
+    const auto& own = x.request.namespace_name;
+    if (auto ok
+        = wiring_.check ? wiring_.check(own, own + "/any") : result<void>{};
+        !ok)
+      return answer(x.promise, ok.error());
+    x.promise.delegate(http_, atom::deliver_v, std::move(x.request));
+  }
+
+  void begin_here(delivery_request& x, caf::response_promise& promise,
+                  target& to) {
     if (auto refusal = refusal_of(x, to))
       return answer(promise, std::move(*refusal));
     auto event = event_to_store(x, to.channel->key);
@@ -287,6 +324,7 @@ private:
   std::unordered_map<std::string, channel_actor> routes_; ///< By key.
   std::unordered_map<std::string, target> targets_;       ///< By URL.
   std::map<uint64_t, attempt> open_;                      ///< By id.
+  std::map<uint64_t, undecided> undecided_;               ///< By id.
   std::vector<uint64_t> waiting_; ///< Attempts that found no leader.
   caf::response_promise stopped_;
   size_t bytes_ = 0;

@@ -32,7 +32,7 @@ struct channel_sender_wiring {
   dispatcher_actor http;
   std::vector<std::string> own_urls = {}; ///< As in `channel_target_of`.
   /// Says whether a namespace may deliver to the channel with this key. It must
-  /// not block, and is not called after `stop`. If it is empty, all may.
+  /// not block. Any thread may call it. If it is empty, all may.
   std::function<result<void>(std::string_view, std::string_view)> check = {};
 };
 

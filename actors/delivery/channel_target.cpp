@@ -13,6 +13,7 @@
 #include "actors/object/metadata.hpp"
 #include "actors/registry/registry.hpp"
 #include "storage/model/ascii.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
@@ -55,7 +56,26 @@ std::string channel_url_of_path(std::string_view path) {
   return {};
 }
 
+/// Reads "/namespace/name", the path of a Broker at Knative's ingress.
+std::optional<channel_target> broker_at_ingress(std::string_view path) {
+  remove_end(path, "/");
+  take_word(path, '/');
+  auto space = take_word(path, '/');
+  if (!is_label(space) || !is_label(path))
+    return std::nullopt;
+  return channel_target{std::string{space} + "/brokers/" + std::string{path},
+                        "/", true};
+}
+
 } // namespace
+
+bool is_broker_ingress(std::string_view host) {
+  host = host.substr(0, host.find(':'));
+  if (!remove_end(host, ".svc.cluster.local"))
+    remove_end(host, ".svc");
+  return remove_end(host, "broker-ingress.knative-eventing")
+         && (host.empty() || ascii::iequals(host, "kafka-"));
+}
 
 std::optional<std::string> channel_of_host(std::string_view host) {
   constexpr std::string_view domain = ".svc.cluster.local";
@@ -97,6 +117,8 @@ channel_target_of(std::string_view url, std::span<const std::string> own_urls) {
       || (!parsed->port().empty() && parsed->port_number() == 0))
     return std::nullopt;
   std::string host = parsed->host_address();
+  if (is_broker_ingress(host))
+    return broker_at_ingress(parsed->encoded_path());
   auto key = channel_of_host(host);
   if (!key || !is_host_name(host))
     return std::nullopt;
@@ -111,7 +133,8 @@ bool may_be_channel(std::string_view url,
       return true;
   auto host = url.substr(std::min(url.find("://") + 3, url.size()));
   host = host.substr(0, std::min(host.find('/'), host.find('?')));
-  return host.find('%') != host.npos || channel_of_host(host).has_value();
+  return host.find('%') != host.npos || channel_of_host(host).has_value()
+         || is_broker_ingress(host);
 }
 
 failure no_such_channel(const std::string& key) {

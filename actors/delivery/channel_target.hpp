@@ -19,9 +19,16 @@ namespace eventd::actors {
 /// returns "prod/brokers/orders"; see `log_hosts`. The host may have a port.
 std::optional<std::string> channel_of_host(std::string_view host);
 
+/// Whether Knative's Brokers take events at this host, which may have a port:
+/// `broker-ingress.knative-eventing.svc.cluster.local`, or a shorter form.
+bool is_broker_ingress(std::string_view host);
+
 struct channel_target {
   std::string key;  ///< As `channel_of_host` returns it.
   std::string path; ///< With its query. A channel takes events only at "/".
+  /// The URL is that of Knative's broker ingress. It means a server elsewhere
+  /// if this cluster has no such Broker.
+  bool may_be_elsewhere = false;
 };
 
 /// Returns the channel that a URL names, either by its host or because somebody

@@ -17,9 +17,9 @@ namespace {
 class group_proxy final : public caf::monitorable_actor {
 public:
   group_proxy(caf::actor_config& config, forwarder_wiring wiring,
-              dispatcher_actor others)
+              dispatcher_actor others, group_check check)
     : caf::monitorable_actor(config), wiring_(std::move(wiring)),
-      others_(caf::actor_cast<caf::actor>(others)) {}
+      others_(caf::actor_cast<caf::actor>(others)), check_(std::move(check)) {}
 
   const char* name() const override { return "eventd.group_proxy"; }
 
@@ -29,9 +29,13 @@ public:
     const auto& content = what->content();
     call_address to;
     if (content.match_elements<atom::deliver, delivery_request>()) {
-      auto target = group_target_of(content.get_as<delivery_request>(1).target);
+      const auto& x = content.get_as<delivery_request>(1);
+      auto target = group_target_of(x.target);
       if (!target)
         return others_->enqueue(std::move(what), host);
+      if (check_ && !target->is_in(x.namespace_name))
+        if (auto ok = check_(x.namespace_name, x.target); !ok)
+          return refuse(*what, ok.error(), host);
       to.name = target->group;
     } else if (content.match_elements<atom::call, group_request>()) {
       const auto& x = content.get_as<group_request>(1);
@@ -44,6 +48,23 @@ public:
   }
 
 private:
+  void answer(const caf::mailbox_element& what, caf::message x,
+              caf::execution_unit* host) {
+    if (what.sender && what.mid.is_request())
+      what.sender->enqueue(ctrl(), what.mid.response_id(), std::move(x), host);
+  }
+
+  /// A missing right looks like a server that is away, as it does for a
+  /// channel.
+  void refuse(const caf::mailbox_element& what, const failure& why,
+              caf::execution_unit* host) {
+    if (why != ec::forbidden)
+      return answer(what, caf::make_message(to_caf(why)), host);
+    delivery_outcome unsent;
+    unsent.error = why.detail + "; so there is no answer";
+    answer(what, caf::make_message(std::move(unsent)), host);
+  }
+
   void pass_on(call_address to, caf::mailbox_element_ptr what,
                caf::execution_unit* host) {
     to.kind = call_target::group;
@@ -56,28 +77,28 @@ private:
       wiring_.link->enqueue(what->sender, what->mid, std::move(message), host);
     } else if (auto group = is_here ? wiring_.locals->find(to) : nullptr) {
       group->enqueue(std::move(what), host);
-    } else if (what->sender && what->mid.is_request()) {
+    } else {
       failure why{ec::not_leader,
                   "the group " + to.name
                     + " has had no member yet, or is moving to another node"};
-      what->sender->enqueue(ctrl(), what->mid.response_id(),
-                            caf::make_message(to_caf(why)), host);
+      answer(*what, caf::make_message(to_caf(why)), host);
     }
   }
 
   const forwarder_wiring wiring_;
   const caf::actor others_;
+  const group_check check_;
 };
 
 } // namespace
 
 group_actor make_group_proxy(caf::actor_system& system, forwarder_wiring wiring,
-                             dispatcher_actor others) {
+                             dispatcher_actor others, group_check check) {
   caf::actor_config config;
   return caf::actor_cast<group_actor>(
     caf::make_actor<group_proxy, caf::strong_actor_ptr>(
       system.next_actor_id(), system.node(), &system, config, std::move(wiring),
-      std::move(others)));
+      std::move(others), std::move(check)));
 }
 
 } // namespace eventd::actors

@@ -10,6 +10,11 @@
 
 namespace eventd::actors {
 
+/// Says whether a namespace may deliver to the group at this URI. Any thread
+/// may call it, and it must not block. If it is empty, all may.
+using group_check
+  = std::function<result<void>(std::string_view, std::string_view)>;
+
 /// Makes the GROUP PROXY of a node, which represents all groups. It passes each
 /// message to the GROUP that it names, here or on another node, and a delivery
 /// to any other target to `others`. So a SUBSCRIPTION need not know what its
@@ -17,6 +22,6 @@ namespace eventd::actors {
 ///
 /// It has no mailbox, and works on the thread of the sender. Threads: any.
 group_actor make_group_proxy(caf::actor_system& system, forwarder_wiring wiring,
-                             dispatcher_actor others);
+                             dispatcher_actor others, group_check check = {});
 
 } // namespace eventd::actors

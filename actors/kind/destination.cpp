@@ -11,6 +11,7 @@
 #include <boost/url/url_view.hpp>
 
 #include "actors/kind/kind.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
@@ -42,6 +43,24 @@ std::string problem_of_relative(const std::string& uri) {
   return problem_of_parts(*parsed);
 }
 
+/// The parser has bounded the depth of the document.
+bool leaves(const json::value& x, std::string_view own_namespace) {
+  if (const auto* list = x.if_array())
+    return std::ranges::any_of(
+      *list, [&](const json::value& y) { return leaves(y, own_namespace); });
+  if (!x.is_object())
+    return false;
+  // The kinds of 2019 have the last two.
+  for (const auto* path :
+       {"ref.namespace", "sink.namespace", "reply.channel.namespace"})
+    if (auto given = string_at(x.get_object(), path);
+        !given.empty() && given != own_namespace)
+      return true;
+  return std::ranges::any_of(x.get_object(), [&](const auto& y) {
+    return leaves(y.value(), own_namespace);
+  });
+}
+
 } // namespace
 
 bool reference::is_channel() const {
@@ -54,25 +73,39 @@ std::string reference::run_name() const {
   return found ? found->run_name(name) : name;
 }
 
-reference read_reference(strict_reader fields, std::string_view own_namespace) {
+reference read_receiver(strict_reader fields, std::string_view own_namespace) {
   reference made;
   made.api_version = fields.string("apiVersion").value_or("");
   made.kind = fields.string("kind").value_or("");
   made.name = fields.string("name").value_or("");
-  made.namespace_name = own_namespace;
+  made.namespace_name = fields.string("namespace").value_or("");
+  if (made.namespace_name.empty())
+    made.namespace_name = own_namespace;
+  else if (made.namespace_name != own_namespace
+           && !is_label(made.namespace_name))
+    fields.refuse("namespace", std::string{label_rule});
+  return made;
+}
+
+reference read_reference(strict_reader fields, std::string_view own_namespace) {
   if (auto given = fields.string("namespace");
       given && !given->empty() && *given != own_namespace)
     fields.refuse("namespace",
                   "must be '" + std::string{own_namespace}
-                    + "': a reference cannot point to another namespace");
-  return made;
+                    + "': this reference cannot point to another namespace");
+  return read_receiver(fields, own_namespace);
+}
+
+bool refers_to_other_namespace(const json::object& document) {
+  const auto* spec = document.if_contains("spec");
+  return spec && leaves(*spec, string_at(document, "metadata.namespace"));
 }
 
 destination read_destination(strict_reader fields,
                              std::string_view own_namespace) {
   destination made;
   if (auto ref = fields.object("ref"); ref.present())
-    made.ref = read_reference(ref, own_namespace);
+    made.ref = read_receiver(ref, own_namespace);
   made.uri = fields.string("uri").value_or("");
   made.audience = !fields.string("audience").value_or("").empty();
   made.ca_certs = fields.string("CACerts").value_or("");

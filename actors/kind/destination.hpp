@@ -56,6 +56,13 @@ using target_finder = std::function<resolution(const reference&)>;
 /// other.
 reference read_reference(strict_reader fields, std::string_view own_namespace);
 
+/// Reads a KReference to an object that gets events, which may be in any
+/// namespace. The rights for that are checked at each delivery.
+reference read_receiver(strict_reader fields, std::string_view own_namespace);
+
+/// Whether a destination in this object's spec refers to another namespace.
+bool refers_to_other_namespace(const json::object& document);
+
 /// Reads a Destination: `ref`, `uri` or both. Knative's rules: a URI alone is
 /// absolute with a host; beside a reference it is relative.
 destination read_destination(strict_reader fields,

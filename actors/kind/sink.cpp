@@ -48,7 +48,7 @@ result<source_manifest> read_sink(const json::object& document) {
   if (!sink.present())
     spec.refuse("sink", "is required: say where the events go");
   else if (sink.has("name")) // In 2019, the sink was the reference itself.
-    made.sink.ref = read_reference(sink, space);
+    made.sink.ref = read_receiver(sink, space);
   else
     made.sink = read_destination(sink, space);
   read_overrides(spec.object("ceOverrides"), made);

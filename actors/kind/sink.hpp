@@ -50,7 +50,7 @@ inline constexpr auto old_sink_fields = std::to_array<field>({
   {"kind", &schemas::text, "Kind of the object, such as Channel."},
   {"name", &schemas::text, "Name of the object."},
   {"namespace", &schemas::text,
-   "Namespace of the object. It must be that of the source."},
+   "Namespace of the object. By default, that of the source."},
   {"ref", &reference, "The object, as newer manifests name it."},
   {"uri", &schemas::uri, "An absolute URL that accepts events."},
 });

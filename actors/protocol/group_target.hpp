@@ -19,6 +19,10 @@ enum class group_mode : uint8_t { shared, by_key, exclusive };
 struct group_target {
   std::string_view group; ///< "namespace/name"
   group_mode mode = group_mode::shared;
+
+  bool is_in(std::string_view namespace_name) const {
+    return group.substr(0, group.find('/')) == namespace_name;
+  }
 };
 
 std::string to_uri(const group_target& x);

@@ -10,6 +10,7 @@
 #include <caf/actor_cast.hpp>
 #include <caf/send.hpp>
 
+#include "actors/delivery/channel_target.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
@@ -38,19 +39,21 @@ source_report first_report(const source_order& order) {
   return made;
 }
 
+/// @param key of the log that is the sink; empty if the sink is no log
 source_context context_for(const source_order& order,
-                           const std::string& sink_uri,
+                           const std::string& sink_uri, const std::string& key,
                            const source_outlets& node) {
   source_context made{
     {}, sink_uri, node.own_url, node.public_url, node.cluster};
   made.tokens = node.tokens.get();
-  const auto& log = order.channel.empty() ? order.engine_log : order.channel;
-  if (log.empty())
+  if (key.empty())
     return made;
-  auto key = order.namespace_name + '/' + log;
   made.sink_url = node.own_url + '/' + key;
   if (made.tokens)
-    made.sink_token = made.tokens->for_sink(key);
+    made.sink_token
+      = key.starts_with(order.namespace_name + '/')
+          ? made.tokens->for_sink(key)
+          : made.tokens->for_foreign_sink(order.namespace_name, key);
   return made;
 }
 
@@ -137,14 +140,28 @@ source_runner::look_up(child& x, const reference& to, uint64_t& mark) {
   return std::move(*read);
 }
 
-void source_runner::choose_log(child& x, const reference& to,
-                               source_order& made) {
-  auto name = to.run_name();
+/// Returns the key of the log that the sink is, or an empty text.
+std::string source_runner::choose_log(child& x, const destination& to,
+                                      const std::string& uri,
+                                      source_order& made) {
+  auto target = channel_target_of(uri, {});
+  // A SOURCE appends only in its own namespace. Other events take the way of
+  // deliveries, where rights are checked.
+  auto appends = to.ref && to.ref->is_channel()
+                 && to.ref->namespace_name == made.namespace_name;
+  if (!appends && (!target || target->path != "/"))
+    return {};
+  auto key
+    = appends ? made.namespace_name + '/' + to.ref->run_name() : target->key;
+  auto space = key.substr(0, key.find('/'));
+  auto name = key.substr(space.size() + 1);
   // If the sink is a flow, its log belongs to another object.
-  for (auto& key : keys_of(kind_role::log, made.namespace_name, name))
-    depend_on(x, std::move(key));
-  const auto* log = core.table.find_log(made.namespace_name, name);
-  (log && log->engine ? made.engine_log : made.channel) = std::move(name);
+  for (auto& each : keys_of(kind_role::log, space, name))
+    depend_on(x, std::move(each));
+  const auto* log = core.table.find_log(space, name);
+  if (appends)
+    (log && log->engine ? made.engine_log : made.channel) = std::move(name);
+  return appends || log || !target->may_be_elsewhere ? key : "";
 }
 
 resolution source_runner::find_dead_letter_sink(child& x, const destination& to,
@@ -182,10 +199,9 @@ void source_runner::order(child& x, const resource_kind& kind,
   x.asked.clear();
   if (!sink.ok())
     refuse(sink.reason, sink.message);
-  else if (manifest->sink.ref && manifest->sink.ref->is_channel())
-    choose_log(x, *manifest->sink.ref, made);
-  mix(mark, sink.uri + sink.reason + made.engine_log);
-  auto context = context_for(made, sink.uri, core.wiring.outlets);
+  auto log = sink.ok() ? choose_log(x, manifest->sink, sink.uri, made) : "";
+  mix(mark, sink.uri + sink.reason + made.engine_log + log);
+  auto context = context_for(made, sink.uri, log, core.wiring.outlets);
   context.find = [&](const reference& to) { return look_up(x, to, mark); };
   auto plan = kind.read_source(document, context);
   if (plan) {

@@ -94,7 +94,8 @@ private:
   std::optional<json::object> look_up(child& x, const reference& to,
                                       uint64_t& mark);
   void depend_on(child& x, std::string key);
-  void choose_log(child& x, const reference& to, source_order& made);
+  std::string choose_log(child& x, const destination& to,
+                         const std::string& uri, source_order& made);
   resolution find_dead_letter_sink(child& x, const destination& to,
                                    uint64_t& mark);
   void forget_asked(const child& x);

@@ -218,6 +218,10 @@ public:
                                  std::string_view name) const = 0;
   /// Returns a token that can only publish to the log with this key.
   virtual std::string for_sink(const std::string& key) const = 0;
+  /// The same for a log in another namespace than `sender`. The token works
+  /// only while the ServiceAccount `default` of `sender` may publish there.
+  virtual std::string for_foreign_sink(std::string_view sender,
+                                       const std::string& key) const = 0;
 };
 
 /// What a kind can look up when it reads its object.

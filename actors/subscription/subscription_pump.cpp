@@ -59,6 +59,14 @@ header_list inherited_by_reply(const subscription_spec& spec,
   return made;
 }
 
+/// A GROUP tells its senders apart by this name.
+std::string name_in_group(const subscription_spec& spec, std::string_view uri) {
+  auto to = group_target_of(uri);
+  return to && !to->is_in(spec.namespace_name)
+           ? spec.namespace_name + ':' + spec.name
+           : spec.name;
+}
+
 } // namespace
 
 void subscription_state::pump() {
@@ -223,8 +231,8 @@ void subscription_state::dispatch(const delivery_step& step,
 void subscription_state::tell_group_about(const delivery_step& step,
                                           delivery_request& request) {
   const auto& tracked = window.at(step);
-  request.origin
-    = {spec.name, window.epoch(), step.offset, step.attempt, tracked.key};
+  request.origin = {name_in_group(spec, request.target), window.epoch(),
+                    step.offset, step.attempt, tracked.key};
   request.origin.shard = wiring.info.shard;
   request.origin.term = wiring.map->lead_term(wiring.info.shard);
   if (tracked.is_suspect && step.leg != delivery_leg::dead_letter)
@@ -245,7 +253,8 @@ void subscription_state::ask_for_room(int64_t now) {
     return wake_at(ask_again_ms);
   auto has_own_window = spec.max_in_flight != window_of_members;
   group_request x{std::string{to->group},
-                  group_verb::room{spec.name, room_wait_ms, has_own_window}};
+                  group_verb::room{name_in_group(spec, spec.subscriber_uri),
+                                   room_wait_ms, has_own_window}};
   asks_for_room = true;
   self->request(wiring.groups, caf::infinite, atom::call_v, std::move(x))
     .then(

@@ -94,11 +94,8 @@ failure authority::refuse_target(audit_entry x, const http_url& url) {
 }
 
 result<void> authority::check_delivery(std::string_view namespace_name,
-                                       std::string_view key) {
-  if (!options.config.checks_callers)
-    return {};
-  auto what = on_events("create", key);
-  if (what.namespace_name == namespace_name)
+                                       const action& what) {
+  if (!options.config.checks_callers || what.namespace_name == namespace_name)
     return {};
   auto rights = now().rights;
   if (!rights)
@@ -110,8 +107,7 @@ result<void> authority::check_delivery(std::string_view namespace_name,
 }
 
 void authority::refused_delivery(std::string_view namespace_name,
-                                 std::string_view key) {
-  auto what = on_events("create", key);
+                                 const action& what) {
   auto user = account_user(namespace_name, "default");
   refused({.what = what,
            .user = user,

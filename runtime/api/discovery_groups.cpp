@@ -7,6 +7,7 @@
 #include <array>
 
 #include "actors/registry/registry.hpp"
+#include "runtime/api/definitions.hpp"
 #include "runtime/api/reviews.hpp"
 #include "storage/model/words.hpp"
 
@@ -23,7 +24,7 @@ constexpr auto all = std::to_array<std::string_view>(
 constexpr auto of_status
   = std::to_array<std::string_view>({"get", "patch", "update"});
 constexpr auto create = std::to_array<std::string_view>({"create"});
-constexpr auto list = std::to_array<std::string_view>({"list"});
+constexpr auto read = std::to_array<std::string_view>({"get", "list"});
 
 } // namespace verbs
 
@@ -84,10 +85,6 @@ void add_review(std::vector<api_group>& groups, const review& x) {
                     .is_namespaced = is_namespaced,
                     .verbs = verbs::create,
                     .fields = x.fields};
-  if (x.method == "GET") {
-    made.verbs = verbs::list;
-    made.name.remove_suffix(std::string_view{"List"}.size());
-  }
   auto body_version = x.api_version;
   if (auto body_group = take_word(body_version, '/'); body_group != group) {
     made.body_group = body_group;
@@ -107,6 +104,10 @@ std::vector<api_group> make_groups() {
       add_kind(version_of(made, kind->group, alias), *kind);
   for (const auto& x : reviews())
     add_review(made, x);
+  auto& last = version_of(made, definition_kind.group, definition_kind.version);
+  add_kind(last, definition_kind);
+  last.resources.resize(1); // Its status has no path of its own.
+  last.resources[0].verbs = verbs::read;
   return made;
 }
 

@@ -80,29 +80,24 @@ constexpr schema token_request{value_type::object, token_request_fields};
 } // namespace questions
 
 constexpr auto review_table = std::to_array<review>({
-  {"POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
+  {"/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
    questions::authorization, "SelfSubjectAccessReview",
    "Asks whether the user may do one thing.", &questions::access_review,
    review_topic::access},
-  {"POST", "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews",
+  {"/apis/authorization.k8s.io/v1/selfsubjectrulesreviews",
    questions::authorization, "SelfSubjectRulesReview",
    "Asks what the user may do in a namespace.", &questions::rules_review,
    review_topic::rules},
-  {"POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews",
+  {"/apis/authentication.k8s.io/v1/selfsubjectreviews",
    questions::authentication, "SelfSubjectReview", "Asks who the user is.",
    &questions::subject_review, review_topic::user},
   // kubectl 1.27 asks for this version.
-  {"POST", "/apis/authentication.k8s.io/v1beta1/selfsubjectreviews",
+  {"/apis/authentication.k8s.io/v1beta1/selfsubjectreviews",
    "authentication.k8s.io/v1beta1", "SelfSubjectReview",
    "Asks who the user is.", &questions::subject_review, review_topic::user},
-  {"POST", "/api/v1/namespaces/*/serviceaccounts/*/token",
-   questions::authentication, "TokenRequest",
-   "Makes a token for a ServiceAccount.", &questions::token_request,
-   review_topic::token},
-  {"GET", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
-   "apiextensions.k8s.io/v1", "CustomResourceDefinitionList",
-   "A kind that a user has defined. There are none.", nullptr,
-   review_topic::definitions},
+  {"/api/v1/namespaces/*/serviceaccounts/*/token", questions::authentication,
+   "TokenRequest", "Makes a token for a ServiceAccount.",
+   &questions::token_request, review_topic::token},
 });
 
 bool fits(std::string_view pattern, std::string_view path) {

@@ -13,11 +13,10 @@
 /// thread.
 namespace eventd::runtime {
 
-enum class review_topic : uint8_t { access, rules, user, token, definitions };
+enum class review_topic : uint8_t { access, rules, user, token };
 
 struct review {
-  std::string_view method; ///< "POST", or "GET" for a list.
-  std::string_view path;   ///< '*' stands for one segment.
+  std::string_view path; ///< '*' stands for one segment.
   std::string_view api_version;
   std::string_view kind; ///< The kind of the answer.
   std::string_view about;

@@ -11,7 +11,8 @@
 #include <boost/asio/co_spawn.hpp>
 #include <spdlog/spdlog.h>
 
-#include "runtime/http/page_guard.hpp"
+#include "actors/delivery/channel_target.hpp"
+#include "actors/kind/eventing/eventing.hpp"
 #include "runtime/http/worker.hpp"
 
 namespace eventd::runtime {
@@ -57,14 +58,35 @@ void log_exception(const std::exception_ptr& thrown) {
   }
 }
 
+/// At the host of Knative's ingress, /namespace/name means a Broker. It keeps
+/// its usual meaning only if there is such a Channel, and no such Broker.
+task<> prefer_broker(bus& on, api_request& x) {
+  if (x.key.data() != x.path.data() + 1) // The path has another form.
+    co_return;
+  const auto& kind = actors::broker_kind;
+  auto key = actors::run_key(kind, x.namespace_name, x.name);
+  auto broker = co_await on.look_up(key);
+  if (!broker && broker.error() == ec::not_found) {
+    auto channel = co_await on.look_up(x.key);
+    if (channel)
+      co_return;
+  }
+  x.kind = &kind;
+  x.group = kind.group;
+  x.resource = kind.plural;
+  x.text = std::make_unique<std::string>(std::move(key));
+  x.key = *x.text;
+}
+
 } // namespace
 
 http_session::http_session(io_worker& worker, tcp_socket socket,
-                           connection_ticket ticket, bool is_tls)
-  : worker_(worker), ticket_(std::move(ticket)),
+                           connection_ticket ticket, listener_kind listener)
+  : worker_(worker), ticket_(std::move(ticket)), listener_(listener),
     socket_(std::make_shared<server_socket>(
-      std::move(socket),
-      is_tls ? worker.shared().authority.now().trusted->tls.get() : nullptr)),
+      std::move(socket), listener == listener_kind::tls
+                           ? worker.shared().authority.now().trusted->tls.get()
+                           : nullptr)),
     caller_(caller_at(*socket_, worker.shared().authority)),
     pace_(bounds().body_bytes_per_s_min) {
   ++worker_.shared().connections;
@@ -73,6 +95,8 @@ http_session::http_session(io_worker& worker, tcp_socket socket,
 http_session::~http_session() {
   end_request();
   worker_.leave(this);
+  if (listener_ == listener_kind::containers)
+    --worker_.shared().container_connections;
   --worker_.shared().connections;
   worker_.shared().one_ended();
 }
@@ -237,6 +261,24 @@ task<bool> http_session::read_header() {
   }
 }
 
+/// Returns false if this listener does not serve the route.
+bool http_session::find_route() {
+  const auto& node = worker_.shared();
+  if (listener_ == listener_kind::containers) {
+    auto found = node.routes.route(method(), target(), {});
+    if (!found.row->serves_containers)
+      return false;
+    routed_ = std::move(found);
+    framing_.from_browser = false; // No web page knows the token.
+  } else if (auto service = node.options.services.find(host())) {
+    routed_ = node.routes.route_to(*service, target());
+  } else {
+    routed_ = node.routes.route(method(), target(), host(),
+                                method() == "GET" && wants_websocket());
+  }
+  return true;
+}
+
 task<> http_session::serve() {
   deadline_s_ = 0; // What a handler waits for has its own deadline.
   auto passed
@@ -254,9 +296,13 @@ task<> http_session::serve() {
   body_done_ = framing_.kind == body_framing::none
                || (framing_.kind == body_framing::length
                    && framing_.content_length == 0);
-  routed_
-    = worker_.shared().routes.route(method(), framing_.target, framing_.host,
-                                    method() == "GET" && wants_websocket());
+  if (!find_route()) {
+    failure why{ec::not_found, "this port takes events only at a K_SINK"};
+    co_return co_await fail(why);
+  }
+  if (routed_.row->takes_events && actors::is_broker_ingress(framing_.host)
+      && worker_.shared().serving)
+    co_await prefer_broker(worker_.bus(), routed_.request);
   // This is checked here for all routes, so that no handler can forget it.
   if (!framing_.from_browser || co_await admit_page())
     co_await handle();
@@ -264,32 +310,6 @@ task<> http_session::serve() {
   if (status_ != 0 && !routed_.row->takes_events)
     worker_.shared().requests.count(routed_.row->pattern,
                                     word_of(routed_.request.verb), status_);
-}
-
-/// Returns true if a browser's request may go on to its handler. Otherwise it
-/// has answered the request.
-task<bool> http_session::admit_page() {
-  const auto& shared = worker_.shared();
-  auto passed
-    = page_guard(method(), fields(), framing_.host, shared.own_urls,
-                 shared.options.web.origins, socket_->tls() != nullptr);
-  if (!passed) {
-    auto why = passed.error();
-    // The browser hides the answer from the page, and often from its user.
-    auto& silent_until_s = worker_.shared().pages_silent_until_s;
-    if (worker_.now_s() >= silent_until_s) {
-      silent_until_s = worker_.now_s() + refusal_silence_s;
-      spdlog::warn("a browser was refused: {}", why.detail);
-    }
-    co_await fail(why, 403);
-    co_return false;
-  }
-  page_ = header("origin");
-  if (!is_preflight(method(), fields()))
-    co_return true;
-  add_preflight_headers(begin(200), fields());
-  co_await finish({});
-  co_return false;
 }
 
 /// This is not a coroutine, because each publish would pay for its frame.

@@ -158,10 +158,6 @@ task<result<json::object>> answer_review(http_session& session,
   case review_topic::user:
     x["status"] = user_status(session.caller()->who());
     break;
-  case review_topic::definitions:
-    x["metadata"].emplace_object()["resourceVersion"] = "1";
-    x["items"].emplace_array();
-    break;
   case review_topic::token:
     auto status = co_await token_status(session, spec);
     if (!status)
@@ -172,17 +168,15 @@ task<result<json::object>> answer_review(http_session& session,
 }
 
 task<> handle_review(http_session& session, const review& what) {
-  if (session.method() != what.method) {
+  if (session.method() != "POST") {
     failure why{ec::method_not_allowed,
                 std::string{session.method()} + " is not allowed here"};
-    auto allow = "Allow: " + std::string{what.method} + "\r\n";
-    co_return co_await session.fail(why, 0, allow);
+    co_return co_await session.fail(why, 0, "Allow: POST\r\n");
   }
   auto answer = co_await answer_review(session, what);
   if (!answer)
     co_return co_await session.fail(answer.error());
-  add_header(session.begin(what.method == "POST" ? 201 : 200), "Content-Type",
-             "application/json");
+  add_header(session.begin(201), "Content-Type", "application/json");
   co_await session.finish(json::serialize(*answer));
 }
 

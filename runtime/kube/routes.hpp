@@ -12,6 +12,7 @@ namespace eventd::runtime {
 
 task<> handle_object(http_session& session);
 task<> handle_discovery(http_session& session);
+task<> handle_definitions(http_session& session);
 
 /// Takes the requests below /api and /apis that match no row. It answers the
 /// reviews, which api/reviews.hpp lists, and refuses the rest.
@@ -33,6 +34,12 @@ inline constexpr auto kube_routes = std::to_array<http_route>({
    handle_object, route_kinds::cluster_wide},
   {"/apis/{group}/{version}/{resource}/{name}/status", "GET, PUT, PATCH",
    handle_object, route_kinds::cluster_wide, "status"},
+  for_identified({"/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
+                  "GET", handle_definitions}),
+  for_identified(
+    {"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}", "GET",
+     handle_definitions}),
+
   for_probes({"/version", read_only, handle_discovery}),
   for_identified({"/api", read_only, handle_discovery}),
   for_identified({"/apis", read_only, handle_discovery}),

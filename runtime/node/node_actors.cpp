@@ -213,6 +213,7 @@ void node::spawn_controller() {
   wiring.stats = stats_;
   wiring.forwarding = forwarding;
   wiring.services = settings_.services;
+  wiring.hosts = hosts_;
   wiring.engines = engines_;
   wiring.engine_names = settings_.engines;
   wiring.checks_callers = settings_.access.checks_callers;
@@ -227,6 +228,7 @@ void node::spawn_controller() {
   wiring.outlets.dispatcher = wiring.groups = group_proxy_;
   wiring.outlets.own_url = local_url();
   wiring.outlets.tokens = gateway_->tokens();
+  wiring.outlets.sink_url = gateway_->sink_urls(local_url());
   wiring.outlets.cluster = kubernetes_;
   wiring.outlets.public_url = settings_.web.public_url;
   wiring.wall_ms = wall_ms;

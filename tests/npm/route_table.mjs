@@ -135,6 +135,7 @@ export const table = [
   review('authentication.k8s.io/v1', 'SelfSubjectReview'),
   review('authentication.k8s.io/v1beta1', 'SelfSubjectReview'),
   ['GET /apis/apiextensions.k8s.io/v1/customresourcedefinitions', 200, 'known'],
+  ['GET /apis/apiextensions.k8s.io/v1/customresourcedefinitions/groups.eventd.dev', 200, 'known'],
 
   ['POST /v1/backup?wrong', 400, 'right', 'create backups'],
   // The node is not part of a cluster.

@@ -9,6 +9,13 @@
 /// when a Channel named the provisioner that stored its events.
 namespace eventd::actors {
 
+/// Reads a `spec.subscriber` of 2019, which is a reference, a host or a URL.
+std::optional<destination> read_old_subscriber(strict_reader fields,
+                                               std::string_view own_namespace);
+
+/// The older versions of Broker and Trigger.
+inline constexpr std::string_view broker_aliases[]{"v1beta1", "v1alpha1"};
+
 extern const resource_kind broker_kind;
 extern const resource_kind trigger_kind;
 extern const resource_kind old_channel_kind;

@@ -14,8 +14,7 @@ namespace {
 namespace old_subscription_parts {
 
 constexpr auto subscriber_fields = std::to_array<field>({
-  {"ref", &shapes::reference,
-   "An object in the same namespace that receives the events."},
+  {"ref", &shapes::reference, "An object that receives the events."},
   {"dnsName", &schemas::text,
    "A host that receives the events on port 80, or an absolute URL."},
   {"uri", &schemas::uri, "An absolute URL that receives the events."},
@@ -46,30 +45,6 @@ constexpr auto condition_names = std::to_array<resource_kind::renamed>({
 
 } // namespace old_subscription_parts
 
-/// Reads `spec.subscriber`, which is a reference, a host or a URL.
-std::optional<destination> read_subscriber(strict_reader fields,
-                                           std::string_view own_namespace) {
-  auto host = fields.string("dnsName").value_or("");
-  auto uri = fields.string("uri").value_or("");
-  auto ref = fields.object("ref");
-  auto given
-    = (host.empty() ? 0 : 1) + (uri.empty() ? 0 : 1) + (ref.present() ? 1 : 0);
-  if (given == 0)
-    return {};
-  if (given > 1)
-    fields.refuse("must have only one of ref, dnsName and uri");
-  destination made;
-  if (ref.present())
-    made.ref = read_reference(ref, own_namespace);
-  else if (!uri.empty())
-    made.uri = uri;
-  else // The manifests of 2019 often have a whole URL in `dnsName`.
-    made.uri = host.find("://") != host.npos ? host : "http://" + host + '/';
-  if (auto why = made.ref ? "" : problem_of_url(made.uri); !why.empty())
-    fields.refuse(uri.empty() ? "dnsName" : "uri", why);
-  return made;
-}
-
 result<subscription_manifest>
 read_old_subscription(const json::object& document) {
   std::optional<failure> problem;
@@ -78,10 +53,10 @@ read_old_subscription(const json::object& document) {
   strict_reader root{document, "", problem};
   auto spec = root.object("spec");
   made.channel = read_reference(spec.object("channel"), ns);
-  made.subscriber = read_subscriber(spec.object("subscriber"), ns);
+  made.subscriber = read_old_subscriber(spec.object("subscriber"), ns);
   if (auto reply = spec.object("reply"); reply.present()) {
     made.reply.emplace();
-    made.reply->ref = read_reference(reply.object("channel"), ns);
+    made.reply->ref = read_receiver(reply.object("channel"), ns);
   }
   if (!made.subscriber && !made.reply)
     spec.refuse("subscriber", "is required if there is no reply");
@@ -97,6 +72,29 @@ result<void> admit_old_subscription(const json::object& given,
 }
 
 } // namespace
+
+std::optional<destination> read_old_subscriber(strict_reader fields,
+                                               std::string_view own_namespace) {
+  auto host = fields.string("dnsName").value_or("");
+  auto uri = fields.string("uri").value_or("");
+  auto ref = fields.object("ref");
+  auto given
+    = (host.empty() ? 0 : 1) + (uri.empty() ? 0 : 1) + (ref.present() ? 1 : 0);
+  if (given == 0)
+    return {};
+  if (given > 1)
+    fields.refuse("must have only one of ref, dnsName and uri");
+  destination made;
+  if (ref.present())
+    made.ref = read_receiver(ref, own_namespace);
+  else if (!uri.empty())
+    made.uri = uri;
+  else // The manifests of 2019 often have a whole URL in `dnsName`.
+    made.uri = host.find("://") != host.npos ? host : "http://" + host + '/';
+  if (auto why = made.ref ? "" : problem_of_url(made.uri); !why.empty())
+    fields.refuse(uri.empty() ? "dnsName" : "uri", why);
+  return made;
+}
 
 const resource_kind old_subscription_kind{
   .group = "eventing.knative.dev",

@@ -53,5 +53,5 @@ TEST_CASE_METHOD(gateway_fixture, "a client may ask what it may do",
   auto kinds = get("/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
                    "?limit=500");
   CHECK(kinds.status == 200);
-  CHECK(kinds.body.find("\"items\":[]") != std::string::npos);
+  CHECK(kinds.body.find("brokers.eventing.knative.dev") != std::string::npos);
 }
