@@ -29,7 +29,7 @@ const routesOfServer = () => [
   ...rowsIn('session/client_message.cpp', 'op_table')
     .map((row) => ['OP', row.match(/^"(.+?)",/)[1]]),
   ...rowsIn('api/reviews.cpp', 'review_table')
-    .map((row) => row.match(/^"(\w+)",\s+"(.+?)",/).slice(1)),
+    .map((row) => ['POST', row.match(/^"(.+?)",/)[1]]),
   ...foldersWithRoutes().flatMap((x) => rowsIn(`${x}/routes.hpp`, `${x}_routes`)).flatMap((row) => {
     const [, pattern, methods] = row.replace('read_only', '"GET, HEAD"').match(/^(?:\w+\(\s*\{)?"(.+?)",\s+"(.+?)",/);
     return methods.split(', ').map((x) => [x, pattern, row.match(/route_kinds::(\w+)/)?.[1], row.startsWith('for_websockets')]);
