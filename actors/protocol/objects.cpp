@@ -42,6 +42,7 @@ std::string encode(const object_request& x) {
   out.text("uid", x.uid);
   out.text("wanted", x.version_wanted);
   out.number("administrator", x.is_by_administrator);
+  out.number("programs", x.may_run_programs);
   return out.end();
 }
 
@@ -74,6 +75,8 @@ result<object_request> decode_object_request(std::string_view text) {
           x.dry_run = true;
         if (name == "administrator")
           x.is_by_administrator = true;
+        if (name == "programs")
+          x.may_run_programs = true;
         return true;
       });
   if (!done)

@@ -63,14 +63,14 @@ public:
   }
   failure refuse_target(audit_entry x, const http_url& url);
 
-  /// Checks that objects of a namespace may send events to the log with this
-  /// key. It writes nothing, so an actor may call it.
+  /// Checks that objects of a namespace may do what a delivery needs. It
+  /// writes nothing, so an actor may call it.
   /// @errors `ec::forbidden`; `ec::overloaded`: the roles are not loaded yet
   result<void> check_delivery(std::string_view namespace_name,
-                              std::string_view key);
+                              const action& what);
 
   /// Notes in the audit log that `check_delivery` has forbidden a delivery.
-  void refused_delivery(std::string_view namespace_name, std::string_view key);
+  void refused_delivery(std::string_view namespace_name, const action& what);
 
   const authority_options options;
   audit_log audit;

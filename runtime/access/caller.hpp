@@ -27,6 +27,7 @@ public:
   caller(authority& node, std::string from, std::string counted_as, SSL* tls);
 
   bool is_checked() const { return node_.options.config.checks_callers; }
+  const std::string& address() const { return from_; }
   const identity& who() const { return as_ ? *as_ : *self_; }
 
   /// Begins a request. If the token is the same as before, this costs only a

@@ -8,6 +8,7 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/registry/registry.hpp"
+#include "actors/kind/workloads/pod.hpp"
 
 namespace eventd::runtime::access {
 
@@ -44,6 +45,10 @@ rule rule_for(const actors::resource_kind& kind,
     parts.insert(parts.end(), {"/members", "/calls"});
   else if (&kind == &actors::service_account_kind)
     parts.push_back("/token");
+  else if (&kind == &actors::pod_kind)
+    parts.push_back("/log");
+  else if (kind.plural == "services")
+    parts.push_back("/proxy");
   rule made{verbs, {std::string{kind.group}}};
   for (const auto* part : parts)
     made.resources.push_back(std::string{kind.plural} + part);

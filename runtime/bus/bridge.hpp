@@ -111,6 +111,12 @@ public:
     return start(limits::ask_timeout_s, false, to, std::move(xs)...);
   }
 
+  /// The same with another timeout.
+  template <class Handle, class... Ts>
+  auto ask_within(uint64_t timeout_s, const Handle& to, Ts... xs) {
+    return start(timeout_s, false, to, std::move(xs)...);
+  }
+
   /// The same for a question whose answer may be long in coming. It ends with
   /// `ec::shutting_down` when the node drains.
   template <class Handle, class... Ts>

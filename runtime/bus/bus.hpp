@@ -12,6 +12,7 @@
 #include <unordered_map>
 
 #include "actors/protocol/objects.hpp"
+#include "actors/protocol/workloads.hpp"
 #include "runtime/bus/append_joiner.hpp"
 #include "runtime/bus/bridge.hpp"
 #include "runtime/bus/bus_shared.hpp"
@@ -24,6 +25,10 @@ namespace eventd::limits {
 /// Requests of one node that wait at groups. Past it, new members, watches and
 /// calls fail with `ec::overloaded`.
 inline constexpr size_t group_asks_max = 16'384;
+
+/// How long a request waits for an instance of a Service, whose image may have
+/// to be pulled first. Then it fails with `ec::no_responders`.
+inline constexpr int64_t cold_start_ms_max = 120'000;
 
 } // namespace eventd::limits
 
@@ -177,6 +182,22 @@ public:
   /// The same without waiting. Use it where a failure does no harm, because a
   /// lease or a deadline has the same effect later.
   void tell_group(actors::group_request request);
+
+  // -- workloads --------------------------------------------------------------
+
+  /// Passes a request to an instance of the workload with this key. It waits up
+  /// to `limits::cold_start_ms_max` for one that has room.
+  /// @param has_left once it returns true, the request is not tried again
+  /// @errors what the WORKLOAD answers; `ec::overloaded`
+  task<result<actors::proxied_answer>>
+  ask_service(std::string key, actors::proxied_request request,
+              std::function<bool()> has_left);
+
+  /// Makes one attempt to deliver an event to any target, as a SOURCE does.
+  /// @param patience_ms how long to wait for a member or an instance
+  task<result<actors::delivery_outcome>>
+  send_event(actors::delivery_request request, int64_t patience_ms,
+             std::function<bool()> has_left);
 
 private:
   struct text_hash {

@@ -43,7 +43,7 @@ public:
 class http_session : public std::enable_shared_from_this<http_session> {
 public:
   http_session(io_worker& worker, tcp_socket socket, connection_ticket ticket,
-               bool is_tls);
+               listener_kind listener);
   ~http_session();
   http_session(const http_session&) = delete;
   http_session& operator=(const http_session&) = delete;
@@ -59,6 +59,7 @@ public:
   runtime::bus& bus();
   std::string_view method() const { return request_.method(); }
   std::string_view target() const { return framing_.target; }
+  std::string_view host() const { return framing_.host; }
   const api_request& request() const { return routed_.request; }
   std::span<const cloudevents::field> fields() const {
     return request_.fields();
@@ -106,6 +107,9 @@ public:
 
   /// Ends the head, and sends it with the whole body.
   task<> finish(std::string_view body);
+
+  /// Ends the head without a Content-Length, and sends it.
+  task<> finish_without_body();
 
   /// Answers with 200 and a body that no cache may keep.
   task<> answer_uncached(std::string_view type, std::string_view body);
@@ -162,6 +166,7 @@ private:
   task<> run();
   task<bool> read_header();
   task<> serve();
+  bool find_route();
   task<bool> admit_page();
   task<> handle();
   task<> handle_unidentified(failure why);
@@ -181,6 +186,7 @@ private:
   void make_room();
   void end_request();
   bool is_event_source() const;
+  bool is_for_service() const { return request().subresource == "proxy"; }
   void skip_small_body();
   void set_deadline(uint64_t seconds);
   void set_header_deadline();
@@ -192,6 +198,7 @@ private:
 
   io_worker& worker_;
   connection_ticket ticket_;
+  const listener_kind listener_;
   const std::shared_ptr<server_socket> socket_;
   const std::shared_ptr<access::caller> caller_;
   std::weak_ptr<upgraded_connection> upgraded_;

@@ -34,8 +34,8 @@ constexpr unsigned waiting_max = 64;
 
 } // namespace
 
-listener::listener(net::io_context& context, bool is_tls)
-  : context_(context), is_tls_(is_tls), acceptor_(context.get_executor()),
+listener::listener(net::io_context& context, listener_kind kind)
+  : context_(context), kind_(kind), acceptor_(context.get_executor()),
     pause_(context.get_executor()) {}
 
 result<void> listener::open(const std::string& host, uint16_t port) {
@@ -98,10 +98,27 @@ void listener::refuse(tcp_socket socket, const failure& why) {
     spdlog::warn("a connection was refused: {}", why.detail);
     silent_until_s_ = now_s + refusal_silence_s;
   }
-  if (is_tls_ || refuse(socket, why, waiting_ < waiting_max))
+  if (kind_ == listener_kind::tls
+      || refuse(socket, why, waiting_ < waiting_max))
     return;
   ++waiting_;
   net::co_spawn(context_, refuse_soon(std::move(socket), why), net::detached);
+}
+
+/// Containers may have half of the connections. They often come from loopback,
+/// which has no limit of its own.
+result<connection_ticket> listener::admit(const tcp::endpoint& from) {
+  auto& node = workers_[0]->shared();
+  if (kind_ != listener_kind::containers)
+    return node.clients.enter(from.address());
+  auto all = node.options.bounds.connections_max;
+  if (all != 0 && node.container_connections >= (all + 1) / 2)
+    return failure{ec::overloaded,
+                   "containers have half of the node's connections"};
+  auto ticket = node.clients.enter(from.address());
+  if (ticket)
+    ++node.container_connections; // Its session takes this back.
+  return ticket;
 }
 
 task<> listener::accept() {
@@ -118,17 +135,17 @@ task<> listener::accept() {
       co_await pause_.async_wait(no_throw);
       continue;
     }
-    auto ticket = worker->shared().clients.enter(from.address());
+    auto ticket = admit(from);
     if (!ticket) {
       refuse(std::move(socket), ticket.error());
       continue;
     }
     if (&worker->context() == &context_)
-      worker->adopt(std::move(socket), std::move(*ticket), is_tls_);
+      worker->adopt(std::move(socket), std::move(*ticket), kind_);
     else
       net::post(worker->context(), [this, worker, socket = std::move(socket),
                                     ticket = std::move(*ticket)]() mutable {
-        worker->adopt(std::move(socket), std::move(ticket), is_tls_);
+        worker->adopt(std::move(socket), std::move(ticket), kind_);
       });
   }
 }

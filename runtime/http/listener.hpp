@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "runtime/http/connection_counter.hpp"
+#include "runtime/http/router.hpp"
 #include "runtime/net/net.hpp"
 #include "storage/model/error.hpp"
 
@@ -21,7 +23,7 @@ class io_worker;
 /// Threads: `open` before the context runs; all else its I/O thread.
 class listener {
 public:
-  explicit listener(net::io_context& context, bool is_tls = false);
+  listener(net::io_context& context, listener_kind kind);
 
   /// Binds and listens; clients that come now wait until `start`.
   /// Blocking: where `host` is a name, until it is looked up.
@@ -31,17 +33,20 @@ public:
   /// The address that was bound.
   const tcp::endpoint& here() const { return here_; }
 
+  listener_kind kind() const { return kind_; }
+
   void start(std::vector<io_worker*> workers);
   void close();
 
 private:
   task<> accept();
+  result<connection_ticket> admit(const tcp::endpoint& from);
   void refuse(tcp_socket socket, const failure& why);
   bool refuse(tcp_socket& socket, const failure& why, bool may_wait);
   task<> refuse_soon(tcp_socket socket, failure why);
 
   net::io_context& context_;
-  const bool is_tls_;
+  const listener_kind kind_;
   tcp_acceptor acceptor_;
   steady_timer pause_;
   std::vector<io_worker*> workers_;

@@ -11,6 +11,7 @@
 #include "actors/delivery/channel_target.hpp"
 #include "actors/kind/kind.hpp"
 #include "actors/object/metadata.hpp"
+#include "actors/protocol/workloads.hpp"
 #include "actors/registry/registry.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/net/url.hpp"
@@ -187,6 +188,8 @@ bool take(const http_route& row, std::string_view method, routed& out) {
     x.resource = row.resource;
     x.group = x.resource.empty() ? "" : "eventd.dev";
   } else {
+    if (!row.resource.empty())
+      x.resource = row.resource;
     x.kind = find_kind_of(row, x);
     if (x.kind == nullptr)
       return false;
@@ -248,7 +251,8 @@ bool http_route::allows(std::string_view method) const {
 
 router::router(const std::vector<std::span<const http_route>>& tables,
                const fallback_handlers& fallbacks)
-  : no_object_(for_identified({"", "", fallbacks.no_object})),
+  : service_{"{service}", "", fallbacks.service},
+    no_object_(for_identified({"", "", fallbacks.no_object})),
     no_channel_(for_identified({"", "", fallbacks.no_channel})),
     nothing_(for_identified({"", "", fallbacks.nothing})) {
   for (auto table : tables) {
@@ -284,6 +288,24 @@ void router::route_by_host(std::string_view method, std::string_view host,
   for (const auto& candidate : in_namespace_)
     if (candidate.row.takes_events && take(candidate.row, method, out))
       return;
+}
+
+routed router::route_to(const actors::served_host& service,
+                        std::string_view target) const {
+  routed out{&service_, true, {}};
+  auto& x = out.request;
+  x.verb = request_verb::create;
+  x.group = service.group;
+  x.resource = "services";
+  x.subresource = "proxy";
+  x.path = take_word(target, '?');
+  x.query = target;
+  x.text = std::make_unique<std::string>(service.namespace_name + ' '
+                                         + service.name + ' ' + service.key);
+  x.key = *x.text;
+  x.namespace_name = take_word(x.key, ' ');
+  x.name = take_word(x.key, ' ');
+  return out;
 }
 
 routed router::route(std::string_view method, std::string_view target,

@@ -11,9 +11,20 @@
 #include "runtime/api/request.hpp"
 #include "runtime/net/net.hpp"
 
+namespace eventd::actors {
+struct served_host;
+}
+
 namespace eventd::runtime {
 
 class http_session;
+
+/// What a listener serves.
+enum class listener_kind : uint8_t {
+  plain,
+  tls,
+  containers, ///< Plain HTTP, and only the routes that are `for_containers`.
+};
 
 /// Which kinds a route is about.
 enum class route_kinds : uint8_t {
@@ -59,6 +70,7 @@ struct http_route {
   bool takes_events = false;
   bool has_event_stream = false;
   bool needs_websocket = false;
+  bool serves_containers = false;
 
   /// Whether it may be called with this method.
   bool allows(std::string_view method) const;
@@ -77,6 +89,12 @@ constexpr http_route for_identified_readers(http_route x) {
 constexpr http_route for_everybody(http_route x) {
   x.open_to = route_audience::everybody;
   return x;
+}
+
+/// The listener for containers serves it, too. Its handler must check a token.
+constexpr http_route for_containers(http_route x) {
+  x.serves_containers = true;
+  return for_everybody(x);
 }
 
 /// Answered even before the node serves.
@@ -109,6 +127,7 @@ constexpr http_route for_websockets(http_route x) {
 
 /// The handlers for requests that match no row.
 struct fallback_handlers {
+  http_handler service = nullptr;    ///< The host is that of a Service.
   http_handler no_object = nullptr;  ///< The path is below /api or /apis.
   http_handler no_channel = nullptr; ///< It looks like a publish.
   http_handler nothing = nullptr;    ///< All others.
@@ -140,6 +159,11 @@ public:
   routed route(std::string_view method, std::string_view target,
                std::string_view host, bool wants_websocket = false) const;
 
+  /// Describes a request for the host of a Service. Whatever its method and
+  /// path are, it creates `services/proxy`. Its key is that of the workload.
+  routed route_to(const actors::served_host& service,
+                  std::string_view target) const;
+
 private:
   struct entry;
 
@@ -149,6 +173,7 @@ private:
 
   std::vector<entry> in_namespace_; ///< The pattern begins with a namespace.
   std::vector<entry> reserved_;     ///< It begins with a reserved word.
+  const http_route service_;
   const http_route no_object_;
   const http_route no_channel_;
   const http_route nothing_;

@@ -3,12 +3,15 @@
 
 // Checks who may use a route. Every request passes here before its handler.
 
+#include <spdlog/spdlog.h>
+
 #include "actors/delivery/channel_target.hpp"
 #include "actors/kind/core/core.hpp"
 #include "runtime/access/access_updater.hpp"
 #include "runtime/api/object_options.hpp"
 #include "runtime/bus/read_query.hpp"
 #include "runtime/http/http_session.hpp"
+#include "runtime/http/page_guard.hpp"
 #include "runtime/http/worker.hpp"
 #include "runtime/net/url.hpp"
 
@@ -58,10 +61,45 @@ result<void> http_session::identify() {
   return caller_->identify(access::read_credentials(fields(), query));
 }
 
+/// Returns true if a browser's request may go on to its handler. Otherwise it
+/// has answered the request.
+task<bool> http_session::admit_page() {
+  const auto& shared = worker_.shared();
+  // A proxy in front of the node may have ended the TLS.
+  std::vector<std::string> service_origins;
+  if (is_for_service())
+    for (std::string scheme : {"http://", "https://"})
+      service_origins.push_back(scheme.append(host()));
+  auto passed
+    = page_guard(method(), fields(), host(),
+                 is_for_service() ? service_origins : shared.own_urls,
+                 shared.options.web.origins, socket_->tls() != nullptr);
+  if (!passed) {
+    auto why = passed.error();
+    // The browser hides the answer from the page, and often from its user.
+    auto& silent_until_s = worker_.shared().pages_silent_until_s;
+    if (worker_.now_s() >= silent_until_s) {
+      silent_until_s = worker_.now_s() + refusal_silence_s;
+      spdlog::warn("a browser was refused: {}", why.detail);
+    }
+    co_await fail(why, 403);
+    co_return false;
+  }
+  if (is_for_service()) // It answers preflights itself.
+    co_return true;
+  page_ = header("origin");
+  if (!is_preflight(method(), fields()))
+    co_return true;
+  add_preflight_headers(begin(200), fields());
+  co_await finish({});
+  co_return false;
+}
+
 task<> http_session::handle_unidentified(failure why) {
   // Without a leader a node cannot learn the roles, and Prometheus must see
   // that.
-  if (why == ec::not_leader && request().path == "/metrics")
+  if (why == ec::not_leader && request().path == "/metrics"
+      && !is_for_service())
     co_return co_await answer_uncached(metrics_media_type, render_not_ready());
   auto* updater = worker_.shared().updater;
   if (why.field == access::unknown_key) {
@@ -93,7 +131,7 @@ result<void> http_session::authorize() {
   auto ok = caller_->hold(action_, weak_from_this());
   const auto& below = action_.subresource;
   is_change_ = ok && below != "events" && below != "members" && below != "calls"
-               && method() != "GET" && method() != "HEAD";
+               && !is_for_service() && method() != "GET" && method() != "HEAD";
   return ok;
 }
 

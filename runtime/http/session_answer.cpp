@@ -36,7 +36,7 @@ std::string& http_session::begin(unsigned status) {
     caller_->note_change(action_, status, is_dry_run_ ? "dry run" : "");
   output_.clear();
   begin_response(output_, status, worker_.date());
-  if (framing_.from_browser)
+  if (framing_.from_browser && !is_for_service())
     add_page_headers(output_, page_);
   return output_;
 }
@@ -78,6 +78,13 @@ task<> http_session::finish(std::string_view body) {
   // A 304 has the length of the body, but not its bytes.
   end_response(output_, body, keep_alive_,
                method() == "HEAD" || status_ == 304);
+  co_await send();
+}
+
+task<> http_session::finish_without_body() {
+  if (!keep_alive_ || !speaks_chunked())
+    add_header(output_, "Connection", keep_alive_ ? "keep-alive" : "close");
+  output_ += "\r\n";
   co_await send();
 }
 

@@ -14,12 +14,14 @@
 
 #include "actors/protocol/stats.hpp"
 #include "runtime/access/authority.hpp"
+#include "runtime/access/sink_tokens.hpp"
 #include "runtime/bus/bus_shared.hpp"
 #include "runtime/config/gateway_limits.hpp"
 #include "runtime/config/proxy_config.hpp"
 #include "runtime/config/web_config.hpp"
 #include "runtime/delivery/dispatcher.hpp"
 #include "runtime/http/connection_counter.hpp"
+#include "runtime/http/service_hosts.hpp"
 #include "runtime/net/byte_budget.hpp"
 #include "runtime/observe/metrics.hpp"
 #include "storage/model/limits.hpp"
@@ -40,6 +42,9 @@ struct gateway_options {
   access_config access;
   std::string plain_host = "127.0.0.1"; ///< Beside `host`, if that has TLS.
   uint16_t plain_port = 0;
+  std::string sink_host; ///< Of the listener for containers. Empty: none.
+  uint16_t sink_port = 0;
+  service_hosts services;
   uint64_t node_id = 1;
   std::string data_dir;       ///< For keys and the audit log.
   proxy_config proxy;         ///< For deliveries.
@@ -92,12 +97,14 @@ struct gateway_shared : bus_shared {
   const gateway_options options;
   const router& routes;
   access::authority authority;
+  const access::sink_tokens sinks = {};
   access_updater* updater = nullptr; ///< Null: no TLS, and nobody is checked.
   /// What leads to this node: `--public-url`, and the address listened on.
   std::vector<std::string> own_urls;
   connection_counter clients;
   request_stats requests; ///< All but publishes.
   std::atomic<size_t> connections{0};
+  std::atomic<size_t> container_connections{0}; ///< Among `connections`.
   delivery_load deliveries;
   byte_budget answers{limits::answers_bytes_max}; ///< Being read.
   byte_budget session_bytes{session_bytes_max};

@@ -74,9 +74,9 @@ void io_worker::pass_second() {
 }
 
 void io_worker::adopt(tcp_socket socket, connection_ticket ticket,
-                      bool is_tls) {
+                      listener_kind from) {
   auto session = std::make_shared<http_session>(*this, std::move(socket),
-                                                std::move(ticket), is_tls);
+                                                std::move(ticket), from);
   sessions_.insert(session.get());
   session->start();
 }

@@ -13,6 +13,7 @@
 
 #include "runtime/bus/bus.hpp"
 #include "runtime/delivery/dispatcher.hpp"
+#include "runtime/http/router.hpp"
 #include "runtime/http/wiring.hpp"
 #include "runtime/net/net.hpp"
 
@@ -46,7 +47,7 @@ public:
   /// Workers that deliveries are spread over, by target. Call before `run`.
   void set_peers(std::vector<io_worker*> peers) { peers_ = std::move(peers); }
 
-  void adopt(tcp_socket socket, connection_ticket ticket, bool is_tls);
+  void adopt(tcp_socket socket, connection_ticket ticket, listener_kind from);
   void leave(http_session* x) { sessions_.erase(x); }
 
   /// Closes idle connections and ends long waits; the rest finishes.

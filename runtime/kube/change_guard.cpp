@@ -8,6 +8,7 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/engines/sinks.hpp"
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/source/kinds.hpp"
 #include "actors/store/edit_wanted.hpp"
 #include "runtime/access/token_secret.hpp"
 #include "runtime/kube/object_answers.hpp"
@@ -63,6 +64,16 @@ access::action creating_token(const http_session& session,
 /// A topic belongs to no namespace, so only a ClusterRoleBinding gives this.
 access::action adopting_topics() {
   return {"adopt", "eventd.dev", "topics", "", "", ""};
+}
+
+/// Whether the caller may create ContainerSources here, of today or of 2019.
+bool may_start_programs(const http_session& session) {
+  auto may_create = [&](const actors::resource_kind& kind) {
+    return session.caller()->may({"create", kind.group, kind.plural, "",
+                                  session.request().namespace_name});
+  };
+  return may_create(actors::container_source_kind)
+         || may_create(actors::old_container_source_kind);
 }
 
 /// Whether the author chooses both a Secret and the server that gets it.
@@ -284,6 +295,7 @@ task<result<access::token_key>> await_signing_key(http_session& session) {
 task<result<actors::object_response>>
 change_if_allowed(http_session& session, actors::object_request change) {
   change.is_by_administrator = session.caller()->may(adopting_topics());
+  change.may_run_programs = may_start_programs(session);
   if (session.worker().shared().authority.targets())
     if (auto given = actors::parse_json(change.body))
       if (auto ok = check_urls(session, *given); !ok)

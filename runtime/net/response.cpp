@@ -7,6 +7,8 @@
 #include <array>
 #include <charconv>
 
+#include <boost/beast/http/status.hpp>
+
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/net/status.hpp"
 
@@ -37,7 +39,13 @@ void begin_response(std::string& out, unsigned status, std::string_view date) {
   out += "HTTP/1.1 ";
   append_number(out, status);
   out += ' ';
-  out += reason_phrase(status);
+  auto phrase = reason_phrase(status);
+  if (phrase == "Unknown") { // A Service may answer with any status.
+    auto usual = boost::beast::http::obsolete_reason(
+      boost::beast::http::int_to_status(status));
+    phrase = {usual.data(), usual.size()};
+  }
+  out += phrase;
   out += "\r\n";
   if (!date.empty())
     add_header(out, "Date", date);

@@ -9,10 +9,12 @@
 
 #include <boost/asio/post.hpp>
 
+#include "actors/protocol/group_target.hpp"
 #include "runtime/access/access_updater.hpp"
 #include "runtime/http/listener.hpp"
 #include "runtime/http/page_guard.hpp"
 #include "runtime/http/worker.hpp"
+#include "runtime/net/url.hpp"
 #include "runtime/node/route_list.hpp"
 #include "storage/model/assert.hpp"
 
@@ -26,6 +28,17 @@ constexpr std::chrono::milliseconds quiet_patience{1'000};
 /// Refused deliveries that wait for their line in the audit log. More are tried
 /// again later, and refused then.
 constexpr size_t audits_waiting_max = 1'000;
+
+/// A member handles an event as it does a call, so both need the same right.
+access::action delivering_to(std::string_view key) {
+  if (auto to = actors::group_target_of(key))
+    return access::on_group("create", "calls", to->group);
+  return access::on_events("create", key);
+}
+
+access::action delivering_to(const actors::served_host& x) {
+  return {"create", x.group, "services", "proxy", x.namespace_name, x.name};
+}
 
 } // namespace
 
@@ -46,9 +59,12 @@ result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
     peers.push_back(self->workers_.back().get());
   }
   const auto& x = self->shared_.options;
-  auto ok = self->bind(x.host, x.port, x.access.tls);
+  auto ok = self->bind(
+    x.host, x.port, x.access.tls ? listener_kind::tls : listener_kind::plain);
   if (ok && x.access.tls)
-    ok = self->bind(x.plain_host, x.plain_port, false);
+    ok = self->bind(x.plain_host, x.plain_port, listener_kind::plain);
+  if (ok && !x.sink_host.empty())
+    ok = self->bind(x.sink_host, x.sink_port, listener_kind::containers);
   if (ok && (x.access.tls || x.access.checks_callers)) {
     self->updater_ = std::make_unique<access_updater>(
       peers[0]->bus(), self->shared_.authority, self->shared_.answers,
@@ -83,12 +99,13 @@ result<void> gateway::open_checks() {
 }
 
 result<void> gateway::bind(const std::string& host, uint16_t port,
-                           bool is_tls) {
-  auto made = std::make_unique<listener>(workers_[0]->context(), is_tls);
+                           listener_kind kind) {
+  auto made = std::make_unique<listener>(workers_[0]->context(), kind);
   if (auto ok = made->open(host, port); !ok)
     return ok;
-  for (auto& url : origins_of(made->here(), is_tls))
-    shared_.own_urls.push_back(std::move(url));
+  if (kind != listener_kind::containers)
+    for (auto& url : origins_of(made->here(), kind == listener_kind::tls))
+      shared_.own_urls.push_back(std::move(url));
   listeners_.push_back(std::move(made));
   return {};
 }
@@ -140,23 +157,33 @@ actors::dispatcher_actor gateway::dispatcher() const {
   return workers_[0]->bus().asks().dispatcher();
 }
 
+/// @tparam Copy owns the texts that `to` refers to
+template <class Copy, class Target>
+result<void> gateway::check_delivery(std::string_view namespace_name,
+                                     const Target& to) {
+  auto& node = shared_.authority;
+  if (!node.options.config.checks_callers)
+    return {};
+  auto allowed = node.check_delivery(namespace_name, delivering_to(to));
+  if (allowed || allowed.error() != ec::forbidden)
+    return allowed;
+  // The audit log writes a file, which the calling actor must not do.
+  if (audits_waiting_ >= audits_waiting_max)
+    return failure{ec::overloaded, "the audit log is too slow"};
+  ++audits_waiting_;
+  net::post(workers_[0]->context(),
+            [this, from = std::string{namespace_name}, copy = Copy{to}] {
+              shared_.authority.refused_delivery(from, delivering_to(copy));
+              --audits_waiting_;
+            });
+  return allowed;
+}
+
 actors::channel_sender_wiring
 gateway::sender_wiring(actors::directory_actor directory) {
   auto check = [this](std::string_view namespace_name,
                       std::string_view key) -> result<void> {
-    auto allowed = shared_.authority.check_delivery(namespace_name, key);
-    // The audit log writes a file, which the calling actor must not do.
-    if (!allowed && allowed.error() == ec::forbidden) {
-      if (audits_waiting_ >= audits_waiting_max)
-        return failure{ec::overloaded, "the audit log is too slow"};
-      ++audits_waiting_;
-      net::post(
-        workers_[0]->context(),
-        [this, from = std::string{namespace_name}, to = std::string{key}] {
-          shared_.authority.refused_delivery(from, to);
-          --audits_waiting_;
-        });
-    }
+    auto allowed = check_delivery<std::string>(namespace_name, key);
     if (allowed && !shared_.serving)
       return failure{ec::overloaded, "the node does not know its channels yet"};
     return allowed;
@@ -164,12 +191,30 @@ gateway::sender_wiring(actors::directory_actor directory) {
   return {std::move(directory), dispatcher(), shared_.own_urls, check};
 }
 
+result<void> gateway::check_service(std::string_view namespace_name,
+                                    const actors::served_host& to) {
+  return check_delivery<actors::served_host>(namespace_name, to);
+}
+
+std::function<std::string(const std::string&, const std::string&, bool)>
+gateway::sink_urls(const std::string& own_url) const {
+  auto inside = own_url;
+  if (const auto& x = *listeners_.back(); x.kind() == listener_kind::containers)
+    inside = origin_of(false, "host.containers.internal", x.here().port());
+  return [own_url, inside, tokens = shared_.sinks](
+           const std::string& namespace_name, const std::string& target,
+           bool for_container) {
+    return (for_container ? inside : own_url) + std::string{sink_path}
+           + "?access_token=" + tokens.sign({namespace_name, target});
+  };
+}
+
 uint16_t gateway::port() const {
   return listeners_.front()->here().port();
 }
 
 uint16_t gateway::plain_port() const {
-  return listeners_.back()->here().port();
+  return listeners_[shared_.options.access.tls ? 1 : 0]->here().port();
 }
 
 std::shared_ptr<const actors::local_tokens> gateway::tokens() const {

@@ -14,6 +14,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/delivery/channel_sender.hpp"
+#include "runtime/http/router.hpp"
 #include "runtime/http/wiring.hpp"
 
 namespace eventd::actors {
@@ -55,6 +56,17 @@ public:
   actors::channel_sender_wiring
   sender_wiring(actors::directory_actor directory);
 
+  /// Checks that a namespace may deliver to a Service that eventd runs.
+  /// Threads: any. Blocking: never.
+  /// @errors `ec::forbidden`, `ec::overloaded`
+  result<void> check_service(std::string_view namespace_name,
+                             const actors::served_host& to);
+
+  /// Returns `source_outlets::sink_url`, which may outlive the gateway.
+  /// @param own_url at which programs on this machine reach the node
+  std::function<std::string(const std::string&, const std::string&, bool)>
+  sink_urls(const std::string& own_url) const;
+
   /// The port that was bound.
   uint16_t port() const;
   /// The one for plain HTTP; the same if there is no TLS.
@@ -86,7 +98,10 @@ private:
   explicit gateway(gateway_options options);
 
   result<void> open_checks();
-  result<void> bind(const std::string& host, uint16_t port, bool is_tls);
+  result<void> bind(const std::string& host, uint16_t port, listener_kind kind);
+  template <class Copy, class Target>
+  result<void> check_delivery(std::string_view namespace_name,
+                              const Target& to);
   void listen();
   void stop_listening();
   bool wait_until_quiet(std::chrono::milliseconds patience);

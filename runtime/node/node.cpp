@@ -6,6 +6,7 @@
 #include "runtime/node/node.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <map>
 #include <thread>
@@ -14,12 +15,14 @@
 #include <caf/atom.hpp>
 #include <caf/scoped_actor.hpp>
 #include <spdlog/spdlog.h>
+#include <unistd.h>
 
 #include "actors/cluster/member_plan.hpp"
 #include "actors/protocol/registration.hpp"
 #include "runtime/backup/backup_maker.hpp"
 #include "runtime/cluster/tls.hpp"
 #include "runtime/config/directories.hpp"
+#include "runtime/config/host_pattern.hpp"
 #include "runtime/config/kube_access.hpp"
 #include "runtime/config/node_address.hpp"
 #include "runtime/net/clock.hpp"
@@ -48,6 +51,26 @@ bool is_damage(const failure& x) {
   return x == ec::corrupt_store || x == ec::corrupt_record;
 }
 
+/// Returns the host names that no Service may take from the node.
+std::vector<std::string> own_names_of(const config& settings) {
+  std::vector<std::string> made{compared_name(settings.host),
+                                compared_name(settings.plain_host)};
+  std::array<char, 256> machine{};
+  if (::gethostname(machine.data(), machine.size() - 1) == 0)
+    made.push_back(compared_name(machine.data()));
+  for (const auto& origin : settings.web.origins)
+    if (auto url = parse_http_url(origin))
+      made.push_back(compared_name(url->host));
+  if (settings.cluster)
+    for (const auto& peer : settings.cluster->peers) {
+      auto name = compared_name(peer.host);
+      // In a StatefulSet, the name without its first label leads to all nodes.
+      made.push_back(name.substr(name.find('.') + 1));
+      made.push_back(std::move(name));
+    }
+  return made;
+}
+
 gateway_options gateway_options_of(const config& settings) {
   gateway_options options;
   options.host = settings.host;
@@ -55,6 +78,12 @@ gateway_options gateway_options_of(const config& settings) {
   options.io_threads = settings.io_threads;
   options.web = settings.web;
   options.proxy = settings.proxy;
+  options.services.reserved = own_names_of(settings);
+  options.services.domain = settings.sources.domain;
+  if (!settings.sources.container_runtime.empty()) {
+    options.sink_host = settings.sources.sink_host;
+    options.sink_port = settings.sources.sink_port;
+  }
   options.plain_host = settings.plain_host;
   options.plain_port = settings.plain_port;
   options.node_id = settings.cluster ? settings.cluster->node_id : 1;
@@ -128,6 +157,7 @@ node::start(const config& settings, const std::function<bool()>& interrupted) {
   auto options = gateway_options_of(settings);
   options.bounds = bounds;
   options.stats = self->stats_;
+  options.services.running = self->hosts_;
   options.wall_ms = wall_ms;
   options.mono_us = steady_us;
   auto bound = gateway::start(*self->system_, std::move(options));

@@ -23,6 +23,7 @@
 #include "actors/replica/replica.hpp"
 #include "actors/scrubber/scrubber.hpp"
 #include "actors/supervisor/supervisor.hpp"
+#include "runtime/cloudevents/cloudevents.hpp"
 #include "runtime/net/clock.hpp"
 #include "runtime/node/node.hpp"
 #include "runtime/text/yaml.hpp"
@@ -156,8 +157,12 @@ void node::spawn_services() {
   directory_ = system_->spawn(actors::directory, directory);
   auto sending = gateway_->sender_wiring(directory_);
   channel_sender_ = actors::spawn_channel_sender(*system_, sending);
-  group_proxy_ = actors::make_group_proxy(*system_, directory.forwarding,
-                                          channel_sender_, sending.check);
+  group_proxy_ = actors::make_group_proxy(
+    *system_, directory.forwarding, channel_sender_, sending.check,
+    {hosts_, [x = gateway_.get()](std::string_view from,
+                                  const actors::served_host& to) {
+       return x->check_service(from, to);
+     }});
   make_engines();
   actors::supervisor_wiring wiring;
   wiring.engines = engines_;
@@ -214,6 +219,7 @@ void node::spawn_controller() {
   wiring.forwarding = forwarding;
   wiring.services = settings_.services;
   wiring.hosts = hosts_;
+  wiring.allowed = policy_of(settings_.sources);
   wiring.engines = engines_;
   wiring.engine_names = settings_.engines;
   wiring.checks_callers = settings_.access.checks_callers;
@@ -229,6 +235,8 @@ void node::spawn_controller() {
   wiring.outlets.own_url = local_url();
   wiring.outlets.tokens = gateway_->tokens();
   wiring.outlets.sink_url = gateway_->sink_urls(local_url());
+  wiring.outlets.event_json
+    = [](const event_view& x) { return cloudevents::to_structured(x).body; };
   wiring.outlets.cluster = kubernetes_;
   wiring.outlets.public_url = settings_.web.public_url;
   wiring.wall_ms = wall_ms;

@@ -7,6 +7,7 @@
 #include "runtime/kube/routes.hpp"
 #include "runtime/rancher/routes.hpp"
 #include "runtime/rest/routes.hpp"
+#include "runtime/serving/routes.hpp"
 #include "runtime/session/routes.hpp"
 
 namespace eventd::runtime {
@@ -17,8 +18,8 @@ inline const router& all_routes() {
   // A WebSocket on a channel's events has the path of a read, so it is first.
   static const router made{
     {session_routes, rest_routes, kube_routes, rancher::rancher_routes,
-     console_routes},
-    {handle_no_object, handle_no_channel, handle_nothing}};
+     serving_routes, console_routes},
+    {handle_service, handle_no_object, handle_no_channel, handle_nothing}};
   return made;
 }
 

@@ -89,9 +89,11 @@ task<> handle_events(http_session& session) {
 }
 
 task<> handle_no_channel(http_session& session) {
+  const auto& services = session.worker().shared().options.services;
   return session.refuse({ec::invalid_request,
                          "a channel takes events at /{namespace}/{name}, or at "
-                         "/ with a host that names it"});
+                         "/ with a host that names it"
+                           + services.hint_about(session.host())});
 }
 
 } // namespace eventd::runtime

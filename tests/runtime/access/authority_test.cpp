@@ -21,10 +21,11 @@ TEST_CASE_METHOD(checking_node, "a verified token is forgotten with its key",
 
 TEST_CASE_METHOD(checking_node, "a delivery to another namespace needs a role",
                  "[access]") {
-  CHECK(node.check_delivery("shop", "shop/orders").has_value());
-  CHECK(node.check_delivery("web", "shop/orders").error() == ec::overloaded);
+  auto publish = on_events("create", "shop/orders");
+  CHECK(node.check_delivery("shop", publish).has_value());
+  CHECK(node.check_delivery("web", publish).error() == ec::overloaded);
   node.set_policy({});
-  CHECK(node.check_delivery("web", "shop/orders").error() == ec::forbidden);
+  CHECK(node.check_delivery("web", publish).error() == ec::forbidden);
 }
 
 } // namespace eventd::runtime::access

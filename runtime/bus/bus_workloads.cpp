@@ -1,0 +1,83 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+//
+// What the bus asks the instances of workloads, and sends for them.
+
+#include "actors/protocol/named_fields.hpp"
+#include "runtime/bus/bus.hpp"
+#include "storage/model/backoff.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+using service_proxy_actor
+  = caf::typed_actor<caf::replies_to<actors::atom::hook, std::string,
+                                     std::string>::with<std::string>>;
+
+/// A WORKLOAD keeps the deadline of each request itself. This one only ends the
+/// wait for an answer that was lost.
+constexpr uint64_t service_answer_timeout_s = 3'660;
+
+/// Repeats `attempt` while nobody is there to take the request.
+/// @param bytes what the request holds meanwhile
+template <class T, class Attempt>
+task<result<T>> until_taken(bus& on, size_t bytes, int64_t patience_ms,
+                            const std::function<bool()>& has_left,
+                            const Attempt& attempt) {
+  auto& budget = on.shared().workload_requests;
+  bytes = std::max(bytes, limits::workload_request_bytes_min);
+  if (!budget.take(bytes))
+    co_return failure{ec::overloaded,
+                      "too many requests wait for Services and sinks"};
+  auto end_ms = on.now_ms() + patience_ms;
+  for (uint64_t tries = 0;; ++tries) {
+    result<T> answer = co_await attempt();
+    auto is_untaken = !answer
+                      && (answer.error() == ec::not_leader
+                          || answer.error() == ec::no_responders);
+    if (!is_untaken || on.now_ms() >= end_ms || on.shared().draining
+        || has_left()) {
+      budget.give_back(bytes);
+      co_return answer;
+    }
+    co_await sleep_ms(backoff<int64_t>(5, 160, tries));
+  }
+}
+
+} // namespace
+
+task<result<actors::proxied_answer>>
+bus::ask_service(std::string key, actors::proxied_request request,
+                 std::function<bool()> has_left) {
+  auto text = actors::to_fields(request);
+  std::string{}.swap(request.body);
+  auto to = caf::actor_cast<service_proxy_actor>(shared_.wiring.groups);
+  auto attempt = [&] {
+    return bridge_.ask_within(service_answer_timeout_s, to,
+                              actors::atom::hook_v, key, text);
+  };
+  auto answer = co_await until_taken<std::string>(
+    *this, text.size(), limits::cold_start_ms_max, has_left, attempt);
+  if (!answer)
+    co_return answer.error();
+  actors::proxied_answer made;
+  if (!actors::from_fields(*answer, made))
+    co_return failure{ec::internal, "the answer of a workload is malformed"};
+  co_return made;
+}
+
+task<result<actors::delivery_outcome>>
+bus::send_event(actors::delivery_request request, int64_t patience_ms,
+                std::function<bool()> has_left) {
+  auto timeout_s
+    = static_cast<uint64_t>(request.timeout_ms) / 1'000 + limits::ask_timeout_s;
+  auto attempt = [&] {
+    return bridge_.ask_within(timeout_s, shared_.wiring.groups,
+                              actors::atom::deliver_v, request);
+  };
+  co_return co_await until_taken<actors::delivery_outcome>(
+    *this, request.event.records().size(), patience_ms, has_left, attempt);
+}
+
+} // namespace eventd::runtime

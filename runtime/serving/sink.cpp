@@ -1,0 +1,132 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+//
+// Takes the events that an instance posts to its K_SINK.
+
+#include "runtime/http/http_session.hpp"
+#include "runtime/http/worker.hpp"
+#include "runtime/net/response.hpp"
+#include "runtime/serving/routes.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// Notes a refusal in the audit log, and returns it.
+failure noted_at_sink(http_session& session, failure why) {
+  session.worker().shared().authority.refused(
+    {.what = {.verb = "create", .path = sink_path},
+     .from = session.caller()->address(),
+     .reason = why.detail});
+  return why;
+}
+
+/// Returns what the token in the URL allows.
+result<access::sink_grant> grant_of_sink(http_session& session) {
+  auto& shared = session.worker().shared();
+  // The program may send an `Authorization` of its own, which is ignored.
+  auto shown = access::read_credentials({}, session.request().query);
+  auto grant = shown ? shared.sinks.verify(shown->token()) : std::nullopt;
+  if (grant)
+    return std::move(*grant);
+  return noted_at_sink(session,
+                       {ec::forbidden,
+                        "this URL is not a K_SINK that this node has given out "
+                        "since it started"});
+}
+
+/// Counts the request, and returns its events. The instances of a namespace
+/// share one rate limit.
+result<event_batch> events_for_sink(http_session& session,
+                                    const access::sink_grant& grant,
+                                    std::string_view body) {
+  auto& node = session.worker().shared();
+  auto& rates = node.authority.rates;
+  auto name = "system:sink:" + grant.namespace_name;
+  auto now_s = static_cast<double>(node.mono_us()) / 1e6;
+  if (rates.is_on() && !rates.admit(name, body.size(), now_s))
+    return noted_at_sink(
+      session,
+      {ec::overloaded, name + " has reached the rate limit for each identity"});
+  return cloudevents::parse_request(session.fields(), body, node.event_bounds);
+}
+
+/// Returns the request that a SOURCE would make for this event.
+actors::delivery_request delivery_to_sink(const access::sink_grant& grant,
+                                          event_batch event) {
+  actors::delivery_request made;
+  made.namespace_name = grant.namespace_name;
+  made.target = grant.target;
+  made.leg = actors::delivery_leg::reply;
+  made.event = std::move(event);
+  for (const auto& header : made.event[0].headers())
+    made.headers.emplace_back(header.name, header.value);
+  return made;
+}
+
+/// @param where names the event if there were several
+task<> refuse_for_sink(http_session& session,
+                       result<actors::delivery_outcome> outcome,
+                       std::string where) {
+  failure why
+    = outcome ? failure{ec::handler_error, outcome->error} : outcome.error();
+  why.detail = "the sink has not taken " + where + ": " + why.detail;
+  if (!outcome)
+    co_return co_await session.fail_as_node(why);
+  // A redirect is not followed, and means nothing without its Location.
+  auto is_error = outcome->status >= 400 && outcome->status <= 599;
+  co_await session.fail(why, is_error ? static_cast<unsigned>(outcome->status)
+                                      : 502);
+}
+
+task<> answer_for_sink(http_session& session,
+                       const actors::delivery_outcome& outcome) {
+  auto& out = session.begin(static_cast<unsigned>(outcome.status));
+  if (outcome.status == 204)
+    co_return co_await session.finish_without_body();
+  cloudevents::message reply;
+  if (outcome.reply.size() > 0)
+    reply = cloudevents::to_binary(outcome.reply[0]);
+  for (const auto& [name, value] : reply.headers)
+    add_header(out, name, value);
+  co_await session.finish(reply.body);
+}
+
+} // namespace
+
+task<> handle_sink(http_session& session) {
+  auto& node = session.worker().shared();
+  auto grant = grant_of_sink(session);
+  if (!grant)
+    co_return co_await session.fail(grant.error());
+  auto body = co_await session.read_body(node.options.bounds.body_bytes_max);
+  if (!body)
+    co_return co_await session.fail_as_node(body.error());
+  auto events = events_for_sink(session, *grant, *body);
+  if (!events)
+    co_return co_await session.fail(events.error());
+  const auto& running = node.options.services.running;
+  auto patience_ms = running && running->find_url(grant->target)
+                       ? limits::cold_start_ms_max
+                       : limits::owner_patience_ms;
+  std::function<bool()> has_left = [&] { return session.has_client_left(); };
+  auto count = events->size();
+  // One at a time, so that a batch keeps its order.
+  for (size_t i = 0; i < count; ++i) {
+    auto request = delivery_to_sink(*grant, events->slice(i, i + 1));
+    auto outcome = co_await session.bus().send_event(std::move(request),
+                                                     patience_ms, has_left);
+    if (!outcome || outcome->status / 100 != 2) {
+      auto where = count == 1 ? std::string{"the event"}
+                              : "event " + std::to_string(i + 1) + " of "
+                                  + std::to_string(count);
+      co_return co_await refuse_for_sink(session, std::move(outcome), where);
+    }
+    if (count == 1)
+      co_return co_await answer_for_sink(session, *outcome);
+  }
+  session.begin(202);
+  co_await session.finish({});
+}
+
+} // namespace eventd::runtime
