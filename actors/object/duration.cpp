@@ -10,6 +10,8 @@
 
 #include "storage/model/ascii.hpp"
 
+#include "storage/model/words.hpp"
+
 namespace eventd::actors {
 
 namespace {
@@ -154,6 +156,39 @@ result<int64_t> parse_duration(std::string_view text) {
   if (text.size() < 2 || text.front() != 'P')
     return refused(text, "it must begin with P" + advice_for(text));
   return parse_iso(text);
+}
+
+std::optional<int64_t> parse_go_duration(std::string_view text) {
+  using unit = std::pair<std::string_view, int64_t>;
+  constexpr std::array units{unit{"ns", 1},
+                             unit{"us", 1'000},
+                             unit{"\xc2\xb5s", 1'000},
+                             unit{"ms", 1'000'000},
+                             unit{"s", 1'000'000'000},
+                             unit{"m", 60'000'000'000},
+                             unit{"h", 3'600'000'000'000}};
+  constexpr auto digits = "0123456789.";
+  if (text == "0")
+    return 0;
+  int64_t sum = 0;
+  do {
+    auto number = text.substr(0, text.find_first_not_of(digits));
+    text.remove_prefix(number.size());
+    auto name = text.substr(0, text.find_first_of(digits));
+    text.remove_prefix(name.size());
+    auto found = std::ranges::find(units, name, &unit::first);
+    auto whole = parse_number(take_word(number, '.'));
+    if (found == units.end() || !whole || number.find('.') != number.npos
+        || std::cmp_greater_equal(*whole, (INT64_MAX - sum) / found->second))
+      return {};
+    auto scale = found->second;
+    sum += static_cast<int64_t>(*whole) * scale;
+    for (auto digit : number) {
+      scale /= 10;
+      sum += (digit - '0') * scale;
+    }
+  } while (!text.empty());
+  return sum;
 }
 
 } // namespace eventd::actors

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 #include "storage/model/error.hpp"
@@ -17,5 +18,8 @@ namespace eventd::actors {
 /// @errors `ec::invalid_resource`: not a duration, negative, years or months
 ///   (they have no fixed length), or longer than 36 500 days.
 result<int64_t> parse_duration(std::string_view text);
+
+/// Reads a duration of Go, such as "1h30m" or "1.5s". Unit: ns.
+std::optional<int64_t> parse_go_duration(std::string_view text);
 
 } // namespace eventd::actors

@@ -85,7 +85,7 @@ void add_to_record(std::string& text, place at) {
 /// Returns Knative's own defaults. None of them changes what eventd does.
 settings built_in(const resource_kind& kind, const json::object& document) {
   settings made;
-  if (&kind == &channel_kind || kind.read_flow)
+  if (&kind == &channel_kind || (kind.read_flow && !kind.read_workload))
     made.push_back({channel_template, plain_template()});
   if (&kind == &channel_kind || &kind == &in_memory_channel_kind
       || &kind == &kafka_channel_kind)
@@ -280,7 +280,8 @@ json::object fill_defaults(const resource_kind& kind, json::object& given,
                            const default_source& from,
                            std::vector<std::string>& warnings) {
   json::object filled;
-  if (&kind == &broker_kind || &kind == &channel_kind || kind.read_flow)
+  if (&kind == &broker_kind || &kind == &channel_kind
+      || (kind.read_flow && !kind.read_workload))
     filled = defaulting::fill_configured(kind, given, from, warnings);
   for (const auto& [at, value] : defaulting::built_in(kind, given))
     if (!defaulting::find(given, at))

@@ -133,11 +133,17 @@ void complete_applied(const resource_kind& kind, json::object& given) {
     return;
   json::object defaults;
   kind.complete(defaults);
+  auto spec_defaults = object_at(defaults, "spec");
+  for (const auto& [key, x] : object_at(given, "spec"))
+    spec_defaults.erase(key);
   for (const auto& [key, x] : given)
     defaults.erase(key);
   kind.complete(given);
   for (const auto& [key, x] : defaults)
     given.erase(key);
+  if (auto* spec = given.if_contains("spec"); spec && spec->is_object())
+    for (const auto& [key, x] : spec_defaults)
+      spec->get_object().erase(key);
 }
 
 /// An exported manifest has the uid and version from another server. `kubectl

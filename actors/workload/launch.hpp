@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -34,6 +35,18 @@ struct launch_context {
 /// @errors `ec::invalid_resource`; the field is the reason of a condition
 result<run_program> make_launch(const workload_spec& x,
                                 const launch_context& in);
+
+/// Returns the request for one instance, with the name of its Pod in the
+/// `name_variables` and in the references to them. A job also gets its event.
+run_program for_instance(run_program x, const std::string& pod_name,
+                         const std::string& event);
+
+using variable_map = std::map<std::string, std::string, std::less<>>;
+
+/// Replaces $(NAME) with the variable of that name, as Kubernetes does. Unknown
+/// names stay, and $$(NAME) becomes $(NAME). It stops once the result is too
+/// long for a process.
+std::string with_variables(std::string_view text, const variable_map& known);
 
 /// Whether a SinkBinding has this workload as its subject.
 bool binds(const json::object& binding, const resource_kind& kind,

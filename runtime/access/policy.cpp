@@ -9,9 +9,9 @@
 #include <spdlog/fmt/fmt.h>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/label_selector.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/registry/registry.hpp"
-#include "actors/source/apiserver/label_selector.hpp"
 #include "runtime/access/token_secret.hpp"
 #include "runtime/api/selector.hpp"
 

@@ -14,6 +14,7 @@
 #include <protozero/pbf_reader.hpp>
 
 #include "actors/kind/kind.hpp"
+#include "actors/kind/workloads/pod_shapes.hpp"
 #include "actors/object/object_meta.hpp"
 #include "runtime/api/openapi_schema.hpp"
 #include "runtime/api/reviews.hpp"
@@ -107,6 +108,10 @@ failure inside(std::string_view name, failure why) {
 result<json::object> read_object(std::string_view bytes, const schema& type,
                                  size_t depth);
 
+bool has_number(const field& x) {
+  return x.number != 0;
+}
+
 /// Kubernetes also sends the fields that are not set, as empty or zero.
 bool is_unset(const json::value& x) {
   return x.is_null() || (x.is_string() && x.get_string().empty())
@@ -191,6 +196,8 @@ result<json::value> read_value(const wire_field& x, const schema& type,
   case value_type::number_or_text:
     return read_number_or_text(x.bytes);
   case value_type::object: {
+    if (!x.bytes.empty() && std::ranges::none_of(type.fields, has_number))
+      return failure{ec::unsupported_media};
     auto made = read_object(x.bytes, type, depth + 1);
     if (!made)
       return made.error();
@@ -253,7 +260,7 @@ result<void> read_field(const wire_field& x, const field& to, size_t depth,
   // An empty string in a list has a meaning, such as the core group.
   if (is_list)
     part_of<json::array>(out, to.name).push_back(std::move(*read));
-  else if (!is_unset(*read))
+  else if (!is_unset(*read) || &type == &actors::pod_shapes::count)
     out[to.name] = std::move(*read);
   return {};
 }
@@ -319,7 +326,6 @@ std::vector<field> fields_of(const envelope& x) {
   for (const auto& row : reviews())
     if (row.fields && row.api_version == x.api_version && row.kind == x.kind)
       own = row.fields->fields;
-  auto has_number = [](const field& y) { return y.number != 0; };
   if (std::ranges::none_of(own, has_number))
     return {};
   std::vector<field> made;
@@ -329,6 +335,10 @@ std::vector<field> fields_of(const envelope& x) {
 }
 
 failure refused(const failure& why) {
+  if (why.code == ec::unsupported_media)
+    return {why.code,
+            why.field + " cannot be read from protobuf; send it as JSON",
+            why.field};
   auto where = why.field.empty() ? "" : " at " + why.field;
   return {ec::invalid_request,
           "the protobuf body is damaged" + where + ": " + why.detail,

@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/engines/draft.hpp"
+#include "actors/object/duration.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/words.hpp"
@@ -18,40 +19,6 @@ namespace {
 
 /// JetStream's own limit.
 constexpr uint32_t stream_replicas_max = 5;
-
-/// Reads a duration of Go, such as "1h30m" or "1.5s". Unit: ns.
-std::optional<int64_t> parse_go_duration(std::string_view text) {
-  using unit = std::pair<std::string_view, int64_t>;
-  constexpr std::array units{unit{"ns", 1},
-                             unit{"us", 1'000},
-                             unit{"\xc2\xb5s", 1'000},
-                             unit{"ms", 1'000'000},
-                             unit{"s", 1'000'000'000},
-                             unit{"m", 60'000'000'000},
-                             unit{"h", 3'600'000'000'000}};
-  constexpr auto digits = "0123456789.";
-  if (text == "0")
-    return 0;
-  int64_t sum = 0;
-  do {
-    auto number = text.substr(0, text.find_first_not_of(digits));
-    text.remove_prefix(number.size());
-    auto name = text.substr(0, text.find_first_of(digits));
-    text.remove_prefix(name.size());
-    auto found = std::ranges::find(units, name, &unit::first);
-    auto whole = parse_number(take_word(number, '.'));
-    if (found == units.end() || !whole || number.find('.') != number.npos
-        || std::cmp_greater_equal(*whole, (INT64_MAX - sum) / found->second))
-      return {};
-    auto scale = found->second;
-    sum += static_cast<int64_t>(*whole) * scale;
-    for (auto digit : number) {
-      scale /= 10;
-      sum += (digit - '0') * scale;
-    }
-  } while (!text.empty());
-  return sum;
-}
 
 /// Returns JetStream's name for one of Knative's: "max_age" for "maxAge".
 std::string api_name(std::string_view name) {

@@ -10,6 +10,7 @@
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/subscription.hpp"
+#include "actors/kind/workloads/workloads.hpp"
 
 namespace eventd::actors {
 
@@ -71,8 +72,10 @@ size_t shared_bytes_of(const json::object& flow) {
 }
 
 const resource_kind& kind_of_flow(const json::object& flow) {
-  return string_at(flow, "kind") == parallel_kind.name ? parallel_kind
-                                                       : sequence_kind;
+  for (const auto* kind : {&parallel_kind, &job_sink_kind})
+    if (string_at(flow, "kind") == kind->name)
+      return *kind;
+  return sequence_kind;
 }
 
 } // namespace
@@ -140,10 +143,6 @@ result<void> admit_flow(const json::object& given, const json::object* current,
                         std::string_view list, step_check check_step) {
   std::optional<failure> problem;
   strict_reader root{given, "", problem};
-  if (string_at(given, "metadata.name").size() > flow_name_max)
-    root.object("metadata")
-      .refuse("name", "must have at most " + std::to_string(flow_name_max)
-                        + " characters, because Channels are named after it");
   auto space = string_at(given, "metadata.namespace");
   auto spec = root.object("spec");
   auto steps = steps_of(given, list);
@@ -164,6 +163,16 @@ result<void> admit_flow(const json::object& given, const json::object* current,
                 + std::to_string(flow_shared_bytes_max) + " bytes together");
   if (problem)
     return *problem;
+  return admit_name_and_options(given, current);
+}
+
+result<void> admit_name_and_options(const json::object& given,
+                                    const json::object* current) {
+  if (string_at(given, "metadata.name").size() > flow_name_max)
+    return invalid_field("metadata.name",
+                         "must have at most " + std::to_string(flow_name_max)
+                           + " characters, because Channels are named after "
+                             "it");
   return admit_options(given, current);
 }
 

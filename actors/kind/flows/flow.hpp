@@ -86,6 +86,10 @@ using step_check = void (*)(strict_reader& step, std::string_view space);
 result<void> admit_flow(const json::object& given, const json::object* current,
                         std::string_view list, step_check check_step);
 
+/// Checks only the name, and the annotations that the parts get.
+result<void> admit_name_and_options(const json::object& given,
+                                    const json::object* current);
+
 /// Returns the address of the first Channel, once the flow owns that Channel.
 resolution flow_address(const json::object& flow, const service_map& services);
 

@@ -5,6 +5,7 @@
 
 #include "actors/kind/service_address.hpp"
 #include "actors/kind/shapes.hpp"
+#include "actors/kind/workloads/service_template.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 
 namespace eventd::actors {
@@ -16,12 +17,15 @@ namespace knative_service_parts {
 constexpr schema targets{value_type::list, {}, &schemas::open_object};
 constexpr auto spec_fields = std::to_array<field>({
   {"template", &schemas::open_object,
-   "The program that Knative would run. eventd stores this, but does not start "
-   "it."},
-  {"traffic", &targets, "Stored, but has no effect."},
+   "The container, as in a Deployment, with containerConcurrency and "
+   "timeoutSeconds in its spec. Annotations in its metadata say how it "
+   "scales."},
+  {"traffic", &targets,
+   "Which revisions get the requests. eventd starts the Service only if the "
+   "latest one gets all."},
   {"runLatest", &schemas::open_object,
-   "The same as template, in the format of v1alpha1. eventd does not start "
-   "it."},
+   "The format of 2019, with the template in configuration.revisionTemplate. "
+   "eventd also reads it from release and pinned."},
 });
 constexpr schema spec{
   .type = value_type::object, .fields = spec_fields, .is_open = true};
@@ -29,7 +33,13 @@ constexpr schema spec{
 constexpr auto status_fields = std::to_array<field>({
   {"address", &shapes::address,
    "Where eventd sends the events for this Service."},
-  {"url", &schemas::uri, "The same URL as address.url."},
+  {"url", &schemas::uri, "Where the Service answers requests."},
+  {"latestCreatedRevisionName", &schemas::text,
+   "The revision of the present template."},
+  {"latestReadyRevisionName", &schemas::text,
+   "The newest revision that has been ready."},
+  {"traffic", &targets, "The revision that gets the requests."},
+  {"eventd", &schemas::open_object, "What eventd notes about the template."},
   {"conditions", &shapes::conditions,
    "Whether the Service is ready, and if not, why."},
   {"observedGeneration", &schemas::integer,
@@ -38,8 +48,8 @@ constexpr auto status_fields = std::to_array<field>({
 constexpr schema status{value_type::object, status_fields};
 constexpr auto fields = shapes::spec_and_status(
   spec,
-  "Stored, but has no effect. To say where events for the Service go, set the "
-  "annotation eventd.dev/url.",
+  "What eventd runs. For a program that runs elsewhere, set the annotation "
+  "eventd.dev/url instead.",
   status);
 constexpr schema whole{value_type::object, fields};
 
@@ -47,12 +57,15 @@ constexpr auto short_names
   = std::to_array<std::string_view>({"kservice", "ksvc"});
 constexpr auto categories
   = std::to_array<std::string_view>({"all", "knative", "serving"});
-constexpr auto aliases = std::to_array<std::string_view>({"v1alpha1"});
+constexpr auto aliases
+  = std::to_array<std::string_view>({"v1beta1", "v1alpha1"});
 constexpr auto columns = std::to_array<column>({
   name_column,
-  {"URL", "status.url", "Where eventd sends the events for this Service."},
-  {"LatestCreated", "status.latestCreatedRevisionName", "Always empty."},
-  {"LatestReady", "status.latestReadyRevisionName", "Always empty."},
+  {"URL", "status.url", "Where the Service answers requests."},
+  {"LatestCreated", "status.latestCreatedRevisionName",
+   "The revision of the present template."},
+  {"LatestReady", "status.latestReadyRevisionName",
+   "The newest revision that has been ready."},
   ready_column,
   reason_column,
 });
@@ -76,15 +89,18 @@ const resource_kind knative_service_kind{
   .name = "Service",
   .plural = "services",
   .singular = "service",
-  .about = "Gives a name to a program that receives events. eventd does not "
-           "run that program.",
+  .about = "Runs a container that takes events and requests, with as many "
+           "instances as they need.",
   .short_names = knative_service_parts::short_names,
   .categories = knative_service_parts::categories,
   .aliases = knative_service_parts::aliases,
   .names = name_form::label,
   .fields = &knative_service_parts::whole,
   .columns = knative_service_parts::columns,
+  .role = kind_role::workload,
   .admit = admit_service,
+  .warn = warn_of_service,
+  .read_workload = read_service,
   .judge = judge_service,
   .address = service_address,
 };

@@ -5,139 +5,47 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/host/program_requests.hpp"
+#include "actors/kind/warnings.hpp"
+#include "actors/kind/workloads/pod_shapes.hpp"
+#include "actors/kind/workloads/variable_names.hpp"
 #include "actors/text/parsing.hpp"
+#include "actors/text/quantity.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// These variables make a loader, a shell, an interpreter or its libraries run
-/// code other than the allowed program. BASH_ENV can even hold that code
-/// itself. '*' matches any ending, because new versions bring new names.
-constexpr auto unsafe_variables = std::to_array<std::string_view>({
-  "ASPNETCORE_HOSTINGSTARTUP*",
-  "AWKLIBPATH",
-  "AWKPATH",
-  "BASH*",
-  "BUNDLE*",
-  "BUN_*",
-  "CDPATH",
-  "CLASSPATH",
-  "COMPlus_*",
-  "CORECLR_*",
-  "DENO_*",
-  "DOTNET_*",
-  "ELIXIR_ERL_OPTIONS",
-  "ENV",
-  "ERL_*",
-  "FPATH",
-  "GCONV_PATH",
-  "GEM_*",
-  "GLIBC_TUNABLES",
-  "GOENV",
-  "GOFLAGS",
-  "GOPATH",
-  "GOROOT",
-  "GUILE_*",
-  "HOME",
-  "IFS",
-  "JAVA_*",
-  "JDK_*",
-  "JULIA_*",
-  "LD_*",
-  "LOCPATH",
-  "LUA_*",
-  "NODE_COMPILE_CACHE",
-  "NODE_OPTIONS",
-  "NODE_PATH",
-  "NPM_CONFIG_*",
-  "OPENSSL_*",
-  "PATH",
-  "PERL*",
-  "PHPRC",
-  "PHP_INI_SCAN_DIR",
-  "PIP_*",
-  "PS4",
-  "PYTHON*",
-  "RUBY*",
-  "R_*",
-  "SHELL",
-  "SHELLOPTS",
-  "TCL*",
-  "UV_*",
-  "XDG_*",
-  "ZDOTDIR",
-  "_JAVA_*",
-  "npm_config_*",
-});
+namespace pod_reading {
 
-/// Exceptions from that list, which are common and harmless.
-constexpr auto safe_variables = std::to_array<std::string_view>({
-  "DOTNET_ENVIRONMENT",
-  "PYTHONDONTWRITEBYTECODE",
-  "PYTHONHASHSEED",
-  "PYTHONIOENCODING",
-  "PYTHONUNBUFFERED",
-  "PYTHONUTF8",
-});
+constexpr std::string_view off_host
+  = "is not supported: no container may reach its node";
+constexpr std::string_view no_volumes
+  = "has no effect here: a program sees the files of its node, and no volumes";
+/// Knative adds this volume to each job.
+constexpr std::string_view event_volume = "jobsink-event";
 
-bool runs_other_code(std::string_view name) {
-  return std::ranges::count(safe_variables, name) == 0
-         && std::ranges::any_of(unsafe_variables, [name](auto x) {
-              return x.ends_with('*')
-                       ? name.starts_with(x.substr(0, x.size() - 1))
-                       : name == x;
+/// Whether a member is set to something other than null, false, "", {} or [].
+bool asks(const json::value* x) {
+  return x && *x != false && !says_nothing(*x);
+}
+
+/// Whether each part is a name, so that the path cannot leave its directory.
+bool is_plain_path(std::string_view x) {
+  return x.size() <= 1'024
+         && std::ranges::all_of(split_at(x, "/"), [](std::string_view part) {
+              return is_alnum_or(part, "._-+@") && part != "." && part != "..";
             });
 }
 
-/// Fields that would change what a program sees or may do.
-struct refused_field {
-  std::string_view name;
-  std::string_view why;
-};
-constexpr auto refused_in_pod = std::to_array<refused_field>({
-  {"initContainers", "eventd runs only one program; let it do this work first"},
-  {"volumes", "a program sees the files of its node, and no volumes"},
-});
-constexpr auto refused_in_container = std::to_array<refused_field>({
-  {"lifecycle", "its hooks are not run"},
-  {"volumeDevices", "a program sees the devices of its node"},
-  {"volumeMounts", "a program sees the files of its node, and no volumes"},
-});
-constexpr auto refused_rights = std::to_array<refused_field>({
-  {"privileged", "a program never gets more rights than eventd"},
-  {"runAsGroup", "a program runs as the group of eventd"},
-  {"runAsUser", "a program runs as the user of eventd"},
-});
-
-/// Whether a member is set to something other than null, false, {} or [].
-bool asks(const json::value* x) {
-  if (!x || x->is_null() || *x == false)
-    return false;
-  if (const auto* list = x->if_array())
-    return !list->empty();
-  const auto* object = x->if_object();
-  return !object || !object->empty();
-}
-
-template <size_t N>
-void refuse_all(strict_reader& from, const std::array<refused_field, N>& all) {
-  for (const auto& [name, why] : all)
-    if (asks(from.any(name)))
-      from.refuse(name, "has no effect here: " + std::string{why});
-}
-
-void check_rights(strict_reader from) {
-  refuse_all(from, refused_rights);
-  auto more = from.object("capabilities");
-  if (asks(more.any("add")))
-    more.refuse("add", "has no effect here: a program never gets more rights "
-                       "than eventd");
+void refuse_if_set(strict_reader& from, std::string_view key,
+                   std::string_view why) {
+  if (asks(from.any(key)))
+    from.refuse(key, std::string{why});
 }
 
 std::vector<std::string> texts(strict_reader& from, std::string_view key) {
@@ -148,137 +56,304 @@ std::vector<std::string> texts(strict_reader& from, std::string_view key) {
   return made;
 }
 
-// -- variables ----------------------------------------------------------------
+class reader {
+public:
+  reader(const json::object& document, program_spec& made)
+    : document_(document), made_(made) {}
 
-/// Whether Kubernetes allows the name. A shell could take others for functions.
-bool is_variable(std::string_view x) {
-  return is_alnum_or(x, "_-.") && !(x[0] >= '0' && x[0] <= '9');
-}
-
-/// Reads a `secretKeyRef`, a `configMapRef` or the like.
-void read_origin(strict_reader& from, std::string_view field,
-                 const std::string& space, program_variable& made) {
-  auto to = from.object(field);
-  if (!to.present())
-    return;
-  const auto* kind = field.starts_with("secret") ? "Secret" : "ConfigMap";
-  auto name = to.string("name").value_or("");
-  if (name.empty())
-    to.refuse("name", "is required: which " + std::string{kind} + '?');
-  made.from = reference{"v1", kind, space, name};
-  made.key = to.string("key").value_or("");
-  const auto* is_optional = to.any("optional");
-  made.is_optional = is_optional && *is_optional == true;
-}
-
-program_variable read_variable(strict_reader from,
-                               const json::object& document) {
-  auto space = std::string{string_at(document, "metadata.namespace")};
-  program_variable made;
-  made.name = from.string("name").value_or("");
-  made.value = from.string("value").value_or("");
-  if (auto why = problem_of_variable(made.name); !why.empty())
-    from.refuse("name", "'" + made.name + "' " + why);
-  auto origin = from.object("valueFrom");
-  for (const auto* key : {"secretKeyRef", "configMapKeyRef"})
-    read_origin(origin, key, space, made);
-  if (made.from && made.key.empty())
-    origin.refuse("needs a key");
-  if (auto field = origin.object("fieldRef"); field.present()) {
-    auto path = field.string("fieldPath").value_or("");
-    if (path != "metadata.name" && path != "metadata.namespace")
-      field.refuse("fieldPath",
-                   "must be metadata.name or metadata.namespace, which are "
-                   "those of the source: there is no pod");
-    made.value = string_at(document, path);
-  } else if (origin.present() && !made.from) {
-    origin.refuse("must have a secretKeyRef, configMapKeyRef or fieldRef");
+  void read(strict_reader& pod, strict_reader& container) {
+    made_.image = container.string("image").value_or("");
+    refuse_if_set(pod, "initContainers",
+                  "is not supported: eventd runs only one container; let it do "
+                  "this work first");
+    read_volumes(pod, container);
+    refuse_if_set(container, "lifecycle",
+                  "is not supported: its hooks would not be run");
+    refuse_if_set(container, "volumeDevices", off_host);
+    for (const auto* key : {"hostNetwork", "hostPID", "hostIPC"})
+      if (asks(pod.any(key)))
+        not_for_image(pod, key, off_host);
+    read_rights(pod.object("securityContext"));
+    read_rights(container.object("securityContext"));
+    if (!group_.empty() && made_.user.empty())
+      container.refuse("securityContext", "needs a runAsUser for runAsGroup");
+    made_.user += group_;
+    read_process(container);
+    read_variables(container);
+    read_ports(container);
+    if (const auto* x = pod.any("terminationGracePeriodSeconds");
+        x && x->is_int64())
+      made_.grace_ms
+        = std::clamp<int64_t>(x->get_int64(), 0, grace_s_max) * 1'000;
   }
-  return made;
-}
 
-void read_variables(strict_reader& from, const json::object& document,
-                    program_spec& made) {
-  auto space = std::string{string_at(document, "metadata.namespace")};
-  for_each_object(from, "envFrom", [&](strict_reader x) {
-    program_variable all;
-    all.name = x.string("prefix").value_or("");
-    for (const auto* key : {"secretRef", "configMapRef"})
-      read_origin(x, key, space, all);
-    if (!all.from)
-      x.refuse("must have a secretRef or configMapRef");
-    made.variables.push_back(std::move(all));
-  });
-  for_each_object(from, "env", [&](strict_reader x) {
-    made.variables.push_back(read_variable(std::move(x), document));
-  });
-}
+private:
+  bool is_source() const { return made_.use == program_use::source; }
 
-void read_memory(strict_reader limits, program_spec& made) {
-  const auto* given = limits.any("memory");
-  if (!given)
-    return;
-  auto text = given->is_string() ? std::string{given->get_string()}
-                                 : json::serialize(*given);
-  auto size = parse_size(text);
-  if (!size || *size == 0)
-    return limits.refuse("memory",
-                         "'" + text + "' must be a size such as 256Mi");
-  made.memory_bytes_max = *size;
-}
+  void not_for_program(strict_reader& from, std::string_view key,
+                       std::string_view why) {
+    if (made_.image.empty())
+      from.refuse(key, std::string{why});
+    else if (!made_.not_as_program)
+      made_.not_as_program = invalid_field(from.path_of(key), std::string{why});
+  }
 
-program_spec read_container(strict_reader from, const json::object& document) {
-  program_spec made;
-  refuse_all(from, refused_in_container);
-  check_rights(from.object("securityContext"));
-  made.command = texts(from, "command");
-  made.arguments = texts(from, "args");
-  if (made.command.empty() && !from.string("image"))
-    from.refuse("command", "is required: name the program to run");
-  made.folder = from.string("workingDir").value_or("");
-  read_memory(from.object("resources").object("limits"), made);
-  read_variables(from, document, made);
-  return made;
-}
+  /// The programs of sources have always ignored these fields.
+  void not_for_image(strict_reader& from, std::string_view key,
+                     std::string_view why) {
+    if (!is_source())
+      from.refuse(key, std::string{why});
+    else if (!made_.not_as_image)
+      made_.not_as_image = invalid_field(from.path_of(key), std::string{why});
+  }
+
+  reference beside(std::string_view kind, std::string name) const {
+    return {"v1", std::string{kind},
+            std::string{string_at(document_, "metadata.namespace")},
+            std::move(name)};
+  }
+
+  void read_rights(strict_reader from) {
+    constexpr std::string_view no_more
+      = "is not supported: a container never gets more rights";
+    refuse_if_set(from, "privileged", no_more);
+    auto more = from.object("capabilities");
+    refuse_if_set(more, "add", no_more);
+    auto read_id = [&](const char* key, const std::string& what) {
+      auto id = from.integer(key);
+      if (id)
+        not_for_program(from, key,
+                        "has no effect here: a program runs as the " + what
+                          + " of eventd");
+      if (id && (*id < 0 || *id > INT32_MAX))
+        from.refuse(key, "must be 0 to 2147483647");
+      return id;
+    };
+    if (auto id = read_id("runAsGroup", "group"))
+      group_ = ':' + std::to_string(*id);
+    if (auto id = read_id("runAsUser", "user"))
+      made_.user = std::to_string(*id);
+  }
+
+  void read_process(strict_reader& from) {
+    made_.name = from.string("name").value_or("");
+    made_.command = texts(from, "command");
+    made_.arguments = texts(from, "args");
+    if (made_.command.empty() && made_.image.empty())
+      from.refuse("command", "is required: name a program, or set image");
+    made_.folder = from.string("workingDir").value_or("");
+    made_.pull_policy = from.string("imagePullPolicy").value_or("");
+    if (!made_.pull_policy.empty()
+        && std::ranges::count(pod_shapes::pull_policies, made_.pull_policy)
+             == 0)
+      not_for_image(from, "imagePullPolicy",
+                    "must be Always, IfNotPresent or Never");
+    auto limits = from.object("resources").object("limits");
+    const auto* given = limits.any("memory");
+    if (!given)
+      return;
+    auto text = given->is_string() ? std::string{given->get_string()}
+                                   : json::serialize(*given);
+    made_.memory_bytes_max
+      = parse_size(text).value_or(parse_quantity(text).value_or(0));
+    if (made_.memory_bytes_max == 0)
+      limits.refuse("memory", "'" + text + "' must be a size such as 256Mi");
+  }
+
+  void read_ports(strict_reader& from) {
+    if (const auto* all = from.any("ports"); all && all->is_array())
+      for (const auto& x : all->get_array())
+        if (x.is_object() && number_at(x.get_object(), "hostPort") != 0)
+          not_for_image(from, "ports",
+                        "cannot have a hostPort: no container may reach its "
+                        "node");
+    if (made_.use != program_use::server)
+      return;
+    for_each_object(from, "ports", [&](strict_reader x) {
+      auto number = x.integer("containerPort").value_or(0);
+      if (number < 0 || number > UINT16_MAX)
+        x.refuse("containerPort", "must be 1 to 65535");
+      else if (number > 0 && x.string("protocol").value_or("TCP") == "TCP")
+        made_.ports.push_back(
+          {x.string("name").value_or(""), static_cast<uint16_t>(number)});
+    });
+    auto probe = from.object("readinessProbe").object("httpGet");
+    if (!probe.present())
+      return;
+    auto path = probe.string("path").value_or("");
+    made_.probe_path = (path.starts_with('/') ? "" : "/") + path;
+    if (!is_printable_word(made_.probe_path, 1'024))
+      probe.refuse("path", "must be a path without spaces, such as /healthz");
+  }
+
+  /// Reads a `secretKeyRef`, a `configMapRef` or the like.
+  void read_origin(strict_reader& from, std::string_view field,
+                   program_variable& made) const {
+    auto to = from.object(field);
+    if (!to.present())
+      return;
+    std::string kind = field.starts_with("secret") ? "Secret" : "ConfigMap";
+    made.from = beside(kind, to.string("name").value_or(""));
+    if (made.from->name.empty())
+      to.refuse("name", "is required: which " + kind + '?');
+    made.key = to.string("key").value_or("");
+    made.is_optional = asks(to.any("optional"));
+  }
+
+  program_variable read_variable(strict_reader from) {
+    program_variable made;
+    made.name = from.string("name").value_or("");
+    made.value = from.string("value").value_or("");
+    if (auto why = problem_of_variable(made.name, true); !why.empty())
+      from.refuse("name", "'" + made.name + "' " + why);
+    if (auto why = problem_of_variable(made.name); !why.empty())
+      not_for_program(from, "name", "'" + made.name + "' " + why);
+    auto origin = from.object("valueFrom");
+    for (const auto* key : {"secretKeyRef", "configMapKeyRef"})
+      read_origin(origin, key, made);
+    if (made.from && made.key.empty())
+      origin.refuse("needs a key");
+    if (auto field = origin.object("fieldRef"); field.present()) {
+      auto path = field.string("fieldPath").value_or("");
+      made.is_pod_name = path == "metadata.name";
+      if (!made.is_pod_name && path != "metadata.namespace")
+        field.refuse("fieldPath",
+                     "must be metadata.name or metadata.namespace");
+      made.value = string_at(document_, path);
+    } else if (origin.present() && !made.from) {
+      origin.refuse("must have a secretKeyRef, configMapKeyRef or fieldRef");
+    }
+    return made;
+  }
+
+  void read_variables(strict_reader& from) {
+    for_each_object(from, "envFrom", [&](strict_reader x) {
+      program_variable all;
+      all.name = x.string("prefix").value_or("");
+      for (const auto* key : {"secretRef", "configMapRef"})
+        read_origin(x, key, all);
+      if (!all.from)
+        x.refuse("must have a secretRef or configMapRef");
+      made_.variables.push_back(std::move(all));
+    });
+    for_each_object(from, "env", [&](strict_reader x) {
+      made_.variables.push_back(read_variable(std::move(x)));
+    });
+  }
+
+  program_mount read_volume(strict_reader& volume) const {
+    program_mount made;
+    refuse_if_set(volume, "hostPath", off_host);
+    auto is_secret = volume.has("secret");
+    auto from = volume.object(is_secret ? "secret" : "configMap");
+    if (!from.present())
+      volume.refuse("is not supported: a volume must be a secret or configMap");
+    const auto* name_key = is_secret ? "secretName" : "name";
+    made.from = beside(is_secret ? "Secret" : "ConfigMap",
+                       from.string(name_key).value_or(""));
+    if (made.from.name.empty())
+      from.refuse(name_key, "is required");
+    made.is_optional = asks(from.any("optional"));
+    for_each_object(from, "items", [&](strict_reader x) {
+      made.items.emplace_back(x.string("key").value_or(""),
+                              x.string("path").value_or(""));
+      if (!is_plain_path(made.items.back().second))
+        x.refuse("path", "must be a relative path without '..'");
+    });
+    return made;
+  }
+
+  void read_volumes(strict_reader& pod, strict_reader& container) {
+    auto is_event = [&](const std::string& name) {
+      return made_.use == program_use::job && name == event_volume;
+    };
+    std::map<std::string, program_mount> volumes;
+    for_each_object(pod, "volumes", [&](strict_reader x) {
+      auto name = x.string("name").value_or("");
+      if (is_event(name))
+        return refuse_if_set(x, "hostPath", off_host);
+      not_for_program(pod, "volumes", no_volumes);
+      volumes[name] = read_volume(x);
+    });
+    for_each_object(container, "volumeMounts", [&](strict_reader x) {
+      auto name = x.string("name").value_or("");
+      if (!is_event(name))
+        not_for_program(container, "volumeMounts", no_volumes);
+      auto path = without_end_slashes(x.string("mountPath").value_or(""));
+      if (!path.starts_with('/') || !is_plain_path(path.substr(1)))
+        x.refuse("mountPath", "must be an absolute path of letters, digits and "
+                              "\"._-+@\", without '..'");
+      if (is_event(name)) {
+        made_.event_folder = path;
+        return refuse_if_set(x, "subPath", "is not supported for the event");
+      }
+      if (!volumes.contains(name))
+        return x.refuse("name", "'" + name + "' is not one of the volumes");
+      if (made_.mounts.size() == mounts_max)
+        return x.refuse("is too many: a container can have "
+                        + std::to_string(mounts_max) + " mounts");
+      refuse_if_set(x, "subPathExpr", "is not supported");
+      auto& mount = made_.mounts.emplace_back(volumes[name]);
+      mount.path = path;
+      mount.sub_path = x.string("subPath").value_or("");
+    });
+  }
+
+  const json::object& document_;
+  program_spec& made_;
+  std::string group_; ///< ":1000"
+};
+
+} // namespace pod_reading
 
 } // namespace
 
-std::string problem_of_variable(std::string_view name) {
-  if (!is_variable(name))
-    return "must be letters, digits, '_', '-' and '.', and cannot begin with a "
-           "digit";
-  if (name == mark_variable)
-    return "is set by eventd, which uses it to find the processes of a program";
-  if (runs_other_code(name))
-    return "can make a program run other code; set it in a script that starts "
-           "the program";
-  return {};
+const json::object& container_in(const json::object& pod, std::string& path) {
+  static const json::object none;
+  if (const auto& all = array_at(pod, "containers"); !all.empty()) {
+    path += ".containers[0]";
+    return all[0].is_object() ? all[0].get_object() : none;
+  }
+  if (path == "spec")
+    return pod;
+  path += ".container";
+  return object_at(pod, "container");
 }
 
-result<program_spec> read_program(const json::object& document) {
+result<program_spec> read_program(const json::object& document,
+                                  const std::string& path, program_use use) {
+  const auto& given = object_at(document, path);
+  auto count = array_at(given, "containers").size()
+               + (path == "spec" || !object_at(given, "container").empty());
+  if (count != 1)
+    return invalid_field(path + ".containers",
+                         "must have one element, and has "
+                           + std::to_string(count)
+                           + ": eventd runs one container in each Pod");
   std::optional<failure> problem;
-  auto spec = strict_reader{document, "", problem}.object("spec");
+  strict_reader pod{given, path, problem};
+  auto inner = path;
+  const auto& members = container_in(given, inner);
+  strict_reader container{members, inner, problem};
   program_spec made;
-  if (auto pod = spec.object("template").object("spec"); pod.present()) {
-    refuse_all(pod, refused_in_pod);
-    check_rights(pod.object("securityContext"));
-    size_t containers = 0;
-    for_each_object(pod, "containers", [&](strict_reader x) {
-      if (containers++ == 0)
-        made = read_container(std::move(x), document);
-    });
-    if (containers != 1)
-      pod.refuse("containers", "must have one element, and has "
-                                 + std::to_string(containers)
-                                 + ": each program needs a source of its own");
-  } else {
-    made = read_container(spec, document);
-  }
-  made.overrides = overrides_of(document);
-  made.is_old = string_at(document, "apiVersion").ends_with("/v1alpha1");
+  made.use = use;
+  pod_reading::reader{document, made}.read(pod, container);
   if (problem)
     return *problem;
+  if (!is_label(made.name))
+    made.name = use == program_use::source ? "source" : "user-container";
   return made;
+}
+
+failure with_reason(failure why) {
+  constexpr auto rights = std::to_array<std::string_view>(
+    {".privileged", ".capabilities.add", ".hostNetwork", ".hostPID", ".hostIPC",
+     ".hostPath", ".volumeDevices"});
+  auto is_right = why.detail.find("cannot have a hostPort") != why.detail.npos
+                  || std::ranges::any_of(
+                    rights, [&](auto x) { return why.field.ends_with(x); });
+  why.field = is_right ? "PrivilegesRefused" : "TemplateRefused";
+  return why;
 }
 
 std::string overrides_of(const json::object& document) {

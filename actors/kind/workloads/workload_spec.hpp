@@ -59,7 +59,14 @@ struct workload_policy {
   std::string domain = "example.com";
 };
 
-/// Whether an `--allow-image` fits the image.
+/// Returns the name with its registry, as Kubernetes reads it: "bash:5" means
+/// "docker.io/library/bash:5". The runtime gets only this name, so that it
+/// cannot look elsewhere. It is empty if the text names no image in a registry.
+std::string full_image_name(std::string_view image);
+
+/// Whether an `--allow-image` fits the image. A prefix names a registry, a path
+/// in it, or one image, and fits only whole parts of a name. One with a tag or
+/// digest fits only that. "*" fits each image that has a `full_image_name`.
 bool is_allowed_image(const std::vector<std::string>& prefixes,
                       std::string_view image);
 

@@ -248,7 +248,7 @@ private:
 } // namespace
 
 bool takes_strategic_patches(std::string_view group) {
-  return group.empty() || group.ends_with(".k8s.io");
+  return group.empty() || group == "apps" || group.ends_with(".k8s.io");
 }
 
 result<void> apply_strategic_patch(json::object& target,

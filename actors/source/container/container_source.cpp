@@ -5,10 +5,9 @@
 
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/sink.hpp"
-#include "actors/source/container/program_order.hpp"
-#include "actors/source/container/program_plan.hpp"
+#include "actors/kind/workloads/pod_shapes.hpp"
+#include "actors/kind/workloads/pod_template.hpp"
 #include "actors/source/kinds.hpp"
-#include "actors/source/plan.hpp"
 
 namespace eventd::actors {
 
@@ -16,122 +15,28 @@ namespace {
 
 namespace container_parts {
 
-constexpr std::string_view no_effect = "Accepted, but has no effect.";
-
-constexpr auto key_fields = std::to_array<field>({
-  {"name", &schemas::text, "Name of the object.", 0, true},
-  {"key", &schemas::text, "Key of the value in it.", 0, true},
-  {"optional", &schemas::boolean,
-   "Whether the program may run without the value."},
-});
-constexpr schema key_reference{value_type::object, key_fields};
-constexpr auto path_fields = std::to_array<field>({
-  {"fieldPath", &schemas::text, "metadata.name or metadata.namespace.", 0,
-   true},
-  {"apiVersion", &schemas::text, no_effect},
-});
-constexpr schema path_reference{value_type::object, path_fields};
-constexpr auto origin_fields = std::to_array<field>({
-  {"secretKeyRef", &key_reference, "A value of a Secret."},
-  {"configMapKeyRef", &key_reference, "A value of a ConfigMap."},
-  {"fieldRef", &path_reference, "A field of the source."},
-});
-constexpr schema origin{value_type::object, origin_fields};
-constexpr auto variable_fields = std::to_array<field>({
-  {"name", &schemas::text, "Name of the variable.", 0, true},
-  {"value", &schemas::text,
-   "Its value. eventd replaces $(NAME) in it with the value of that variable."},
-  {"valueFrom", &origin, "Where to look up its value, instead of value."},
-});
-constexpr schema variable{value_type::object, variable_fields};
-constexpr schema variables{value_type::list, {}, &variable, {}, {}, "name"};
-
-constexpr auto all_fields = std::to_array<field>({
-  {"name", &schemas::text, "Name of the object.", 0, true},
-  {"optional", &schemas::boolean,
-   "Whether the program may run without the object."},
-});
-constexpr schema all_reference{value_type::object, all_fields};
-constexpr auto group_fields = std::to_array<field>({
-  {"prefix", &schemas::text, "Prefix for the names of the variables."},
-  {"secretRef", &all_reference, "All values of a Secret."},
-  {"configMapRef", &all_reference, "All values of a ConfigMap."},
-});
-constexpr schema group{value_type::object, group_fields};
-constexpr schema groups{value_type::list, {}, &group};
-
-constexpr auto resource_fields = std::to_array<field>({
-  {"limits", &schemas::open_object,
-   "The key memory limits what each process of the program may allocate, such "
-   "as 256Mi. By default, 512Mi. Other keys have no effect."},
-  {"requests", &schemas::open_object, no_effect},
-  {"claims", &schemas::any, no_effect},
-});
-constexpr schema resources{value_type::object, resource_fields};
-
-constexpr field image{
-  "image", &schemas::text,
-  "Accepted, but has no effect: eventd runs programs, not images."};
-constexpr field command{
-  "command", &schemas::texts,
-  "The program, as an absolute path below --program-dir, and its arguments. No "
-  "shell reads them. eventd replaces $(NAME) in them with the value of that "
-  "variable."};
-constexpr field arguments{"args", &schemas::texts,
-                          "More arguments, after those in command."};
-constexpr field environment{
-  "env", &variables,
-  "Variables of the program. It also gets K_SINK, the URL to send events to, "
-  "and K_CE_OVERRIDES."};
-
-constexpr auto container_fields = std::to_array<field>({
-  {"name", &schemas::text, no_effect},
-  image,
-  command,
-  arguments,
-  environment,
-  {"envFrom", &groups,
-   "Secrets and ConfigMaps whose values all become variables."},
-  {"workingDir", &schemas::text,
-   "Working directory of the program, below --program-dir. By default, the "
-   "directory that holds the program."},
-  {"resources", &resources, "What the program may use."},
-  {"securityContext", &schemas::open_object,
-   "Cannot give the program more rights than eventd has. Other settings have "
-   "no effect."},
-  {"imagePullPolicy", &schemas::text, no_effect},
-  {"lifecycle", &schemas::any, "Cannot be set: its hooks would not be run."},
-  {"livenessProbe", &schemas::any, no_effect},
-  {"ports", &schemas::any, no_effect},
-  {"readinessProbe", &schemas::any, no_effect},
-  {"resizePolicy", &schemas::any, no_effect},
-  {"restartPolicy", &schemas::text, no_effect},
-  {"startupProbe", &schemas::any, no_effect},
-  {"stdin", &schemas::boolean, no_effect},
-  {"stdinOnce", &schemas::boolean, no_effect},
-  {"terminationMessagePath", &schemas::text, no_effect},
-  {"terminationMessagePolicy", &schemas::text, no_effect},
-  {"tty", &schemas::boolean, no_effect},
-  {"volumeDevices", &schemas::any, "Must be empty."},
-  {"volumeMounts", &schemas::any,
-   "Must be empty: a program sees the files of its node."},
-});
+/// Released versions took any value for these fields.
+constexpr auto container_fields = [] {
+  auto made = pod_shapes::container_fields;
+  for (auto& x : made)
+    if (x.name == "ports" || x.name == "readinessProbe")
+      x.type = &schemas::any;
+  return made;
+}();
 constexpr schema container{value_type::object, container_fields};
-constexpr schema containers{value_type::list, {}, &container, {}, {}, "name"};
+constexpr schema containers = pod_shapes::list_by("name", container);
 
 constexpr auto pod_fields = std::to_array<field>({
   {"containers", &containers,
-   "The program. The list must have exactly one element.", 0, true},
+   "The container. It also gets the variables K_SINK, the URL to send events "
+   "to, and K_CE_OVERRIDES. The list must have exactly one element.",
+   0, true},
 });
-/// A pod has many fields that only choose or prepare its machine.
 constexpr schema pod{
   .type = value_type::object, .fields = pod_fields, .is_open = true};
 constexpr auto template_fields = std::to_array<field>({
-  {"metadata", &schemas::open_object, no_effect},
-  {"spec", &pod,
-   "The program, as in a pod. Volumes and initContainers cannot be set. Other "
-   "fields have no effect.",
-   0, true},
+  {"metadata", &schemas::open_object, "Labels and annotations of its Pod."},
+  {"spec", &pod, "What its Pod runs, as in a Deployment.", 0, true},
 });
 constexpr schema pod_template{value_type::object, template_fields};
 
@@ -147,14 +52,14 @@ constexpr auto fields = shapes::source_document(
 constexpr schema whole{value_type::object, fields};
 
 constexpr auto old_spec_fields = std::to_array<field>({
-  image,
+  {"image", &schemas::text, pod_shapes::image.about},
   {"command", &schemas::texts,
    "The program, as an absolute path below --program-dir. Knative did not have "
-   "this field, but eventd needs it."},
+   "this field."},
   {"args", &schemas::texts,
    "Arguments of the program. eventd adds --sink=URL unless one of them begins "
    "with --sink=."},
-  {"env", &variables,
+  {"env", &pod_shapes::variables,
    "Variables of the program. It also gets K_SINK and SINK, the URL to send "
    "events to, and K_CE_OVERRIDES."},
   {"template", &pod_template,
@@ -178,15 +83,45 @@ constexpr auto condition_names = std::to_array<resource_kind::renamed>({
 
 } // namespace container_parts
 
-constexpr auto admit_container = admit_after<read_program>;
+/// The kind of 2019 may have its container in `spec` itself.
+bool has_template(const json::object& source) {
+  return !object_at(source, "spec.template").empty();
+}
 
-result<std::shared_ptr<const source_plan>>
-plan_container(const json::object& document, const source_context& in) {
-  auto read = read_program(document);
-  auto made = read ? make_program(*read, in) : read.error();
+result<void> admit_container(const json::object& given,
+                             const json::object* current) {
+  auto read
+    = read_program(given, has_template(given) ? "spec.template.spec" : "spec",
+                   program_use::source);
+  return read ? admit_source(given, current) : result<void>{read.error()};
+}
+
+result<workload_spec> read_container_source(const json::object& source) {
+  auto made = read_template(source, has_template(source) ? "spec.template" : "",
+                            program_use::source);
   if (!made)
-    return made.error();
-  return plan_program(std::move(*made));
+    return made;
+  auto& program = made->program;
+  // Only an absolute command can be a program.
+  if (program.not_as_image && !program.image.empty()
+      && (program.command.empty() || !program.command[0].starts_with('/')))
+    return with_reason(*program.not_as_image);
+  program.overrides = overrides_of(source);
+  program.is_old = string_at(source, "apiVersion").ends_with("/v1alpha1");
+  auto name = short_name_of(source);
+  made->pod_stem = short_name_of(source, 46) + "-deployment";
+  made->labels["sources.knative.dev/source"] = "container-source-controller";
+  made->labels["sources.knative.dev/containerSource"] = name;
+  if (program.is_old)
+    made->labels["eventing.knative.dev/source"] = name;
+  return made;
+}
+
+std::vector<std::string> warn_of_container(const json::object& source) {
+  idle_fields idle{source};
+  if (has_template(source))
+    idle.add_pod("spec.template.spec", program_use::source);
+  return idle.warnings(container_source_kind);
 }
 
 } // namespace
@@ -197,7 +132,7 @@ const resource_kind container_source_kind{
   .name = "ContainerSource",
   .plural = "containersources",
   .singular = "containersource",
-  .about = "Runs a program that sends events.",
+  .about = "Runs a container or a program that sends events.",
   .categories = shapes::source_categories,
   .aliases = container_parts::aliases,
   .since = sources_protocol,
@@ -205,7 +140,8 @@ const resource_kind container_source_kind{
   .columns = shapes::source_columns,
   .role = kind_role::source,
   .admit = admit_container,
-  .read_source = plan_container,
+  .warn = warn_of_container,
+  .read_workload = read_container_source,
   .condition_names = container_parts::condition_names,
 };
 
@@ -222,7 +158,8 @@ const resource_kind old_container_source_kind{
   .columns = shapes::source_columns,
   .role = kind_role::source,
   .admit = admit_container,
-  .read_source = plan_container,
+  .warn = warn_of_container,
+  .read_workload = read_container_source,
 };
 
 } // namespace eventd::actors

@@ -7,7 +7,7 @@
 
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/sink.hpp"
-#include "actors/source/container/program_spec.hpp"
+#include "actors/kind/workloads/program_spec.hpp"
 #include "actors/source/kinds.hpp"
 #include "actors/source/plan.hpp"
 
@@ -62,10 +62,21 @@ result<void> admit_sink_binding(const json::object& given,
   return admit_source(given, current);
 }
 
-/// Never returns a plan, because eventd cannot set variables in a workload that
-/// it does not run. The condition tells the user what to do instead.
+/// WORKLOAD sets the variables, so the binding itself has nothing to do.
+class binding_plan : public source_plan {
+public:
+  std::vector<std::unique_ptr<source_lane>> begin(const source_marks&,
+                                                  int64_t) const override {
+    return {};
+  }
+};
+
+/// eventd cannot set variables in a workload that it does not run. The
+/// condition then tells the user what to do instead.
 result<std::shared_ptr<const source_plan>>
 plan_binding(const json::object& document, const source_context& in) {
+  if (in.runs_subject && in.runs_subject(document))
+    return std::shared_ptr<const source_plan>{std::make_shared<binding_plan>()};
   const auto& subject = object_at(document, "spec.subject");
   auto kind = std::string{string_at(subject, "kind")};
   auto name = std::string{string_at(subject, "name")};
@@ -92,7 +103,7 @@ const resource_kind sink_binding_kind{
   .name = "SinkBinding",
   .plural = "sinkbindings",
   .singular = "sinkbinding",
-  .about = "Finds the address of a sink for a program that runs elsewhere.",
+  .about = "Gives a Service, a Deployment or a JobSink the address of a sink.",
   .categories = shapes::source_categories,
   .aliases = binding_parts::aliases,
   .since = sources_protocol,

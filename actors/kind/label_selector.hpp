@@ -17,6 +17,10 @@ namespace eventd::actors {
 /// path.
 std::string read_label_selector(strict_reader fields);
 
+/// Whether a LabelSelector selects an object with these labels. An empty one
+/// selects all, and a malformed one none.
+bool selects(const json::object& selector, const json::object& labels);
+
 namespace shapes {
 
 inline constexpr auto label_operators
@@ -24,16 +28,17 @@ inline constexpr auto label_operators
 inline constexpr schema label_operator{
   value_type::text, {}, nullptr, {}, label_operators};
 inline constexpr auto label_rule_fields = std::to_array<field>({
-  {"key", &schemas::text, "Name of the label.", 0, true},
-  {"operator", &label_operator, "How the label is compared.", 0, true},
+  {"key", &schemas::text, "Name of the label.", 1, true},
+  {"operator", &label_operator, "How the label is compared.", 2, true},
   {"values", &schemas::texts,
-   "The values with which In and NotIn compare the label."},
+   "The values with which In and NotIn compare the label.", 3},
 });
 inline constexpr schema label_rule{value_type::object, label_rule_fields};
 inline constexpr schema label_rules{value_type::list, {}, &label_rule};
 inline constexpr auto label_selector_fields = std::to_array<field>({
-  {"matchLabels", &schemas::text_map, "Labels that must have these values."},
-  {"matchExpressions", &label_rules, "Further rules. All of them must hold."},
+  {"matchLabels", &schemas::text_map, "Labels that must have these values.", 1},
+  {"matchExpressions", &label_rules, "Further rules. All of them must hold.",
+   2},
 });
 inline constexpr schema label_selector{value_type::object,
                                        label_selector_fields};

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/apiserver/label_selector.hpp"
+#include "actors/kind/label_selector.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

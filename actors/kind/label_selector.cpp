@@ -1,9 +1,11 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/apiserver/label_selector.hpp"
+#include "actors/kind/label_selector.hpp"
 
 #include <utility>
+
+#include <algorithm>
 
 #include "actors/text/parsing.hpp"
 
@@ -71,6 +73,26 @@ std::string read_label_selector(strict_reader fields) {
   for_each_object(fields, "matchExpressions",
                   [&](strict_reader x) { add(read_rule(std::move(x))); });
   return made;
+}
+
+bool selects(const json::object& selector, const json::object& labels) {
+  std::optional<failure> problem;
+  if (read_label_selector({selector, "", problem}).empty() || problem)
+    return !problem && std::ranges::all_of(selector, [](const auto& x) {
+      return x.key() == "matchLabels" || x.key() == "matchExpressions";
+    });
+  for (const auto& x : object_at(selector, "matchLabels"))
+    if (const auto* is = labels.if_contains(x.key()); !is || *is != x.value())
+      return false;
+  return std::ranges::all_of(
+    objects_at(selector, "matchExpressions"), [&](const json::object* rule) {
+      const auto* is = labels.if_contains(string_at(*rule, "key"));
+      const auto& values = array_at(*rule, "values");
+      auto is_met
+        = is && (values.empty() || std::ranges::count(values, *is) > 0);
+      auto verb = string_at(*rule, "operator");
+      return is_met == (verb == "In" || verb == "Exists");
+    });
 }
 
 } // namespace eventd::actors

@@ -1,0 +1,207 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+#include <array>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/annotations.hpp"
+#include "actors/kind/check.hpp"
+#include "actors/kind/label_selector.hpp"
+#include "actors/kind/shapes.hpp"
+#include "actors/kind/workloads/pod_shapes.hpp"
+#include "actors/kind/workloads/pod_template.hpp"
+#include "actors/kind/workloads/workloads.hpp"
+#include "actors/object/metadata.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace deployment_parts {
+
+using pod_shapes::no_effect;
+
+constexpr auto strategy_fields = std::to_array<field>({
+  {"type", &schemas::text,
+   "Has no effect: eventd always starts the new Pods before it stops the old "
+   "ones.",
+   1},
+  {"rollingUpdate", &schemas::open_object, no_effect},
+});
+constexpr schema strategy{value_type::object, strategy_fields};
+
+constexpr auto spec_fields = std::to_array<field>({
+  {"replicas", &pod_shapes::count,
+   "How many Pods run. The default is 1, and more than 64 counts as 64.", 1},
+  {"selector", &shapes::label_selector,
+   "Finds the Pods. It must match the labels of the template, and cannot be "
+   "changed.",
+   2, true},
+  {"template", &pod_shapes::pod_template, "What each Pod runs.", 3, true},
+  {"progressDeadlineSeconds", &schemas::integer,
+   "A new Pod counts as failed if its port is not open after so long. The "
+   "default is 120.",
+   9},
+  {"strategy", &strategy, "How Kubernetes would replace the Pods.", 4},
+  {"minReadySeconds", &schemas::integer, no_effect, 5},
+  {"revisionHistoryLimit", &schemas::integer, no_effect, 6},
+  {"paused", &schemas::boolean, no_effect, 7},
+});
+constexpr schema spec{value_type::object, spec_fields};
+
+constexpr auto condition_fields = std::to_array<field>({
+  shapes::condition_fields[0],
+  shapes::condition_fields[1],
+  shapes::condition_fields[3],
+  shapes::condition_fields[4],
+  shapes::condition_fields[5],
+  {"lastUpdateTime", &schemas::time, "When the condition last changed."},
+});
+constexpr schema one_condition{value_type::object, condition_fields};
+constexpr schema conditions = pod_shapes::list_by("type", one_condition);
+constexpr auto status_fields = std::to_array<field>({
+  {"conditions", &conditions,
+   "Whether the Deployment is available, and if not, why."},
+  shapes::applied_generation,
+  {"replicas", &schemas::integer, "How many Pods it has."},
+  {"updatedReplicas", &schemas::integer, "How many have the newest template."},
+  {"readyReplicas", &schemas::integer, "How many are ready."},
+  {"availableReplicas", &schemas::integer, "The same as readyReplicas."},
+  {"unavailableReplicas", &schemas::integer,
+   "How many are missing, or not ready."},
+  {"eventd", &schemas::open_object, "What eventd notes about the template."},
+});
+constexpr schema status{value_type::object, status_fields};
+constexpr auto fields = std::to_array<field>({
+  {"spec", &spec, "Which container runs, and how often.", 2},
+  shapes::status(status),
+});
+constexpr schema whole{value_type::object, fields};
+
+uint64_t replicas_of(const json::object& document) {
+  const auto* given = find_path(document, "spec.replicas");
+  return given && !given->is_null() ? number_at(document, "spec.replicas") : 1;
+}
+
+std::string count_of(const json::object& document, std::string_view key) {
+  return std::to_string(number_at(object_at(document, "status"), key));
+}
+
+constexpr auto columns = std::to_array<column>({
+  name_column,
+  {"Ready", "status.readyReplicas", "Ready Pods, and how many there should be.",
+   false, false,
+   [](const json::object& x) {
+     return count_of(x, "readyReplicas") + '/' + std::to_string(replicas_of(x));
+   }},
+  {"Up-to-date", "status.updatedReplicas", "Pods with the newest template.",
+   false, false,
+   [](const json::object& x) { return count_of(x, "updatedReplicas"); }},
+  {"Available", "status.availableReplicas", "Pods that are ready.", false,
+   false,
+   [](const json::object& x) { return count_of(x, "availableReplicas"); }},
+  age_column,
+  {"Containers", "spec.template.spec.containers[*].name",
+   "Name of the container.", true},
+  {"Images", "spec.template.spec.containers[*].image", "Its image.", true},
+  {"Selector", "spec.selector", "Finds the Pods.", true, false,
+   [](const json::object& x) {
+     std::optional<failure> problem;
+     return read_label_selector({object_at(x, "spec.selector"), "", problem});
+   }},
+});
+constexpr auto short_names = std::to_array<std::string_view>({"deploy"});
+constexpr auto categories = std::to_array<std::string_view>({"all"});
+
+} // namespace deployment_parts
+
+/// kubectl relies on these defaults.
+void complete_deployment(json::object& given) {
+  auto* spec = given.emplace("spec", json::object{}).first->value().if_object();
+  if (!spec)
+    return;
+  if (auto& replicas = (*spec)["replicas"]; replicas.is_null())
+    replicas = 1;
+  if (auto& strategy = (*spec)["strategy"]; strategy.is_null())
+    strategy.emplace_object();
+  if (auto* strategy = (*spec)["strategy"].if_object())
+    strategy->emplace("type", "RollingUpdate");
+}
+
+result<void> admit_deployment(const json::object& given,
+                              const json::object* current) {
+  std::optional<failure> problem;
+  annotation_reader{object_at(given, "metadata.annotations"), problem}.done();
+  auto spec = strict_reader{given, "", problem}.object("spec");
+  for (const auto* key : {"replicas", "progressDeadlineSeconds"})
+    if (spec.integer(key).value_or(0) < 0)
+      spec.refuse(key, "cannot be negative");
+  auto meta = spec.object("template").object("metadata");
+  auto labels = read_metadata(meta).labels;
+  const auto& selector = object_at(given, "spec.selector");
+  if (read_label_selector(spec.object("selector")).empty())
+    spec.refuse("selector", "cannot be empty");
+  if (!selects(selector, labels))
+    meta.refuse("labels", "must match spec.selector");
+  if (problem)
+    return *problem;
+  if (current && object_at(*current, "spec.selector") != selector)
+    return immutable("spec.selector",
+                     json::serialize(object_at(*current, "spec.selector")),
+                     json::serialize(selector));
+  return {};
+}
+
+result<workload_spec> read_deployment(const json::object& document) {
+  auto made = read_template(document, "spec.template", program_use::server);
+  if (!made)
+    return made;
+  auto& scale = made->scale;
+  scale.min = static_cast<uint32_t>(
+    std::min<uint64_t>(deployment_parts::replicas_of(document), instances_max));
+  scale.max = std::max<uint32_t>(scale.min, 1);
+  scale.proves = scale.min > 0;
+  if (auto s = number_at(document, "spec.progressDeadlineSeconds"); s > 0)
+    made->progress_deadline_ms = static_cast<int64_t>(s) * 1'000;
+  return made;
+}
+
+std::vector<std::string> warn_of_deployment(const json::object& document) {
+  idle_fields idle{document};
+  idle.add_all_but("spec", {"replicas", "selector", "template", "strategy",
+                            "progressDeadlineSeconds"});
+  if (string_at(document, "spec.strategy.type") != "RollingUpdate")
+    idle.add("spec.strategy.type");
+  idle.add_all_but("spec.strategy", {"type"});
+  idle.add_pod("spec.template.spec", program_use::server);
+  auto made = idle.warnings(deployment_kind);
+  if (deployment_parts::replicas_of(document) > instances_max)
+    made.push_back("spec.replicas counts as " + std::to_string(instances_max)
+                   + ", the most Pods of one workload");
+  return made;
+}
+
+} // namespace
+
+const resource_kind deployment_kind{
+  .group = "apps",
+  .version = "v1",
+  .name = "Deployment",
+  .plural = "deployments",
+  .singular = "deployment",
+  .about = "Keeps a number of instances of a container running.",
+  .short_names = deployment_parts::short_names,
+  .categories = deployment_parts::categories,
+  .since = workloads_protocol,
+  .fields = &deployment_parts::whole,
+  .columns = deployment_parts::columns,
+  .role = kind_role::workload,
+  .admit = admit_deployment,
+  .complete = complete_deployment,
+  .warn = warn_of_deployment,
+  .read_workload = read_deployment,
+};
+
+} // namespace eventd::actors
