@@ -129,6 +129,12 @@ void write_last_applied(json::object& made, json::object wanted) {
     return;
   if (auto* own = annotations_in(wanted))
     own->erase(last_applied);
+  // A client-side apply writes the same manifest with empty annotations.
+  auto same = wanted;
+  ensure_object(ensure_object(same["metadata"])["annotations"]);
+  if (auto was = parse_document(annotation_of(made, last_applied));
+      was && *was == same)
+    return;
   auto text = json::serialize(wanted) + '\n';
   if (text.size() < annotations_bytes_max)
     (*annotations)[last_applied] = text;

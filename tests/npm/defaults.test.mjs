@@ -123,7 +123,8 @@ it('what is stored without effect gets a warning each time, and their number is 
   has([text.length < 6000, text], [true, /"88 more warnings"$/]);
 });
 
-test('the defaults of the operator', async (t) => {
+/** A node of its own, because its ConfigMaps hold for all namespaces. */
+async function operated(t) {
   const node = await launch(t);
   const [home, s, other] = ['knative-eventing', 'shop', 'other'].map((x) => new Scene(t, node, x));
   const set = async (name, key, text) => {
@@ -132,6 +133,11 @@ test('the defaults of the operator', async (t) => {
   };
   const forBrokers = (text) => set('config-br-defaults', 'default-br-config', text);
   const forChannels = (text) => set('default-ch-webhook', 'default-ch-config', text);
+  return { s, other, set, forBrokers, forChannels };
+}
+
+test('the defaults of the operator for Brokers', async (t) => {
+  const { s, other, forBrokers } = await operated(t);
 
   await t.test('new Brokers get them and keep them, and stored ones do not', async () => {
     await s.create('Broker', 'stored');
@@ -166,8 +172,13 @@ test('the defaults of the operator', async (t) => {
     assert.deepEqual((await replace({ spec: { delivery: { retry: 1 } } })).body.spec, { delivery: { retry: 1 } });
     assert.deepEqual((await replace()).body.spec, {});
   });
+});
+
+test('the defaults of the operator for Channels, and wrong ones', async (t) => {
+  const { s, other, set, forBrokers, forChannels } = await operated(t);
 
   await t.test('new Channels and flows get the template, and keep it', async () => {
+    await s.createChannel('stored');
     await forChannels(JSON.stringify({
       clusterDefault: template('InMemoryChannel', { delivery: { retry: 3 } }),
       namespaceDefaults: { other: template('KafkaChannel', { numPartitions: 2 }) },
@@ -176,7 +187,7 @@ test('the defaults of the operator', async (t) => {
     has(await other.create('Channel', 'c'), { spec: { channelTemplate: { kind: 'KafkaChannel' } } });
     await s.create('Sequence', 'f', { spec: { steps: [subscriber] } });
     has(await read(s, 'Subscription', 'f-kn-sequence-0'), { spec: { delivery: { retry: 3 } } });
-    await appliesAgain(s, 'Channel', 'dead');
+    await appliesAgain(s, 'Channel', 'stored');
     assert.match(await forChannels(JSON.stringify({ clusterDefault:
       template('NatsJetStreamChannel', { stream: { config: { storage: 'Memory' } } }) })), /stay on disk/);
     has(await s.create('Channel', 'n'),

@@ -45,7 +45,7 @@ export interface Metadata {
 export interface Manifest {
   metadata: Metadata;
   spec?: {
-    channel?: Reference; broker?: string; brokerRef?: Reference; filter?: object; filters?: object[];
+    channel?: Reference; broker?: string; brokerRef?: Reference; filter?: { attributes?: object }; filters?: object[];
     subscriber?: Destination; sink?: Destination; reply?: Destination & { channel?: Reference };
     delivery?: { deadLetterSink?: Destination; retry?: number };
   };
