@@ -37,6 +37,18 @@ void local_actors::erase_group(const std::string& name) {
   groups_.erase(name);
 }
 
+void local_actors::set_workload(const std::string& key, caf::actor x) {
+  std::lock_guard guard{mutex_};
+  workloads_[key] = std::move(x);
+}
+
+void local_actors::erase_workload(const std::string& key, const caf::actor& x) {
+  std::lock_guard guard{mutex_};
+  if (auto found = workloads_.find(key);
+      found != workloads_.end() && found->second == x)
+    workloads_.erase(found);
+}
+
 void local_actors::set(call_target kind, caf::actor x) {
   std::lock_guard guard{mutex_};
   singles_[kind] = std::move(x);
@@ -52,6 +64,7 @@ void local_actors::clear() {
   channels_.clear();
   subscriptions_.clear();
   groups_.clear();
+  workloads_.clear();
   singles_.clear();
   replicas_.clear();
 }
@@ -69,6 +82,8 @@ caf::actor local_actors::find(const call_address& x) const {
     return find_in(subscriptions_, x.name);
   case call_target::group:
     return find_in(groups_, x.name);
+  case call_target::workload:
+    return find_in(workloads_, x.name);
   case call_target::replica:
     return x.shard.value < replicas_.size() ? replicas_[x.shard.value]
                                             : nullptr;

@@ -24,6 +24,9 @@ public:
   void erase_subscription(const std::string& name);
   void set_group(const std::string& name, caf::actor x);
   void erase_group(const std::string& name);
+  void set_workload(const std::string& key, caf::actor x);
+  /// Does nothing if a newer actor has taken the place of `x`.
+  void erase_workload(const std::string& key, const caf::actor& x);
   void set_supervisor(const caf::actor& x) { set(call_target::supervisor, x); }
   /// Null: they run elsewhere.
   void set_resources(const caf::actor& x) { set(call_target::resources, x); }
@@ -45,6 +48,7 @@ private:
   std::unordered_map<channel_id, caf::actor> channels_;
   std::unordered_map<std::string, caf::actor> subscriptions_;
   std::unordered_map<std::string, caf::actor> groups_;
+  std::unordered_map<std::string, caf::actor> workloads_;
   /// The actors of which a node has only one.
   std::unordered_map<call_target, caf::actor> singles_;
   std::vector<caf::actor> replicas_;

@@ -33,7 +33,7 @@ void controller_state::init(controller_self self, controller_wiring wiring) {
     core.replicas.push_back(
       caf::actor_cast<replica_actor>(self->spawn(forwarder, w.forwarding, to)));
   }
-  sources.own_reports.start_at(core.now());
+  core.source_reports.start_at(core.now());
   if (w.forwarding.locals)
     w.forwarding.locals->set_controller(
       caf::actor_cast<caf::actor>(controller_actor{self}));
@@ -175,7 +175,7 @@ void controller_state::apply(const table_row& before, const stored_object& x) {
     types_.changed(x);
     quotas_.changed(x, before);
     if (reconciler_)
-      reconciler_->changed(x);
+      reconciler_->changed(x, before);
   }
   if (!core.table.is_reloading())
     wake(&x);
@@ -212,23 +212,28 @@ controller_node_actor::behavior_type controller(controller_self self,
       return x->subscriptions.lookup(name);
     },
     [x](atom::report, const std::string& uid, std::string& report) {
-      x->sources.take(uid, std::move(report));
+      if (!x->workloads.take(uid, report))
+        x->sources.take(uid, std::move(report));
     },
     [x](atom::sources, bool all) { return x->sources.all_reports(all); },
     [x](atom::hook, const std::string& key, const std::string& request) {
       return x->sources.hook(key, request);
     },
-    [x](atom::stop, const std::string& uid) { return x->sources.stop(uid); },
+    [x](atom::stop, const std::string& uid) {
+      if (uid.empty())
+        x->workloads.stop();
+      return x->sources.stop(uid);
+    },
     [x](atom::subs) { return x->subscriptions.reader.answer_all(); },
     [x](atom::chans) { return x->logs.reader.answer_all(); },
     [x](atom::confirm) { return x->confirm(); },
     [x](atom::sources, const std::string& prefix) {
-      return x->sources.own_reports.with_prefix(prefix);
+      return x->core.source_reports.with_prefix(prefix);
     },
     [x](atom::sources,
         uint64_t after) -> caf::result<uint64_t, std::vector<std::string>> {
-      return {x->sources.own_reports.last(),
-              x->sources.own_reports.after(after)};
+      return {x->core.source_reports.last(),
+              x->core.source_reports.after(after)};
     },
     [x](atom::await, raft_index version, const std::string& uid) {
       return x->await_runners(version, uid);

@@ -22,6 +22,7 @@
 #include "actors/runner/log_runner.hpp"
 #include "actors/runner/source_runner.hpp"
 #include "actors/runner/subscription_runner.hpp"
+#include "actors/runner/workload_runner.hpp"
 
 namespace eventd::limits {
 
@@ -76,6 +77,8 @@ public:
   controller_core core;
 
   // The list of runners. CONTROLLER calls them in this order.
+  // A host must lead to its workload before a subscription sends to it.
+  workload_runner workloads{core};
   log_runner logs{core};
   subscription_runner subscriptions{core};
   source_runner sources{core};

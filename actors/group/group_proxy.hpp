@@ -7,6 +7,7 @@
 
 #include "actors/cluster/forwarder.hpp"
 #include "actors/protocol/groups.hpp"
+#include "actors/protocol/workloads.hpp"
 
 namespace eventd::actors {
 
@@ -15,13 +16,21 @@ namespace eventd::actors {
 using group_check
   = std::function<result<void>(std::string_view, std::string_view)>;
 
-/// Makes the GROUP PROXY of a node, which represents all groups. It passes each
-/// message to the GROUP that it names, here or on another node, and a delivery
-/// to any other target to `others`. So a SUBSCRIPTION need not know what its
-/// target is. The answer goes straight to the asker.
+struct workload_access {
+  std::shared_ptr<const served_hosts> hosts; ///< May be null.
+  /// As `group_check`, for a Service in another namespace.
+  std::function<result<void>(std::string_view, const served_host&)> check;
+};
+
+/// Makes the GROUP PROXY of a node, which represents all groups and workloads.
+/// It passes each message to the GROUP or WORKLOAD that it names, here or on
+/// another node, and a delivery to any other target to `others`. So a
+/// SUBSCRIPTION need not know what its target is. The answer goes straight to
+/// the asker.
 ///
 /// It has no mailbox, and works on the thread of the sender. Threads: any.
 group_actor make_group_proxy(caf::actor_system& system, forwarder_wiring wiring,
-                             dispatcher_actor others, group_check check = {});
+                             dispatcher_actor others, group_check check = {},
+                             workload_access workloads = {});
 
 } // namespace eventd::actors

@@ -46,6 +46,8 @@ struct http_call {
   bool is_stream = false;
   /// The call must not arrive twice, so it gets a connection of its own.
   bool is_once = false;
+  /// It is a client's request to an instance, and keeps Host and User-Agent.
+  bool is_proxied = false;
 };
 
 /// The first reply of a stream may have an empty body.

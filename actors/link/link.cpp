@@ -16,6 +16,7 @@
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/interfaces.hpp"
+#include "actors/protocol/workloads.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/model/limits.hpp"
 
@@ -101,6 +102,9 @@ int64_t patience_of(call_target whom, const caf::message& what) {
   if (what.match_elements<atom::deliver, delivery_request>())
     return what.get_as<delivery_request>(1).timeout_ms * job_extensions_max
            + 10 * second;
+  // A request to a Service has the Service's own timeout.
+  if (whom == call_target::workload && kind == atom::hook::value)
+    return proxied_ms_max + 10 * second;
   // A change of the servers copies a shard; one of an object is a moment.
   if (kind == atom::promote::value
       || (kind == atom::change::value && whom != call_target::store))

@@ -27,6 +27,14 @@
 /// `unreachable`, `timeout` and `overloaded`, and `read` with `not_found`.
 namespace eventd::actors {
 
+/// The longest that an instance may take for a request that is not an event.
+inline constexpr int64_t proxied_ms_max = 3'600'000;
+
+/// A `delivery_request` loses its `secrets` on the way to another node, so they
+/// travel among its headers.
+void pack_secrets(delivery_request& x);
+void unpack_secrets(delivery_request& x);
+
 struct http_header {
   std::string name;
   std::string value;
@@ -127,7 +135,12 @@ public:
   /// The same for an http URL. It is cheap enough to call for each event.
   std::optional<served_host> find_url(std::string_view url) const;
 
+  /// Notes the node to which a workload is bound; 0 if it is bound to none.
+  void bind(const std::string& key, uint64_t node);
+  uint64_t node_of(const std::string& key) const;
+
 private:
+  std::map<std::string, uint64_t> nodes_;
   mutable std::shared_mutex mutex_;
   std::map<std::string, std::map<std::string, served_host>, std::less<>> hosts_;
 };

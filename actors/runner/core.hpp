@@ -32,6 +32,7 @@
 #include "actors/runner/answer_counter.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/store/object_table.hpp"
+#include "actors/supervisor/report_table.hpp"
 #include "storage/state/command.hpp"
 
 /// What the parts of CONTROLLER share.
@@ -56,6 +57,8 @@ struct source_outlets {
   std::function<std::string(const std::string& namespace_name,
                             const std::string& target, bool for_container)>
     sink_url;
+  /// Returns an event in the JSON format of CloudEvents.
+  std::function<std::string(const event_view&)> event_json;
 };
 
 struct controller_wiring {
@@ -124,6 +127,8 @@ struct controller_core {
   controller_node_actor::pointer self = nullptr;
   controller_wiring wiring;
   object_table table;
+  /// The newest report of each source that runs here.
+  report_table<std::string> source_reports;
   /// By shard. They forward to its present leader, here or on another node.
   std::vector<supervisor_actor> supervisors;
   std::vector<replica_actor> replicas;

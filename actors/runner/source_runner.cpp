@@ -12,11 +12,14 @@
 
 #include "actors/delivery/channel_target.hpp"
 #include "actors/kind/sink.hpp"
+#include "actors/kind/workloads/revision.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/registry/registry.hpp"
+#include "actors/source/kinds.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/store/edit.hpp"
+#include "actors/workload/launch.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -73,7 +76,41 @@ void source_runner::let_go(shard_id) {
     remove(uid);
 }
 
-void source_runner::changed(const stored_object& x, const table_row&) {
+/// A SinkBinding is ready while eventd runs one of its subjects.
+void source_runner::refresh_bindings(const stored_object& x,
+                                     const table_row& before) {
+  for (const auto& each : core.table.list(
+         {&sink_binding_kind, std::string{x.namespace_name()}, {}})) {
+    auto binding = parse_document(each->document());
+    auto is_subject = [&](const stored_object* y) {
+      auto document = parse_document(y ? y->document() : "");
+      return binding && document && binds(*binding, *x.kind, *document);
+    };
+    if (is_subject(&x) || is_subject(before.object.get()))
+      refresh(each->key);
+  }
+}
+
+bool source_runner::runs_subject(const json::object& binding) const {
+  std::string space{string_at(binding, "metadata.namespace")};
+  std::string name{string_at(binding, "spec.subject.name")};
+  const auto* kind
+    = kind_of_manifest(string_at(binding, "spec.subject.apiVersion"),
+                       string_at(binding, "spec.subject.kind"));
+  if (!kind || !kind->read_workload)
+    return false;
+  const auto& w = core.wiring;
+  return std::ranges::any_of(
+    core.table.list({kind, space, name}), [&](auto& x) {
+      auto document = document_in(core.table.find_live(x->key));
+      return document && binds(binding, *kind, *document)
+             && startable(*kind, *document, w.allowed, w.services);
+    });
+}
+
+void source_runner::changed(const stored_object& x, const table_row& before) {
+  if (x.kind->read_workload && !runs(x.kind))
+    refresh_bindings(x, before);
   if (runs(x.kind)) {
     if (!core.table.find(x.key))
       heard_.erase(uid_in(x));
@@ -93,6 +130,8 @@ void source_runner::changed(const stored_object& x, const table_row&) {
 /// Compares what runs with what the object asks for.
 void source_runner::refresh(const std::string& key) {
   const auto* row = core.table.find(key);
+  if (row && row->object->kind->read_workload)
+    return; // The workload_runner runs it, and reports for it.
   auto known = uids_.find(key);
   auto document = document_in(row);
   auto uid = document ? std::string{string_at(*document, "metadata.uid")}
@@ -114,7 +153,7 @@ void source_runner::refresh(const std::string& key) {
   x.node = seen.node;
   // The shard may have been lost and won again.
   if (std::exchange(x.gone, false))
-    own_reports.put(key + ' ', x.report);
+    core.source_reports.put(key + ' ', x.report);
   uids_[key] = uid;
   order(x, *row->object->kind, *document);
 }
@@ -203,6 +242,11 @@ void source_runner::order(child& x, const resource_kind& kind,
   mix(mark, sink.uri + sink.reason + made.engine_log + log);
   auto context = context_for(made, sink.uri, log, core.wiring.outlets);
   context.find = [&](const reference& to) { return look_up(x, to, mark); };
+  context.runs_subject = [&](const json::object& binding) {
+    auto is_run = runs_subject(binding);
+    mix(mark, is_run ? "run" : "not run");
+    return is_run;
+  };
   auto plan = kind.read_source(document, context);
   if (plan) {
     x.plan = *plan;
@@ -269,7 +313,7 @@ void source_runner::remove(const std::string& uid) {
   if (auto known = uids_.find(x.key);
       known != uids_.end() && known->second == uid) {
     uids_.erase(known);
-    own_reports.erase(x.key + ' ');
+    core.source_reports.erase(x.key + ' ');
   }
   x.gone = true;
   if (x.actor) {
@@ -343,7 +387,7 @@ void source_runner::take(const std::string& uid, std::string report) {
 void source_runner::set_report(child& x, std::string report) {
   x.report = std::move(report);
   if (!x.gone)
-    own_reports.put(x.key + ' ', x.report);
+    core.source_reports.put(x.key + ' ', x.report);
 }
 
 } // namespace eventd::actors

@@ -16,7 +16,6 @@
 #include "actors/runner/report_reader.hpp"
 #include "actors/runner/runner.hpp"
 #include "actors/source/source.hpp"
-#include "actors/supervisor/report_table.hpp"
 #include "actors/supervisor/restart_policy.hpp"
 
 namespace eventd::actors {
@@ -51,8 +50,6 @@ public:
   /// With an empty uid, it stops all sources because the node stops.
   caf::result<bool> stop(const std::string& uid);
 
-  /// The newest report of each source that runs here.
-  report_table<std::string> own_reports;
   report_reader<std::string, atom::sources> reader;
 
 private:
@@ -90,6 +87,8 @@ private:
   void ended(const std::string& uid, const caf::error& why) override;
   void restart(const std::string& uid) override;
   bool is_ours(const child& x) const;
+  void refresh_bindings(const stored_object& x, const table_row& before);
+  bool runs_subject(const json::object& binding) const;
   void order(child& x, const resource_kind& kind, const json::object& document);
   std::optional<json::object> look_up(child& x, const reference& to,
                                       uint64_t& mark);

@@ -85,11 +85,7 @@ caf::result<std::vector<std::string>>
 source_runner::all_reports(bool of_all_nodes) {
   if (of_all_nodes)
     return reader.answer_all();
-  std::vector<std::string> made;
-  made.reserve(sources_.size());
-  for (const auto& [uid, x] : sources_)
-    made.push_back(x.report);
-  return made;
+  return core.source_reports.with_prefix("");
 }
 
 void source_runner::reports(const object_query& what,

@@ -8,8 +8,20 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/text/utf8.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
+
+std::string reason_for(const failure& why) {
+  std::string made;
+  auto is_start = true;
+  for (auto c : name_of(why.code)) {
+    if (c != '_')
+      made += is_start ? ascii::upper(c) : c;
+    is_start = c == '_';
+  }
+  return made;
+}
 
 std::string encode(const source_report& x) {
   return readable(json::serialize(

@@ -33,6 +33,9 @@ struct source_report {
   json::object status;   ///< Stored members of the status.
 };
 
+/// Returns the name of the error as the reason of a condition: "NotFound".
+std::string reason_for(const failure& why);
+
 /// Encodes the report for other nodes. It is a JSON object, so that a newer
 /// version can add members.
 std::string encode(const source_report& x);

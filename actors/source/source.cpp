@@ -12,7 +12,6 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/protocol/error.hpp"
-#include "storage/model/ascii.hpp"
 #include "storage/model/backoff.hpp"
 #include "storage/model/limits.hpp"
 
@@ -33,15 +32,9 @@ constexpr int64_t trial_ms = 10'000;
 constexpr int64_t sleep_ms_max = 24 * 3'600'000LL;
 
 give_up as_problem(const failure& why) {
-  auto name = std::string{name_of(why.code)};
-  std::string reason;
-  auto is_start = true;
-  for (auto c : name) {
-    if (c != '_')
-      reason += is_start ? ascii::upper(c) : c;
-    is_start = c == '_';
-  }
-  return {reason, why.detail.empty() ? name : why.detail, false};
+  return {reason_for(why),
+          why.detail.empty() ? std::string{name_of(why.code)} : why.detail,
+          false};
 }
 
 } // namespace

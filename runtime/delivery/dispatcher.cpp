@@ -126,6 +126,16 @@ void dispatcher::end(const share& took) {
 
 result<std::shared_ptr<dispatcher::target>>
 dispatcher::target_of(const actors::delivery_request& request) {
+  if (request.is_to_instance) {
+    // It has a key of its own, because users may not name this URL.
+    auto found = target_of('\n' + request.target, request.target, {});
+    if (found && !(*found)->trust) {
+      actors::http_trust trust;
+      trust.is_configured = true;
+      (*found)->trust = std::make_shared<const actors::http_trust>(trust);
+    }
+    return found;
+  }
   if (!request.ca || request.ca->empty())
     return target_of(request.target, request.target, {});
   return target_of(request.target + '\n' + *request.ca, request.target,

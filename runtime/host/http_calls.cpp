@@ -90,14 +90,24 @@ result<std::string> to_wire(const actors::http_call& call, const http_url& url,
                    "'" + call.method + "' is not an HTTP method"};
   std::string out;
   out.reserve(512 + call.body.size());
-  begin_request(out, call.method, url.target, url.authority);
-  add_header(out, "User-Agent", "eventd/" EVENTD_VERSION);
+  auto is_host = [&](const auto& x) {
+    return call.is_proxied && ascii::iequals(x.first, "host");
+  };
+  auto host = std::ranges::find_if(call.headers, is_host);
+  auto has_host = host != call.headers.end() && is_safe_value(host->second);
+  begin_request(out, call.method, url.target,
+                has_host ? host->second : url.authority);
+  if (!call.is_proxied)
+    add_header(out, "User-Agent", "eventd/" EVENTD_VERSION);
   if (!token.empty())
     add_header(out, "Authorization", "Bearer " + std::string{token});
   for (const auto& header : call.headers) {
     const auto& name = header.first;
     const auto& value = header.second;
-    if (std::ranges::any_of(
+    if (is_host(header))
+      continue;
+    if (!(call.is_proxied && ascii::iequals(name, "user-agent"))
+        && std::ranges::any_of(
           own_headers, [&](auto own) { return ascii::iequals(own, name); }))
       return bad_header(name, "is written by eventd itself");
     if (!is_token(name))

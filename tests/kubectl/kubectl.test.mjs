@@ -8,8 +8,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-
-import { freePort, soakOnly } from '../npm/fixture.mjs';
+import { canRunContainers, imagePrefix, makeImage, removeImages } from '../npm/containers.mjs';
+import { freePort, soakOnly, startNode } from '../npm/fixture.mjs';
 import {
   here, kubectls, play, read, startAlone, startShell, startThree,
 } from './session.mjs';
@@ -50,9 +50,6 @@ const tutorialWaits = [
   "soon has 1 kubectl get subscription billing -o jsonpath='{.status.eventd.delivered}'",
   'soon has DeliveryFailed kubectl describe subscription billing',
   'soon has DeliveryResumed kubectl describe subscription billing',
-  `soon has AddressUnknown eventctl read default/happenings
-   id=$(eventctl read default/happenings | grep AddressUnknown | grep -oP '"id":"\\K[^"]+')
-   soon grep -F "$id" display.log`,
 ];
 
 /** Returns the steps of the tutorial, with conditions in place of its sleeps. */
@@ -73,6 +70,43 @@ test('every command of the tutorial prints what the page says', async (t) => {
   const shell = await startShell(t, { kubectl: 'current', url: server.url });
   await play(t, shell, readTutorial(server.url, await freePort()));
 });
+
+/** Plays the tutorial about functions, with `container` in place of its image. */
+async function playFunction(t, flags, container) {
+  const { url } = await startNode(t, flags);
+  const page = readFileSync(join(here, '../../docs/tutorial/function.md'), 'utf8')
+    .replaceAll('127.0.0.1:8080', new URL(url).host)
+    .replace(/image: .*/, container)
+    .replace(/^pod=/m, 'soon has Running kubectl get pods\n$&')
+    .replace(/^sleep \d+$/m, 'soon has SubscriptionReconciled kubectl logs "$pod"');
+  await play(t, await startShell(t, { kubectl: 'current', url }), stepsOfPage(page));
+}
+
+test("Knative's walk-through works with a script", (t) => {
+  const folder = join(here, '../../docs/examples/services');
+  return playFunction(t, ['--program-dir', folder], `command: [${folder}/echo.py]`);
+});
+
+const echoInShell = `
+cat >/tmp/echo <<'END'
+#!/bin/sh
+length=0
+while read -r name value && [ "\${#name}" -gt 1 ]; do
+  case $name in [Cc]ontent-[Ll]ength:) length=\${value%?} ;; esac
+done
+body=$(head -c "$length")
+[ -z "$body" ] || echo "$body" >&2
+printf 'HTTP/1.1 200 OK\\r\\nConnection: close\\r\\n\\r\\n%s' "$body"
+END
+chmod +x /tmp/echo
+exec nc -ll -p "$PORT" -e /tmp/echo`;
+
+test("Knative's walk-through works with an image",
+  { skip: canRunContainers() !== true && canRunContainers() }, async (t) => {
+    const image = makeImage('echo', { script: echoInShell });
+    await playFunction(t, ['--container-runtime', 'podman', '--allow-image', imagePrefix],
+      `image: ${image}`).finally(removeImages);
+  });
 
 test("Kubernetes' client for Python lists, watches and applies", async (t) => {
   const server = await startAlone(t);

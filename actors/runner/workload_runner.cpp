@@ -1,0 +1,325 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Starts and ends WORKLOADs, and writes their Pods. workload_runner_order.cpp
+// finds out what they have to run.
+
+#include "actors/runner/workload_runner.hpp"
+
+#include <chrono>
+
+#include <boost/json/serialize.hpp>
+#include <caf/send.hpp>
+
+#include "actors/kind/core/core.hpp"
+#include "actors/kind/workloads/workloads.hpp"
+#include "actors/protocol/error.hpp"
+#include "actors/source/kinds.hpp"
+#include "actors/store/edit.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// How long instances may finish their requests when another node takes over,
+/// and when their object is gone.
+constexpr uint64_t moved_drain_ms = 5'000;
+constexpr uint64_t gone_drain_ms = 1'000;
+
+/// The pause after a WORKLOAD has died, or a Pod could not be written.
+constexpr int64_t workload_retry_ms = 1'000;
+
+/// Longer than a planned change of leader takes.
+constexpr int64_t workload_rest_ms = 2'000;
+
+/// A deletion waits so long for the instances to end. It is answered with an
+/// error after `effect_ticks`, and the instances end without it, too.
+constexpr std::chrono::milliseconds instances_end_patience{2'500};
+
+} // namespace
+
+bool workload_runner::is_ours(const child& x) const {
+  return x.node.empty() ? leads(x.home)
+                        : x.node == std::to_string(core.wiring.map->self());
+}
+
+void workload_runner::changed(const stored_object& x, const table_row& before) {
+  if (x.kind == &pod_kind)
+    return pod_changed(x);
+  if (x.kind == &service_kind || x.kind == &knative_service_kind
+      || x.kind == &job_sink_kind)
+    note_host(x, before);
+  if (x.kind->read_workload)
+    refresh(x.key);
+  refresh_users(x.key);
+  if (x.kind == &sink_binding_kind)
+    refresh_users(x.kind->key(x.namespace_name(), ""));
+}
+
+void workload_runner::take_over(shard_id shard) {
+  for (const auto& [key, row] : core.table.rows())
+    if (row.object->kind && row.object->kind->read_workload
+        && core.home_of(*row.object) == shard)
+      refresh(key);
+}
+
+void workload_runner::let_go(shard_id) {
+  std::vector<std::string> moved;
+  for (const auto& [uid, x] : workloads_)
+    if (!is_ours(x))
+      moved.push_back(uid);
+  for (const auto& uid : moved)
+    remove(uid, moved_drain_ms);
+}
+
+/// Compares what runs with what the object asks for.
+void workload_runner::refresh(const std::string& key) {
+  const auto* row = core.table.find_live(key);
+  auto document = document_in(row);
+  std::string uid{document ? string_at(*document, "metadata.uid") : ""};
+  if (auto known = uids_.find(key);
+      known != uids_.end() && known->second != uid)
+    remove(std::string{known->second}, gone_drain_ms);
+  child seen;
+  if (document && row->object->kind->role == kind_role::source)
+    seen.node = string_at(*document, "spec.nodeName");
+  core.wiring.hosts->bind(key, parse_number(seen.node).value_or(0));
+  if (!row || !document)
+    return;
+  seen.home = core.home_of(*row->object);
+  if (!is_ours(seen))
+    return remove(uid, moved_drain_ms);
+  auto& x = workloads_[uid];
+  x.home = seen.home;
+  x.node = seen.node;
+  if (uids_.emplace(key, uid).second) {
+    x.uid = uid;
+    x.key = key;
+    x.kind = row->object->kind;
+    x.namespace_name = row->object->namespace_name();
+    x.name = row->object->name();
+    x.is_gone = false;
+    for (const auto& owned : core.table.owned_by(uid))
+      if (const auto* pod = core.table.find_live(owned);
+          pod && pod->object->kind == &pod_kind)
+        x.pods.saw(std::string{pod->object->name()});
+  }
+  follow(x, *document);
+}
+
+void workload_runner::follow(child& x, const json::object& document) {
+  forget_asked(x);
+  auto order = make_order(x, document);
+  x.order = order ? std::optional{std::move(*order)} : std::nullopt;
+  if (x.kind->role == kind_role::source && (!order || !x.actor)) {
+    auto report = first_report(x);
+    report.status["observedGeneration"] = generation_of(document);
+    if (!order) {
+      report.standing = source_standing::broken;
+      report.reason
+        = order.error().field.empty() ? "Invalid" : order.error().field;
+      report.message = order.error().detail;
+    }
+    core.source_reports.put(x.key + ' ', encode(report));
+  }
+  if (!x.order)
+    halt(x, moved_drain_ms);
+  else if (x.actor && !x.is_ending)
+    caf::anon_send(x.actor, atom::configure_v, *x.order);
+  start(x);
+  write_pods(x);
+}
+
+source_report workload_runner::first_report(const child& x) const {
+  source_report made;
+  made.uid = x.uid;
+  made.name = x.namespace_name + '/' + x.name;
+  made.kind = x.kind->name;
+  return made;
+}
+
+void workload_runner::start(child& x) {
+  if (!x.order || x.actor || is_stopped_)
+    return;
+  if (x.due_ms > steady_ms())
+    return restart_at(x.due_ms, x.uid);
+  const auto& w = core.wiring;
+  workload_wiring made;
+  made.uid = x.uid;
+  made.dispatcher = w.outlets.dispatcher;
+  made.host = w.outlets.host;
+  made.watcher = source_watcher_actor{core.self};
+  if (x.kind->role == kind_role::source)
+    made.source = first_report(x);
+  made.processes = processes_;
+  made.wall_ms = w.wall_ms;
+  made.new_uid = w.new_uid;
+  made.event_json = w.outlets.event_json;
+  made.note = w.note;
+  x.actor = spawn_workload(core.self->system(), std::move(made), *x.order);
+  x.is_ending = false;
+  watch(x.actor, x.uid);
+  w.forwarding.locals->set_workload(x.key, x.actor);
+}
+
+void workload_runner::halt(child& x, uint64_t drain_ms) {
+  if (x.actor && !std::exchange(x.is_ending, true))
+    caf::anon_send(x.actor, atom::stop_v, drain_ms);
+}
+
+void workload_runner::remove(const std::string& uid, uint64_t drain_ms) {
+  auto found = workloads_.find(uid);
+  if (found == workloads_.end() || std::exchange(found->second.is_gone, true))
+    return;
+  auto& x = found->second;
+  uids_.erase(x.key);
+  core.source_reports.erase(x.key + ' ');
+  forget_asked(x);
+  x.order.reset();
+  halt(x, drain_ms);
+  if (!x.actor)
+    workloads_.erase(found);
+}
+
+void workload_runner::ended(const std::string& uid, const caf::error& why) {
+  auto& x = workloads_.at(uid);
+  core.wiring.forwarding.locals->erase_workload(x.key, x.actor);
+  x.actor = nullptr;
+  if (x.is_gone) {
+    workloads_.erase(uid);
+    return;
+  }
+  if (!x.is_ending && why != caf::exit_reason::user_shutdown)
+    core.note("the WORKLOAD of " + x.key + " died: " + from_caf(why).detail);
+  if (!x.is_ending)
+    x.due_ms = steady_ms() + workload_retry_ms;
+  x.pods.want({});
+  restart(uid);
+}
+
+void workload_runner::restart(const std::string& uid) {
+  if (auto found = workloads_.find(uid); found != workloads_.end()) {
+    start(found->second);
+    write_pods(found->second);
+  }
+}
+
+/// The program of a ContainerSource should not run on two nodes at a time.
+/// Other instances keep serving until the shard has moved.
+void workload_runner::rest(shard_id shard, answer_counter&) {
+  for (auto& [uid, x] : workloads_) {
+    if (!x.actor || x.kind->role != kind_role::source || !x.node.empty()
+        || x.home != shard)
+      continue;
+    x.due_ms = steady_ms() + workload_rest_ms;
+    halt(x, 0);
+  }
+}
+
+void workload_runner::stop() {
+  is_stopped_ = true;
+  for (auto& [uid, x] : workloads_)
+    halt(x, 0);
+}
+
+void workload_runner::end() {
+  is_stopped_ = true;
+  for (auto& [uid, x] : workloads_)
+    if (x.actor)
+      caf::anon_send_exit(x.actor, caf::exit_reason::user_shutdown);
+}
+
+// -- Pods ---------------------------------------------------------------------
+
+bool workload_runner::take(const std::string& uid, const std::string& report) {
+  auto found = workloads_.find(uid);
+  if (found == workloads_.end())
+    return false;
+  auto& x = found->second;
+  auto read = parse_document(report);
+  if (!read || x.is_gone)
+    return true;
+  if (auto source = string_at(*read, "source"); !source.empty() && !x.is_ending)
+    core.source_reports.put(x.key + ' ', std::string{source});
+  std::map<std::string, std::string> pods;
+  for (const auto* pod : objects_at(*read, "pods"))
+    pods.emplace(string_at(*pod, "metadata.name"), json::serialize(*pod));
+  x.pods.want(std::move(pods));
+  write_pods(x);
+  return true;
+}
+
+void workload_runner::pod_changed(const stored_object& pod) {
+  auto document = parse_document(pod.document());
+  auto uid = uids_.find(document ? workload_of_pod(*document) : "");
+  if (uid == uids_.end())
+    return;
+  auto& x = workloads_.at(uid->second);
+  std::string name{pod.name()};
+  if (core.table.find_live(pod.key)) {
+    x.pods.saw(name);
+  } else {
+    x.pods.saw_deletion(name);
+    if (x.actor)
+      caf::anon_send(x.actor, atom::release_v, name);
+  }
+  write_pods(x);
+}
+
+/// A node writes Pods like any client, through the leader of shard 0.
+void workload_runner::write_pods(child& x) {
+  if (x.is_gone || is_stopped_ || x.write_due_ms > steady_ms())
+    return;
+  auto change = x.pods.next();
+  if (!change)
+    return;
+  object_request made;
+  made.version = pod_kind.version;
+  made.plural = pod_kind.plural;
+  made.namespace_name = x.namespace_name;
+  made.name = change->name;
+  made.body = change->document;
+  made.verb = made.body.empty() ? object_verb::remove : object_verb::replace;
+  made.subresource = made.body.empty() ? "" : pod_by_node;
+  auto finish = [this, uid = x.uid, change](bool has_worked) {
+    auto found = workloads_.find(uid);
+    if (found == workloads_.end())
+      return;
+    auto& owner = found->second;
+    owner.pods.finish(*change, has_worked);
+    if (has_worked)
+      return write_pods(owner);
+    owner.write_due_ms = steady_ms() + workload_retry_ms;
+    restart_at(owner.write_due_ms, uid);
+  };
+  if (!core.wiring.members.all_speak(workloads_protocol))
+    return finish(false);
+  core.self
+    ->request(controller_actor{core.self}, caf::infinite, atom::change_v,
+              std::move(made))
+    .then([finish](const object_response&) { finish(true); },
+          [finish, change](const caf::error& why) {
+            finish(change->document.empty() && from_caf(why) == ec::not_found);
+          });
+}
+
+// -- on the leader of shard 0 -------------------------------------------------
+
+/// Each node routes requests to the hosts of Services.
+placement workload_runner::where(const stored_object& x) const {
+  return {{core.home_of(x)}, true};
+}
+
+void workload_runner::tear_down(const table_row& row,
+                                const done_handler& then) {
+  auto done = core.in_term<>([then] { then({}); });
+  core.self
+    ->request(caf::actor_cast<caf::actor>(core.wiring.groups),
+              instances_end_patience, atom::stop_v, row.object->key,
+              std::string{})
+    .then([done](const std::string&) mutable { done(); },
+          [done](const caf::error&) mutable { done(); });
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,104 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "actors/runner/pod_writer.hpp"
+#include "actors/runner/runner.hpp"
+#include "actors/workload/launch.hpp"
+#include "actors/workload/workload.hpp"
+
+namespace eventd::actors {
+
+/// Runs a WORKLOAD for each object with `read_workload` whose home shard this
+/// node leads, or that is bound to this node, and writes its Pods. It also
+/// keeps the hosts of all Services that eventd runs.
+class workload_runner : public runner {
+public:
+  explicit workload_runner(controller_core& shared)
+    : runner(shared, kind_role::workload, lead_stage::current) {}
+  ~workload_runner() override { workload_runner::end(); }
+
+  void changed(const stored_object& x, const table_row& before) override;
+  void rest(shard_id shard, answer_counter& pending) override;
+  void end() override;
+  placement where(const stored_object& x) const override;
+  void tear_down(const table_row& row, const done_handler& then) override;
+
+  /// Takes the report of a WORKLOAD.
+  /// @returns false if this uid is not that of a workload
+  bool take(const std::string& uid, const std::string& report);
+
+  /// Ends all instances, and starts no more, because the node stops.
+  void stop();
+
+private:
+  struct child {
+    std::string uid;
+    std::string key;
+    const resource_kind* kind = nullptr;
+    std::string namespace_name;
+    std::string name;
+    std::string node; ///< The node that it is bound to, if any.
+    shard_id home;
+    std::set<std::string> asked;         ///< What it depends on: see `users_`.
+    std::optional<workload_order> order; ///< Empty if it cannot run.
+    caf::actor actor;
+    bool is_ending = false; ///< The actor was told to end.
+    bool is_gone = false;   ///< It no longer runs on this node.
+    int64_t due_ms = 0;     ///< Its earliest start, by the steady clock.
+    pod_writer pods;
+    int64_t write_due_ms = 0; ///< After a failure to write a Pod.
+  };
+
+  void refresh(const std::string& key) override;
+  void take_over(shard_id shard) override;
+  void let_go(shard_id shard) override;
+  void ended(const std::string& uid, const caf::error& why) override;
+  void restart(const std::string& uid) override;
+  bool is_ours(const child& x) const;
+  void follow(child& x, const json::object& document);
+  void start(child& x);
+  void halt(child& x, uint64_t drain_ms);
+  void remove(const std::string& uid, uint64_t drain_ms);
+  void pod_changed(const stored_object& x);
+  void write_pods(child& x);
+  source_report first_report(const child& x) const;
+
+  // workload_runner_order.cpp
+  void note_host(const stored_object& x, const table_row& before);
+  void refresh_users(const std::string& key);
+  void depend_on(child& x, std::string key);
+  void forget_asked(child& x);
+  std::optional<json::object> look_up(child& x, const reference& to);
+  result<workload_order> make_order(child& x, const json::object& document);
+  blueprint_ptr make_blueprint(child& x, const json::object& document,
+                               const workload_spec& spec);
+  bool choose_port(const child& x, const workload_spec& spec,
+                   run_program& launch) const;
+  result<bound_sink> find_sink(child& x, const json::object& owner,
+                               bool as_image);
+  std::optional<json::object> binding_of(child& x,
+                                         const json::object& document);
+
+  std::map<std::string, child> workloads_;  ///< By uid.
+  std::map<std::string, std::string> uids_; ///< By key.
+  /// What a workload depends on, and its key. That is the key of an object, the
+  /// prefix of all SinkBindings of a namespace, or a word for all hosts.
+  std::set<std::pair<std::string, std::string>> users_;
+  /// The key of a Deployment, and that of a `v1` Service that sends to it.
+  std::set<std::pair<std::string, std::string>> services_;
+  std::shared_ptr<std::atomic<size_t>> processes_
+    = std::make_shared<std::atomic<size_t>>(0);
+  bool is_stopped_ = false;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,150 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/workload/instance.hpp"
+
+#include <utility>
+
+#include "storage/model/backoff.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// The pause before a new process begins at a second, and doubles up to this.
+constexpr int64_t restart_pause_ms_max = 60'000;
+
+/// Once a process has run for this long, earlier failures no longer count.
+constexpr int64_t healthy_process_ms = 60'000;
+
+/// A process without a port is ready once it has run for this long, or for the
+/// second time if it has failed repeatedly.
+constexpr int64_t settle_ms = 1'000;
+constexpr int64_t settle_again_ms = 10'000;
+
+/// After so long, the Pod says that its port is not open.
+constexpr int64_t slow_port_ms = 5'000;
+
+constexpr size_t last_line_bytes_max = 200;
+
+int64_t pause_after(uint32_t failures) {
+  return backoff<int64_t>(1'000, restart_pause_ms_max, failures - 1);
+}
+
+} // namespace
+
+bool blueprint::is_like(const blueprint& other) const {
+  if (revision != other.revision
+      || launch.has_value() != other.launch.has_value())
+    return false;
+  return launch ? *launch == *other.launch
+                : launch.error().detail == other.launch.error().detail;
+}
+
+bool instance::is_broken() const {
+  if (pod.is_ready)
+    return false;
+  return process == process_stage::none
+           ? failures > 0
+           : pod.reason == "ProgressDeadlineExceeded";
+}
+
+void instance::set_ready(bool is_ready, moment now) {
+  if (std::exchange(pod.is_ready, is_ready) != is_ready)
+    pod.changed_ms = now.wall_ms;
+  if (is_ready) {
+    pod.reason.clear();
+    pod.message.clear();
+  }
+}
+
+void instance::take(const program_news& news, moment now) {
+  if (!news.address.empty())
+    address = news.address;
+  if (process != process_stage::starting)
+    return;
+  process = process_stage::running;
+  begun_ms = now.ms;
+  pod.phase = drain_end_ms ? pod_phase::stopping : pod_phase::running;
+  pod.started_ms = now.wall_ms;
+  pod.restarts += pod.last_exit ? 1 : 0;
+  if (pod.reason != "CrashLoopBackOff") {
+    pod.reason.clear();
+    pod.message.clear();
+  }
+}
+
+void instance::note_exit(const program_news& news, moment now) {
+  const auto* reason = news.is_out_of_memory ? "OOMKilled"
+                       : news.exit_code == 0 ? "Completed"
+                                             : "Error";
+  pod.last_exit = {news.exit_code, reason, pod.started_ms, now.wall_ms};
+  process = process_stage::none;
+  address.clear();
+  set_ready(false, now);
+}
+
+void instance::crash(const program_news& news, const std::string& last_line,
+                     moment now) {
+  note_exit(news, now);
+  failures = now.ms > begun_ms + healthy_process_ms ? 1 : failures + 1;
+  due_ms = now.ms + pause_after(failures);
+  pod.phase = pod_phase::waiting;
+  pod.started_ms = 0;
+  pod.reason = "CrashLoopBackOff";
+  pod.message = "the program has ended: " + news.end.value_or("")
+                + (last_line.empty() ? "" : "; " + last_line);
+}
+
+void instance::fail(const failure& why, moment now) {
+  process = process_stage::none;
+  address.clear();
+  set_ready(false, now);
+  // A full node says nothing about this workload, and may have room soon.
+  failures
+    = why.field == "Unschedulable" ? std::min(failures + 1, 2U) : failures + 1;
+  due_ms = now.ms + pause_after(failures);
+  pod.phase = pod_phase::waiting;
+  pod.started_ms = 0;
+  pod.reason = why.field.empty() ? "RunContainerError" : why.field;
+  if (pod.reason == "ErrImagePull" && failures > 1)
+    pod.reason = "ImagePullBackOff";
+  pod.message = why.detail;
+}
+
+std::optional<int64_t> instance::check(int64_t progress_deadline_ms,
+                                       moment now) {
+  if (process != process_stage::running || drain_end_ms)
+    return {};
+  auto age = now.ms - begun_ms;
+  auto settle = failures > 1 ? settle_again_ms : settle_ms;
+  set_ready(!address.empty() || (!from->needs_port && age >= settle), now);
+  if (pod.is_ready)
+    return {};
+  if (!from->needs_port)
+    return begun_ms + settle;
+  auto slow_ms = std::min(slow_port_ms, progress_deadline_ms);
+  if (age < slow_ms)
+    return begun_ms + slow_ms;
+  const auto& what = *from->launch;
+  auto port = what.image.empty() ? std::string{"the port in $PORT"}
+                                 : "port " + std::to_string(what.port);
+  pod.message
+    = "Readiness probe failed: "
+      + (what.probe_path.empty()
+           ? "nothing listens on " + port
+           : "GET " + what.probe_path + " does not succeed on " + port);
+  auto is_late = age >= progress_deadline_ms;
+  pod.reason = is_late ? "ProgressDeadlineExceeded" : "Unhealthy";
+  return is_late ? std::nullopt
+                 : std::optional{begun_ms + progress_deadline_ms};
+}
+
+std::string last_line_of(std::string output) {
+  output.erase(output.find_last_not_of(" \t\n") + 1);
+  output.erase(0, output.rfind('\n') + 1);
+  keep_last_lines(output, last_line_bytes_max);
+  return output;
+}
+
+} // namespace eventd::actors

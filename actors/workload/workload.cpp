@@ -1,0 +1,247 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// How WORKLOAD runs processes through HOST, and reports them.
+
+#include "actors/workload/workload.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/object/metadata.hpp"
+#include "actors/protocol/error.hpp"
+#include "actors/workload/workload_actor.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// How long a deleted workload's instances get to finish their requests.
+constexpr int64_t deleted_drain_ms = 1'000;
+
+/// The least time between two reports of a ContainerSource's output.
+constexpr int64_t output_report_ms = 1'000;
+
+/// HOST answers earlier if there is news.
+constexpr int64_t quiet_process_ms = 3'600'000;
+
+constexpr size_t tail_bytes_max = 1'024;
+
+/// Returns five of the characters that Kubernetes uses in generated names.
+std::string random_end(const std::string& uid) {
+  constexpr std::string_view letters = "bcdfghjklmnpqrstvwxz2456789";
+  std::string made;
+  for (auto x = stable_hash(uid); made.size() < 5; x /= letters.size())
+    made += letters[x % letters.size()];
+  return made;
+}
+
+} // namespace
+
+workload_actor::workload_actor(caf::actor_config& config,
+                               workload_wiring wiring, workload_order order)
+  : caf::event_based_actor(config), wiring_(std::move(wiring)),
+    core_([this] { return random_end(wiring_.new_uid()); },
+          [this] { return *wiring_.processes > crowded_processes; }) {
+  core_.configure(std::move(order));
+}
+
+caf::behavior workload_actor::make_behavior() {
+  set_exit_handler([this](caf::exit_msg&) { end_now(); });
+  pump();
+  return {
+    [this](atom::deliver, delivery_request& x) { deliver(x); },
+    [this](atom::hook, const std::string&, const std::string& x) { proxy(x); },
+    [this](atom::read, const std::string&, const std::string& x) { read(x); },
+    [this](atom::stop, const std::string&, const std::string&) {
+      stoppers_.push_back(make_response_promise());
+      core_.end(deleted_drain_ms, now());
+      pump();
+    },
+    [this](atom::stop, uint64_t drain_ms) {
+      core_.end(static_cast<int64_t>(drain_ms), now());
+      pump();
+    },
+    [this](atom::configure, workload_order& order) {
+      core_.configure(std::move(order));
+      has_news_ = true;
+      pump();
+    },
+    [this](atom::release, const std::string& pod) {
+      core_.remove(pod, now());
+      has_news_ = true;
+      pump();
+    },
+    [this](atom::tick) {
+      if (wake_ms_ && *wake_ms_ <= now().ms)
+        wake_ms_.reset();
+      pump();
+    },
+  };
+}
+
+moment workload_actor::now() const {
+  auto steady = home_system().clock().now().time_since_epoch();
+  return {std::chrono::duration_cast<std::chrono::milliseconds>(steady).count(),
+          wiring_.wall_ms()};
+}
+
+void workload_actor::pump() {
+  auto at = now();
+  auto steps = core_.next(at);
+  for (auto& x : steps.starts)
+    start(x);
+  for (const auto& x : steps.stops)
+    ask_host(x.pod, x.how);
+  for (const auto& x : steps.sends)
+    send_on(x);
+  for (const auto& x : steps.answers)
+    answer(x);
+  if (steps.wake_ms)
+    wake_at(*steps.wake_ms);
+  forget_lanes();
+  wake_readers(at);
+  report(at);
+  if (core_.has_ended())
+    end_now();
+}
+
+/// An earlier timer is enough, because each `pump` asks for the next one.
+void workload_actor::wake_at(int64_t ms) {
+  if (wake_ms_ && *wake_ms_ <= ms)
+    return;
+  wake_ms_ = ms;
+  delayed_send(this, std::chrono::milliseconds(ms - now().ms), atom::tick_v);
+}
+
+void workload_actor::end_now() {
+  for (auto& [pod, lane] : lanes_)
+    close(lane);
+  auto why = to_caf(
+    failure{ec::not_leader, core_.order().title + " has stopped on this node"});
+  for (auto& [id, x] : std::exchange(requests_, {}))
+    x.promise.deliver(why);
+  for (auto& x : std::exchange(readers_, {}))
+    x.promise.deliver(why);
+  for (auto& x : std::exchange(stoppers_, {}))
+    x.deliver(std::string{});
+  quit(caf::exit_reason::user_shutdown);
+}
+
+// -- processes ----------------------------------------------------------------
+
+void workload_actor::start(workload_steps::start& x) {
+  auto& lane = lanes_[x.pod];
+  lane.name = wiring_.uid + '/' + x.pod + '/' + std::to_string(++serial_);
+  lane.tail.clear();
+  lane.has_spoken = false;
+  ++*wiring_.processes;
+  ask_host(x.pod, std::move(x.what));
+}
+
+void workload_actor::ask_host(const std::string& pod, host_request what) {
+  auto& lane = lanes_.at(pod);
+  ++lane.asks;
+  auto heard = [this, pod, name = lane.name](const result<program_news>& news) {
+    auto found = lanes_.find(pod);
+    if (found != lanes_.end() && found->second.name == name)
+      hear(pod, news);
+  };
+  request(wiring_.host, caf::infinite, atom::call_v, lane.name, std::move(what))
+    .then(
+      [heard](host_answer& x) { heard(std::move(std::get<program_news>(x))); },
+      [heard](const caf::error& why) { heard(from_caf(why)); });
+}
+
+void workload_actor::hear(const std::string& pod,
+                          const result<program_news>& news) {
+  auto at = now();
+  auto& lane = lanes_.at(pod);
+  --lane.asks;
+  if (news) {
+    if (!std::exchange(lane.has_spoken, true))
+      lane.previous = std::exchange(lane.log, pod_log{});
+    lane.log->add(news->output, at.wall_ms);
+    lane.tail += news->output;
+    keep_last_lines(lane.tail, tail_bytes_max);
+  }
+  if (news && wiring_.source && !news->output.empty()) {
+    source_.add_output(news->output);
+    has_output_ = true;
+  }
+  auto is_over = !news || news->end;
+  core_.take(pod, news, is_over ? last_line_of(lane.tail) : "", at);
+  if (is_over)
+    close(lane);
+  else if (lane.asks == 0)
+    ask_host(pod, next_piece{quiet_process_ms});
+  auto is_stop = !news && news.error() == ec::shutting_down;
+  for (const auto& x : core_.instances()) {
+    if (!is_over || is_stop || x.pod.name != pod || !x.is_active())
+      continue;
+    source_.note_failure(x, news ? std::nullopt : std::optional{news.error()},
+                         at.wall_ms);
+    has_news_ = true;
+    if (wiring_.note && x.failures == 1)
+      wiring_.note(core_.order().title + ": " + x.pod.message);
+  }
+  pump();
+}
+
+void workload_actor::close(pod_lane& lane) {
+  if (lane.name.empty())
+    return;
+  send(wiring_.host, atom::stop_v, std::exchange(lane.name, {}));
+  lane.asks = 0;
+  --*wiring_.processes;
+  if (lane.has_spoken)
+    lane.log->end();
+}
+
+/// A log goes with its Pod.
+void workload_actor::forget_lanes() {
+  std::erase_if(lanes_, [this](const auto& lane) {
+    return lane.second.name.empty()
+           && std::ranges::none_of(core_.instances(), [&](const instance& x) {
+                return x.pod.name == lane.first;
+              });
+  });
+}
+
+// -- reports ------------------------------------------------------------------
+
+void workload_actor::report(moment at) {
+  const auto& all = core_.instances();
+  if (has_output_ && at.ms < report_due_ms_)
+    wake_at(report_due_ms_);
+  else if (has_output_)
+    has_news_ = true;
+  if (!has_news_ && std::ranges::equal(all, reported_, {}, &instance::pod))
+    return;
+  has_news_ = has_output_ = false;
+  report_due_ms_ = at.ms + output_report_ms;
+  reported_.clear();
+  json::array pods;
+  for (const auto& x : all) {
+    reported_.push_back(x.pod);
+    if (!x.is_deleted)
+      pods.push_back(pod_document(x.from->frame, x.pod));
+  }
+  json::object made{{"pods", std::move(pods)}};
+  if (auto base = wiring_.source) {
+    base->status["observedGeneration"] = core_.order().generation;
+    made["source"] = encode(
+      source_.report(std::move(*base), all.empty() ? nullptr : &all.back()));
+  }
+  send(wiring_.watcher, atom::report_v, wiring_.uid, json::serialize(made));
+}
+
+caf::actor spawn_workload(caf::actor_system& system, workload_wiring wiring,
+                          workload_order order) {
+  return system.spawn<workload_actor>(std::move(wiring), std::move(order));
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,56 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <caf/actor.hpp>
+#include <caf/allowed_unsafe_message_type.hpp>
+
+#include "actors/host/host_actor.hpp"
+#include "actors/protocol/interfaces.hpp"
+#include "actors/source/report.hpp"
+#include "actors/workload/workload_core.hpp"
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::workload_order)
+
+namespace eventd::actors {
+
+/// With more processes on a node, an instance that has only proved its template
+/// ends at once. So a thousand new Services do not wait for each other.
+inline constexpr size_t crowded_processes = 32;
+
+struct workload_wiring {
+  std::string uid;
+  dispatcher_actor dispatcher;
+  host_actor host;
+  /// Gets a JSON object at each change: all `pods`, and the encoded report of a
+  /// ContainerSource in `source`.
+  source_watcher_actor watcher;
+  std::optional<source_report>
+    source; ///< Its uid, name and kind, if it is one.
+  /// Counts the processes of all workloads of the node.
+  std::shared_ptr<std::atomic<size_t>> processes;
+  std::function<int64_t()> wall_ms;
+  std::function<std::string()> new_uid;
+  std::function<std::string(const event_view&)> event_json;
+  std::function<void(const std::string&)> note; ///< May be empty.
+};
+
+/// Starts a WORKLOAD. It answers what protocol/workloads.hpp lists. Its runner
+/// also sends it these, which have no answer:
+///
+///     configure, workload_order
+///     release, pod      a user has deleted the Pod
+///     stop, drain_ms    it ends its instances, and then itself
+///
+/// Thread: scheduler. Blocking: never.
+caf::actor spawn_workload(caf::actor_system& system, workload_wiring wiring,
+                          workload_order order);
+
+} // namespace eventd::actors

@@ -1,0 +1,101 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <map>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include <caf/event_based_actor.hpp>
+
+#include "actors/protocol/workloads.hpp"
+#include "actors/workload/pod_log.hpp"
+#include "actors/workload/source_view.hpp"
+#include "actors/workload/workload.hpp"
+
+namespace eventd::actors {
+
+/// The most bytes of the requests that one workload has. More get
+/// `ec::overloaded`, unless it has none.
+inline constexpr size_t workload_bytes_max = size_t{32} << 20;
+
+/// The most readers that wait for the logs of one workload. More get
+/// `ec::overloaded`.
+inline constexpr size_t log_readers_max = 256;
+
+/// WORKLOAD: carries out the steps of its core.
+class workload_actor final : public caf::event_based_actor {
+public:
+  workload_actor(caf::actor_config& config, workload_wiring wiring,
+                 workload_order order);
+
+  const char* name() const override { return "eventd.workload"; }
+  caf::behavior make_behavior() override;
+
+private:
+  struct open_request {
+    caf::response_promise promise;
+    std::variant<delivery_request, proxied_request> what;
+    size_t bytes = 0;
+  };
+
+  /// The processes of one Pod.
+  struct pod_lane {
+    std::string name;  ///< At HOST. Empty while there is no process.
+    uint32_t asks = 0; ///< Requests to HOST that are not answered yet.
+    std::string tail;  ///< The last lines of the process.
+    std::optional<pod_log> log;
+    std::optional<pod_log> previous;
+    bool has_spoken = false; ///< `log` is of the present process.
+  };
+
+  struct log_reader {
+    caf::response_promise promise;
+    log_request what;
+    int64_t end_ms = 0;
+  };
+
+  moment now() const;
+  void pump();
+  void wake_at(int64_t ms);
+  void end_now();
+
+  void start(workload_steps::start& x);
+  void ask_host(const std::string& pod, host_request what);
+  void hear(const std::string& pod, const result<program_news>& news);
+  void close(pod_lane& lane);
+  void forget_lanes();
+  void report(moment at);
+
+  // workload_requests.cpp
+  void add(open_request x, workload_core::request asked);
+  void deliver(delivery_request& x);
+  void proxy(const std::string& text);
+  void send_on(const workload_steps::send& x);
+  void send_event(uint64_t id, delivery_request x, const std::string& address);
+  void send_request(uint64_t id, proxied_request x, const std::string& address);
+  void answer(uint64_t id, caf::message x);
+  void answer(const workload_steps::answer& x);
+  void read(const std::string& text);
+  result<log_answer> read_now(const log_request& what) const;
+  void wake_readers(moment at);
+
+  const workload_wiring wiring_;
+  workload_core core_;
+  std::map<uint64_t, open_request> requests_;
+  std::map<std::string, pod_lane> lanes_; ///< By the name of the Pod.
+  std::vector<log_reader> readers_;
+  std::vector<caf::response_promise> stoppers_;
+  source_view source_;
+  std::vector<pod_state> reported_;
+  bool has_news_ = true;      ///< The next report must be sent.
+  bool has_output_ = false;   ///< The same, but it can wait.
+  int64_t report_due_ms_ = 0; ///< For `has_output_`.
+  std::optional<int64_t> wake_ms_;
+  size_t bytes_ = 0;
+  uint64_t serial_ = 0;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,224 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Starts and ends the processes of instances. workload_scale.cpp decides how
+// many there are, and workload_jobs.cpp does that for jobs.
+
+#include "actors/workload/workload_core.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/workload/launch.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// The longest time between SIGTERM and SIGKILL when a whole workload ends.
+constexpr int64_t last_grace_ms = 5'000;
+
+} // namespace
+
+void workload_core::configure(workload_order order) {
+  auto renew = [&](blueprint_ptr& x) {
+    for (const auto& fresh : {order.wanted, order.fallback})
+      if (x && fresh && x->is_like(*fresh))
+        x = fresh;
+  };
+  renew(serving_);
+  for (auto& x : instances_)
+    renew(x.from);
+  order_ = std::move(order);
+}
+
+void workload_core::end(int64_t drain_ms, moment now) {
+  is_ending_ = true;
+  for (auto& x : instances_)
+    drain(x, order_.shape == workload_shape::job ? 0 : drain_ms, now);
+}
+
+void workload_core::remove(const std::string& pod, moment now) {
+  if (auto* x = find(pod)) {
+    x->is_deleted = true;
+    drain(*x, order_.shape == workload_shape::job ? 0 : order_.timeout_ms, now);
+  }
+}
+
+result<void> workload_core::add(request x, moment now) {
+  if (waiting_.size() >= waiting_requests_max)
+    return failure{ec::overloaded,
+                   "too many requests wait for " + order_.title};
+  x.end_ms = now.ms + instance_wait_ms;
+  waiting_.push_back(std::move(x));
+  return {};
+}
+
+bool workload_core::finish(uint64_t id) {
+  auto pod = running_.extract(id);
+  auto* x = pod ? find(pod.mapped()) : nullptr;
+  if (!x)
+    return true;
+  --x->busy;
+  return x->process == process_stage::ending;
+}
+
+void workload_core::take(const std::string& pod,
+                         const result<program_news>& news,
+                         const std::string& last_line, moment now) {
+  auto* x = find(pod);
+  if (!x)
+    return;
+  if (x->process == process_stage::ending && (!news || news->end)) {
+    x->process = process_stage::none;
+    return;
+  }
+  if (!news) {
+    answer_job(*x, news.error());
+    return x->fail(news.error(), now);
+  }
+  x->take(*news, now);
+  if (!news->end)
+    return;
+  if (order_.shape != workload_shape::job)
+    return x->crash(*news, last_line, now);
+  x->note_exit(*news, now);
+  finish_job(*x,
+             news->exit_code == 0
+               ? ""
+               : "the job has ended: " + *news->end
+                   + (last_line.empty() ? "" : "; " + last_line),
+             now);
+}
+
+workload_steps workload_core::next(moment now) {
+  for (auto& x : instances_)
+    wake_at(x.check(order_.progress_deadline_ms, now));
+  if (is_ending_) {
+    // `expire` gives the waiting requests back.
+  } else if (order_.shape == workload_shape::job) {
+    assign_jobs(now);
+    tidy_jobs(now);
+  } else {
+    choose_blueprint(now);
+    scale(now);
+    assign();
+  }
+  for (auto& x : instances_)
+    drive(x, now);
+  auto is_gone = [](const instance& x) {
+    return x.drain_end_ms && x.process == process_stage::none;
+  };
+  // An instance may wait for the end of another.
+  if (std::erase_if(instances_, is_gone) > 0 && !is_ending_)
+    return next(now);
+  expire(now);
+  return std::exchange(steps_, {});
+}
+
+instance* workload_core::find(const std::string& pod) {
+  auto found = std::ranges::find_if(
+    instances_, [&](const instance& x) { return x.pod.name == pod; });
+  return found == instances_.end() ? nullptr : &*found;
+}
+
+instance& workload_core::create(const blueprint_ptr& from, moment now) {
+  auto& x = instances_.emplace_back();
+  x.from = from;
+  x.pod.name = from->pod_stem + '-' + new_name_();
+  x.pod.revision = from->revision;
+  x.pod.created_ms = x.pod.changed_ms = now.wall_ms;
+  x.pod.reason = "ContainerCreating";
+  x.due_ms = now.ms;
+  return x;
+}
+
+void workload_core::drain(instance& x, int64_t drain_ms, moment now) {
+  x.drain_end_ms
+    = std::min(x.drain_end_ms.value_or(INT64_MAX), now.ms + drain_ms);
+  x.set_ready(false, now);
+  if (x.pod.phase == pod_phase::running)
+    x.pod.phase = pod_phase::stopping;
+}
+
+/// Starts or ends the process of an instance if that is due.
+void workload_core::drive(instance& x, moment now) {
+  if (x.drain_end_ms) {
+    if (x.process == process_stage::none || x.process == process_stage::ending)
+      return;
+    if (x.busy > 0 && now.ms < *x.drain_end_ms)
+      return wake_at(x.drain_end_ms);
+    answer_job(x, failure{ec::not_leader, "the job was stopped"});
+    x.process = process_stage::ending;
+    auto grace_ms = x.from->launch->grace_ms;
+    steps_.stops.push_back(
+      {x.pod.name,
+       {is_ending_ ? std::min(grace_ms, last_grace_ms) : grace_ms}});
+    return;
+  }
+  if (x.process != process_stage::none || x.is_finished())
+    return;
+  if (!x.from->launch) {
+    // Only another blueprint can help, so there is no time to try again.
+    if (x.failures == 0)
+      x.fail({ec::invalid_resource, x.from->launch.error().detail,
+              "CreateContainerConfigError"},
+             now);
+    return;
+  }
+  if (now.ms < x.due_ms)
+    return wake_at(x.due_ms);
+  x.process = process_stage::starting;
+  steps_.starts.push_back({x.pod.name, launch_of(x)});
+}
+
+run_program workload_core::launch_of(const instance& x) const {
+  return for_instance(*x.from->launch, x.pod.name, x.event);
+}
+
+/// Returns an instance that says why, if none can take requests soon.
+const instance* workload_core::broken() const {
+  const instance* found = nullptr;
+  for (const auto& x : instances_) {
+    if (!x.is_active())
+      continue;
+    if (!x.is_broken())
+      return nullptr;
+    found = &x;
+  }
+  return found;
+}
+
+/// Gives back the requests that no instance has taken in time.
+void workload_core::expire(moment now) {
+  if (waiting_.empty())
+    return;
+  failure why{ec::no_responders,
+              order_.title + " has no instance with room yet"};
+  const auto* culprit = broken();
+  if (is_ending_)
+    why = {ec::not_leader, order_.title + " is stopping on this node"};
+  else if (culprit)
+    why
+      = {ec::unreachable, order_.title + " does not run: " + culprit->pod.reason
+                            + ": " + culprit->pod.message};
+  else if (order_.shape == workload_shape::constant && order_.scale.min == 0)
+    why = {ec::unreachable, order_.title + " has 0 replicas"};
+  auto is_hopeless = why == ec::unreachable;
+  if (is_ending_ || is_hopeless || waiting_.front().end_ms <= now.ms)
+    std::erase_if(waiting_, [&](const request& x) {
+      if (!is_ending_ && now.ms < x.end_ms && (x.is_patient || !is_hopeless))
+        return false;
+      steps_.answers.push_back({x.id, why});
+      return true;
+    });
+  if (!waiting_.empty())
+    wake_at(waiting_.front().end_ms);
+}
+
+void workload_core::wake_at(std::optional<int64_t> ms) {
+  if (ms && (!steps_.wake_ms || *ms < *steps_.wake_ms))
+    steps_.wake_ms = ms;
+}
+
+} // namespace eventd::actors

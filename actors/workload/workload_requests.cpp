@@ -1,0 +1,215 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// How WORKLOAD answers deliveries, requests to a Service, and readers of logs.
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/protocol/error.hpp"
+#include "actors/protocol/named_fields.hpp"
+#include "actors/workload/workload_actor.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+constexpr uint64_t log_wait_ms_max = 10'000;
+
+failure unreadable_request() {
+  return {ec::invalid_request, "the request to the workload cannot be read"};
+}
+
+/// Returns the URL with `address` in place of its host.
+std::string url_at(const std::string& address, std::string_view url) {
+  auto rest = url.find_first_of("/?", std::string_view{"http://"}.size());
+  return "http://" + address
+         + std::string{rest == url.npos ? "/" : url.substr(rest)};
+}
+
+std::string encoded_answer(http_reply x) {
+  proxied_answer made{static_cast<uint32_t>(x.status), {}, std::move(x.body)};
+  for (auto& [name, value] : x.headers)
+    made.headers.push_back({std::move(name), std::move(value)});
+  return to_fields(made);
+}
+
+} // namespace
+
+void workload_actor::add(open_request x, workload_core::request asked) {
+  asked.id = ++serial_;
+  auto ok
+    = bytes_ > 0 && bytes_ + x.bytes > workload_bytes_max
+        ? failure{ec::overloaded, "the requests in progress at "
+                                    + core_.order().title + " are too large"}
+        : core_.add(std::move(asked), now());
+  if (!ok) {
+    x.promise.deliver(to_caf(ok.error()));
+    return;
+  }
+  bytes_ += x.bytes;
+  requests_.emplace(serial_, std::move(x));
+  pump();
+}
+
+void workload_actor::deliver(delivery_request& x) {
+  auto promise = make_response_promise();
+  if (x.event.size() != 1) {
+    promise.deliver(to_caf(unreadable_request()));
+    return;
+  }
+  unpack_secrets(x);
+  auto event = x.event[0];
+  workload_core::request asked;
+  if (core_.order().shape == workload_shape::job) {
+    asked.identity
+      = std::string{event.source()} + ' ' + std::string{event.id()};
+    asked.event = wiring_.event_json(event);
+  }
+  auto bytes = event.record().size();
+  add({std::move(promise), std::move(x), bytes}, std::move(asked));
+}
+
+void workload_actor::proxy(const std::string& text) {
+  auto promise = make_response_promise();
+  proxied_request x;
+  if (!from_fields(text, x) || !x.target.starts_with('/')
+      || core_.order().shape == workload_shape::job) {
+    promise.deliver(to_caf(unreadable_request()));
+    return;
+  }
+  add({std::move(promise), std::move(x), text.size()}, {0, false});
+}
+
+void workload_actor::send_on(const workload_steps::send& x) {
+  auto& what = requests_.at(x.request).what;
+  if (auto* event = std::get_if<delivery_request>(&what))
+    send_event(x.request, std::move(*event), x.address);
+  else
+    send_request(x.request, std::get<proxied_request>(std::move(what)),
+                 x.address);
+}
+
+void workload_actor::send_event(uint64_t id, delivery_request x,
+                                const std::string& address) {
+  x.target = url_at(address, x.target);
+  x.ca = nullptr;
+  x.is_to_instance = true;
+  request(wiring_.dispatcher, caf::infinite, atom::deliver_v, std::move(x))
+    .then(
+      [this, id](delivery_outcome& outcome) {
+        // The event is not to blame if eventd has ended the instance.
+        if (core_.finish(id) && outcome.status == 0)
+          answer({id, failure{ec::no_responders, "its instance was stopped"}});
+        else
+          answer(id, caf::make_message(std::move(outcome)));
+        pump();
+      },
+      [this, id](const caf::error& why) {
+        core_.finish(id);
+        answer(id, caf::make_message(why));
+        pump();
+      });
+}
+
+void workload_actor::send_request(uint64_t id, proxied_request x,
+                                  const std::string& address) {
+  http_call call;
+  call.method = std::move(x.method);
+  call.url = "http://" + address + x.target;
+  for (auto& [name, value] : x.headers)
+    call.headers.emplace_back(std::move(name), std::move(value));
+  call.body = std::move(x.body);
+  call.trust.is_configured = true;
+  call.timeout_ms = std::min(core_.order().timeout_ms, proxied_ms_max);
+  call.is_proxied = true;
+  request(wiring_.host, caf::infinite, atom::call_v,
+          wiring_.uid + '/' + std::to_string(this->id()) + '/'
+            + std::to_string(id),
+          host_request{std::move(call)})
+    .then(
+      [this, id](host_answer& reply) {
+        core_.finish(id);
+        answer(id, caf::make_message(
+                     encoded_answer(std::get<http_reply>(std::move(reply)))));
+        pump();
+      },
+      [this, id](const caf::error& error) {
+        core_.finish(id);
+        auto why = from_caf(error);
+        // The instance may have acted on it, so nobody may send it again.
+        if (why != ec::timeout && why != ec::overloaded)
+          why.code = ec::unreachable;
+        answer({id, why});
+        pump();
+      });
+}
+
+void workload_actor::answer(uint64_t id, caf::message x) {
+  if (auto found = requests_.extract(id)) {
+    bytes_ -= found.mapped().bytes;
+    found.mapped().promise.deliver(std::move(x));
+  }
+}
+
+void workload_actor::answer(const workload_steps::answer& x) {
+  if (!x.outcome)
+    return answer(x.request, caf::make_message(to_caf(x.outcome.error())));
+  delivery_outcome made;
+  made.status = x.outcome->empty() ? 200 : 500;
+  made.error = made.body = *x.outcome;
+  answer(x.request, caf::make_message(std::move(made)));
+}
+
+// -- logs ---------------------------------------------------------------------
+
+void workload_actor::read(const std::string& text) {
+  log_reader x{make_response_promise(), {}, now().ms};
+  if (!from_fields(text, x.what)) {
+    x.promise.deliver(to_caf(unreadable_request()));
+  } else if (readers_.size() >= log_readers_max) {
+    x.promise.deliver(to_caf(failure{
+      ec::overloaded, "too many follow the logs of " + core_.order().title}));
+  } else {
+    x.end_ms += static_cast<int64_t>(std::min(x.what.wait_ms, log_wait_ms_max));
+    readers_.push_back(std::move(x));
+    wake_readers(now());
+  }
+}
+
+result<log_answer> workload_actor::read_now(const log_request& what) const {
+  const auto& all = core_.instances();
+  auto x = std::ranges::find_if(
+    all, [&](const instance& y) { return y.pod.name == what.pod; });
+  if (x == all.end())
+    return failure{ec::not_found, "pods \"" + what.pod + "\" not found"};
+  auto who = "container \"" + x->from->frame.container + "\" in pod \""
+             + what.pod + '"';
+  auto found = lanes_.find(what.pod);
+  const auto* lane = found == lanes_.end() ? nullptr : &found->second;
+  // While it waits to start again, its last process is the previous one, too.
+  auto wants_older = what.previous && x->pod.phase != pod_phase::waiting;
+  if (lane && (wants_older ? lane->previous : lane->log))
+    return (wants_older ? lane->previous : lane->log)->read(what);
+  return failure{ec::invalid_request,
+                 what.previous
+                   ? "previous terminated " + who + " not found"
+                   : who + " is waiting to start: " + x->pod.reason};
+}
+
+void workload_actor::wake_readers(moment at) {
+  std::erase_if(readers_, [&](log_reader& x) {
+    auto found = read_now(x.what);
+    if (found && found->text.empty() && !found->is_ended && at.ms < x.end_ms) {
+      wake_at(x.end_ms);
+      return false;
+    }
+    if (found)
+      x.promise.deliver(to_fields(*found));
+    else
+      x.promise.deliver(to_caf(found.error()));
+    return true;
+  });
+}
+
+} // namespace eventd::actors
