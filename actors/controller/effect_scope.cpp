@@ -7,6 +7,8 @@
 
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/kind/service_address.hpp"
+#include "actors/kind/workloads/pod.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/runner/runner.hpp"
 
@@ -35,8 +37,10 @@ std::vector<std::string> dependents_at_work(const controller_core& core,
 
 /// Whether any node may look the objects of this kind up, as it does a Secret.
 bool is_looked_up(const controller_core& core, const resource_kind& kind) {
-  return !core.runner_of(kind) && !kind.read_flow && &kind != &namespace_kind
-         && &kind != &event_kind;
+  return kind.address == service_address
+         || (!core.runner_of(kind) && !kind.read_flow
+             && &kind != &namespace_kind && &kind != &event_kind
+             && &kind != &pod_kind);
 }
 
 } // namespace

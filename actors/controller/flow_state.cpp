@@ -177,7 +177,8 @@ std::vector<std::string> spare_parts(const object_table& table,
 }
 
 json::object flow_status(const status_frame& in, const object_table& table,
-                         const json::object& flow, const std::string& problem) {
+                         const json::object& flow, const std::string& problem,
+                         const std::optional<condition>& further) {
   auto space = string_at(flow, "metadata.namespace");
   auto entry = in.kind.run_name(string_at(flow, "metadata.name"));
   auto parts = in.kind.read_flow(flow);
@@ -211,6 +212,8 @@ json::object flow_status(const status_frame& in, const object_table& table,
        worst_of(subscriptions, "SubscriptionsReady", "SubscriptionsNotReady"),
        addressable,
        {"EventPoliciesReady", condition_status::yes}};
+  if (further)
+    made.conditions.insert(made.conditions.begin(), *further);
   std::optional<resolution> address;
   if (addressable.status == condition_status::yes)
     address = resolution{channel_url(space, entry)};

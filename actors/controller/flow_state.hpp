@@ -41,7 +41,9 @@ std::vector<std::string> spare_parts(const object_table& table,
                                      const json::object& flow);
 
 /// @param problem why a part could not be written, or empty
+/// @param further one more condition that `Ready` depends on
 json::object flow_status(const status_frame& in, const object_table& table,
-                         const json::object& flow, const std::string& problem);
+                         const json::object& flow, const std::string& problem,
+                         const std::optional<condition>& further = {});
 
 } // namespace eventd::actors

@@ -14,6 +14,8 @@
 #include "actors/controller/quotas.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/flows/flow.hpp"
+#include "actors/kind/workloads/pod.hpp"
+#include "actors/kind/workloads/revision.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/registry/registry.hpp"
@@ -92,6 +94,15 @@ void reconciler::change(object_request request, answer then) {
   what->request = std::move(*wanted);
   what->key = (*kind)->key(what->request.namespace_name, what->request.name);
   what->then = std::move(then);
+  if (*kind == &pod_kind && what->request.verb != object_verb::remove) {
+    if (what->request.subresource != pod_by_node)
+      return what->then(pods_are_not_written());
+    // It has no scope, because no node acts on it.
+    what->plan = [this, x = what.get()](const stored_document& current) {
+      return plan_pod(core_.table, x->request, current);
+    };
+    return submit(std::move(what));
+  }
   what->scope.emplace();
   what->plan = [this, x = what.get()](const stored_document& current) {
     default_source defaults{core_.table, core_.wiring.parse_yaml};
@@ -240,8 +251,18 @@ void reconciler::carry_out(const step_ptr& what, edit planned) {
         });
 }
 
-/// An object may adopt a topic only while an administrator has named it.
+/// An object may adopt a topic only while an administrator has named it, and is
+/// started only while the author of its template may run programs.
 void reconciler::note_author(const step& what, json::object& document) const {
+  if (has_revisions(*what.kind)) {
+    auto stored = document_in(core_.table.find(what.key));
+    note_template(document, stored ? &*stored : nullptr,
+                  !core_.wiring.members.all_speak(workloads_protocol)
+                    ? template_author::node_too_old
+                  : what.request.may_run_programs
+                    ? template_author::allowed
+                    : template_author::lacks_right);
+  }
   if (!what.kind->read_log && !what.kind->read_flow)
     return;
   auto names_in = [](const json::object& x) {
@@ -328,6 +349,8 @@ void reconciler::close(const step_ptr& what, result<void> done) {
                     && request.verb != object_verb::remove;
   if (done && is_written && what->kind->read_log)
     warn_of_engine(what->made);
+  if (done && is_written && !request.dry_run && has_revisions(*what->kind))
+    warn_of_start(*what->kind, what->made);
   if (done && what->kind == &resource_quota_kind
       && what->request.verb != object_verb::remove)
     if (auto quota = parse_document(what->made.body))

@@ -17,6 +17,7 @@
 
 #include "actors/controller/effect_scope.hpp"
 #include "actors/controller/event_recorder.hpp"
+#include "actors/controller/workload_follower.hpp"
 #include "actors/runner/runner.hpp"
 #include "actors/store/edit.hpp"
 
@@ -54,7 +55,7 @@ public:
               answer then);
 
   /// An object has changed: the conditions of others may depend on it.
-  void changed(const stored_object& x);
+  void changed(const stored_object& x, const table_row& before);
 
   /// Call it every `controller_tick_ms`.
   void tick();
@@ -158,6 +159,7 @@ private:
   std::set<std::string> retry_;    ///< To be completed at the next second.
   std::set<std::string> creating_; ///< New objects that are being written.
   event_recorder events_;
+  workload_follower workloads_{core_};
   size_t completing_ = 0;        ///< At most `limits::reconciles_inflight_max`.
   bool pumping_ = false;         ///< `pump` is on the stack already.
   bool ended_ = false;           ///< Nothing may be written any more.

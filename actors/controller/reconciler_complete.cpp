@@ -13,6 +13,7 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/status.hpp"
 #include "actors/protocol/error.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -48,13 +49,15 @@ void reconciler::begin() {
       continue;
     auto document = parse_document(row.object->document());
     if (row.deleting || (row.log && !row.log->opened)
-        || row.object->kind->refers_to || (document && !is_ready(*document)))
+        || concerns_workloads(*row.object->kind) || row.object->kind->refers_to
+        || (document && !is_ready(*document)))
       dirty_.insert(key);
   }
   pump();
 }
 
-void reconciler::changed(const stored_object& x) {
+void reconciler::changed(const stored_object& x, const table_row& before) {
+  workloads_.changed(x, before);
   if (!core_.table.find(x.key)) {
     starting.erase(x.key);
     retry_.erase(x.key);
@@ -157,7 +160,9 @@ void reconciler::complete(const std::string& key, next_step then) {
   auto document = parse_document(row->object->document());
   const auto& kind = *row->object->kind;
   auto is_live = document && !row->deleting;
-  if (is_live && is_stray_type(core_.table, kind, *document))
+  if (is_live
+      && (is_stray_type(core_.table, kind, *document)
+          || is_stray_pod(core_.table, kind, *document)))
     remove_for(key, {key}); // It begins when this step has ended.
   if (row->deleting && document && !has_finalizers(*document))
     tear_down(key, std::move(then));
@@ -200,6 +205,8 @@ json::object reconciler::status_now(const resource_kind& kind,
   auto problem = found == work_.end() || !found->second.problem
                    ? std::string{}
                    : found->second.problem->detail;
+  if (auto made = workloads_.status(frame, document, problem))
+    return std::move(*made);
   if (auto* its_runner = core_.runner_of(kind))
     if (auto made = its_runner->status(frame, document, problem))
       return std::move(*made);
@@ -318,13 +325,15 @@ void reconciler::record(const std::string& key, bool is_bad, std::string reason,
 void reconciler::record_readiness(const std::string& key,
                                   const json::object& before,
                                   const json::object& now) {
-  const auto& was = ready_in(before);
-  const auto& is = ready_in(now);
+  // A Deployment has no condition Ready.
+  const auto* type = ready_in(now).empty() ? "Progressing" : "Ready";
+  const auto& was = stored_condition(before, type);
+  const auto& is = stored_condition(now, type);
   auto status = string_at(is, "status");
   auto is_news = string_at(was, "status") != status
                  || string_at(was, "message") != string_at(is, "message");
   if (status == "True" && string_at(was, "status") == "False")
-    record(key, false, "Ready", "it is ready again");
+    record(key, false, type, "it is " + ascii::lower(type) + " again");
   else if (status == "False" && is_news)
     record(key, true, std::string{string_at(is, "reason")},
            std::string{string_at(is, "message")});

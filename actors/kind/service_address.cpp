@@ -9,22 +9,42 @@
 
 namespace eventd::actors {
 
+namespace {
+
+std::string name_of_service(const json::object& document) {
+  return std::string{string_at(document, "metadata.namespace")} + '/'
+         + std::string{string_at(document, "metadata.name")};
+}
+
+} // namespace
+
+std::string own_url(const json::object& document, const service_map& services) {
+  auto found = services.find(name_of_service(document));
+  return annotation_of(document, "eventd.dev/url",
+                       found == services.end() ? std::string_view{}
+                                               : found->second);
+}
+
 resolution service_address(const json::object& document,
                            const service_map& services) {
-  const auto& own = object_at(document, "metadata.annotations");
-  if (const auto* url = own.if_contains("eventd.dev/url");
-      url && url->is_string())
-    return {std::string{url->get_string()}};
-  auto name = std::string{string_at(document, "metadata.namespace")} + '/'
-              + std::string{string_at(document, "metadata.name")};
-  if (auto found = services.find(name); found != services.end())
-    return {found->second};
-  return {{},
-          "AddressUnknown",
-          "eventd does not know where Service " + name
-            + " is: set its annotation eventd.dev/url, or start eventd with "
-              "--service "
-            + name + "=URL"};
+  if (auto url = own_url(document, services); !url.empty())
+    return {url};
+  if (auto host = string_at(document, "status.eventd.host"); !host.empty())
+    return {"http://" + std::string{host}};
+  return unknown_address(document,
+                         string_at(document, "status.eventd.notStarted"));
+}
+
+resolution unknown_address(const json::object& document,
+                           std::string_view not_started) {
+  auto name = name_of_service(document);
+  auto message = "eventd does not know where Service " + name
+                 + " is: set its annotation eventd.dev/url, or start eventd "
+                   "with --service "
+                 + name + "=URL";
+  if (!not_started.empty())
+    message.append(". eventd does not start it itself: ").append(not_started);
+  return {{}, "AddressUnknown", message};
 }
 
 result<void> admit_service(const json::object& given, const json::object*) {

@@ -16,9 +16,10 @@
 #include "actors/kind/messaging/other_channels.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/rbac/rbac.hpp"
-#include "actors/kind/serving/serving.hpp"
+#include "actors/kind/workloads/workloads.hpp"
 #include "actors/source/kinds.hpp"
 #include "storage/model/assert.hpp"
+#include "actors/kind/workloads/pod.hpp"
 
 namespace eventd::actors {
 
@@ -34,6 +35,7 @@ constexpr auto table = std::to_array<const resource_kind*>({
   &service_account_kind,
   &event_kind,
   &resource_quota_kind,
+  &pod_kind,
   &channel_kind,
   &in_memory_channel_kind,
   &kafka_channel_kind,
@@ -48,7 +50,9 @@ constexpr auto table = std::to_array<const resource_kind*>({
   &kafka_sink_kind,
   &sequence_kind,
   &parallel_kind,
+  &job_sink_kind,
   &knative_service_kind,
+  &deployment_kind,
   &role_kind,
   &role_binding_kind,
   &cluster_role_kind,

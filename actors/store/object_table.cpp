@@ -121,7 +121,10 @@ table_row object_table::put(const std::string& key,
   table_row row;
   row.deleting = is_deleting(*parsed);
   const auto& ready = ready_in(object_at(*parsed, "status"));
-  row.not_ready = !ready.empty() && string_at(ready, "status") != "True";
+  // The Pod of a job that has ended is never ready again, and needs no help.
+  row.not_ready = !ready.empty() && string_at(ready, "status") != "True"
+                  && string_at(ready, "reason") != "PodCompleted"
+                  && string_at(ready, "reason") != "PodFailed";
   row.log = log_of(*x, *parsed);
   row.object = x;
   auto before = set(key, std::move(row), version);

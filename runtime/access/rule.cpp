@@ -47,6 +47,8 @@ rule rule_for(const actors::resource_kind& kind,
     parts.push_back("/token");
   else if (&kind == &actors::pod_kind)
     parts.push_back("/log");
+  else if (kind.plural == "deployments")
+    parts.push_back("/scale");
   else if (kind.plural == "services")
     parts.push_back("/proxy");
   rule made{verbs, {std::string{kind.group}}};

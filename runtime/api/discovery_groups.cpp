@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/kind/workloads/pod.hpp"
+#include "actors/kind/workloads/workloads.hpp"
 #include "actors/registry/registry.hpp"
 #include "runtime/api/definitions.hpp"
 #include "runtime/api/reviews.hpp"
@@ -23,10 +25,20 @@ constexpr auto all = std::to_array<std::string_view>(
    "watch"});
 constexpr auto of_status
   = std::to_array<std::string_view>({"get", "patch", "update"});
+constexpr auto of_pods = std::to_array<std::string_view>(
+  {"delete", "deletecollection", "get", "list", "watch"});
+constexpr auto get = std::to_array<std::string_view>({"get"});
 constexpr auto create = std::to_array<std::string_view>({"create"});
 constexpr auto read = std::to_array<std::string_view>({"get", "list"});
 
 } // namespace verbs
+
+constexpr auto scale_fields = std::to_array<actors::field>({
+  {"spec", &actors::schemas::open_object, "Its replicas: how many should run."},
+  {"status", &actors::schemas::open_object,
+   "Its replicas and selector: how many there are, and their labels."},
+});
+constexpr actors::schema scale_shape{actors::value_type::object, scale_fields};
 
 api_version& version_of(std::vector<api_group>& groups, std::string_view group,
                         std::string_view version) {
@@ -58,6 +70,9 @@ void add_kind(api_version& to, const actors::resource_kind& kind) {
     .categories = kind.categories,
     .fields = kind.fields,
   };
+  auto is_pod = &kind == &actors::pod_kind;
+  if (is_pod)
+    made.verbs = verbs::of_pods;
   to.resources.push_back(made);
   if (!has_status(kind))
     return;
@@ -65,6 +80,20 @@ void add_kind(api_version& to, const actors::resource_kind& kind) {
   made.singular = "";
   made.verbs = verbs::of_status;
   made.short_names = made.categories = {};
+  if (is_pod) {
+    made.verbs = verbs::get;
+    to.resources.push_back(made);
+    to.resources.back().below = "log";
+  }
+  to.resources.push_back(made);
+  if (&kind != &actors::deployment_kind)
+    return;
+  made.below = "scale";
+  made.name = "Scale";
+  made.about = "How many Pods a Deployment has.";
+  made.body_group = "autoscaling";
+  made.body_version = "v1";
+  made.fields = &scale_shape;
   to.resources.push_back(made);
 }
 

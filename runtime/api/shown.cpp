@@ -101,6 +101,11 @@ json::object shown(const actors::stored_object& x, std::string_view base_url,
       && !actors::string_at(document, "status.address.url").empty())
     ensure_object(ensure_object(document["status"])["address"])["url"]
       = object_url(x, base_url);
+  // The notes on a template mean nothing while the Service runs elsewhere.
+  if (x.kind->role == kind_role::workload
+      && actors::find_path(document, "status.address")
+      && !actors::find_path(document, "status.eventd.host"))
+    ensure_object(document["status"]).erase("eventd");
   if (figures)
     add_figures(document, x.kind->role, *figures);
   return std::move(document);

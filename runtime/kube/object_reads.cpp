@@ -9,6 +9,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "actors/kind/workloads/pod.hpp"
 #include "runtime/api/definitions.hpp"
 #include "runtime/api/shown.hpp"
 #include "runtime/kube/object_answers.hpp"
@@ -219,6 +220,13 @@ task<> handle_object(http_session& session) {
   auto verb = session.request().verb;
   auto reads = verb == request_verb::get || verb == request_verb::list
                || verb == request_verb::watch;
+  auto removes
+    = verb == request_verb::remove || verb == request_verb::remove_all;
+  if (session.request().kind == &actors::pod_kind && !reads && !removes)
+    return session.refuse(actors::pods_are_not_written(),
+                          session.request().subresource.empty()
+                            ? "Allow: GET, DELETE\r\n"
+                            : "Allow: GET\r\n");
   return reads ? answer_read(session) : answer_change(session);
 }
 

@@ -11,6 +11,8 @@
 namespace eventd::runtime {
 
 task<> handle_object(http_session& session);
+task<> handle_pod_log(http_session& session);
+task<> handle_scale(http_session& session);
 task<> handle_discovery(http_session& session);
 task<> handle_definitions(http_session& session);
 
@@ -28,6 +30,11 @@ inline constexpr auto kube_routes = std::to_array<http_route>({
    "GET, PUT, PATCH, DELETE", handle_object, route_kinds::namespaced},
   {"/apis/{group}/{version}/namespaces/{namespace}/{resource}/{name}/status",
    "GET, PUT, PATCH", handle_object, route_kinds::namespaced, "status"},
+  {"/apis/{group}/{version}/namespaces/{namespace}/pods/{name}/log", "GET",
+   handle_pod_log, route_kinds::namespaced, "log", "pods"},
+  {"/apis/{group}/{version}/namespaces/{namespace}/deployments/{name}/scale",
+   "GET, PUT, PATCH", handle_scale, route_kinds::namespaced, "scale",
+   "deployments"},
   {"/apis/{group}/{version}/{resource}", "GET, POST, DELETE", handle_object,
    route_kinds::cluster_wide},
   {"/apis/{group}/{version}/{resource}/{name}", "GET, PUT, PATCH, DELETE",

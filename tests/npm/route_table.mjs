@@ -17,6 +17,7 @@ const v1 = '/v1/namespaces/npm';
 const group = `${v1}/groups/g`;
 const messaging = '/apis/messaging.knative.dev/v1';
 const channels = `${messaging}/namespaces/npm/channels`;
+const scale = '/apis/apps/v1/namespaces/npm/deployments/missing/scale';
 const core = '/api/v1/namespaces/npm';
 const rbac = '/apis/rbac.authorization.k8s.io/v1';
 const dry = '?dryRun=All';
@@ -121,6 +122,9 @@ export const table = [
   [`POST ${core}/pods`, 405, 'edit', 'create pods', manifest('Pod', 'p')],
   [`DELETE ${core}/pods/missing`, 404, 'edit', 'delete pods missing'],
   [`GET ${core}/pods/missing/log`, 404, 'view', 'get pods/log missing'],
+  [`GET ${scale}`, 404, 'view', 'get deployments/scale missing'],
+  [`PUT ${scale}`, 404, 'edit', 'update deployments/scale missing', {}],
+  [`PATCH ${scale}`, 404, 'edit', 'patch deployments/scale missing', {}],
   [`GET ${core}/secrets`, 200, 'edit', 'list secrets'],
   [`GET ${rbac}/namespaces/npm/roles`, 200, 'right', 'list roles'],
   [`GET ${rbac}/clusterroles`, 200, 'right', 'list clusterroles'],

@@ -38,7 +38,9 @@ constexpr schema type{value_type::text, {}, nullptr, {}, types};
 constexpr auto spec_fields = std::to_array<field>({
   {"ports", &ports, "Ports of the Service.", 1},
   {"selector", &schemas::text_map,
-   "Labels of the Pods to which Kubernetes would forward.", 2},
+   "Labels of Pods. eventd sends to the first Deployment, by name, that it "
+   "runs and whose template has them all.",
+   2},
   {"clusterIP", &schemas::text,
    "The IP address of the Service in a Kubernetes cluster.", 3},
   {"type", &type, "How Kubernetes would expose the Service.", 4},
@@ -54,12 +56,14 @@ constexpr auto status_fields = std::to_array<field>({
   {"address", &shapes::address,
    "Where eventd sends the events for this Service, if it knows."},
   {"loadBalancer", &schemas::open_object, "Always empty.", 1},
+  {"eventd", &schemas::open_object,
+   "The Deployment that it selects, or why eventd does not start that."},
 });
 constexpr schema status{value_type::object, status_fields};
 constexpr auto fields = std::to_array<field>({
   {"spec", &spec,
-   "Stored, but has no effect. To say where events for the Service go, set the "
-   "annotation eventd.dev/url.",
+   "Only the selector has an effect. For a program that runs somewhere else, "
+   "set the annotation eventd.dev/url.",
    2},
   shapes::status(status, 3),
 });
@@ -119,9 +123,8 @@ constexpr auto columns = std::to_array<column>({
   {"Port(s)", "spec.ports[*].port", "Ports of the Service.", false, false,
    show_ports},
   age_column,
-  {"Selector", "spec.selector",
-   "Labels of the Pods to which Kubernetes would forward.", true, false,
-   show_selector},
+  {"Selector", "spec.selector", "Labels of the Pods that receive its events.",
+   true, false, show_selector},
 });
 
 } // namespace service_parts

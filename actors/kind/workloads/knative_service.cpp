@@ -72,15 +72,6 @@ constexpr auto columns = std::to_array<column>({
 
 } // namespace knative_service_parts
 
-standing judge_service(const json::object& document,
-                       const service_map& services) {
-  auto found = service_address(document, services);
-  if (!found.ok())
-    return {
-      {{"RoutesReady", condition_status::no, found.reason, found.message}}, {}};
-  return {{{"RoutesReady", condition_status::yes}}, {{"url", found.uri}}};
-}
-
 } // namespace
 
 const resource_kind knative_service_kind{
@@ -101,7 +92,6 @@ const resource_kind knative_service_kind{
   .admit = admit_service,
   .warn = warn_of_service,
   .read_workload = read_service,
-  .judge = judge_service,
   .address = service_address,
 };
 

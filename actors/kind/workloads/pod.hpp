@@ -80,6 +80,12 @@ json::object pod_document(const pod_frame& frame, const pod_state& x);
 /// Reads what `pod_document` has written. Times are cut to whole seconds.
 pod_state state_of_pod(const json::object& pod);
 
+/// Returns the one element of `status.containerStatuses`.
+const json::object& container_status_of(const json::object& pod);
+
+/// Returns the answer to a user who tries to create or change a Pod.
+failure pods_are_not_written();
+
 /// Returns the key of the workload that a Pod belongs to, or an empty text.
 std::string workload_of_pod(const json::object& pod);
 

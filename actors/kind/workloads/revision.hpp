@@ -44,6 +44,27 @@ inline std::string_view deployment_of(const json::object& service) {
   return string_at(service, "status.eventd.deployment");
 }
 
+/// Whether the objects of a kind have these notes. A ContainerSource has none.
+inline bool has_revisions(const resource_kind& kind) {
+  return kind.read_workload && kind.role != kind_role::source;
+}
+
+/// Whether whoever writes a template may thereby start a program.
+enum class template_author : uint8_t {
+  allowed,
+  lacks_right,
+  node_too_old, ///< It is not known, because a member would not say.
+};
+
+/// Notes the next revision and its author, if the object is new or its template
+/// differs from that of `old`.
+/// @param document is about to be stored. It has the status of `old`, or none
+void note_template(json::object& document, const json::object* old,
+                   template_author author);
+
+/// Returns the members of `status.eventd` that each new status has to keep.
+json::object template_notes(const json::object& document);
+
 /// Returns the spec of the object's present template if eventd may start it.
 /// It may not if it has an address of its own, if its author lacks the right,
 /// if `read_workload` refuses it, or if the operator does not allow it. The
