@@ -4,7 +4,6 @@
 #include "runtime/config/source_config.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <cerrno>
 #include <cstdlib>
 #include <filesystem>
@@ -16,6 +15,7 @@
 
 #include "actors/kind/workloads/workload_spec.hpp"
 #include "runtime/config/options.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
@@ -77,15 +77,11 @@ result<void> find_container_runtime(std::string& name) {
 
 result<void> check_image_prefixes(source_config& x) {
   constexpr const char* flag = "allow-image";
-  constexpr std::string_view marks = "._-/:@";
   for (auto& prefix : x.allowed_images) {
     prefix.erase(0, prefix.find_first_not_of(' '));
-    auto is_plain = [&](char c) {
-      return std::isalnum(static_cast<unsigned char>(c)) != 0
-             || marks.find(c) != marks.npos;
-    };
-    if (prefix.empty() || marks.find(prefix.front()) != marks.npos
-        || !std::ranges::all_of(prefix, is_plain))
+    auto stem = prefix.substr(0, prefix.find_last_not_of("/*") + 1);
+    if (prefix != "*" && !actors::is_allowed_image({prefix}, stem)
+        && !actors::is_allowed_image({prefix}, stem + "/name"))
       return bad_path(flag, prefix,
                       "must be the beginning of an image's name, such as "
                       "ghcr.io/acme/");
@@ -102,11 +98,7 @@ result<void> check_service_domain(std::string& domain) {
   // A Service's name and its namespace come first, each with up to 63 letters.
   constexpr size_t domain_bytes_max = 125;
   domain = ascii::lower(domain);
-  auto dotted = '.' + domain + '.';
-  auto has = [&](const char* x) { return dotted.find(x) != dotted.npos; };
-  if (domain.size() > domain_bytes_max || has("..") || has(".-") || has("-.")
-      || domain.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-")
-           != domain.npos)
+  if (domain.size() > domain_bytes_max || !is_subdomain(domain))
     return bad_path("domain", domain,
                     "must be a DNS name of at most 125 characters, such as "
                     "example.com");

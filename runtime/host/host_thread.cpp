@@ -34,7 +34,7 @@ using actors::host_answer;
 using actors::host_request;
 
 /// Cancelled calls end within milliseconds, but a program may have to tidy up.
-/// It is killed after this time.
+/// It is killed after this time, and so is a container.
 constexpr std::chrono::seconds host_stop_timeout{3};
 
 template <class T>
@@ -50,6 +50,7 @@ struct host_call {
 
   io_promise<host_answer> promise;
   net::cancellation_signal cut; ///< Cancels the coroutine of the call.
+  bool is_overtaken = false;    ///< By `end_program`. It still gets its answer.
 };
 
 /// The inbox of a lane. Its driver answers the lane from any thread, maybe
@@ -101,12 +102,9 @@ private:
 struct host_lane {
   http_lane http;
   std::unique_ptr<host_inbox> inbox;
-  bool has_program = false;
   std::shared_ptr<host_call> asked; ///< Null if it waits for nothing.
 
-  bool is_quiet() const {
-    return !asked && !http.stream && !has_program && !inbox;
-  }
+  bool is_quiet() const { return !asked && !http.stream && !inbox; }
 
   /// Fails the open call and cancels its coroutine, which then releases what it
   /// uses.
@@ -202,8 +200,8 @@ host_loop::host_loop(caf::actor_system& system, host_options options)
     http_(context_, held_, options_.name_servers, options_.proxy,
           options_.guard),
     files_(context_, options_.allowed.file_dirs, options_.data_dir),
-    programs_(
-      std::make_unique<program_runs>(context_, options_.allowed.program_dirs)),
+    programs_(std::make_unique<program_runs>(context_, options_.allowed,
+                                             options_.data_dir)),
     actor_(make_io_actor<receiver>(system, context_, *this)) {}
 
 void host_loop::run() {
@@ -250,7 +248,10 @@ void host_loop::ask(const std::string& name, host_request what,
                 + std::string{actors::title_of(pull->plan->access.kind)},
               "NotSupported"});
   auto found = lanes_.find(name);
-  if (found != lanes_.end() && found->second->asked) {
+  auto is_waiting = found != lanes_.end() && found->second->asked;
+  if (is_waiting && std::holds_alternative<actors::end_program>(what)) {
+    found->second->asked->is_overtaken = true;
+  } else if (is_waiting) {
     // The lane has restarted, and nobody waits for the earlier answer.
     end(name);
     found = lanes_.end();
@@ -288,7 +289,7 @@ void host_loop::ask(const std::string& name, host_request what,
 task<result<host_answer>> host_loop::carry_out(std::string name, lane_ptr lane,
                                                host_request what) {
   if (auto* call = std::get_if<actors::http_call>(&what)) {
-    if (call->is_stream && std::exchange(lane->has_program, false))
+    if (call->is_stream)
       programs_->end(name);
     auto reply = co_await http_.call(*call, lane->http);
     co_return to_answer(std::move(reply));
@@ -298,8 +299,11 @@ task<result<host_answer>> host_loop::carry_out(std::string name, lane_ptr lane,
   if (auto* program = std::get_if<actors::run_program>(&what)) {
     lane->http.stream = nullptr;
     auto news = co_await programs_->run(name, std::move(*program));
-    lane->has_program = news.has_value();
     co_return to_answer(std::move(news));
+  }
+  if (auto* ending = std::get_if<actors::end_program>(&what)) {
+    programs_->terminate(name, ending->grace_ms);
+    co_return co_await read_next(name, *lane, actors::next_piece{}.timeout_ms);
   }
   if (auto* change = std::get_if<actors::await_change>(&what)) {
     auto files = co_await files_.await(std::move(*change), name);
@@ -316,21 +320,22 @@ task<result<host_answer>> host_loop::read_next(const std::string& name,
     auto reply = co_await http_.next(lane.http, timeout_ms);
     co_return to_answer(std::move(reply));
   }
-  if (!lane.has_program)
+  if (!programs_->has_program(name))
     co_return failure{ec::invalid_request,
                       "the source has no open stream or program"};
   auto news = co_await programs_->more(name, timeout_ms);
-  lane.has_program = news && !news->end;
   co_return to_answer(std::move(news));
 }
 
 void host_loop::finish(const std::string& name, host_lane& lane,
                        const std::shared_ptr<host_call>& asked,
                        result<host_answer> answer) {
+  if (asked->is_overtaken)
+    return asked->promise.answer(std::move(answer));
   if (lane.asked != asked)
     return; // The lane has ended, and its call was answered then.
   lane.asked = nullptr;
-  if (lane.is_quiet())
+  if (lane.is_quiet() && !programs_->has_program(name))
     lanes_.erase(name);
   asked->promise.answer(std::move(answer));
 }

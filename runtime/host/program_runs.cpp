@@ -3,185 +3,128 @@
 
 #include "runtime/host/program_runs.hpp"
 
+#include <algorithm>
 #include <array>
-#include <cerrno>
 #include <csignal>
-#include <cstdlib>
-#include <cstring>
 #include <filesystem>
-#include <optional>
-#include <string_view>
 #include <utility>
 
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
-#include <boost/asio/posix/basic_stream_descriptor.hpp>
+#include <openssl/sha.h>
+#include <spdlog/spdlog.h>
 
-#include "runtime/config/systemd.hpp"
-#include "runtime/host/program_start.hpp"
-#include "runtime/host/program_text.hpp"
+#include "actors/kind/workloads/workload_spec.hpp"
+#include "runtime/host/instance_files.hpp"
+#include "runtime/host/port_probe.hpp"
+#include "runtime/host/program_launch.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::runtime {
 
-using namespace std::chrono_literals;
 using actors::program_news;
 
 namespace {
 
-using program_pipe = net::posix::basic_stream_descriptor<io_executor>;
+/// How long the destructor waits for the container runtime.
+constexpr std::chrono::seconds last_removal_timeout{20};
 
-/// The capacity of a pipe.
-constexpr size_t pipe_bytes = size_t{64} << 10;
-
-/// eventd empties a pipe this often. A program that writes without end has to
-/// wait for that, and so costs little.
-constexpr auto read_interval = 50ms;
-
-/// Returns the mark for the processes of a lane: "LANE@PID.", with eventd's own
-/// process id.
-std::string mark_of(const std::string& lane) {
-  return lane + '@' + std::to_string(::getpid()) + '.';
-}
-
-/// Kills the processes of this lane that an earlier eventd has left behind.
-/// When that was killed, its programs died with it, but their children did not.
-/// @pre the lane has no program here
-void kill_leftovers(const std::string& lane) {
-  for (const auto& x : find_marked(lane + '@')) {
-    auto owner = std::strtol(x.mark.c_str() + lane.size() + 1, nullptr, 10);
-    if (owner == ::getpid() || ::kill(static_cast<pid_t>(owner), 0) != 0)
-      ::kill(x.process, SIGKILL);
-  }
-}
-
-/// Sets a variable that the manifest may not set. It comes first, so that no
-/// other can hide it.
-void set_first(std::vector<std::string>& variables, std::string_view name,
-               const std::string& value) {
-  auto begin = std::string{name} + '=';
-  std::erase_if(variables,
-                [&](const auto& each) { return each.starts_with(begin); });
-  variables.insert(variables.begin(), begin + value);
-}
-
-std::string end_of_program(int status) {
-  auto is_asked
-    = WIFSIGNALED(status)
-      && (WTERMSIG(status) == SIGTERM || WTERMSIG(status) == SIGKILL);
-  auto advice = status == 0 || is_asked
-                  ? ""
-                  : sandbox::of_this_process().advice_for_program();
-  if (WIFEXITED(status))
-    return "exit code " + std::to_string(WEXITSTATUS(status)) + advice;
-  const auto* name = ::sigdescr_np(WTERMSIG(status));
-  return "killed by signal " + std::to_string(WTERMSIG(status))
-         + (name ? " (" + std::string{name} + ')' : "") + advice;
-}
+/// How long the output of a killed container may take.
+constexpr int64_t last_output_ms = 5'000;
 
 failure no_program() {
   return {ec::not_found, "the source has no program any more"};
 }
 
+std::string instances_directory(const std::string& data_dir) {
+  std::error_code ignored;
+  auto path = std::filesystem::absolute(data_dir, ignored);
+  auto real = std::filesystem::weakly_canonical(path, ignored);
+  return data_dir.empty() ? "" : (real / "instances").string();
+}
+
+std::string node_name_of(const std::string& directory) {
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+  ::SHA256(reinterpret_cast<const unsigned char*>(directory.data()),
+           directory.size(), digest.data());
+  constexpr size_t digits = 12;
+  return "eventd-" + ascii::hex(digest).substr(0, digits);
+}
+
+/// An eventd in a container may have a data directory of the same name.
+std::string process_namespace() {
+  std::error_code ignored;
+  return std::filesystem::read_symlink("/proc/self/ns/pid", ignored).string();
+}
+
+waker::clock::time_point moment_after(int64_t ms) {
+  constexpr int64_t day_ms = 86'400'000;
+  return waker::clock::now()
+         + std::chrono::milliseconds{std::clamp<int64_t>(ms, 0, day_ms)};
+}
+
 } // namespace
 
-struct program_runs::program {
-  program(io_executor by, std::string of_lane)
-    : lane(std::move(of_lane)), mark(mark_of(lane)), handle(by), output(by),
-      read_pace(by), news(by), kill_timer(by) {}
-
-  /// Reads the output that is available.
-  /// @returns false if no more will come
-  bool take_output() {
-    std::array<char, pipe_bytes> piece{};
-    auto n = ::read(output.native_handle(), piece.data(), piece.size());
-    if (n > 0) {
-      written.append(piece.data(), static_cast<size_t>(n));
-      actors::keep_last_lines(written, actors::program_output_bytes_max);
-      news.cancel();
-    }
-    return n > 0 || (n < 0 && errno == EAGAIN);
-  }
-
-  void send(int signal) const { ::kill(-process, signal); }
-
-  /// Kills the program and all that it has started.
-  void kill_all() const {
-    send(SIGKILL);
-    // Some may have left its session, and may start others before we find them.
-    constexpr int rounds_max = 5;
-    for (int i = 0; i < rounds_max; ++i) {
-      auto left = find_marked(mark);
-      if (left.empty())
-        return;
-      for (const auto& x : left)
-        ::kill(x.process, SIGKILL);
-    }
-  }
-
-  void ask_to_end(const std::shared_ptr<program>& self,
-                  std::chrono::milliseconds grace) {
-    is_leaving = true;
-    news.cancel();
-    if (process == 0)
-      return;
-    send(SIGTERM);
-    kill_timer.expires_after(grace);
-    kill_timer.async_wait([self](auto problem) {
-      if (!problem && self->process != 0)
-        self->send(SIGKILL);
-    });
-  }
-
-  /// Kills the program if it still runs, and collects its exit status.
-  void finish() {
-    // Kills first: after `waitpid`, another process may get the same id.
-    kill_all();
-    int status = 0;
-    while (::waitpid(process, &status, 0) < 0 && errno == EINTR) {
-    }
-    process = 0;
-    take_output();
-    end = kill_reason.empty() ? end_of_program(status) : kill_reason;
-    boost::system::error_code ignored;
-    handle.close(ignored);
-    output.close(ignored);
-    for (auto* x : {&read_pace, &kill_timer, &news})
-      x->cancel();
-  }
-
-  const std::string lane;
-  const std::string mark;
-  pid_t process = 0; ///< 0 before it starts and after it ends.
-  program_pipe handle;
-  program_pipe output;
-  steady_timer read_pace;
-  steady_timer news;       ///< Cancelled when there is news.
-  steady_timer kill_timer; ///< Until SIGKILL.
-  std::string written;     ///< Output that was not reported yet.
-  std::string kill_reason; ///< Why eventd has killed it.
-  std::optional<std::string> end;
-  bool is_leaving = false;
-};
-
-program_runs::program_runs(net::io_context& context,
-                           std::vector<std::string> folders,
-                           program_limits limits)
-  : context_(context), folders_(std::move(folders)), limits_(limits),
-    next_count_(context.get_executor(), [this] { count_processes(); }) {
+program_runs::program_runs(net::io_context& context, source_config allowed,
+                           const std::string& data_dir, program_limits limits)
+  : context_(context), allowed_(std::move(allowed)), limits_(limits),
+    directory_(instances_directory(data_dir)), node_(node_name_of(directory_)),
+    run_(node_ + '-' + std::to_string(::getpid()) + '-'),
+    mark_end_('@' + process_namespace()), work_(context),
+    containers_(context, allowed_.container_runtime, node_) {
   // We may have inherited SIG_IGN from our parent. With that, `waitpid` cannot
   // tell how a process has ended.
   std::signal(SIGCHLD, SIG_DFL);
+  net::co_spawn(context_, remove_leftovers(), net::detached);
 }
 
 program_runs::~program_runs() {
-  for (const auto& [lane, x] : programs_)
-    leaving_.push_back(x);
-  for (const auto& x : leaving_)
-    if (x->process != 0)
-      x->finish();
+  if (alive_.empty())
+    return;
+  auto has_containers = false;
+  for (const auto& x : alive_) {
+    has_containers = has_containers || x->is_container();
+    if (x->child)
+      x->child->kill_now();
+  }
+  kill_marked(run_, mark_end_);
+  if (has_containers && !allowed_.container_runtime.empty()) {
+    net::io_context last{1};
+    container_runtime fresh{last, allowed_.container_runtime, node_};
+    result<void> done = failure{ec::timeout, "the runtime takes too long"};
+    net::co_spawn(last, fresh.prepare(),
+                  [&](const std::exception_ptr&, result<void> x) {
+                    done = std::move(x);
+                    last.stop();
+                  });
+    last.run_for(last_removal_timeout);
+    if (!done)
+      spdlog::warn("cannot remove the containers before the next start: {}",
+                   done.error().detail);
+  }
+  if (!directory_.empty())
+    remove_private_files(directory_);
+}
+
+task<> program_runs::remove_leftovers() {
+  // When eventd is killed, its programs die with it, but their children do not.
+  auto remove = [begin = node_ + '-', end = mark_end_, files = directory_] {
+    kill_marked(begin, end);
+    if (!files.empty())
+      remove_private_files(files);
+    return true;
+  };
+  if (!directory_.empty())
+    co_await work_.run("leftovers", std::move(remove));
+  has_leftovers_ = false;
+  changed_.notify();
+  if (allowed_.container_runtime.empty())
+    co_return;
+  auto prepared = co_await containers_.prepare();
+  if (!prepared)
+    spdlog::warn("--container-runtime: {}", prepared.error().detail);
 }
 
 task<result<program_news>> program_runs::run(std::string lane,
@@ -189,160 +132,255 @@ task<result<program_news>> program_runs::run(std::string lane,
   if (is_closed_)
     co_return failure{ec::shutting_down, "eventd is shutting down"};
   end(lane);
-  auto x = std::make_shared<program>(context_.get_executor(), lane);
-  programs_[lane] = x;
-  // Waits for the previous program: two at a time would send each event twice.
-  while (auto before = leaving(lane)) {
-    before->news.expires_at(steady_timer::time_point::max());
-    co_await before->news.async_wait(no_throw);
-  }
-  if (x->is_leaving)
-    co_return no_program();
-  if (auto started = start(x, std::move(what)); !started) {
-    programs_.erase(lane);
-    co_return started.error();
-  }
-  // If the program ends at once, the source must not become ready.
-  auto settled = steady_timer::clock_type::now() + limits_.settle;
-  while (!x->end && !x->is_leaving
-         && steady_timer::clock_type::now() < settled) {
-    x->news.expires_at(settled);
-    co_await x->news.async_wait(no_throw);
-  }
+  auto x = std::make_shared<instance>();
+  x->lane = lane;
+  x->name = run_ + std::to_string(++started_);
+  x->mark = x->name + mark_end_;
+  x->what = std::move(what);
+  by_lane_[lane] = x;
+  alive_.push_back(x);
+  net::co_spawn(context_, live(x), net::detached);
+  auto is_over = [&] { return x->is_started || x->is_done || x->requests > 0; };
+  co_await x->changed->wait_for(is_over);
+  if (x->requests > 0 && is_current(x))
+    co_return program_news{};
   co_return tell(x);
-}
-
-result<void> program_runs::start(const program_ptr& x,
-                                 actors::run_program what) {
-  drop_ended();
-  if (programs_.size() + leaving_.size() > programs_max)
-    return failure{ec::overloaded, "this node runs "
-                                     + std::to_string(programs_max)
-                                     + " programs already"};
-  if (what.command.empty())
-    return failure{ec::invalid_request, "there is no command"};
-  auto path = find_below(what.command.front(), folders_);
-  if (!path && path.error() == ec::invalid_request && !folders_.empty())
-    return failure{ec::invalid_request,
-                   path.error().detail
-                     + ". To run a script, name the script itself, and let its "
-                       "first line name the interpreter, such as "
-                       "#!/usr/bin/env python3"};
-  if (!path)
-    return path.error();
-  result<std::string> folder
-    = std::filesystem::path{*path}.parent_path().string();
-  if (!what.folder.empty())
-    folder = find_below(what.folder, folders_);
-  if (!folder)
-    return folder.error();
-  kill_leftovers(x->lane);
-  set_first(what.environment, "HOME", *folder);
-  set_first(what.environment, actors::mark_variable, x->mark);
-  auto memory
-    = what.memory_bytes_max == 0 ? limits_.memory_bytes : what.memory_bytes_max;
-  auto started = start_program(*path, *folder, what, memory);
-  if (!started)
-    return started.error();
-  x->process = started->process;
-  boost::system::error_code problem;
-  x->handle.assign(started->handle.release(), problem);
-  if (!problem)
-    x->output.assign(started->output.release(), problem);
-  if (problem) {
-    x->finish();
-    return failure{ec::io_error,
-                   "cannot watch the program: " + problem.message()};
-  }
-  net::co_spawn(context_, listen(x), net::detached);
-  net::co_spawn(context_, await_end(x), net::detached);
-  next_count_.set(deadline::clock::now() + limits_.count_interval);
-  return {};
 }
 
 task<result<program_news>> program_runs::more(std::string lane,
                                               int64_t timeout_ms) {
-  auto at = programs_.find(lane);
-  if (at == programs_.end())
+  auto at = by_lane_.find(lane);
+  if (at == by_lane_.end())
     co_return no_program();
   auto x = at->second;
-  if (x->written.empty() && !x->end) {
-    x->news.expires_after(std::chrono::milliseconds{timeout_ms});
-    co_await x->news.async_wait(no_throw);
-  }
+  auto request = ++x->requests;
+  x->changed->notify();
+  auto is_over = [&] {
+    return x->requests != request || x->is_done || !x->news.address.empty()
+           || (x->is_started && x->child->has_output());
+  };
+  co_await x->changed->wait_for(is_over, moment_after(timeout_ms));
+  if (x->requests != request && (is_current(x) || x->is_done))
+    co_return program_news{};
   co_return tell(x);
 }
 
-result<program_news> program_runs::tell(const program_ptr& x) {
-  if (x->is_leaving)
+bool program_runs::is_current(const instance_ptr& x) const {
+  auto at = by_lane_.find(x->lane);
+  return at != by_lane_.end() && at->second == x;
+}
+
+result<program_news> program_runs::tell(const instance_ptr& x) {
+  if (!is_current(x))
     return no_program();
-  program_news made{plain_text(std::exchange(x->written, {})), x->end};
-  if (x->end)
-    programs_.erase(x->lane);
+  program_news made;
+  if (x->is_done) {
+    by_lane_.erase(x->lane);
+    if (x->refusal)
+      return *x->refusal;
+    made = x->news;
+    made.address.clear();
+  } else {
+    made.address = std::exchange(x->news.address, {});
+  }
+  if (x->is_started)
+    made.output = x->child->take_output();
   return made;
 }
 
-void program_runs::end(const std::string& lane) {
-  auto at = programs_.find(lane);
-  if (at == programs_.end())
+void program_runs::terminate(const std::string& lane, int64_t grace_ms) {
+  auto at = by_lane_.find(lane);
+  if (at == by_lane_.end())
     return;
-  auto x = std::move(at->second);
-  programs_.erase(at);
-  x->ask_to_end(x, limits_.grace);
-  if (x->process != 0)
-    leaving_.push_back(std::move(x));
+  auto& x = *at->second;
+  auto moment = moment_after(grace_ms);
+  x.kill_at = std::min(moment, x.kill_at.value_or(moment));
+  x.changed->notify();
+  changed_.notify();
+}
+
+void program_runs::end(const std::string& lane) {
+  auto at = by_lane_.find(lane);
+  if (at == by_lane_.end())
+    return;
+  auto x = at->second;
+  terminate(lane, x->what.grace_ms);
+  by_lane_.erase(at);
+  ++x->requests;
+  if (x->child)
+    x->child->keep_only_last_output();
 }
 
 void program_runs::close() {
   is_closed_ = true;
-  while (!programs_.empty())
-    end(std::string{programs_.begin()->first});
-  next_count_.cancel();
+  while (!by_lane_.empty())
+    end(std::string{by_lane_.begin()->first});
+  changed_.notify();
 }
 
-program_runs::program_ptr program_runs::leaving(const std::string& lane) const {
-  for (const auto& x : leaving_)
-    if (x->lane == lane && x->process != 0)
-      return x;
-  return nullptr;
-}
-
-void program_runs::drop_ended() {
-  std::erase_if(leaving_, [](const auto& x) { return x->process == 0; });
-}
-
-void program_runs::count_processes() {
-  drop_ended();
-  if (programs_.empty() && leaving_.empty())
-    return;
-  std::map<std::string, size_t> counts;
-  for (const auto& x : find_marked(""))
-    ++counts[x.mark];
-  for (const auto& [lane, x] : programs_)
-    if (x->process != 0 && counts[x->mark] > limits_.processes_max) {
-      x->kill_reason = "killed, because it had more than "
-                       + std::to_string(limits_.processes_max) + " processes";
-      x->send(SIGKILL);
-    }
-  next_count_.set(deadline::clock::now() + limits_.count_interval);
-}
-
-task<> program_runs::listen(program_ptr x) {
-  for (;;) {
-    auto [problem]
-      = co_await x->output.async_wait(program_pipe::wait_read, no_throw);
-    if (problem || !x->take_output())
-      co_return;
-    x->read_pace.expires_after(read_interval);
-    co_await x->read_pace.async_wait(no_throw);
+task<> program_runs::live(instance_ptr x) {
+  // Waits for the lane's previous one: two would send each event twice.
+  auto may_start = [&] {
+    auto is_of_lane = [&](const auto& y) { return y->lane == x->lane; };
+    return x->is_ending()
+           || (!has_leftovers_
+               && *std::ranges::find_if(alive_, is_of_lane) == x);
+  };
+  co_await changed_.wait_for(may_start);
+  result<void> started = no_program();
+  if (!x->is_ending())
+    started = co_await start(*x);
+  if (started) {
+    x->is_started = true;
+    x->changed->notify();
+    if (!is_current(x))
+      x->child->keep_only_last_output();
+    if (x->what.port != 0)
+      net::co_spawn(context_, await_listening(x, work_), net::detached);
+    co_await supervise(*x);
+  } else if (x->is_ending()) {
+    x->news = {"", "stopped before it had started", 128 + SIGTERM};
+  } else {
+    x->refusal = started.error();
+    if (x->refusal->field.empty())
+      x->refusal->field = "CreateContainerError";
   }
+  co_await clean_up(*x);
+  x->is_done = true;
+  std::erase(alive_, x);
+  x->changed->notify();
+  changed_.notify();
 }
 
-task<> program_runs::await_end(program_ptr x) {
-  auto [problem]
-    = co_await x->handle.async_wait(program_pipe::wait_read, no_throw);
-  if (!problem && x->process != 0)
-    x->finish();
+task<result<void>> program_runs::start(instance& x) {
+  if (auto admitted = admit(x); !admitted)
+    co_return admitted;
+  if (x.is_container())
+    co_return co_await containers_.start(x);
+  co_return co_await start_process(x);
+}
+
+result<void> program_runs::admit(instance& x) {
+  auto& what = x.what;
+  if (x.is_container() && allowed_.container_runtime.empty())
+    return failure{ec::invalid_request, "eventd may not run any images: start "
+                                        "it with --container-runtime"};
+  if (x.is_container()
+      && !actors::is_allowed_image(allowed_.allowed_images, what.image))
+    return failure{ec::invalid_request,
+                   "no --allow-image of this node fits " + what.image};
+  auto others = std::ranges::count(alive_, true, &instance::is_counted);
+  if (static_cast<size_t>(others) >= limits_.instances_max)
+    return failure{ec::overloaded,
+                   "this node runs " + std::to_string(limits_.instances_max)
+                     + " programs already",
+                   "Unschedulable"};
+  x.is_counted = true;
+  if (x.is_container() || !what.files.empty() || !what.path_variables.empty()) {
+    if (directory_.empty())
+      return failure{ec::io_error, "there is no directory for its files"};
+    x.directory = directory_ + '/' + x.name;
+  }
+  if (what.memory_bytes_max == 0)
+    what.memory_bytes_max = limits_.memory_bytes;
+  if (what.port == 0)
+    return {};
+  // Another instance may have got a port, but not listen on it yet.
+  for (size_t i = 0; i < programs_max && x.host_port == 0; ++i)
+    if (auto port = unused_port(context_.get_executor());
+        std::ranges::count(alive_, port, &instance::host_port) == 0)
+      x.host_port = port;
+  if (x.host_port == 0)
+    return failure{ec::overloaded, "this node has no free port",
+                   "Unschedulable"};
+  set_own_variable(what, "PORT",
+                   std::to_string(x.is_container() ? what.port : x.host_port));
+  return {};
+}
+
+task<result<void>> program_runs::start_process(instance& x) {
+  for (auto& file : x.what.files) {
+    if (auto fits = check_file_path(file.path); !fits)
+      co_return fits;
+    file.path.insert(0, manifest_files);
+  }
+  if (!x.directory.empty())
+    if (auto done = co_await write_private_files(work_, x.directory,
+                                                 std::move(x.what.files));
+        !done)
+      co_return done;
+  auto child
+    = child_process::watch(context_.get_executor(),
+                           launch_program(x, allowed_.program_dirs), x.changed);
+  if (!child)
+    co_return failure{child.error().code, child.error().detail,
+                      "RunContainerError"};
+  x.child = *child;
+  if (!std::exchange(is_counting_, true))
+    net::co_spawn(context_, count_processes(), net::detached);
+  co_return result<void>{};
+}
+
+task<> program_runs::supervise(instance& x) {
+  auto has_exited = [&] { return x.has_exited(); };
+  auto must_act = [&] { return x.has_exited() || x.is_ending(); };
+  co_await x.changed->wait_for(must_act);
+  if (!has_exited() && x.is_container())
+    co_await containers_.terminate(x);
+  else
+    x.child->send(SIGTERM);
+  while (!has_exited() && x.kill_at && waker::clock::now() < *x.kill_at)
+    co_await x.changed->wait(*x.kill_at);
+  if (!has_exited() && x.is_container()) {
+    co_await containers_.kill(x);
+    co_await x.changed->wait_for(has_exited, moment_after(last_output_ms));
+  }
+  x.child->send(SIGKILL);
+  co_await x.changed->wait_for(has_exited);
+  if (x.is_container() && x.child->status() != 0 && !x.is_ending())
+    x.news.is_out_of_memory = co_await containers_.was_out_of_memory(x);
+  describe_exit(x);
+}
+
+task<> program_runs::clean_up(instance& x) {
+  if (x.child)
+    x.child->send(SIGKILL);
+  co_await containers_.remove(x);
+  auto has_run = x.child && !x.is_container();
+  auto remove = [has_run, mark = x.mark, directory = x.directory] {
+    if (has_run)
+      kill_marked(mark, "");
+    if (!directory.empty())
+      remove_private_files(directory);
+    return true;
+  };
+  if (!has_run && x.directory.empty())
+    co_return;
+  if (auto done = co_await work_.run(x.name, std::move(remove)); !done)
+    spdlog::warn("cannot clean up after {}: {}", x.lane, done.error().detail);
+}
+
+task<> program_runs::count_processes() {
+  auto is_program = [](const auto& x) { return !x->is_container(); };
+  auto is_over = [&] { return std::ranges::none_of(alive_, is_program); };
+  auto find = [begin = run_] { return find_marked(begin); };
+  while (!is_over()) {
+    co_await changed_.wait_for(is_over,
+                               waker::clock::now() + limits_.count_interval);
+    if (is_over())
+      break;
+    auto found = co_await work_.run("/proc", find);
+    for (const auto& x : alive_)
+      if (found && x->child && !x->has_exited()
+          && std::cmp_greater(
+            std::ranges::count(*found, x->mark, &marked_process::mark),
+            limits_.processes_max)) {
+        x->kill_reason = "killed, because it had more than "
+                         + std::to_string(limits_.processes_max) + " processes";
+        x->child->send(SIGKILL);
+      }
+  }
+  is_counting_ = false;
 }
 
 } // namespace eventd::runtime

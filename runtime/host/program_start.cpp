@@ -54,6 +54,7 @@ struct launch {
   rlimit memory{};
   rlimit files{};
   pid_t parent = 0;
+  bool is_tool = false;
 
   const char* failed = nullptr; ///< The step that failed.
   int why = 0;                  ///< Its `errno`.
@@ -89,14 +90,14 @@ int become_program(void* argument) {
     ::sigaction(i, &usual, nullptr);
   ::setsid();
   // This comes first, because gaining privileges would clear PR_SET_PDEATHSIG.
-  if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
+  if (!x.is_tool && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
     return x.fail("give up new privileges");
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != x.parent) // eventd died before we asked for the signal.
     return 127;
   constexpr rlimit none{0, 0};
   ::setrlimit(RLIMIT_CORE, &none);
-  if (::setrlimit(RLIMIT_DATA, &x.memory) != 0)
+  if (!x.is_tool && ::setrlimit(RLIMIT_DATA, &x.memory) != 0)
     return x.fail("limit its memory");
   if (::dup2(x.input, STDIN_FILENO) < 0 || ::dup2(x.output, STDOUT_FILENO) < 0
       || ::dup2(x.output, STDERR_FILENO) < 0)
@@ -230,6 +231,46 @@ std::string_view mark_in(std::string_view variables) {
   return variables.substr(0, variables.find('\0'));
 }
 
+result<started_program> start_child(const std::string& program,
+                                    const std::string& folder,
+                                    const actors::run_program& what,
+                                    uint64_t memory_bytes_max, bool is_tool) {
+  std::array<int, 2> ends{-1, -1};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0)
+    return not_started(program,
+                       "no pipe: " + std::string{std::strerror(errno)});
+  started_program made;
+  made.output = open_file{ends[0]};
+  open_file written{ends[1]};
+  // Only our end is non-blocking: a program may expect its writes to block.
+  ::fcntl(ends[0], F_SETFL, O_NONBLOCK);
+  open_file nothing{::open("/dev/null", O_RDONLY | O_CLOEXEC)};
+
+  auto arguments = pointers_to(what.command);
+  auto environment = pointers_to(what.environment);
+  auto memory
+    = std::min<rlim_t>(memory_bytes_max, limit_of(RLIMIT_DATA).rlim_max);
+  launch x{
+    program.c_str(), folder.c_str(), arguments.data(), environment.data(),
+    nothing.fd(),    written.fd(),   {memory, memory}, limit_of(RLIMIT_NOFILE),
+    ::getpid(),      is_tool};
+  int handle = -1;
+  made.process = make_process(x, handle);
+  if (made.process < 0)
+    return not_started(program, std::strerror(errno));
+  made.handle = open_file{handle};
+  if (x.failed) {
+    ::waitpid(made.process, nullptr, 0);
+    return not_started(program, reason_of_launch(x));
+  }
+  // If the machine runs out of memory, the kernel kills the program before
+  // eventd.
+  if (!is_tool)
+    std::ofstream{"/proc/" + std::to_string(made.process) + "/oom_score_adj"}
+      << 500;
+  return made;
+}
+
 } // namespace
 
 result<std::string> find_below(const std::string& path,
@@ -260,39 +301,21 @@ result<started_program> start_program(const std::string& program,
                                       const std::string& folder,
                                       const actors::run_program& what,
                                       uint64_t memory_bytes_max) {
-  std::array<int, 2> ends{-1, -1};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0)
-    return not_started(program,
-                       "no pipe: " + std::string{std::strerror(errno)});
-  started_program made;
-  made.output = open_file{ends[0]};
-  open_file written{ends[1]};
-  // Only our end is non-blocking: a program may expect its writes to block.
-  ::fcntl(ends[0], F_SETFL, O_NONBLOCK);
-  open_file nothing{::open("/dev/null", O_RDONLY | O_CLOEXEC)};
+  return start_child(program, folder, what, memory_bytes_max, false);
+}
 
-  auto arguments = pointers_to(what.command);
-  auto environment = pointers_to(what.environment);
-  auto memory
-    = std::min<rlim_t>(memory_bytes_max, limit_of(RLIMIT_DATA).rlim_max);
-  launch x{
-    program.c_str(), folder.c_str(), arguments.data(), environment.data(),
-    nothing.fd(),    written.fd(),   {memory, memory}, limit_of(RLIMIT_NOFILE),
-    ::getpid()};
-  int handle = -1;
-  made.process = make_process(x, handle);
-  if (made.process < 0)
-    return not_started(program, std::strerror(errno));
-  made.handle = open_file{handle};
-  if (x.failed) {
-    ::waitpid(made.process, nullptr, 0);
-    return not_started(program, reason_of_launch(x));
-  }
-  // If the machine runs out of memory, the kernel kills the program before
-  // eventd.
-  std::ofstream{"/proc/" + std::to_string(made.process) + "/oom_score_adj"}
-    << 500;
-  return made;
+result<started_program> start_tool(const std::string& program,
+                                   const std::vector<std::string>& arguments,
+                                   const std::string& folder) {
+  actors::run_program what;
+  what.command = arguments;
+  what.command.insert(what.command.begin(), program);
+  // podman would hand systemd's sockets on to its containers.
+  for (auto each = environ; each != nullptr && *each != nullptr; ++each)
+    if (std::string_view x{*each};
+        !x.starts_with("NOTIFY_SOCKET=") && !x.starts_with("LISTEN_"))
+      what.environment.emplace_back(x);
+  return start_child(program, folder, what, 0, true);
 }
 
 std::vector<marked_process> find_marked(const std::string& begin) {
@@ -310,6 +333,19 @@ std::vector<marked_process> find_marked(const std::string& begin) {
       found.push_back({std::string{mark}, static_cast<pid_t>(*process)});
   }
   return found;
+}
+
+void kill_marked(const std::string& begin, const std::string& end) {
+  // They may start others before we have found them.
+  constexpr int rounds_max = 5;
+  for (int i = 0; i < rounds_max; ++i) {
+    auto left = find_marked(begin);
+    std::erase_if(left, [&](const auto& x) { return !x.mark.ends_with(end); });
+    if (left.empty())
+      return;
+    for (const auto& x : left)
+      ::kill(x.process, SIGKILL);
+  }
 }
 
 } // namespace eventd::runtime

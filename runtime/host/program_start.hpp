@@ -46,6 +46,12 @@ result<started_program> start_program(const std::string& program,
                                       const actors::run_program& what,
                                       uint64_t memory_bytes_max);
 
+/// Starts a program of the operator, such as podman, in the same way. It gets
+/// eventd's variables and no limit of memory, and may use setuid programs.
+result<started_program> start_tool(const std::string& program,
+                                   const std::vector<std::string>& arguments,
+                                   const std::string& folder);
+
 struct marked_process {
   std::string mark;
   pid_t process = 0;
@@ -55,5 +61,8 @@ struct marked_process {
 /// a process has this variable several times, the first counts. It cannot find
 /// processes of other users, or those that have cleared their variables.
 std::vector<marked_process> find_marked(const std::string& begin);
+
+/// Kills the processes whose mark begins and ends in this way.
+void kill_marked(const std::string& begin, const std::string& end);
 
 } // namespace eventd::runtime

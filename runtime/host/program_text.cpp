@@ -4,6 +4,9 @@
 #include "runtime/host/program_text.hpp"
 
 #include <algorithm>
+#include <bit>
+#include <cstdint>
+#include <utility>
 
 #include "runtime/text/unicode.hpp"
 
@@ -49,6 +52,24 @@ std::string plain_text(std::string_view printed) {
     rest.remove_prefix(std::max<size_t>(n, 1));
   }
   return made;
+}
+
+size_t complete_bytes(std::string_view printed) {
+  constexpr size_t held_bytes_max = 32;
+  auto tail
+    = printed.substr(printed.size() - std::min(printed.size(), held_bytes_max));
+  auto escape = tail.substr(std::min(tail.rfind('\x1b'), tail.size()));
+  auto is_parameter = [](char c) { return c >= ' ' && c < '@'; };
+  if (escape.size() == 1
+      || (escape.starts_with("\x1b[")
+          && std::ranges::all_of(escape.substr(2), is_parameter)))
+    return printed.size() - escape.size();
+  for (size_t n = 1; n < 4 && n <= tail.size(); ++n) {
+    auto ones = std::countl_one(static_cast<uint8_t>(tail[tail.size() - n]));
+    if (ones != 1) // It begins a character of so many bytes.
+      return printed.size() - (std::cmp_greater(ones, n) ? n : 0);
+  }
+  return printed.size();
 }
 
 } // namespace eventd::runtime

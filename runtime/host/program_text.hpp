@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <string_view>
 
@@ -11,5 +12,9 @@ namespace eventd::runtime {
 /// Returns a program's output without colours and control characters, except
 /// for tabs and line ends. A byte that is not UTF-8 becomes U+FFFD. Pure.
 std::string plain_text(std::string_view printed);
+
+/// Returns how much of the output ends neither inside a character nor inside an
+/// escape sequence. The rest has to wait for more. Pure.
+size_t complete_bytes(std::string_view printed);
 
 } // namespace eventd::runtime

@@ -73,7 +73,7 @@ export function canRunContainers() {
     const image = makeImage('probe');
     images.delete(image);
     try {
-      podman('run', '--rm', '--network=slirp4netns', '--ulimit=nofile=1024:1024',
+      podman('run', '--rm', '--runtime=runc', '--network=slirp4netns', '--ulimit=nofile=1024:1024',
         '--ulimit=nproc=1024:1024', '--memory=64m', image, 'true');
     } finally {
       podman('rmi', '--force', image);

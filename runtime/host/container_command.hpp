@@ -1,0 +1,54 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "actors/host/program_requests.hpp"
+#include "storage/model/error.hpp"
+
+/// Turns a request into the command line of podman or docker. Text of a
+/// manifest is either checked, or follows the image, or is in a file. Pure.
+namespace eventd::runtime {
+
+/// The label of each container. Its value stands for the data directory.
+inline constexpr const char* node_label = "dev.eventd.node";
+
+/// How many processes and threads a container may have.
+inline constexpr size_t container_tasks_max = 1'024;
+
+/// How many variables of a container may have line ends, or be very long. Each
+/// costs a call of podman.
+inline constexpr size_t container_secrets_max = 16;
+
+/// What a container gets from eventd, rather than from its manifest.
+struct container_setting {
+  bool is_podman = true;
+  std::string node;      ///< The value of `node_label`.
+  std::string name;      ///< Of the container.
+  std::string directory; ///< Its private one.
+  uint16_t host_port = 0;
+  uint64_t memory_bytes = 0;
+  std::vector<std::string> options = {}; ///< What this machine needs.
+};
+
+struct container_command {
+  std::string image;               ///< With its registry.
+  std::vector<std::string> create; ///< The arguments for the runtime.
+  /// What must be in the private directory.
+  std::vector<actors::program_file> files;
+  /// The first `secrets` of the `files` must become secrets of podman, with the
+  /// names of `secret_name`. They hold what a file of variables cannot.
+  size_t secrets = 0;
+};
+
+std::string secret_name(const std::string& container, size_t index);
+
+/// @errors `ec::invalid_request`
+result<container_command> make_container_command(const actors::run_program& x,
+                                                 const container_setting& in);
+
+} // namespace eventd::runtime
