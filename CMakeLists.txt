@@ -66,7 +66,8 @@ install(TARGETS eventd eventctl replay eventd-bench)
 install(FILES README.md CHANGELOG.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES ${CMAKE_BINARY_DIR}/runtime/web/out/licences.txt
   RENAME console-licences.txt DESTINATION ${CMAKE_INSTALL_DOCDIR})
-install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
+  USE_SOURCE_PERMISSIONS)
 install(DIRECTORY tools/deploy/ DESTINATION ${CMAKE_INSTALL_DATADIR}/eventd
   PATTERN "*_test.yaml" EXCLUDE)
 foreach(program eventd eventctl replay eventd-bench)

@@ -15,6 +15,7 @@
 #include "actors/protocol/error.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
+#include "actors/kind/eventing/eventing.hpp"
 
 namespace eventd::actors {
 
@@ -332,6 +333,9 @@ void reconciler::record_readiness(const std::string& key,
   auto status = string_at(is, "status");
   auto is_news = string_at(was, "status") != status
                  || string_at(was, "message") != string_at(is, "message");
+  // The walk-through of 2019 needs an Event to deliver, and Knative had this.
+  if (status == "True" && is_news && kind_of_key(key) == &old_subscription_kind)
+    record(key, false, "SubscriptionReconciled", "it gets all new events");
   if (status == "True" && string_at(was, "status") == "False")
     record(key, false, type, "it is " + ascii::lower(type) + " again");
   else if (status == "False" && is_news)

@@ -129,11 +129,9 @@ std::optional<int64_t> instance::check(int64_t progress_deadline_ms,
   const auto& what = *from->launch;
   auto port = what.image.empty() ? std::string{"the port in $PORT"}
                                  : "port " + std::to_string(what.port);
-  pod.message
-    = "Readiness probe failed: "
-      + (what.probe_path.empty()
-           ? "nothing listens on " + port
-           : "GET " + what.probe_path + " does not succeed on " + port);
+  pod.message = what.probe_path.empty()
+                  ? "nothing listens on " + port
+                  : "GET " + what.probe_path + " does not succeed on " + port;
   auto is_late = age >= progress_deadline_ms;
   pod.reason = is_late ? "ProgressDeadlineExceeded" : "Unhealthy";
   return is_late ? std::nullopt

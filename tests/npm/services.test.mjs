@@ -48,7 +48,7 @@ it('lets events wait for a slow start without using up their attempts', async (a
   await at.subscribeService({}, { ordering: 'ordered' });
   await at.publish(events(5));
   // That takes longer than one delivery waits for an instance.
-  await until(async () => JSON.stringify(await at.pods()), /Readiness probe failed/);
+  await until(async () => JSON.stringify(await at.pods()), /nothing listens/);
   at.touch('start');
   await until(() => at.notes().map((x) => Number(x.headers['ce-id'])), range(5));
   await at.holds('dead', []);
