@@ -37,7 +37,8 @@ TEST_CASE("every kind is a resource in each of its versions",
       REQUIRE(found);
       CHECK(found->name == kind->name);
       CHECK(found->is_namespaced == kind->is_namespaced);
-      CHECK(found->verbs.size() == 8);
+      // Users cannot create, update or patch a Pod.
+      CHECK(found->verbs.size() == (kind->name == "Pod" ? 5U : 8U));
       CHECK(std::ranges::is_sorted(found->verbs));
     };
     check(kind->version);
@@ -68,6 +69,7 @@ TEST_CASE("questions can only be asked, and only a kind with a status has one",
   CHECK_FALSE(find_resource(access, "subjectaccessreviews"));
   constexpr auto messaging = "messaging.knative.dev/v1";
   CHECK(find_resource(messaging, "channels", "status"));
+  CHECK(find_resource("v1", "pods", "log"));
   CHECK_FALSE(find_resource(access, "selfsubjectaccessreviews", "status"));
 }
 

@@ -45,6 +45,10 @@ TEST_CASE("kubectl sees that the server checks and tries every kind's patches",
                   + (kind->is_namespaced ? "/namespaces/{namespace}/" : "/")
                   + std::string{kind->plural} + "/{name}";
       INFO(path);
+      if (kind->name == "Pod") {
+        CHECK(!paths.at(path).as_object().contains("patch"));
+        continue;
+      }
       const auto& patch = paths.at(path).at("patch");
       CHECK(has_parameter(patch, "fieldValidation"));
       CHECK(has_parameter(patch, "dryRun"));
