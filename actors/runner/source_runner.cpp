@@ -52,11 +52,8 @@ source_context context_for(const source_order& order,
   if (key.empty())
     return made;
   made.sink_url = node.own_url + '/' + key;
-  if (made.tokens)
-    made.sink_token
-      = key.starts_with(order.namespace_name + '/')
-          ? made.tokens->for_sink(key)
-          : made.tokens->for_foreign_sink(order.namespace_name, key);
+  if (made.tokens && key.starts_with(order.namespace_name + '/'))
+    made.sink_token = made.tokens->for_sink(key);
   return made;
 }
 

@@ -218,10 +218,6 @@ public:
                                  std::string_view name) const = 0;
   /// Returns a token that can only publish to the log with this key.
   virtual std::string for_sink(const std::string& key) const = 0;
-  /// The same for a log in another namespace than `sender`. The token works
-  /// only while the ServiceAccount `default` of `sender` may publish there.
-  virtual std::string for_foreign_sink(std::string_view sender,
-                                       const std::string& key) const = 0;
 };
 
 /// What a kind can look up when it reads its object.
@@ -235,6 +231,8 @@ struct source_context {
   std::string public_url; ///< `--public-url`; may be empty.
   kube_access cluster;    ///< The configured Kubernetes API.
   const local_tokens* tokens = nullptr; ///< Null if `own_url` needs no token.
+  /// Whether eventd runs a subject of this SinkBinding. May be empty.
+  std::function<bool(const json::object& binding)> runs_subject = {};
   std::string sink_token = {};          ///< For `sink_url`. Never show it.
 };
 

@@ -42,13 +42,6 @@ public:
     return sign(std::move(who));
   }
 
-  std::string for_foreign_sink(std::string_view sender,
-                               const std::string& key) const override {
-    access::identity who{access::account_user(sender, "default"), {}};
-    who.only_sink = key;
-    return sign(std::move(who));
-  }
-
 private:
   /// The token needs no expiry, because its key lives only in memory.
   std::string sign(access::identity who) const {

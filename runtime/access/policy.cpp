@@ -242,9 +242,7 @@ bool policy::allows(const identity& who, const action& what) const {
   if (!who.only_sink.empty()) {
     auto sink = on_events("create", who.only_sink);
     sink.path = what.path;
-    // A sink in another namespace also needs a role of the sender's account.
-    if (what != sink || who.user.starts_with("system:source:"))
-      return what == sink;
+    return what == sink;
   }
   return who.is_master()
          || (!is_reserved(what)

@@ -86,7 +86,7 @@ it('a source does not append to another namespace without the right', async (at)
   await at.holds('c', []);
 });
 
-it('the token in K_SINK needs the right too, and gives no other', async (at) => {
+it('a program needs the right too, and its K_SINK gives no other', async (at) => {
   const far = await farFrom(at);
   const tell = replaceFile(join(programs, 'tell'), '#!/bin/sh\necho "$K_SINK" >"$0.url"; exec sleep 600', 0o700);
   await at.create('ContainerSource', 's',
@@ -94,10 +94,10 @@ it('the token in K_SINK needs the right too, and gives no other', async (at) => 
   const url = new URL(await until(() => readFile(`${tell}.url`, 'utf8').catch(() => ''), /\n/));
   const post = (path) => at.as().http('POST', url.origin + path + url.search, event(1),
     { 'content-type': 'application/cloudevents+json' });
-  has(await post(url.pathname), { status: 403 });
+  has(await post(url.pathname), { status: (x) => x >= 400, body: { detail: /cannot create/ } });
   await far.allow('create channels/events');
   has(await post(url.pathname), { status: 202 });
-  has(await post(`/${far.namespace}/other`), { status: 403 });
+  has(await post(`/${far.namespace}/other`), { status: (x) => x === 401 || x === 403 });
   await far.holds('c', withIds(1));
 });
 
