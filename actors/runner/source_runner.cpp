@@ -42,6 +42,18 @@ source_report first_report(const source_order& order) {
   return made;
 }
 
+source_order named_order(const resource_kind& kind,
+                         const json::object& document) {
+  source_order made;
+  // The generation grows when the spec or an annotation `eventd.dev/…` changes.
+  made.generation = generation_of(document);
+  made.uid = string_at(document, "metadata.uid");
+  made.namespace_name = string_at(document, "metadata.namespace");
+  made.name = string_at(document, "metadata.name");
+  made.kind = kind.name;
+  return made;
+}
+
 /// @param key of the log that is the sink; empty if the sink is no log
 source_context context_for(const source_order& order,
                            const std::string& sink_uri, const std::string& key,
@@ -214,14 +226,8 @@ resolution source_runner::find_dead_letter_sink(child& x, const destination& to,
 /// Builds the order for the object, and restarts the SOURCE if it differs.
 void source_runner::order(child& x, const resource_kind& kind,
                           const json::object& document) {
-  source_order made;
-  // The generation grows when the spec or an annotation `eventd.dev/…` changes.
-  made.generation = generation_of(document);
+  auto made = named_order(kind, document);
   uint64_t mark = made.generation + 1;
-  made.uid = string_at(document, "metadata.uid");
-  made.namespace_name = string_at(document, "metadata.namespace");
-  made.name = string_at(document, "metadata.name");
-  made.kind = kind.name;
   auto report = first_report(made);
   auto refuse = [&](const std::string& reason, const std::string& message) {
     report.standing = source_standing::broken;
