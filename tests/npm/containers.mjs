@@ -37,6 +37,8 @@ export function makeImage(name, { script } = {}) {
     for (const dir of ['bin', 'etc', 'tmp']) mkdirSync(join(root, dir), { recursive: true });
     chmodSync(join(root, 'tmp'), 0o1777);
     copyFileSync(busybox, join(root, 'bin/busybox'));
+    // podman would share a layer with an equal image, which another test may remove.
+    writeFileSync(join(root, 'etc/origin'), work);
     for (const tool of execFileSync(busybox, ['--list'], { encoding: 'utf8' }).trim().split('\n')) {
       if (tool !== 'busybox') symlinkSync('busybox', join(root, 'bin', tool));
     }

@@ -11,6 +11,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/kind/workloads/workload_spec.hpp"
 #include "runtime/config/config.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
@@ -81,6 +82,32 @@ TEST_CASE("a directory is kept as it is called without symbolic links",
   CHECK(sources_of({"--file-dir", link})->file_dirs == paths{real});
   CHECK(sources_of({"--file-dir", link + "/../real/."})->file_dirs
         == paths{real});
+  CHECK(policy_of(*sources_of({"--program-dir", link + '/'})).program_dirs
+        == paths{real, link});
+}
+
+TEST_CASE("the flags for containers are checked at the start",
+          "[runtime][config][source]") {
+  CHECK(!policy_of(*sources_of({})).runs_images);
+  auto x = sources_of({"--container-runtime=/bin/true", "--domain=Apps.Test",
+                       "--allow-image=ghcr.io/a/, bash:5,*,localhost:5000/*",
+                       "--sink-listen=[::]:81"});
+  REQUIRE(x.has_value());
+  CHECK(policy_of(*x).runs_images);
+  CHECK(policy_of(*x).images.size() == 4);
+  CHECK(policy_of(*x).domain == "apps.test");
+  CHECK(x->sink_host == "::");
+  CHECK(x->sink_port == 81);
+  CHECK(sources_of({"--allow-image=bash"}).error().field == "allow-image");
+  for (std::string flag : {"container-runtime=lxc", "container-runtime=/tmp",
+                           "domain=a..b", "allow-image=https://ghcr.io",
+                           "allow-image=ghcr.io/a*b", "sink-listen=8080"}) {
+    INFO(flag);
+    paths flags{"--" + flag};
+    if (flag.starts_with("allow"))
+      flags.emplace_back("--container-runtime=/bin/true");
+    CHECK(sources_of(flags).error().field == flag.substr(0, flag.find('=')));
+  }
 }
 
 TEST_CASE("a directory that cannot be used is refused by its flag",

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
 
 #include "tests/runtime/host/host_fixture.hpp"
 #include "tests/runtime/host/program_fixture.hpp"
@@ -299,6 +300,29 @@ TEST_CASE("a program runs as long as its lane, and not after the stop",
   CHECK(::kill(two, 0) == 0);
   x.host->stop();
   CHECK(::kill(two, 0) != 0);
+}
+
+TEST_CASE("a lane may end its program while it waits for news",
+          "[runtime][source]") {
+  program_folder files;
+  host_options options;
+  options.allowed.program_dirs = {files.root};
+  host_fixture x{options};
+  actors::run_program what;
+  what.command = {files.shell("script", "exec /bin/sleep 60")};
+  auto is_started = GENERATE(true, false);
+  if (is_started)
+    REQUIRE(x.ask<program_news>("one", what));
+  auto waiting
+    = is_started ? x.start("one", actors::next_piece{}) : x.start("one", what);
+  auto news = x.ask<program_news>("one", actors::end_program{});
+  REQUIRE(news);
+  CHECK(news->exit_code == 128 + SIGTERM);
+  auto overtaken = x.answer_to(waiting);
+  REQUIRE(overtaken);
+  CHECK(!std::get<program_news>(*overtaken).end);
+  CHECK(x.ask<program_news>("one", actors::end_program{}).error()
+        == ec::invalid_request);
 }
 
 TEST_CASE("what is asked after the stop is refused, and nothing hangs",

@@ -4,92 +4,20 @@
 #include "runtime/host/program_runs.hpp"
 
 #include <filesystem>
-#include <optional>
 #include <utility>
 
 #include <sys/wait.h>
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
-#include <boost/asio/executor_work_guard.hpp>
 #include <catch2/catch_test_macros.hpp>
 
 #include "runtime/host/program_start.hpp"
-#include "tests/runtime/host/program_fixture.hpp"
+#include "tests/runtime/host/program_world.hpp"
 
 namespace eventd::runtime {
 
 using namespace std::chrono_literals;
-using actors::program_news;
 using actors::run_program;
-
-namespace {
-
-constexpr auto settle = 1ms;
-
-struct program_world {
-  explicit program_world(program_limits limits = {}) {
-    limits.settle = settle;
-    runner.emplace(context, std::vector{files.root}, limits);
-  }
-
-  result<program_news> wait_for(task<result<program_news>> work) {
-    std::optional<result<program_news>> made;
-    net::co_spawn(
-      context, [&]() -> task<> { made.emplace(co_await std::move(work)); },
-      net::detached);
-    context.restart();
-    while (!made && context.run_one() > 0) {
-    }
-    return made.value();
-  }
-
-  /// Starts a script.
-  result<program_news> run(const std::string& lines, uint64_t memory = 0) {
-    auto path = files.shell("script", lines);
-    auto made = wait_for(runner->run(
-      lane, {{path}, {"PATH=/usr/bin:/bin", "DIR=" + files.root}, {}, memory}));
-    told = made ? *made : program_news{};
-    return made;
-  }
-
-  result<program_news> more(int64_t timeout_ms = 30'000) {
-    return wait_for(runner->more(lane, timeout_ms));
-  }
-
-  /// Returns all that the program writes, and how it ends.
-  program_news finish() {
-    auto all = std::exchange(told, {});
-    while (!all.end) {
-      auto news = more();
-      REQUIRE(news);
-      CHECK(news->output.size() <= actors::program_output_bytes_max);
-      all.output += news->output;
-      all.end = news->end;
-    }
-    return all;
-  }
-
-  /// Waits until the script has written a file.
-  std::string await_file(const std::string& name) {
-    // Otherwise `run_for` may not wait.
-    auto busy = net::make_work_guard(context);
-    for (int i = 0; i < 3'000 && files.text_of(name).empty(); ++i) {
-      context.restart();
-      context.run_for(10ms);
-    }
-    return files.text_of(name);
-  }
-
-  /// eventd kills the leftovers of a lane, even those of another test.
-  const std::string lane = "test" + std::to_string(::getpid());
-  tests::program_folder files;
-  net::io_context context{1};
-  std::optional<program_runs> runner;
-  program_news told; ///< The news from its start.
-};
-
-} // namespace
+using tests::program_world;
 
 TEST_CASE("the end of a program is told with all that it wrote last",
           "[source][program]") {
@@ -97,19 +25,23 @@ TEST_CASE("the end of a program is told with all that it wrote last",
     const char* lines;
     const char* output;
     const char* end;
+    int code;
   } constexpr table[]{
-    {"echo hello; echo oh >&2", "hello\noh\n", "exit code 0"},
-    {"exit 3", "", "exit code 3"},
-    {"printf half; kill -9 $$", "half", "killed by signal 9 (Killed)"},
-    {"exec >&- 2>&-; sleep 0.1; exit 4", "", "exit code 4"},
+    {"echo hello; echo oh >&2", "hello\noh\n", "exit code 0", 0},
+    {"exit 3", "", "exit code 3", 3},
+    {"printf half; kill -9 $$", "half", "killed by signal 9 (Killed)", 137},
+    {"exec >&- 2>&-; sleep 0.1; exit 4", "", "exit code 4", 4},
+    {R"(printf '\303'; sleep 0.1; printf '\251')", "\xc3\xa9", "exit code 0",
+     0},
   };
   program_world world;
-  for (const auto& [lines, output, end] : table) {
+  for (const auto& [lines, output, end, code] : table) {
     INFO(lines);
     REQUIRE(world.run(lines));
     auto all = world.finish();
     CHECK(all.output == output);
     CHECK(all.end == end);
+    CHECK(all.exit_code == code);
     CHECK(world.more().error() == ec::not_found);
   }
 }
@@ -125,30 +57,72 @@ TEST_CASE("a quiet program has no news until it speaks", "[source][program]") {
   CHECK(world.finish().output == "now\n");
 }
 
-TEST_CASE("a program that ends at once has not started", "[source][program]") {
-  program_limits limits;
+TEST_CASE("a program waits until its output is taken, so none is lost",
+          "[source][program]") {
   program_world world;
-  for (auto [patience, has_ended] : {std::pair{1ms, false}, {30'000ms, true}}) {
-    limits.settle = patience;
-    world.runner.emplace(world.context, std::vector{world.files.root}, limits);
-    auto started = world.run("while ! [ -e $DIR/go ]; do sleep 0.01; done\n"
-                             "sleep 0.2; echo no; exit 1");
-    REQUIRE(started);
-    CHECK(started->end.has_value() == has_ended);
+  REQUIRE(world.run("seq 1 100000; echo 1 > $DIR/done"));
+  world.context.run_for(300ms);
+  CHECK(world.files.text_of("done").empty());
+  std::string all;
+  for (int i = 1; i <= 100'000; ++i)
+    all += std::to_string(i) + '\n';
+  CHECK((world.finish().output == all));
+}
+
+TEST_CASE("a program has an address once it listens on the port that it got",
+          "[source][program]") {
+  program_world world;
+  auto what
+    = world.script("echo $1; while ! [ -e $DIR/go ]; do sleep 0.01; done\n"
+                   "exec busybox httpd -f -p 127.0.0.1:$PORT -h $DIR");
+  what.arguments = {"at:$(PORT)"};
+  what.port = 8080;
+  SECTION("at once") {}
+  SECTION("or when its probe succeeds") {
+    what.probe_path = "/is ready";
     world.files.add("go", "");
-    CHECK(world.finish().output == "no\n");
+  }
+  REQUIRE(world.start(what));
+  auto line = world.await_output("\n");
+  CHECK(world.more(200)->address.empty());
+  CHECK(world.told.address.empty());
+  world.files.add(what.probe_path.empty() ? "go" : "is ready", "");
+  CHECK(world.await_address() + '\n' == "127.0.0.1:" + line.substr(3));
+  CHECK(world.more(1)->address.empty());
+}
+
+TEST_CASE(
+  "a program finds its files in a private directory, which goes with it",
+  "[source][program]") {
+  program_world world;
+  auto what = world.script("cat $EVENTS/event; stat -c %a $EVENTS/../../..; "
+                           "echo $OTHER");
+  what.environment.insert(what.environment.end(),
+                          {"EVENTS=/etc/job", "OTHER=/etc/job"});
+  what.path_variables = {"EVENTS"};
+  what.files = {{"/etc/job/event", "one\n"}};
+  REQUIRE(world.start(what));
+  CHECK(world.finish().output == "one\n700\n/etc/job\n");
+  CHECK(std::filesystem::is_empty(world.data / "instances"));
+  for (const auto* path : {"relative", "/../x", "/a/..", "/", "/a\n"}) {
+    what.files = {{path, ""}};
+    CHECK(world.start(what).error().field == "CreateContainerError");
   }
 }
 
-TEST_CASE("of a program that writes without an end the last lines are kept",
+TEST_CASE("a full node starts no more until a program has ended",
           "[source][program]") {
-  program_world world;
-  REQUIRE(world.run("i=0; while [ $i -lt 30000 ]; do i=$((i+1)); echo \"line "
-                    "$i of many\"; done; echo 1 > $DIR/done"));
-  world.await_file("done"); // Nobody reads the output meanwhile.
-  auto all = world.finish();
-  CHECK(all.output.starts_with("line "));
-  CHECK(all.output.ends_with("line 30000 of many\n"));
+  program_limits limits;
+  limits.instances_max = 1;
+  program_world world{limits};
+  REQUIRE(world.run("exec sleep 1000"));
+  auto other = world.script("exit 0");
+  auto refused = world.wait_for(world.runner->run("other", other));
+  CHECK(refused.error() == ec::overloaded);
+  CHECK(refused.error().field == "Unschedulable");
+  world.runner->terminate(world.lane, 0);
+  world.finish();
+  CHECK(world.wait_for(world.runner->run("other", other)));
 }
 
 TEST_CASE("what a program has started ends with it", "[source][program]") {
@@ -195,60 +169,49 @@ TEST_CASE("a program with too many processes is killed", "[source][program]") {
 }
 
 TEST_CASE("a program may tidy up, but not stay", "[source][program]") {
-  program_limits limits;
+  program_world world;
+  constexpr auto rest = " TERM; echo $$; while :; do sleep 0.01; done";
   SECTION("it ends by itself") {
-    limits.grace = 30s;
-    program_world world{limits};
-    REQUIRE(
-      world.run("trap 'echo bye > $DIR/bye; exit' TERM; echo 1 > $DIR/up\n"
-                "while :; do sleep 0.01; done"));
-    world.await_file("up");
-    world.runner->end(world.lane);
-    CHECK(world.await_file("bye") == "bye\n");
+    REQUIRE(world.run(std::string{"trap 'echo bye; exit 7'"} + rest));
+    world.await_output("\n");
+    world.runner->terminate(world.lane, 30'000);
+    auto all = world.finish();
+    CHECK(all.output.ends_with("bye\n"));
+    CHECK(all.exit_code == 7);
   }
-  SECTION("it ignores the signal, and so does its next one wait for it") {
-    limits.grace = 200ms;
-    program_world world{limits};
-    REQUIRE(world.run("trap '' TERM; echo $$ > $DIR/up\n"
-                      "while :; do sleep 0.01; done"));
-    auto process = world.await_file("up");
+  SECTION("it ignores the signal, and its next one waits for it") {
+    auto what = world.script(std::string{"trap ''"} + rest);
+    what.grace_ms = 200;
+    REQUIRE(world.start(what));
+    auto process = world.await_output("\n");
     world.runner->end(world.lane);
     CHECK(tests::runs(process));
     REQUIRE(world.run("exit 6"));
-    CHECK(tests::ends(process));
+    CHECK(!tests::runs(process));
     CHECK(world.finish().end == "exit code 6");
   }
 }
 
-TEST_CASE("what a killed eventd has left ends before the program starts again",
+TEST_CASE("a node removes what it has left, but not what another one has",
           "[source][program]") {
   program_world world;
-  auto path = world.files.shell("left", "echo $$ > $DIR/up; exec sleep 1000");
-  auto dead = ::fork();
-  if (dead == 0)
-    ::_exit(0);
-  ::waitpid(dead, nullptr, 0);
-  for (auto [owner, is_left] : {std::pair{std::to_string(dead), true},
-                                {std::to_string(::getppid()), false}}) {
-    std::filesystem::remove(world.files.path("up"));
-    auto other
-      = start_program(path, "/",
-                      {{path},
-                       {"PATH=/usr/bin:/bin", "DIR=" + world.files.root,
-                        "K_SOURCE_RUN=" + world.lane + '@' + owner + '.'},
-                       {},
-                       0},
-                      uint64_t{64} << 20);
-    REQUIRE(other);
-    auto process = world.await_file("up");
-    REQUIRE(world.run("exit 0"));
-    world.finish();
-    if (is_left)
-      CHECK(::waitpid(other->process, nullptr, 0) == other->process);
-    else
-      CHECK(tests::runs(process));
-    ::kill(other->process, SIGKILL);
-  }
+  REQUIRE(world.run("echo $K_SOURCE_RUN"));
+  auto mark = world.finish().output;
+  mark.pop_back();
+  auto what = world.script("exec sleep 1000");
+  what.environment.push_back("K_SOURCE_RUN=" + mark);
+  auto left = start_program(what.command[0], "/", what, uint64_t{64} << 20);
+  REQUIRE(left);
+  std::filesystem::create_directories(world.data / "instances/old");
+  program_world other;
+  REQUIRE(other.run("exit 0"));
+  CHECK(tests::runs(std::to_string(left->process)));
+  program_runs again{other.context, world.allowed, world.data.path()};
+  REQUIRE(other.wait_for(again.run("lane", what)));
+  CHECK(tests::ends(std::to_string(left->process)));
+  CHECK(!std::filesystem::exists(world.data / "instances/old"));
+  ::kill(left->process, SIGKILL);
+  ::waitpid(left->process, nullptr, 0);
 }
 
 TEST_CASE("a program has the mark and the home that eventd gives it",
@@ -257,23 +220,21 @@ TEST_CASE("a program has the mark and the home that eventd gives it",
   auto path = world.files.shell("all", "tr '\\0' '\\n' < /proc/$$/environ");
   auto link = world.files.path("link");
   std::filesystem::create_symlink(path, link);
-  auto news = world.wait_for(world.runner->run(
-    world.lane, {{link},
+  REQUIRE(
+    world.start({{link},
                  {"PATH=/usr/bin:/bin", "K_SOURCE_RUN=b@1.", "HOME=/srv/ftp"},
                  {},
                  0}));
-  REQUIRE(news);
-  world.told = *news;
-  CHECK(world.finish().output
-        == "K_SOURCE_RUN=" + world.lane + '@' + std::to_string(::getpid())
-             + ".\nHOME=" + world.files.root + "\nPATH=/usr/bin:/bin\n");
+  auto all = world.finish().output;
+  CHECK(all.starts_with("K_SOURCE_RUN=eventd-"));
+  CHECK(all.substr(all.find('\n'))
+        == "\nHOME=" + world.files.root + "\nPATH=/usr/bin:/bin\n");
 }
 
 TEST_CASE("programs end with their runner", "[source][program]") {
   program_world world;
-  REQUIRE(world.run("trap '' TERM; echo $$ > $DIR/up\n"
-                    "while :; do sleep 0.01; done"));
-  auto process = world.await_file("up");
+  REQUIRE(world.run("trap '' TERM; echo $$; while :; do sleep 0.01; done"));
+  auto process = world.await_output("\n");
   SECTION("even if nobody has ended them") {}
   SECTION("even if they have been asked to") {
     world.runner->close();

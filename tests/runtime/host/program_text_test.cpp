@@ -9,6 +9,14 @@
 
 namespace eventd::runtime {
 
+TEST_CASE("half a character or colour waits for its rest",
+          "[source][program]") {
+  for (std::string_view half : {"", "\xc3", "\xf0\x9f\x98", "\x1b", "\x1b[1;3"})
+    CHECK(complete_bytes("\x1b[0m\xc3\xa9" + std::string{half}) == 6);
+  CHECK(complete_bytes("") == 0);
+  CHECK(complete_bytes("\x80\x80\x80\x80") == 4);
+}
+
 TEST_CASE("what a program prints is shown without what only a terminal knows",
           "[source][program]") {
   struct {
