@@ -123,6 +123,8 @@ void workload_actor::send_request(uint64_t id, proxied_request x,
   call.trust.is_configured = true;
   call.timeout_ms = std::min(core_.order().timeout_ms, proxied_ms_max);
   call.is_proxied = true;
+  // If a kept connection breaks, HOST sends the request again.
+  call.is_once = call.method != "GET" && call.method != "HEAD";
   request(wiring_.host, caf::infinite, atom::call_v,
           wiring_.uid + '/' + std::to_string(this->id()) + '/'
             + std::to_string(id),

@@ -17,7 +17,8 @@ using service_proxy_actor
 
 /// A WORKLOAD keeps the deadline of each request itself. This one only ends the
 /// wait for an answer that was lost.
-constexpr uint64_t service_answer_timeout_s = 3'660;
+constexpr uint64_t service_answer_timeout_s
+  = actors::proxied_ms_max / 1'000 + 60;
 
 /// Repeats `attempt` while nobody is there to take the request.
 /// @param bytes what the request holds meanwhile

@@ -14,7 +14,7 @@ import { canRunContainers, imagePrefix, makeImage, removeImages } from './contai
 import { bearer, inTime, launch } from './fixture.mjs';
 import { has, until } from './inbox.mjs';
 import { Scene, channelRef, event, events, onOneNode } from './scene.mjs';
-import { bindingOf, onSecuredNode } from './secured.mjs';
+import { User, bindingOf, onSecuredNode, startSecuredCluster } from './secured.mjs';
 
 const programs = mkdtempSync(join(tmpdir(), 'eventd-programs-'));
 after(() => rmSync(programs, { recursive: true }));
@@ -22,12 +22,16 @@ after(() => rmSync(programs, { recursive: true }));
 // It answers with the request. The query may ask for a status, or for no answer.
 const echo = join(programs, 'echo');
 writeFileSync(echo, `#!${process.execPath}
+let count = 0;
 require('http').createServer(async (request, response) => {
   const { method, url, headers } = request;
   const body = String(await require('stream/consumers').buffer(request));
   const asked = new URL(url, 'http://x').searchParams;
+  count += 1;
   if (asked.has('hang-up')) return response.destroy();
-  const text = JSON.stringify({ method, url, headers, body, sink: process.env.K_SINK });
+  if (asked.has('silence')) return;
+  if (asked.has('bytes')) return response.end('x'.repeat(asked.get('bytes')));
+  const text = JSON.stringify({ method, url, headers, body, count, sink: process.env.K_SINK });
   const reply = { 'ce-specversion': '1.0', 'ce-id': 'r', 'ce-source': '/echo', 'ce-type': 'echo' };
   response.writeHead(Number(asked.get('status') ?? headers['ce-status'] ?? 200), {
     'content-type': 'application/json', 'set-cookie': ['a=1', 'b=2'],
@@ -59,18 +63,18 @@ const post = (url, body, headers) => send(url, {
 
 const services = (scene) => `/apis/serving.knative.dev/v1/namespaces/${scene.namespace}/services`;
 const serviceRef = (name) => ({ apiVersion: 'serving.knative.dev/v1', kind: 'Service', name });
-const template = (env = []) => ({ spec: { containers: [{ command: [echo], env }] } });
+const template = (env = [], more = {}) => ({ spec: { containers: [{ command: [echo], env }], ...more } });
 const isReady = (status, more) => (
   { status: { conditions: (all) => all?.some((x) => x.type === 'Ready' && x.status === status && (more?.(x) ?? true)) } });
 
-async function writeService(scene, name = 'echo') {
+async function writeService(scene, name = 'echo', more = {}) {
   const { apiVersion, kind } = serviceRef(name);
   has(await scene.http('POST', services(scene),
-    { apiVersion, kind, metadata: { name }, spec: { template: template() } }), { status: 201 });
+    { apiVersion, kind, metadata: { name }, spec: { template: template([], more) } }), { status: 201 });
 }
 
-async function startService(scene, name = 'echo') {
-  await writeService(scene, name);
+async function startService(scene, name = 'echo', more = {}) {
+  await writeService(scene, name, more);
   await until(() => scene.get(`${services(scene)}/${name}`), isReady('True'));
 }
 
@@ -135,9 +139,23 @@ open('is behind a correct proxy', async (scene) => {
     has(await visit(scene, `/?status=${status}`), { status, headers: { 'content-length': undefined } });
   for (const status of [302, 404, 503])
     has(await visit(scene, `/?status=${status}`), { status, body: { method: 'GET' } });
-  has(await visit(scene, '/?hang-up'), { status: 502, body: { detail: /the Service \w+\/echo has not answered: ./ } });
   has(await visit(scene, '/', { headers: { connection: 'upgrade', upgrade: 'websocket' } }), { status: 501 });
   has(await visit(scene, '/', { method: 'POST', headers: { 'content-length': 2 << 20 } }), { status: 413 });
+});
+
+open('is never sent a request twice, and its failures have a cause', async (scene) => {
+  await Promise.all([startService(scene), startService(scene, 'slow', { timeoutSeconds: 1 })]);
+  const { count } = (await visit(scene)).body;
+  has(await visit(scene, '/?hang-up', { method: 'POST' }),
+    { status: 502, body: { detail: /the Service \w+\/echo has not answered: ./ } });
+  has(await visit(scene), { body: { count: count + 2 } });
+  has(await visit(scene, '/?bytes=1000000'), { status: 200, body: (x) => x.length === 1e6 });
+  has(await visit(scene, '/?bytes=40000000'), { status: 502, body: { detail: /larger/ } });
+  has(await visit(scene, '/?silence', { headers: { host: hostOf(scene, 'slow') } }), { status: 504 });
+
+  await writeService(scene, 'gone', { containers: [{ command: [join(programs, 'gone')] }] });
+  await until(() => visit(scene, '/', { headers: { host: hostOf(scene, 'gone') } }),
+    { status: 502, body: { detail: /does not run/ } });
 });
 
 open('serves its own pages to a browser, and they cannot use the node', async (scene) => {
@@ -160,6 +178,14 @@ open('posts events to a channel by its K_SINK, in every mode', async (scene) => 
   has(await post(url, events(3, 2)), { status: 202 });
   has(await post(url, {}), { status: 400 });
   await scene.holds('c', ['0', '1', '2', '3', '4'].map((id) => ({ id })));
+});
+
+open('posts to a member of a Group by its K_SINK', async (scene) => {
+  const member = await scene.endpoint('a');
+  const url = await sinkUrlFor(scene, { ref: { apiVersion: 'eventd.dev/v1', kind: 'Group', name: 'g' } });
+  const answer = post(url, event(1));
+  (await member.next({ headers: { 'ce-id': '1' } })).reply(204);
+  has(await answer, { status: (x) => x < 300 });
 });
 
 open('gets the status and the reply of a sink that is a Service', async (scene) => {
@@ -245,6 +271,16 @@ checked('takes events from another namespace only with a role', async (admin) =>
   for (const file of readdirSync(audit))
     assert.ok(!readFileSync(join(audit, file), 'utf8').includes(token));
   assert.ok(!JSON.stringify(await admin.get(sender.pathOf('Pod'))).includes(token));
+});
+
+test('every node of a cluster takes a Service, and requests for it', async (t) => {
+  const { nodes } = await startSecuredCluster(t, ['--program-dir', programs]);
+  const admin = new User(t, nodes[0]);
+  await Promise.all(nodes.map((node, i) => startService(new User(t, node), `s${i}`)));
+  for (const node of nodes)
+    for (const name of ['s0', 's1', 's2'])
+      await until(() => visit(new User(t, node), '/', { method: 'POST', body: 'a', headers: { host: hostOf(admin, name) } }),
+        { status: 200, body: { body: 'a' } });
 });
 
 test('a container reaches its K_SINK, and nothing else on that port',
