@@ -55,17 +55,13 @@ source_order named_order(const resource_kind& kind,
 }
 
 /// @param key of the log that is the sink; empty if the sink is no log
-source_context context_for(const source_order& order,
-                           const std::string& sink_uri, const std::string& key,
+source_context context_for(const std::string& sink_uri, const std::string& key,
                            const source_outlets& node) {
   source_context made{
     {}, sink_uri, node.own_url, node.public_url, node.cluster};
   made.tokens = node.tokens.get();
-  if (key.empty())
-    return made;
-  made.sink_url = node.own_url + '/' + key;
-  if (made.tokens && key.starts_with(order.namespace_name + '/'))
-    made.sink_token = made.tokens->for_sink(key);
+  if (!key.empty())
+    made.sink_url = node.own_url + '/' + key;
   return made;
 }
 
@@ -243,7 +239,7 @@ void source_runner::order(child& x, const resource_kind& kind,
     refuse(sink.reason, sink.message);
   auto log = sink.ok() ? choose_log(x, manifest->sink, sink.uri, made) : "";
   mix(mark, sink.uri + sink.reason + made.engine_log + log);
-  auto context = context_for(made, sink.uri, log, core.wiring.outlets);
+  auto context = context_for(sink.uri, log, core.wiring.outlets);
   context.find = [&](const reference& to) { return look_up(x, to, mark); };
   context.runs_subject = [&](const json::object& binding) {
     auto is_run = runs_subject(binding);

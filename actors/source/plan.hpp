@@ -233,7 +233,6 @@ struct source_context {
   const local_tokens* tokens = nullptr; ///< Null if `own_url` needs no token.
   /// Whether eventd runs a subject of this SinkBinding. May be empty.
   std::function<bool(const json::object& binding)> runs_subject = {};
-  std::string sink_token = {};          ///< For `sink_url`. Never show it.
 };
 
 } // namespace eventd::actors
