@@ -168,10 +168,15 @@ private:
     auto refuse = [](const std::string& why) {
       return failure{ec::invalid_resource, why, "BadVariable"};
     };
+    // Only HOST knows where a program has its files, and replaces these itself.
+    auto known = variables_;
+    for (const auto& name : made_.path_variables)
+      if (!in_.as_image)
+        known.erase(name);
     auto add = [&](const std::vector<std::string>& words, auto& out) {
       for (const auto& word : words)
         if (bytes_ <= words_bytes_max)
-          bytes_ += out.emplace_back(with_variables(word, variables_)).size();
+          bytes_ += out.emplace_back(with_variables(word, known)).size();
     };
     auto& last = in_.as_image ? made_.arguments : made_.command;
     add(x_.command, made_.command);

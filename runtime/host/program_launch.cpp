@@ -35,8 +35,12 @@ result<std::string> find_program(const actors::run_program& x,
 void point_to_private_files(instance& x) {
   for (const auto& name : x.what.path_variables)
     for (auto& variable : x.what.environment)
-      if (variable.starts_with(name + "=/"))
+      if (variable.starts_with(name + "=/")) {
         variable.insert(name.size() + 1, x.directory + manifest_files);
+        for (auto& word : x.what.command)
+          boost::replace_all(word, "$(" + name + ')',
+                             variable.substr(name.size() + 1));
+      }
 }
 
 } // namespace

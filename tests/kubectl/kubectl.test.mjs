@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 
 import { canRunContainers, imagePrefix, makeImage, removeImages } from '../npm/containers.mjs';
-import { freePort, soakOnly, startNode } from '../npm/fixture.mjs';
+import { freePort, launch, soakOnly, startNode } from '../npm/fixture.mjs';
 import {
   here, kubectls, play, read, startAlone, startShell, startThree,
 } from './session.mjs';
@@ -34,6 +34,9 @@ for (const kubectl of kubectls) {
     (t) => runSteps(t, commands[kubectl], kubectl, startThree));
   test(`the ${kubectl} kubectl creates and describes a quota`,
     (t) => runSteps(t, read('quota.txt'), kubectl, startAlone));
+  test(`the ${kubectl} kubectl creates, changes and scales a Deployment`,
+    (t) => runSteps(t, read('deployment.txt'), kubectl,
+      (own) => launch(own, ['--program-dir', '/usr/bin'])));
   // These use few commands, which the first test has shown for both versions.
   const options = kubectl === 'old' ? soakOnly : {};
   test(`the ${kubectl} kubectl applies Knative's manifests`, options,

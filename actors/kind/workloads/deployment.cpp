@@ -172,7 +172,8 @@ std::vector<std::string> warn_of_deployment(const json::object& document) {
   idle_fields idle{document};
   idle.add_all_but("spec", {"replicas", "selector", "template", "strategy",
                             "progressDeadlineSeconds"});
-  if (string_at(document, "spec.strategy.type") != "RollingUpdate")
+  if (auto type = string_at(document, "spec.strategy.type");
+      !type.empty() && type != "RollingUpdate")
     idle.add("spec.strategy.type");
   idle.add_all_but("spec.strategy", {"type"});
   idle.add_pod("spec.template.spec", program_use::server);

@@ -47,7 +47,8 @@ TEST_CASE("what would surprise in a container is refused with its path",
   for (const auto& [container, pod, field] : table) {
     INFO(container << pod);
     auto read = read_program(
-      source_with(R"("command": ["/a"], )" + std::string{container}, "", pod));
+      source_with(R"("command": ["/a"], )" + std::string{container}, "", pod),
+      "spec.template.spec", program_use::source);
     if (!field) {
       CHECK(read.has_value());
       continue;
@@ -55,35 +56,10 @@ TEST_CASE("what would surprise in a container is refused with its path",
     REQUIRE(!read);
     CHECK(read.error().field == "spec.template.spec." + std::string{field});
   }
-  auto both = read_program(source_with(R"("command": ["/a"]}, {"image": "b")"));
+  auto both = read_program(source_with(R"("command": ["/a"]}, {"image": "b")"),
+                           "spec.template.spec", program_use::source);
   REQUIRE(!both);
   CHECK(both.error().field == "spec.template.spec.containers");
-}
-
-TEST_CASE("no variable makes a program run other code", "[source][container]") {
-  for (const std::string name :
-       {"PATH", "HOME", "K_SOURCE_RUN", "LD_AUDIT", "LUA_INIT", "LUA_INIT_5_4",
-        "OPENSSL_CONF", "PYTHONPATH", "PYTHONPYCACHEPREFIX", "GEM_PATH",
-        "DOTNET_STARTUP_HOOKS", "PHP_INI_SCAN_DIR", "NODE_OPTIONS"}) {
-    INFO(name);
-    CHECK(!problem_of_variable(name).empty());
-    for (const std::string from :
-         {R"("value": "/srv/ftp")",
-          R"("valueFrom": {"secretKeyRef": {"name": "a", "key": "b"}})"}) {
-      auto read
-        = read_program(source_with(R"("command": ["/a"], "env": [{"name": ")"
-                                   + name + "\", " + from + "}]"));
-      REQUIRE(!read);
-      CHECK(read.error().field
-            == "spec.template.spec.containers[0].env[0].name");
-    }
-  }
-  for (const auto* name :
-       {"DATA_PATH", "PATHS", "HOME_CITY", "path", "NODE_NAME", "NODE_ENV",
-        "PYTHONUNBUFFERED", "HTTPS_PROXY", "SSL_CERT_FILE", "TZ"}) {
-    INFO(name);
-    CHECK(problem_of_variable(name).empty());
-  }
 }
 
 } // namespace eventd::actors

@@ -66,6 +66,10 @@ TEST_CASE("a SinkBinding says what to set by hand",
     in);
   REQUIRE(!made);
   CHECK(made.error().field == "SubjectHasSink");
+  in.runs_subject = [](const json::object&) { return true; };
+  made = sink_binding_kind.read_source(object_of(sink_binding_kind, good), in);
+  REQUIRE(made);
+  CHECK((*made)->begin({}, 0).empty());
 }
 
 } // namespace eventd::actors

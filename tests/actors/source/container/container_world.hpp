@@ -20,6 +20,7 @@ inline boost::json::object source_with(const std::string& container,
                                        const std::string& spec = "",
                                        const std::string& pod = "") {
   return document(R"({"apiVersion": "sources.knative.dev/v1",
+    "kind": "ContainerSource",
     "metadata": {"namespace": "prod", "name": "clock"},
     "spec": {"template": {"spec": {"containers": [{)"
                   + container + "}]" + pod + "}}" + spec + "}}");
