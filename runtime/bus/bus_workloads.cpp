@@ -28,7 +28,9 @@ task<result<T>> until_taken(bus& on, size_t bytes, int64_t patience_ms,
                             const Attempt& attempt) {
   auto& budget = on.shared().workload_requests;
   bytes = std::max(bytes, limits::workload_request_bytes_min);
-  if (!budget.take(bytes))
+  // Large uploads to a Service that hangs must leave room for small requests.
+  auto quarters = bytes > limits::small_body_bytes_max ? 3U : 4U;
+  if (!budget.take(bytes, budget.bytes_max() / 4 * quarters))
     co_return failure{ec::overloaded,
                       "too many requests wait for Services and sinks"};
   auto end_ms = on.now_ms() + patience_ms;

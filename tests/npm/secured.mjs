@@ -88,6 +88,7 @@ const groupOf = (resource) => [
   [/brokers|triggers/, 'eventing.knative.dev'],
   [/groups|cluster|backups|nodes|filesources/, 'eventd.dev'],
   [/sources/, 'sources.knative.dev'],
+  [/deployments/, 'apps'],
 ].find(([names]) => names.test(resource))?.[1] ?? '';
 
 /** Reads `get,watch channels/events NAME...` or `get /metrics`. A rule stays as it is. */
