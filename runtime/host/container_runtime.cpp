@@ -255,11 +255,12 @@ task<result<void>> container_runtime::create(instance& x,
 task<result<void>> container_runtime::attach(instance& x) {
   if (x.is_ending())
     co_return start_given_up();
-  auto child = child_process::watch(
-    context_.get_executor(),
-    start_tool(program_, runtime_words("start", "--attach", x.name),
-               x.directory),
-    x.changed);
+  auto command = runtime_words("start", "--attach", x.name);
+  if (is_podman_) // Its own warnings would be in the container's log.
+    command.insert(command.begin() + 1, "--log-level=fatal");
+  auto child = child_process::watch(context_.get_executor(),
+                                    start_tool(program_, command, x.directory),
+                                    x.changed);
   if (!child)
     co_return child.error();
   x.child = *child;
