@@ -208,7 +208,7 @@ std::optional<incident> pod_incident(const pod_state& before,
   if (x.reason == "Unschedulable")
     return incident{true, "FailedScheduling", x.message};
   if (x.reason == "Unhealthy" || x.reason == "ProgressDeadlineExceeded")
-    return incident{true, "Unhealthy", x.message};
+    return incident{true, "Unhealthy", "Readiness probe failed" + end};
   return incident{true, "Failed", "Error: " + x.reason + end};
 }
 
