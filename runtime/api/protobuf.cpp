@@ -108,10 +108,6 @@ failure inside(std::string_view name, failure why) {
 result<json::object> read_object(std::string_view bytes, const schema& type,
                                  size_t depth);
 
-bool has_number(const field& x) {
-  return x.number != 0;
-}
-
 /// Kubernetes also sends the fields that are not set, as empty or zero.
 bool is_unset(const json::value& x) {
   return x.is_null() || (x.is_string() && x.get_string().empty())
@@ -196,7 +192,7 @@ result<json::value> read_value(const wire_field& x, const schema& type,
   case value_type::number_or_text:
     return read_number_or_text(x.bytes);
   case value_type::object: {
-    if (!x.bytes.empty() && std::ranges::none_of(type.fields, has_number))
+    if (!x.bytes.empty() && actors::pod_shapes::needs_json(type))
       return failure{ec::unsupported_media};
     auto made = read_object(x.bytes, type, depth + 1);
     if (!made)
@@ -326,6 +322,7 @@ std::vector<field> fields_of(const envelope& x) {
   for (const auto& row : reviews())
     if (row.fields && row.api_version == x.api_version && row.kind == x.kind)
       own = row.fields->fields;
+  auto has_number = [](const field& y) { return y.number != 0; };
   if (std::ranges::none_of(own, has_number))
     return {};
   std::vector<field> made;

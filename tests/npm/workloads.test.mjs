@@ -40,7 +40,6 @@ const apis = {
   SinkBinding: 'sources.knative.dev/v1',
   ContainerSource: 'sources.knative.dev/v1',
 };
-const refTo = (kind, name) => ({ apiVersion: apis[kind], kind, name });
 const pod = (container, more) => (
   { metadata: { labels: { app: 'a' } }, spec: { containers: [{ name: 'main', ...container }], ...more } });
 const deployment = (template, more) => (
@@ -153,7 +152,7 @@ it('a JobSink runs once for each event, and only so many at a time', async (s) =
   for (const x of first) x.exit(0);
   (await runs.next({ id: '2' })).exit(0);
   await until(() => s.pods(), Array(3).fill({ status: { phase: 'Succeeded' } }));
-  await s.logs(new RegExp('event in /.+/etc/jobsink-event\n'));
+  await s.logs(/event in \/.+\/etc\/jobsink-event/);
   await runs.none();
 });
 

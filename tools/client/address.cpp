@@ -60,8 +60,8 @@ result<channel_name> parse_channel(std::string_view text) {
 }
 
 result<std::string> publish_path_of(std::string_view text) {
-  for (std::string_view kind :
-       {"/sequences/", "/parallels/", "/kafkasinks/", "/rabbitmqsinks/"})
+  for (std::string_view kind : {"/sequences/", "/parallels/", "/jobsinks/",
+                                "/kafkasinks/", "/rabbitmqsinks/"})
     if (auto at = text.find(kind); at != text.npos
                                    && is_label(text.substr(0, at))
                                    && is_label(text.substr(at + kind.size())))

@@ -76,7 +76,7 @@ constexpr auto status_fields = std::to_array<field>({
 constexpr schema status{value_type::object, status_fields};
 constexpr auto fields = std::to_array<field>({
   {"spec", &spec, "Which container runs, and how often.", 2},
-  shapes::status(status),
+  shapes::status(status, 3),
 });
 constexpr schema whole{value_type::object, fields};
 

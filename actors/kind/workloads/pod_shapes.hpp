@@ -17,8 +17,7 @@ inline constexpr std::string_view no_effect = "Has no effect.";
 /// A number for which 0 does not mean "not set", not even in protobuf.
 inline constexpr schema count{value_type::integer, {}, nullptr, "int32"};
 
-/// An object with any fields. Unlike `open_object`, it is not silently dropped
-/// from protobuf.
+/// An object with any fields.
 inline constexpr schema open{.type = value_type::object, .is_open = true};
 
 /// Returns a list whose elements patches match by this key.
@@ -207,5 +206,11 @@ inline constexpr auto template_fields = std::to_array<field>({
    true},
 });
 inline constexpr schema pod_template{value_type::object, template_fields};
+
+/// Whether eventd cannot read this part of a pod from protobuf. Dropping it
+/// would change what runs, so such a request is refused.
+constexpr bool needs_json(const schema& x) {
+  return &x == &open || &x == &origin || &x == &group;
+}
 
 } // namespace eventd::actors::pod_shapes

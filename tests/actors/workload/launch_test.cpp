@@ -163,7 +163,8 @@ TEST_CASE("an image gets its port, user and files", "[workload][launch]") {
 TEST_CASE("an instance knows its Pod, and a job its event",
           "[workload][launch]") {
   const std::string container = R"-("command": ["/a", "$(POD)"], "env": [
-    {"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}])-";
+    {"name": "POD", "valueFrom":
+      {"fieldRef": {"fieldPath": "metadata.name"}}}])-";
   auto source = made_from(source_with(container));
   REQUIRE(source);
   CHECK(for_instance(*source, "pod-1", "").command == texts{"/a", "clock"});

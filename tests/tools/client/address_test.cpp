@@ -87,7 +87,7 @@ TEST_CASE("a time in a query is percent-encoded", "[tools][client]") {
 
 TEST_CASE("events can be published to a flow by its name", "[client]") {
   for (std::string name :
-       {"a/b", "a/brokers/b", "a/sequences/b", "a/parallels/b"})
+       {"a/b", "a/brokers/b", "a/sequences/b", "a/parallels/b", "a/jobsinks/b"})
     CHECK(eventd::tools::publish_path_of(name).value() == '/' + name);
   for (const auto* name : {"a/sequences/", "a/sequences/b?c", "a/groups/b"})
     CHECK(eventd::tools::publish_path_of(name).has_error());

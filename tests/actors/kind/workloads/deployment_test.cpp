@@ -28,7 +28,8 @@ TEST_CASE("a Deployment has its replicas, and a selector that finds them",
                          ec::invalid_resource, field);
   auto stored = with("");
   auto changed = with(
-    R"(, "selector": {"matchExpressions": [{"key": "a", "operator": "Exists"}]})");
+    R"(, "selector": {"matchExpressions":
+      [{"key": "a", "operator": "Exists"}]})");
   CHECK(tests::admitted(deployment_kind, changed).has_value());
   tests::check_refused(tests::admitted(deployment_kind, changed, &stored),
                        ec::immutable_field, "spec.selector");
