@@ -3,6 +3,9 @@
 
 #include "runtime/bus/pod_log_reader.hpp"
 
+#include <functional>
+#include <utility>
+
 #include "actors/kind/workloads/pod.hpp"
 #include "actors/protocol/named_fields.hpp"
 #include "runtime/api/request.hpp"
@@ -19,6 +22,19 @@ constexpr uint64_t log_wait_ms = 5'000;
 using log_source_actor
   = caf::typed_actor<caf::replies_to<actors::atom::read, std::string,
                                      std::string>::with<std::string>>;
+
+/// Repeats the question while the workload's shard has no leader.
+task<result<std::string>> ask_for_log(bus& on, const std::string& workload,
+                                      const actors::log_request& what) {
+  auto to = caf::actor_cast<log_source_actor>(on.shared().wiring.groups);
+  // GCC 12 warns if the frame of a coroutine holds a lambda itself.
+  std::function<task<result<std::string>>()> attempt
+    = [&on, to, workload, request = actors::to_fields(what)] {
+        return on.asks().wait_for(limits::ask_timeout_s, to,
+                                  actors::atom::read_v, workload, request);
+      };
+  return find_owner<std::string>(std::move(attempt));
+}
 
 failure invalid_log_option(const std::string& name, const std::string& why) {
   return {ec::invalid_resource, name + ": " + why, name};
@@ -157,13 +173,7 @@ task<result<std::string>> pod_log_reader::next() {
 }
 
 task<result<actors::log_answer>> pod_log_reader::ask() {
-  auto to = caf::actor_cast<log_source_actor>(bus_.shared().wiring.groups);
-  auto request = actors::to_fields(query_.what);
-  auto attempt = [&] {
-    return bus_.asks().wait_for(limits::ask_timeout_s, to, actors::atom::read_v,
-                                workload_, request);
-  };
-  auto text = co_await find_owner<std::string>(attempt);
+  auto text = co_await ask_for_log(bus_, workload_, query_.what);
   if (!text)
     co_return text.error();
   actors::log_answer made;
