@@ -181,6 +181,19 @@ void controller_state::apply(const table_row& before, const stored_object& x) {
     wake(&x);
 }
 
+// -- sources and workloads ----------------------------------------------------
+
+void controller_state::take(const std::string& uid, std::string report) {
+  if (!workloads.take(uid, report))
+    sources.take(uid, std::move(report));
+}
+
+caf::result<bool> controller_state::stop(const std::string& uid) {
+  if (uid.empty())
+    workloads.stop();
+  return sources.stop(uid);
+}
+
 controller_node_actor::behavior_type controller(controller_self self,
                                                 controller_wiring wiring) {
   auto* x = &self->state;
@@ -212,18 +225,13 @@ controller_node_actor::behavior_type controller(controller_self self,
       return x->subscriptions.lookup(name);
     },
     [x](atom::report, const std::string& uid, std::string& report) {
-      if (!x->workloads.take(uid, report))
-        x->sources.take(uid, std::move(report));
+      x->take(uid, std::move(report));
     },
     [x](atom::sources, bool all) { return x->sources.all_reports(all); },
     [x](atom::hook, const std::string& key, const std::string& request) {
       return x->sources.hook(key, request);
     },
-    [x](atom::stop, const std::string& uid) {
-      if (uid.empty())
-        x->workloads.stop();
-      return x->sources.stop(uid);
-    },
+    [x](atom::stop, const std::string& uid) { return x->stop(uid); },
     [x](atom::subs) { return x->subscriptions.reader.answer_all(); },
     [x](atom::chans) { return x->logs.reader.answer_all(); },
     [x](atom::confirm) { return x->confirm(); },

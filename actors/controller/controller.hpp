@@ -70,6 +70,11 @@ public:
                                         const std::string& uid);
   caf::result<raft_index> await_rights(raft_index version);
 
+  // -- for sources and workloads
+  void take(const std::string& uid, std::string report);
+  /// With an empty uid, it stops all of them because the node stops.
+  caf::result<bool> stop(const std::string& uid);
+
   // -- for the whole cluster
   caf::result<raft_index> confirm();
   void tick();

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-/// The requests with which a source asks HOST to run programs.
+/// The requests with which a WORKLOAD asks HOST to run programs and containers.
 namespace eventd::actors {
 
 /// A file that an instance finds when it starts.
@@ -76,8 +76,7 @@ inline constexpr std::string_view mark_variable = "K_SOURCE_RUN";
 
 struct program_news {
   /// What the program has written since the last news. It is UTF-8, and has no
-  /// control characters except tabs and line ends. Long output is cut to its
-  /// last lines.
+  /// control characters except tabs and line ends.
   std::string output;
   /// Set when the program has ended: "exit code 1", "killed by signal 9".
   std::optional<std::string> end;
@@ -86,8 +85,6 @@ struct program_news {
   /// Set once, as soon as it listens on its port: "127.0.0.1:41234".
   std::string address = {};
 };
-
-inline constexpr size_t program_output_bytes_max = 8 * 1024;
 
 /// Cuts off the front of an output that is too long, at the end of a line if
 /// there is one.

@@ -198,7 +198,7 @@ it('a wrong flow is refused with the path of the mistake', async (at, { step }) 
     ['Sequence', { steps: [x, null] }, /spec\.steps\[1\]/],
     ['Sequence', { steps: [x, { uri: '/a' }] }, /spec\.steps\[1\]\.uri/],
     ['Sequence', { steps: [{ ...x, delivery: { retry: -1 } }] }, /steps\[0\]\.delivery\.retry/],
-    ['Sequence', { steps: [x], reply: { ref: { ...reply.ref, namespace: 'a' } } }, /reply\.ref/],
+    ['Sequence', { steps: [x], reply: { ref: { ...reply.ref, namespace: 'A/b' } } }, /reply\.ref/],
     ['Sequence', { steps: [x], reply: { ...x, CACerts: 'a'.repeat(40_000) } }, /32768 bytes/],
     ['Sequence', { steps: [x] }, /metadata\.name.*48/, 'a'.repeat(49)],
     ['Parallel', { branches: [{ filter: x }] }, /spec\.branches\[0\]\.subscriber/],

@@ -54,7 +54,7 @@ struct pod_state {
   /// opened for some seconds, and later ProgressDeadlineExceeded. After a crash
   /// it keeps CrashLoopBackOff until it is ready again.
   std::string reason;
-  std::string message; ///< One sentence. It holds no secret.
+  std::string message; ///< One sentence. It may quote the last output.
   std::optional<pod_exit> last_exit;
 
   friend bool operator==(const pod_state&, const pod_state&) = default;
