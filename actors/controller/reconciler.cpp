@@ -303,13 +303,8 @@ result<void> reconciler::prepare_new(const resource_kind& kind,
 
 /// Refuses or removes the fields that an older member would lose.
 result<void> reconciler::fit_members(json::object& document) const {
-  if (refers_to_other_namespace(document))
-    return core_.wiring.members.all_speak(engines_protocol,
-                                          "references to other namespaces");
-  if (find_path(document, "spec.filter.sourceAndType")
-      || (string_at(document, "kind") == "Trigger"
-          && find_path(document, "spec.subscriber.dnsName")))
-    return core_.wiring.members.all_speak(engines_protocol, "Triggers of 2019");
+  if (auto form = newer_form_in(document); !form.empty())
+    return core_.wiring.members.all_speak(engines_protocol, form);
   if (annotation_of(document, "eventd.dev/start").starts_with("group:")
       || !annotation_of(document, "eventd.dev/partitions").empty())
     return core_.wiring.members.all_speak(engines_protocol, "engines");

@@ -11,11 +11,11 @@
 #include "actors/controller/reconciler.hpp"
 #include "actors/controller/type_discovery.hpp"
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/eventing/eventing.hpp"
 #include "actors/kind/status.hpp"
 #include "actors/protocol/error.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
-#include "actors/kind/eventing/eventing.hpp"
 
 namespace eventd::actors {
 
@@ -296,6 +296,9 @@ reconciler::due_parts(const resource_kind& kind,
     if ((x.kind->read_log != nullptr) != of_logs
         || state_of_part(core_.table, *flow, x).phase != part_phase::due)
       continue;
+    // An older leader would try to remove it, and the flow would not be ready.
+    if (!core_.wiring.members.all_speak(engines_protocol))
+      x.spec.erase("channelTemplate");
     auto what = std::make_shared<step>();
     what->kind = x.kind;
     what->request.is_by_administrator = is_true_at(*flow, by_administrator);

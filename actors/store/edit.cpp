@@ -177,6 +177,16 @@ json::object add_defaults(const resource_kind& kind, wanted_object& wanted,
   return filled;
 }
 
+bool has_empty_dialect(const json::value& filter) {
+  if (const auto* list = filter.if_array())
+    return std::ranges::any_of(*list, has_empty_dialect);
+  return filter.is_object()
+         && std::ranges::any_of(filter.get_object(), [](const auto& x) {
+              return (!x.value().is_null() && says_nothing(x.value()))
+                     || has_empty_dialect(x.value());
+            });
+}
+
 } // namespace
 
 result<object_request> prepare(const resource_kind& kind,
@@ -282,6 +292,23 @@ bool has_finalizers(const json::object& document) {
 uint64_t generation_of(const json::object& document) {
   auto n = number_at(document, "metadata.generation");
   return n > 0 ? n : 1;
+}
+
+std::string_view newer_form_in(const json::object& document) {
+  auto kind = string_at(document, "kind");
+  if (refers_to_other_namespace(document))
+    return "references to other namespaces";
+  if (kind == "Trigger"
+      && (find_path(document, "spec.filter.sourceAndType")
+          || find_path(document, "spec.subscriber.dnsName")))
+    return "Triggers of 2019";
+  if (const auto* x = find_path(document, "spec.filters");
+      x && has_empty_dialect(*x))
+    return "filters with an empty dialect";
+  if (const auto* x = find_path(document, "spec.reply");
+      x && kind == "Subscription" && *x == json::object{})
+    return "an empty spec.reply";
+  return {};
 }
 
 bool is_old_protocol_safe(const json::object& document) {

@@ -82,4 +82,8 @@ uint64_t generation_of(const json::object& document);
 /// so the caller must not write those while the cluster has such a node.
 bool is_old_protocol_safe(const json::object& document);
 
+/// Names what nodes before `engines_protocol` cannot read in the spec of this
+/// object, or returns an empty text.
+std::string_view newer_form_in(const json::object& document);
+
 } // namespace eventd::actors

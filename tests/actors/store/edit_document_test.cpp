@@ -106,6 +106,25 @@ TEST_CASE("a manifest leaves finalizers and owners alone that it does not name",
   CHECK(is_old_protocol_safe(*x.document));
 }
 
+TEST_CASE("what an older node cannot read in a spec has a name", "[edit]") {
+  auto form_in = [](const std::string& kind, const std::string& spec) {
+    return newer_form_in(
+      tests::document(R"({"metadata": {"namespace": "a"}, "kind": ")" + kind
+                      + R"(", "spec": )" + spec + '}'));
+  };
+  for (const auto* spec :
+       {R"({"subscriber": {"ref": {"namespace": "b"}}})",
+        R"({"subscriber": {"dnsName": "b"}})",
+        R"({"filter": {"sourceAndType": {}}})",
+        R"({"filters": [{"not": {"sql": "a", "any": []}}]})"})
+    CHECK_FALSE(form_in("Trigger", spec).empty());
+  for (const auto* spec : {R"({"subscriber": {"ref": {"namespace": "a"}}})",
+                           R"({"filter": {}, "filters": []})",
+                           R"({"filters": [{"not": {"sql": "a"}}]})"})
+    CHECK(form_in("Trigger", spec).empty());
+  CHECK_FALSE(form_in("Subscription", R"({"reply": {}})").empty());
+}
+
 TEST_CASE("a removal can be bound to one object and one version", "[edit]") {
   stored_world x;
   check_done(
