@@ -24,20 +24,27 @@ constexpr auto marks = std::to_array<std::string_view>(
   {"Stored, but has no effect", "Accepted, but has no effect"});
 
 struct idle_key {
-  std::string_view key;
+  std::string_view prefix;
   std::string_view why;
 };
 
 constexpr std::string_view no_injection = "create the Broker yourself";
 constexpr std::string_view no_pods = "eventd needs no pods to deliver events";
+constexpr std::string_view no_ingress
+  = "each Service answers to its host on all of eventd's listeners";
 constexpr auto idle_keys = std::to_array<idle_key>({
   {"eventing.knative.dev/injection", no_injection},
   {"knative-eventing-injection", no_injection},
   {"eventing.knative.dev/scope", no_pods},
-  {"rabbitmq.eventing.knative.dev/cpu-request", no_pods},
-  {"rabbitmq.eventing.knative.dev/cpu-limit", no_pods},
-  {"rabbitmq.eventing.knative.dev/memory-request", no_pods},
-  {"rabbitmq.eventing.knative.dev/memory-limit", no_pods},
+  {"rabbitmq.eventing.knative.dev/cpu-", no_pods},
+  {"rabbitmq.eventing.knative.dev/memory-", no_pods},
+  {"autoscaling.eventing.knative.dev/", no_pods},
+  {"keda.autoscaling.knative.dev/", no_pods},
+  {"queue.sidecar.serving.knative.dev/", "eventd needs no sidecar"},
+  {"networking.knative.dev/", no_ingress},
+  {"serving.knative.dev/visibility", no_ingress},
+  {"serving.knative.dev/rollout", "a new revision gets all requests at once"},
+  {"bindings.knative.dev/exclude", "a SinkBinding binds all its subjects"},
   {"messaging.knative.dev/async-handler",
    "eventd answers a publisher as soon as it has stored the event"},
 });
@@ -78,11 +85,11 @@ struct warning_finder {
   }
 
   void look_at_keys(const json::object& document, const std::string& path) {
-    for (const auto& [key, why] : warning_parts::idle_keys)
-      if (const auto* x = object_at(document, path).if_contains(key);
-          x && *x != "disabled")
-        found.push_back(path + '[' + std::string{key}
-                        + "] has no effect: " + std::string{why});
+    for (const auto& [key, x] : object_at(document, path))
+      for (const auto& [prefix, why] : warning_parts::idle_keys)
+        if (key.starts_with(prefix) && x != "disabled")
+          found.push_back(path + '[' + std::string{key}
+                          + "] has no effect: " + std::string{why});
   }
 
   void look_at_condition(std::string_view text, const std::string& path) {

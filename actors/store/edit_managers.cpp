@@ -129,12 +129,15 @@ void write_last_applied(json::object& made, json::object wanted) {
     return;
   if (auto* own = annotations_in(wanted))
     own->erase(last_applied);
-  // A client-side apply writes the same manifest with empty annotations.
-  auto same = wanted;
-  ensure_object(ensure_object(same["metadata"])["annotations"]);
-  if (auto was = parse_document(annotation_of(made, last_applied));
-      was && *was == same)
-    return;
+  // A client-side apply writes the same manifest with empty annotations, and
+  // with the version that the user has named.
+  if (auto was = parse_document(annotation_of(made, last_applied))) {
+    auto same = wanted;
+    ensure_object(ensure_object(same["metadata"])["annotations"]);
+    same["apiVersion"] = string_at(*was, "apiVersion");
+    if (*was == same)
+      return;
+  }
   auto text = json::serialize(wanted) + '\n';
   if (text.size() < annotations_bytes_max)
     (*annotations)[last_applied] = text;

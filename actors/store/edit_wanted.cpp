@@ -132,6 +132,7 @@ void complete_applied(const resource_kind& kind, json::object& given) {
   if (!kind.complete)
     return;
   json::object defaults;
+  defaults["spec"].emplace_object();
   kind.complete(defaults);
   auto spec_defaults = object_at(defaults, "spec");
   for (const auto& [key, x] : object_at(given, "spec"))

@@ -87,6 +87,20 @@ it('kubectl diff sees no figures', async (s) => {
   assert.deepEqual(dry.body, seen.body);
 });
 
+it('a server-side apply of the last manifest is no difference, and owns no default', async (s) => {
+  const key = 'kubectl.kubernetes.io/last-applied-configuration';
+  const apiVersion = 'eventing.knative.dev/v1beta1';
+  const path = `/apis/${apiVersion}/namespaces/${s.namespace}/triggers`;
+  const body = (annotations) => (
+    { apiVersion, kind: 'Trigger', metadata: { name: 't', namespace: s.namespace, ...annotations && { annotations } }, spec: { subscriber } });
+  const annotations = { [key]: JSON.stringify(body({})) };
+  has(await s.http('POST', path, body(annotations)), { status: 201 });
+  const { metadata, spec } = has(await s.http('PATCH', `${path}/t?fieldManager=kubectl`, body(),
+    { 'content-type': 'application/apply-patch+yaml' }), { status: 200 }).body;
+  has([metadata.annotations, spec.broker], [annotations, 'default']);
+  assert.doesNotMatch(JSON.stringify(metadata.managedFields.find((x) => x.manager === 'kubectl')), /f:broker/);
+});
+
 it('the delivery options of a template are those of the Channel', async (s) => {
   const make = (name, delivery) => s.post('Channel', name,
     { spec: { channelTemplate: template('InMemoryChannel', { delivery }) } });
@@ -113,6 +127,7 @@ it('what is stored without effect gets a warning each time, and their number is 
     ['InMemoryChannel', { metadata: { annotations: { 'eventing.knative.dev/scope': 'namespace' } } }, /scope\] has no effect/],
     ['Trigger', { spec: { subscriber, filter: { attributes: { a: 'b' } }, filters: [{ cesql: 'a' }] } },
       /spec.filter has no effect/],
+    ['Service', { metadata: { labels: { 'networking.knative.dev/visibility': 'cluster-local' } } }, /visibility\] has no effect/],
     ['Sequence', { spec: { steps: [subscriber], channelTemplate: template('NatssChannel') } }, /NatssChannel has no effect/],
   ]) {
     assert.match(warningOf(await s.post(kind, kind.toLowerCase(), fields)), why);

@@ -152,7 +152,8 @@ result<subscription_manifest> read_trigger(const json::object& document) {
 
 std::vector<std::string> warn_of_trigger(const json::object& document) {
   if (array_at(document, "spec.filters").empty()
-      || object_at(document, "spec.filter.attributes").empty())
+      || (object_at(document, "spec.filter.attributes").empty()
+          && object_at(document, "spec.filter.sourceAndType").empty()))
     return {};
   return {"spec.filter has no effect, because spec.filters is set"};
 }

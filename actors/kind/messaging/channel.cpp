@@ -192,6 +192,9 @@ std::vector<std::string> warn_of_backend(const json::object& document) {
     note("the class " + name);
   if (is_own && !object_at(document, "spec.config").empty())
     note("spec.config");
+  if (const auto* key = "kafka.eventing.knative.dev/external.topic";
+      is_own && !annotation_of(document, key).empty())
+    note("the annotation " + std::string{key});
   if (string_at(document, "kind") == "Broker")
     return made;
   if (auto name = string_at(document, "spec.channelTemplate.kind");
