@@ -6,29 +6,19 @@
 
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { request } from 'node:http';
-import { delimiter, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
 
-import { chromium } from 'playwright-core';
-
-import { launch, patienceMs, patientServer, startSink } from './fixture.mjs';
+import { Tab, startBrowser } from './console_tab.mjs';
+import { launch, patientServer, startSink } from './fixture.mjs';
 import { has, pluck, range, until } from './inbox.mjs';
 import { startMock } from './kafka_server.mjs';
+import { programs } from './pod_programs.mjs';
 import { Scene, channelRef, event } from './scene.mjs';
 import { bindingOf, startSecured } from './secured.mjs';
 
 const markup = '<img src=x onerror=alert(1)><script>alert(2)</script>"\'&amp;';
-/** Where it is about noon, and not UTC. So no test runs across midnight. */
-const timezoneId = `Etc/GMT${new Intl.NumberFormat('en', { signDisplay: 'always' }).format(new Date().getUTCHours() - 12 || 1)}`;
-
-const startBrowser = () => chromium.launch({
-  executablePath: process.env.CHROMIUM
-    ?? process.env.PATH.split(delimiter).map((x) => join(x, 'chromium')).find(existsSync),
-  args: ['--disable-gpu', '--disable-quic'],
-});
 
 async function listen(t, handler) {
   const server = patientServer(handler).listen(0, '127.0.0.1');
@@ -36,72 +26,6 @@ async function listen(t, handler) {
   t.after(() => server.close());
   t.after(() => server.closeAllConnections());
   return `http://127.0.0.1:${server.address().port}`;
-}
-
-/** One tab. It notes all that must never happen, and `close` checks that. */
-class Tab {
-  wrongs = [];
-  /** Answers that the console has to provoke to learn something. */
-  refusals = [/^401 .*\/selfsubjectreviews$/, /^404 .*\/v1\/cluster$/];
-
-  static async open(browser, root, path = 'console') {
-    const page = await browser.newPage({ ignoreHTTPSErrors: true, viewport: { width: 1400, height: 900 }, timezoneId });
-    const tab = Object.assign(new Tab(), { page, root });
-    const note = (x) => tab.wrongs.push(x);
-    page.setDefaultTimeout(patienceMs);
-    page.on('pageerror', note).on('dialog', (x) => note(x.message()));
-    // Violations of the policy arrive here, too.
-    page.on('console', (x) => x.text().startsWith('Failed to load resource') || note(x.text()));
-    page.on('request', (x) => x.url().startsWith(`${root}/`) && !/token|eyJ/.test(x.url()) || note(x.url()));
-    page.on('response', (x) => {
-      const line = `${x.status()} ${x.url()}`;
-      if (x.status() >= 400 && !tab.refusals.some((y) => y.test(line)))
-        note(line);
-    });
-    await page.goto(`${root}/${path}`);
-    return tab;
-  }
-
-  async signIn(token) {
-    await this.fill('Token', token);
-    await this.page.keyboard.press('Enter');
-  }
-
-  go(view) {
-    return this.page.goto(`${this.root}/console#/${view}`);
-  }
-
-  control(name) {
-    const scope = this.page.locator('dialog, main:not(:has(dialog))');
-    const options = { name, exact: true };
-    return scope.getByRole('button', options).or(scope.getByRole('link', options)).first();
-  }
-
-  async click(...names) {
-    for (const name of names)
-      await this.control(name).click();
-  }
-
-  fill(label, value) {
-    return this.page.getByLabel(new RegExp(`^${label}`)).fill(value);
-  }
-
-  /** Waits until the page has each text, and checks that none of it became an element. */
-  async shows(...texts) {
-    for (const hasText of texts)
-      await this.page.locator('main', { hasText }).waitFor();
-    has(await this.page.locator('body script, img[src=x]').count(), 0);
-  }
-
-  /** Waits until a column of the table has these texts. */
-  column(n, pattern) {
-    return until(() => this.page.locator(`tbody td:nth-child(${n})`).allTextContents(), pattern);
-  }
-
-  async close() {
-    await this.page.close();
-    assert.deepEqual(this.wrongs, []);
-  }
 }
 
 /** `billing` refuses all three events, `audit` takes them, and one member is in `g`. */
@@ -367,6 +291,24 @@ async function partitions(t, browser) {
   await tab.close();
 }
 
+async function workloads(t, browser) {
+  const scene = new Scene(t, await launch(t, ['--program-dir', programs]));
+  for (const [name, command] of [['good', [`${programs}/say`, markup]], ['bad', ['/not/allowed']]]) {
+    const labels = { name };
+    has(await scene.http('POST', '/apis/apps/v1/namespaces/npm/deployments', { metadata: { name }, spec: {
+      selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers: [{ name, command }] } } } }), { status: 201 });
+  }
+  const tab = await Tab.open(browser, scene.node.url, 'console#/npm/deployments/bad');
+  await tab.shows(/Not ready:.*not\/allowed/);
+  await tab.go('npm/objects/pods');
+  await tab.page.locator('.badge.ok', { hasText: '1/1' }).waitFor();
+  has(await tab.page.getByText('Create Pod').count(), 0);
+  await tab.page.locator('a.name').click();
+  await tab.click('Log');
+  await tab.shows(markup);
+  await tab.close();
+}
+
 test('the files need no token, are small, and come with a strict policy', async (t) => {
   const anybody = (await startSecured(t)).as();
   const files = await Promise.all(['', '/app.js', '/app.css', '/icon.svg', '/licences.txt']
@@ -396,5 +338,6 @@ test('in Chromium', async (t) => {
   await t.test('a channel is followed, paged and filtered', (own) => browsing(browser, new Scene(own, node)));
   await t.test('a full quota, missing channels and a lost node show', (own) => troubles(browser, new Scene(own, node, 'troubled')));
   await t.test('a list of 10 000 objects is sorted, paged and searched', (own) => longList(browser, new Scene(own, node)));
+  await t.test('a Deployment shows its trouble, and a Pod its log', (own) => workloads(own, browser));
   await t.test('partitions are shown together, or one by one', (own) => partitions(own, browser));
 });

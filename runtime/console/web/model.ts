@@ -15,11 +15,12 @@ export interface Kind {
   group: string;
   apiVersion: string;
   isNamespaced: boolean;
+  verbs: string[];
   role?: 'log' | 'subscription' | 'source' | 'group';
 }
 
 export interface Reference { apiVersion?: string; kind: string; name: string; namespace?: string }
-export interface Destination extends Partial<Reference> { ref?: Reference; uri?: string }
+export interface Destination extends Partial<Reference> { ref?: Reference; uri?: string; dnsName?: string }
 export interface Condition {
   type: string; status: string; reason?: string; message?: string; lastTransitionTime?: string;
 }
@@ -45,7 +46,7 @@ export interface Metadata {
 export interface Manifest {
   metadata: Metadata;
   spec?: {
-    channel?: Reference; broker?: string; brokerRef?: Reference; filter?: { attributes?: object }; filters?: object[];
+    channel?: Reference; broker?: string; brokerRef?: Reference; filter?: object; filters?: object[];
     subscriber?: Destination; sink?: Destination; reply?: Destination & { channel?: Reference };
     delivery?: { deadLetterSink?: Destination; retry?: number };
   };
@@ -98,8 +99,12 @@ function healthOfQuota({ hard = {}, used = {} }: Manifest['status'] = {}): Healt
 }
 
 function healthOf({ status }: Manifest): Health {
-  const ready = status?.conditions?.find((x) => x.type === 'Ready');
+  const condition = (type: string) => status?.conditions?.find((x) => x.type === type);
+  // A Deployment has no condition Ready.
+  const ready = condition('Ready') ?? condition(condition('Progressing')?.status === 'False' ? 'Progressing' : 'Available');
   const figures = status?.eventd ?? {};
+  if (ready?.reason === 'PodCompleted')
+    return { tone: 'ok', label: 'Completed' };
   if (ready && ready.status !== 'True') {
     const tone = ready.status === 'False' ? 'bad' : 'warn';
     return { tone, label: 'Not ready', detail: ready.message || ready.reason, tab: 'status' };
@@ -132,7 +137,7 @@ export const linkTo = ({ kind, ns, name }: Item, query?: Query) => link([ns, kin
 
 /** Names an object as references do. All kinds of channel share their names. */
 export function keyOf(ns: string, kind: string, name: string) {
-  const first = { Sequence: '-kn-sequence-0', Parallel: '-kn-parallel' }[kind];
+  const first = { Sequence: '-kn-sequence-0', Parallel: '-kn-parallel', JobSink: '-kn-jobsink' }[kind];
   return first || kind.endsWith('Channel') ? `${ns}/Channel/${name}${first ?? ''}` : `${ns}/${kind}/${name}`;
 }
 

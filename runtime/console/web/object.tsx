@@ -12,7 +12,7 @@ import { count, moment } from './format';
 import { groupView } from './group';
 import { record } from './live';
 import { type Condition, type Item, type Kind, type Manifest, itemOf, linkTo, pathOf, urgency } from './model';
-import { canOnKind, kindById } from './session';
+import { canCall, canOnKind, kindById } from './session';
 import { type Action, everywhere, go, link, route, useAction, usePoll } from './state';
 import { subscriptionView } from './subscription';
 import { Table } from './table';
@@ -58,6 +58,18 @@ function Status({ item }: { item: Item }) {
   </>;
 }
 
+const logLinesMax = 500;
+
+function Log({ item }: { item: Item }) {
+  const log = usePoll('', async () => ({
+    text: await (await request(`${pathOf(item.kind, item.ns, item.name)}/log`, { query: { tailLines: logLinesMax } })).text(),
+  }), 3000);
+  return <Await of={log}>{({ text }) => (
+    <Card title={`The last ${logLinesMax} lines`}>
+      {text ? <div class="padded"><pre class="code" tabIndex={0}>{text}</pre></div> : <p class="padded muted">It has written nothing yet.</p>}
+    </Card>)}</Await>;
+}
+
 const status = { id: 'status', label: 'Status', Body: Status };
 const manifest = { id: 'yaml', label: 'YAML', Body: Edit };
 
@@ -87,6 +99,8 @@ function Loaded({ item, above, error }: { item: Item; above: preact.ComponentChi
   const views: Record<string, View | undefined> = { log: channelView, subscription: subscriptionView, group: groupView };
   const { Actions, Summary, tabs: own = [] } = views[item.kind.role ?? ''] ?? {};
   const tabs: View['tabs'] = [...own, ...item.object.status ? [status, manifest] : [manifest, status]];
+  if (item.kind.id === 'pods' && canCall(item, 'get', 'log'))
+    tabs.push({ id: 'log', label: 'Log', Body: Log });
   const open = tabs.find((x) => x.id === route().query.tab) ?? tabs[0];
   const { health } = item;
   return (

@@ -22,7 +22,7 @@ interface Listing {
 }
 
 function Cell({ title, text }: { title: string; text: string }) {
-  const isGood = text === 'True' || text === 'OK';
+  const isGood = /^(True|OK|(\d+)\/\2)$/.test(text);
   return /^(Ready|Delivery)$/i.test(title) && text
     ? <Badge tone={isGood ? 'ok' : /^(False|Failing)/.test(text) ? 'bad' : 'warn'} label={text} />
     : <span class="cell" title={text}>{text}</span>;

@@ -55,7 +55,7 @@ export const can = (ns: string, verb: string, group: string, resource: string, n
   && (!x.resourceNames?.length || x.resourceNames.includes(name))));
 
 export const canOnKind = (ns: string, verb: string, kind: Kind, name?: string) => (
-  can(kind.isNamespaced ? ns : everywhere, verb, kind.group, kind.plural, name));
+  kind.verbs.includes(verb) && can(kind.isNamespaced ? ns : everywhere, verb, kind.group, kind.plural, name));
 
 /** Whether the caller may use a subresource, such as `events` or `seek`. */
 export function canCall({ kind, ns, name }: Item, verb: string, call: string) {
@@ -93,7 +93,7 @@ async function discover() {
           id: namesakes.length ? `${plural}.${group || 'core'}` : plural,
           name: responseKind.kind, plural, group,
           apiVersion: group ? `${group}/${version}` : version,
-          isNamespaced: scope === 'Namespaced', role: roleOf(plural, categories),
+          isNamespaced: scope === 'Namespaced', verbs, role: roleOf(plural, categories),
         });
       }
     }

@@ -62,7 +62,7 @@ const Summary = ({ item, item: { figures: x } }: { item: Item }) => (
 function Delivery({ item }: { item: Item }) {
   const { ns, figures: x, object: { spec, metadata } } = item;
   const filters = [metadata.annotations?.['eventd.dev/filter'],
-    ...spec?.filters?.length ? spec.filters : [spec?.filter?.attributes && spec.filter]]
+    ...spec?.filters?.length ? spec.filters : [Object.keys(spec?.filter ?? {}).length > 0 && spec!.filter]]
     .flatMap((y) => y ? <code class="block">{typeof y === 'string' ? y : (y as { cesql?: string }).cesql ?? JSON.stringify(y)}</code> : []);
   return <>
     <div class="grid">

@@ -197,14 +197,14 @@ export function Ask({ label, title, verb, may, look, isSmall, action, work, chil
 
 export function ObjectLink({ ns, to }: { ns: string; to: Reference }) {
   const kind = kindByName(to.kind, to.apiVersion);
-  const text = <><span class="muted">{to.kind}</span> {to.name}</>;
+  const text = <><span class="muted">{to.kind}</span> {to.namespace && to.namespace !== ns && `${to.namespace}/`}{to.name}</>;
   return kind ? <a href={link([to.namespace || ns, kind.id, to.name])}>{text}</a> : text;
 }
 
 /** A URL is never a link, because anybody who may write objects has chosen it. */
 export function Target({ ns, to }: { ns: string; to?: Destination }) {
   const reference = referenceOf(to);
-  return reference ? <ObjectLink ns={ns} to={reference} /> : <code>{to?.uri ?? '–'}</code>;
+  return reference ? <ObjectLink ns={ns} to={reference} /> : <code>{to?.uri ?? to?.dnsName ?? '–'}</code>;
 }
 
 /** Longer text gets no colours. Their cost grows with the square of a line's length. */
