@@ -3,6 +3,7 @@
 
 #include "actors/runner/core.hpp"
 
+#include "actors/kind/service_address.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/runner/runner.hpp"
@@ -10,10 +11,41 @@
 
 namespace eventd::actors {
 
-target_finder controller_core::finder() const {
-  return [this](const reference& to) {
+namespace {
+
+/// Returns what a user of another namespace may learn about an object: no name
+/// of a Secret, no condition, and no URL that may itself be a secret.
+resolution told_to_stranger(const reference& to, resolution found) {
+  const auto* kind = kind_of_manifest(to.api_version, to.kind);
+  auto name = to.kind + ' ' + to.namespace_name + '/' + to.name;
+  if (!kind)
+    return found;
+  if (!found.ok())
+    return {{},
+            "AddressUnknown",
+            name + " does not exist, or has no address; look at its status"};
+  auto end_of_host = found.uri.find_first_of("/?", found.uri.find("//") + 2);
+  if (kind->address == service_address && end_of_host != found.uri.npos
+      && found.uri.substr(end_of_host) != "/")
+    return {{},
+            "RefNotSupported",
+            "the URL of " + name
+              + " has a path or query, which other namespaces may not learn; "
+                "use a uri"};
+  return found;
+}
+
+} // namespace
+
+target_finder controller_core::finder(const json::object& referrer) const {
+  std::string own{string_at(referrer, "metadata.namespace")};
+  return [this, own](const reference& to) {
     auto document = document_in(table.find_live(to));
-    return address_of(to, document ? &*document : nullptr, wiring.services);
+    auto found
+      = address_of(to, document ? &*document : nullptr, wiring.services);
+    if (wiring.checks_callers && to.namespace_name != own)
+      return told_to_stranger(to, std::move(found));
+    return found;
   };
 }
 

@@ -224,7 +224,7 @@ std::optional<json::object> log_runner::status(const status_frame& in,
         facts.warnings.emplace_back("eventd's own log has no partitions");
     }
     if (const auto& sink = manifest->delivery.dead_letter)
-      facts.dead_letter = resolve(*sink, core.finder());
+      facts.dead_letter = resolve(*sink, core.finder(document));
   } else if (problem.empty()) {
     // The object was valid by the rules of the time when it was stored.
     facts.problem = manifest.error().detail;

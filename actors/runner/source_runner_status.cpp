@@ -121,7 +121,7 @@ std::optional<json::object> source_runner::status(const status_frame& in,
     facts.sink = {{}, "BadSink", manifest.error().detail};
     return status_of(in, standing_of(facts), {});
   }
-  facts.sink = resolve(manifest->sink, core.finder());
+  facts.sink = resolve(manifest->sink, core.finder(document));
   facts.node = manifest->node;
   if (auto found = heard_.find(string_at(document, "metadata.uid"));
       found != heard_.end() && may_run_on(document, found->second.node))

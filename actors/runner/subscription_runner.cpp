@@ -71,7 +71,8 @@ result<resolved_subscription> resolve(const controller_core& core,
       ec::invalid_resource,
       "eventd.dev/start names a consumer group, but the events of '" + to.name
         + "' are not in Kafka or NATS"};
-  auto made = resolve(*manifest, log ? &log->delivery : nullptr, core.finder());
+  auto made
+    = resolve(*manifest, log ? &log->delivery : nullptr, core.finder(document));
   made.channel_known = known;
   made.channel_exists = log != nullptr;
   return made;

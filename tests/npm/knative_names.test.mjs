@@ -101,6 +101,21 @@ it('a program needs the right too, and its K_SINK gives no other', async (at) =>
   await far.holds('c', withIds(1));
 });
 
+it('a reference tells nothing private about another namespace', async (at) => {
+  const far = await farFrom(at);
+  const service = (name, url) => far.create('Service', name, { metadata: { annotations: { 'eventd.dev/url': url } } });
+  const host = `https://c-kn-channel.${far.namespace}.svc.cluster.local`;
+  await Promise.all([far.create('Secret', 'here'), service('plain', `${host}/`), service('hook', `${host}/hidden`)]);
+  async function status(kind, name) {
+    const ref = { apiVersion: 'v1', kind, name, namespace: far.namespace };
+    const made = await at.create('Subscription', name, { spec: { channel: channelRef('c'), subscriber: { ref } } });
+    return JSON.stringify(made.status).replace(/"[\d-]+T[^"]+"/g, '').replaceAll(name, '');
+  }
+  has(await status('Secret', 'here'), await status('Secret', 'gone'));
+  has(await status('Service', 'plain'), (x) => x.includes(host));
+  has(await status('Service', 'hook'), (x) => /use a uri/.test(x) && !/hidden/.test(x));
+});
+
 it('what is read stays in its namespace', async (at) => {
   const ref = { ...channelRef('c'), namespace: 'other' };
   const subscriber = { ref };
