@@ -49,7 +49,7 @@ result<void> add_container_variables(container_command& made,
       return unfit_for_container("the variable", name, why);
     };
     // Without a value, the runtime would pass on its own variable.
-    if (name == line || !is_option_safe(name, ".-"))
+    if (name == line || name.empty() || !is_option_safe('_' + name, ".-"))
       return bad("has no valid name");
     if (value.find('\0') != value.npos || !is_utf8(value))
       return bad("is not text: mount it as a file");

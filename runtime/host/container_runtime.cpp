@@ -12,6 +12,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/kind/workloads/workload_spec.hpp"
 #include "actors/text/parsing.hpp"
 #include "runtime/host/container_process.hpp"
 #include "runtime/host/instance_files.hpp"
@@ -58,6 +59,20 @@ std::string ulimit_option(const std::string& name, decltype(RLIMIT_NPROC) what,
   ::getrlimit(what, &own);
   auto n = std::to_string(std::min(own.rlim_max, wanted));
   return "--ulimit=" + name + '=' + n + ':' + n;
+}
+
+/// podman 4 finds an image by its digest alone, whatever name comes before it.
+/// So an allowed name could run any image of the machine.
+/// @param known the `RepoDigests` of the image that the runtime has found
+bool is_image_named(const std::string& image, std::string_view known) {
+  auto at = image.find('@');
+  if (at == image.npos)
+    return true;
+  auto end = std::min(at, image.find(':', image.find('/')));
+  auto wanted = image.substr(0, end) + image.substr(at);
+  return std::ranges::any_of(actors::split_at(known, "[] \n"), [&](auto x) {
+    return actors::full_image_name(x) == wanted;
+  });
 }
 
 bool is_on_disk(const std::string& path) {
@@ -217,8 +232,10 @@ task<result<void>> container_runtime::provide_image(instance& x,
   auto is_local = image.starts_with("localhost/");
   auto may_pull = !is_local && x.what.pull_policy != "Never";
   if (!may_pull || x.what.pull_policy != "Always") {
-    auto found = co_await call(
-      runtime_words("image", "inspect", "--format={{.Id}}", "--", image));
+    auto found = co_await call(runtime_words(
+      "image", "inspect", "--format={{.RepoDigests}}", "--", image));
+    if (found && !is_image_named(image, *found))
+      found = failure{ec::not_found, "its digest is that of another image"};
     if (found)
       co_return result<void>{};
     if (!may_pull)

@@ -86,7 +86,8 @@ program_runs::~program_runs() {
   auto has_containers = false;
   for (const auto& x : alive_) {
     has_containers = has_containers || x->is_container();
-    if (x->child)
+    // The runtime's command may still be starting its container.
+    if (x->child && !x->is_container())
       x->child->kill_now();
   }
   kill_marked(run_, mark_end_);

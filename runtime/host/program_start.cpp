@@ -92,7 +92,10 @@ int become_program(void* argument) {
   // This comes first, because gaining privileges would clear PR_SET_PDEATHSIG.
   if (!x.is_tool && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
     return x.fail("give up new privileges");
-  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  // If podman dies in the middle of a start, it leaves processes that it cannot
+  // find again.
+  if (!x.is_tool)
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != x.parent) // eventd died before we asked for the signal.
     return 127;
   constexpr rlimit none{0, 0};
@@ -310,10 +313,12 @@ result<started_program> start_tool(const std::string& program,
   actors::run_program what;
   what.command = arguments;
   what.command.insert(what.command.begin(), program);
-  // podman would hand systemd's sockets on to its containers.
+  // podman would hand systemd's sockets on to its containers, and eventd's own
+  // settings may hold passwords.
   for (auto each = environ; each != nullptr && *each != nullptr; ++each)
-    if (std::string_view x{*each};
-        !x.starts_with("NOTIFY_SOCKET=") && !x.starts_with("LISTEN_"))
+    if (std::string_view x{*each}; !x.starts_with("NOTIFY_SOCKET=")
+                                   && !x.starts_with("LISTEN_")
+                                   && !x.starts_with("EVENTD_"))
       what.environment.emplace_back(x);
   return start_child(program, folder, what, 0, true);
 }

@@ -47,7 +47,8 @@ result<started_program> start_program(const std::string& program,
                                       uint64_t memory_bytes_max);
 
 /// Starts a program of the operator, such as podman, in the same way. It gets
-/// eventd's variables and no limit of memory, and may use setuid programs.
+/// eventd's variables except its settings, has no limit of memory, and may use
+/// setuid programs. It does not die with the thread.
 result<started_program> start_tool(const std::string& program,
                                    const std::vector<std::string>& arguments,
                                    const std::string& folder);
