@@ -121,6 +121,8 @@ void gateway::stop_listening() {
 
 gateway::~gateway() {
   stop();
+  std::lock_guard guard{lifetime_->mutex};
+  lifetime_->has_ended = true;
 }
 
 void gateway::hold(const std::string& why) {
@@ -179,21 +181,30 @@ result<void> gateway::check_delivery(std::string_view namespace_name,
   return allowed;
 }
 
-actors::channel_sender_wiring
-gateway::sender_wiring(actors::directory_actor directory) {
-  auto check = [this](std::string_view namespace_name,
-                      std::string_view key) -> result<void> {
-    auto allowed = check_delivery<std::string>(namespace_name, key);
+template <class Copy, class Target>
+std::function<result<void>(std::string_view, const Target&)>
+gateway::delivery_check() {
+  return [this, life = lifetime_](std::string_view namespace_name,
+                                  const Target& to) -> result<void> {
+    std::shared_lock guard{life->mutex};
+    if (life->has_ended)
+      return node_stops();
+    auto allowed = check_delivery<Copy>(namespace_name, to);
     if (allowed && !shared_.serving)
       return failure{ec::overloaded, "the node does not know its channels yet"};
     return allowed;
   };
-  return {std::move(directory), dispatcher(), shared_.own_urls, check};
 }
 
-result<void> gateway::check_service(std::string_view namespace_name,
-                                    const actors::served_host& to) {
-  return check_delivery<actors::served_host>(namespace_name, to);
+actors::channel_sender_wiring
+gateway::sender_wiring(actors::directory_actor directory) {
+  return {std::move(directory), dispatcher(), shared_.own_urls,
+          delivery_check<std::string, std::string_view>()};
+}
+
+std::function<result<void>(std::string_view, const actors::served_host&)>
+gateway::service_check() {
+  return delivery_check<actors::served_host, actors::served_host>();
 }
 
 std::function<std::string(const std::string&, const std::string&, bool)>

@@ -6,7 +6,9 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <shared_mutex>
 #include <string>
 #include <thread>
 #include <vector>
@@ -56,11 +58,11 @@ public:
   actors::channel_sender_wiring
   sender_wiring(actors::directory_actor directory);
 
-  /// Checks that a namespace may deliver to a Service that eventd runs.
-  /// Threads: any. Blocking: never.
-  /// @errors `ec::forbidden`, `ec::overloaded`
-  result<void> check_service(std::string_view namespace_name,
-                             const actors::served_host& to);
+  /// Returns a function that checks that a namespace may deliver to a Service
+  /// that eventd runs. Any thread may call it, even after the gateway has
+  /// ended.
+  std::function<result<void>(std::string_view, const actors::served_host&)>
+  service_check();
 
   /// Returns `source_outlets::sink_url`, which may outlive the gateway.
   /// @param own_url at which programs on this machine reach the node
@@ -102,10 +104,19 @@ private:
   template <class Copy, class Target>
   result<void> check_delivery(std::string_view namespace_name,
                               const Target& to);
+  template <class Copy, class Target>
+  std::function<result<void>(std::string_view, const Target&)> delivery_check();
   void listen();
   void stop_listening();
   bool wait_until_quiet(std::chrono::milliseconds patience);
 
+  /// Actors end some time after they were told to, and may check until then.
+  struct lifetime {
+    std::shared_mutex mutex;
+    bool has_ended = false;
+  };
+
+  const std::shared_ptr<lifetime> lifetime_ = std::make_shared<lifetime>();
   gateway_shared shared_;
   std::vector<std::unique_ptr<io_worker>> workers_;
   // On the first worker's context:

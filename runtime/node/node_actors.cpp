@@ -157,12 +157,9 @@ void node::spawn_services() {
   directory_ = system_->spawn(actors::directory, directory);
   auto sending = gateway_->sender_wiring(directory_);
   channel_sender_ = actors::spawn_channel_sender(*system_, sending);
-  group_proxy_ = actors::make_group_proxy(
-    *system_, directory.forwarding, channel_sender_, sending.check,
-    {hosts_, [x = gateway_.get()](std::string_view from,
-                                  const actors::served_host& to) {
-       return x->check_service(from, to);
-     }});
+  group_proxy_ = actors::make_group_proxy(*system_, directory.forwarding,
+                                          channel_sender_, sending.check,
+                                          {hosts_, gateway_->service_check()});
   make_engines();
   actors::supervisor_wiring wiring;
   wiring.engines = engines_;
