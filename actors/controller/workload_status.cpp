@@ -3,6 +3,7 @@
 
 #include "actors/controller/workload_status.hpp"
 
+#include "actors/delivery/channel_target.hpp"
 #include "actors/kind/service_address.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 
@@ -94,9 +95,11 @@ condition progressing(const result<workload_spec>& spec,
 } // namespace
 
 std::string cluster_host_of(const json::object& service) {
-  return std::string{string_at(service, "metadata.name")} + '.'
-         + std::string{string_at(service, "metadata.namespace")}
-         + ".svc.cluster.local";
+  auto host = std::string{string_at(service, "metadata.name")} + '.'
+              + std::string{string_at(service, "metadata.namespace")} + ".svc";
+  // The whole host of a Service named "a-channel" is that of the channel "a".
+  auto whole = host + ".cluster.local";
+  return channel_of_host(whole) ? host : whole;
 }
 
 result<workload_spec> running_spec(const resource_kind& kind,
@@ -136,8 +139,8 @@ json::object knative_service_status(const status_frame& in,
   }
   auto host = cluster_host_of(document);
   own["host"] = host;
-  made.status["url"] = "http://" + host.substr(0, host.rfind("svc.cluster"))
-                       + facts.allowed.domain;
+  made.status["url"]
+    = "http://" + host.substr(0, host.rfind("svc")) + facts.allowed.domain;
   made.status["latestCreatedRevisionName"] = revision_name_of(document);
   if (ready == 0) {
     routes = {routes.type, condition_status::unknown, "RevisionMissing",

@@ -62,8 +62,7 @@ service_hosts::find(std::string_view host) const {
   auto labels = name_in(host);
   if (labels.empty() || !running)
     return std::nullopt;
-  auto found
-    = running->find(std::string{labels}.append(".").append(cluster_domain));
+  auto found = running->find(std::string{labels}.append(".svc"));
   if (found && found->is_job)
     return std::nullopt;
   return found;
