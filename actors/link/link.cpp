@@ -292,7 +292,12 @@ result<void> link_actor::serve(uint64_t node, std::string_view bytes) {
   }
   auto whom = wiring_.locals->find(to);
   if (!whom) {
-    refuse(node, call, {ec::not_leader, "its actor does not run on this node"});
+    refuse(
+      node, call,
+      {ec::not_leader, to.kind == call_target::workload
+                         ? to.name.substr(to.name.find('/') + 1)
+                             + " does not run, or is moving to another node"
+                         : "its actor does not run on this node"});
     return {};
   }
   uint64_t id = 0;
@@ -346,8 +351,12 @@ void link_actor::send_answer(caf::mailbox_element& what) {
   if (!is_handle && !put_message(home_system(), out, content))
     return refuse(from.node, from.call,
                   {ec::internal, "an answer cannot be sent to another node"});
-  wiring_.outlet->send(from.node,
-                       std::make_shared<const std::string>(std::move(out)));
+  // The request has been carried out, so the error must leave that open.
+  if (!wiring_.outlet->send(
+        from.node, std::make_shared<const std::string>(std::move(out))))
+    refuse(
+      from.node, from.call,
+      {ec::timeout, "the link between the nodes has no room for the answer"});
 }
 
 void link_actor::refuse(uint64_t node, uint64_t call, const failure& why) {

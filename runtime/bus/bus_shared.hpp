@@ -15,16 +15,20 @@
 #include "actors/protocol/interfaces.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
 #include "runtime/net/byte_budget.hpp"
+#include "runtime/net/fair_budget.hpp"
 #include "runtime/observe/metrics.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::limits {
 
-/// What the open requests to Services and sinks may hold on one node. Past it,
-/// they fail with `ec::overloaded`, so that publishes still find room.
+/// What the open requests to Services and sinks may hold on one node; half
+/// of it for one target. Past it, they fail with `ec::overloaded`, so that
+/// publishes and other targets still find room.
 inline constexpr size_t workload_requests_bytes_max = size_t{32} << 20;
 /// A smaller request counts as so much, which allows 4 096 of them.
 inline constexpr size_t workload_request_bytes_min = size_t{8} << 10;
+/// The same for the large answers of Services, while clients read them.
+inline constexpr size_t service_answers_bytes_max = size_t{128} << 20;
 
 } // namespace eventd::limits
 
@@ -67,7 +71,8 @@ struct bus_shared {
   publish_stats publishes;
   /// The bodies of all requests that the node is working on.
   byte_budget bodies{limits::node_inflight_bytes_max};
-  byte_budget workload_requests{limits::workload_requests_bytes_max};
+  fair_budget workload_requests{limits::workload_requests_bytes_max};
+  fair_budget service_answers{limits::service_answers_bytes_max};
   std::atomic<size_t> group_asks{0}; ///< Requests that wait at groups.
   std::atomic<size_t> open_calls{0}; ///< Calls that began on this node.
   /// Until when members on this node may work on the jobs that they have.

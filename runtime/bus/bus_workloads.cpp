@@ -23,16 +23,13 @@ constexpr uint64_t service_answer_timeout_s
 /// Repeats `attempt` while nobody is there to take the request.
 /// @param bytes what the request holds meanwhile
 template <class T, class Attempt>
-task<result<T>> until_taken(bus& on, size_t bytes, int64_t patience_ms,
-                            const std::function<bool()>& has_left,
-                            const Attempt& attempt) {
-  auto& budget = on.shared().workload_requests;
-  bytes = std::max(bytes, limits::workload_request_bytes_min);
-  // Large uploads to a Service that hangs must leave room for small requests.
-  auto quarters = bytes > limits::small_body_bytes_max ? 3U : 4U;
-  if (!budget.take(bytes, budget.bytes_max() / 4 * quarters))
-    co_return failure{ec::overloaded,
-                      "too many requests wait for Services and sinks"};
+task<result<T>>
+until_taken(bus& on, std::string target, size_t bytes, int64_t patience_ms,
+            const std::function<bool()>& has_left, const Attempt& attempt) {
+  fair_budget::share held{on.shared().workload_requests, std::move(target),
+                          std::max(bytes, limits::workload_request_bytes_min)};
+  if (!held)
+    co_return failure{ec::overloaded, "too many requests wait for it"};
   auto end_ms = on.now_ms() + patience_ms;
   for (uint64_t tries = 0;; ++tries) {
     result<T> answer = co_await attempt();
@@ -40,10 +37,8 @@ task<result<T>> until_taken(bus& on, size_t bytes, int64_t patience_ms,
                       && (answer.error() == ec::not_leader
                           || answer.error() == ec::no_responders);
     if (!is_untaken || on.now_ms() >= end_ms || on.shared().draining
-        || has_left()) {
-      budget.give_back(bytes);
+        || has_left())
       co_return answer;
-    }
     co_await sleep_ms(backoff<int64_t>(5, 160, tries));
   }
 }
@@ -61,7 +56,7 @@ bus::ask_service(std::string key, actors::proxied_request request,
                               actors::atom::hook_v, key, text);
   };
   auto answer = co_await until_taken<std::string>(
-    *this, text.size(), limits::cold_start_ms_max, has_left, attempt);
+    *this, key, text.size(), limits::cold_start_ms_max, has_left, attempt);
   if (!answer)
     co_return answer.error();
   actors::proxied_answer made;
@@ -80,7 +75,8 @@ bus::send_event(actors::delivery_request request, int64_t patience_ms,
                               actors::atom::deliver_v, request);
   };
   co_return co_await until_taken<actors::delivery_outcome>(
-    *this, request.event.records().size(), patience_ms, has_left, attempt);
+    *this, request.target, request.event.records().size(), patience_ms,
+    has_left, attempt);
 }
 
 } // namespace eventd::runtime

@@ -257,6 +257,12 @@ void host_loop::ask(const std::string& name, host_request what,
     found = lanes_.end();
   }
   if (found == lanes_.end()) {
+    // Slow Services must leave lanes for sources, and for starting instances.
+    const auto* call = std::get_if<actors::http_call>(&what);
+    if (call && call->is_proxied && lanes_.size() >= options_.lanes_max / 4 * 3)
+      return promise.answer(
+        failure{ec::overloaded,
+                "the Services of its node have too many open requests"});
     if (lanes_.size() >= options_.lanes_max)
       return promise.answer(failure{
         ec::overloaded,

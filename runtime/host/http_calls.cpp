@@ -126,7 +126,10 @@ http_calls::http_calls(net::io_context& context, byte_budget& held,
                        std::string name_servers, proxy_config proxy,
                        const target_guard* guard)
   : held_(held), client_(context, held, kept_connections_max,
-                         std::move(name_servers), std::move(proxy), guard) {}
+                         std::move(name_servers), std::move(proxy), guard),
+    instances_(context, proxied_, kept_connections_max) {
+  instances_.limit_answers(proxied_answer_bytes_max);
+}
 
 task<result<actors::http_reply>> http_calls::call(const actors::http_call& what,
                                                   http_lane& lane) {
@@ -140,11 +143,14 @@ task<result<actors::http_reply>> http_calls::call(const actors::http_call& what,
   auto request = to_wire(what, *url, *token);
   if (!request)
     co_return request.error();
-  held_bytes sent{held_, lane.held};
+  byte_budget of_request{proxied_bytes_max};
+  auto& own = what.is_proxied ? of_request : lane.held;
+  held_bytes sent{what.is_proxied ? proxied_ : held_, own};
   if (!sent.grow_to(request->size()))
     co_return failure{
       ec::overloaded,
-      "the sources of this node have reached their memory limit"};
+      std::string{what.is_proxied ? "the Services" : "the sources"}
+        + " of this node have reached their memory limit"};
   // The answer to HEAD has a length, but its body never comes.
   auto is_head = what.method == "HEAD";
   std::unique_ptr<client_stream> opened;
@@ -152,7 +158,7 @@ task<result<actors::http_reply>> http_calls::call(const actors::http_call& what,
     lane.stream = nullptr;
   auto work = what.is_stream || is_head
                 ? open(what, *url, std::move(*request), opened)
-                : exchange(what, *url, std::move(*request), lane);
+                : exchange(what, *url, std::move(*request), own);
   auto reply = co_await std::move(work);
   if (!reply)
     co_return with_server(std::move(reply.error()), *url);
@@ -166,18 +172,23 @@ task<result<actors::http_reply>> http_calls::call(const actors::http_call& what,
 
 task<result<actors::http_reply>>
 http_calls::exchange(const actors::http_call& what, const http_url& url,
-                     std::string request, http_lane& lane) {
-  auto answer = co_await client_.exchange(
-    url, std::move(request), checked_timeout(what.timeout_ms), lane.held,
-    trust_of(what), what.is_once);
+                     std::string request, byte_budget& own) {
+  auto& caller = what.is_proxied ? instances_ : client_;
+  auto answer = co_await caller.exchange(url, std::move(request),
+                                         checked_timeout(what.timeout_ms), own,
+                                         trust_of(what), what.is_once);
   if (!answer)
     co_return answer.error();
   auto& content = (*answer)->content;
-  // For an error, the status is enough.
-  if ((*answer)->body_dropped && (*answer)->status / 100 == 2)
+  // For a source, the status of an error is enough.
+  if ((*answer)->body_dropped
+      && (what.is_proxied || (*answer)->status / 100 == 2))
     co_return failure{ec::payload_too_large,
                       "the answer is larger than "
-                        + std::to_string(limits::answer_bytes_max) + " bytes"};
+                        + std::to_string(what.is_proxied
+                                           ? proxied_answer_bytes_max
+                                           : limits::answer_bytes_max)
+                        + " bytes"};
   auto out = reply_of((*answer)->status, content.fields());
   out.body = std::move(content.body());
   co_return out;
@@ -186,7 +197,8 @@ http_calls::exchange(const actors::http_call& what, const http_url& url,
 task<result<actors::http_reply>>
 http_calls::open(const actors::http_call& what, const http_url& url,
                  std::string request, std::unique_ptr<client_stream>& stream) {
-  auto opened = co_await client_.open_stream(
+  auto& caller = what.is_proxied ? instances_ : client_;
+  auto opened = co_await caller.open_stream(
     url, std::move(request), checked_timeout(what.timeout_ms), trust_of(what));
   if (!opened)
     co_return opened.error();

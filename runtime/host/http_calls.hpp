@@ -20,6 +20,13 @@
 
 namespace eventd::runtime {
 
+/// The largest answer to a request that `is_proxied`. It is kept in memory, and
+/// may have to pass to another node as one message.
+inline constexpr size_t proxied_answer_bytes_max = size_t{8} << 20;
+
+/// What those requests and their answers may hold. Sources have their own room.
+inline constexpr size_t proxied_bytes_max = size_t{96} << 20;
+
 /// Returns the bytes of a request, with `Host`, `User-Agent` and
 /// `Content-Length`. Pure.
 /// @param token is sent as `Authorization: Bearer`, unless it is empty
@@ -53,7 +60,7 @@ public:
   /// @errors `ec::invalid_request`, `ec::unreachable`, `ec::timeout`,
   ///   `ec::overloaded`; `ec::io_error`: the token file has no token;
   ///   `ec::payload_too_large`: the answer is not a stream, and is larger than
-  ///   `limits::answer_bytes_max`
+  ///   `limits::answer_bytes_max` or `proxied_answer_bytes_max`
   task<result<actors::http_reply>> call(const actors::http_call& what,
                                         http_lane& lane);
 
@@ -63,16 +70,22 @@ public:
   task<result<actors::http_reply>> next(http_lane& lane, int64_t timeout_ms);
 
   /// Call once a second.
-  void sweep() { client_.sweep(); }
+  void sweep() {
+    client_.sweep();
+    instances_.sweep();
+  }
 
   /// Closes all connections. Open calls fail with `ec::unreachable`.
-  void close() { client_.close(); }
+  void close() {
+    client_.close();
+    instances_.close();
+  }
 
 private:
   task<result<actors::http_reply>> exchange(const actors::http_call& what,
                                             const http_url& url,
                                             std::string request,
-                                            http_lane& lane);
+                                            byte_budget& own);
   task<result<actors::http_reply>> open(const actors::http_call& what,
                                         const http_url& url,
                                         std::string request,
@@ -80,6 +93,8 @@ private:
 
   byte_budget& held_;
   client client_;
+  byte_budget proxied_{proxied_bytes_max};
+  client instances_; ///< For the requests that `is_proxied`.
 };
 
 } // namespace eventd::runtime

@@ -300,6 +300,14 @@ task<> http_session::serve() {
     failure why{ec::not_found, "this port takes events only at a K_SINK"};
     co_return co_await fail(why);
   }
+  if (framing_.is_encoded && !is_for_service()) {
+    keep_alive_ = false;
+    lingers_ = true;
+    failure why{ec::unsupported_media,
+                "a body with Content-Encoding is not supported",
+                "content-encoding"};
+    co_return co_await fail(why);
+  }
   if (routed_.row->takes_events && actors::is_broker_ingress(framing_.host)
       && worker_.shared().serving)
     co_await prefer_broker(worker_.bus(), routed_.request);

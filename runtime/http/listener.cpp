@@ -105,9 +105,9 @@ void listener::refuse(tcp_socket socket, const failure& why) {
   net::co_spawn(context_, refuse_soon(std::move(socket), why), net::detached);
 }
 
-/// Containers may have half of the connections. They often come from loopback,
-/// which has no limit of its own.
-result<connection_ticket> listener::admit(const tcp::endpoint& from) {
+/// Containers may have half of the connections.
+result<connection_ticket> listener::admit(const tcp_socket& socket,
+                                          const tcp::endpoint& from) {
   auto& node = workers_[0]->shared();
   if (kind_ != listener_kind::containers)
     return node.clients.enter(from.address());
@@ -115,7 +115,12 @@ result<connection_ticket> listener::admit(const tcp::endpoint& from) {
   if (all != 0 && node.container_connections >= (all + 1) / 2)
     return failure{ec::overloaded,
                    "containers have half of the node's connections"};
-  auto ticket = node.clients.enter(from.address());
+  // All of podman's containers have the machine's own address. Like loopback,
+  // it is not limited as if it were one client.
+  boost::system::error_code ignored;
+  auto is_local = socket.local_endpoint(ignored).address() == from.address();
+  auto ticket = node.clients.enter(is_local ? net::ip::address_v4::loopback()
+                                            : from.address());
   if (ticket)
     ++node.container_connections; // Its session takes this back.
   return ticket;
@@ -135,7 +140,7 @@ task<> listener::accept() {
       co_await pause_.async_wait(no_throw);
       continue;
     }
-    auto ticket = admit(from);
+    auto ticket = admit(socket, from);
     if (!ticket) {
       refuse(std::move(socket), ticket.error());
       continue;

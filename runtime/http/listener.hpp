@@ -40,7 +40,8 @@ public:
 
 private:
   task<> accept();
-  result<connection_ticket> admit(const tcp::endpoint& from);
+  result<connection_ticket> admit(const tcp_socket& socket,
+                                  const tcp::endpoint& from);
   void refuse(tcp_socket socket, const failure& why);
   bool refuse(tcp_socket& socket, const failure& why, bool may_wait);
   task<> refuse_soon(tcp_socket socket, failure why);

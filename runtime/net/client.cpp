@@ -25,10 +25,6 @@ namespace {
 /// Interim answers (100, 103) before the real one.
 constexpr int interim_answers_max = 8;
 
-/// An answer with all its framing: a body in small chunks is still read.
-constexpr size_t answer_raw_bytes_max
-  = 2 * limits::answer_bytes_max + limits::header_bytes_max;
-
 /// Of an answer, what is read before the node's budget counts.
 constexpr size_t free_answer_bytes = limits::socket_read_bytes;
 
@@ -134,7 +130,7 @@ task<result<std::unique_ptr<client_answer>>> client::listen(connection& x,
   // Not the connection's: many are idle.
   std::array<char, limits::socket_read_bytes> buffer;
   std::optional<message_parser<false>> parser;
-  parser.emplace(answer->content, limits::answer_bytes_max);
+  parser.emplace(answer->content, answer_bytes_max_);
   parser->eager(true);
   size_t begin = 0;
   size_t end = 0;
@@ -157,7 +153,7 @@ task<result<std::unique_ptr<client_answer>>> client::listen(connection& x,
     // unread of them is looked at again with each read.
     if (failed == http::error::body_limit
         || (parser->is_header_done()
-            && (received > answer_raw_bytes_max
+            && (received > 2 * answer_bytes_max_ + limits::header_bytes_max
                 || bytes.size() > limits::header_bytes_max))) {
       answer->status = answer->content.status();
       answer->content.body() = std::string{};
@@ -176,7 +172,7 @@ task<result<std::unique_ptr<client_answer>>> client::listen(connection& x,
       if (status / 100 == 1 && status != 101
           && ++interim <= interim_answers_max) {
         std::string rest{bytes};
-        parser.emplace(answer->content, limits::answer_bytes_max);
+        parser.emplace(answer->content, answer_bytes_max_);
         parser->eager(true);
         long_header = std::move(rest);
         header_bytes = long_header.size();
@@ -268,6 +264,8 @@ client::exchange(const http_url& url, std::string request, int64_t timeout_ms,
       opened = co_await open(*x, url, *to, end);
     if (opened)
       out = co_await talk(*x, text, own);
+    else if (stale) // The server may have seen it on the first connection.
+      out = failure{opened.error().code, opened.error().detail};
     else
       out = opened.error();
     x->late.clear();

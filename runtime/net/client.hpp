@@ -32,7 +32,7 @@ struct client_answer {
 
   unsigned status = 0;
   message content;           ///< Fields and body.
-  bool body_dropped = false; ///< Larger than `limits::answer_bytes_max`.
+  bool body_dropped = false; ///< Larger than the client's limit.
   held_bytes held;           ///< Counts the body, except its start.
 };
 
@@ -56,6 +56,9 @@ public:
   client(const client&) = delete;
   client& operator=(const client&) = delete;
 
+  /// Replaces `limits::answer_bytes_max` for this client.
+  void limit_answers(size_t bytes_max) { answer_bytes_max_ = bytes_max; }
+
   /// Sends `request`, a whole HTTP/1.1 message, and reads the whole answer. An
   /// answer may come while the request is still being sent. A 2xx then counts
   /// only once all was sent, or the server has closed the connection. If a kept
@@ -67,9 +70,9 @@ public:
   /// @param trust for an https server; null means the system's certificates
   /// @param is_once sends the request on a connection of its own, and never
   ///   repeats it
-  /// @errors `ec::timeout`, `ec::unreachable` with the reason in words;
-  ///   `ec::overloaded`: the answer was not read to its end, because `answers`
-  ///   or `own` is used up
+  /// @errors `ec::timeout`, `ec::unreachable` with the reason in words, and
+  ///   perhaps the field `port_is_closed`; `ec::overloaded`: the answer was not
+  ///   read to its end, because `answers` or `own` is used up
   task<result<std::unique_ptr<client_answer>>>
   exchange(const http_url& url, std::string request, int64_t timeout_ms,
            byte_budget& own,
@@ -132,6 +135,7 @@ private:
   tls_contexts tls_;
   std::unordered_map<std::string, std::vector<connection_ptr>> idle_;
   std::vector<std::weak_ptr<connection>> busy_;
+  size_t answer_bytes_max_ = limits::answer_bytes_max;
   size_t n_idle_ = 0;
   uint64_t sweeps_ = 0;
   bool closed_ = false;

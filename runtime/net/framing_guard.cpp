@@ -107,10 +107,7 @@ result<void> take_field(const request_header& header, std::string_view name,
     }
     break;
   case 16:
-    if (ascii::iequals(name, "content-encoding"))
-      return failure{ec::unsupported_media,
-                     "a body with Content-Encoding is not supported",
-                     "content-encoding"};
+    out.is_encoded |= ascii::iequals(name, "content-encoding");
     break;
   case 17:
     if (ascii::iequals(name, "transfer-encoding")) {

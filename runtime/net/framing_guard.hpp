@@ -31,7 +31,8 @@ struct framing {
   body_framing kind = body_framing::none;
   uint64_t content_length = 0; ///< Where `kind` is `length`.
   bool expects_continue = false;
-  bool close = false; ///< The client ends the connection after this.
+  bool is_encoded = false; ///< It has a `Content-Encoding`.
+  bool close = false;      ///< The client ends the connection after this.
   /// A browser asks, perhaps for somebody's web page: it sent `Origin`,
   /// `Sec-Fetch-Site` or its language, or calls itself Mozilla.
   bool from_browser = false;
@@ -43,8 +44,8 @@ struct framing {
 /// what Boost.Beast lets through and two servers could frame differently
 /// (RFC 9112 6.3 and 11.2). Pure. After a refusal the connection must
 /// be closed: where the next request begins is not known.
-/// @errors `ec::invalid_request`, `ec::payload_too_large` (header too large),
-///   `ec::unsupported_media` (any Content-Encoding); `field` names the header.
+/// @errors `ec::invalid_request`, `ec::payload_too_large` (header too large);
+///   `field` names the header.
 result<framing> framing_guard(const request_header& header,
                               const header_bounds& bounds = {});
 

@@ -71,8 +71,17 @@ task<> handle_service(http_session& session) {
   if (answer && (answer->status < 200 || answer->status > 599))
     answer = failure{ec::handler_error, "it has sent the status "
                                           + std::to_string(answer->status)};
-  if (answer)
-    co_return co_await answer_for_service(session, *answer);
+  if (answer) {
+    auto bytes = answer->body.size();
+    fair_budget::share held{session.worker().shared().service_answers, key,
+                            bytes > limits::small_body_bytes_max ? bytes : 0};
+    if (held)
+      co_return co_await answer_for_service(session, *answer);
+    failure full{ec::overloaded, name
+                                   + " has answered, but too many of its large "
+                                     "answers wait for their clients"};
+    co_return co_await session.fail(full, 503);
+  }
   auto why = answer.error();
   why.detail = name + " has not answered: " + why.detail;
   co_await session.fail(why, status_of_proxy(why));

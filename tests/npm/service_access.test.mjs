@@ -3,7 +3,8 @@
 //
 // Who reaches a Service by its host, who may start one, and what its K_SINK allows.
 import assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { request as plainRequest } from 'node:http';
 import { request as tlsRequest } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -30,7 +31,8 @@ require('http').createServer(async (request, response) => {
   count += 1;
   if (asked.has('hang-up')) return response.destroy();
   if (asked.has('silence')) return;
-  if (asked.has('bytes')) return response.end('x'.repeat(asked.get('bytes')));
+  if (asked.has('bytes'))
+    return response.writeHead(Number(asked.get('status') ?? 200)).end('x'.repeat(asked.get('bytes')));
   const text = JSON.stringify({ method, url, headers, body, count, sink: process.env.K_SINK });
   const reply = { 'ce-specversion': '1.0', 'ce-id': 'r', 'ce-source': '/echo', 'ce-type': 'echo' };
   response.writeHead(Number(asked.get('status') ?? headers['ce-status'] ?? 200), {
@@ -115,6 +117,17 @@ open('never takes the host of the node or of a channel', async ({ t, node }) => 
   has(await visit(scene, '/none', { headers: { host: 'events.own.svc.cluster.local' } }), { status: 200 });
   has(await post(`${node.url}/`, event(1), { host: 'c-channel.own.svc.cluster.local' }), { status: 202 });
   await scene.holds('c', [{ id: '1' }]);
+
+  // The same holds for deliveries, and each of the two stays within reach.
+  has(await visit(scene, '/', { headers: { host: hostOf(scene, 'c-channel') } }), { status: 200 });
+  const toChannel = await sinkUrlFor(scene, { ref: channelRef('c') }, 'c-kn-channel');
+  has(await post(toChannel, event(2)), { status: 202 });
+  has(await post(await sinkUrlFor(scene, { ref: serviceRef('c-channel') }), event(3)), { status: 200 });
+  await scene.createChannel('first');
+  await scene.create('Subscription', 'sub',
+    { spec: { channel: channelRef('first'), subscriber: { ref: channelRef('c') } } }, { start: 'earliest' });
+  await scene.publish([event(4)], 'first');
+  await scene.holds('c', [{ id: '1' }, { id: '2' }, { id: '4' }]);
 });
 
 open('is behind a correct proxy', async (scene) => {
@@ -124,14 +137,15 @@ open('is behind a correct proxy', async (scene) => {
     method: 'PUT', body,
     headers: {
       'transfer-encoding': 'chunked', connection: 'x-hop', 'x-hop': '1', upgrade: 'h2c', 'x-kept': '1',
-      'x-forwarded-for': '192.0.2.1', 'x-forwarded-host': 'a', 'kn-namespace': 'a', authorization: 'Basic its-own',
+      'content-encoding': 'gzip', 'x-forwarded-for': '192.0.2.1', 'x-forwarded-host': 'a', 'kn-namespace': 'a',
+      authorization: 'Basic its-own',
     },
   });
   has(answer, { status: 200, body: { url: '/?access_token=its-own', body } });
   has(answer.headers, { 'set-cookie': ['a=1', 'b=2'], 'x-secret': undefined });
   has(answer.body.headers, {
     'x-kept': '1', 'x-hop': undefined, upgrade: undefined, 'kn-namespace': undefined,
-    'content-length': '200000', authorization: 'Basic its-own',
+    'content-length': '200000', 'content-encoding': 'gzip', authorization: 'Basic its-own',
     'x-forwarded-for': '192.0.2.1, 127.0.0.1', 'x-forwarded-host': hostOf(scene), 'x-forwarded-proto': 'http',
   });
   has(await visit(scene, '/', { method: 'HEAD' }), { status: 200, headers: { 'content-length': '77' } });
@@ -149,13 +163,25 @@ open('is never sent a request twice, and its failures have a cause', async (scen
   has(await visit(scene, '/?hang-up', { method: 'POST' }),
     { status: 502, body: { detail: /the Service \w+\/echo has not answered: ./ } });
   has(await visit(scene), { body: { count: count + 2 } });
-  has(await visit(scene, '/?bytes=1000000'), { status: 200, body: (x) => x.length === 1e6 });
-  has(await visit(scene, '/?bytes=40000000'), { status: 502, body: { detail: /larger/ } });
+  for (const status of [200, 404]) {
+    has(await visit(scene, `/?status=${status}&bytes=8388608`), { status, body: (x) => x.length === 8 << 20 });
+    has(await visit(scene, `/?status=${status}&bytes=8388609`), { status: 502, body: { detail: /larger/ } });
+  }
   has(await visit(scene, '/?silence', { headers: { host: hostOf(scene, 'slow') } }), { status: 504 });
 
   await writeService(scene, 'gone', { containers: [{ command: [join(programs, 'gone')] }] });
   await until(() => visit(scene, '/', { headers: { host: hostOf(scene, 'gone') } }),
     { status: 502, body: { detail: /does not run/ } });
+});
+
+test('a Service that hangs leaves room for the requests to others', async (t) => {
+  const scene = new Scene(t, await launch(t, ['--program-dir', programs]));
+  await Promise.all([startService(scene), startService(scene, 'slow')]);
+  const upload = (path, name) => visit(scene, path,
+    { method: 'POST', body: 'x'.repeat(1e6), headers: { host: hostOf(scene, name) } });
+  has(await Promise.any(Array.from({ length: 30 }, () => upload('/?silence', 'slow'))),
+    { status: 503, body: { detail: /too many requests wait for it/ } });
+  has(await upload('/?bytes=1', 'echo'), { status: 200 });
 });
 
 open('serves its own pages to a browser, and they cannot use the node', async (scene) => {
@@ -285,11 +311,15 @@ test('every node of a cluster takes a Service, and requests for it', async (t) =
 
 test('a container reaches its K_SINK, and nothing else on that port',
   { skip: canRunContainers() !== true && canRunContainers() }, async (t) => {
-    const node = await launch(t, ['--container-runtime', 'podman', '--allow-image', imagePrefix]);
+    const node = await launch(t,
+      ['--container-runtime', 'podman', '--allow-image', imagePrefix, '--connections-per-address-max', '1']);
     t.after(removeImages);
     const scene = new Scene(t, node);
+    // All containers have one address, so its limit must not count for the idle connection.
     const image = makeImage('sink', {
-      script: `wget -q -O - --header 'ce-specversion: 1.0' --header 'ce-id: 1' --header 'ce-type: a' \\
+      script: `port=\${K_SINK##*:}; sleep 600 | nc host.containers.internal \${port%%/*} &
+        until netstat -tn | grep -q ESTABLISHED; do sleep 0.05; done
+        wget -q -O - --header 'ce-specversion: 1.0' --header 'ce-id: 1' --header 'ce-type: a' \\
         --header "ce-source: $K_SINK" --post-data x "$K_SINK" && exec sleep 600`,
     });
     await scene.createChannel();
@@ -312,3 +342,38 @@ test('a container reaches its K_SINK, and nothing else on that port',
     node.child.kill('SIGTERM');
     has(await inTime(node.ended, 'the stop'), [0, null]);
   });
+
+test('the digest of another image does not run under an allowed name',
+  { skip: canRunContainers() !== true && canRunContainers() }, async (t) => {
+    const name = `${imagePrefix}allowed`;
+    const node = await launch(t, ['--container-runtime', 'podman', '--allow-image', name]);
+    t.after(removeImages);
+    const scene = new Scene(t, node);
+    for (const each of ['allowed', 'other']) {
+      const image = makeImage(each, { script: 'exec httpd -f -p $PORT' });
+      const digest = execFileSync('podman', ['image', 'inspect', '--format={{.Digest}}', image]);
+      // Kubernetes allows such a name for a variable.
+      const env = [{ name: '.a-b', value: '1' }];
+      await writeService(scene, each, { containers: [{ image: `${name}:1@${String(digest).trim()}`, env }] });
+    }
+    await until(() => scene.get(`${services(scene)}/allowed`), isReady('True'));
+    await until(() => scene.get(`${services(scene)}/other`),
+      isReady('False', (x) => /digest is that of another image/.test(x.message)));
+    node.child.kill('SIGTERM');
+    has(await inTime(node.ended, 'the stop'), [0, null]);
+  });
+
+test('a kill of eventd does not cut a command of the container runtime short', async (t) => {
+  const runtime = join(programs, 'runtime');
+  writeFileSync(runtime, `#!/bin/sh
+test "$1" = create || exit 0
+touch "$0.begun"
+while test -d /proc/$PPID; do sleep 0.05; done
+touch "$0.ended"
+`, { mode: 0o755 });
+  const node = await launch(t, ['--container-runtime', runtime, '--allow-image', imagePrefix]);
+  await writeService(new Scene(t, node), 's', { containers: [{ image: `${imagePrefix}none` }] });
+  await until(() => existsSync(`${runtime}.begun`));
+  node.child.kill('SIGKILL');
+  await until(() => existsSync(`${runtime}.ended`));
+});

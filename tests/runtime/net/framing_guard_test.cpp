@@ -132,12 +132,10 @@ TEST_CASE("the guard refuses a folded field and names a refused one",
         == "transfer-encoding");
 }
 
-TEST_CASE("any Content-Encoding is refused as unsupported media",
-          "[gateway][framing_guard]") {
-  CHECK(judge(post("Content-Encoding: gzip\r\n")).code
-        == ec::unsupported_media);
-  CHECK(judge(post("content-encoding: identity\r\n")).code
-        == ec::unsupported_media);
+TEST_CASE("any Content-Encoding is noted", "[gateway][framing_guard]") {
+  CHECK(judge(post("Content-Encoding: gzip\r\n")).out.is_encoded);
+  CHECK(judge(post("content-encoding: identity\r\n")).out.is_encoded);
+  CHECK(!judge(post("")).out.is_encoded);
 }
 
 TEST_CASE("a hundred fields pass and one more does not",
