@@ -189,9 +189,14 @@ void controller_state::take(const std::string& uid, std::string report) {
 }
 
 caf::result<bool> controller_state::stop(const std::string& uid) {
+  auto promise = core.self->make_response_promise<bool>();
+  answer_counter pending{
+    [promise](const result<void>&) mutable { promise.deliver(true); }};
   if (uid.empty())
-    workloads.stop();
-  return sources.stop(uid);
+    workloads.stop(pending);
+  sources.stop(uid, pending);
+  pending.close();
+  return promise;
 }
 
 controller_node_actor::behavior_type controller(controller_self self,

@@ -99,6 +99,9 @@ void workload_follower::changed(const stored_object& x,
         core_.leader->mark(i->first);
     return;
   }
+  if (x.kind->read_workload && x.kind->role == kind_role::source)
+    for (const auto& key : core_.table.owned_by(uid_in(x)))
+      core_.leader->mark(key);
   if (x.kind != &pod_kind)
     return;
   auto old = document_in(before.object ? &before : nullptr);
@@ -167,8 +170,15 @@ bool is_stray_pod(const object_table& table, const resource_kind& kind,
   if (&kind != &pod_kind)
     return false;
   const auto* owner = table.find_live(workload_of_pod(document));
-  return !owner
-         || uid_in(*owner->object) != string_at(controller_of(document), "uid");
+  if (!owner
+      || uid_in(*owner->object) != string_at(controller_of(document), "uid"))
+    return true;
+  // The node to which a ContainerSource is bound now may never remove it.
+  auto source
+    = document_in(has_revisions(*owner->object->kind) ? nullptr : owner);
+  auto bound = source ? string_at(*source, "spec.nodeName") : "";
+  auto node = string_at(document, "spec.nodeName");
+  return !bound.empty() && !node.empty() && bound != node;
 }
 
 result<edit> plan_pod(const object_table& table, const object_request& request,

@@ -52,7 +52,8 @@ private:
 /// have other flags than the last one, or that one may have left a Pod behind.
 bool concerns_workloads(const resource_kind& kind);
 
-/// Whether the object is a Pod whose workload is gone or is being deleted.
+/// Whether the object is a Pod whose workload is gone, is being deleted, or is
+/// bound to another node.
 bool is_stray_pod(const object_table& table, const resource_kind& kind,
                   const json::object& document);
 

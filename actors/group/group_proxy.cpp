@@ -76,8 +76,8 @@ private:
   void deliver_to_url(caf::mailbox_element_ptr what,
                       caf::execution_unit* host) {
     const auto& x = what->content().get_as<delivery_request>(1);
-    auto found
-      = workloads_.hosts ? workloads_.hosts->find_url(x.target) : std::nullopt;
+    auto found = workloads_.hosts ? workloads_.hosts->find_target(x.target)
+                                  : std::nullopt;
     auto is_foreign = found && found->namespace_name != x.namespace_name;
     if (!found || (is_foreign && found->is_job))
       return others_->enqueue(std::move(what), host);

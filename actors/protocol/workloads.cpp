@@ -16,6 +16,25 @@ constexpr std::string_view packed_token = "eventd token";
 constexpr std::string_view packed_signing = "eventd signing";
 constexpr std::string_view packed_id = "eventd id";
 
+auto find_served_name(const auto& all, std::string_view host) {
+  auto name = ascii::lower(host.substr(0, host.find(':')));
+  if (name.ends_with('.'))
+    name.pop_back();
+  auto found = all.find(name);
+  return found == all.end() && name.ends_with(".svc")
+           ? all.find(name + ".cluster.local")
+           : found;
+}
+
+/// It is empty if the URL cannot be that of a Service.
+std::string_view served_host_in(std::string_view url) {
+  constexpr std::string_view scheme = "http://";
+  if (!url.starts_with(scheme) || url.find(".svc") == url.npos)
+    return {};
+  url.remove_prefix(scheme.size());
+  return url.substr(0, url.find_first_of("/?"));
+}
+
 } // namespace
 
 void pack_secrets(delivery_request& x) {
@@ -68,13 +87,8 @@ uint64_t served_hosts::node_of(const std::string& key) const {
 }
 
 std::optional<served_host> served_hosts::find(std::string_view host) const {
-  auto name = ascii::lower(host.substr(0, host.find(':')));
-  if (name.ends_with('.'))
-    name.pop_back();
-  if (name.ends_with(".svc"))
-    name += ".cluster.local";
   std::shared_lock guard{mutex_};
-  auto found = hosts_.find(name);
+  auto found = find_served_name(hosts_, host);
   if (found == hosts_.end())
     return {};
   // The key of a Knative Service sorts after that of a `v1` Service.
@@ -82,11 +96,33 @@ std::optional<served_host> served_hosts::find(std::string_view host) const {
 }
 
 std::optional<served_host> served_hosts::find_url(std::string_view url) const {
-  constexpr std::string_view scheme = "http://";
-  if (!url.starts_with(scheme) || url.find(".svc") == url.npos)
+  auto host = served_host_in(url);
+  return host.empty() ? std::nullopt : find(host);
+}
+
+void served_hosts::linger(const std::string& host, served_host to,
+                          int64_t until_ms) {
+  std::unique_lock guard{mutex_};
+  lingering_[host] = {std::move(to), until_ms};
+}
+
+void served_hosts::sweep(int64_t now_ms) {
+  std::unique_lock guard{mutex_};
+  std::erase_if(lingering_,
+                [now_ms](const auto& x) { return x.second.second <= now_ms; });
+}
+
+std::optional<served_host>
+served_hosts::find_target(std::string_view url) const {
+  auto host = served_host_in(url);
+  if (host.empty())
     return {};
-  url.remove_prefix(scheme.size());
-  return find(url.substr(0, url.find_first_of("/?")));
+  if (auto found = find(host))
+    return found;
+  std::shared_lock guard{mutex_};
+  auto found = find_served_name(lingering_, host);
+  return found == lingering_.end() ? std::nullopt
+                                   : std::optional{found->second.first};
 }
 
 } // namespace eventd::actors

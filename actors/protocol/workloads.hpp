@@ -30,6 +30,10 @@ namespace eventd::actors {
 /// The longest that an instance may take for a request that is not an event.
 inline constexpr int64_t proxied_ms_max = 3'600'000;
 
+/// The `field` of an `ec::unreachable` if nothing listens on the port, so that
+/// no server has seen the request.
+inline constexpr const char* port_is_closed = "port";
+
 /// A `delivery_request` loses its `secrets` on the way to another node, so they
 /// travel among its headers.
 void pack_secrets(delivery_request& x);
@@ -135,6 +139,14 @@ public:
   /// The same for an http URL. It is cheap enough to call for each event.
   std::optional<served_host> find_url(std::string_view url) const;
 
+  /// Senders hear only a moment later that a host is gone. Until `sweep` passes
+  /// `until_ms`, their events must not go to a server of the same name.
+  void linger(const std::string& host, served_host to, int64_t until_ms);
+  void sweep(int64_t now_ms);
+
+  /// As `find_url`, but it also returns a host that lingers.
+  std::optional<served_host> find_target(std::string_view url) const;
+
   /// Notes the node to which a workload is bound; 0 if it is bound to none.
   void bind(const std::string& key, uint64_t node);
   uint64_t node_of(const std::string& key) const;
@@ -143,6 +155,7 @@ private:
   std::map<std::string, uint64_t> nodes_;
   mutable std::shared_mutex mutex_;
   std::map<std::string, std::map<std::string, served_host>, std::less<>> hosts_;
+  std::map<std::string, std::pair<served_host, int64_t>> lingering_;
 };
 
 } // namespace eventd::actors

@@ -30,6 +30,7 @@
 #include "actors/protocol/stats.hpp"
 #include "actors/protocol/workloads.hpp"
 #include "actors/runner/answer_counter.hpp"
+#include "actors/runner/binding_index.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/store/object_table.hpp"
 #include "actors/supervisor/report_table.hpp"
@@ -129,6 +130,7 @@ struct controller_core {
   object_table table;
   /// The newest report of each source that runs here.
   report_table<std::string> source_reports;
+  binding_index bindings;
   /// By shard. They forward to its present leader, here or on another node.
   std::vector<supervisor_actor> supervisors;
   std::vector<replica_actor> replicas;
@@ -144,8 +146,9 @@ struct controller_core {
     if (wiring.note)
       wiring.note(line);
   }
-  /// Returns a function that finds the address of an object in the table.
-  target_finder finder() const;
+  /// Returns a function that finds the address of an object in the table, and
+  /// says no more about it than the readers of `referrer` may know.
+  target_finder finder(const json::object& referrer) const;
   /// Returns the keys of the objects that refer to this one. For a log, that
   /// includes the users of the other objects that share it.
   std::vector<std::string> users_of(const stored_object& x) const;

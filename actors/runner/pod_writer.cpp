@@ -19,13 +19,15 @@ void pod_writer::saw_deletion(const std::string& name) {
 }
 
 /// New Pods come before old ones go, so that a workload whose instances are
-/// replaced never looks as if it had none.
+/// replaced never looks as if it had none. But they are at most two ahead, or a
+/// steady stream of jobs would leave no time to remove any.
 std::optional<pod_writer::change> pod_writer::next() {
   if (is_busy_)
     return {};
+  auto is_ahead = stored_.size() > wanted_.size() + 1;
   for (const auto& [name, document] : wanted_) {
     auto found = stored_.find(name);
-    if (!deleted_.contains(name)
+    if (!is_ahead && !deleted_.contains(name)
         && (found == stored_.end() || found->second != document)) {
       is_busy_ = true;
       return change{name, document};

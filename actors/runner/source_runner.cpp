@@ -16,7 +16,6 @@
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/registry/registry.hpp"
-#include "actors/source/kinds.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/store/edit.hpp"
 #include "actors/workload/launch.hpp"
@@ -84,16 +83,12 @@ void source_runner::let_go(shard_id) {
 /// A SinkBinding is ready while eventd runs one of its subjects.
 void source_runner::refresh_bindings(const stored_object& x,
                                      const table_row& before) {
-  for (const auto& each : core.table.list(
-         {&sink_binding_kind, std::string{x.namespace_name()}, {}})) {
-    auto binding = parse_document(each->document());
-    auto is_subject = [&](const stored_object* y) {
-      auto document = parse_document(y ? y->document() : "");
-      return binding && document && binds(*binding, *x.kind, *document);
-    };
-    if (is_subject(&x) || is_subject(before.object.get()))
-      refresh(each->key);
-  }
+  std::set<std::string> keys;
+  for (const auto* each : {&x, before.object.get()})
+    if (auto document = parse_document(each ? each->document() : ""))
+      keys.merge(core.bindings.find(*x.kind, *document));
+  for (const auto& key : keys)
+    refresh(key);
 }
 
 bool source_runner::runs_subject(const json::object& binding) const {
@@ -208,13 +203,15 @@ std::string source_runner::choose_log(child& x, const destination& to,
   return appends || log || !target->may_be_elsewhere ? key : "";
 }
 
-resolution source_runner::find_dead_letter_sink(child& x, const destination& to,
+resolution source_runner::find_dead_letter_sink(child& x,
+                                                const json::object& source,
+                                                const destination& to,
                                                 uint64_t& mark) {
   // Only a new address is a reason to restart the source.
   uint64_t ignored = 0;
   if (to.ref)
     look_up(x, *to.ref, ignored);
-  auto found = resolve(to, core.finder());
+  auto found = resolve(to, core.finder(source));
   mix(mark, found.uri + found.reason);
   return found;
 }
@@ -231,7 +228,7 @@ void source_runner::order(child& x, const resource_kind& kind,
     report.message = message;
   };
   auto manifest = read_sink(document);
-  auto sink = manifest ? resolve(manifest->sink, core.finder())
+  auto sink = manifest ? resolve(manifest->sink, core.finder(document))
                        : resolution{{}, "BadSink", manifest.error().detail};
   forget_asked(x);
   x.asked.clear();
@@ -255,7 +252,7 @@ void source_runner::order(child& x, const resource_kind& kind,
            plan.error().detail);
   }
   if (const auto& to = made.delivery.dead_letter; to && sink.ok()) {
-    auto found = find_dead_letter_sink(x, *to, mark);
+    auto found = find_dead_letter_sink(x, document, *to, mark);
     made.dead_letter_uri = found.uri;
     if (!found.ok())
       refuse(found.reason, "spec.delivery.deadLetterSink: " + found.message);

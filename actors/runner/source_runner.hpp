@@ -48,7 +48,7 @@ public:
   caf::result<std::string> hook(const std::string& key,
                                 const std::string& request);
   /// With an empty uid, it stops all sources because the node stops.
-  caf::result<bool> stop(const std::string& uid);
+  void stop(const std::string& uid, answer_counter& pending);
 
   report_reader<std::string, atom::sources> reader;
 
@@ -95,8 +95,8 @@ private:
   void depend_on(child& x, std::string key);
   std::string choose_log(child& x, const destination& to,
                          const std::string& uri, source_order& made);
-  resolution find_dead_letter_sink(child& x, const destination& to,
-                                   uint64_t& mark);
+  resolution find_dead_letter_sink(child& x, const json::object& source,
+                                   const destination& to, uint64_t& mark);
   void forget_asked(const child& x);
   void start(child& x);
   void remove(const std::string& uid);

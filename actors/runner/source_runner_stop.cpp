@@ -49,19 +49,12 @@ void source_runner::rest(shard_id shard, answer_counter& pending) {
       halt_for_now(x, pending);
 }
 
-caf::result<bool> source_runner::stop(const std::string& uid) {
-  auto promise = core.self->make_response_promise<bool>();
-  if (!uid.empty()) {
-    retire(uid, [promise]() mutable { promise.deliver(true); });
-    return promise;
-  }
+void source_runner::stop(const std::string& uid, answer_counter& pending) {
+  if (!uid.empty())
+    return retire(uid, [done = pending.expect()] { done({}); });
   is_stopped_ = true;
-  answer_counter pending{
-    [promise](const result<void>&) mutable { promise.deliver(true); }};
   for (auto& entry : sources_)
     halt_for_now(entry.second, pending);
-  pending.close();
-  return promise;
 }
 
 /// Ends a source for good, and cleans up after it.

@@ -27,6 +27,9 @@ namespace {
 constexpr uint64_t moved_drain_ms = 5'000;
 constexpr uint64_t gone_drain_ms = 1'000;
 
+/// The same when the node stops, which gives CONTROLLER three seconds.
+constexpr std::chrono::milliseconds stop_drain{2'500};
+
 /// The pause after a WORKLOAD has died, or a Pod could not be written.
 constexpr int64_t workload_retry_ms = 1'000;
 
@@ -54,7 +57,12 @@ void workload_runner::changed(const stored_object& x, const table_row& before) {
     refresh(x.key);
   refresh_users(x.key);
   if (x.kind == &sink_binding_kind)
-    refresh_users(x.kind->key(x.namespace_name(), ""));
+    note_binding(x, before);
+}
+
+void workload_runner::tick() {
+  runner::tick();
+  core.wiring.hosts->sweep(steady_ms());
 }
 
 void workload_runner::take_over(shard_id shard) {
@@ -217,10 +225,18 @@ void workload_runner::rest(shard_id shard, answer_counter&) {
   }
 }
 
-void workload_runner::stop() {
+/// The gateway has waited only for its own clients, not those of other nodes.
+void workload_runner::stop(answer_counter& pending) {
   is_stopped_ = true;
-  for (auto& [uid, x] : workloads_)
-    halt(x, 0);
+  for (auto& [uid, x] : workloads_) {
+    if (!x.actor)
+      continue;
+    halt(x, stop_drain.count());
+    auto done = pending.expect();
+    core.self->request(x.actor, stop_drain, atom::rest_v)
+      .then([done](const std::string&) { done({}); },
+            [done](const caf::error&) { done({}); });
+  }
 }
 
 void workload_runner::end() {
@@ -271,6 +287,10 @@ void workload_runner::pod_changed(const stored_object& pod) {
 void workload_runner::write_pods(child& x) {
   if (x.is_gone || is_stopped_ || x.write_due_ms > steady_ms())
     return;
+  if (!core.wiring.members.all_speak(workloads_protocol)) {
+    x.write_due_ms = steady_ms() + workload_retry_ms;
+    return restart_at(x.write_due_ms, x.uid);
+  }
   auto change = x.pods.next();
   if (!change)
     return;
@@ -282,26 +302,37 @@ void workload_runner::write_pods(child& x) {
   made.body = change->document;
   made.verb = made.body.empty() ? object_verb::remove : object_verb::replace;
   made.subresource = made.body.empty() ? "" : pod_by_node;
-  auto finish = [this, uid = x.uid, change](bool has_worked) {
-    auto found = workloads_.find(uid);
-    if (found == workloads_.end())
-      return;
-    auto& owner = found->second;
-    owner.pods.finish(*change, has_worked);
-    if (has_worked)
-      return write_pods(owner);
-    owner.write_due_ms = steady_ms() + workload_retry_ms;
-    restart_at(owner.write_due_ms, uid);
+  done_handler finish = [this, uid = x.uid, change](const result<void>& done) {
+    finish_write(uid, *change, done);
   };
-  if (!core.wiring.members.all_speak(workloads_protocol))
-    return finish(false);
+  if (change->document.empty())
+    finish = unless_not_found(std::move(finish));
   core.self
     ->request(controller_actor{core.self}, caf::infinite, atom::change_v,
               std::move(made))
-    .then([finish](const object_response&) { finish(true); },
-          [finish, change](const caf::error& why) {
-            finish(change->document.empty() && from_caf(why) == ec::not_found);
-          });
+    .then([finish](const object_response&) { finish({}); },
+          [finish](const caf::error& why) { finish(from_caf(why)); });
+}
+
+void workload_runner::finish_write(const std::string& uid,
+                                   const pod_writer::change& what,
+                                   const result<void>& done) {
+  auto found = workloads_.find(uid);
+  if (found == workloads_.end())
+    return;
+  auto& x = found->second;
+  x.pods.finish(what, done.has_value());
+  if (done)
+    return write_pods(x);
+  // These pass by themselves: an election, or a deletion that came first.
+  auto why = done.error();
+  if (why != ec::not_leader && why != ec::not_found && why != ec::conflict
+      && std::exchange(x.write_problem, why.detail) != why.detail)
+    core.note("the Pod " + x.namespace_name + '/' + what.name
+              + " cannot be stored, so the status of its "
+              + std::string{x.kind->name} + " is out of date: " + why.detail);
+  x.write_due_ms = steady_ms() + workload_retry_ms;
+  restart_at(x.write_due_ms, uid);
 }
 
 // -- on the leader of shard 0 -------------------------------------------------

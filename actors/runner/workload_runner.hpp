@@ -28,6 +28,7 @@ public:
   ~workload_runner() override { workload_runner::end(); }
 
   void changed(const stored_object& x, const table_row& before) override;
+  void tick() override;
   void rest(shard_id shard, answer_counter& pending) override;
   void end() override;
   placement where(const stored_object& x) const override;
@@ -37,8 +38,9 @@ public:
   /// @returns false if this uid is not that of a workload
   bool take(const std::string& uid, const std::string& report);
 
-  /// Ends all instances, and starts no more, because the node stops.
-  void stop();
+  /// Ends all instances, and starts no more, because the node stops. `pending`
+  /// waits a little for the requests that they have.
+  void stop(answer_counter& pending);
 
 private:
   struct child {
@@ -56,7 +58,8 @@ private:
     bool is_gone = false;   ///< It no longer runs on this node.
     int64_t due_ms = 0;     ///< Its earliest start, by the steady clock.
     pod_writer pods;
-    int64_t write_due_ms = 0; ///< After a failure to write a Pod.
+    int64_t write_due_ms = 0;  ///< After a failure to write a Pod.
+    std::string write_problem; ///< The last one in the node's log.
   };
 
   void refresh(const std::string& key) override;
@@ -71,10 +74,13 @@ private:
   void remove(const std::string& uid, uint64_t drain_ms);
   void pod_changed(const stored_object& x);
   void write_pods(child& x);
+  void finish_write(const std::string& uid, const pod_writer::change& what,
+                    const result<void>& done);
   source_report first_report(const child& x) const;
 
   // workload_runner_order.cpp
   void note_host(const stored_object& x, const table_row& before);
+  void note_binding(const stored_object& x, const table_row& before);
   void refresh_users(const std::string& key);
   void depend_on(child& x, std::string key);
   void forget_asked(child& x);
@@ -91,8 +97,8 @@ private:
 
   std::map<std::string, child> workloads_;  ///< By uid.
   std::map<std::string, std::string> uids_; ///< By key.
-  /// What a workload depends on, and its key. That is the key of an object, the
-  /// prefix of all SinkBindings of a namespace, or a word for all hosts.
+  /// What a workload depends on, and its key. That is the key of an object, a
+  /// subject of `binding_index`, or the start of a URL.
   std::set<std::pair<std::string, std::string>> users_;
   /// The key of a Deployment, and that of a `v1` Service that sends to it.
   std::set<std::pair<std::string, std::string>> services_;

@@ -10,15 +10,21 @@
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/protocol/group_target.hpp"
 #include "actors/runner/workload_runner.hpp"
-#include "actors/source/kinds.hpp"
 #include "actors/store/edit.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// In `users_`, this stands for the hosts of all Services.
-constexpr const char* any_host = "hosts";
+/// Returns what stands for a host in `users_`, however a URL spells it.
+std::string start_of_host(std::string_view url) {
+  auto text = ascii::lower(url);
+  return text.substr(0, text.find(".svc"));
+}
+
+/// How long deliveries to a host that is gone are given back to their senders.
+constexpr int64_t host_lingers_ms = 5'000;
 
 /// The port of a Deployment that names none, as long as no Service selects it.
 /// Most samples use it, so that their Service then replaces no instance.
@@ -40,7 +46,9 @@ host_entry host_entry_of(const stored_object* x) {
     to.key = deployment_kind.key(space, deployment_of(*document));
   auto host = to.is_job ? job_host(space, x->name())
                         : std::string{served_host_of(*document)};
-  return host.empty() ? host_entry{} : host_entry{host, std::move(to)};
+  return host.empty() || is_broker_ingress(host)
+           ? host_entry{}
+           : host_entry{host, std::move(to)};
 }
 
 } // namespace
@@ -53,8 +61,14 @@ void workload_runner::note_host(const stored_object& x,
   if (!now.host.empty())
     core.wiring.hosts->set(now.host, x.key, now.to);
   if (old.host != now.host) {
+    auto nowhere = old.to;
+    nowhere.key = x.key; // A `v1` Service no longer leads to its Deployment.
+    if (!old.host.empty())
+      core.wiring.hosts->linger(old.host, nowhere,
+                                steady_ms() + host_lingers_ms);
     core.wiring.hosts->erase(old.host, x.key);
-    refresh_users(any_host);
+    for (const auto& host : {old.host, now.host})
+      refresh_users(start_of_host("http://" + host));
   }
   if (x.kind != &service_kind)
     return;
@@ -63,6 +77,15 @@ void workload_runner::note_host(const stored_object& x,
     services_.emplace(now.to.key, x.key);
   for (const auto& key : std::set{old.to.key, now.to.key})
     refresh(key);
+}
+
+/// Refreshes the workloads that a SinkBinding has bound, or may bind now.
+void workload_runner::note_binding(const stored_object& x,
+                                   const table_row& before) {
+  const auto* old = before.deleting ? nullptr : before.object.get();
+  const auto* now = core.table.find_live(x.key) ? &x : nullptr;
+  for (const auto& subject : core.bindings.replace(old, now))
+    refresh_users(subject);
 }
 
 void workload_runner::refresh_users(const std::string& key) {
@@ -175,13 +198,12 @@ bool workload_runner::choose_port(const child& x, const workload_spec& spec,
 /// Returns the first SinkBinding whose subject the workload is.
 std::optional<json::object>
 workload_runner::binding_of(child& x, const json::object& document) {
-  depend_on(x, sink_binding_kind.key(x.namespace_name, ""));
-  for (const auto& each :
-       core.table.list({&sink_binding_kind, x.namespace_name, {}}))
-    if (auto binding = document_in(core.table.find_live(each->key));
-        binding && binds(*binding, *x.kind, document))
-      return std::move(*binding);
-  return {};
+  for (auto& subject : binding_index::subjects_of(*x.kind, document))
+    depend_on(x, std::move(subject));
+  auto keys = core.bindings.find(*x.kind, document);
+  auto found
+    = document_in(keys.empty() ? nullptr : core.table.find_live(*keys.begin()));
+  return found ? std::optional{std::move(*found)} : std::nullopt;
 }
 
 /// A program posts straight to a channel of its namespace, or to a plain URL.
@@ -194,9 +216,9 @@ workload_runner::find_sink(child& x, const json::object& owner, bool as_image) {
     return failure{ec::invalid_resource, manifest.error().detail, "BadSink"};
   if (manifest->sink.ref)
     look_up(x, *manifest->sink.ref);
-  else if (manifest->sink.uri.find(".svc") != std::string::npos)
-    depend_on(x, any_host);
-  auto sink = resolve(manifest->sink, core.finder());
+  else
+    depend_on(x, start_of_host(manifest->sink.uri));
+  auto sink = resolve(manifest->sink, core.finder(owner));
   if (!sink.ok())
     return failure{ec::invalid_resource, sink.message, sink.reason};
   const auto& node = core.wiring.outlets;

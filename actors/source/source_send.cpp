@@ -217,8 +217,9 @@ void source_state::attempt(size_t i) {
   self_->request(wiring_.dispatcher, caf::infinite, atom::deliver_v, request)
     .then([this, i](const delivery_outcome& y) { delivered(i, y); },
           [this, i](const caf::error& why) {
-            // A member that joins should not wait for a backoff.
-            if (group_target_of(order_.sink_uri))
+            // A member that joins should not wait for a backoff, and a Service
+            // that is starting or busy has not failed.
+            if (group_target_of(order_.sink_uri) || why == ec::no_responders)
               send_failures_ = 0;
             delivery_outcome none;
             none.error = from_caf(why).detail;

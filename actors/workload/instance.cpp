@@ -44,9 +44,10 @@ bool blueprint::is_like(const blueprint& other) const {
 bool instance::is_broken() const {
   if (pod.is_ready)
     return false;
-  return process == process_stage::none
-           ? failures > 0
-           : pod.reason == "ProgressDeadlineExceeded";
+  if (process != process_stage::none)
+    return pod.reason == "ProgressDeadlineExceeded";
+  // After a single crash, the next process starts in a second.
+  return failures > (pod.reason == "CrashLoopBackOff" ? 1U : 0U);
 }
 
 void instance::set_ready(bool is_ready, moment now) {

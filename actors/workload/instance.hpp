@@ -38,7 +38,13 @@ struct moment {
   int64_t wall_ms = 0;
 };
 
-enum class process_stage : uint8_t { none, starting, running, ending };
+enum class process_stage : uint8_t {
+  none,
+  starting,
+  running,
+  failing, ///< It has closed its port. Its end counts as a crash.
+  ending,  ///< eventd no longer needs it.
+};
 
 struct instance {
   pod_state pod;

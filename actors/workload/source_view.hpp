@@ -16,6 +16,8 @@ namespace eventd::actors {
 /// Pure. Threads: one.
 class source_view {
 public:
+  /// The output is that of the present process.
+  void note_start() { output_.clear(); }
   void add_output(const std::string& text);
 
   /// A process has ended, or could not be started.

@@ -66,6 +66,8 @@ caf::behavior workload_actor::make_behavior() {
       pump();
     },
     [this](atom::configure, workload_order& order) {
+      if (!order.wanted->is_like(*core_.order().wanted))
+        source_ = {};
       core_.configure(std::move(order));
       has_news_ = true;
       pump();
@@ -75,9 +77,8 @@ caf::behavior workload_actor::make_behavior() {
       has_news_ = true;
       pump();
     },
-    [this](atom::tick) {
-      if (wake_ms_ && *wake_ms_ <= now().ms)
-        wake_ms_.reset();
+    [this](atom::rest) {
+      resters_.push_back(make_response_promise());
       pump();
     },
   };
@@ -100,6 +101,9 @@ void workload_actor::pump() {
     send_on(x);
   for (const auto& x : steps.answers)
     answer(x);
+  if (requests_.empty())
+    for (auto& x : std::exchange(resters_, {}))
+      x.deliver(std::string{});
   if (steps.wake_ms)
     wake_at(*steps.wake_ms);
   forget_lanes();
@@ -109,12 +113,26 @@ void workload_actor::pump() {
     end_now();
 }
 
+/// The timer is the timeout of a request that is never sent. A delayed message
+/// would keep an actor that has ended in memory, for a job as long as a week.
+void workload_actor::after(int64_t ms, std::function<void()> then) {
+  auto timer = new_request_id(caf::message_priority::normal);
+  add_multiplexed_response_handler(
+    timer.response_id(),
+    caf::behavior{[then = std::move(then)](caf::error&) { then(); }});
+  std::chrono::milliseconds wait{std::max<int64_t>(ms, 0)};
+  request_response_timeout(caf::duration{wait}, timer);
+}
+
 /// An earlier timer is enough, because each `pump` asks for the next one.
 void workload_actor::wake_at(int64_t ms) {
-  if (wake_ms_ && *wake_ms_ <= ms)
+  if (!timers_.empty() && *timers_.begin() <= ms)
     return;
-  wake_ms_ = ms;
-  delayed_send(this, std::chrono::milliseconds(ms - now().ms), atom::tick_v);
+  timers_.insert(ms);
+  after(ms - now().ms, [this, ms] {
+    timers_.erase(ms);
+    pump();
+  });
 }
 
 void workload_actor::end_now() {
@@ -122,8 +140,11 @@ void workload_actor::end_now() {
     close(lane);
   auto why = to_caf(
     failure{ec::not_leader, core_.order().title + " has stopped on this node"});
+  // An event may be sent again, but not a request that an instance has seen.
+  auto cut = to_caf(failure{ec::unreachable, "its instance was stopped"});
   for (auto& [id, x] : std::exchange(requests_, {}))
-    x.promise.deliver(why);
+    x.promise.deliver(std::holds_alternative<proxied_request>(x.what) ? cut
+                                                                      : why);
   for (auto& x : std::exchange(readers_, {}))
     x.promise.deliver(why);
   for (auto& x : std::exchange(stoppers_, {}))
@@ -138,6 +159,7 @@ void workload_actor::start(workload_steps::start& x) {
   lane.name = wiring_.uid + '/' + x.pod + '/' + std::to_string(++serial_);
   lane.tail.clear();
   lane.has_spoken = false;
+  source_.note_start();
   ++*wiring_.processes;
   ask_host(x.pod, std::move(x.what));
 }
@@ -185,7 +207,8 @@ void workload_actor::hear(const std::string& pod,
     source_.note_failure(x, news ? std::nullopt : std::optional{news.error()},
                          at.wall_ms);
     has_news_ = true;
-    if (wiring_.note && x.failures == 1)
+    if (std::exchange(lane.noted, x.pod.message) != x.pod.message
+        && wiring_.note)
       wiring_.note(core_.order().title + ": " + x.pod.message);
   }
   pump();

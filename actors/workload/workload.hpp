@@ -43,11 +43,12 @@ struct workload_wiring {
 };
 
 /// Starts a WORKLOAD. It answers what protocol/workloads.hpp lists. Its runner
-/// also sends it these, which have no answer:
+/// also sends it these, of which only the last has an answer:
 ///
 ///     configure, workload_order
 ///     release, pod      a user has deleted the Pod
 ///     stop, drain_ms    it ends its instances, and then itself
+///     rest              -> "", once it has answered all requests
 ///
 /// Thread: scheduler. Blocking: never.
 caf::actor spawn_workload(caf::actor_system& system, workload_wiring wiring,

@@ -3,7 +3,9 @@
 
 #pragma once
 
+#include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -49,6 +51,7 @@ private:
     std::optional<pod_log> log;
     std::optional<pod_log> previous;
     bool has_spoken = false; ///< `log` is of the present process.
+    std::string noted;       ///< Its last failure in the node's log.
   };
 
   struct log_reader {
@@ -59,6 +62,7 @@ private:
 
   moment now() const;
   void pump();
+  void after(int64_t ms, std::function<void()> then);
   void wake_at(int64_t ms);
   void end_now();
 
@@ -76,6 +80,8 @@ private:
   void send_on(const workload_steps::send& x);
   void send_event(uint64_t id, delivery_request x, const std::string& address);
   void send_request(uint64_t id, proxied_request x, const std::string& address);
+  void finish_event(uint64_t id, delivery_outcome outcome);
+  void fail_request(uint64_t id, failure why);
   void answer(uint64_t id, caf::message x);
   void answer(const workload_steps::answer& x);
   void read(const std::string& text);
@@ -87,13 +93,14 @@ private:
   std::map<uint64_t, open_request> requests_;
   std::map<std::string, pod_lane> lanes_; ///< By the name of the Pod.
   std::vector<log_reader> readers_;
-  std::vector<caf::response_promise> stoppers_;
+  std::vector<caf::response_promise> stoppers_; ///< They wait for its end.
+  std::vector<caf::response_promise> resters_;  ///< They wait for `requests_`.
   source_view source_;
   std::vector<pod_state> reported_;
   bool has_news_ = true;      ///< The next report must be sent.
   bool has_output_ = false;   ///< The same, but it can wait.
   int64_t report_due_ms_ = 0; ///< For `has_output_`.
-  std::optional<int64_t> wake_ms_;
+  std::set<int64_t> timers_;  ///< When `pump` is going to be called.
   size_t bytes_ = 0;
   uint64_t serial_ = 0;
 };

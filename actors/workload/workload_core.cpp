@@ -63,6 +63,20 @@ bool workload_core::finish(uint64_t id) {
   return x->process == process_stage::ending;
 }
 
+/// The process has mostly died, and HOST is about to say so. If it is alive, it
+/// would never answer again.
+void workload_core::finish_unsent(uint64_t id, moment now) {
+  auto* x = find(running_.at(id));
+  finish(id);
+  if (!x || !x->pod.is_ready)
+    return;
+  x->process = process_stage::failing;
+  x->set_ready(false, now);
+  x->pod.reason = "Unhealthy";
+  x->pod.message = "it has closed its port";
+  steps_.stops.push_back({x->pod.name, {x->from->launch->grace_ms}});
+}
+
 void workload_core::take(const std::string& pod,
                          const result<program_news>& news,
                          const std::string& last_line, moment now) {
@@ -71,6 +85,8 @@ void workload_core::take(const std::string& pod,
     return;
   if (x->process == process_stage::ending && (!news || news->end)) {
     x->process = process_stage::none;
+    if (news && x->is_finished() && x->pod.last_exit)
+      x->pod.last_exit->code = news->exit_code;
     return;
   }
   if (!news) {
@@ -169,11 +185,8 @@ void workload_core::drive(instance& x, moment now) {
   if (now.ms < x.due_ms)
     return wake_at(x.due_ms);
   x.process = process_stage::starting;
-  steps_.starts.push_back({x.pod.name, launch_of(x)});
-}
-
-run_program workload_core::launch_of(const instance& x) const {
-  return for_instance(*x.from->launch, x.pod.name, x.event);
+  steps_.starts.push_back(
+    {x.pod.name, for_instance(*x.from->launch, x.pod.name, x.event)});
 }
 
 /// Returns an instance that says why, if none can take requests soon.
@@ -198,10 +211,10 @@ void workload_core::expire(moment now) {
   const auto* culprit = broken();
   if (is_ending_)
     why = {ec::not_leader, order_.title + " is stopping on this node"};
-  else if (culprit)
+  else if (culprit) // Not all who may send to it may read its output.
     why
       = {ec::unreachable, order_.title + " does not run: " + culprit->pod.reason
-                            + ": " + culprit->pod.message};
+                            + "; see its Pod " + culprit->pod.name};
   else if (order_.shape == workload_shape::constant && order_.scale.min == 0)
     why = {ec::unreachable, order_.title + " has 0 replicas"};
   auto is_hopeless = why == ec::unreachable;

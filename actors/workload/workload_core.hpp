@@ -99,12 +99,16 @@ public:
   };
 
   /// The request comes back in `sends` or in `answers`.
-  /// @errors `ec::overloaded`, `ec::not_leader`
+  /// @errors `ec::overloaded`
   result<void> add(request x, moment now);
 
   /// A request of `sends` has ended.
   /// @returns whether eventd has stopped its instance meanwhile
   bool finish(uint64_t id);
+
+  /// As `finish`, for a request that has found the port of its instance closed.
+  /// That instance gets no more requests until it has a new process.
+  void finish_unsent(uint64_t id, moment now);
 
   /// Takes what HOST has answered about the process of a Pod.
   void take(const std::string& pod, const result<program_news>& news,
@@ -123,7 +127,6 @@ private:
   instance& create(const blueprint_ptr& from, moment now);
   void drain(instance& x, int64_t drain_ms, moment now);
   void drive(instance& x, moment now);
-  run_program launch_of(const instance& x) const;
   void expire(moment now);
   const instance* broken() const;
   void wake_at(std::optional<int64_t> ms);

@@ -4,6 +4,7 @@
 // Gives each event of a JobSink an instance of its own.
 
 #include <algorithm>
+#include <csignal>
 #include <utility>
 
 #include "actors/workload/workload_core.hpp"
@@ -92,6 +93,8 @@ void workload_core::tidy_jobs(moment now) {
       x.process = process_stage::ending;
       steps_.stops.push_back({x.pod.name, {x.from->launch->grace_ms}});
       x.pod.reason = "DeadlineExceeded";
+      x.pod.last_exit
+        = {128 + SIGTERM, x.pod.reason, x.pod.started_ms, now.wall_ms};
       finish_job(x, "the job was active longer than its deadline", now);
     }
   }

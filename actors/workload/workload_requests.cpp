@@ -16,6 +16,12 @@ namespace {
 
 constexpr uint64_t log_wait_ms_max = 10'000;
 
+/// A container's port accepts connections for a moment after its process has
+/// died. So a delivery without an answer keeps its place for this long, or its
+/// sender would use up an attempt of one event after the other. With
+/// `instance_wait_ms`, it is less than what a SUBSCRIPTION adds to its timeout.
+constexpr int64_t unanswered_hold_ms = 1'000;
+
 failure unreadable_request() {
   return {ec::invalid_request, "the request to the workload cannot be read"};
 }
@@ -98,18 +104,32 @@ void workload_actor::send_event(uint64_t id, delivery_request x,
   request(wiring_.dispatcher, caf::infinite, atom::deliver_v, std::move(x))
     .then(
       [this, id](delivery_outcome& outcome) {
-        // The event is not to blame if eventd has ended the instance.
-        if (core_.finish(id) && outcome.status == 0)
-          answer({id, failure{ec::no_responders, "its instance was stopped"}});
-        else
-          answer(id, caf::make_message(std::move(outcome)));
-        pump();
+        if (outcome.status != 0)
+          return finish_event(id, std::move(outcome));
+        after(unanswered_hold_ms,
+              [this, id, outcome] { finish_event(id, outcome); });
       },
-      [this, id](const caf::error& why) {
-        core_.finish(id);
-        answer(id, caf::make_message(why));
-        pump();
-      });
+      [this, id](const caf::error& why) { fail_request(id, from_caf(why)); });
+}
+
+void workload_actor::finish_event(uint64_t id, delivery_outcome outcome) {
+  // The event is not to blame if eventd has ended the instance.
+  if (core_.finish(id) && outcome.status == 0)
+    answer({id, failure{ec::no_responders, "its instance was stopped"}});
+  else
+    answer(id, caf::make_message(std::move(outcome)));
+  pump();
+}
+
+void workload_actor::fail_request(uint64_t id, failure why) {
+  if (why.field == port_is_closed) {
+    core_.finish_unsent(id, now());
+    why = {ec::no_responders, "its instance has closed its port"};
+  } else {
+    core_.finish(id);
+  }
+  answer({id, why});
+  pump();
 }
 
 void workload_actor::send_request(uint64_t id, proxied_request x,
@@ -137,13 +157,11 @@ void workload_actor::send_request(uint64_t id, proxied_request x,
         pump();
       },
       [this, id](const caf::error& error) {
-        core_.finish(id);
         auto why = from_caf(error);
         // The instance may have acted on it, so nobody may send it again.
         if (why != ec::timeout && why != ec::overloaded)
           why.code = ec::unreachable;
-        answer({id, why});
-        pump();
+        fail_request(id, std::move(why));
       });
 }
 

@@ -11,6 +11,7 @@
 
 #include "actors/object/document.hpp"
 #include "actors/protocol/storage_meter.hpp"
+#include "actors/protocol/workloads.hpp"
 #include "runtime/delivery/outgoing.hpp"
 #include "runtime/net/url.hpp"
 
@@ -187,6 +188,9 @@ dispatcher::attempt(const actors::delivery_request& request, target& to) {
     co_return node_stops();
   // Others may be to blame: it is made again, and not counted either.
   if (answer.error() == ec::overloaded)
+    co_return answer.error();
+  // WORKLOAD restarts such an instance.
+  if (request.is_to_instance && answer.error().field == actors::port_is_closed)
     co_return answer.error();
   if (answer.error() == ec::forbidden)
     co_return outcome_of(unsent(answer.error()));

@@ -13,6 +13,7 @@
 #include <boost/asio/read.hpp>
 #include <boost/asio/write.hpp>
 
+#include "actors/protocol/workloads.hpp"
 #include "runtime/config/node_address.hpp"
 #include "runtime/net/client.hpp"
 #include "runtime/net/connection.hpp"
@@ -127,9 +128,13 @@ task<result<void>> client::connect(connection& x, const http_url& url,
     places.emplace_back(address, port);
   auto connecting = x.dial.connect(x.socket, std::move(places));
   auto refused = co_await std::move(connecting);
-  if (refused)
-    co_return x.broken("no connection to " + host + ':' + std::to_string(port),
-                       refused);
+  if (refused) {
+    auto why = x.broken("no connection to " + host + ':' + std::to_string(port),
+                        refused);
+    if (refused == net::error::connection_refused)
+      why.field = actors::port_is_closed;
+    co_return why;
+  }
   boost::system::error_code ignored;
   x.socket.set_option(tcp::no_delay{true}, ignored);
   co_return result<void>{};

@@ -125,6 +125,15 @@ it('gives an address to the v1 Services that select it', async (s) => {
   await service({ address: undefined });
 });
 
+it('loses its Pod when it is bound to a node that is not there', async (s) => {
+  await s.createChannel();
+  const { template } = specOf('Service', run('say'));
+  await s.create('ContainerSource', 'w', { spec: { template, sink: { ref: channelRef('c') } } });
+  await podWith(s, { ready: true });
+  await s.patch('ContainerSource', 'w', { spec: { nodeName: '7' } });
+  await until(() => pods(s), []);
+});
+
 test('only an author who may run programs starts a template', async (t) => {
   const admin = await startSecured(t, flags);
   const editor = await admin.account('editor');

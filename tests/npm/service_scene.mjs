@@ -20,21 +20,28 @@ process.on('exit', () => rmSync(programDir, { recursive: true, force: true }));
 
 // It notes each request in the file NOTES before it answers. It listens only once
 // the file START exists, and answers only once the file GO does, if they are named.
+// After a request for /close, it keeps running but no longer listens.
 writeFileSync(join(programDir, 'server.cjs'), `#!${process.execPath}
 const fs = require('fs');
 const env = process.env;
 const when = (file, then) => !file || fs.existsSync(file) ? then() : setTimeout(when, 10, file, then);
 if (env.CRASH) { console.log(env.CRASH); process.exit(3); }
 let busy = 0;
-when(env.START, () => require('http').createServer((request, response) => {
+const server = require('http').createServer((request, response) => {
   const { url, headers } = request;
   const note = JSON.stringify({ pid: process.pid, busy: ++busy, url, headers, env });
   fs.appendFileSync(env.NOTES, note + '\\n');
+  if (url === '/close') {
+    response.setHeader('connection', 'close');
+    server.close();
+    setInterval(() => {}, 1000);
+  }
   request.resume().on('end', () => when(env.GO, () => setTimeout(() => {
     --busy;
     response.end(note);
   }, Number(env.TAKES_MS ?? 0))));
-}).listen(env.PORT, '127.0.0.1'));
+});
+when(env.START, () => server.listen(env.PORT, '127.0.0.1'));
 `, { mode: 0o755 });
 
 export const serviceRef = { apiVersion: 'serving.knative.dev/v1', kind: 'Service', name: 's' };

@@ -97,6 +97,40 @@ it('keeps its instances if the new template does not start', async (at) => {
   has(await at.ask(), { status: 200, body: { pid } });
 });
 
+it('tells its callers why it does not run, but not what it has printed', async (at) => {
+  await at.createService({ env: { CRASH: 'the password is wrong' } });
+  has(await at.ask(),
+    { status: 502, body: { detail: /does not run: CrashLoopBackOff; see its Pod s-[-\w]+$/ } });
+});
+
+it('restarts an instance that no longer listens, and uses up no attempt', async (at) => {
+  await at.createService();
+  await at.subscribeService();
+  const { pid } = (await at.ask('/close')).body;
+  await at.publish(events(50));
+  await until(() => at.ids(), range(50));
+  await at.holds('dead', []);
+  has(isAlive(pid), false);
+});
+
+it('lets a request wait while its only instance starts again', async (at) => {
+  await at.createService();
+  const { pid } = (await at.ask('/close')).body;
+  has(await at.ask(), { status: 200, body: { pid: (x) => x !== pid } });
+});
+
+it('loses no event if it is deleted and created again', async (at) => {
+  const settings = { env: { TAKES_MS: '20' }, containerConcurrency: 4, scale: { 'max-scale': 1 } };
+  await at.createService(settings);
+  await at.subscribeService();
+  await at.publish(events(200));
+  await until(() => at.ids().length > 10);
+  has(await at.http('DELETE', `${at.path}/s`), { status: 200 });
+  await at.createService(settings);
+  await until(() => at.ids(), range(200));
+  await at.holds('dead', []);
+});
+
 it('takes events at the name that it has in Kubernetes', async (at) => {
   await at.createService({ scale: { 'initial-scale': 0 } });
   await at.ready();
@@ -129,6 +163,22 @@ test('after a crash of eventd, the last template that worked serves again', asyn
   has(await at.ask(), { status: 200, body: { env: { VERSION: '1' } } });
   await until(() => isAlive(pid), false);
   await until(async () => (await at.pods()).some((x) => before.includes(x.metadata.name)), false);
+});
+
+test('a node that stops still answers a request that came through another', async (t) => {
+  const cluster = await startCluster(t, [...flags, '--log-level', 'error']);
+  const at = new ServiceScene(t, cluster.nodes[0], 'stop');
+  await at.createService({ env: { GO: at.file('go') } });
+  const [pod] = await until(() => at.pods(), [Boolean]);
+  const id = Number(pod.spec.nodeName);
+  at.node = cluster.nodes[id % 3];
+  const answer = at.ask();
+  await until(() => at.notes().length, 1);
+  const { child, url } = cluster.nodes[id - 1];
+  child.kill('SIGTERM');
+  await until(() => fetch(`${url}/healthz`).then(() => 'listens', () => 'closed'), 'closed');
+  at.touch('go');
+  has(await answer, { status: 200 });
 });
 
 test('no event is lost if the node that runs a Service is killed', async (t) => {

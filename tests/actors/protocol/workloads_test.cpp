@@ -30,3 +30,14 @@ TEST_CASE("only the exact host of a Service leads to its workload",
   hosts.erase(host, knative);
   CHECK(key_of("http://a.shop.svc") == "deployment");
 }
+
+TEST_CASE("a host that is gone lingers, but only for deliveries",
+          "[workload]") {
+  served_hosts hosts;
+  hosts.linger("a.shop.svc.cluster.local", {"key", "shop", "a", ""}, 10);
+  hosts.sweep(9);
+  CHECK(hosts.find_target("http://a.shop.svc/x"));
+  CHECK(!hosts.find("a.shop.svc"));
+  hosts.sweep(10);
+  CHECK(!hosts.find_target("http://a.shop.svc/x"));
+}

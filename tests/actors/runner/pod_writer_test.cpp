@@ -31,6 +31,14 @@ TEST_CASE("Pods are written once, and those of an earlier start go last",
   CHECK(pod_changes(x).empty());
 }
 
+TEST_CASE("new Pods do not keep old ones from going", "[pod_writer]") {
+  pod_writer x;
+  for (const auto* name : {"a", "b", "c"})
+    x.saw(name);
+  x.want({{"d", "1"}, {"e", "1"}});
+  CHECK(pod_changes(x) == "d=1 a= e=1 b= c= ");
+}
+
 TEST_CASE("a Pod that a user has deleted does not come back", "[pod_writer]") {
   pod_writer x;
   x.want({{"a", "1"}});

@@ -45,7 +45,7 @@ struct workload_bench {
 
   void ask(int n, const std::string& identity = {}, bool is_patient = true) {
     for (int i = 0; i < n; ++i)
-      REQUIRE(core.add({++ids, is_patient, identity}, now));
+      REQUIRE(core.add({++ids, is_patient, identity}, now).has_value());
     step();
   }
 
@@ -165,19 +165,36 @@ TEST_CASE_METHOD(workload_bench,
   configure();
   ask(1);
   exit("r1-1", 3);
-  CHECK(last.answers.empty());
   ask(1, {}, false);
-  REQUIRE(last.answers.size() == 1);
-  CHECK(last.answers[0].outcome.error().detail
-        == "Service a/b does not run: CrashLoopBackOff: the program has ended: "
-           "exit code 3; last words");
+  CHECK(last.answers.empty()); // One crash can happen.
   step(1'000);
   exit("r1-1", 3);
+  REQUIRE(last.answers.size() == 1);
+  CHECK(last.answers[0].outcome.error().detail
+        == "Service a/b does not run: CrashLoopBackOff; see its Pod r1-1");
+  CHECK(first().message == "the program has ended: exit code 3; last words");
   CHECK(first().restarts == 1);
   step(1'999);
   CHECK(started().empty());
   step(1);
   CHECK(started() == pod_names{"r1-1"});
+}
+
+TEST_CASE_METHOD(workload_bench,
+                 "an instance that has closed its port starts again",
+                 "[workload]") {
+  configure();
+  ask(1);
+  listen("r1-1");
+  core.finish_unsent(1, now);
+  ask(1);
+  CHECK(last.sends.empty());
+  CHECK(stopped() == pod_names{"r1-1"});
+  exit("r1-1", 143);
+  step(1'000);
+  listen("r1-1");
+  CHECK(last.sends.size() == 1);
+  CHECK(first().restarts == 1);
 }
 
 TEST_CASE_METHOD(workload_bench, "the program of a source never runs twice",
@@ -237,4 +254,8 @@ TEST_CASE_METHOD(workload_bench,
   step(order.timeout_ms);
   CHECK(stopped() == pod_names{"r1-3"});
   CHECK(last.answers.size() == 1);
+  exit("r1-3", 137);
+  auto end = core.instances().back().pod.last_exit.value_or(pod_exit{});
+  CHECK(end.reason == "DeadlineExceeded");
+  CHECK(end.code == 137);
 }
