@@ -34,6 +34,11 @@ std::vector<pod_state> pods_of_workload(const object_table& table,
   return made;
 }
 
+bool cannot_start(const pod_state& x) {
+  return x.phase == pod_phase::waiting && !x.reason.empty()
+         && x.reason != "ContainerCreating";
+}
+
 json::object job_sink_status(const status_frame& in,
                              const controller_core& core,
                              const json::object& document,
@@ -50,6 +55,10 @@ json::object job_sink_status(const status_frame& in,
     allowed = {allowed.type, condition_status::no, spec.error().field,
                "eventd does not start its jobs: " + spec.error().detail};
   }
+  for (const auto& x : pods_of_workload(core.table, document))
+    if (spec && cannot_start(x))
+      allowed = {allowed.type, condition_status::no, x.reason,
+                 "Pod " + x.name + ": " + x.message};
   auto made = flow_status(in, core.table, document, problem, allowed);
   for (const auto& x : own)
     ensure_object(made["eventd"])[x.key()] = x.value();
@@ -110,7 +119,10 @@ void workload_follower::changed(const stored_object& x,
     return;
   auto owner = workload_of_pod(*pod);
   if (const auto* row = core_.table.find(owner);
-      row && row->object->kind->role == kind_role::workload)
+      row
+      && (row->object->kind->role == kind_role::workload
+          || cannot_start(state_of_pod(*pod))
+          || (old && cannot_start(state_of_pod(*old)))))
     core_.leader->mark(owner);
   if (auto what = pod_incident(old ? state_of_pod(*old) : pod_state{}, *pod))
     core_.leader->record(x.key, true, what->reason, what->message);

@@ -130,8 +130,11 @@ json::object knative_service_status(const status_frame& in,
   auto configured = configurations_ready(spec, pods, ready == revision);
   standing made;
   if (!spec && ready == 0) {
-    // `Ready` takes the reason of the first, which is that of earlier releases.
+    // `Ready` takes the reason of the first. Where the operator lets nothing
+    // run, that is the reason of earlier releases.
     auto why = unknown_address(document, spec.error().detail);
+    if (facts.allowed.runs_images || !facts.allowed.program_dirs.empty())
+      why.reason = spec.error().field;
     made.conditions = {
       {routes.type, condition_status::no, why.reason, why.message}, configured};
     made.status["eventd"] = std::move(own);

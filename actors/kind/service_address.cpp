@@ -38,12 +38,16 @@ resolution service_address(const json::object& document,
 resolution unknown_address(const json::object& document,
                            std::string_view not_started) {
   auto name = name_of_service(document);
-  auto message = "eventd does not know where Service " + name
-                 + " is: set its annotation eventd.dev/url, or start eventd "
-                   "with --service "
-                 + name + "=URL";
-  if (!not_started.empty())
-    message.append(". eventd does not start it itself: ").append(not_started);
+  auto advice
+    = "set its annotation eventd.dev/url, or start eventd with --service "
+      + name + "=URL";
+  auto message
+    = not_started.empty()
+        ? "eventd does not know where Service " + name + " is: " + advice
+        : "eventd does not start Service " + name + ": "
+            + std::string{not_started} + ". If it runs elsewhere, " + advice;
+  if (not_started.empty() && !object_at(document, "spec.selector").empty())
+    message += ". Its selector fits no Deployment in this eventd";
   return {{}, "AddressUnknown", message};
 }
 

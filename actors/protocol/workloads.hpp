@@ -27,6 +27,10 @@
 /// `unreachable`, `timeout` and `overloaded`, and `read` with `not_found`.
 namespace eventd::actors {
 
+/// The `field` of the failure if a request is given back because no instance
+/// can start.
+inline constexpr const char* workload_is_broken = "workload";
+
 /// The longest that an instance may take for a request that is not an event.
 inline constexpr int64_t proxied_ms_max = 3'600'000;
 

@@ -206,8 +206,9 @@ workload_runner::binding_of(child& x, const json::object& document) {
   return found ? std::optional{std::move(*found)} : std::nullopt;
 }
 
-/// A program posts straight to a channel of its namespace, or to a plain URL.
-/// All other events go through a URL of this node that leads only to the sink.
+/// A program posts straight to a channel of its namespace, and that of a
+/// ContainerSource also to a plain URL. All other events go through a URL of
+/// this node that leads only to the sink, and there targets are checked.
 /// @param owner the ContainerSource or the SinkBinding
 result<bound_sink>
 workload_runner::find_sink(child& x, const json::object& owner, bool as_image) {
@@ -230,7 +231,8 @@ workload_runner::find_sink(child& x, const json::object& owner, bool as_image) {
     if (node.tokens)
       made.url += "?access_token=" + node.tokens->for_sink(log->key);
   } else if (node.sink_url
-             && (as_image || log || group_target_of(sink.uri)
+             && (as_image || x.kind->role != kind_role::source || log
+                 || group_target_of(sink.uri)
                  || core.wiring.hosts->find_url(sink.uri))) {
     made.url = made.plain_url
       = node.sink_url(x.namespace_name, sink.uri, as_image);

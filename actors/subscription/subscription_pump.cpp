@@ -15,6 +15,7 @@
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/protocol/storage_meter.hpp"
+#include "actors/protocol/workloads.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "storage/model/limits.hpp"
 
@@ -339,10 +340,12 @@ void subscription_state::on_no_answer(uint64_t attempt_id,
   // Otherwise the event is not to blame, so nothing is counted.
   if (why != ec::no_responders)
     last_error = from_caf(why).detail;
-  // A quota lasts until somebody acts, so the subscription must not look well.
-  if (is_over_quota(from_caf(why)) && window.is_current(sent.step)) {
+  // These last until somebody acts, so the subscription must not look well.
+  auto is_broken = from_caf(why).field == workload_is_broken;
+  if ((is_broken || is_over_quota(from_caf(why)))
+      && window.is_current(sent.step)) {
     ++history.failures_in_row;
-    history.last_status = 507;
+    history.last_status = is_broken ? 503 : 507;
   }
   if (group_target_of(sent.url))
     window.hold(sent.step,

@@ -65,6 +65,7 @@ void instance::take(const program_news& news, moment now) {
   if (process != process_stage::starting)
     return;
   process = process_stage::running;
+  closed_ms.reset();
   begun_ms = now.ms;
   pod.phase = drain_end_ms ? pod_phase::stopping : pod_phase::running;
   pod.started_ms = now.wall_ms;
@@ -129,7 +130,7 @@ std::optional<int64_t> instance::check(int64_t progress_deadline_ms,
     return begun_ms + slow_ms;
   const auto& what = *from->launch;
   auto port = what.image.empty() ? std::string{"the port in $PORT"}
-                                 : "port " + std::to_string(what.port);
+                                 : "0.0.0.0:" + std::to_string(what.port);
   pod.message = what.probe_path.empty()
                   ? "nothing listens on " + port
                   : "GET " + what.probe_path + " does not succeed on " + port;

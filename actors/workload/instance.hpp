@@ -56,6 +56,8 @@ struct instance {
   uint32_t failures = 0; ///< In a row.
   uint32_t busy = 0;     ///< The requests that it has.
   uint64_t last_request = 0;
+  /// Since when all requests have found its port closed.
+  std::optional<int64_t> closed_ms;
   /// Set once it gets no more requests: when it ends even if it has some.
   std::optional<int64_t> drain_end_ms;
   bool is_deleted = false; ///< A user has deleted its Pod.

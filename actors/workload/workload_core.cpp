@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/protocol/workloads.hpp"
 #include "actors/workload/launch.hpp"
 
 namespace eventd::actors {
@@ -17,6 +18,9 @@ namespace {
 
 /// The longest time between SIGTERM and SIGKILL when a whole workload ends.
 constexpr int64_t last_grace_ms = 5'000;
+
+/// A process whose port has been closed for so long is started again.
+constexpr int64_t closed_port_ms = 2'000;
 
 } // namespace
 
@@ -60,15 +64,20 @@ bool workload_core::finish(uint64_t id) {
   if (!x)
     return true;
   --x->busy;
+  x->closed_ms.reset();
   return x->process == process_stage::ending;
 }
 
-/// The process has mostly died, and HOST is about to say so. If it is alive, it
-/// would never answer again.
+/// Mostly the process has died, and HOST is about to say so. A simple script
+/// may also close its port after each request, and open it again.
 void workload_core::finish_unsent(uint64_t id, moment now) {
   auto* x = find(running_.at(id));
+  auto since_ms = x && x->closed_ms ? *x->closed_ms : now.ms;
   finish(id);
   if (!x || !x->pod.is_ready)
+    return;
+  x->closed_ms = since_ms;
+  if (now.ms < since_ms + closed_port_ms)
     return;
   x->process = process_stage::failing;
   x->set_ready(false, now);
@@ -218,6 +227,8 @@ void workload_core::expire(moment now) {
   else if (order_.shape == workload_shape::constant && order_.scale.min == 0)
     why = {ec::unreachable, order_.title + " has 0 replicas"};
   auto is_hopeless = why == ec::unreachable;
+  if (is_hopeless)
+    why.field = workload_is_broken;
   if (is_ending_ || is_hopeless || waiting_.front().end_ms <= now.ms)
     std::erase_if(waiting_, [&](const request& x) {
       if (!is_ending_ && now.ms < x.end_ms && (x.is_patient || !is_hopeless))

@@ -107,7 +107,7 @@ public:
   bool finish(uint64_t id);
 
   /// As `finish`, for a request that has found the port of its instance closed.
-  /// That instance gets no more requests until it has a new process.
+  /// If that goes on, the instance gets a new process.
   void finish_unsent(uint64_t id, moment now);
 
   /// Takes what HOST has answered about the process of a Pod.

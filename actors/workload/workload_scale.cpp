@@ -108,16 +108,18 @@ void workload_core::scale(moment now) {
     create(serving_, now);
 }
 
-/// The instance with the fewest requests gets the next one.
+/// The instance with the fewest requests gets the next one. Once a new template
+/// is ready, users expect it to answer, so the old instances come last.
 void workload_core::assign() {
   auto room = order_.scale.concurrency;
+  auto rank = [this](const instance& x) {
+    return std::tuple{x.from != serving_, x.busy, x.last_request};
+  };
   for (; !waiting_.empty(); waiting_.pop_front()) {
     instance* best = nullptr;
     for (auto& x : instances_)
       if (x.pod.is_ready && !x.address.empty() && (room == 0 || x.busy < room)
-          && (!best
-              || std::tie(x.busy, x.last_request)
-                   < std::tie(best->busy, best->last_request)))
+          && (!best || rank(x) < rank(*best)))
         best = &x;
     if (!best)
       return;

@@ -189,6 +189,12 @@ task<> handle_no_object(http_session& session) {
     co_return co_await session.fail(
       {ec::invalid_request,
        "the path has a percent sign without two hex digits"});
+  for (std::string_view end : {"/exec", "/attach", "/portforward"})
+    if (session.request().path.ends_with(end)) {
+      failure why{ec::not_found,
+                  "eventd offers no way into a Pod; read its log"};
+      co_return co_await session.fail(why);
+    }
   auto why = "'" + std::string{session.request().path}
              + "' is not a path of the resource API: "
                "/apis/{group}/{version}/namespaces/{namespace}/{plural}"

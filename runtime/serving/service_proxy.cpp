@@ -65,7 +65,11 @@ task<> handle_service(http_session& session) {
     co_return co_await session.fail_as_node(body.error());
   std::string key{asked.key};
   auto request = request_for_service(session, *body);
-  std::function<bool()> has_left = [&] { return session.has_client_left(); };
+  std::function<bool()> has_left = [&] {
+    // The Service may have been deleted meanwhile.
+    return session.has_client_left()
+           || !session.worker().shared().options.services.find(session.host());
+  };
   auto answer
     = co_await session.bus().ask_service(key, std::move(request), has_left);
   if (answer && (answer->status < 200 || answer->status > 599))

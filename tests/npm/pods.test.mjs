@@ -118,7 +118,7 @@ it('gives an address to the v1 Services that select it', async (s) => {
   await s.create('Subscription', 's', { spec: { channel: channelRef('c'), subscriber } });
   await create(s, 'Deployment', { command: ['/bin/true'] }, { name: 'a' });
   await until(() => s.get(s.pathOf('Subscription', 's')), { status: { conditions:
-    some({ reason: 'AddressUnknown', message: /eventd\.dev\/url.*Deployment a: .*--program-dir/ }) } });
+    some({ reason: 'AddressUnknown', message: /Deployment a: .*--program-dir.*eventd\.dev\/url/ }) } });
   await create(s, 'Deployment', run('say'));
   await service({ address: { url: `http://front.${s.namespace}.svc.cluster.local` }, eventd: { deployment: 'w' } });
   await s.http('DELETE', pathOf(s, 'Deployment'));

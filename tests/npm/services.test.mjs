@@ -131,6 +131,16 @@ it('loses no event if it is deleted and created again', async (at) => {
   await at.holds('dead', []);
 });
 
+it('shows in its Subscription that it cannot start, and gets the events later', async (at) => {
+  await at.createService({ env: { CRASH: 'no database' } });
+  await at.subscribeService();
+  await at.publish(events(3));
+  await until(() => figures(at), { delivery: 'Failing: 503', lastError: /CrashLoopBackOff/ });
+  await at.changeService();
+  await until(() => figures(at), { delivery: 'OK', delivered: 3 });
+  await at.holds('dead', []);
+});
+
 it('takes events at the name that it has in Kubernetes', async (at) => {
   await at.createService({ scale: { 'initial-scale': 0 } });
   await at.ready();

@@ -41,9 +41,10 @@ result<void> check_author(const json::object& document) {
   auto author = string_at(document, "status.eventd.author");
   if (author == word_of_author(template_author::allowed))
     return {};
-  std::string advice = "somebody who may create ContainerSources must change "
-                       "the template, if only by an annotation, or create the "
-                       "object again";
+  std::string advice
+    = "somebody who may create ContainerSources must change "
+      "the template, if only by an annotation inside it, or create the "
+      "object again";
   if (author == word_of_author(template_author::lacks_right))
     return failure{ec::invalid_resource,
                    "whoever wrote its template may not create ContainerSources "

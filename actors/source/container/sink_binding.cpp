@@ -91,7 +91,8 @@ plan_binding(const json::object& document, const source_context& in) {
   if (!object_at(document, "spec.ceOverrides.extensions").empty())
     set += " and K_CE_OVERRIDES=" + overrides_of(document);
   return failure{ec::invalid_resource,
-                 "eventd does not run " + who + ": start it with " + set,
+                 "eventd does not run " + who
+                   + ": create it here, or start it yourself with " + set,
                  "SubjectNotRun"};
 }
 

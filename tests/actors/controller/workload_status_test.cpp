@@ -72,7 +72,7 @@ TEST_CASE("a Service that is not started has an address only if it had one",
   const auto& kind = knative_service_kind;
   auto x
     = written_workload(kind, "/opt/a", nullptr, template_author::lacks_right);
-  CHECK(settle_workload(x, {}) == "False AddressUnknown");
+  CHECK(settle_workload(x, {}) == "False AuthorNotAllowed");
   auto why = service_address(x, {});
   CHECK(why.reason == "AddressUnknown");
   CHECK(why.message.find("eventd.dev/url") != std::string::npos);

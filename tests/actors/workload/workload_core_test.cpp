@@ -157,6 +157,13 @@ TEST_CASE_METHOD(workload_bench,
   step();
   CHECK(stopped() == pod_names{"r1-2"});
   CHECK(first().is_ready);
+
+  // An old instance gets only what the new ones have no room for.
+  CHECK(!core.finish(1));
+  ask(3);
+  REQUIRE(last.sends.size() == 3);
+  CHECK(last.sends[1].address == "r2-3");
+  CHECK(last.sends[2].address == "r1-1");
 }
 
 TEST_CASE_METHOD(workload_bench,
@@ -187,6 +194,10 @@ TEST_CASE_METHOD(workload_bench,
   ask(1);
   listen("r1-1");
   core.finish_unsent(1, now);
+  step(2'000);
+  ask(1);
+  CHECK(last.sends.size() == 1);
+  core.finish_unsent(2, now);
   ask(1);
   CHECK(last.sends.empty());
   CHECK(stopped() == pod_names{"r1-1"});

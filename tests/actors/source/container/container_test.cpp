@@ -58,7 +58,8 @@ TEST_CASE("a SinkBinding says what to set by hand",
   REQUIRE(!made);
   CHECK(made.error().field == "SubjectNotRun");
   CHECK(made.error().detail
-        == "eventd does not run Deployment b: start it with K_SINK=http://a");
+        == "eventd does not run Deployment b: create it here, or start it "
+           "yourself with K_SINK=http://a");
   made = sink_binding_kind.read_source(
     object_of(sink_binding_kind,
               R"("spec": {"subject": {"apiVersion": "sources.knative.dev/v1",
@@ -68,7 +69,7 @@ TEST_CASE("a SinkBinding says what to set by hand",
   CHECK(made.error().field == "SubjectHasSink");
   in.runs_subject = [](const json::object&) { return true; };
   made = sink_binding_kind.read_source(object_of(sink_binding_kind, good), in);
-  REQUIRE(made);
+  REQUIRE(made.has_value());
   CHECK((*made)->begin({}, 0).empty());
 }
 
