@@ -16,10 +16,10 @@
 #include "actors/kind/messaging/other_channels.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/kind/workloads/pod.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/source/kinds.hpp"
 #include "storage/model/assert.hpp"
-#include "actors/kind/workloads/pod.hpp"
 
 namespace eventd::actors {
 

@@ -7,8 +7,8 @@
 
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/rbac/rbac.hpp"
-#include "actors/registry/registry.hpp"
 #include "actors/kind/workloads/pod.hpp"
+#include "actors/registry/registry.hpp"
 
 namespace eventd::runtime::access {
 

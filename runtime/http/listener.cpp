@@ -64,7 +64,7 @@ void listener::close() {
 /// @param may_wait whether a request that did not come yet may be waited for
 /// @returns whether the connection is over
 bool listener::refuse(tcp_socket& socket, const failure& why, bool may_wait) {
-  std::array<char, limits::socket_read_bytes> bytes;
+  std::array<char, limits::socket_read_bytes> bytes{};
   auto fd = socket.native_handle();
   auto n = ::recv(fd, bytes.data(), bytes.size(), MSG_DONTWAIT);
   if (n < 0 && may_wait)

@@ -58,6 +58,8 @@ T with_local_fields(T x) {
     x.secrets = filled<delivery_secrets>();
   if constexpr (requires { x.signed_id; })
     x.signed_id = "id";
+  if constexpr (requires { x.is_to_instance; })
+    x.is_to_instance = true;
   if constexpr (requires { x.start_group; })
     x.start_group = "group";
   if constexpr (std::is_same_v<T, append_result>) {

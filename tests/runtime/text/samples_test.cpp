@@ -49,7 +49,7 @@ std::string readiness_of(const json::object& document) {
     return read->no_log.empty() ? "log" : read->no_log;
   }
   if (!kind.judge)
-    return "";
+    return kind.address ? kind.address(document, {}).message : "";
   auto judged = kind.judge(document, {});
   for (const auto& x : judged.conditions)
     if (x.status != condition_status::yes)

@@ -61,9 +61,9 @@ TEST_CASE("a Service starts only if its latest revision gets all traffic",
 TEST_CASE("the annotations of a Service say how it scales",
           "[kind][workloads]") {
   struct {
-    const char* name; ///< After "autoscaling.knative.dev/".
-    const char* value;
-    const char* pod;
+    const char* name = ""; ///< After "autoscaling.knative.dev/".
+    const char* value = "";
+    const char* pod = "";
     std::optional<scale_rules> rules;
   } const table[]{
     {"class", "any", "", {{0, 10, true, 0, 100, 60'000}}},
