@@ -20,7 +20,7 @@ using namespace eventd::runtime;
 
 namespace {
 
-using paths = std::vector<std::string>;
+using path_list = std::vector<std::string>;
 
 result<source_config> sources_of(const paths& flags) {
   std::vector<const char*> words{"eventd"};
@@ -60,16 +60,16 @@ TEST_CASE("directories of sources are flags, a variable, or a list of the file",
       return name == "file-dir" ? x->file_dirs : x->program_dirs;
     };
     auto flag = "--" + name;
-    CHECK(dirs(sources_of({flag, one, flag, two})) == paths{one, two});
-    CHECK(dirs(sources_of({flag, one, flag, one + "/"})) == paths{one});
+    CHECK(dirs(sources_of({flag, one, flag, two})) == path_list{one, two});
+    CHECK(dirs(sources_of({flag, one, flag, one + "/"})) == path_list{one});
     const auto* variable
       = name == "file-dir" ? "EVENTD_FILE_DIR" : "EVENTD_PROGRAM_DIR";
     ::setenv(variable, (one + ", " + two).c_str(), 1);
     auto from_environment = sources_of({});
     ::unsetenv(variable);
-    CHECK(dirs(from_environment) == paths{one, two});
+    CHECK(dirs(from_environment) == path_list{one, two});
     std::ofstream{file} << name << ": [" << one << ", " << two << "]\n";
-    CHECK(dirs(sources_of({"--config", file})) == paths{one, two});
+    CHECK(dirs(sources_of({"--config", file})) == path_list{one, two});
   }
 }
 
@@ -79,11 +79,11 @@ TEST_CASE("a directory is kept as it is called without symbolic links",
   auto real = made_dir(dir / "real");
   auto link = dir / "link";
   std::filesystem::create_directory_symlink(real, link);
-  CHECK(sources_of({"--file-dir", link})->file_dirs == paths{real});
+  CHECK(sources_of({"--file-dir", link})->file_dirs == path_list{real});
   CHECK(sources_of({"--file-dir", link + "/../real/."})->file_dirs
-        == paths{real});
+        == path_list{real});
   CHECK(policy_of(*sources_of({"--program-dir", link + '/'})).program_dirs
-        == paths{real, link});
+        == path_list{real, link});
 }
 
 TEST_CASE("the flags for containers are checked at the start",
