@@ -22,7 +22,7 @@ namespace {
 
 using path_list = std::vector<std::string>;
 
-result<source_config> sources_of(const paths& flags) {
+result<source_config> sources_of(const path_list& flags) {
   std::vector<const char*> words{"eventd"};
   for (const auto& flag : flags)
     words.push_back(flag.c_str());
@@ -103,7 +103,7 @@ TEST_CASE("the flags for containers are checked at the start",
                            "domain=a..b", "allow-image=https://ghcr.io",
                            "allow-image=ghcr.io/a*b", "sink-listen=8080"}) {
     INFO(flag);
-    paths flags{"--" + flag};
+    path_list flags{"--" + flag};
     if (flag.starts_with("allow"))
       flags.emplace_back("--container-runtime=/bin/true");
     CHECK(sources_of(flags).error().field == flag.substr(0, flag.find('=')));
