@@ -163,7 +163,10 @@ const open = onOneNode('names on an open node', [], async (t) => {
     request.resume().on('end', () => response.writeHead(202).end());
   }).listen(0, '127.0.0.1');
   await once(proxy, 'listening');
-  t.after(() => proxy.close().closeAllConnections());
+  t.after(() => {
+    proxy.close();
+    proxy.closeAllConnections();
+  });
   return launch(t, ['--proxy', `http://127.0.0.1:${proxy.address().port}`]);
 });
 

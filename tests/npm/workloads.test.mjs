@@ -86,7 +86,10 @@ class Workloads extends Scene {
       if (text) runs.add({ ...JSON.parse(text.join('')), exit: (code) => response.end(String(code)) });
     });
     await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
-    this.t.after(() => server.close().closeAllConnections());
+    this.t.after(() => {
+      server.close();
+      server.closeAllConnections();
+    });
     const args = [`http://127.0.0.1:${server.address().port}`, '$(K_EVENT_PATH)'];
     runs.send = await this.jobSink({ template: pod({ command: [job], args }), ...spec }, settings);
     return runs;
