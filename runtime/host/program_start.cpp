@@ -100,8 +100,6 @@ int become_program(void* argument) {
     return 127;
   constexpr rlimit none{0, 0};
   ::setrlimit(RLIMIT_CORE, &none);
-  if (!x.is_tool && ::setrlimit(RLIMIT_DATA, &x.memory) != 0)
-    return x.fail("limit its memory");
   if (::dup2(x.input, STDIN_FILENO) < 0 || ::dup2(x.output, STDOUT_FILENO) < 0
       || ::dup2(x.output, STDERR_FILENO) < 0)
     return x.fail("open its output");
@@ -113,6 +111,10 @@ int become_program(void* argument) {
   sigset_t no_signals{};
   ::sigemptyset(&no_signals);
   ::sigprocmask(SIG_SETMASK, &no_signals, nullptr);
+  // This comes last. The memory is still eventd's, and over the limit. A
+  // sanitizer that maps more of it for one of the calls above would fail.
+  if (!x.is_tool && ::setrlimit(RLIMIT_DATA, &x.memory) != 0)
+    return x.fail("limit its memory");
   ::execve(x.program, x.arguments, x.environment);
   return x.fail("run it");
 }
