@@ -120,6 +120,8 @@ for (const keys of [20, 4_000]) {
     await until(() => seen.some((id) => id >= 3_980), true);
     assert(seen.length < 3_000);
     work(stuck);
+    // The lag is from the last report, which may be older than the events.
+    await until(() => seen.length >= all.length);
     await finished(at);
     const byKey = (a, b) => a % keys - b % keys;
     assert.deepEqual(seen.sort(byKey), range(4_000).sort(byKey));
