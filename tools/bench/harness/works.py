@@ -78,6 +78,17 @@ class Works:
         with self.stage() as stage:
             return self.single(stage, self.eventd(stage), connections)
 
+    def eventd_channels(self, count):
+        """Single events that go to so many channels in turn."""
+        with self.stage() as stage:
+            server = servers.Eventd(stage, self.bin, self.io_threads).start()
+            # As eventd-bench publish --channels names them.
+            names = [f"bench-{i}" for i in range(count)]
+            server.apply([servers.channel(x) for x in
+                          (names if count > 1 else ["bench"])], 4)
+            return self.publish(stage, server, "--connections", CLIENTS,
+                                "--channels", count)
+
     def eventd_batch(self):
         with self.stage() as stage:
             return self.batch(stage, self.eventd(stage))
