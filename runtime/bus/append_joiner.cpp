@@ -6,100 +6,184 @@
 #include <algorithm>
 #include <utility>
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/post.hpp>
 
 #include "runtime/bus/bus.hpp"
+#include "runtime/net/status.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::runtime {
 
-task<result<actors::append_result>>
-append_joiner::append(std::string_view key,
-                      std::span<const cloudevents::field> fields,
-                      std::string_view body) {
-  const auto& bounds = bus_.shared().event_bounds;
+using actors::append_result, actors::atom::append_v;
+
+namespace {
+
+/// Channels that have a group at one time. With one more, all groups are sent,
+/// so that the search for a group stays short.
+constexpr size_t joined_channels_max = 64;
+
+} // namespace
+
+/// Requests that go to their channel in one message.
+struct append_joiner::group {
+  explicit group(std::string_view channel) : key(channel) {}
+
+  void add(publish_handler done, size_t taken) {
+    waiters.push_back(std::move(done));
+    bytes += taken;
+  }
+
+  std::string key;
+  /// Grows until the group is sent. Null for a large request, which goes alone.
+  std::shared_ptr<std::string> records;
+  uint32_t events = 0;
+  actors::joined_append message;
+  std::vector<publish_handler> waiters;
+  size_t bytes = 0; ///< Taken from `bus_shared::bodies`.
+  channel_publishes* counts = nullptr;
+};
+
+append_joiner::append_joiner(bus& on) : bus_(on) {}
+
+append_joiner::~append_joiner() = default;
+
+void append_joiner::append(std::string_view key,
+                           std::span<const cloudevents::field> fields,
+                           std::string_view body, size_t bytes,
+                           publish_handler done) {
+  auto alone = [&] {
+    auto made = std::make_unique<group>(key);
+    made->add(std::move(done), bytes);
+    return made;
+  };
+  auto answer_alone = [&](outcome x) {
+    spawn(bus_.context(), answer_soon(alone(), std::move(x)));
+  };
+  auto& shared = bus_.shared();
+  if (bytes > 0 && !shared.bodies.take(bytes, limits::large_bodies_bytes_max)) {
+    bytes = 0;
+    return answer_alone(
+      failure{ec::overloaded, "the node holds too many bytes"});
+  }
   if (body.size() > limits::joined_body_bytes_max) {
-    auto events = cloudevents::parse_request(fields, body, bounds);
+    auto events = cloudevents::parse_request(fields, body, shared.event_bounds);
     if (!events)
-      co_return events.error();
+      return answer_alone(events.error());
     if (events->empty())
-      co_return actors::append_result{};
-    co_return co_await append_alone(key, std::move(*events));
+      return answer_alone(std::vector<append_result>(1));
+    groups_.push_back(alone());
+    groups_.back()->message.events = std::move(*events);
+    return send_all();
   }
   auto& mine = group_of(key);
-  auto count = cloudevents::append_request(*mine.records, fields, body, bounds);
+  auto count = cloudevents::append_request(*mine.records, fields, body,
+                                           shared.event_bounds);
   if (!count)
-    co_return count.error();
+    return answer_alone(count.error());
   if (*count == 0)
-    co_return actors::append_result{};
-  mine.sizes.push_back(*count);
+    return answer_alone(std::vector<append_result>(1));
+  mine.message.sizes.push_back(*count);
   mine.events += *count;
-  co_return co_await net::async_initiate<decltype(use_task),
-                                         void(result<actors::append_result>)>(
-    [&mine](auto handler) { mine.waiters.push_back(std::move(handler)); },
-    use_task);
-}
-
-task<result<actors::append_result>>
-append_joiner::append_alone(std::string_view key, event_batch events) {
-  std::string name{key};
-  auto answer = co_await bus_.ask_channel<actors::append_result>(
-    name, actors::atom::append_v, std::move(events));
-  if (answer && answer->refusal)
-    co_return *answer->refusal;
-  co_return answer;
+  mine.add(std::move(done), bytes);
+  if (mine.waiters.size() >= limits::joined_requests_max
+      || mine.records->size() >= limits::joined_bytes_max)
+    send_all();
 }
 
 append_joiner::group& append_joiner::group_of(std::string_view key) {
-  if (groups_.empty())
-    net::post(bus_.context(), [this] { send_all(); });
   auto found = std::find_if(groups_.begin(), groups_.end(),
-                            [key](const group& x) { return x.key == key; });
-  if (found == groups_.end()) {
-    groups_.emplace_back().key = key;
-    return groups_.back();
-  }
-  if (found->sizes.size() >= limits::joined_requests_max
-      || found->records->size() >= limits::joined_bytes_max) {
-    // Not here: what it resumes might ask for a group, too.
-    net::post(bus_.context(),
-              [this, full = std::exchange(*found, {})]() mutable {
-                send(std::move(full));
-              });
-    found->key = key;
-  }
-  return *found;
+                            [key](const auto& x) { return x->key == key; });
+  if (found != groups_.end())
+    return **found;
+  if (groups_.size() >= joined_channels_max)
+    send_all();
+  if (!std::exchange(is_posted_, true))
+    net::post(bus_.context(), [this] {
+      is_posted_ = false;
+      send_all();
+    });
+  auto& made = *groups_.emplace_back(std::make_unique<group>(key));
+  made.records = std::make_shared<std::string>();
+  return made;
 }
 
+/// No handler of a request runs inside this function.
 void append_joiner::send_all() {
-  for (auto& x : std::exchange(groups_, {}))
-    if (!x.sizes.empty())
+  for (auto& x : groups_)
+    if (!x->waiters.empty())
       send(std::move(x));
+  groups_.clear();
 }
 
-void append_joiner::send(group x) {
-  net::co_spawn(bus_.context(), deliver(std::move(x)), net::detached);
+/// The usual case needs no coroutine: the channel is known, and answers.
+void append_joiner::send(group_ptr x) {
+  if (x->records) {
+    auto events = event_batch::reopen(x->records, 0, x->events);
+    EVENTD_ASSERT(events.has_value());
+    x->message.events = std::move(*events);
+  }
+  const auto* route = bus_.known(x->key);
+  if (route)
+    x->counts = route->counts;
+  if (!route || !x->records)
+    return spawn(bus_.context(), send_patiently(std::move(x)));
+  auto message = x->message;
+  bus_.asks().ask_then(
+    [this, x = std::move(x)](outcome stored) mutable {
+      if (!stored && can_be_found_later(stored.error()))
+        return spawn(bus_.context(), send_patiently(std::move(x)));
+      answer(*x, std::move(stored));
+    },
+    route->channel, append_v, std::move(message));
 }
 
-task<> append_joiner::deliver(group x) {
-  auto events = event_batch::reopen(std::move(x.records), 0, x.events);
-  EVENTD_ASSERT(events.has_value());
-  actors::joined_append what{std::move(*events), std::move(x.sizes)};
-  auto answer = co_await bus_.ask_channel<std::vector<actors::append_result>>(
-    x.key, actors::atom::append_v, std::move(what));
-  for (size_t i = 0; i < x.waiters.size(); ++i) {
-    if (!answer)
-      std::move(x.waiters[i])(answer.error());
-    else if (i >= answer->size())
-      std::move(x.waiters[i])(
-        failure{ec::internal, "a channel left a request without an answer"});
-    else if (const auto& refusal = (*answer)[i].refusal)
-      std::move(x.waiters[i])(*refusal);
+task<> append_joiner::send_patiently(group_ptr x) {
+  outcome stored = std::vector<append_result>{};
+  if (x->records) {
+    stored = co_await bus_.ask_channel<std::vector<append_result>>(
+      x->key, append_v, x->message);
+  } else {
+    auto one = co_await bus_.ask_channel<append_result>(x->key, append_v,
+                                                        x->message.events);
+    if (one)
+      stored->push_back(std::move(*one));
     else
-      std::move(x.waiters[i])(std::move((*answer)[i]));
+      stored = one.error();
+  }
+  if (x->counts)
+    answer(*x, std::move(stored));
+  else
+    co_await answer_soon(std::move(x), std::move(stored));
+}
+
+/// The metrics of a channel are looked up only here, at the end. Before the
+/// request is sent, that would let the next one overtake it.
+task<> append_joiner::answer_soon(group_ptr x, outcome stored) {
+  co_await net::post(bus_.context(), use_task);
+  auto found = co_await bus_.look_up(x->key);
+  x->counts = found ? found->counts : nullptr;
+  answer(*x, std::move(stored));
+}
+
+void append_joiner::answer(group& x, outcome stored) {
+  if (x.bytes > 0)
+    bus_.shared().bodies.give_back(x.bytes);
+  auto part = [&stored](size_t i) -> result<append_result> {
+    if (!stored)
+      return stored.error();
+    if (i >= stored->size())
+      return failure{ec::internal,
+                     "a channel left a request without an answer"};
+    if (const auto& refusal = (*stored)[i].refusal)
+      return *refusal;
+    return std::move((*stored)[i]);
+  };
+  for (size_t i = 0; i < x.waiters.size(); ++i) {
+    auto one = part(i);
+    if (x.counts)
+      x.counts->count(one ? 202 : http_status(one.error().code));
+    std::move(x.waiters[i])(std::move(one));
   }
 }
 

@@ -3,12 +3,13 @@
 
 #pragma once
 
-#include <cstdint>
 #include <memory>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include <boost/asio/any_completion_handler.hpp>
 
 #include "actors/protocol/interfaces.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
@@ -18,45 +19,38 @@ namespace eventd::runtime {
 
 class bus;
 
+/// Gets the outcome of one publish request, once.
+using publish_handler
+  = net::any_completion_handler<void(result<actors::append_result>)>;
+
 /// Joins what one turn of the I/O thread brings for a channel to one message,
 /// so that the hops to the channel and back cost once for all of it. Nothing
 /// waits for more to come: what came by the end of the turn goes.
 /// Threads: the I/O thread.
 class append_joiner {
 public:
-  explicit append_joiner(bus& on) : bus_(on) {}
+  explicit append_joiner(bus& on);
+  ~append_joiner();
 
-  /// Appends the events of one publish request to the channel
-  /// "namespace/name" and waits until they are durable. All parameters are
-  /// views that need to live only until the first suspension. No events at
-  /// all: an answer with neither stored ones nor duplicates.
-  /// @errors those of `cloudevents::append_request` and of the channel
-  task<result<actors::append_result>>
-  append(std::string_view key, std::span<const cloudevents::field> fields,
-         std::string_view body);
+  /// Does the work of `bus::publish_then`.
+  void append(std::string_view key, std::span<const cloudevents::field> fields,
+              std::string_view body, size_t bytes, publish_handler done);
 
 private:
-  using waiter
-    = net::async_result<net::use_awaitable_t<io_executor>,
-                        void(result<actors::append_result>)>::handler_type;
-
-  struct group {
-    std::string key;
-    std::shared_ptr<std::string> records = std::make_shared<std::string>();
-    std::vector<uint32_t> sizes; ///< Events of each request.
-    uint32_t events = 0;
-    std::vector<waiter> waiters; ///< One for each of `sizes`.
-  };
+  struct group;
+  using group_ptr = std::unique_ptr<group>;
+  using outcome = result<std::vector<actors::append_result>>;
 
   group& group_of(std::string_view key);
-  task<result<actors::append_result>> append_alone(std::string_view key,
-                                                   event_batch events);
   void send_all();
-  void send(group x);
-  task<> deliver(group x);
+  void send(group_ptr x);
+  task<> send_patiently(group_ptr x);
+  task<> answer_soon(group_ptr x, outcome stored);
+  void answer(group& x, outcome stored);
 
   bus& bus_;
-  std::vector<group> groups_; ///< Of this turn; few channels are busy at once.
+  std::vector<group_ptr> groups_; ///< Of this turn, in the order of arrival.
+  bool is_posted_ = false;        ///< `send_all` will run in this turn.
 };
 
 } // namespace eventd::runtime

@@ -124,6 +124,14 @@ public:
     return start(timeout_s, true, to, std::move(xs)...);
   }
 
+  /// Like `ask`, without a coroutine. `handler` gets the `result`, and never
+  /// runs inside the call.
+  template <class Handler, class Handle, class... Ts>
+  void ask_then(Handler handler, const Handle& to, Ts... xs) {
+    send(actor_, limits::ask_timeout_s, false, std::move(handler), to,
+         std::move(xs)...);
+  }
+
   /// Call once a second: fails what waited too long.
   void sweep() { actor_of(actor_).sweep(); }
 
@@ -170,19 +178,26 @@ private:
   }
 
   template <class Handle, class... Ts>
+  using answer_of = caf::detail::tl_head_t<
+    caf::response_type_t<typename Handle::signatures, Ts...>>;
+
+  template <class Handler, class Handle, class... Ts>
+  static void send(const caf::strong_actor_ptr& self, uint64_t timeout_s,
+                   bool is_wait, Handler handler, const Handle& to, Ts... xs) {
+    auto who = std::make_unique<pending<answer_of<Handle, Ts...>, Handler>>(
+      std::move(handler));
+    if (auto mid = actor_of(self).expect(std::move(who), timeout_s, is_wait))
+      caf::actor_cast<caf::abstract_actor*>(to)->eq_impl(*mid, self, nullptr,
+                                                         std::move(xs)...);
+  }
+
+  template <class Handle, class... Ts>
   auto start(uint64_t timeout_s, bool is_wait, const Handle& to, Ts... xs) {
-    using answers = caf::response_type_t<typename Handle::signatures, Ts...>;
-    using answer = caf::detail::tl_head_t<answers>;
-    return net::async_initiate<decltype(use_task), void(result<answer>)>(
+    return net::async_initiate<decltype(use_task),
+                               void(result<answer_of<Handle, Ts...>>)>(
       [self = actor_, timeout_s, is_wait, to](auto handler, Ts... args) {
-        using handler_type = std::decay_t<decltype(handler)>;
-        auto who
-          = std::make_unique<pending<answer, handler_type>>(std::move(handler));
-        auto mid = actor_of(self).expect(std::move(who), timeout_s, is_wait);
-        if (!mid)
-          return;
-        auto* receiver = caf::actor_cast<caf::abstract_actor*>(to);
-        receiver->eq_impl(*mid, self, nullptr, std::move(args)...);
+        send(self, timeout_s, is_wait, std::move(handler), to,
+             std::move(args)...);
       },
       use_task, std::move(xs)...);
   }

@@ -10,7 +10,6 @@
 #include "actors/group/group_kind.hpp"
 #include "actors/protocol/partition.hpp"
 #include "runtime/bus/problem.hpp"
-#include "runtime/net/status.hpp"
 #include "storage/model/backoff.hpp"
 
 namespace eventd::runtime {
@@ -135,21 +134,12 @@ task<result<actors::append_result>>
 bus::publish(std::string_view channel,
              std::span<const cloudevents::field> fields, std::string_view body,
              size_t bytes) {
-  if (bytes > 0 && !shared_.bodies.take(bytes, limits::large_bodies_bytes_max))
-    co_return failure{ec::overloaded, "the node holds too many bytes"};
-  const auto* route = known(channel);
-  auto* counts = route ? route->counts : nullptr;
-  auto stored = co_await appends_.append(channel, fields, body);
-  if (bytes > 0)
-    shared_.bodies.give_back(bytes);
-  // To look it up first would let the next request overtake this one.
-  if (!counts) {
-    auto found = co_await look_up(channel);
-    counts = found ? found->counts : nullptr;
-  }
-  if (counts)
-    counts->count(stored ? 202 : http_status(stored.error().code));
-  co_return stored;
+  return net::async_initiate<decltype(use_task),
+                             void(result<actors::append_result>)>(
+    [this, channel, fields, body, bytes](auto handler) {
+      appends_.append(channel, fields, body, bytes, std::move(handler));
+    },
+    use_task);
 }
 
 task<result<actors::channel_status>> bus::status_of(std::string channel) {

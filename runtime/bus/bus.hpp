@@ -120,6 +120,20 @@ public:
     return publish(channel, cloudevents::json_mode_of(json), json, json.size());
   }
 
+  /// The same without a coroutine. The views are needed only during the call.
+  /// `done` never runs inside it.
+  void publish_then(std::string_view channel,
+                    std::span<const cloudevents::field> fields,
+                    std::string_view body, size_t bytes, publish_handler done) {
+    appends_.append(channel, fields, body, bytes, std::move(done));
+  }
+
+  void publish_then(std::string_view channel, std::string_view json,
+                    publish_handler done) {
+    publish_then(channel, cloudevents::json_mode_of(json), json, json.size(),
+                 std::move(done));
+  }
+
   task<result<actors::channel_status>> status_of(std::string channel);
 
   /// Finds the log that a reader means. One that names no partition gets the

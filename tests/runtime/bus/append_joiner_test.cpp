@@ -36,7 +36,7 @@ struct joiner_fixture : tests::bus_fixture {
                                                {"ce-id", id},
                                                {"ce-source", "/s"},
                                                {"ce-type", "t"}};
-        answers[place] = co_await joiner.append(key, fields, body);
+        answers[place] = co_await bus.publish(key, fields, body);
       },
       net::detached);
   }
@@ -49,7 +49,7 @@ struct joiner_fixture : tests::bus_fixture {
       [=, this]() -> task<> {
         std::vector<cloudevents::field> fields{
           {"content-type", "application/cloudevents-batch+json"}};
-        answers[place] = co_await joiner.append("prod/orders", fields, body);
+        answers[place] = co_await bus.publish("prod/orders", fields, body);
       },
       net::detached);
   }
@@ -65,7 +65,6 @@ struct joiner_fixture : tests::bus_fixture {
   uint64_t first(size_t i) const { return (*answers.at(i))->first.value; }
 
   std::vector<std::optional<answer>> answers;
-  append_joiner joiner{bus};
 };
 
 } // namespace
