@@ -3,6 +3,8 @@
 
 #include "runtime/bus/channel_feed.hpp"
 
+#include <boost/asio/post.hpp>
+
 #include "runtime/bus/bus.hpp"
 #include "runtime/bus/event_json.hpp"
 
@@ -10,10 +12,18 @@ namespace eventd::runtime {
 
 namespace {
 
-/// Pages are small, because one turn of the I/O thread copies a page to all of
-/// its readers.
+/// Pages are small, because one turn of the I/O thread copies a page to many
+/// readers.
 constexpr uint32_t page_events_max = 512;
 constexpr uint64_t page_bytes_max = uint64_t{64} << 10;
+
+/// After this many readers, the thread writes to their sockets and serves other
+/// connections.
+constexpr size_t readers_per_turn = 64;
+
+/// An event is kept in this many forms. More forms take turns in the last
+/// place.
+constexpr size_t encodings_max = 4;
 
 } // namespace
 
@@ -22,7 +32,7 @@ feed_page::feed_page(actors::read_result read,
   : read_(std::move(read)), partition_(partition) {
   for (size_t batch = 0; batch < read_.batches.size(); ++batch)
     for (size_t i = 0; i < read_.batches[batch].size(); ++i)
-      items_.push_back({batch, i, {}});
+      items_.push_back({batch, i, {}, {}});
 }
 
 event_view feed_page::event(size_t i) const {
@@ -40,19 +50,36 @@ const std::string& feed_page::json(size_t i) {
   return x.json;
 }
 
-task<result<channel_feed::page_ptr>> channel_feed::next(const feed_place& at,
-                                                        wakeup& reader) {
-  auto [entry, is_new] = fetches_.try_emplace(at);
-  if (is_new)
-    entry->second = std::make_shared<fetch>();
-  auto shared = entry->second;
-  if (is_new)
-    spawn(bus_.context(),
-          run(at)); // It asks an actor, so it cannot end at once.
-  shared->readers.insert(&reader);
-  co_await reader.wait();
-  shared->readers.erase(&reader);
-  co_return shared->page;
+std::string& feed_page::encoded(size_t i, std::string_view form, int variant) {
+  auto& all = items_[i].encodings;
+  for (auto& x : all)
+    if (x.variant == variant && x.form == form)
+      return x.bytes;
+  if (all.size() == encodings_max)
+    all.pop_back();
+  all.push_back({std::string{form}, variant, {}});
+  return all.back().bytes;
+}
+
+task<result<channel_feed::page_ptr>>
+channel_feed::follow(const feed_place& at, wakeup& wake,
+                     std::function<bool(feed_page&)> take) {
+  reader self;
+  self.take = std::move(take);
+  self.wake = &wake;
+  readers one;
+  one.push_back(self);
+  add(at, one);
+  co_await wake.wait();
+  self.unlink();
+  co_return std::move(self.last);
+}
+
+void channel_feed::add(const feed_place& at, readers& more) {
+  auto [entry, is_new] = waiting_.try_emplace(at);
+  entry->second.splice(entry->second.end(), more);
+  if (is_new) // It asks an actor, so it cannot end at once.
+    spawn(bus_.context(), run(at));
 }
 
 task<> channel_feed::run(feed_place at) {
@@ -66,10 +93,25 @@ task<> channel_feed::run(feed_place at) {
     else
       page = end.error();
   }
-  auto done = std::move(fetches_.extract(at).mapped());
-  done->page = std::move(page);
-  for (auto* reader : done->readers)
-    reader->notify();
+  auto due = std::move(waiting_.extract(at).mapped());
+  // Those who stay go on together, so that they share the next read, too.
+  readers staying;
+  for (size_t served = 1; !due.empty(); ++served) {
+    auto& x = due.front();
+    due.pop_front();
+    if (page && x.take(**page)) {
+      staying.push_back(x);
+    } else {
+      x.last = page;
+      x.wake->notify();
+    }
+    if (served % readers_per_turn == 0)
+      co_await net::post(bus_.context(), use_task);
+  }
+  if (staying.empty())
+    co_return;
+  at.next = std::max(at.next, (*page)->next());
+  add(at, staying);
 }
 
 task<result<channel_feed::page_ptr>> channel_feed::read(const feed_place& at) {

@@ -3,13 +3,15 @@
 
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <tuple>
-#include <unordered_set>
 #include <vector>
+
+#include <boost/intrusive/list.hpp>
 
 #include "actors/protocol/messages.hpp"
 #include "runtime/net/wakeup.hpp"
@@ -34,11 +36,23 @@ public:
   /// Returns event `i` as one line of JSON. It is written once for all readers.
   const std::string& json(size_t i);
 
+  /// Returns the place for event `i` in a form that a protocol names, such as a
+  /// whole frame. The first reader finds it empty, and fills it for the others.
+  /// The reference is valid until the next call.
+  std::string& encoded(size_t i, std::string_view form, int variant);
+
 private:
+  struct encoding {
+    std::string form;
+    int variant = 0;
+    std::string bytes;
+  };
+
   struct item {
     size_t batch = 0;
     size_t index = 0;
     std::string json;
+    std::vector<encoding> encodings;
   };
 
   actors::read_result read_;
@@ -68,24 +82,35 @@ public:
 
   explicit channel_feed(bus& on) : bus_(on) {}
 
-  /// Returns the events from `at` on. At the end of the log it waits for new
-  /// ones. After `limits::heartbeat_ms` it returns an empty page. It does so at
-  /// once if it has found only holes.
-  /// @returns null if somebody else has woken the reader first
+  /// Gives `take` one page after the other, from `at` on, as long as it returns
+  /// true. The caller sleeps meanwhile. At the end of the log the feed waits
+  /// for new events. After `limits::heartbeat_ms` it gives an empty page. It
+  /// does so at once if it has found only holes.
+  /// @returns the page at which `take` has returned false, or null if somebody
+  ///   else has notified `wake` first
   /// @errors those of a read; `ec::epoch_mismatch`; `ec::shutting_down`
-  task<result<page_ptr>> next(const feed_place& at, wakeup& reader);
+  task<result<page_ptr>> follow(const feed_place& at, wakeup& wake,
+                                std::function<bool(feed_page&)> take);
 
 private:
-  struct fetch {
-    std::unordered_set<wakeup*> readers;
-    result<page_ptr> page = page_ptr{};
+  /// It leaves its list when it is destroyed.
+  struct reader
+    : boost::intrusive::list_base_hook<
+        boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
+    std::function<bool(feed_page&)> take;
+    wakeup* wake = nullptr;
+    result<page_ptr> last = page_ptr{};
   };
+  using readers
+    = boost::intrusive::list<reader,
+                             boost::intrusive::constant_time_size<false>>;
 
+  void add(const feed_place& at, readers& more);
   task<> run(feed_place at);
   task<result<page_ptr>> read(const feed_place& at);
 
   bus& bus_;
-  std::map<feed_place, std::shared_ptr<fetch>> fetches_;
+  std::map<feed_place, readers> waiting_; ///< Each entry has one `run`.
 };
 
 } // namespace eventd::runtime

@@ -77,30 +77,55 @@ task<result<void>> channel_follower::run(downstream& to) {
   }
 }
 
+bool channel_follower::goes_on(const downstream& to) const {
+  return !has_ended_ && at_.next < stop_ && to.is_open();
+}
+
 task<result<void>> channel_follower::run_until_failure(downstream& to) {
-  while (!has_ended_ && at_.next < stop_ && to.is_open()) {
+  auto on_page = [this, &to](feed_page& page) { return take(to, page); };
+  while (goes_on(to)) {
     if (credit_ == 0) {
       co_await wake_.wait();
     } else if (!to.has_room()) {
       co_await to.wait_for_room();
-    } else if (auto page = co_await bus_.feed().next(at_, wake_); !page) {
+    } else if (auto page = co_await bus_.feed().follow(at_, wake_, on_page);
+               !page) {
       co_return page.error();
     } else if (*page) {
-      co_await send(to, **page);
-      to.flush();
+      co_await send_rest(to, **page);
     }
   }
   co_return result<void>{};
 }
 
-task<> channel_follower::send(downstream& to, feed_page& page) {
+/// Returns whether it has sent the whole page, and can take the next at once.
+bool channel_follower::take(downstream& to, feed_page& page) {
+  if (!goes_on(to))
+    return false;
+  auto is_done = send(to, page);
+  to.flush();
+  return is_done && credit_ > 0 && goes_on(to) && to.has_room();
+}
+
+task<> channel_follower::send_rest(downstream& to, feed_page& page) {
+  while (goes_on(to) && at_.next < page.next() && to.has_room()) {
+    if (credit_ == 0)
+      co_await wake_.wait_ms(page_kept_ms);
+    if (credit_ == 0)
+      co_return;
+    take(to, page);
+  }
+}
+
+/// Sends the events from `at_` on. Returns false if credit or room ran out.
+bool channel_follower::send(downstream& to, feed_page& page) {
   auto is_idle = page.next() <= at_.next;
   for (size_t i = 0; i < page.size() && !has_ended_ && page.offset(i) < stop_;
        ++i) {
-    if (credit_ == 0)
-      co_await wake_.wait_ms(page_kept_ms);
-    if (credit_ == 0 || has_ended_ || !to.has_room())
-      co_return;
+    if (page.offset(i) < at_.next)
+      continue;
+    if (credit_ == 0 || !to.has_room())
+      return false;
     at_.next = page.offset(i);
     has_skipped_ = !filter_.matches(page.event(i));
     if (!has_skipped_) {
@@ -120,6 +145,7 @@ task<> channel_follower::send(downstream& to, feed_page& page) {
   }
   if (is_idle && !has_ended_)
     on_idle();
+  return true;
 }
 
 task<result<void>> channel_follower::recover(failure why) {

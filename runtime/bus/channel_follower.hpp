@@ -60,7 +60,10 @@ public:
   std::string_view gap() const { return gap_; }
 
 private:
-  task<> send(downstream& to, feed_page& page);
+  bool goes_on(const downstream& to) const;
+  bool take(downstream& to, feed_page& page);
+  bool send(downstream& to, feed_page& page);
+  task<> send_rest(downstream& to, feed_page& page);
   task<result<void>> recover(failure why);
 
   bus& bus_;
