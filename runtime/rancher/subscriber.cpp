@@ -62,7 +62,8 @@ private:
   task<> run_member(session_member& member);
   void take_job(const session_member& member, const std::string& group,
                 const actors::group_job& job);
-  void send(bus_event x);
+  std::string text_of(bus_event x) const;
+  void send(bus_event x) { socket_->send(text_of(std::move(x))); }
   void close_for(const failure& why);
 
   void start(task<> work) {
@@ -160,10 +161,10 @@ task<> subscriber::run(websocket_ptr socket) {
   co_await socket_->finish();
 }
 
-void subscriber::send(bus_event x) {
+std::string subscriber::text_of(bus_event x) const {
   if (x.time_ms <= 0)
     x.time_ms = options_.wall_ms();
-  socket_->send(frame_of(x));
+  return frame_of(x);
 }
 
 void subscriber::close_for(const failure& why) {
@@ -227,12 +228,14 @@ task<> subscriber::follow(std::string group) {
     auto name = name_among(names, std::string{page.event(i).type()});
     if (!name)
       return;
-    auto x = event_of(page.event(i));
-    const auto& at = follower.place();
-    x.name = *name;
-    x.place
-      = std::to_string(at.epoch.value) + ':' + std::to_string(at.next.value);
-    send(std::move(x));
+    socket_->send_shared(page, i, "rancher " + *name, [&] {
+      auto x = event_of(page.event(i));
+      const auto& at = follower.place();
+      x.name = *name;
+      x.place
+        = std::to_string(at.epoch.value) + ':' + std::to_string(at.next.value);
+      return text_of(std::move(x));
+    });
   };
   follower.on_gap = [&] { close_for(gap_in(follower)); };
   result<void> ok;

@@ -39,7 +39,9 @@ task<> send_bare(websocket_ptr socket, channel_follower& x) {
   auto epoch
     = R"({"eventdepoch":")" + std::to_string(x.place().epoch.value) + "\",";
   x.on_event = [&](feed_page& page, size_t i) {
-    socket->send(std::string{epoch}.append(page.json(i), 1));
+    socket->send_shared(page, i, "bare", [&] {
+      return std::string{epoch}.append(page.json(i), 1);
+    });
   };
   x.on_gap = [&] { close_for(*socket, gap_of(x)); };
   if (auto ok = co_await x.run(*socket); !ok)

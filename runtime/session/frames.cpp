@@ -5,15 +5,146 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
+#include <cstring>
+#include <optional>
 
+#include <boost/beast/zlib/deflate_stream.hpp>
 #include <boost/beast/zlib/inflate_stream.hpp>
 
 #include "actors/text/utf8.hpp"
 
 namespace eventd::runtime {
 
+namespace {
+
+/// Smaller messages are sent as they are.
+constexpr size_t deflated_bytes_min = 1'024;
+
+/// The first byte of a frame: RFC 6455 5.2.
+namespace frame_bits {
+constexpr unsigned last = 0x80;
+constexpr unsigned compressed = 0x40;
+constexpr unsigned reserved = 0x30;
+constexpr unsigned opcode = 0x0f;
+
+constexpr unsigned continuation = 0;
+constexpr unsigned text = 1;
+constexpr unsigned binary = 2;
+constexpr unsigned close = 8;
+constexpr unsigned ping = 9;
+constexpr unsigned pong = 10;
+} // namespace frame_bits
+
+constexpr size_t frame_mask_bytes = 4;
+constexpr size_t control_payload_bytes_max = 125;
+
+uint64_t big_endian_of(std::string_view bytes) {
+  uint64_t x = 0;
+  for (auto byte : bytes)
+    x = x << 8 | static_cast<unsigned char>(byte);
+  return x;
+}
+
+/// Returns how many bytes follow the second one in the shortest header.
+size_t extra_length_bytes(uint64_t length) {
+  return length < 126 ? 0 : length < 65'536 ? 2 : 8;
+}
+
+void append_last_frame(std::string& out, unsigned bits,
+                       std::string_view payload) {
+  auto size = payload.size();
+  auto extra = extra_length_bytes(size);
+  out.push_back(static_cast<char>(frame_bits::last | bits));
+  out.push_back(static_cast<char>(extra == 0 ? size : extra == 2 ? 126 : 127));
+  while (extra-- > 0)
+    out.push_back(static_cast<char>(size >> 8 * extra));
+  out.append(payload);
+}
+
+/// RFC 6455 5.3. The mask stands before the payload.
+void unmask_payload(char* payload, size_t size) {
+  std::array<char, 8> mask{};
+  std::memcpy(mask.data(), payload - frame_mask_bytes, frame_mask_bytes);
+  std::memcpy(mask.data() + frame_mask_bytes, mask.data(), frame_mask_bytes);
+  auto wide_mask = std::bit_cast<uint64_t>(mask);
+  size_t at = 0;
+  for (uint64_t word = 0; size - at >= sizeof word; at += sizeof word) {
+    std::memcpy(&word, payload + at, sizeof word);
+    word ^= wide_mask;
+    std::memcpy(payload + at, &word, sizeof word);
+  }
+  for (; at < size; ++at)
+    payload[at] = static_cast<char>(payload[at] ^ mask[at % mask.size()]);
+}
+
+incoming broken_frame(close_code code = close_code::bad_frame,
+                      std::string_view reason = {}) {
+  return {incoming::broken, reason, code};
+}
+
+/// RFC 6455 5.5.1 and 7.4.
+incoming read_close_frame(std::string_view payload) {
+  if (payload.empty())
+    return {incoming::close};
+  auto code = big_endian_of(payload.substr(0, 2));
+  auto is_allowed = (code >= 1000 && code <= 1003)
+                    || (code >= 1007 && code <= 1013) || code >= 3000;
+  if (!is_allowed || !actors::is_utf8(payload.substr(2)))
+    return broken_frame();
+  return {incoming::close, {}, static_cast<close_code>(code)};
+}
+
+/// Returns `text` without a character at its end that may be incomplete.
+std::string_view without_open_character(std::string_view text) {
+  for (size_t back = 1; back <= std::min<size_t>(3, text.size()); ++back) {
+    auto byte = static_cast<unsigned char>(text[text.size() - back]);
+    if (byte < 0x80)
+      break;
+    if (byte >= 0xc0)
+      return text.substr(0, text.size() - back);
+  }
+  return text;
+}
+
+/// Returns nothing if it fails. The message can then be sent as it is.
+std::optional<std::string> deflate_message(std::string_view text,
+                                           int window_bits) {
+  namespace zlib = boost::beast::zlib;
+  // It keeps only its memory from one message to the next.
+  thread_local zlib::deflate_stream stream;
+  stream.reset(1, window_bits, 4, zlib::Strategy::normal);
+  std::string out(zlib::deflate_upper_bound(text.size()) + 16, '\0');
+  zlib::z_params z{};
+  z.next_in = text.data();
+  z.avail_in = text.size();
+  z.next_out = out.data();
+  z.avail_out = out.size();
+  boost::system::error_code failed;
+  stream.write(z, zlib::Flush::sync, failed);
+  if (failed || z.avail_in > 0 || z.avail_out == 0)
+    return std::nullopt;
+  out.resize(z.total_out - 4); // RFC 7692 7.2.1
+  return out;
+}
+
+close_code close_code_for(const failure& why) {
+  if (why == ec::payload_too_large)
+    return close_code::too_big;
+  return why == ec::invalid_event ? close_code::bad_text
+                                  : close_code::bad_frame;
+}
+
+} // namespace
+
+std::string pong_frame(std::string_view payload) {
+  std::string frame;
+  append_last_frame(frame, frame_bits::pong, payload);
+  return frame;
+}
+
 std::string close_frame(close_code code, std::string_view reason) {
-  reason = reason.substr(0, 123); // RFC 6455 5.5
+  reason = reason.substr(0, control_payload_bytes_max - 2);
   while (!actors::is_utf8(reason))
     reason.remove_suffix(1);
   auto number = static_cast<uint16_t>(code);
@@ -22,64 +153,124 @@ std::string close_frame(close_code code, std::string_view reason) {
   return frame.append(reason);
 }
 
-/// Without context takeover, no message can reveal another. Small windows keep
-/// the memory of a connection small.
-boost::beast::websocket::permessage_deflate
-deflate_for(std::string_view offer) {
-  boost::beast::websocket::permessage_deflate x;
-  x.server_enable = true;
-  x.server_no_context_takeover = x.client_no_context_takeover = true;
-  x.server_max_window_bits = 11;
-  if (offer.find("client_max_window_bits") != offer.npos)
-    x.client_max_window_bits = 11;
-  x.compLevel = 1;
-  x.msg_size_threshold = 1'024;
-  return x;
+void append_text_frame(std::string& out, std::string_view text,
+                       int window_bits) {
+  if (window_bits > 0 && text.size() >= deflated_bytes_min)
+    if (auto packed = deflate_message(text, window_bits))
+      return append_last_frame(out, frame_bits::text | frame_bits::compressed,
+                               *packed);
+  append_last_frame(out, frame_bits::text, text);
 }
 
-void frame_disguise::apply(std::span<unsigned char> bytes) {
-  while (!bytes.empty()) {
-    size_t used = 1;
-    if (header_at_ > 0 || payload_left_ == 0) {
-      take_header_byte(bytes.front());
-    } else {
-      used = std::min<uint64_t>(payload_left_, bytes.size());
-      payload_left_ -= used;
-    }
-    bytes = bytes.subspan(used);
+/// RFC 6455 5.2.
+struct frame_reader::header {
+  /// Returns nothing if `bytes` ends before the length does.
+  static std::optional<header> read(std::string_view bytes) {
+    if (bytes.size() < 2)
+      return std::nullopt;
+    header x;
+    x.bits = static_cast<unsigned char>(bytes[0]);
+    x.is_masked = (bytes[1] & 0x80) != 0;
+    x.length = bytes[1] & 0x7f;
+    x.length_bytes = x.length < 126 ? 0 : x.length == 126 ? 2 : 8;
+    if (bytes.size() < 2 + x.length_bytes)
+      return std::nullopt;
+    if (x.length_bytes > 0)
+      x.length = big_endian_of(bytes.substr(2, x.length_bytes));
+    return x;
+  }
+
+  bool has(unsigned bit) const { return (bits & bit) != 0; }
+  unsigned opcode() const { return bits & frame_bits::opcode; }
+  size_t size() const { return 2 + length_bytes + frame_mask_bytes; }
+
+  unsigned bits = 0;
+  bool is_masked = false;
+  size_t length_bytes = 0;
+  uint64_t length = 0; ///< Of the payload.
+};
+
+boost::asio::mutable_buffer frame_reader::prepare(size_t bytes) {
+  if (input_.capacity() > 2 * (input_.size() + bytes))
+    input_.shrink_to_fit();
+  return input_.prepare(bytes);
+}
+
+incoming frame_reader::next() {
+  if (!is_unfinished_ && !message_.empty())
+    std::string{}.swap(message_);
+  for (;;) {
+    auto* begin = static_cast<char*>(input_.data().data());
+    auto x = header::read({begin, input_.size()});
+    if (!x)
+      return {};
+    if (auto problem = check(*x); problem.what == incoming::broken)
+      return problem;
+    if (input_.size() < x->size() + x->length)
+      return {};
+    unmask_payload(begin + x->size(), x->length);
+    std::string_view payload{begin + x->size(), x->length};
+    input_.consume(x->size() + x->length);
+    if (x->opcode() == frame_bits::ping)
+      return {incoming::ping, payload};
+    if (x->opcode() == frame_bits::pong)
+      return {incoming::pong};
+    if (x->opcode() == frame_bits::close)
+      return read_close_frame(payload);
+    if (auto got = take_data(*x, payload); got.what != incoming::nothing)
+      return got;
   }
 }
 
-/// The header of a frame is described in RFC 6455 5.2.
-void frame_disguise::take_header_byte(unsigned char& byte) {
-  constexpr unsigned text = 1;
-  constexpr unsigned binary = 2;
-  constexpr unsigned compressed = 0x40;
-  auto at = header_at_++;
-  if (at == 0) {
-    auto opcode = byte & 0x0fU;
-    auto hides = opcode == text && (byte & compressed) != 0;
-    if (opcode == text || opcode == binary)
-      messages_.push_back(hides);
-    if (hides)
-      byte ^= compressed | text | binary;
-    return;
-  }
-  if (at == 1) {
-    auto length = byte & 0x7fU;
-    payload_left_ = length < 126 ? length : 0;
-    length_end_ = length < 126 ? 2 : length == 126 ? 4 : 10;
-    header_end_ = length_end_ + ((byte & 0x80) != 0 ? 4 : 0);
-  } else if (at < length_end_) {
-    payload_left_ = payload_left_ << 8 | byte;
-  }
-  if (header_at_ == header_end_)
-    header_at_ = 0;
+/// Returns `broken` if the header alone is a reason to close.
+incoming frame_reader::check(const header& x) const {
+  auto opcode = x.opcode();
+  auto is_control = opcode >= frame_bits::close && opcode <= frame_bits::pong;
+  auto is_first = opcode == frame_bits::text || opcode == frame_bits::binary;
+  auto is_in_place = is_control ? x.has(frame_bits::last)
+                                    && x.length <= control_payload_bytes_max
+                     : is_unfinished_ ? opcode == frame_bits::continuation
+                                      : is_first;
+  if (!is_in_place || !x.is_masked || x.has(frame_bits::reserved)
+      || (x.has(frame_bits::compressed) && !(inflates_ && is_first))
+      || x.length_bytes != extra_length_bytes(x.length))
+    return broken_frame();
+  if (!is_control && x.length > message_bytes_max_ - message_.size())
+    return broken_frame(close_code::too_big);
+  if (opcode == frame_bits::binary)
+    return broken_frame(close_code::not_text, "messages must be text");
+  return {};
 }
 
-void frame_disguise::pop() {
-  if (!messages_.empty())
-    messages_.erase(messages_.begin());
+incoming frame_reader::take_data(const header& x, std::string_view payload) {
+  if (!is_unfinished_) {
+    is_compressed_ = x.has(frame_bits::compressed);
+    checked_ = 0;
+  }
+  is_unfinished_ = !x.has(frame_bits::last);
+  // A message in one frame stays where it is.
+  auto text = payload;
+  if (is_unfinished_ || !message_.empty())
+    text = message_.append(payload);
+  if (!is_compressed_) {
+    auto fresh = text.substr(checked_);
+    if (is_unfinished_)
+      fresh = without_open_character(fresh);
+    if (!actors::is_utf8(fresh))
+      return broken_frame(close_code::bad_text);
+    checked_ += fresh.size();
+  }
+  if (is_unfinished_)
+    return {};
+  if (!is_compressed_)
+    return {incoming::text, text};
+  auto inflated = inflate_message(text, message_bytes_max_);
+  if (!inflated) {
+    message_ = inflated.error().detail;
+    return broken_frame(close_code_for(inflated.error()), message_);
+  }
+  message_ = std::move(*inflated);
+  return {incoming::text, message_};
 }
 
 result<std::string> inflate_message(std::string_view payload,
@@ -116,13 +307,6 @@ result<std::string> inflate_message(std::string_view payload,
   if (!actors::is_utf8(out))
     return failure{ec::invalid_event, "the message is not UTF-8"};
   return out;
-}
-
-close_code close_code_for(const failure& why) {
-  if (why == ec::payload_too_large)
-    return close_code::too_big;
-  return why == ec::invalid_event ? close_code::bad_text
-                                  : close_code::bad_frame;
 }
 
 } // namespace eventd::runtime

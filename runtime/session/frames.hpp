@@ -5,58 +5,97 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
-#include <boost/beast/websocket/option.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
 
-#include "runtime/session/websocket.hpp"
 #include "storage/model/error.hpp"
 
-/// The work on WebSocket frames that eventd does not leave to Beast. It
-/// inflates messages itself (RFC 7692), because Beast fails the connection at a
+/// Reads and writes the frames of WebSocket (RFC 6455, RFC 7692). Pure. Beast
+/// makes only the handshake: it needs a turn of the I/O thread for each
+/// message, cannot share a frame among connections, and fails at a compressed
 /// block with BFINAL, which clients may send.
 namespace eventd::runtime {
+
+/// The reasons why eventd closes a WebSocket: docs/reference/websocket.md.
+enum class close_code : uint16_t {
+  normal = 1000,
+  going_away = 1001,
+  bad_frame = 1002,
+  not_text = 1003,
+  bad_text = 1007,
+  too_big = 1009,
+  try_later = 1013,
+  silent = 4008,
+  piled_up = 4029,
+  unauthorized = 4401,
+  forbidden = 4403,
+  bad_event = 4500,
+  no_channel = 4504,
+  gap = 4510,
+};
+
+/// A server's ping, without a payload.
+inline constexpr std::string_view ping_frame{"\x89\x00", 2};
+
+std::string pong_frame(std::string_view payload);
 
 /// Returns a close frame. A long reason is cut between two characters.
 std::string close_frame(close_code code, std::string_view reason);
 
-/// Returns the settings for a client that offers these extensions.
-boost::beast::websocket::permessage_deflate deflate_for(std::string_view offer);
+/// Appends a message as one frame. It compresses a large one, without context
+/// takeover, so that no message can reveal another.
+/// @param window_bits 9 to 15, or 0 if the client takes no compression
+void append_text_frame(std::string& out, std::string_view text,
+                       int window_bits);
 
-/// Makes each compressed text message of a client look like a plain binary one,
-/// so that Beast checks its frames and leaves its payload as it is.
-class frame_disguise {
+/// What a client has sent.
+struct incoming {
+  enum kind : uint8_t { nothing, text, ping, pong, close, broken };
+
+  kind what = nothing;
+  /// Of `text` and `ping`. For `broken` it is the reason, and may be empty.
+  std::string_view payload = {};
+  close_code code = close_code::normal; ///< To answer `close` and `broken`.
+};
+
+/// Turns the bytes from a client into messages.
+class frame_reader {
 public:
-  /// Takes the next bytes from the client, and changes them in place.
-  void apply(std::span<unsigned char> bytes);
+  /// @param inflates whether the client may compress
+  frame_reader(size_t message_bytes_max, bool inflates)
+    : message_bytes_max_(message_bytes_max), inflates_(inflates) {}
 
-  /// Whether the oldest message that was not yet `pop`ped is disguised.
-  bool is_disguised() const { return !messages_.empty() && messages_.front(); }
+  /// Returns room for the next bytes, and frees what it no longer needs.
+  boost::asio::mutable_buffer prepare(size_t bytes);
+  void commit(size_t bytes) { input_.commit(bytes); }
 
-  void pop();
+  /// Returns the next whole message or control frame, or `nothing` if it needs
+  /// more bytes. The view is valid until the next call of this or `prepare`.
+  /// @pre it has returned neither `close` nor `broken`
+  incoming next();
+
+  size_t held_bytes() const { return input_.size() + message_.size(); }
 
 private:
-  void take_header_byte(unsigned char& byte);
+  struct header;
 
-  /// For each message that has begun, whether it is disguised. One read of the
-  /// socket bounds their number.
-  std::vector<bool> messages_;
-  /// What is left of the frame's payload. It grows while the header is read.
-  uint64_t payload_left_ = 0;
-  size_t header_at_ = 0;
-  size_t length_end_ = 0; ///< Where the length ends in the header.
-  size_t header_end_ = 0;
+  incoming check(const header& x) const;
+  incoming take_data(const header& x, std::string_view payload);
+
+  const size_t message_bytes_max_;
+  const bool inflates_;
+  boost::beast::flat_buffer input_;
+  std::string message_;        ///< Joined fragments, or inflated text.
+  size_t checked_ = 0;         ///< So much of `message_` is known to be UTF-8.
+  bool is_unfinished_ = false; ///< More fragments follow.
+  bool is_compressed_ = false;
 };
 
 /// Inflates the payload of one message, which does not depend on earlier ones.
 /// @errors `ec::payload_too_large`: it has more than `bytes_max` bytes;
 ///   `ec::invalid_request`: it is not DEFLATE; `ec::invalid_event`: not UTF-8
 result<std::string> inflate_message(std::string_view payload, size_t bytes_max);
-
-/// Returns the close code for a failure of `inflate_message`.
-close_code close_code_for(const failure& why);
 
 } // namespace eventd::runtime

@@ -88,6 +88,15 @@ std::string error_message(const message_tag& tag, const failure& why,
   return out.end(problem_json(why, http_status(why.code)));
 }
 
+std::string event_message(const message_tag& tag, const feed_place& at,
+                          std::string_view json) {
+  return server_message{"event", tag}
+    .partition(at.partition)
+    .number("offset", at.next.value)
+    .raw("event", json)
+    .end();
+}
+
 std::string published_message(const message_tag& tag,
                               const actors::append_result& x) {
   server_message out{"published", tag};

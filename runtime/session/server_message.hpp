@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "runtime/bus/channel_feed.hpp"
 #include "runtime/cloudevents/json_writer.hpp"
 #include "runtime/session/client_message.hpp"
 
@@ -38,6 +39,10 @@ private:
 
 std::string error_message(const message_tag& tag, const failure& why,
                           bool ends_stream = false);
+
+/// Returns an `event` for a subscription that is at this event.
+std::string event_message(const message_tag& tag, const feed_place& at,
+                          std::string_view json);
 
 std::string published_message(const message_tag& tag,
                               const actors::append_result& x);

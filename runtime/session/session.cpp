@@ -1,8 +1,8 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// A connection that speaks `eventd.v1`. Each stream and each request is a
-// coroutine of its own, so none waits for another.
+// A connection that speaks `eventd.v1`. No stream or request waits for
+// another.
 
 #include <map>
 #include <unordered_map>
@@ -56,7 +56,7 @@ private:
   void greet();
   bool hold(size_t bytes);
   void release(size_t bytes);
-  task<> take(std::string_view text);
+  void take(client_message& x, size_t bytes);
   result<void> carry_out(client_message& x, size_t bytes);
   result<void> begin_stream(client_message& x);
   result<void> control_stream(client_message& x, size_t bytes);
@@ -66,8 +66,8 @@ private:
   task<result<void>> join(stream& x, std::string previous_lease);
   task<result<void>> watch(stream& x, member_watch members);
   task<> run_request(message_tag tag, size_t bytes, task<result<void>> work);
-  task<result<void>> publish(message_tag tag, std::string channel,
-                             std::string event);
+  void end_request(size_t bytes);
+  void publish(const client_message& x, size_t bytes);
   task<result<void>> answer(message_tag tag, actors::group_request request);
   task<> call(message_tag tag, size_t bytes);
 
@@ -121,8 +121,20 @@ void v1_session::greet() {
 
 task<> v1_session::run() {
   greet();
-  while (auto text = co_await socket_->read())
-    co_await take(*text);
+  while (auto text = co_await socket_->read()) {
+    auto x = read_client_message(*text);
+    admit_message(*caller_, x, text->size());
+    // Publishes that each looked the channel up could overtake each other. If
+    // this fails, so does the publish.
+    if (!x.problem && x.op == session_op::publish && !bus_.known(x.channel))
+      co_await bus_.look_up(x.channel);
+    take(x, text->size());
+    while (requests_ >= session_requests_max
+           || request_bytes_ >= session_request_bytes_max) {
+      co_await answered_.wait_ms(limits::stream_retry_ms);
+      socket_->on_heard(); // The client is not to blame for the silence.
+    }
+  }
   for (const auto& [sid, x] : std::exchange(streams_, {})) {
     if (x->member)
       x->member->end();
@@ -133,22 +145,11 @@ task<> v1_session::run() {
   co_await socket_->finish();
 }
 
-task<> v1_session::take(std::string_view text) {
-  auto x = read_client_message(text);
-  admit_message(*caller_, x, text.size());
-  // Publishes that each looked the channel up could overtake each other. If
-  // this fails, so does the publish.
-  if (!x.problem && x.op == session_op::publish && !bus_.known(x.channel))
-    co_await bus_.look_up(x.channel);
-  if (auto ok = x.problem ? *x.problem : carry_out(x, text.size()); !ok)
+void v1_session::take(client_message& x, size_t bytes) {
+  if (auto ok = x.problem ? *x.problem : carry_out(x, bytes); !ok)
     send(error_message(x.tag, ok.error(),
                        x.begins_stream() && x.tag.sid
                          && !streams_.contains(*x.tag.sid)));
-  while (requests_ >= session_requests_max
-         || request_bytes_ >= session_request_bytes_max) {
-    co_await answered_.wait_ms(limits::stream_retry_ms);
-    socket_->on_heard(); // The client is not to blame for the silence.
-  }
 }
 
 result<void> v1_session::carry_out(client_message& x, size_t bytes) {
@@ -156,9 +157,7 @@ result<void> v1_session::carry_out(client_message& x, size_t bytes) {
   case session_op::beat:
     return {};
   case session_op::publish:
-    start(
-      run_request(x.tag, bytes,
-                  publish(x.tag, std::move(x.channel), std::string{x.event})));
+    publish(x, bytes);
     return {};
   case session_op::cancel:
     if (auto found = calls_.find(*x.tag.id); found != calls_.end())
@@ -267,13 +266,11 @@ task<result<void>> v1_session::subscribe(stream& x, read_query query) {
   };
   tell_place("granted");
   follower.on_gap = [&] { tell_place("gap"); };
-  follower.on_event = [&](feed_page& page, size_t i) {
-    send(server_message{"event", x.tag}
-           .partition(at.partition)
-           .number("offset", at.next.value)
-           .raw("event", page.json(i))
-           .end());
-  };
+  follower.on_event =
+    [&, form = "sid " + std::to_string(*x.tag.sid)](feed_page& page, size_t i) {
+      socket_->send_shared(
+        page, i, form, [&] { return event_message(x.tag, at, page.json(i)); });
+    };
   follower.on_skipped = [&] {
     send(server_message{"position", x.tag}
            .number("offset", at.next.value - 1)
@@ -338,18 +335,25 @@ task<> v1_session::run_request(message_tag tag, size_t bytes,
   request_bytes_ += bytes;
   if (auto ok = co_await std::move(work); !ok)
     send(error_message(tag, ok.error()));
+  end_request(bytes);
+}
+
+void v1_session::end_request(size_t bytes) {
   --requests_;
   request_bytes_ -= bytes;
   answered_.notify();
 }
 
-task<result<void>> v1_session::publish(message_tag tag, std::string channel,
-                                       std::string event) {
-  auto stored = co_await bus_.publish(channel, event);
-  if (!stored)
-    co_return stored.error();
-  send(published_message(tag, *stored));
-  co_return result<void>{};
+void v1_session::publish(const client_message& x, size_t bytes) {
+  ++requests_;
+  request_bytes_ += bytes;
+  bus_.publish_then(x.channel, x.event,
+                    [self = shared_from_this(), tag = x.tag,
+                     bytes](const result<actors::append_result>& stored) {
+                      self->send(stored ? published_message(tag, *stored)
+                                        : error_message(tag, stored.error()));
+                      self->end_request(bytes);
+                    });
 }
 
 task<result<void>> v1_session::answer(message_tag tag,

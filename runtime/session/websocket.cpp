@@ -3,19 +3,18 @@
 
 #include "runtime/session/websocket.hpp"
 
-#include <boost/asio/append.hpp>
-#include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/websocket/stream.hpp>
+#include <sys/socket.h>
+
+#include <boost/asio/post.hpp>
 
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
-#include "runtime/session/frames.hpp"
+#include "runtime/session/handshake.hpp"
 
 namespace eventd::runtime {
 
 namespace {
 
-namespace ws = boost::beast::websocket;
 using boost::system::error_code;
 
 /// Followers and members pause while this much waits to be sent.
@@ -28,143 +27,56 @@ constexpr size_t unsent_bytes_max = size_t{32} << 20;
 /// What a connection holds beyond this counts against the node's budget.
 constexpr size_t own_bytes_max = 2 * unsent_bytes_room;
 
-/// An idle connection keeps this much memory for the next message.
-constexpr size_t kept_input_bytes = 4'096;
+/// An idle connection waits with a small buffer. A busy one reads up to the
+/// larger size at once.
+constexpr size_t idle_read_bytes = 4'096;
+constexpr size_t busy_read_bytes = size_t{64} << 10;
+
+/// After this many messages, or bytes of them, other connections get a turn.
+constexpr size_t turn_messages_max = 256;
+constexpr size_t turn_bytes_max = size_t{128} << 10;
 
 /// The least time between two pings. Each member of a session asks for pings,
 /// and clients take a burst for an attack.
 constexpr int64_t ping_pause_us = 100'000;
 
-class beast_websocket;
-
-/// Stands in for the socket below Beast. A write only appends to a buffer and
-/// is always complete. So frames never mix, whoever writes them.
-struct buffered_layer {
-  using executor_type = io_executor;
-
-  beast_websocket& owner;
-  server_socket& socket;
-  std::optional<frame_disguise> disguise = {}; ///< None: nothing is compressed.
-
-  executor_type get_executor() { return socket.get_executor(); }
-  void add(net::const_buffer bytes);
-
-  size_t write_some(const auto& buffers) {
-    for (auto x : boost::beast::buffers_range_ref(buffers))
-      add(x);
-    return net::buffer_size(buffers);
-  }
-
-  size_t write_some(const auto& buffers, error_code& failed) {
-    failed = {};
-    return write_some(buffers);
-  }
-
-  template <class Handler>
-  void async_write_some(const auto& buffers, Handler&& handler) {
-    auto n = write_some(buffers);
-    net::post(get_executor(),
-              net::append(std::forward<Handler>(handler), error_code{}, n));
-  }
-
-  template <class Handler>
-  void async_read_some(const auto& buffers, Handler&& handler) {
-    net::mutable_buffer into = first_buffer(buffers);
-    auto done = [this, into, then = std::forward<Handler>(handler)](
-                  error_code failed, size_t n) mutable {
-      if (disguise)
-        disguise->apply({static_cast<unsigned char*>(into.data()), n});
-      then(failed, n);
-    };
-    socket.async_read_some(into, std::move(done));
-  }
-
-  /// Beast requires this function, but never calls it.
-  size_t read_some(const auto&, auto&...) { return 0; }
-};
-
-// `websocket::finish` ends the connection, after what is still in the buffer.
-void beast_close_socket(buffered_layer&) {}
-
-template <class Handler>
-void async_teardown(boost::beast::role_type, buffered_layer& x,
-                    Handler&& then) {
-  net::post(x.get_executor(),
-            net::append(std::forward<Handler>(then), error_code{}));
-}
-
-class beast_websocket final
+class open_websocket final
   : public websocket,
     public upgraded_connection,
-    public std::enable_shared_from_this<beast_websocket> {
+    public std::enable_shared_from_this<open_websocket> {
 public:
-  beast_websocket(http_session& session, uint64_t ping_s)
-    : worker_(session.worker()), socket_(session.socket()),
-      stream_(buffered_layer{*this, *socket_}), room_(worker_.context()),
-      ping_s_(ping_s), began_s_(worker_.now_s()), alive_s_(began_s_) {
-    stream_.auto_fragment(false);
-    stream_.read_message_max(worker_.shared().options.bounds.body_bytes_max);
-    stream_.control_callback([this](ws::frame_type type, auto) {
-      was_left = type == ws::frame_type::close && !is_closing_
-                 && stream_.reason().code <= ws::close_code::normal;
-      heard();
-    });
+  open_websocket(http_session& session, int window_bits, uint64_t ping_s)
+    : websocket(window_bits), worker_(session.worker()),
+      socket_(session.socket()),
+      reader_(worker_.shared().options.bounds.body_bytes_max, window_bits > 0),
+      room_(worker_.context()), ping_s_(ping_s), began_s_(worker_.now_s()),
+      alive_s_(began_s_) {
     ++worker_.shared().websockets;
   }
 
-  ~beast_websocket() override {
+  ~open_websocket() override {
     worker_.shared().session_bytes.give_back(charged_);
     --worker_.shared().websockets;
   }
 
-  error_code accept(http_session& session, std::string_view protocol) {
-    ws::request_type request{http::string_to_verb(session.method()), "/",
-                             session.speaks_chunked() ? 11 : 10};
-    for (const auto& x : session.fields())
-      if (x.name.size() + x.value.size() < 1'024) // Beast needs no long one.
-        request.insert(x.name, x.value);
-    stream_.set_option(
-      ws::stream_base::decorator([this, protocol](ws::response_type& x) {
-        if (!x[http::field::sec_websocket_extensions].empty())
-          stream_.next_layer().disguise.emplace();
-        x.set(http::field::server, "eventd");
-        if (!protocol.empty())
-          x.set(http::field::sec_websocket_protocol, protocol);
-      }));
-    error_code failed;
-    stream_.set_option(deflate_for(session.header("sec-websocket-extensions")));
-    stream_.accept(request, failed);
-    if (failed)
-      output_.clear(); // The session answers instead.
-    else
-      session.hand_over(weak_from_this());
-    return failed;
-  }
-
   task<std::optional<std::string_view>> read() override {
-    input_.clear();
-    if (input_.capacity() > kept_input_bytes)
-      input_.shrink_to_fit();
+    if (turn_messages_ >= turn_messages_max || turn_bytes_ >= turn_bytes_max) {
+      co_await net::post(worker_.context(), use_task);
+      turn_messages_ = turn_bytes_ = 0;
+    }
     while (is_open()) {
-      if (!charge())
-        close(close_code::try_later, "the node holds too many bytes");
-      auto [failed, n]
-        = co_await stream_.async_read_some(input_, unsent_bytes_room, no_throw);
+      if (auto text = next_message())
+        co_return text;
+      if (!is_open())
+        break;
+      auto room = reader_.prepare(next_read_bytes());
+      auto [failed, n] = co_await socket_->async_read_some(room, no_throw);
       if (failed)
         break;
+      reader_.commit(n);
+      has_filled_room_ = n == room.size();
+      turn_messages_ = turn_bytes_ = 0;
       heard();
-      auto& disguise = stream_.next_layer().disguise;
-      auto is_packed = disguise && disguise->is_disguised();
-      if (!stream_.got_text() && !is_packed)
-        close(close_code::not_text, "messages must be text");
-      if (!is_open() || !stream_.is_message_done())
-        continue;
-      if (disguise)
-        disguise->pop();
-      if (is_packed)
-        inflate_input();
-      if (is_open())
-        co_return input();
     }
     begin_closing();
     co_return std::nullopt;
@@ -179,42 +91,43 @@ public:
     socket_->end_sending();
     // Closing with unread bytes would reset the connection, and lose our last
     // frames.
-    input_.clear();
+    auto room = reader_.prepare(limits::socket_read_bytes);
     while (!failed) {
-      auto read = co_await socket_->async_read_some(
-        input_.prepare(limits::socket_read_bytes), no_throw);
+      auto read = co_await socket_->async_read_some(room, no_throw);
       failed = std::get<0>(read);
     }
     cut();
   }
 
   void send(std::string_view text) override {
-    error_code failed;
-    if (is_open())
-      stream_.write(net::buffer(text), failed);
-    if (failed)
-      cut();
+    if (!is_open())
+      return;
+    append_text_frame(output_, text, window_bits_);
+    write_soon();
+    check_unsent();
+  }
+
+  void send_frame(std::string_view frame) override {
+    add(frame);
     check_unsent();
   }
 
   void ping() override {
-    error_code ignored; // A write into the buffer cannot fail.
     auto now_us = worker_.shared().options.mono_us();
-    if (!is_open() || now_us < next_ping_us_)
+    if (now_us < next_ping_us_)
       return;
     next_ping_us_ = now_us + ping_pause_us;
-    stream_.ping({}, ignored);
+    add(ping_frame);
   }
 
-  /// Beast's own `close` would wait for the read that is under way.
   void close(close_code code, std::string_view reason) override {
     if (!is_open())
       return;
-    add(net::buffer(close_frame(code, reason)));
+    add(close_frame(code, reason));
     begin_closing();
   }
 
-  bool is_open() const override { return !is_closing_ && stream_.is_open(); }
+  bool is_open() const override { return !is_closing_; }
   bool has_room() const override { return unsent() < unsent_bytes_room; }
 
   task<> wait_for_room() override {
@@ -222,13 +135,11 @@ public:
       co_await room_.wait();
   }
 
-  void add(net::const_buffer bytes) {
-    if (is_closing_)
+  void add(std::string_view bytes) {
+    if (!is_open())
       return;
-    output_.append(static_cast<const char*>(bytes.data()), bytes.size());
-    if (!std::exchange(is_writing_, true))
-      net::post(worker_.context(),
-                [self = shared_from_this()] { self->write(); });
+    output_.append(bytes);
+    write_soon();
   }
 
   // -- as `upgraded_connection` -----------------------------------------------
@@ -265,19 +176,41 @@ public:
 private:
   size_t unsent() const { return output_.size() + writing_.size() - written_; }
 
-  /// Replaces the message with its text, or closes the connection.
-  void inflate_input() {
-    auto text = inflate_message(input(), stream_.read_message_max());
-    if (!text)
-      return close(close_code_for(text.error()), text.error().detail);
-    input_.clear();
-    auto room = input_.prepare(text->size());
-    input_.commit(net::buffer_copy(room, net::buffer(*text)));
-    check_unsent();
+  /// Answers the control frames that have arrived, up to the next message.
+  std::optional<std::string_view> next_message() {
+    while (is_open()) {
+      auto got = reader_.next();
+      if (got.what == incoming::nothing) {
+        check_unsent(); // It gives back what the last message was charged.
+        break;
+      }
+      if (got.what == incoming::close || got.what == incoming::broken) {
+        was_left
+          = got.what == incoming::close && got.code == close_code::normal;
+        close(got.code, got.payload);
+      } else if (got.what == incoming::ping) {
+        add(pong_frame(got.payload));
+      }
+      heard();
+      if (got.what == incoming::text && is_open()) {
+        ++turn_messages_;
+        turn_bytes_ += got.payload.size();
+        return got.payload;
+      }
+    }
+    return std::nullopt;
   }
 
-  std::string_view input() const {
-    return {static_cast<const char*>(input_.data().data()), input_.size()};
+  /// A read with a large buffer must not have to wait. So it is only as large
+  /// as what has arrived.
+  size_t next_read_bytes() {
+    if (!has_filled_room_)
+      return idle_read_bytes;
+    if (socket_->tls() && !socket_->tls()->is_drained())
+      return busy_read_bytes;
+    error_code ignored; // The read reports it.
+    return std::min(idle_read_bytes + socket_->raw().available(ignored),
+                    busy_read_bytes);
   }
 
   void begin_closing() {
@@ -287,7 +220,7 @@ private:
   }
 
   void heard() {
-    check_unsent(); // Beast answers each ping.
+    check_unsent();
     if (!is_closing_)
       note_alive();
   }
@@ -301,8 +234,8 @@ private:
   /// Updates its share of the node's budget. Returns false if there is not
   /// enough.
   bool charge() {
-    auto due
-      = std::max(unsent() + input_.size(), own_bytes_max) - own_bytes_max;
+    auto due = std::max(unsent() + reader_.held_bytes(), own_bytes_max)
+               - own_bytes_max;
     auto& budget = worker_.shared().session_bytes;
     if (due > charged_ && !budget.take(due - charged_))
       return false;
@@ -319,11 +252,29 @@ private:
       close(close_code::try_later, "the node holds too many bytes");
   }
 
+  void write_soon() {
+    if (!std::exchange(is_writing_, true))
+      net::post(worker_.context(),
+                [self = shared_from_this()] { self->write(); });
+  }
+
+  /// Nearly everything fits into the socket at once, and then needs no handler.
+  /// If this fails, so does the write that follows.
+  size_t write_now() {
+    if (writing_.empty() || socket_->tls() || !socket_->is_open())
+      return 0;
+    auto n = ::send(socket_->raw().native_handle(), writing_.data(),
+                    writing_.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    return n < 0 ? 0 : static_cast<size_t>(n);
+  }
+
   void write() {
-    if (written_ == writing_.size() || !socket_->is_open()) {
+    while (written_ == writing_.size() || !socket_->is_open()) {
       std::string{}.swap(writing_);
       writing_.swap(output_);
-      written_ = 0;
+      written_ = write_now();
+      if (writing_.empty())
+        break;
     }
     charge();
     is_writing_ = !writing_.empty();
@@ -348,8 +299,9 @@ private:
 
   io_worker& worker_;
   const std::shared_ptr<server_socket> socket_;
-  ws::stream<buffered_layer> stream_;
-  boost::beast::flat_buffer input_;
+  frame_reader reader_;
+  size_t turn_messages_ = 0;
+  size_t turn_bytes_ = 0;
   std::string output_;  ///< Waits for the next write.
   std::string writing_; ///< Is being written, from `written_` on.
   size_t written_ = 0;
@@ -359,13 +311,10 @@ private:
   const uint64_t ping_s_;
   const uint64_t began_s_;
   uint64_t alive_s_; ///< When the client last showed that it is alive.
+  bool has_filled_room_ = false; ///< The last read has; more may have arrived.
   bool is_writing_ = false;
   bool is_closing_ = false;
 };
-
-void buffered_layer::add(net::const_buffer bytes) {
-  owner.add(bytes);
-}
 
 } // namespace
 
@@ -384,13 +333,17 @@ task<websocket_ptr> accept_websocket(http_session& session,
   } else if (!offered.empty() && !http::token_list{offered}.exists(protocol)) {
     why.detail
       = "the subprotocol at this address is '" + std::string{protocol} + "'";
+  } else if (auto answer
+             = answer_handshake(session, offered.empty() ? "" : protocol);
+             !answer.problem.empty()) {
+    why.detail = answer.problem;
+    status = answer.has_other_version ? 426 : 0;
   } else {
-    auto made = std::make_shared<beast_websocket>(session, ping_s);
-    auto failed = made->accept(session, offered.empty() ? "" : protocol);
-    if (!failed)
-      co_return made;
-    why.detail = failed.message();
-    status = failed == ws::error::bad_sec_version ? 426 : 0;
+    auto made
+      = std::make_shared<open_websocket>(session, answer.window_bits, ping_s);
+    made->add(answer.text);
+    session.hand_over(made);
+    co_return made;
   }
   std::string_view hint = "Upgrade: websocket\r\nSec-WebSocket-Version: 13\r\n";
   co_await session.fail(why, status, status == 426 ? hint : "");

@@ -8,30 +8,13 @@
 #include <optional>
 #include <string_view>
 
+#include "runtime/bus/channel_feed.hpp"
 #include "runtime/bus/downstream.hpp"
-#include "storage/model/error.hpp"
+#include "runtime/session/frames.hpp"
 
 namespace eventd::runtime {
 
 class http_session;
-
-/// The reasons why eventd closes a WebSocket: docs/reference/websocket.md.
-/// Beast has more codes, for frames that break the rules.
-enum class close_code : uint16_t {
-  going_away = 1001,
-  bad_frame = 1002,
-  not_text = 1003,
-  bad_text = 1007,
-  too_big = 1009,
-  try_later = 1013,
-  silent = 4008,
-  piled_up = 4029,
-  unauthorized = 4401,
-  forbidden = 4403,
-  bad_event = 4500,
-  no_channel = 4504,
-  gap = 4510,
-};
 
 inline close_code lock_out_code(const failure& why) {
   return why == ec::forbidden ? close_code::forbidden
@@ -46,7 +29,8 @@ class websocket : public downstream {
 public:
   /// Returns the next message, or nothing when the connection has ended. The
   /// view is valid until the next call. The handler of the upgrade reads until
-  /// the end, and then calls `finish`.
+  /// the end, and then calls `finish`. Messages that have arrived together are
+  /// returned in one turn of the I/O thread, up to a limit.
   virtual task<std::optional<std::string_view>> read() = 0;
 
   /// Sends what is left, and ends the connection. Clears the two functions.
@@ -57,11 +41,28 @@ public:
   virtual void send(std::string_view text) = 0;
   virtual void close(close_code code, std::string_view reason) = 0;
 
+  /// Sends the message that `text_of()` returns for event `i`. Its frame is
+  /// made once for all connections that name the same `form`.
+  void send_shared(feed_page& page, size_t i, std::string_view form,
+                   const auto& text_of) {
+    auto& frame = page.encoded(i, form, window_bits_);
+    if (frame.empty())
+      append_text_frame(frame, text_of(), window_bits_);
+    send_frame(frame);
+  }
+
   /// Called when bytes arrive, those of a pong included, and when the client
   /// reads from a backlog.
   std::function<void()> on_heard;
   /// Called with each regular ping frame.
   std::function<void()> on_ping;
+
+protected:
+  explicit websocket(int window_bits) : window_bits_(window_bits) {}
+
+  virtual void send_frame(std::string_view frame) = 0;
+
+  const int window_bits_; ///< As in `append_text_frame`.
 };
 
 using websocket_ptr = std::shared_ptr<websocket>;

@@ -202,8 +202,10 @@ it('a publish is answered with its place, and a repeated one is not stored', asy
 it('more publishes than may be open at a time keep their order', async (at) => {
   await at.createChannel();
   const client = await at.connect();
-  for (const id of range(2_500))
-    client.send({ op: 'publish', id, channel: at.channel, event: event(id) });
+  for (const id of range(2_500)) {
+    const data = 'x'.repeat(id % 100 === 50 ? 20_000 : 1); // Large ones are not joined.
+    client.send({ op: 'publish', id, channel: at.channel, event: event(id, { data }) });
+  }
   for (const answer of await client.take(2_500, { id: Number.isInteger }))
     has(answer, { op: 'published', offset: answer.id });
 });

@@ -239,3 +239,22 @@ it('ws and eventd understand the compression of each other', async (at) => {
     has(await client.next('event'), { event: sent });
   }
 });
+
+it('a crowd gets the same events, each with its own sid and compression', async (at) => {
+  await at.createChannel();
+  const offers = [{}, offer(), offer('; server_max_window_bits=9')];
+  const crowd = await Promise.all(range(70).map(async (n) => {
+    const [wire, sid] = [await shake(at, offers[n % 3]), n % 2];
+    wire.write(frame(TEXT, JSON.stringify({ op: 'subscribe', sid, channel: at.channel })));
+    has(await wire.next(), { text: /"granted"/ });
+    return { wire, sid, isPlain: n % 3 === 0, windowBits: n % 3 === 1 ? 11 : 9 };
+  }));
+  const data = range(300).join().repeat(2);
+  for (const id of range(3))
+    await at.publish([event(id, { data })]);
+  for (const { wire, sid, isPlain, windowBits } of crowd) {
+    const texts = (await wire.take(3, { kind: TEXT })).map(
+      (x) => (isPlain ? x.text : inflateRawSync(x.body, { ...flush, windowBits, chunkSize: 64 })));
+    has(texts.map((x) => JSON.parse(x)), range(3).map((offset) => ({ sid, offset, event: { data } })));
+  }
+});

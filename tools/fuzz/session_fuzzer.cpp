@@ -11,12 +11,34 @@
 
 using namespace eventd;
 
-/// Called by libFuzzer with each input: a message of `eventd.v1`, which may be
-/// compressed. A refusal says why in valid text, and a request survives the way
-/// to another node.
+namespace {
+
+/// Whatever the bytes are, each message is valid text within the limit.
+void read_as_frames(std::string_view bytes, size_t bytes_max) {
+  using runtime::incoming;
+  runtime::frame_reader reader{bytes_max, true};
+  reader.commit(bytes.copy(
+    static_cast<char*>(reader.prepare(bytes.size()).data()), bytes.size()));
+  for (;;) {
+    auto x = reader.next();
+    if (x.what == incoming::nothing || x.what == incoming::close
+        || x.what == incoming::broken)
+      return;
+    if (x.what == incoming::text
+        && (x.payload.size() > bytes_max || !actors::is_utf8(x.payload)))
+      std::abort();
+  }
+}
+
+} // namespace
+
+/// Called by libFuzzer with each input: frames, or a message of `eventd.v1`,
+/// which may be compressed. A refusal says why in valid text, and a request
+/// survives the way to another node.
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   std::string_view text{reinterpret_cast<const char*>(data), size};
   constexpr size_t bytes_max = 10'000;
+  read_as_frames(text, bytes_max);
   auto inflated = runtime::inflate_message(text, bytes_max);
   if (inflated && inflated->size() > bytes_max)
     std::abort();

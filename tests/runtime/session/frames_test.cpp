@@ -3,13 +3,29 @@
 
 #include "runtime/session/frames.hpp"
 
-#include <algorithm>
-
 #include <catch2/catch_test_macros.hpp>
 
 using namespace eventd;
 using namespace eventd::runtime;
 using namespace std::string_literals;
+
+namespace {
+
+/// Returns a client's frame with a payload of less than 126 bytes.
+std::string masked_frame(char bits, std::string payload) {
+  auto mask = "\x37\xfa\x21\x3d"s;
+  for (size_t i = 0; i < payload.size(); ++i)
+    payload[i] = static_cast<char>(payload[i] ^ mask[i % 4]);
+  return std::string{bits, static_cast<char>(0x80 | payload.size())} + mask
+         + payload;
+}
+
+void feed_reader(frame_reader& reader, std::string_view bytes) {
+  reader.commit(bytes.copy(
+    static_cast<char*>(reader.prepare(bytes.size()).data()), bytes.size()));
+}
+
+} // namespace
 
 TEST_CASE("a compressed message may have final blocks anywhere",
           "[session][frames]") {
@@ -25,27 +41,49 @@ TEST_CASE("a compressed message may have final blocks anywhere",
   CHECK(inflate_message(closed + open, 9).error() == ec::payload_too_large);
   CHECK(inflate_message(closed + "\xff", 9).error() == ec::invalid_request);
   auto no_text = inflate_message("\x00\x01\x00\xfe\xff\xff\x00"s, 9);
-  CHECK(close_code_for(no_text.error()) == close_code::bad_text);
+  CHECK(no_text.error() == ec::invalid_event);
 }
 
-TEST_CASE("only the first frame of compressed text is disguised, however the "
-          "bytes are split",
+TEST_CASE("a reader finds the same messages, however the bytes are split",
           "[session][frames]") {
-  auto frames = [](char first, char last) {
-    return first + "\xfe\x01\x00"s + std::string(4 + 256, '\xc1') // No FIN.
-           + "\x89\x80mask\x80\x80mask"s // A ping, and the end.
-           + "\x81\xff\0\0\0\0\0\0\0\x01mask\xc1"s + last + "\x80mask";
-  };
+  auto bytes = masked_frame('\x81', "more than one word")
+               + masked_frame('\x01', "5 \xe2") + masked_frame('\x89', "ping")
+               + masked_frame('\x80', "\x82\xac") + masked_frame('\x81', "")
+               + masked_frame('\x41', "\xf2\x48\xcd")
+               + masked_frame('\x80', "\xc9\xc9\x07\x00"s)
+               + masked_frame('\x81', "end");
   for (size_t step : {1U, 3U, 1'000U}) {
-    auto given = frames('\x41', '\xc1');
-    std::vector<unsigned char> bytes{given.begin(), given.end()};
-    frame_disguise disguise;
-    for (size_t i = 0; i < bytes.size(); i += step)
-      disguise.apply({&bytes[i], std::min(step, bytes.size() - i)});
-    CHECK(std::string(bytes.begin(), bytes.end()) == frames('\x02', '\x82'));
-    for (auto expected : {true, false, true, false}) {
-      CHECK(disguise.is_disguised() == expected);
-      disguise.pop();
+    frame_reader reader{18, true};
+    std::string seen;
+    for (size_t i = 0; i < bytes.size(); i += step) {
+      feed_reader(reader, bytes.substr(i, step));
+      for (auto x = reader.next(); x.what != incoming::nothing;
+           x = reader.next()) {
+        REQUIRE(x.what != incoming::broken);
+        seen.append(x.payload).append("|");
+      }
     }
+    CHECK(seen == "more than one word|ping|5 €||Hello|end|");
+    CHECK(reader.held_bytes() == 0);
+  }
+}
+
+TEST_CASE("a reader refuses a large message before its payload has come",
+          "[session][frames]") {
+  frame_reader reader{17, false};
+  feed_reader(reader, "\x81\x92");
+  auto got = reader.next();
+  CHECK(got.what == incoming::broken);
+  CHECK(got.code == close_code::too_big);
+}
+
+TEST_CASE("a compressed frame does not depend on earlier ones",
+          "[session][frames]") {
+  std::string text(1'024, 'x');
+  for (auto window_bits : {11, 11, 9}) {
+    std::string frame;
+    append_text_frame(frame, text, window_bits);
+    CHECK(frame[0] == '\xc1');
+    CHECK(inflate_message(frame.substr(2), text.size()).value() == text);
   }
 }
