@@ -61,7 +61,7 @@ struct log_writer_wiring {
   std::function<void(const std::string&)> note = {}; ///< A line for the log.
 };
 
-/// Blocking: spawn it detached; tests may spawn it on their scheduler.
+/// Blocking: waits for the disk, so the scheduler must know it.
 log_writer_actor::behavior_type
 log_writer(log_writer_actor::stateful_pointer<log_writer_state> self,
            log_writer_wiring wiring);

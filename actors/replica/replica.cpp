@@ -103,21 +103,33 @@ caf::result<proposed> replica_state::propose(shared_bytes payload) {
   auto promise = self_->make_response_promise<proposed>();
   queue_bytes_ += payload.data->size();
   queue_.push_back({std::move(payload), promise});
-  pump();
+  // Proposals that wait in the mailbox share one write, and one message to each
+  // follower.
+  if (self_->mailbox().empty())
+    pump();
+  else if (!std::exchange(pump_waits_, true))
+    self_->send(self_, atom::tick_v);
   return promise;
 }
 
 void replica_state::pump() {
-  while (!queue_.empty() && !is_handing_over()
-         && entries_.size() < limits::shard_inflight_entries_max
-         && (entries_.empty()
-             || inflight_bytes_ < limits::shard_inflight_bytes_max)) {
-    auto next = std::move(queue_.front());
+  std::vector<entry> next;
+  auto bytes = inflight_bytes_;
+  for (auto n = entries_.size();
+       !queue_.empty() && !is_handing_over()
+       && n < limits::shard_inflight_entries_max
+       && (n == 0 || bytes < limits::shard_inflight_bytes_max);
+       ++n) {
+    auto& x = queue_.front();
+    bytes += x.payload.data->size();
+    queue_bytes_ -= x.payload.data->size();
+    next.push_back(
+      {{storage::entry_type::command, {}, std::move(x.payload.data)},
+       std::move(x.promise)});
     queue_.pop_front();
-    queue_bytes_ -= next.payload.data->size();
-    submit({storage::entry_type::command, {}, std::move(next.payload.data)},
-           std::move(next.promise));
   }
+  if (!next.empty())
+    submit(std::move(next));
 }
 
 /// Nothing of its channel passes behind one that was refused.
@@ -128,25 +140,39 @@ void replica_state::forget_expected(std::string_view payload) {
     expected_.erase(header->channel);
 }
 
-result<void> replica_state::submit(
-  storage::log_record record,
-  std::optional<caf::typed_response_promise<proposed>> promise) {
+result<void> replica_state::submit(storage::entry_type type,
+                                   std::string payload) {
+  std::vector<entry> one(1);
+  one[0].record
+    = {type, {}, std::make_shared<const std::string>(std::move(payload))};
+  return submit(std::move(one));
+}
+
+result<void> replica_state::submit(std::vector<entry> xs) {
+  std::vector<storage::log_record> records;
+  records.reserve(xs.size());
+  for (const auto& x : xs)
+    records.push_back(x.record);
   storage::raft_driver::jobs jobs;
-  auto size = record.payload->size();
-  if (auto done = driver_->submit({record}, now_ms(), jobs); !done) {
+  if (auto done = driver_->submit(std::move(records), now_ms(), jobs); !done) {
     auto why = done.error();
     if (why == ec::raft_failed)
       fail(why);
-    forget_expected(*record.payload);
-    if (promise)
-      promise->deliver(to_caf(why));
+    for (auto& x : xs) {
+      forget_expected(*x.record.payload);
+      if (x.promise)
+        x.promise->deliver(to_caf(why));
+    }
     return why;
   }
-  if (promise)
-    inflight_bytes_ += size;
-  // Its term is what the driver gave it.
-  entries_.push_back(
-    {jobs.front().records.front(), std::move(promise), now_us()});
+  auto now = now_us();
+  for (auto& x : xs) {
+    if (x.promise)
+      inflight_bytes_ += x.record.payload->size();
+    x.record.term = driver_->term();
+    x.proposed_us = now;
+    entries_.push_back(std::move(x));
+  }
   EVENTD_ASSERT(driver_->last() == below_ + entries_.size());
   write(std::move(jobs));
   send_messages();

@@ -91,7 +91,7 @@ public:
   /// Of an applied entry; 0: it is below the log's start.
   result<uint64_t> term_of(raft_index index) const;
 
-  /// Raft's deadline may have come.
+  /// Raft's deadline may have come, or proposals wait.
   void tick();
   void go_on_copying() { continue_copy(); }
   /// The cursors' interval is over.
@@ -179,9 +179,8 @@ private:
   bool cut_events(storage::raft_message& x);
   void forget_expected(std::string_view payload);
   /// What the driver refuses is answered to the promise, too.
-  result<void>
-  submit(storage::log_record record,
-         std::optional<caf::typed_response_promise<proposed>> promise);
+  result<void> submit(std::vector<entry> xs);
+  result<void> submit(storage::entry_type type, std::string payload);
   /// Carries out what a step of the driver asks for.
   void take(storage::raft_driver::jobs jobs);
   void drop_from(raft_index first);
@@ -280,6 +279,7 @@ private:
   std::map<uint64_t, backlog> backlogs_; ///< By server.
   std::deque<queued> queue_;             ///< Waits for room in flight.
   size_t queue_bytes_ = 0;
+  bool pump_waits_ = false; ///< For a `tick` that is in the mailbox.
   size_t inflight_bytes_ = 0;
   /// Where each channel's next entry must begin, once it was proposed.
   std::unordered_map<channel_id, log_offset> expected_;

@@ -77,8 +77,8 @@ void replica_state::flush_cursors() {
     cursors_under_way_.push_front(entry);
     self_
       ->request(shard_actor{self_}, caf::infinite, atom::propose_v,
-                shared_bytes{std::make_shared<const std::string>(
-                  storage::encode(*entry))})
+                shared_bytes{
+                  std::make_shared<const std::string>(storage::encode(*entry))})
       .then(
         [this, entry, waiting, promises](const proposed&) {
           std::erase(cursors_under_way_, entry);

@@ -172,6 +172,8 @@ bool replica_state::cut_events(storage::raft_message& x) {
 }
 
 void replica_state::tick() {
+  if (std::exchange(pump_waits_, false) && !failed_)
+    pump();
   hand_over_when_equal();
   // Timers that were armed before one was brought forward come late.
   if (failed_ || now_ms() < timer_ms_)
@@ -255,9 +257,7 @@ void replica_state::check_role() {
       note_("shard " + std::to_string(shard_.value) + ": elected in term "
             + std::to_string(barrier_term_.value));
     barrier_ = driver_->last() + 1;
-    submit(
-      {storage::entry_type::barrier, {}, std::make_shared<const std::string>()},
-      {});
+    submit(storage::entry_type::barrier, {});
     arm_timer();
   }
   renew_lease();
@@ -382,8 +382,7 @@ void replica_state::answer_indexes() {
 void replica_state::propose_plain(storage::entry_type type, std::string payload,
                                   std::vector<index_promise> whom) {
   auto before = driver_->last();
-  auto done
-    = submit({type, {}, std::make_shared<const std::string>(payload)}, {});
+  auto done = submit(type, std::move(payload));
   // It went before what waits for room.
   if (done)
     for (auto& x : places_)

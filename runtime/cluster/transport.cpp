@@ -16,6 +16,7 @@
 #include "runtime/cluster/dialer.hpp"
 #include "runtime/cluster/link_context.hpp"
 #include "runtime/cluster/tls.hpp"
+#include "runtime/schedule/io_loop.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime {
@@ -56,7 +57,7 @@ cluster_transport::start(transport_options options) {
   if (auto opened = x->acceptor.open(); !opened)
     return opened.error();
   x->acceptor.start();
-  x->thread = std::thread{[&io = x->context.io] { io.run(); }};
+  x->thread = std::thread{[&io = x->context.io] { run_io_loop(io); }};
   return std::unique_ptr<cluster_transport>{
     new cluster_transport{std::move(x)}};
 }

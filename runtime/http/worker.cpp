@@ -10,6 +10,7 @@
 #include <boost/asio/post.hpp>
 
 #include "runtime/http/http_session.hpp"
+#include "runtime/schedule/io_loop.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::runtime {
@@ -51,7 +52,7 @@ void io_worker::run() {
   date_ = to_http_date(shared_.options.wall_ms());
   if (shared_.options.counts_seconds)
     net::co_spawn(context_, count_seconds(), net::detached);
-  context_.run();
+  run_io_loop(context_);
 }
 
 task<> io_worker::count_seconds() {

@@ -33,6 +33,8 @@
 #include "storage/rocks/set_aside.hpp"
 #include "storage/state/identity.hpp"
 #include "storage/state/recover.hpp"
+#include "runtime/config/cores.hpp"
+#include "runtime/schedule/scheduler.hpp"
 
 namespace eventd::runtime {
 
@@ -115,23 +117,16 @@ cluster_figures figures_of(const actors::shard_map& map, const cluster* links) {
 
 } // namespace
 
-system_config::system_config(bool in_cluster) {
+system_config::system_config() {
   actors::register_types(*this);
-  // The default policy starts at least four threads and lets them sleep for
-  // up to 10 ms between looks at their queues.
-  set("scheduler.policy", caf::atom("sharing"));
-  // Half of the cores: the I/O thread and the log writer need theirs, and with
-  // two threads on two cores each message between actors wakes the other one.
-  // In a cluster no actor that is busy for long may keep heartbeats from going.
-  auto cores = size_t{std::thread::hardware_concurrency()};
-  set("scheduler.max-threads", std::max<size_t>(in_cluster ? 2 : 1, cores / 2));
+  // The other half of the cores is for the I/O threads.
+  use_scheduler(*this, getenv("K_WIDTH") ? atoi(getenv("K_WIDTH")) : std::max<size_t>(1, usable_cores() / 2));
 }
 
 node::node(const config& settings)
   : settings_(settings), stats_(std::make_shared<actors::node_stats>()),
     tail_(std::make_shared<storage::tail_cache>(limits::tail_cache_bytes_max)),
-    locals_(std::make_shared<actors::local_actors>()),
-    caf_config_(settings.cluster.has_value()) {}
+    locals_(std::make_shared<actors::local_actors>()) {}
 
 node::~node() {
   stop();

@@ -30,10 +30,10 @@
 
 namespace eventd::runtime {
 
-/// CAF as eventd wants it: our message types, few threads, no sleeping ones.
+/// CAF as eventd wants it: our message types, and our scheduler.
 class system_config : public caf::actor_system_config {
 public:
-  explicit system_config(bool in_cluster);
+  system_config();
 };
 
 /// Ends the process where going on could lose or contradict what was

@@ -14,6 +14,7 @@
 #include "actors/cluster/forwarder.hpp"
 #include "actors/cluster/membership.hpp"
 #include "actors/controller/controller.hpp"
+#include "actors/delivery/channel_target.hpp"
 #include "actors/directory/directory.hpp"
 #include "actors/group/group_proxy.hpp"
 #include "actors/log_writer/log_writer.hpp"
@@ -26,6 +27,7 @@
 #include "runtime/cloudevents/cloudevents.hpp"
 #include "runtime/net/clock.hpp"
 #include "runtime/node/node.hpp"
+#include "runtime/schedule/scheduler.hpp"
 #include "runtime/text/yaml.hpp"
 
 namespace eventd::runtime {
@@ -83,12 +85,12 @@ void node::spawn_disk_actors() {
                                  [] { return steady_us() / 1'000; },
                                  cluster_->who().boot_id}};
   auto warn = [](const std::string& line) { spdlog::warn("{}", line); };
-  // Blocks on every write and sync.
-  log_writer_ = system_->spawn<caf::detached>(
+  log_writer_ = system_->spawn(
     actors::log_writer,
     actors::log_writer_wiring{
       database_.get(), stats_, steady_us,
       [](const failure& why) { stop_hard("the log writer", why); }, warn});
+  let_block(caf::actor_cast<caf::actor>(log_writer_));
   // Blocks for as long as a compaction takes.
   reclaimer_ = system_->spawn<caf::detached>(
     actors::reclaimer,
@@ -167,6 +169,9 @@ void node::spawn_services() {
   wiring.readers = readers_;
   wiring.directory = directory_;
   wiring.dispatcher = wiring.groups = group_proxy_;
+  wiring.may_be_channel = [own = sending.own_urls](std::string_view url) {
+    return actors::may_be_channel(url, own);
+  };
   wiring.tail = tail_;
   wiring.stats = stats_;
   wiring.wall_ms = wall_ms;
