@@ -95,8 +95,8 @@ void push_attribute(message& out, const attribute_view& x,
 
 } // namespace
 
-result<void> read_binary(const envelope& in, draft& event, arena& memory,
-                         std::string& out) {
+[[gnu::flatten]] result<void> read_binary(const envelope& in, draft& event,
+                                          arena& memory, std::string& out) {
   auto version = binary_version(in, memory);
   if (!version)
     return version.error();

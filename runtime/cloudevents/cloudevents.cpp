@@ -207,7 +207,7 @@ result<event_batch> parse(std::span<const field> headers, std::string_view body,
   auto count = append(*bytes, headers, body, limits, from);
   if (!count)
     return count.error();
-  return event_batch::open(std::move(bytes), 0, *count);
+  return event_batch::reopen(std::move(bytes), 0, *count);
 }
 
 } // namespace

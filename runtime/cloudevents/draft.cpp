@@ -27,8 +27,10 @@ std::string shown_name(std::string_view name) {
 
 } // namespace
 
-failure named_failure(ec code, std::string_view what, std::string_view name,
-                      std::string_view problem) {
+[[gnu::cold, gnu::noinline]] failure named_failure(ec code,
+                                                   std::string_view what,
+                                                   std::string_view name,
+                                                   std::string_view problem) {
   auto shown = shown_name(name);
   std::string detail{what};
   detail += " '" + shown + "' ";
@@ -80,14 +82,18 @@ result<void> draft::add(const attribute_view& x, std::string_view shown) {
   // The value of a required attribute is not empty, so this tells its presence.
   if (place != nullptr ? !place->value.empty() : find(x.name) != nullptr)
     return attribute_failure(shown, "appears twice");
-  if (place != nullptr) {
-    *place = x;
-    return {};
+  if (place == nullptr) {
+    if (others_.size() + 3 >= limits::event_attributes_max)
+      return attribute_failure(shown, "is one too many: an event has at most "
+                                      "100 attributes");
+    place = &others_.emplace_back();
   }
-  if (others_.size() + 3 >= limits::event_attributes_max)
-    return attribute_failure(shown, "is one too many: an event has at most "
-                                    "100 attributes");
-  others_.push_back(x);
+  // The caller has just written `x`, so one wide copy would stall the
+  // processor.
+  place->name = x.name;
+  place->value = x.value;
+  place->type = x.type;
+  place->raw_header = x.raw_header;
   return {};
 }
 

@@ -3,7 +3,9 @@
 
 #include "runtime/cloudevents/json_reader.hpp"
 
+#include <array>
 #include <bit>
+#include <bitset>
 #include <cstring>
 
 #include "runtime/text/unicode.hpp"
@@ -14,22 +16,25 @@ namespace eventd::runtime::cloudevents {
 
 namespace {
 
-/// Repeats one byte eight times.
-constexpr uint64_t all(uint64_t byte) {
-  return byte * 0x0101010101010101ULL;
-}
-
-/// How many of the eight bytes at `at` are plain string characters, before the
-/// first quote, backslash or control character.
-size_t plain_bytes(const char* at) {
+/// Returns the first quote, backslash or control character from `at` on, or
+/// `end`. Every x86-64 and arm64 can compare 16 bytes at once.
+const char* skip_plain(const char* at, const char* end) {
   static_assert(std::endian::native == std::endian::little);
-  uint64_t x = 0;
-  std::memcpy(&x, at, sizeof(x));
-  auto has_zero = [](uint64_t y) { return (y - all(0x01)) & ~y; };
-  auto special
-    = has_zero(x ^ all('"')) | has_zero(x ^ all('\\')) | ((x - all(0x20)) & ~x);
-  // A borrow makes false marks only above a true one: the lowest is exact.
-  return static_cast<size_t>(std::countr_zero(special & all(0x80))) / 8;
+  using sixteen_bytes [[gnu::vector_size(16)]] = unsigned char;
+  for (; end - at >= 16; at += 16) {
+    sixteen_bytes x{};
+    std::memcpy(&x, at, sizeof(x));
+    auto found = std::bit_cast<std::array<uint64_t, 2>>((x == '"') | (x == '\\')
+                                                        | (x < 0x20));
+    if (found[0] != 0)
+      return at + std::countr_zero(found[0]) / 8;
+    if (found[1] != 0)
+      return at + 8 + std::countr_zero(found[1]) / 8;
+  }
+  while (at != end && *at != '"' && *at != '\\'
+         && static_cast<unsigned char>(*at) >= 0x20)
+    ++at;
+  return at;
 }
 
 /// The number that four hexadecimal digits stand for. @pre they are digits
@@ -38,6 +43,10 @@ uint32_t four_digits(const char* at) {
   for (size_t i = 0; i < 4; ++i)
     x = x << 4 | static_cast<uint32_t>(hex_value(at[i]));
   return x;
+}
+
+constexpr bool opens_container(char c) {
+  return c == '{' || c == '[';
 }
 
 constexpr bool is_high_surrogate(uint32_t x) {
@@ -92,7 +101,7 @@ bool json_reader::fail(const char* problem) {
 }
 
 void json_reader::skip_space() {
-  while (at_ != end_
+  while (at_ != end_ && *at_ <= ' '
          && (*at_ == ' ' || *at_ == '\n' || *at_ == '\r' || *at_ == '\t'))
     ++at_;
 }
@@ -139,63 +148,82 @@ bool json_reader::next(char bracket) {
   return true;
 }
 
-bool json_reader::next_member(json_member& x) {
-  if (!next('}'))
-    return false;
+bool json_reader::read_name(json_value& x) {
   skip_space();
-  if (!skip_string(x.name))
+  if (!skip_string(x))
     return false;
   skip_space();
   if (at_ == end_ || *at_ != ':')
     return fail(at_ == end_ ? "ends too early" : "lacks a colon");
   ++at_;
-  return read_value(x.value);
+  return true;
+}
+
+[[gnu::flatten]] bool json_reader::next_member(json_member& x) {
+  return next('}') && read_name(x.name) && read_value(x.value);
+}
+
+bool json_reader::reach_value() {
+  skip_space();
+  return at_ != end_ || fail("ends too early");
 }
 
 bool json_reader::read_value(json_value& x) {
-  if (failed())
+  if (failed() || !reach_value())
     return false;
-  skip_space();
-  if (at_ == end_)
-    return fail("ends too early");
-  const auto* begin = at_;
-  auto set = [&](bool ok, json_kind kind) {
-    x.kind = kind;
-    x.escaped = false;
-    x.raw = {begin, static_cast<size_t>(at_ - begin)};
+  return opens_container(*at_) ? read_container(x) : read_scalar(x);
+}
+
+bool json_reader::read_scalar(json_value& x) {
+  auto read_word = [&](std::string_view word, json_kind kind) {
+    const auto* begin = at_;
+    auto ok = skip_word(word);
+    x = {kind, false, {begin, at_}};
     return ok;
   };
   switch (*at_) {
   case '"':
     return skip_string(x);
-  case '{':
-    return set(skip_elements(true), json_kind::object);
-  case '[':
-    return set(skip_elements(false), json_kind::array);
   case 't':
-    return set(skip_word("true"), json_kind::boolean);
+    return read_word("true", json_kind::boolean);
   case 'f':
-    return set(skip_word("false"), json_kind::boolean);
+    return read_word("false", json_kind::boolean);
   case 'n':
-    return set(skip_word("null"), json_kind::null);
+    return read_word("null", json_kind::null);
   default:
     return skip_number(x);
   }
 }
 
-bool json_reader::skip_elements(bool is_object) {
-  if (!open(is_object ? '{' : '['))
-    return false;
-  if (is_object) {
-    json_member member;
-    while (next_member(member)) {
+/// It works on a copy of the reader, which the compiler can keep in registers.
+[[gnu::noinline, gnu::flatten]] bool
+json_reader::read_container(json_value& x) {
+  auto in = *this;
+  auto ok = in.skip_container();
+  x.kind = *at_ == '{' ? json_kind::object : json_kind::array;
+  x.escaped = false;
+  x.raw = {at_, static_cast<size_t>(in.at_ - at_)};
+  *this = in;
+  return ok;
+}
+
+bool json_reader::skip_container() {
+  std::bitset<deepest + 1> is_object; // By depth.
+  auto outside = depth_;
+  json_value ignored;
+  do {
+    if (auto c = *at_; opens_container(c)) {
+      if (!open(c))
+        return false;
+      is_object[depth_] = c == '{';
+    } else if (!read_scalar(ignored)) {
+      return false;
     }
-  } else {
-    json_value value;
-    while (next_element() && read_value(value)) {
-    }
-  }
-  return !failed();
+    while (!next(is_object[depth_] ? '}' : ']'))
+      if (failed() || depth_ == outside)
+        return !failed();
+  } while ((!is_object[depth_] || read_name(ignored)) && reach_value());
+  return false;
 }
 
 bool json_reader::skip_word(std::string_view word) {
@@ -248,21 +276,17 @@ bool json_reader::skip_string(json_value& x) {
   x.kind = json_kind::string;
   x.escaped = false;
   for (;;) {
-    for (size_t n = 8; n == 8 && end_ - at_ >= 8; at_ += n)
-      n = plain_bytes(at_);
+    at_ = skip_plain(at_, end_);
     if (at_ == end_)
       return fail("ends inside a string");
-    auto c = *at_;
-    if (c == '"')
+    if (*at_ == '"')
       break;
-    if (static_cast<unsigned char>(c) < 0x20)
+    if (*at_ != '\\')
       return fail("has a control character inside a string");
     ++at_;
-    if (c == '\\') {
-      x.escaped = true;
-      if (!skip_escape())
-        return false;
-    }
+    x.escaped = true;
+    if (!skip_escape())
+      return false;
   }
   ++at_;
   x.raw = {begin, static_cast<size_t>(at_ - begin)};

@@ -52,7 +52,7 @@ public:
   /// @param depth_max Containers inside each other, at most 513.
   json_reader(std::string_view text, size_t depth_max)
     : begin_(text.data()), at_(begin_), end_(begin_ + text.size()),
-      depth_max_(std::min<size_t>(depth_max, 513)) {}
+      depth_max_(std::min(depth_max, deepest)) {}
 
   bool open_object() { return open('{'); }
   bool open_array() { return open('['); }
@@ -83,11 +83,17 @@ public:
   size_t position() const { return static_cast<size_t>(at_ - begin_); }
 
 private:
+  static constexpr size_t deepest = 513;
+
   bool fail(const char* problem);
   void skip_space();
   bool open(char bracket);
   bool next(char bracket);
-  bool skip_elements(bool is_object);
+  bool reach_value();
+  bool read_name(json_value& x);
+  bool read_scalar(json_value& x);
+  bool read_container(json_value& x);
+  bool skip_container();
   bool skip_word(std::string_view word);
   bool skip_number(json_value& x);
   bool skip_string(json_value& x);

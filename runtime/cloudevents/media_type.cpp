@@ -67,15 +67,13 @@ bool is_printable_ascii(std::string_view x) {
 } // namespace
 
 std::optional<media_type> parse_media_type(std::string_view text) {
-  if (!is_printable_ascii(text))
-    return {};
   media_type x;
   auto rest = text;
   x.type = take_token(rest);
   if (x.type.empty() || !take(rest, '/'))
     return {};
   x.subtype = take_token(rest);
-  if (x.subtype.empty())
+  if (x.subtype.empty() || !is_printable_ascii(rest))
     return {};
   for (rest = trimmed(rest); !rest.empty(); rest = trimmed(rest)) {
     if (!take(rest, ';'))

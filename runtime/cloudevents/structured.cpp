@@ -30,11 +30,15 @@ result<void> read_members(json_reader& in, std::vector<json_member>& members,
                           arena& memory) {
   // Beside attributes: the version, data, data_base64 and 0.1's extensions.
   constexpr auto members_max = limits::event_attributes_max + 4;
+  constexpr size_t members_usual = 12;
   members.clear();
   if (!in.open_object())
     return json_failure(in);
-  for (json_member x; in.next_member(x);) {
-    if (members.size() == members_max)
+  members.reserve(members_usual);
+  // Each is read in place, because a copy of fresh stores stalls the processor.
+  while (in.next_member(members.emplace_back())) {
+    auto& x = members.back();
+    if (members.size() > members_max)
       return failure{ec::invalid_event, "an event has at most 100 attributes"};
     if (x.name.escaped) {
       auto name = text_of(x.name, memory);
@@ -46,8 +50,8 @@ result<void> read_members(json_reader& in, std::vector<json_member>& members,
       std::copy(name->begin(), name->end(), raw + 1);
       x.name.raw = {raw, name->size() + 2};
     }
-    members.push_back(x);
   }
+  members.pop_back();
   if (in.failed())
     return json_failure(in);
   return {};
@@ -124,16 +128,14 @@ result<void> add_member(std::string_view name, std::string_view shown,
 /// True where an earlier or later member has the same name.
 bool is_repeated(const std::vector<json_member>& members,
                  const json_member& member) {
-  return std::count_if(members.begin(), members.end(),
-                       [&](const json_member& x) {
-                         return x.name.inside() == member.name.inside();
-                       })
-         > 1;
+  return std::any_of(members.begin(), members.end(), [&](const json_member& x) {
+    return &x != &member && x.name.raw == member.name.raw;
+  });
 }
 
 /// Adds the members of 0.1's `extensions`.
-result<void> add_extensions(const json_value& value, draft& event,
-                            arena& memory) {
+[[gnu::noinline]] result<void> add_extensions(const json_value& value,
+                                              draft& event, arena& memory) {
   if (value.kind != json_kind::object)
     return attribute_failure(extensions_member, "must be an object");
   // The text was read before, so only its members can be refused now.
@@ -231,14 +233,18 @@ result<void> set_data(const data_members& members, draft& event,
 
 } // namespace
 
-failure json_failure(const json_reader& in) {
+[[gnu::cold, gnu::noinline]] failure json_failure(const json_reader& in) {
   auto where = failure_at(in.text(), in.position(),
                           std::string{"the JSON "} + in.problem());
   return {ec::invalid_event, where.detail};
 }
 
-result<void> read_json_event(json_reader& in, std::vector<json_member>& members,
-                             draft& event, arena& memory, std::string& out) {
+/// Most steps of this are smaller than a call, so the compiler is told to
+/// inline all of them but the rare ones.
+[[gnu::flatten]] result<void> read_json_event(json_reader& in,
+                                              std::vector<json_member>& members,
+                                              draft& event, arena& memory,
+                                              std::string& out) {
   if (auto read = read_members(in, members, memory); !read)
     return read;
   auto version = version_of(members, memory);

@@ -4,6 +4,7 @@
 #include "runtime/cloudevents/validate.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "actors/text/utf8.hpp"
 #include "runtime/cloudevents/media_type.hpp"
@@ -15,7 +16,8 @@ namespace eventd::runtime::cloudevents {
 
 namespace {
 
-constexpr char_set uri_chars{"-._~:/?#[]@!$&'()*+,;=%"};
+/// The characters of a URI that have no rule of their own.
+constexpr char_set plain_uri_chars{"-._~[]@!$&'()*+,;="};
 constexpr char_set scheme_chars{"+-."};
 
 bool is_scheme(std::string_view x) {
@@ -82,6 +84,8 @@ bool is_named(std::string_view name) {
 }
 
 const char* name_problem(spec_version version, std::string_view name) {
+  if (is_named(name))
+    return nullptr;
   if (name.empty())
     return "has no name";
   if (name.size() > limits::attribute_name_bytes_max)
@@ -112,21 +116,35 @@ const char* value_problem(spec_version version, const attribute_view& x) {
 bool is_uri_reference(std::string_view x) {
   if (x.empty())
     return false;
-  auto n_fragments = 0;
+  auto in_first_segment = true;
+  auto in_fragment = false;
   for (size_t i = 0; i < x.size(); ++i) {
-    if (!uri_chars.has(x[i]))
+    auto c = x[i];
+    if (plain_uri_chars.has(c))
+      continue;
+    switch (c) {
+    case '%':
+      if (x.size() - i < 3 || hex_value(x[i + 1]) < 0
+          || hex_value(x[i + 2]) < 0)
+        return false;
+      continue;
+    case ':':
+      if (in_first_segment && !is_scheme(x.substr(0, i)))
+        return false;
+      break;
+    case '#':
+      if (std::exchange(in_fragment, true))
+        return false;
+      break;
+    case '/':
+    case '?':
+      break;
+    default:
       return false;
-    if (x[i] == '%'
-        && (x.size() - i < 3 || hex_value(x[i + 1]) < 0
-            || hex_value(x[i + 2]) < 0))
-      return false;
-    n_fragments += x[i] == '#' ? 1 : 0;
+    }
+    in_first_segment = false;
   }
-  auto first_segment = x.substr(0, x.find_first_of("/?#"));
-  auto colon = first_segment.find(':');
-  return n_fragments <= 1
-         && (colon == std::string_view::npos
-             || is_scheme(first_segment.substr(0, colon)));
+  return true;
 }
 
 bool is_absolute_uri(std::string_view x) {

@@ -20,7 +20,9 @@ constexpr uint8_t has_raw_bit = 0x80;
 
 constexpr size_t length_bytes = sizeof(uint32_t);
 
-attribute_view read_attribute(byte_reader& in) {
+/// Inlined, so that a caller reads only the fields that it needs.
+[[gnu::always_inline, gnu::flatten]] inline attribute_view
+read_attribute(byte_reader& in) {
   attribute_view x;
   auto tag = in.fixed<uint8_t>();
   x.type = static_cast<attribute_type>(tag & ~has_raw_bit);
@@ -49,7 +51,7 @@ std::string_view to_string(spec_version x) {
   return names[static_cast<size_t>(x)];
 }
 
-result<event_view> event_view::parse(std::string_view record) {
+[[gnu::flatten]] result<event_view> event_view::parse(std::string_view record) {
   auto damaged = [](const char* what) {
     return failure{ec::corrupt_record, std::string{"event record: "} + what};
   };
@@ -83,7 +85,7 @@ result<event_view> event_view::parse(std::string_view record) {
   return x;
 }
 
-event_view event_view::trusted(std::string_view record) {
+[[gnu::flatten]] event_view event_view::trusted(std::string_view record) {
   auto x = parse(record);
   EVENTD_ASSERT(x.has_value());
   return *x;
@@ -146,7 +148,7 @@ event_writer::event_writer(std::string& out, spec_version version,
   storage::put_varint(out_, n_attributes);
 }
 
-void event_writer::attribute(const attribute_view& x) {
+[[gnu::flatten]] void event_writer::attribute(const attribute_view& x) {
   EVENTD_ASSERT(attributes_left_ > 0);
   --attributes_left_;
   auto tag = static_cast<uint8_t>(x.type);

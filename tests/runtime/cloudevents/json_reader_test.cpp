@@ -78,6 +78,25 @@ TEST_CASE("containers nest as deep as the limit", "[runtime][cloudevents]") {
   CHECK_FALSE(is_json_text("[]", 0));
   CHECK(is_json_text("1", 0));
   CHECK(is_json_text("[[],[],[[]],[]]", 3));
+  auto nested
+    = [](size_t n) { return std::string(n, '[') + std::string(n, ']'); };
+  CHECK(is_json_text(nested(513), 1'000));
+  CHECK_FALSE(is_json_text(nested(514), 1'000));
+}
+
+TEST_CASE("each byte of a string is checked, wherever it stands",
+          "[runtime][cloudevents]") {
+  for (size_t at = 1; at <= 40; ++at)
+    for (int byte = 0; byte <= 0xff; ++byte) {
+      auto text = '"' + std::string(40, 'x') + '"';
+      text[at] = static_cast<char>(byte);
+      json_reader in{text, 1};
+      json_value x;
+      auto is_plain = byte >= 0x20 && byte != '"' && byte != '\\';
+      if ((in.read_value(x) && in.at_end()) != is_plain)
+        FAIL("byte " << byte << " at " << at);
+    }
+  SUCCEED();
 }
 
 TEST_CASE("members stand where they stand in the text",

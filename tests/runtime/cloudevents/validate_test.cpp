@@ -41,13 +41,13 @@ TEST_CASE("URI references follow RFC 3986", "[runtime][cloudevents]") {
   for (const auto* good :
        {"/", "a", "//host/x", "https://a.b:1/c?d#e", "urn:uuid:6e8bc430",
         "mailto:x@y", "#f", "?q", "./a:b", "/a:b", "http://[::1]/", "%41",
-        "1-555-123-4567", "/a?b:c"}) {
+        "1-555-123-4567", "/a?b:c", "#a:b", "a:b:c"}) {
     INFO(good);
     CHECK(is_uri_reference(good));
   }
   for (const auto* bad :
        {"", "a b", "%", "%4", "%zz", "a#b#c", "1:b", ":a", "é", "a\\b", "<a>",
-        "a\"", "{x}", "a|b", "a^b", "`"}) {
+        "a\"", "{x}", "a|b", "a^b", "`", "%41:b", "a_b:c"}) {
     INFO(bad);
     CHECK_FALSE(is_uri_reference(bad));
   }
