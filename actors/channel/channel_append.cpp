@@ -134,6 +134,7 @@ append_result channel_state::place_part(request& x, size_t begin, size_t end,
 /// @returns whether any of its events is new
 bool channel_state::place_events(request& x) {
   auto now = log_now();
+  window_.prefetch(x.batch);
   if (x.sizes.empty())
     x.parts.push_back(place_part(x, 0, x.batch.size(), now));
   x.parts.reserve(x.sizes.size());

@@ -14,9 +14,17 @@ namespace {
 
 constexpr size_t places_min = 64;
 
-/// Never 0.
-uint32_t tag_of(std::string_view key) {
-  auto hash = uint64_t{std::hash<std::string_view>{}(key)};
+/// When the oldest entry leaves, the place of the one this far behind it is
+/// loaded ahead.
+constexpr size_t drops_ahead = 8;
+
+/// `rest` is what the key has after source and id. Most keys have none, so
+/// `prefetch` need not build them. Never 0.
+uint32_t tag_of(const event_view& event, std::string_view rest = {}) {
+  std::hash<std::string_view> hash_of;
+  auto hash = uint64_t{hash_of(event.source())} * 31 + hash_of(event.id());
+  if (!rest.empty())
+    hash = hash * 31 + hash_of(rest);
   auto tag = static_cast<uint32_t>(hash ^ hash >> 32);
   return tag != 0 ? tag : 1;
 }
@@ -53,7 +61,15 @@ void write_dedup_key(std::string& key, const event_view& event) {
 
 void dedup_window::make_key(const event_view& event) {
   write_dedup_key(key_, event);
-  tag_ = tag_of(key_);
+  auto known = event.source().size() + 1 + event.id().size();
+  tag_ = tag_of(event, std::string_view{key_}.substr(known));
+}
+
+void dedup_window::prefetch(const event_batch& events) const {
+  if (places_.empty() || events.size() < 2)
+    return;
+  for (size_t i = 0; i < events.size(); ++i)
+    __builtin_prefetch(&places_[home_of(tag_of(events[i]))]);
 }
 
 const dedup_window::entry& dedup_window::entry_of(const place& x) const {
@@ -103,6 +119,13 @@ void dedup_window::drop(uint32_t number, uint32_t tag) {
   places_[free] = {};
 }
 
+void dedup_window::drop_oldest() {
+  if (order_.size() > drops_ahead)
+    __builtin_prefetch(&places_[home_of(order_[drops_ahead].tag)]);
+  drop(first_number_++, order_.front().tag);
+  order_.pop_front();
+}
+
 // -- the window ---------------------------------------------------------------
 
 std::optional<log_offset> dedup_window::find_key(log_time now) const {
@@ -119,10 +142,8 @@ std::optional<log_offset> dedup_window::find_key(log_time now) const {
 
 void dedup_window::add_key(log_offset at, log_time now) {
   expire(now);
-  while (order_.size() >= events_max_) {
-    drop(first_number_++, order_.front().tag);
-    order_.pop_front();
-  }
+  while (order_.size() >= events_max_)
+    drop_oldest();
   make_room();
   auto& free = places_[search(tag_, key_)];
   auto number = static_cast<uint32_t>(first_number_ + order_.size());
@@ -171,10 +192,8 @@ void dedup_window::correct(uint32_t number, log_offset was,
 void dedup_window::expire(log_time now) {
   while (!order_.empty()
          && order_.front().seen.value + static_cast<uint64_t>(window_ms_)
-              <= now.value) {
-    drop(first_number_++, order_.front().tag);
-    order_.pop_front();
-  }
+              <= now.value)
+    drop_oldest();
 }
 
 void dedup_window::forget_from(log_offset first) {

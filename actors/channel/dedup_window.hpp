@@ -44,6 +44,10 @@ public:
   std::optional<log_offset> find_or_add(const event_view& event, log_offset at,
                                         log_time now);
 
+  /// Starts to load the parts of the table that these events will need. It
+  /// changes nothing, and only makes `find_or_add` for them faster.
+  void prefetch(const event_batch& events) const;
+
   /// Returns the number by which `correct` finds the event that is added next.
   uint32_t next_number() const {
     return static_cast<uint32_t>(first_number_ + order_.size());
@@ -88,6 +92,7 @@ private:
   size_t search(uint32_t tag, std::string_view key) const;
   void make_room();
   void drop(uint32_t number, uint32_t tag);
+  void drop_oldest();
 
   int64_t window_ms_;
   size_t events_max_;
