@@ -28,7 +28,10 @@ void add_nothing(tools::command app);
 /// Adds `verify`: whether what was acknowledged is there.
 void add_verify(tools::command app);
 
-/// Adds `peer redis` and `peer nats`: the same measurements of other stores.
+/// Adds `session`: publishing, calls and many subscribers over WebSocket.
+void add_session(tools::command app);
+
+/// Adds `peer`: the same measurements of Redis, NATS and RabbitMQ.
 void add_peer(tools::command app);
 
 } // namespace eventd::bench

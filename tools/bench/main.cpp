@@ -14,6 +14,7 @@ int main(int argc, char** argv) {
     bench::add_sink(app);
     bench::add_nothing(app);
     bench::add_verify(app);
+    bench::add_session(app);
     bench::add_peer(app);
   };
   return eventd::tools::run_program(

@@ -83,6 +83,9 @@ std::string to_json_line(const measurement& x) {
       out["cpu_s_per_million"] = rounded(cpu_s * 1e6 / events);
     out["rss_bytes"] = x.server_end->rss_bytes;
   }
+  if (x.client_begin && x.client_end && x.events > 0)
+    out["client_cpu_s_per_million"]
+      = rounded((x.client_end->cpu_s - x.client_begin->cpu_s) * 1e6 / events);
   return plain_text(out);
 }
 

@@ -31,6 +31,9 @@ struct measurement {
   /// The server at the begin and at the end, where its pid is known.
   std::optional<process_sample> server_begin = {};
   std::optional<process_sample> server_end = {};
+  /// The same for this program, to show that it is not the limit.
+  std::optional<process_sample> client_begin = {};
+  std::optional<process_sample> client_end = {};
 };
 
 /// The measurement as one line of JSON, without a line feed:

@@ -6,8 +6,11 @@
 #include <memory>
 
 #include "tools/bench/peer_nats.hpp"
+#include "tools/bench/peer_rabbitmq.hpp"
 #include "tools/bench/peer_redis.hpp"
 #include "tools/bench/peer_run.hpp"
+#include "tools/bench/peer_session.hpp"
+#include "tools/bench/peer_traffic.hpp"
 #include "tools/bench/plan_flags.hpp"
 #include "tools/client/cloudevent.hpp"
 
@@ -20,22 +23,44 @@ using tools::exit_code;
 constexpr auto stream = "bench";
 constexpr size_t pipeline_max = 100'000;
 
+/// As many open requests as eventd takes from one session.
+constexpr size_t in_flight_max = 1'024;
+
+using dialect = std::unique_ptr<peer_dialect>;
+
 struct peer_kind {
   const char* name;
   const char* address; ///< Default of --server.
-  const char* description;
-  std::unique_ptr<peer_dialect> (*make_dialect)();
+  dialect (*make_dialect)();
 };
 
-const peer_kind redis{"redis", "127.0.0.1:6379", "Redis Streams",
-                      []() -> std::unique_ptr<peer_dialect> {
+std::string new_inbox() {
+  return "_INBOX." + tools::random_id();
+}
+
+const peer_kind redis{"redis", "127.0.0.1:6379", []() -> dialect {
                         return std::make_unique<redis_dialect>(stream);
                       }};
-const peer_kind nats{"nats", "127.0.0.1:4222", "NATS JetStream",
-                     []() -> std::unique_ptr<peer_dialect> {
-                       return std::make_unique<nats_dialect>(
-                         stream, "_INBOX." + tools::random_id());
+
+const peer_kind nats{"nats", "127.0.0.1:4222", []() -> dialect {
+                       return std::make_unique<nats_dialect>(stream,
+                                                             new_inbox());
                      }};
+
+const peer_kind rabbitmq{"rabbitmq", "127.0.0.1:5672", []() -> dialect {
+                           return std::make_unique<rabbitmq_dialect>(stream);
+                         }};
+
+template <traffic Kind>
+const peer_kind core_nats{"nats", "127.0.0.1:4222", []() -> dialect {
+                            return std::make_unique<core_nats_dialect>(
+                              stream, new_inbox(), Kind);
+                          }};
+
+template <traffic Kind>
+const peer_kind sessions{
+  "eventd", "127.0.0.1:8080",
+  []() -> dialect { return std::make_unique<session_dialect>(stream, Kind); }};
 
 /// Checks the flags, and runs the measurement with them.
 template <class Run>
@@ -113,26 +138,110 @@ void add_replay(tools::command parent, const peer_kind& kind) {
   });
 }
 
-void add_kind(tools::command parent, const peer_kind& kind) {
-  auto command = parent.add_subcommand(kind.name, kind.description);
+/// Adds a command that runs one of peer_traffic.hpp, and prints its line.
+tools::command add_traffic(tools::command parent, const char* name,
+                           const char* description, const peer_kind& kind,
+                           const std::shared_ptr<plan_flags>& flags,
+                           decltype(measure_calls)* measure) {
+  auto command = parent.add_subcommand(name, description);
+  add_server_flags(command, *flags);
+  command
+    .add_option("--size", &flags->plan.maker.event_bytes,
+                "Of one event, or of a call's data. Unit: bytes")
+    .show_default();
+  add_duration_flags(command, *flags);
+  command.runs([=, &kind] {
+    return run_checked(*flags, kind, [&](publish_plan plan, const peer& to) {
+      if (measure == measure_calls) // Data can be smaller than any event.
+        plan.maker.event_bytes = flags->plan.maker.event_bytes;
+      auto figures = measure(plan, to);
+      if (!figures)
+        return tools::report(figures.error());
+      figures->name = name;
+      describe_peer(plan, to, *figures);
+      print(*figures);
+      return exit_code::ok;
+    });
+  });
+  return command;
+}
+
+void add_in_flight(tools::command command, publish_plan& plan, size_t usual) {
+  plan.connections = 1;
+  plan.batch = usual;
+  command.add_option("--in-flight", &plan.batch, "Sent and not yet answered")
+    .unsigned_between(1, in_flight_max)
+    .show_default();
+}
+
+void add_pipeline(tools::command parent, const peer_kind& kind) {
+  auto flags = flags_for(kind);
+  add_in_flight(add_traffic(parent, "pipeline",
+                            "Measure single events on one connection that does "
+                            "not wait for each answer",
+                            kind, flags, measure_pipeline),
+                flags->plan, in_flight_max);
+}
+
+void add_call(tools::command parent, const peer_kind& kind) {
+  auto flags = flags_for(kind);
+  add_in_flight(add_traffic(parent, "call",
+                            "Measure calls from one caller to one member", kind,
+                            flags, measure_calls),
+                flags->plan, 64);
+}
+
+void add_crowd(tools::command parent, const peer_kind& kind) {
+  auto flags = flags_for(kind);
+  flags->plan.connections = 10'000;
+  add_traffic(parent, "crowd", "Measure each event to many subscribers", kind,
+              flags, measure_crowd)
+    .add_option("--clients", &flags->plan.connections, "Connections")
+    .between(1, 25'000) // One address has about 28 000 ports to connect from.
+    .show_default();
+}
+
+tools::command add_group(tools::command parent, const char* name,
+                         const char* description) {
+  auto command = parent.add_subcommand(name, description);
   command.require_subcommand();
-  add_publish(command, kind);
-  add_latency(command, kind);
-  add_replay(command, kind);
+  return command;
 }
 
 } // namespace
 
+void add_session(tools::command app) {
+  auto command
+    = add_group(app, "session", "Measure WebSocket, without TLS or a token");
+  command.footer("Events go to the channel default/bench, which has to exist."
+                 "\nExample:\n  eventd-bench session call --in-flight 64 "
+                 "--pid $(pidof eventd)");
+  add_pipeline(command, sessions<traffic::events>);
+  add_call(command, sessions<traffic::calls>);
+  add_crowd(command, sessions<traffic::events>);
+}
+
 void add_peer(tools::command app) {
-  auto command = app.add_subcommand(
-    "peer", "Measure another event store, to compare with");
-  command.require_subcommand();
+  auto command
+    = add_group(app, "peer", "Measure another event store, to compare with");
   command.footer(
     "Examples:\n"
     "  eventd-bench peer redis publish --clients 64 --pipeline 64\n"
     "  eventd-bench peer nats latency --rate 1000 --duration 10");
-  add_kind(command, redis);
-  add_kind(command, nats);
+  auto add_store = [&](const peer_kind& kind, const char* description) {
+    auto store = add_group(command, kind.name, description);
+    add_publish(store, kind);
+    add_pipeline(store, kind);
+    add_latency(store, kind);
+    add_replay(store, kind);
+    return store;
+  };
+  add_store(redis, "Redis Streams");
+  auto of_nats = add_store(nats, "NATS JetStream; call and crowd without it");
+  add_call(of_nats, core_nats<traffic::calls>);
+  add_crowd(of_nats, core_nats<traffic::events>);
+  add_publish(add_group(command, rabbitmq.name, "A quorum queue of RabbitMQ"),
+              rabbitmq);
 }
 
 } // namespace eventd::bench

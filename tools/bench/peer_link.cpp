@@ -14,7 +14,11 @@ namespace eventd::bench {
 namespace {
 
 constexpr std::chrono::seconds peer_timeout{30};
-constexpr size_t read_bytes = size_t{64} << 10;
+
+/// The buffer for reading starts small, because a crowd has many, and doubles
+/// when it was full.
+constexpr size_t read_bytes_min = size_t{1} << 10;
+constexpr size_t read_bytes_max = size_t{64} << 10;
 
 class peer_wire final : public wire {
 public:
@@ -53,7 +57,7 @@ private:
 
 peer_link::peer_link(net::io_context& context, peer to)
   : context_(context), to_(std::move(to)), stream_(context) {
-  input_.resize(read_bytes);
+  input_.resize(read_bytes_min);
 }
 
 failure peer_link::broken(const boost::system::error_code& why) {
@@ -110,6 +114,8 @@ net::awaitable<result<peer_news>> peer_link::read() {
     broken({});
     co_return news;
   }
+  if (n == input_.size() && n < read_bytes_max)
+    input_.resize(2 * n);
   if (!news->reply.empty())
     if (auto written = co_await write(news->reply); !written)
       co_return written.error();

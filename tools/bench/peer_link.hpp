@@ -17,7 +17,8 @@
 
 namespace eventd::bench {
 
-/// Another event store: where it is, and how it is spoken to.
+/// Another event store, or eventd over WebSocket: where it is, and how it is
+/// spoken to.
 struct peer {
   std::string name;   ///< "redis", "nats".
   tools::url address; ///< Its path means nothing.

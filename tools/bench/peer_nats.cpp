@@ -54,6 +54,36 @@ failure refused(std::string_view words) {
   return {ec::io_error, "nats: " + std::string{words}};
 }
 
+constexpr std::string_view nats_connect
+  = R"(CONNECT {"verbose":false,"pedantic":false,"headers":true,)"
+    R"("no_responders":true,"protocol":1,"lang":"c++","version":"1",)"
+    R"("name":"eventd-bench"})"
+    "\r\n";
+
+/// Ends a PUB that has been written up to its size.
+void append_payload(std::string& out, std::string_view payload) {
+  out.append(std::to_string(payload.size())).append(line_end);
+  out.append(payload).append(line_end);
+}
+
+/// Reads one message. Returns it if it has a payload, and handles all others.
+result<std::optional<nats_message>> take_payload(std::string_view& input,
+                                                 peer_news& news) {
+  auto message = parse_nats(input);
+  if (!message || !*message)
+    return message;
+  auto verb = (*message)->verb;
+  if (verb == "MSG" || verb == "HMSG")
+    return message;
+  if (verb == "PING")
+    news.reply += "PONG\r\n";
+  else if (verb == "PONG")
+    ++news.ready;
+  else if (verb == "-ERR")
+    return refused((*message)->words);
+  return std::optional<nats_message>{};
+}
+
 } // namespace
 
 result<std::optional<nats_message>> parse_nats(std::string_view& input) {
@@ -73,6 +103,8 @@ result<std::optional<nats_message>> parse_nats(std::string_view& input) {
       return std::optional<nats_message>{};
     x.subject = next_word(line);
     x.sid = next_word(line);
+    if (line.find_last_of(' ') > 0 && x.verb == "MSG")
+      x.reply = next_word(line);
     x.headers = rest.substr(0, *n.headers);
     x.payload = rest.substr(*n.headers, *n.all - *n.headers);
     rest.remove_prefix(*n.all + line_end.size());
@@ -87,19 +119,16 @@ nats_dialect::nats_dialect(std::string stream, std::string inbox)
 }
 
 std::string nats_dialect::hello() {
-  return R"(CONNECT {"verbose":false,"pedantic":false,"headers":true,)"
-         R"("no_responders":true,"protocol":1,"lang":"c++","version":"1",)"
-         R"("name":"eventd-bench"})"
-         "\r\nSUB "
-         + inbox_ + ".* " + std::string{answers_sid} + "\r\nSUB " + inbox_
-         + std::string{pushed} + " " + std::string{events_sid} + "\r\nPING\r\n";
+  return std::string{nats_connect} + "SUB " + inbox_ + ".* "
+         + std::string{answers_sid} + "\r\nSUB " + inbox_ + std::string{pushed}
+         + " " + std::string{events_sid} + "\r\nPING\r\n";
 }
 
 std::string nats_dialect::call(std::string_view what, std::string_view answer,
                                std::string_view body) const {
   auto out = "PUB $JS.API." + std::string{what} + "." + stream_ + " " + inbox_;
-  out.append(answer).append(" ").append(std::to_string(body.size()));
-  return out.append(line_end).append(body).append(line_end);
+  append_payload(out.append(answer).append(" "), body);
+  return out;
 }
 
 std::string nats_dialect::prepare() {
@@ -113,8 +142,7 @@ std::string nats_dialect::prepare() {
 }
 
 void nats_dialect::append_publish(std::string& out, std::string_view event) {
-  out.append(publish_head_).append(std::to_string(event.size()));
-  out.append(line_end).append(event).append(line_end);
+  append_payload(out.append(publish_head_), event);
 }
 
 std::string nats_dialect::follow() {
@@ -126,34 +154,11 @@ std::string nats_dialect::follow() {
                   R"("replay_policy":"instant"}})");
 }
 
-result<peer_news> nats_dialect::take(std::string_view bytes) {
-  buffer_.erase(0, taken_);
-  buffer_.append(bytes);
-  peer_news news;
-  std::string_view rest = buffer_;
-  for (;;) {
-    auto message = parse_nats(rest);
-    if (!message)
-      return message.error();
-    taken_ = buffer_.size() - rest.size();
-    if (!*message)
-      return news;
-    if (auto noted = note(**message, news); !noted)
-      return noted.error();
-  }
-}
-
-result<void> nats_dialect::note(const nats_message& message,
-                                peer_news& news) const {
-  if (message.verb == "MSG" || message.verb == "HMSG")
-    return note_payload(message, news);
-  if (message.verb == "PING")
-    news.reply += "PONG\r\n";
-  else if (message.verb == "PONG")
-    ++news.ready;
-  else if (message.verb == "-ERR")
-    return refused(message.words);
-  return {};
+result<void> nats_dialect::take_one(std::string_view& input, peer_news& news) {
+  auto message = take_payload(input, news);
+  if (!message)
+    return message.error();
+  return *message ? note_payload(**message, news) : result<void>{};
 }
 
 result<void> nats_dialect::note_payload(const nats_message& message,
@@ -171,6 +176,53 @@ result<void> nats_dialect::note_payload(const nats_message& message,
   if (message.payload.find(R"("error":)") != std::string_view::npos)
     return refused(message.payload);
   ++(kind == stored ? news.stored : news.ready);
+  return {};
+}
+
+core_nats_dialect::core_nats_dialect(std::string subject, std::string inbox,
+                                     traffic kind)
+  : subject_(std::move(subject)), inbox_(std::move(inbox)), kind_(kind) {}
+
+std::string core_nats_dialect::hello() {
+  std::string out{nats_connect};
+  if (kind_ == traffic::calls)
+    out += "SUB " + inbox_ + ".* " + std::string{answers_sid} + "\r\n";
+  return out + "PING\r\n";
+}
+
+void core_nats_dialect::append_publish(std::string& out,
+                                       std::string_view event) {
+  out.append("PUB ").append(subject_).append(" ");
+  if (kind_ == traffic::calls) {
+    // As in the clients of NATS, each answer has a subject of its own.
+    out.append(inbox_).append(".").append(std::to_string(++calls_)).append(" ");
+    data_ = event;
+  }
+  append_payload(out, event);
+}
+
+std::string core_nats_dialect::follow() {
+  auto group = kind_ == traffic::calls ? " members " : " ";
+  return "SUB " + subject_ + group + std::string{events_sid} + "\r\nPING\r\n";
+}
+
+result<void> core_nats_dialect::take_one(std::string_view& input,
+                                         peer_news& news) {
+  auto message = take_payload(input, news);
+  if (!message)
+    return message.error();
+  if (!*message)
+    return {};
+  auto& x = **message;
+  if (kind_ == traffic::events)
+    news.events.push_back(x.payload);
+  else if (x.sid == events_sid)
+    append_payload(news.reply.append("PUB ").append(x.reply).append(" "),
+                   x.payload);
+  else if (x.payload == data_)
+    ++news.stored;
+  else
+    return refused("a call got a wrong answer, or found no member");
   return {};
 }
 

@@ -15,6 +15,7 @@ struct nats_message {
   std::string_view words = {};   ///< What else stands in the line.
   std::string_view subject = {}; ///< Of MSG and HMSG, as those below.
   std::string_view sid = {};     ///< The subscription.
+  std::string_view reply = {};   ///< Where a MSG wants its answer.
   std::string_view headers = {};
   std::string_view payload = {};
 };
@@ -35,10 +36,9 @@ public:
   std::string prepare() override;
   void append_publish(std::string& out, std::string_view event) override;
   std::string follow() override;
-  result<peer_news> take(std::string_view bytes) override;
 
 private:
-  result<void> note(const nats_message& message, peer_news& news) const;
+  result<void> take_one(std::string_view& input, peer_news& news) override;
   result<void> note_payload(const nats_message& message, peer_news& news) const;
   std::string call(std::string_view what, std::string_view answer,
                    std::string_view body) const;
@@ -46,8 +46,27 @@ private:
   std::string stream_;
   std::string inbox_;
   std::string publish_head_; ///< PUB up to the event's length.
-  std::string buffer_;
-  size_t taken_ = 0; ///< Of the buffer.
+};
+
+/// NATS without JetStream: nothing is stored, and no event is acknowledged.
+/// Calls are requests to a queue group.
+class core_nats_dialect final : public peer_dialect {
+public:
+  core_nats_dialect(std::string subject, std::string inbox, traffic kind);
+
+  std::string hello() override;
+  std::string prepare() override { return "PING\r\n"; }
+  void append_publish(std::string& out, std::string_view event) override;
+  std::string follow() override;
+
+private:
+  result<void> take_one(std::string_view& input, peer_news& news) override;
+
+  std::string subject_;
+  std::string inbox_;
+  traffic kind_;
+  uint64_t calls_ = 0;
+  std::string data_; ///< Of the last call.
 };
 
 } // namespace eventd::bench

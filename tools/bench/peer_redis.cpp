@@ -123,21 +123,11 @@ std::string redis_dialect::follow() {
     {"XREAD", "COUNT", read_count, "BLOCK", "0", "STREAMS", stream_, last_id_});
 }
 
-result<peer_news> redis_dialect::take(std::string_view bytes) {
-  buffer_.erase(0, taken_);
-  buffer_.append(bytes);
-  peer_news news;
-  std::string_view rest = buffer_;
-  for (;;) {
-    auto answer = parse_resp(rest);
-    if (!answer)
-      return answer.error();
-    taken_ = buffer_.size() - rest.size();
-    if (!*answer)
-      return news;
-    if (auto noted = note(**answer, news); !noted)
-      return noted.error();
-  }
+result<void> redis_dialect::take_one(std::string_view& input, peer_news& news) {
+  auto answer = parse_resp(input);
+  if (!answer)
+    return answer.error();
+  return *answer ? note(**answer, news) : result<void>{};
 }
 
 /// Each command that we send has an answer of a kind of its own.

@@ -35,17 +35,15 @@ public:
   std::string prepare() override;
   void append_publish(std::string& out, std::string_view event) override;
   std::string follow() override;
-  result<peer_news> take(std::string_view bytes) override;
 
 private:
+  result<void> take_one(std::string_view& input, peer_news& news) override;
   result<void> note(const resp_value& answer, peer_news& news);
   result<void> note_read(const resp_value& streams, peer_news& news);
 
   std::string stream_;
   std::string publish_head_; ///< XADD up to the event's length.
   std::string last_id_ = "0";
-  std::string buffer_;
-  size_t taken_ = 0; ///< Of the buffer.
 };
 
 } // namespace eventd::bench

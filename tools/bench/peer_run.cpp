@@ -72,15 +72,6 @@ int64_t sent_ns_of(std::string_view event) {
   return sent;
 }
 
-void describe_peer(const publish_plan& plan, const peer& to, measurement& out) {
-  out.parameters.emplace_back("peer", to.name);
-  out.parameters.emplace_back("clients", plan.connections);
-  out.parameters.emplace_back("pipeline", plan.batch);
-  out.parameters.emplace_back("size", plan.maker.event_bytes);
-  out.parameters.emplace_back("threads", plan.threads);
-  out.parameters.emplace_back("rate", plan.rate_per_s);
-}
-
 /// A connection that follows the stream, on a thread of its own.
 class follower {
 public:
@@ -111,6 +102,15 @@ private:
 };
 
 } // namespace
+
+void describe_peer(const publish_plan& plan, const peer& to, measurement& out) {
+  out.parameters.emplace_back("peer", to.name);
+  out.parameters.emplace_back("clients", plan.connections);
+  out.parameters.emplace_back("pipeline", plan.batch);
+  out.parameters.emplace_back("size", plan.maker.event_bytes);
+  out.parameters.emplace_back("threads", plan.threads);
+  out.parameters.emplace_back("rate", plan.rate_per_s);
+}
 
 exit_code run_peer_publish(const publish_plan& plan, const peer& to) {
   if (auto made = make_stream(to); !made)

@@ -11,6 +11,9 @@
 
 namespace eventd::bench {
 
+/// Names what was asked for in a measurement.
+void describe_peer(const publish_plan& plan, const peer& to, measurement& out);
+
 /// Publishes to a new stream of the peer: `connections` clients, each of which
 /// sends `batch` events and waits until all are acknowledged.
 /// Blocking, this and those below: until it is over. Each prints one line.

@@ -73,6 +73,10 @@ void add_time_flags(tools::command command, plan_flags& out) {
                 "Events per second; 0: as fast as they are taken")
     .not_negative()
     .show_default();
+  add_duration_flags(command, out);
+}
+
+void add_duration_flags(tools::command command, plan_flags& out) {
   command
     .add_option("--duration", &out.duration_s, "What is measured. Unit: s [5]")
     .positive();

@@ -35,6 +35,9 @@ void add_plan_flags(tools::command command, plan_flags& out);
 /// Adds --rate, --duration and --warmup.
 void add_time_flags(tools::command command, plan_flags& out);
 
+/// Adds only --duration and --warmup.
+void add_duration_flags(tools::command command, plan_flags& out);
+
 /// Checks the flags; ids get a prefix of their own for each run.
 /// @errors `ec::invalid_config`
 result<publish_plan> check(const plan_flags& x);

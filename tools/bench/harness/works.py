@@ -8,7 +8,7 @@ import os
 import signal
 import time
 
-from . import servers
+from . import access, rabbitmq, servers
 from .stage import (Failed, Stage, peak_rss_bytes, rss_bytes, settled_bytes,
                     wait_for, written_bytes)
 
@@ -20,6 +20,8 @@ PACKED = 4_096   # Events of one RocksDB write in P2.
 APPEND = 4_096   # Bytes of one append to a file in P1.
 LINE = 100       # Bytes of a line of a log in P11.
 LINES = 1_000    # Lines of a batch POST in P11, as many as of a FileSource.
+UNANSWERED = 1_024  # Events in flight on one connection in P12.
+CALL = 128       # Bytes of the data of a call, and of its answer.
 PARTIAL = 6      # Exit code of eventd-bench where some requests failed.
 
 
@@ -69,6 +71,11 @@ class Works:
         return self.bench(stage, "peer", server.name, what, "--server",
                           server.address, "--pid", server.pid, *args)
 
+    def session(self, stage, what, *args):
+        server = self.eventd(stage)
+        return self.bench(stage, "session", what, "--server", server.address,
+                          "--pid", server.pid, *args, *self.times())
+
     def eventd(self, stage):
         return servers.eventd(stage, self.bin, self.io_threads)
 
@@ -86,8 +93,16 @@ class Works:
             names = [f"bench-{i}" for i in range(count)]
             server.apply([servers.channel(x) for x in
                           (names if count > 1 else ["bench"])], 4)
-            return self.publish(stage, server, "--connections", CLIENTS,
-                                "--channels", count)
+            return whole(self.publish(stage, server, "--connections", CLIENTS,
+                                      "--channels", count))
+
+    def eventd_tls(self, tls=True):
+        """Single events with a token whose Role allows only this."""
+        with self.stage() as stage:
+            server, flags = access.start(stage, self.bin, self.io_threads, tls)
+            return whole(self.bench(
+                stage, "publish", *flags, "--pid", server.pid, "--size", SIZE,
+                "--connections", CLIENTS, *self.times()))
 
     def eventd_batch(self):
         with self.stage() as stage:
@@ -107,6 +122,12 @@ class Works:
             return self.peer(stage, servers.redis(stage), "publish",
                              "--clients", clients, "--pipeline", pipeline,
                              "--size", SIZE, *self.times())
+
+    def rabbitmq_publish(self, clients):
+        with self.stage() as stage:
+            return whole(self.peer(stage, rabbitmq.start(stage), "publish",
+                                   "--clients", clients, "--size", SIZE,
+                                   *self.times()))
 
     def disk_append(self):
         """One thread appends 4 KiB to a file and syncs, again and again."""
@@ -295,6 +316,48 @@ class Works:
                 stage, "load", "--server", server.url, "--pid", server.pid,
                 "--size", SIZE, "--connections", 1, "--mode", "batch",
                 "--batch", LINES, "--events", lines)
+
+    # -- WebSocket: P12. Each fails if an answer or an event is missing ------
+
+    def eventd_ws_publish(self, in_flight=UNANSWERED):
+        with self.stage() as stage:
+            return self.session(stage, "pipeline", "--size", SIZE,
+                                "--in-flight", in_flight)
+
+    def redis_pipeline(self, in_flight=UNANSWERED):
+        with self.stage() as stage:
+            return self.peer(stage, servers.redis(stage), "pipeline", "--size",
+                             SIZE, "--in-flight", in_flight, *self.times())
+
+    def eventd_ws_call(self, in_flight=CLIENTS):
+        with self.stage() as stage:
+            return self.session(stage, "call", "--size", CALL,
+                                "--in-flight", in_flight)
+
+    def nats_call(self, in_flight=CLIENTS):
+        with self.stage() as stage:
+            return self.peer(stage, servers.nats(stage), "call", "--size",
+                             CALL, "--in-flight", in_flight, *self.times())
+
+    def eventd_ws_crowd(self, sessions=10_000):
+        """Each copy counts as an event."""
+        with self.stage() as stage:
+            return self.session(stage, "crowd", "--size", SIZE,
+                                "--clients", sessions)
+
+    def nats_crowd(self, subscribers=10_000):
+        with self.stage() as stage:
+            # It pings each new client after 2 s, which is not to be measured.
+            return self.peer(stage, servers.nats(stage), "crowd", "--size",
+                             SIZE, "--clients", subscribers, "--duration",
+                             self.seconds, "--warmup", max(self.warmup, 2.5))
+
+
+def whole(line):
+    """Returns the line if no request of it has failed."""
+    if "partial" in line:
+        raise Failed(line["partial"])
+    return line
 
 
 def ready_after_kill(server):

@@ -1,13 +1,13 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Many sessions that subscribe to one channel.
+// What sessions cost that subscribe to a channel without events.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 
 import { Session } from './session.mjs';
 import {
-  cleanUp, cpuMs, create, residentKiB, spread, startEventd,
+  cleanUp, cpuMs, create, residentKiB, startEventd,
 } from './servers.mjs';
 
 /** @import { Plan, Server } from './servers.mjs' */
@@ -15,7 +15,6 @@ import {
 const channel = 'bench';
 // More could overflow the server's queue of new connections.
 const handshakesMax = 100;
-const eventsPerRound = 3;
 
 /** @param {Plan} plan */
 async function startWithChannel(plan) {
@@ -68,45 +67,6 @@ export async function idle(plan) {
       '% without them': emptyPercent,
     });
     await cleanUp();
-  }
-  return rows;
-}
-
-/** Milliseconds. @param {Session} publisher @param {Session[]} readers */
-async function timeToLast(publisher, readers) {
-  let missing = readers.length;
-  /** @type {Promise<number>} */
-  const last = new Promise((resolve) => {
-    for (const reader of readers)
-      reader.once('event', () => --missing === 0 && resolve(performance.now()));
-  });
-  const began = performance.now();
-  await publisher.publish(channel);
-  return await last - began;
-}
-
-/** @param {Plan} plan */
-export async function fanout(plan) {
-  const node = await startWithChannel(plan);
-  const publisher = await Session.open(node);
-  /** @type {Session[]} */
-  const readers = [];
-  const rows = [];
-  for (const count of [Math.round(plan.sessions / 10), plan.sessions]) {
-    readers.push(...await subscribers(node, count - readers.length));
-    await timeToLast(publisher, readers); // Warms up.
-    const [serverMs, clientMs] = [node, process].map(cpuMs);
-    const samples = [];
-    while (samples.length < eventsPerRound * plan.rounds) {
-      await sleep(50); // Each event finds the sessions at rest.
-      samples.push(await timeToLast(publisher, readers));
-    }
-    rows.push({
-      'sessions': count,
-      ...spread(samples),
-      'server CPU ms/event': (cpuMs(node) - serverMs) / samples.length,
-      'client CPU ms/event': (cpuMs(process) - clientMs) / samples.length,
-    });
   }
   return rows;
 }

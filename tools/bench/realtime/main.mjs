@@ -9,8 +9,7 @@ import { parseArgs } from 'node:util';
 
 import { inTime } from '../launcher.mjs';
 
-import { calls } from './calls.mjs';
-import { fanout, idle } from './crowd.mjs';
+import { idle } from './crowd.mjs';
 import { presence, takeover } from './groups.mjs';
 import { cleanUp } from './servers.mjs';
 
@@ -18,29 +17,26 @@ import { cleanUp } from './servers.mjs';
 
 const usage = `usage: tools/bench/sessions [OPTION]... [PROGRAMS]
 
-Measures WebSocket sessions, groups and calls in under two minutes. Prints a
+Measures idle WebSocket sessions and groups in about a minute. Prints a
 table for each part, and all figures as one line of JSON. PROGRAMS is the folder
 that has eventd (default: build/release/bin).
 
   idle      memory and processor time of sessions that wait for events, with
             and without permessage-deflate
-  fanout    from a publish until the last session has the event
-  calls     calls over WebSocket, in turns with request/reply of nats-server
   takeover  from the signal to an exclusive holder until the next has its event
   presence  from a join or leave until watchers on all three nodes know of it
 
   --only PART,...   run only these parts
-  --sessions N      for idle and fanout, which also takes a tenth (10000)
+  --sessions N      for idle (10000)
   --idle-seconds S  how long idle measures (15, which is one ping interval)
-  --turn-seconds S  how long a turn of calls lasts (1)
-  --rounds N        turns of each server; other samples grow with it (3)
+  --rounds N        the number of samples grows with it (3)
 
-All clients share one Node process, which can be the bottleneck, so the tables
-also show processor time. Needs Linux, nats-server, and the npm packages that
-(cd tests/npm && ./install) installs.`;
+tools/bench/compare --only P12 measures publishing, calls, and one event to many
+sessions. Needs Linux, and the npm packages that (cd tests/npm && ./install)
+installs.`;
 
 /** @type {Record<string, (plan: Plan) => Promise<Row[]>>} */
-const parts = { idle, fanout, calls, takeover, presence };
+const parts = { idle, takeover, presence };
 
 function readCommandLine() {
   const text = /** @type {const} */ ({ type: 'string' });
@@ -51,7 +47,6 @@ function readCommandLine() {
       'only': text,
       'sessions': text,
       'idle-seconds': text,
-      'turn-seconds': text,
       'rounds': text,
     },
   });
@@ -73,7 +68,6 @@ function readCommandLine() {
     // One address has about 28 000 ports to connect from.
     sessions: Math.round(number('sessions', 10_000, [10, 25_000])),
     idleSeconds: number('idle-seconds', 15, [0.1, 600]),
-    turnSeconds: number('turn-seconds', 1, [0.1, 60]),
     rounds: Math.round(number('rounds', 3, [1, 100])),
   };
   return { help: values.help, names, plan };
@@ -106,8 +100,7 @@ async function run({ help, names, plan }) {
   const machine = `${cpus().length} x ${cpus()[0]?.model}, `
     + `load ${loadavg()[0]}, Node ${process.version}`;
   console.log(`${machine}\n`);
-  const patienceS
-    = 60 + 2 * plan.idleSeconds + 6 * plan.rounds * (plan.turnSeconds + 1);
+  const patienceS = 60 + 2 * plan.idleSeconds + 6 * plan.rounds;
   /** @type {Record<string, Row[]>} */
   const figures = {};
   for (const name of names) {

@@ -13,7 +13,6 @@ import * as launcher from '../launcher.mjs';
  * @property {string} programs the folder that has eventd
  * @property {number} sessions
  * @property {number} idleSeconds
- * @property {number} turnSeconds
  * @property {number} rounds
  */
 /** @typedef {Record<string, string | number>} Row */
@@ -85,7 +84,7 @@ export function residentKiB({ pid }) {
 }
 
 /** @param {number[]} samples @param {number} share 0.5 is the median */
-export function quantile(samples, share) {
+function quantile(samples, share) {
   const sorted = Float64Array.from(samples).sort();
   return sorted[Math.ceil(share * sorted.length) - 1];
 }

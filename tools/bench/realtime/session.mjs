@@ -10,8 +10,8 @@ import { constants, deflateRawSync } from 'node:zlib';
 
 import { cleanups, npmPackage } from './servers.mjs';
 
-/** The data of each event, call and answer: 128 bytes of JSON. */
-export const payload = { text: 'x'.repeat(117) };
+/** The data of each event: 128 bytes of JSON. */
+const payload = { text: 'x'.repeat(117) };
 
 /**
  * A browser compresses even the smallest message. `ws` can do that too, but it
@@ -65,19 +65,11 @@ export class Session extends EventEmitter {
     cleanups.push(() => this.#ws.removeAllListeners('close').terminate());
   }
 
-  /**
-   * The messages of one tick go out in one write, as in the client of NATS.
-   * @param {object} message
-   */
+  /** @param {object} message */
   send(message) {
-    const socket = this.#socket;
-    if (socket?.writableCorked === 0) {
-      socket.cork();
-      process.nextTick(() => socket.uncork());
-    }
     const text = JSON.stringify(message);
     if (this.#deflates)
-      socket?.write(deflatedFrame(text));
+      this.#socket?.write(deflatedFrame(text));
     else
       this.#ws.send(text);
   }
