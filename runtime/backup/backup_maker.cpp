@@ -132,7 +132,8 @@ result<void> backup_maker::take_checkpoint(bool without_majority) {
   if (!files)
     return files.error();
   files_.insert(files_.end(), files->begin(), files->end());
-  return note_damage(storage::check_logs(folder_.string()));
+  return note_damage(
+    storage::check_logs(folder_.string(), {files->begin(), files->end()}));
 }
 
 /// Damage does not end a backup, because the rest may be all that is left.

@@ -139,6 +139,11 @@ void node::end_threads() {
   system_->await_all_actors_done();
   system_.reset();
   cluster_.reset();
+  // This empties the write-ahead log, whose frames older versions cannot read.
+  if (database_)
+    if (auto done = database_->flush(); !done)
+      spdlog::warn("the write-ahead log stays for the next start: {}",
+                   done.error().detail);
   database_.reset();
 }
 

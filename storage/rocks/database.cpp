@@ -25,6 +25,20 @@ std::string log_family_name(uint32_t shard) {
   return "log-" + std::to_string(shard);
 }
 
+/// RocksDB limits its write-ahead log by the size of the batches. So a small
+/// batch takes the rest of its last frame, which would be empty anyway.
+void pad_to_frame(rocksdb::WriteBatch& rows) {
+  constexpr size_t padded_bytes_max = size_t{16} << 10;
+  // The header of RocksDB's record, and that of the padding.
+  constexpr size_t record_bytes = 7;
+  constexpr size_t overhead_bytes = 3;
+  static constexpr std::array<char, wal_payload_bytes> zeros{};
+  auto last = (rows.GetDataSize() + record_bytes - 1) % wal_payload_bytes + 1;
+  if (rows.GetDataSize() < padded_bytes_max
+      && last + overhead_bytes < wal_payload_bytes)
+    rows.PutLogData({zeros.data(), wal_payload_bytes - last - overhead_bytes});
+}
+
 } // namespace
 
 // -- database
@@ -69,13 +83,30 @@ database::impl::open(const rocksdb::DBOptions& options,
   return self;
 }
 
+void database::impl::start_spares() {
+  wal_spares::wiring x;
+  x.folder = db->GetName();
+  x.warn = [log = db->GetDBOptions().info_log](const rocksdb::Status& why) {
+    rocksdb::Warn(log, "spare for the write-ahead log: %s",
+                  why.ToString().c_str());
+  };
+  // Each flush begins a new log, and `state` has little to write.
+  x.switch_log = [this, warn = x.warn] {
+    rocksdb::FlushOptions options;
+    options.wait = false;
+    options.allow_write_stall = true;
+    if (auto s = db->Flush(options, handle_of(state_family)); !s.ok())
+      warn(s);
+  };
+  logs->spares().start(std::move(x));
+}
+
 result<std::unique_ptr<database>> database::open(const options& x) {
   auto db_options = database_options();
-  std::unique_ptr<rocksdb::Env> env;
-  if (x.file_system) {
-    env = rocksdb::NewCompositeEnv(x.file_system);
-    db_options.env = env.get();
-  }
+  auto logs = std::make_shared<wal_file_system>(
+    x.file_system ? x.file_system : rocksdb::FileSystem::Default());
+  auto env = rocksdb::NewCompositeEnv(logs);
+  db_options.env = env.get();
   std::shared_ptr<table_damage> damage;
   if (!x.read_only) {
     damage = std::make_shared<table_damage>(*db_options.env);
@@ -105,11 +136,14 @@ result<std::unique_ptr<database>> database::open(const options& x) {
         return opened.error();
     }
   }
+  (*opened)->logs = std::move(logs);
   (*opened)->env = std::move(env);
   (*opened)->damage = std::move(damage);
   if (x.has_copies)
     if (auto done = (*opened)->check_mark(x.path); !done)
       return done.error();
+  if (!x.read_only && !x.file_system)
+    (*opened)->start_spares();
   return std::unique_ptr<database>{new database(std::move(*opened))};
 }
 
@@ -126,6 +160,7 @@ result<void> database::write(write_batch& batch, bool sync) {
   // Whatever else is written at the same time, ours ends here or later.
   auto end = impl_->db->GetLatestSequenceNumber()
              + static_cast<uint64_t>(batch.impl_->rows.Count());
+  pad_to_frame(batch.impl_->rows);
   auto s = impl_->db->Write(options, &batch.impl_->rows);
   if (s.ok() && sync && impl_->mark)
     impl_->mark->note(end);
@@ -160,6 +195,7 @@ result<std::optional<std::string>> database::get(family where,
 }
 
 result<void> database::flush() {
+  impl_->logs->spares().yield_space();
   rocksdb::FlushOptions options;
   if (auto s = impl_->db->Flush(options, impl_->handles); !s.ok())
     return failure_of(s, impl_->db->GetName());

@@ -28,7 +28,8 @@ database::checkpoint(const std::string& folder) {
     s = x.replacement_contents.empty()
           ? db.GetEnv()->LinkFile(x.directory + '/' + name, to)
           : rocksdb::WriteStringToFile(db.GetEnv(), x.replacement_contents, to);
-    files.emplace_back(std::move(name), x.size);
+    auto size = impl_->logs->stored_bytes(name).value_or(x.size);
+    files.emplace_back(std::move(name), size);
   }
   if (auto enabled = db.EnableFileDeletions(false); s.ok())
     s = enabled;

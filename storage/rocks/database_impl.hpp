@@ -18,6 +18,7 @@
 #include "storage/rocks/reclaim.hpp"
 #include "storage/rocks/synced_mark.hpp"
 #include "storage/rocks/table_damage.hpp"
+#include "storage/rocks/wal_file_system.hpp"
 
 namespace eventd::storage {
 
@@ -49,9 +50,14 @@ struct database::impl {
     return {};
   }
 
+  /// Lets the write-ahead log use spare files.
+  void start_spares();
+
   ~impl() {
     if (!db)
       return;
+    if (logs)
+      logs->spares().stop(); // Its thread uses the database.
     for (auto* handle : handles)
       db->DestroyColumnFamilyHandle(handle);
     // Waits for compactions, which use `rules`.
@@ -99,6 +105,7 @@ struct database::impl {
 
   reclaim_rules rules;
   uint32_t shards;
+  std::shared_ptr<wal_file_system> logs;
   std::unique_ptr<rocksdb::Env> env;
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
   std::unique_ptr<rocksdb::DB> db;

@@ -95,12 +95,7 @@ std::vector<log_file> database::log_files(shard_id shard) const {
 }
 
 uint64_t database::write_ahead_bytes() const {
-  rocksdb::VectorLogPtr logs;
-  uint64_t bytes = 0;
-  if (impl_->db->GetSortedWalFiles(logs).ok())
-    for (const auto& log : logs)
-      bytes += log->SizeFileBytes();
-  return bytes;
+  return impl_->logs->log_bytes() + impl_->logs->spares().bytes();
 }
 
 uint64_t database::disk_bytes(family where) const {

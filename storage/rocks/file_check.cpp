@@ -15,8 +15,9 @@
 
 namespace eventd::storage {
 
-result<void> check_logs(const std::string& folder) {
-  return check_frames(*rocksdb::FileSystem::Default(), folder);
+result<void> check_logs(const std::string& folder,
+                        const std::map<std::string, uint64_t>& sizes) {
+  return check_frames(*rocksdb::FileSystem::Default(), folder, sizes);
 }
 
 /// The checksums of the blocks are not enough: a read corrects them if only

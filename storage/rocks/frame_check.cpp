@@ -13,6 +13,7 @@
 #include "storage/codec/crc32c.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/rocks/failure_of.hpp"
+#include "storage/rocks/wal_frame.hpp"
 
 namespace eventd::storage {
 
@@ -121,9 +122,18 @@ result<void> check_file(rocksdb::FileSystem& files, const std::string& path) {
   }
 }
 
+result<void> check_wal(rocksdb::FileSystem& files, const std::string& path,
+                       uint64_t bytes_max) {
+  std::optional<wal_extent> found;
+  if (auto s = scan_wal(files, path, found, bytes_max); !s.ok())
+    return failure_of(s, path);
+  return found ? result<void>{} : check_file(files, path);
+}
+
 } // namespace
 
-result<void> check_frames(rocksdb::FileSystem& files, const std::string& dir) {
+result<void> check_frames(rocksdb::FileSystem& files, const std::string& dir,
+                          const std::map<std::string, uint64_t>& sizes) {
   std::vector<std::string> names;
   if (auto s = files.GetChildren(dir, {}, &names, nullptr); !s.ok())
     return failure_of(s, dir);
@@ -139,10 +149,12 @@ result<void> check_frames(rocksdb::FileSystem& files, const std::string& dir) {
                    dir + "/CURRENT: names a MANIFEST that does not exist"};
   if (auto done = check_file(files, dir + "/" + manifest); !done)
     return done;
-  for (const auto& name : names)
+  for (const auto& name : names) {
+    auto size = sizes.contains(name) ? sizes.at(name) : UINT64_MAX;
     if (name.ends_with(".log"))
-      if (auto done = check_file(files, dir + "/" + name); !done)
+      if (auto done = check_wal(files, dir + "/" + name, size); !done)
         return done;
+  }
   return {};
 }
 

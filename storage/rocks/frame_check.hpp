@@ -3,6 +3,8 @@
 
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <string>
 
 #include "storage/model/error.hpp"
@@ -22,8 +24,11 @@ namespace eventd::storage {
 /// written and drops the acknowledged frames behind it without a word. A
 /// frame that is torn, because the file ends inside it, is what a power loss
 /// leaves of an unacknowledged write, and passes.
+///
+/// `sizes` limits the check of logs that are still being written, by name.
 /// Threads: any. Blocking: reads the files, some 100 MB at most.
 /// @errors `ec::corrupt_store` naming file and position, `ec::io_error`
-result<void> check_frames(rocksdb::FileSystem& files, const std::string& dir);
+result<void> check_frames(rocksdb::FileSystem& files, const std::string& dir,
+                          const std::map<std::string, uint64_t>& sizes = {});
 
 } // namespace eventd::storage

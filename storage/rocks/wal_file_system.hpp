@@ -1,0 +1,82 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+
+#include <rocksdb/file_system.h>
+
+#include "storage/rocks/wal_frame.hpp"
+#include "storage/rocks/wal_spares.hpp"
+
+namespace eventd::storage {
+
+/// Stores the write-ahead logs of one database in frames, and in blocks that
+/// exist already if there is a spare. A sync then has no metadata to write.
+/// RocksDB sees only its own bytes, also in the sizes of the files. All other
+/// files pass unchanged. Threads: any. Blocking: all calls.
+class wal_file_system : public rocksdb::FileSystemWrapper {
+public:
+  using FileSystemWrapper::FileSystemWrapper;
+
+  const char* Name() const override { return "eventd.wal_file_system"; }
+
+  /// They bypass the file system below, so start them only on the real one.
+  wal_spares& spares() { return spares_; }
+
+  /// Returns how many bytes at the beginning of the file hold its log. These
+  /// never change. Returns none if the file is not a log in frames.
+  std::optional<uint64_t> stored_bytes(const std::string& path) const;
+
+  /// Returns the size on the disk of all logs in frames, without the spares.
+  uint64_t log_bytes() const;
+
+  // -- rocksdb::FileSystem ----------------------------------------------------
+
+  rocksdb::IOStatus
+  NewWritableFile(const std::string& path, const rocksdb::FileOptions& options,
+                  std::unique_ptr<rocksdb::FSWritableFile>* out,
+                  rocksdb::IODebugContext* debug) override;
+  rocksdb::IOStatus
+  ReopenWritableFile(const std::string& path,
+                     const rocksdb::FileOptions& options,
+                     std::unique_ptr<rocksdb::FSWritableFile>* out,
+                     rocksdb::IODebugContext* debug) override;
+  rocksdb::IOStatus
+  NewSequentialFile(const std::string& path,
+                    const rocksdb::FileOptions& options,
+                    std::unique_ptr<rocksdb::FSSequentialFile>* out,
+                    rocksdb::IODebugContext* debug) override;
+  rocksdb::IOStatus GetFileSize(const std::string& path,
+                                const rocksdb::IOOptions& options,
+                                uint64_t* size,
+                                rocksdb::IODebugContext* debug) override;
+  rocksdb::IOStatus DeleteFile(const std::string& path,
+                               const rocksdb::IOOptions& options,
+                               rocksdb::IODebugContext* debug) override;
+
+private:
+  class writer;
+
+  struct log_state {
+    wal_extent end;
+    uint64_t prepared_frames = 0;
+    bool is_reusable = false; ///< We wrote and closed it without a failure.
+  };
+
+  rocksdb::IOStatus find_end(const std::string& path,
+                             std::optional<wal_extent>& end);
+  void note(uint32_t number, const log_state& x);
+
+  mutable std::mutex mutex_;           ///< Never held for I/O.
+  std::map<uint32_t, log_state> logs_; ///< Guarded by `mutex_`.
+  wal_spares spares_;
+};
+
+} // namespace eventd::storage

@@ -1,0 +1,58 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <rocksdb/file_system.h>
+
+namespace eventd::storage {
+
+/// Writes frames over those that a file has already, from its beginning, and
+/// lets it grow after that. It bypasses the page cache where the file system
+/// allows it. Threads: one for `Append`, any for `Sync`. Blocking: all calls.
+class wal_segment : public rocksdb::FSWritableFile {
+public:
+  wal_segment() = default;
+  wal_segment(const wal_segment&) = delete;
+  wal_segment& operator=(const wal_segment&) = delete;
+  ~wal_segment() override;
+
+  /// Creates the file if it is missing.
+  rocksdb::IOStatus open(const std::string& path);
+
+  /// @pre `frames` are whole frames
+  rocksdb::IOStatus Append(const rocksdb::Slice& frames,
+                           const rocksdb::IOOptions&,
+                           rocksdb::IODebugContext*) override;
+  using FSWritableFile::Append;
+
+  rocksdb::IOStatus Flush(const rocksdb::IOOptions&,
+                          rocksdb::IODebugContext*) override {
+    return rocksdb::IOStatus::OK();
+  }
+  rocksdb::IOStatus Sync(const rocksdb::IOOptions&,
+                         rocksdb::IODebugContext*) override;
+  rocksdb::IOStatus Truncate(uint64_t size, const rocksdb::IOOptions&,
+                             rocksdb::IODebugContext*) override;
+  rocksdb::IOStatus Close(const rocksdb::IOOptions&,
+                          rocksdb::IODebugContext*) override;
+
+private:
+  std::span<char> aligned(size_t bytes);
+  rocksdb::IOStatus write_blocks(std::span<const char> blocks);
+  rocksdb::IOStatus failed(const std::string& what) const;
+
+  std::string path_;
+  int file_ = -1;
+  uint64_t block_begin_ = 0; ///< Of the first block that is not full.
+  std::string block_;        ///< The frames that it has.
+  std::vector<char> buffer_;
+};
+
+} // namespace eventd::storage
