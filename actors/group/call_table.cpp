@@ -41,16 +41,17 @@ group_answer answer_with(call_view x) {
 
 // -- new calls ----------------------------------------------------------------
 
-void call_table::call(const std::string& group, group_verb::call x,
+void call_table::call(const std::string& group,
+                      const std::shared_ptr<const group_verb::call>& x,
                       group_reply reply) {
   if (world_.now_ms() < rests_until_ms_)
     return reply(failure{ec::not_leader, "the group moves to another node"});
-  auto body = std::make_shared<const call_body>(std::exchange(x.body, {}));
-  if (!x.keeps)
-    return begin(group, std::move(x), std::move(body), 0, std::move(reply));
+  body_ptr body{x, &x->body};
+  if (!x->keeps)
+    return begin(group, *x, body, 0, std::move(reply));
   members_.keep(body, [this, group, x, body, reply](result<uint64_t> number) {
     if (number)
-      begin(group, x, body, *number, reply);
+      begin(group, *x, body, *number, reply);
     else
       reply(number.error());
   });
@@ -78,8 +79,8 @@ std::vector<const group_member*> call_table::callees(const group_verb::call& x,
   return found;
 }
 
-void call_table::begin(const std::string& group, group_verb::call x,
-                       body_ptr body, uint64_t kept, group_reply reply) {
+void call_table::begin(const std::string& group, const group_verb::call& x,
+                       const body_ptr& body, uint64_t kept, group_reply reply) {
   auto label = jobs_.scheduler().has_names() ? label_of(*body) : job_label{};
   auto all = callees(x, label);
   if (all.empty())
@@ -87,14 +88,13 @@ void call_table::begin(const std::string& group, group_verb::call x,
   if (auto ok = jobs_.check_room(all.size(), body->bytes.size()); !ok)
     return reply(ok.error());
   // The next run of this actor can then tell that the operation was lost.
-  if (x.is_operation)
-    x.id.insert(0, life_);
-  auto [entry, is_new] = calls_.try_emplace(x.id);
+  auto [entry, is_new]
+    = calls_.try_emplace(x.is_operation ? life_ + x.id : x.id);
   auto* made = &entry->second;
   if (!is_new)
-    return follow({std::move(x.id), 0, x.wait_ms}, std::move(reply));
+    return add_follower(*made, 0, x.wait_ms, std::move(reply));
   ++open_;
-  made->view.id = x.id;
+  made->view.id = entry->first;
   made->view.kept = kept;
   made->timeout_ms = x.timeout_ms;
   made->view.rule = x.rule;
@@ -108,30 +108,41 @@ void call_table::begin(const std::string& group, group_verb::call x,
     order.timeout_ms = x.timeout_ms;
     order.bytes = body->bytes.size() / all.size(); // They share it.
     order.call = body;
-    order.tell = [this, id = x.id, row = made->rows.size()](job_news news) {
-      hear(id, row, std::move(news));
-    };
-    made->rows.emplace_back().member = member ? member->id : std::string{};
-    order.wish.kind = job_kind::call;
-    if (member)
-      order.wish.lease = member->lease;
     if (x.rule == call_rule::one)
       order.wish.label = label;
-    if (kept != 0 && member) {
-      world_.wake_at(
-        made->row_ends_ms.emplace_back(made->began_ms + x.timeout_ms));
-      kept_.send(std::move(order), *member, kept);
-    } else {
-      made->jobs.push_back(jobs_.add(std::move(order)));
-    }
+    add_job(*made, std::move(order), member);
   }
   bytes_ += made->bytes = made->rows.size() * sizeof(call_row);
-  follow({std::move(x.id), 1, x.wait_ms}, std::move(reply));
+  add_follower(*made, 1, x.wait_ms, std::move(reply));
+}
+
+/// Adds a row to the call, and the job that fills it.
+void call_table::add_job(record& x, job_order&& order,
+                         const group_member* member) {
+  auto row = x.rows.size();
+  x.rows.emplace_back();
+  order.wish.kind = job_kind::call;
+  if (member) {
+    x.rows[row].member = member->id;
+    order.wish.lease = member->lease;
+  }
+  if (x.view.kept == 0 || !member) {
+    // The call drops this job when it ends.
+    order.tell
+      = [this, &x, row](job_news&& news) { take(x, row, std::move(news)); };
+    x.jobs.push_back(jobs_.add(std::move(order)));
+    return;
+  }
+  order.tell = [this, id = x.view.id, row](job_news&& news) {
+    hear(id, row, std::move(news));
+  };
+  world_.wake_at(x.row_ends_ms.emplace_back(x.began_ms + x.timeout_ms));
+  kept_.send(std::move(order), *member, x.view.kept);
 }
 
 // -- what members say ---------------------------------------------------------
 
-void call_table::hear(const std::string& id, size_t row, job_news news) {
+void call_table::hear(const std::string& id, size_t row, job_news&& news) {
   auto found = calls_.find(id);
   if (found == calls_.end())
     return;
@@ -146,10 +157,9 @@ void call_table::hear(const std::string& id, size_t row, job_news news) {
   take(x, row, std::move(news));
 }
 
-void call_table::take(record& x, size_t row, job_news news) {
+void call_table::take(record& x, size_t row, job_news&& news) {
   auto& view = x.view;
   if (news.what == job_news::kind::started) {
-    x.rows[row].member = std::move(news.member);
     // A caller that only waits for the answer does not need this news.
     if (std::exchange(view.state, call_state::running) == call_state::pending
         && x.is_operation) {
@@ -161,7 +171,9 @@ void call_table::take(record& x, size_t row, job_news news) {
   auto& text = news.outcome.status == 0 && news.outcome.body.empty()
                  ? news.outcome.error
                  : news.outcome.body;
-  call_row said{x.rows[row].member,
+  if (news.member.empty())
+    news.member = x.rows[row].member;
+  call_row said{std::move(news.member),
                 state_of(news),
                 news.outcome.status,
                 world_.now_ms() - x.began_ms,
@@ -209,12 +221,18 @@ void call_table::end(record& x, call_state state) {
   ++x.view.revision;
   if (x.rows_open == 0)
     x.view.rows = std::move(x.rows);
-  auto is_needed = x.is_operation || x.followers.empty();
-  tell(x);
   if (--open_ == 0)
     end_rest();
-  if (!is_needed)
-    return forget(x.view.id);
+  if (!x.is_operation && !x.followers.empty()) {
+    // Its caller waits for it, and will not ask again.
+    auto forgotten = calls_.extract(x.view.id);
+    bytes_ -= x.bytes;
+    auto last = std::move(x.followers.back().reply);
+    x.followers.pop_back();
+    tell(x);
+    return last(answer_with(std::move(x.view)));
+  }
+  tell(x);
   while (!ended_.empty()
          && (ended_.size() >= limits::ended_calls_max
              || bytes_ > limits::calls_bytes_max))
@@ -223,13 +241,9 @@ void call_table::end(record& x, call_state state) {
   world_.wake_at(ended_.back().first);
 }
 
-void call_table::forget(const std::string& id) {
-  if (auto found = calls_.extract(id))
-    bytes_ -= found.mapped().bytes;
-}
-
 void call_table::forget_oldest() {
-  forget(ended_.front().second);
+  if (auto found = calls_.extract(ended_.front().second))
+    bytes_ -= found.mapped().bytes;
   ended_.pop_front();
 }
 
@@ -250,14 +264,18 @@ void call_table::follow(const group_verb::follow& x, group_reply reply) {
     lost.state = call_state::unknown;
     return reply(answer_with(std::move(lost)));
   }
-  auto& call = found->second;
-  if (call.view.has_ended() || call.view.revision > x.after || x.wait_ms == 0)
-    return reply(answer_with(call.view));
-  if (call.followers.size() >= limits::call_followers_max)
+  add_follower(found->second, x.after, x.wait_ms, std::move(reply));
+}
+
+void call_table::add_follower(record& x, uint64_t after, int64_t wait_ms,
+                              group_reply reply) {
+  if (x.view.has_ended() || x.view.revision > after || wait_ms == 0)
+    return reply(answer_with(x.view));
+  if (x.followers.size() >= limits::call_followers_max)
     return reply(
       failure{ec::overloaded, "too many requests wait for this operation"});
-  call.followers.push_back({world_.now_ms() + x.wait_ms, std::move(reply)});
-  world_.wake_at(call.followers.back().until_ms);
+  x.followers.push_back({world_.now_ms() + wait_ms, std::move(reply)});
+  world_.wake_at(x.followers.back().until_ms);
 }
 
 void call_table::cancel(const group_verb::cancel& x, group_reply reply) {

@@ -39,7 +39,9 @@ public:
     : world_(world), members_(members), jobs_(jobs), kept_(kept),
       life_(std::move(life)) {}
 
-  void call(const std::string& group, group_verb::call x, group_reply reply);
+  void call(const std::string& group,
+            const std::shared_ptr<const group_verb::call>& x,
+            group_reply reply);
   void follow(const group_verb::follow& x, group_reply reply);
   void cancel(const group_verb::cancel& x, group_reply reply);
   void rest(group_reply reply);
@@ -74,14 +76,16 @@ private:
 
   std::vector<const group_member*> callees(const group_verb::call& x,
                                            job_label& label);
-  void begin(const std::string& group, group_verb::call x, body_ptr body,
-             uint64_t kept, group_reply reply);
-  void hear(const std::string& id, size_t row, job_news news);
-  void take(record& x, size_t row, job_news news);
+  void begin(const std::string& group, const group_verb::call& x,
+             const body_ptr& body, uint64_t kept, group_reply reply);
+  void add_job(record& x, job_order&& order, const group_member* member);
+  void add_follower(record& x, uint64_t after, int64_t wait_ms,
+                    group_reply reply);
+  void hear(const std::string& id, size_t row, job_news&& news);
+  void take(record& x, size_t row, job_news&& news);
   bool hold(record& x, size_t bytes);
   void end(record& x, call_state state);
   void tell(record& x);
-  void forget(const std::string& id);
   void forget_oldest();
   void end_rest();
 
@@ -90,7 +94,7 @@ private:
   job_dispatcher& jobs_;
   kept_call_tracker& kept_;
   const std::string life_;
-  std::unordered_map<std::string, record> calls_;
+  std::unordered_map<std::string, record> calls_;     ///< By id.
   std::deque<std::pair<int64_t, std::string>> ended_; ///< Time and id.
   std::vector<follower> resters_; ///< They wait until no call is open.
   int64_t rests_until_ms_ = 0;

@@ -3,6 +3,7 @@
 
 #include "actors/group/group.hpp"
 
+#include <map>
 #include <set>
 
 #include <caf/event_based_actor.hpp>
@@ -35,22 +36,40 @@ public:
   const char* name() const override { return "eventd.group"; }
 
   caf::behavior make_behavior() override {
-    set_exit_handler([this](caf::exit_msg&) { end(); });
+    set_exit_handler([this](caf::exit_msg&) { turn([this] { end(); }); });
     load();
     return {
-      [this](atom::call, group_request& x) { when_sure(&group_core::ask, x); },
-      [this](atom::deliver, delivery_request& x) {
-        when_sure(&group_core::deliver, x);
+      [this](atom::call, const group_batch& x) { turn([&] { ask_all(x); }); },
+      [this](atom::call, group_request& x) {
+        turn([&] {
+          ask(std::make_shared<group_request>(std::move(x)),
+              make_reply<group_answer>(), {});
+        });
       },
+      [this](atom::deliver, delivery_request& x) { turn([&] { deliver(x); }); },
       [this](atom::tick) {
-        ticks_.erase(ticks_.begin(), ticks_.upper_bound(now_ms()));
-        core_.tick();
-        core_.flush();
+        turn([this] {
+          ticks_.erase(ticks_.begin(), ticks_.upper_bound(now_ms_));
+          core_.tick();
+        });
       },
     };
   }
 
 private:
+  /// Handles one message, and then sends all that it has brought about.
+  template <class Work>
+  void turn(Work work) {
+    now_ms_ = std::chrono::duration_cast<std::chrono::milliseconds>(
+                clock().now().time_since_epoch())
+                .count();
+    work();
+    core_.flush();
+    for (auto& [asker, x] : unsent_)
+      if (!x.entries.empty() || !x.done.empty())
+        send(caf::actor_cast<caf::actor>(asker), std::exchange(x, {}));
+  }
+
   std::string key() const {
     return "group/" + wiring_.namespace_name + '/' + wiring_.name;
   }
@@ -75,9 +94,9 @@ private:
             for (const auto& slot : roster_rows::slots_of(text))
               load_row(rows, slot);
           if (--unloaded_ == 0)
-            begin(*rows);
+            turn([&] { begin(*rows); });
         },
-        [this](const caf::error&) { end(); });
+        [this](const caf::error&) { turn([this] { end(); }); });
   }
 
   void begin(const group_rows& rows) {
@@ -110,15 +129,50 @@ private:
   template <class T, class Handle, class... Ts>
   void relay(answer_to_group<T> then, const Handle& to, Ts&&... xs) {
     request(to, caf::infinite, std::forward<Ts>(xs)...)
-      .then(
-        [this, then](T& x) {
-          then(std::move(x));
-          core_.flush();
-        },
-        [this, then](const caf::error& why) {
-          then(from_caf(why));
-          core_.flush();
-        });
+      .then([this, then](T& x) { turn([&] { then(std::move(x)); }); },
+            [this, then](const caf::error& why) {
+              turn([&] { then(from_caf(why)); });
+            });
+  }
+
+  void ask_all(const group_batch& batch) {
+    make_response_promise(); // Otherwise CAF would send an empty response.
+    auto* to = &unsent_[current_sender()];
+    for (const auto& x : batch.entries) {
+      auto id = x.id;
+      auto answer = [to, id](result<group_answer>&& y) {
+        to->entries.emplace_back(id, std::move(y), false);
+      };
+      auto push = [to, id](result<group_answer>&& y) {
+        to->entries.emplace_back(id, std::move(y), true);
+      };
+      auto tick_off = [to, id](result<group_answer>&& y) {
+        if (y)
+          to->done.push_back(id);
+        else
+          to->entries.emplace_back(id, std::move(y), false);
+      };
+      if (x.request->is<group_verb::answer>()
+          || x.request->is<group_verb::progress>())
+        ask(x.request, tick_off, {});
+      else
+        ask(x.request, answer, push);
+    }
+  }
+
+  void ask(const shared_group_request& x, group_reply reply, group_reply push) {
+    if (is_sure())
+      return core_.ask(x, std::move(reply), std::move(push));
+    when_sure(reply, [this, x, reply, push] { core_.ask(x, reply, push); });
+  }
+
+  void deliver(delivery_request& x) {
+    auto reply = make_reply<delivery_outcome>();
+    if (is_sure())
+      return core_.deliver(std::move(x), std::move(reply));
+    when_sure(reply, [this, x = std::move(x), reply]() mutable {
+      core_.deliver(std::move(x), reply);
+    });
   }
 
   bool is_of_this_term() const {
@@ -127,27 +181,24 @@ private:
 
   /// A leader that was cut off must not renew a lease that the next one lets
   /// expire. So requests wait in order until this node is sure that it leads.
-  template <class Request, class T>
-  void when_sure(void (group_core::*take)(Request, answer_to_group<T>),
-                 Request& x) {
-    auto reply = make_reply<T>();
-    auto lease_end_ms = wiring_.map->lease_end_us(wiring_.home, term_) / 1'000;
-    if (unloaded_ == 0 && unsure_.empty() && now_ms() < lease_end_ms) {
-      (core_.*take)(std::move(x), std::move(reply));
-      core_.flush();
-    } else if (unsure_.size() >= limits::group_waiters_max) {
-      reply(failure{ec::overloaded, "too many requests wait for the group"});
-    } else {
-      unsure_.emplace_back(
-        [this, take, x = std::move(x), reply](bool leads) mutable {
-          if (leads)
-            (core_.*take)(std::move(x), std::move(reply));
-          else
-            reply(failure{ec::not_leader, "the group moves to another node"});
-        });
-      if (unloaded_ == 0 && unsure_.size() == 1)
-        confirm();
-    }
+  bool is_sure() const {
+    return unloaded_ == 0 && unsure_.empty()
+           && now_ms_ < wiring_.map->lease_end_us(wiring_.home, term_) / 1'000;
+  }
+
+  template <class T>
+  void when_sure(const answer_to_group<T>& reply, std::function<void()> work) {
+    if (unsure_.size() >= limits::group_waiters_max)
+      return reply(
+        failure{ec::overloaded, "too many requests wait for the group"});
+    unsure_.emplace_back([reply, work = std::move(work)](bool leads) {
+      if (leads)
+        work();
+      else
+        reply(failure{ec::not_leader, "the group moves to another node"});
+    });
+    if (unloaded_ == 0 && unsure_.size() == 1)
+      confirm();
   }
 
   void confirm() {
@@ -164,11 +215,7 @@ private:
 
   // -- as `group_world` -------------------------------------------------------
 
-  int64_t now_ms() override {
-    return std::chrono::duration_cast<std::chrono::milliseconds>(
-             clock().now().time_since_epoch())
-      .count();
-  }
+  int64_t now_ms() override { return now_ms_; }
 
   int64_t wall_ms() override { return wiring_.wall_ms(); }
 
@@ -234,6 +281,8 @@ private:
   const raft_term term_;
   group_core core_;
   std::deque<std::function<void(bool leads)>> unsure_;
+  std::map<caf::strong_actor_ptr, group_answers> unsent_; ///< By I/O thread.
+  int64_t now_ms_ = 0;      ///< When it began to handle this message.
   size_t unloaded_ = 0;     ///< Rows that it has asked for.
   std::set<int64_t> ticks_; ///< When timers fire.
 };

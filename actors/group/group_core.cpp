@@ -32,60 +32,60 @@ group_core::group_core(group_world& world, std::string namespace_name)
   };
 }
 
-void group_core::ask(group_request request, group_reply reply) {
+void group_core::ask(const shared_group_request& request, group_reply reply,
+                     group_reply push) {
   namespace verb = group_verb;
-  if (members_.has_ended() && !request.is<verb::end>())
+  if (members_.has_ended() && !request->is<verb::end>())
     return reply(failure{ec::not_leader, "the group is being deleted"});
   verb_handlers handlers{
-    [&](verb::members& x) { members_.members(x, std::move(reply)); },
-    [&](verb::join& x) { members_.join(x, std::move(reply)); },
-    [&](verb::renew& x) { members_.renew(x, std::move(reply)); },
-    [&](verb::leave& x) {
+    [&](const verb::members& x) { members_.members(x, std::move(reply)); },
+    [&](const verb::join& x) { members_.join(x, std::move(reply)); },
+    [&](const verb::renew& x) { members_.renew(x, std::move(reply)); },
+    [&](const verb::leave& x) {
       if (x.reason == leave_reason::disconnected)
         jobs_.miss(x.member);
       members_.leave(x, std::move(reply));
     },
-    [&](verb::take& x) {
+    [&](const verb::take& x) {
       members_.is_connected(x.member);
-      jobs_.take(x, std::move(reply));
+      jobs_.take(x, std::move(reply), std::move(push));
     },
-    [&](verb::answer& x) {
-      if (!jobs_.is_open(x.token))
+    [&](const verb::answer& x) {
+      if (!jobs_.answer(x, std::move(reply)) && !jobs_.is_open(x.token))
         kept_.on_late_answer(x);
-      jobs_.answer(std::move(x), std::move(reply));
     },
-    [&](verb::progress& x) { progress(std::move(x), std::move(reply)); },
-    [&](verb::receipt& x) {
+    [&](const verb::progress& x) { progress(x, std::move(reply)); },
+    [&](const verb::receipt& x) {
       jobs_.receipt(x.token);
       reply(group_answer{});
     },
-    [&](verb::call& x) {
-      calls_.call(request.group, std::move(x), std::move(reply));
+    [&](const verb::call& x) {
+      calls_.call(request->group, {request, &x}, std::move(reply));
     },
-    [&](verb::follow& x) { calls_.follow(x, std::move(reply)); },
-    [&](verb::cancel& x) { calls_.cancel(x, std::move(reply)); },
-    [&](verb::kept&) { show_kept(request.group, reply); },
-    [&](verb::forget&) {
+    [&](const verb::follow& x) { calls_.follow(x, std::move(reply)); },
+    [&](const verb::cancel& x) { calls_.cancel(x, std::move(reply)); },
+    [&](const verb::kept&) { show_kept(request->group, reply); },
+    [&](const verb::forget&) {
       members_.keep(nullptr, [reply](result<uint64_t> done) {
         reply(done ? result<group_answer>{group_answer{}} : done.error());
       });
     },
-    [&](verb::end&) { members_.end(std::move(reply)); },
-    [&](verb::miss& x) {
+    [&](const verb::end&) { members_.end(std::move(reply)); },
+    [&](const verb::miss& x) {
       jobs_.miss(x.member);
       if (x.grace_ms > 0)
         members_.leave_in(x.member, x.grace_ms);
       reply(group_answer{});
     },
-    [&](verb::room& x) { deliveries_.room(x, std::move(reply)); },
-    [&](verb::rest&) { calls_.rest(std::move(reply)); },
-    [&](verb::unknown&) {
+    [&](const verb::room& x) { deliveries_.room(x, std::move(reply)); },
+    [&](const verb::rest&) { calls_.rest(std::move(reply)); },
+    [&](const verb::unknown&) {
       reply(failure{ec::invalid_request,
                     "the node that runs the group does not know this request; "
                     "upgrade it first"});
     },
   };
-  std::visit(handlers, request.verb);
+  std::visit(handlers, request->verb);
 }
 
 void group_core::progress(group_verb::progress x, group_reply reply) {

@@ -5,6 +5,7 @@
 
 #include "actors/group/call_table.hpp"
 #include "actors/group/delivery_table.hpp"
+#include "actors/group/group_batch.hpp"
 
 namespace eventd::actors {
 
@@ -19,7 +20,9 @@ public:
   /// As `presence::load`. Call it first.
   bool load(const group_rows& rows) { return members_.load(rows); }
 
-  void ask(group_request request, group_reply reply);
+  /// @param push if it is set, a `take` gets its jobs there, and stays open
+  void ask(const shared_group_request& request, group_reply reply,
+           group_reply push = {});
 
   void deliver(delivery_request x, answer_to_group<delivery_outcome> reply) {
     deliveries_.deliver(std::move(x), std::move(reply));
@@ -27,7 +30,8 @@ public:
 
   void tick();
 
-  /// Call it after each of the above, and after each answer of the world.
+  /// Call it after the above, and after each answer of the world. Once is
+  /// enough for several requests.
   void flush() {
     jobs_.flush();
     deliveries_.flush();

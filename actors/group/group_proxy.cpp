@@ -7,6 +7,7 @@
 #include <caf/make_actor.hpp>
 #include <caf/monitorable_actor.hpp>
 
+#include "actors/group/group_batch.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/group_target.hpp"
 
@@ -40,6 +41,8 @@ public:
         if (auto ok = check_(x.namespace_name, x.target); !ok)
           return refuse(*what, ok.error(), host);
       to.name = target->group;
+    } else if (content.match_elements<atom::call, group_batch>()) {
+      return pass_batch(std::move(what), host);
     } else if (content.match_elements<atom::call, group_request>()) {
       const auto& x = content.get_as<group_request>(1);
       to.name = x.group;
@@ -89,6 +92,20 @@ private:
     to.kind = call_target::workload;
     to.name = std::move(found->key);
     pass_on(std::move(to), std::move(what), host);
+  }
+
+  /// Only a GROUP on this node takes a batch.
+  void pass_batch(caf::mailbox_element_ptr what, caf::execution_unit* host) {
+    const auto& batch = what->content().get_as<group_batch>(1);
+    call_address to;
+    to.kind = call_target::group;
+    to.name = batch.entries.front().request->group;
+    to.shard = shard_id{stable_hash(to.name) % wiring_.map->shards()};
+    auto is_here = wiring_.map->owner(to.shard) == wiring_.map->self();
+    if (auto group = is_here ? wiring_.locals->find(to) : nullptr)
+      group->enqueue(std::move(what), host);
+    else
+      send_singly(batch, what->sender, *this);
   }
 
   void pass_on(call_address to, caf::mailbox_element_ptr what,

@@ -13,12 +13,6 @@ namespace eventd::actors {
 
 namespace {
 
-/// The size of one answer to `take`. It has at least one job, of any size.
-constexpr size_t taken_bytes_max = size_t{256} << 10;
-
-/// A live session sends its next `take` sooner, unless its connection is full.
-constexpr int64_t session_silence_ms = 250;
-
 /// A member that keeps failing is tried this often.
 constexpr int64_t member_pause_ms = 1'000;
 
@@ -118,8 +112,19 @@ void job_dispatcher::flush() {
     for (auto id : ids)
       start(id);
   for (const auto& lease : std::exchange(filled_, {}))
-    if (auto box = outboxes_.find(lease); box != outboxes_.end())
+    if (auto box = outboxes_.find(lease); box != outboxes_.end()) {
+      box->second.is_filled = false;
       hand_out(box->second);
+    }
+}
+
+/// Adds a token to an outbox, and returns its place.
+uint64_t job_dispatcher::fill(const std::string& lease, job_outbox& box,
+                              std::string token) {
+  box.tokens.emplace_hint(box.tokens.end(), ++last_place_, std::move(token));
+  if (!std::exchange(box.is_filled, true))
+    filled_.push_back(lease);
+  return last_place_;
 }
 
 void job_dispatcher::start(job_id id) {
@@ -140,13 +145,11 @@ void job_dispatcher::start(job_id id) {
   }
   if (x.order.wish.mode == group_mode::exclusive)
     x.order.event->origin.fence = members_.stored().mark.fence;
-  if (member.is_session) {
-    outboxes_.at(x.lease).tokens[x.place = ++last_place_] = x.token;
-    filled_.push_back(x.lease);
-  } else {
+  if (member.is_session)
+    x.place = fill(x.lease, outboxes_.at(x.lease), x.token);
+  else
     post(id, x, member.url);
-  }
-  x.order.tell({job_news::kind::started, {}, {}, x.member});
+  x.order.tell({job_news::kind::started});
 }
 
 void job_dispatcher::post(job_id id, const job& x, const std::string& url) {
@@ -176,22 +179,19 @@ void job_dispatcher::posted(job_id id, job_news news) {
   finish(id, std::move(news));
 }
 
-void job_dispatcher::take(const group_verb::take& x, group_reply reply) {
+void job_dispatcher::take(const group_verb::take& x, group_reply reply,
+                          group_reply push) {
   auto found = outboxes_.find(x.member.lease);
   if (found == outboxes_.end())
     return reply(members_.farewell(x.member));
   auto& box = found->second;
-  if (box.taker)
-    box.taker(failure{ec::timeout, "the session has asked again"});
   if (x.life == life_)
     box.tokens.erase(box.tokens.begin(), box.tokens.upper_bound(x.after));
-  box.taker = std::move(reply);
-  box.fence = x.fence;
-  box.asked_ms = world_.now_ms();
-  world_.wake_at(box.until_ms = box.asked_ms + x.wait_ms);
-  box.is_stopping = x.is_stopping;
+  box.open(x, std::move(reply), std::move(push), world_.now_ms());
+  world_.wake_at(box.until_ms);
   scheduler_.set_silent(x.member.lease, box.is_avoided());
-  if (!box.tokens.empty() || box.fence != members_.stored().mark.fence)
+  if (!box.tokens.empty() || x.fence != members_.stored().mark.fence
+      || x.wait_ms == 0)
     hand_out(box);
 }
 
@@ -217,27 +217,16 @@ group_job job_dispatcher::shown(const std::string& token, int64_t now) const {
   return made;
 }
 
-void job_dispatcher::hand_out(outbox& box) {
+void job_dispatcher::hand_out(job_outbox& box) {
   if (!box.taker)
     return;
   group_answer answer;
   answer.mark = members_.stored().mark;
   answer.life = life_;
   auto now = world_.now_ms();
-  size_t bytes = 0;
-  for (const auto& [place, token] : box.tokens) {
-    if (bytes >= taken_bytes_max)
-      break;
-    auto x = shown(token, now);
-    bytes += x.body.bytes.size() + x.event.records().size();
-    if (x.timeout_ms > 0 || x.kind == job_kind::cancel)
-      answer.jobs.push_back(std::move(x));
-    answer.after = place;
-  }
-  answer.held_ms = now - box.asked_ms;
-  world_.wake_at(box.until_ms = now + session_silence_ms);
-  box.sent = std::max(box.sent, answer.after);
-  std::exchange(box.taker, {})(std::move(answer));
+  box.hand_out(std::move(answer), now,
+               [this, now](const auto& token) { return shown(token, now); });
+  world_.wake_at(box.until_ms);
 }
 
 // -- from the member ----------------------------------------------------------
@@ -255,15 +244,17 @@ result<job_id> job_dispatcher::find(const std::string& token,
                  "timed out, or it belongs to another member"};
 }
 
-void job_dispatcher::answer(group_verb::answer x, group_reply reply) {
+bool job_dispatcher::answer(const group_verb::answer& x, group_reply reply) {
   auto id = find(x.token, x.member);
-  if (!id)
-    return reply(id.error());
-  job_news news{job_news::kind::answered, {}, std::move(x.body.type)};
+  if (!id) {
+    reply(id.error());
+    return false;
+  }
+  job_news news{job_news::kind::answered, {}, x.body.type};
   auto& outcome = news.outcome;
   outcome.status = x.status;
-  outcome.body = std::move(x.body.bytes);
-  outcome.reply = std::move(x.reply);
+  outcome.body = x.body.bytes;
+  outcome.reply = x.reply;
   if (x.retry_after_ms > 0)
     outcome.retry_after_ms = x.retry_after_ms;
   auto is_good = x.status / 100 == 2;
@@ -280,6 +271,7 @@ void job_dispatcher::answer(group_verb::answer x, group_reply reply) {
     reply(group_answer{});
   }
   finish(*id, std::move(news));
+  return true;
 }
 
 void job_dispatcher::progress(group_verb::progress x, group_reply reply) {
@@ -314,10 +306,8 @@ std::optional<job_dispatcher::job> job_dispatcher::extract(job_id id,
   cancels = cancels && x.order.call && !x.token.empty();
   if (auto box = outboxes_.find(x.lease); box != outboxes_.end()) {
     box->second.tokens.erase(x.place);
-    if (cancels && x.place <= box->second.sent) {
-      box->second.tokens[++last_place_] = x.token;
-      filled_.push_back(x.lease);
-    }
+    if (cancels && x.place <= box->second.sent)
+      fill(x.lease, box->second, x.token);
   } else if (cancels && x.place == 0) {
     poster_.stop(x.token);
   }
@@ -355,8 +345,8 @@ void job_dispatcher::expire(job_id id) {
   if (box == outboxes_.end())
     scheduler_.set_silent(x.lease, true);
   // An event that has not reached its session does not count as an attempt.
-  auto is_unseen = x.order.event && box != outboxes_.end()
-                   && box->second.tokens.contains(x.place);
+  auto is_unseen
+    = x.order.event && box != outboxes_.end() && box->second.is_unseen(x.place);
   finish(id, {is_unseen ? job_news::kind::gone : job_news::kind::timeout});
 }
 

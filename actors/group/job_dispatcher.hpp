@@ -8,6 +8,7 @@
 #include <unordered_map>
 
 #include "actors/group/call_poster.hpp"
+#include "actors/group/job_outbox.hpp"
 #include "actors/group/job_scheduler.hpp"
 #include "actors/group/presence.hpp"
 
@@ -39,7 +40,7 @@ struct job_news {
   kind what = kind::started;
   delivery_outcome outcome = {}; ///< Its `body` is not cut short.
   std::string type = {};         ///< The Content-Type of the body.
-  std::string member = {};       ///< Empty: it had not started.
+  std::string member = {}; ///< Not in `started`. Empty: it had not started.
 };
 
 struct job_order {
@@ -51,14 +52,14 @@ struct job_order {
   std::shared_ptr<const call_body> call;
   bool is_kept = false; ///< As in `group_job`.
   uint64_t kept = 0;
-  std::function<void(job_news)> tell;
+  std::function<void(job_news&&)> tell;
 };
 
 /// Returns the number of the kept call with this token, or 0 for another job.
 uint64_t kept_number_of(std::string_view token);
 
 /// Sends jobs to members, and passes their answers back. It posts jobs to
-/// endpoints. Sessions fetch their jobs, so nothing piles up at a slow one.
+/// endpoints. The jobs of a session go through its `job_outbox`.
 class job_dispatcher {
 public:
   job_dispatcher(group_world& world, const presence& members, std::string life)
@@ -89,8 +90,9 @@ public:
   /// Ends a job, and passes the news to `job_order::tell`.
   void finish(job_id id, job_news news);
 
-  void take(const group_verb::take& x, group_reply reply);
-  void answer(group_verb::answer x, group_reply reply);
+  void take(const group_verb::take& x, group_reply reply, group_reply push);
+  /// @returns whether the answer has ended a job
+  bool answer(const group_verb::answer& x, group_reply reply);
   void progress(group_verb::progress x, group_reply reply);
   void receipt(const std::string& token);
 
@@ -115,22 +117,6 @@ private:
     uint64_t place = 0; ///< In a session's outbox; 0: it was posted.
   };
 
-  /// The jobs that a session has not confirmed yet. An answer to `take` can be
-  /// lost between two nodes, so the next `take` says what has arrived.
-  struct outbox {
-    /// Tokens by place. If its job has ended, the token cancels it.
-    std::map<uint64_t, std::string> tokens;
-    uint64_t sent = 0;  ///< The last place in an answer to `take`.
-    group_reply taker;  ///< The `take` that waits, if any.
-    uint64_t fence = 0; ///< As the taker knows it.
-    int64_t asked_ms = 0;
-    int64_t until_ms = 0; ///< Without a taker: when it counts as silent.
-    bool is_missed = false;
-    bool is_stopping = false; ///< The session's node is stopping.
-
-    bool is_avoided() const { return is_missed || is_stopping; }
-  };
-
   struct open_receipt {
     int64_t until_ms = 0;
     group_reply reply;
@@ -144,7 +130,8 @@ private:
   void expire(job_id id);
   result<job_id> find(const std::string& token, const member_ref& member);
   group_job shown(const std::string& token, int64_t now) const;
-  void hand_out(outbox& box);
+  uint64_t fill(const std::string& lease, job_outbox& box, std::string token);
+  void hand_out(job_outbox& box);
 
   group_world& world_;
   const presence& members_;
@@ -152,8 +139,8 @@ private:
   job_scheduler scheduler_;
   call_poster poster_{world_};
   std::map<job_id, job> jobs_;
-  std::unordered_map<std::string, job_id> tokens_;
-  std::unordered_map<std::string, outbox> outboxes_; ///< By lease.
+  std::unordered_map<std::string_view, job_id> tokens_;  ///< Views of `jobs_`.
+  std::unordered_map<std::string, job_outbox> outboxes_; ///< By lease.
   std::vector<std::string> filled_; ///< Leases of outboxes with news.
   std::unordered_map<std::string, open_receipt> receipts_; ///< By token.
   int64_t pauses_end_ms_ = 0; ///< For failing members; 0 if none pauses.

@@ -3,84 +3,30 @@
 
 #include "runtime/bus/bus.hpp"
 
-#include <boost/json/serialize.hpp>
 #include <caf/send.hpp>
 
 #include "actors/delivery/channel_target.hpp"
 #include "actors/group/group_kind.hpp"
 #include "actors/protocol/partition.hpp"
+#include "runtime/bus/group_client.hpp"
 #include "runtime/bus/problem.hpp"
-#include "storage/model/backoff.hpp"
 
 namespace eventd::runtime {
 
 using actors::group_answer, actors::group_request;
-namespace group_verb = actors::group_verb;
 
 namespace {
 
 /// The pause after a read that got no further, though the log goes on.
 constexpr int64_t stalled_read_pause_ms = 100;
 
-/// Checks whether a group does not run because it does not exist, and creates
-/// it if the request may do so.
-task<result<void>> look_for_group(bus& on, const group_request& x) {
-  const auto& store = on.shared().wiring.store;
-  auto what = query_of_group(x.group);
-  auto found = co_await on.asks().ask(store, actors::atom::find_v, what);
-  if (!found || !found->objects.empty())
-    co_return result<void>{};
-  const auto* call = std::get_if<group_verb::call>(&x.verb);
-  if (!x.is<group_verb::join>() && !(call && call->keeps))
-    co_return failure{ec::not_found, "there is no group " + x.group};
-  auto manifest = boost::json::serialize(
-    boost::json::object{{"apiVersion", what.kind->api_version()},
-                        {"kind", what.kind->name},
-                        {"metadata", {{"name", what.name}}}});
-  auto create = creation_of(*what.kind, what.namespace_name, manifest);
-  auto made = co_await on.asks().ask(store, actors::atom::change_v, create);
-  if (made || made.error() == ec::already_exists || is_retryable(made.error()))
-    co_return result<void>{};
-  co_return made.error();
-}
-
-task<result<group_answer>> ask_once(bus& on, const group_request& x) {
-  auto& shared = on.shared();
-  const auto* join = std::get_if<group_verb::join>(&x.verb);
-  auto is_new = x.is<group_verb::call>() || x.is<group_verb::members>()
-                || (join && join->member.is_session);
-  if (is_new && shared.group_asks >= limits::group_asks_max)
-    co_return failure{ec::overloaded, "too many requests wait for groups"};
-  const auto& to = shared.wiring.groups;
-  if (x.wait_ms() == 0)
-    co_return co_await on.asks().ask(to, actors::atom::call_v, x);
-  ++shared.group_asks;
-  auto answer = co_await on.asks().wait_for(limits::ask_timeout_s, to,
-                                            actors::atom::call_v, x);
-  --shared.group_asks;
-  co_return answer;
-}
-
-task<> ask_and_forget(bus& on, group_request request) {
-  co_await on.ask_group(std::move(request));
-}
-
-/// Returns the field that says how much time the request has left, or null.
-int64_t* time_left_ms(group_request& x) {
-  if (auto* call = std::get_if<group_verb::call>(&x.verb))
-    return &call->timeout_ms;
-  if (auto* follow = std::get_if<group_verb::follow>(&x.verb))
-    return &follow->timeout_ms;
-  auto* miss = std::get_if<group_verb::miss>(&x.verb);
-  return miss ? &miss->grace_ms : nullptr;
-}
-
 } // namespace
 
 bus::bus(caf::actor_system& system, net::io_context& context,
          bus_shared& shared, delivery_handler deliver)
   : context_(context), shared_(shared), deliver_(std::move(deliver)),
-    bridge_(system, context, *this) {}
+    bridge_(system, context, *this),
+    groups_(make_io_actor<group_client>(system, *this)) {}
 
 void bus::start() {
   caf::anon_send(shared_.wiring.directory, actors::atom::watch_v,
@@ -90,6 +36,17 @@ void bus::start() {
 void bus::pass_second() {
   ++now_s_;
   bridge_.sweep();
+  groups().sweep();
+}
+
+void bus::drain() {
+  bridge_.interrupt_waits();
+  groups().interrupt_waits();
+}
+
+void bus::close() {
+  bridge_.close();
+  groups().close();
 }
 
 void bus::on_deliver(actors::delivery_request request,
@@ -242,34 +199,16 @@ actors::object_query query_of_group(const std::string& group) {
   return {&actors::group_kind, group.substr(0, slash), group.substr(slash + 1)};
 }
 
-task<result<group_answer>> bus::ask_group(group_request request,
-                                          const bool* is_given_up) {
-  const auto& now_us = shared_.mono_us;
-  auto began_us = now_us();
-  auto* left_ms = time_left_ms(request);
-  auto timeout_ms = left_ms ? *left_ms : 0;
-  for (uint64_t tries = 0;; ++tries) {
-    auto answer = co_await ask_once(*this, request);
-    if (answer || !can_be_found_later(answer.error()))
-      co_return answer;
-    // The time is checked here, so that a group is asked once more even if it
-    // took long to create.
-    if ((now_us() - began_us) / 1'000 >= limits::owner_patience_ms)
-      co_return answer;
-    if (auto ok = co_await look_for_group(*this, request); !ok)
-      co_return ok.error();
-    // The pause grows, because thousands may wait for the same election.
-    co_await sleep_ms(backoff<int64_t>(5, 160, tries));
-    auto waited_ms = (now_us() - began_us) / 1'000;
-    if (timeout_ms > 0 && (*left_ms = timeout_ms - waited_ms) <= 0)
-      co_return answer;
-    if (is_given_up && *is_given_up)
-      co_return answer;
-  }
+group_client& bus::groups() {
+  return static_cast<group_client&>(*groups_->get());
+}
+
+task<result<group_answer>> bus::ask_group(group_request request) {
+  return groups().answer_to({shared_request(std::move(request))});
 }
 
 void bus::tell_group(group_request request) {
-  spawn(context_, ask_and_forget(*this, std::move(request)));
+  groups().ask({shared_request(std::move(request))});
 }
 
 } // namespace eventd::runtime

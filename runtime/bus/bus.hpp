@@ -34,6 +34,8 @@ inline constexpr int64_t cold_start_ms_max = 120'000;
 
 namespace eventd::runtime {
 
+class group_client;
+
 /// Where the requests for a channel go, and where its publishes are counted.
 struct channel_route {
   actors::channel_actor channel;
@@ -96,10 +98,10 @@ public:
   void pass_second();
 
   /// From now on, all long waits end with `ec::shutting_down`.
-  void drain() { bridge_.interrupt_waits(); }
+  void drain();
 
   /// From now on, all requests do. The context may then be destroyed.
-  void close() { bridge_.close(); }
+  void close();
 
   // -- channels ---------------------------------------------------------------
 
@@ -188,14 +190,15 @@ public:
   // -- groups -----------------------------------------------------------------
 
   /// Asks a GROUP. A join, or a call that is to be kept, creates the Group.
-  /// @param is_given_up once it is true, the request is not tried again
   /// @errors what the GROUP answers; `ec::not_found` if there is no such Group
-  task<result<actors::group_answer>>
-  ask_group(actors::group_request request, const bool* is_given_up = nullptr);
+  task<result<actors::group_answer>> ask_group(actors::group_request request);
 
   /// The same without waiting. Use it where a failure does no harm, because a
   /// lease or a deadline has the same effect later.
   void tell_group(actors::group_request request);
+
+  /// For requests without a coroutine.
+  group_client& groups();
 
   // -- workloads --------------------------------------------------------------
 
@@ -234,6 +237,7 @@ private:
     routes_;
   uint64_t now_s_ = 0;
   bridge bridge_;
+  caf::strong_actor_ptr groups_;
   append_joiner appends_{*this};
   channel_feed feed_{*this};
 };

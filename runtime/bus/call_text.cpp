@@ -138,7 +138,7 @@ result<void> decode_json_body(actors::call_body& x) {
   return {};
 }
 
-void write_body(json_object_writer& out, const std::string& name,
+void write_body(json_object_writer& out, std::string_view name,
                 const actors::call_body& x) {
   if (x.bytes.empty())
     return;
@@ -148,10 +148,10 @@ void write_body(json_object_writer& out, const std::string& name,
   if (actors::is_utf8(x.bytes) && x.bytes.find('\0') == std::string::npos)
     out.string(name, x.bytes);
   else
-    out.base64(name + "Base64", x.bytes);
+    out.base64(std::string{name} + "Base64", x.bytes);
 }
 
-call_outcome outcome_of(const call_view& x) {
+call_outcome outcome_of(call_view x) {
   if (x.rows.empty())
     return problem_of({ec::outcome_unknown,
                        x.state == call_state::cancelled
@@ -160,9 +160,9 @@ call_outcome outcome_of(const call_view& x) {
                            "it over; the call may have been carried out"});
   if (x.rule != actors::call_rule::one)
     return rows_of(x);
-  const auto& row = x.rows.front();
+  auto& row = x.rows.front();
   if (row.state == row_state::ok)
-    return {200, row.body, row.member};
+    return {200, std::move(row.body), std::move(row.member)};
   if (row.state == row_state::timeout)
     return problem_of(
       {ec::reply_timeout,

@@ -27,7 +27,7 @@ result<void> decode_json_body(actors::call_body& x);
 /// Adds a body under `name`. JSON is added as it is. Other text becomes a
 /// string, and binary data goes under `name` + "Base64". Both get a
 /// `contentType`.
-void write_body(cloudevents::json_object_writer& out, const std::string& name,
+void write_body(cloudevents::json_object_writer& out, std::string_view name,
                 const actors::call_body& x);
 
 /// The answer that a caller gets.
@@ -39,7 +39,7 @@ struct call_outcome {
 };
 
 /// @pre the call has ended
-call_outcome outcome_of(const actors::call_view& x);
+call_outcome outcome_of(actors::call_view x);
 
 /// Returns the id of an operation. It includes the name of the group.
 std::string operation_id(std::string_view group, const actors::call_view& x);

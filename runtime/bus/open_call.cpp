@@ -3,31 +3,16 @@
 
 #include "runtime/bus/open_call.hpp"
 
-#include <atomic>
-
 #include "actors/text/token.hpp"
 #include "runtime/bus/bus.hpp"
+#include "runtime/bus/group_client.hpp"
 
 namespace eventd::runtime {
 
-using actors::group_request;
+using actors::call_view, actors::group_answer;
 namespace group_verb = actors::group_verb;
 
 namespace {
-
-/// Counts a call while it is open. A node that stops waits for these calls.
-class counted_call {
-public:
-  explicit counted_call(std::atomic<size_t>& count) : count_(count) {
-    ++count_;
-  }
-  counted_call(const counted_call&) = delete;
-  counted_call& operator=(const counted_call&) = delete;
-  ~counted_call() { --count_; }
-
-private:
-  std::atomic<size_t>& count_;
-};
 
 /// Whether a request may have been carried out in spite of this failure.
 bool is_unknown(const failure& why) {
@@ -37,46 +22,68 @@ bool is_unknown(const failure& why) {
 
 } // namespace
 
-open_call::open_call(bus& on, std::string group, group_verb::call call)
-  : bus_(on), group_(std::move(group)), call_(std::move(call)) {
-  call_.id = actors::new_token();
-  call_.wait_ms = call_.is_operation ? 0 : actors::group_wait_ms_max;
+open_call::open_call(bus& on, actors::group_request&& request) : bus_(on) {
+  auto& x = std::get<group_verb::call>(request.verb);
+  x.id = actors::new_token();
+  x.wait_ms = x.is_operation ? 0 : actors::group_wait_ms_max;
+  request_ = shared_request(std::move(request));
 }
 
-task<result<actors::call_view>>
-open_call::run(std::function<void(const actors::call_row&)> on_progress) {
+const group_verb::call& open_call::call() const {
+  return std::get<group_verb::call>(request_->verb);
+}
+
+void open_call::start(end_handler on_end) {
+  on_end_ = std::move(on_end);
+  ++bus_.shared().open_calls; // A node that stops waits for these.
   if (bus_.shared().resting)
-    co_return node_stops();
-  counted_call counted{bus_.shared().open_calls};
-  auto body = std::exchange(call_.body, {});
-  group_request first{group_, call_};
-  std::get<group_verb::call>(first.verb).body = std::move(body);
-  auto answer = co_await bus_.ask_group(std::move(first), &is_cancelled_);
-  if (!answer && answer.error() == ec::not_found)
-    co_return actors::nobody_takes(group_, call_);
-  if (!answer && !is_unknown(answer.error()))
-    co_return answer.error();
-  uint64_t after = 0;
-  while (answer) {
-    for (const auto& x : answer->call.progress)
-      if (on_progress && x.revision > after && !is_cancelled_)
-        on_progress(x);
-    if (answer->call.has_ended() || call_.is_operation)
-      co_return std::move(answer->call);
-    after = answer->call.revision;
-    group_request next{
-      group_,
-      group_verb::follow{call_.id, after, call_.wait_ms, call_.timeout_ms}};
-    answer = co_await bus_.ask_group(std::move(next));
+    return net::post(bus_.context(), [this] { end(node_stops()); });
+  bus_.groups().ask({request_,
+                     [this](auto& answer) { take_first(answer); },
+                     {},
+                     &is_cancelled_});
+}
+
+task<result<call_view>> open_call::run() {
+  return net::async_initiate<decltype(use_task), void(result<call_view>)>(
+    [this](auto handler) { start(copyable(std::move(handler))); }, use_task);
+}
+
+void open_call::take_first(result<group_answer>& answer) {
+  if (answer || is_unknown(answer.error()))
+    take(answer);
+  else if (answer.error() == ec::not_found)
+    end(actors::nobody_takes(request_->group, call()));
+  else
+    end(answer.error());
+}
+
+void open_call::take(result<group_answer>& answer) {
+  if (!answer) {
+    call_view lost;
+    lost.state = actors::call_state::unknown;
+    return end(std::move(lost));
   }
-  actors::call_view lost;
-  lost.state = actors::call_state::unknown;
-  co_return lost;
+  for (const auto& x : answer->call.progress)
+    if (on_progress && x.revision > after_ && !is_cancelled_)
+      on_progress(x);
+  const auto& x = call();
+  if (answer->call.has_ended() || x.is_operation)
+    return end(std::move(answer->call));
+  after_ = answer->call.revision;
+  group_verb::follow next{x.id, after_, x.wait_ms, x.timeout_ms};
+  bus_.groups().ask({shared_request({request_->group, std::move(next)}),
+                     [this](auto& later) { take(later); }});
+}
+
+void open_call::end(result<call_view> x) {
+  --bus_.shared().open_calls;
+  std::exchange(on_end_, {})(x);
 }
 
 void open_call::cancel() {
   if (!std::exchange(is_cancelled_, true))
-    bus_.tell_group({group_, group_verb::cancel{call_.id}});
+    bus_.tell_group({request_->group, group_verb::cancel{call().id}});
 }
 
 } // namespace eventd::runtime

@@ -4,12 +4,17 @@
 #include "runtime/bus/session_member.hpp"
 
 #include "runtime/bus/bus.hpp"
+#include "runtime/bus/group_client.hpp"
 
 namespace eventd::runtime {
 
 namespace group_verb = actors::group_verb;
 
 namespace {
+
+/// If the `take` itself was slow, all pushes to it seem late by that time. So a
+/// member sends a new one if a push seems later than this.
+constexpr int64_t push_travel_ms_max = 10;
 
 /// Subtracts the travel time from the time that each job has left. This way,
 /// nobody compares the clocks of two nodes.
@@ -113,26 +118,66 @@ task<> session_member::send_pings() {
   }
 }
 
-/// Notes how long a stopping node should wait for this job. The answer may go
-/// through another node, so this node knows only the deadline.
-void session_member::note_deadline(const actors::group_job& job) {
+/// Returns how long the `take` and this answer were on their way.
+int64_t session_member::travel_ms(const actors::group_answer& x) const {
+  return bus_.now_ms() - asked_ms_ - x.held_ms;
+}
+
+void session_member::pass_on(const actors::group_answer& x) {
+  // The leave may have failed while there was no leader.
+  if (!leaving_.empty())
+    send_leave();
+  take_.life = x.life;
+  take_.after = x.after;
+  take_.fence = x.mark.fence;
+  auto fence = x.mark.holder == member_.id ? x.mark.fence : 0;
+  if (std::exchange(role_, fence) != fence)
+    on_role(fence);
+  int64_t longest_ms = 0;
+  for (const auto& job : x.jobs) {
+    longest_ms = std::max(longest_ms, job.timeout_ms);
+    if (leaving_.empty())
+      on_job(job);
+  }
+  // A stopping node waits for these jobs. Their answers may go through another
+  // node, so this node knows only the deadline.
   auto& latest = bus_.shared().jobs_end_ms;
-  auto end_ms = bus_.now_ms() + job.timeout_ms * actors::job_extensions_max;
+  auto end_ms = bus_.now_ms() + longest_ms * actors::job_extensions_max;
   for (auto known = latest.load();
        known < end_ms && !latest.compare_exchange_weak(known, end_ms);) {
   }
 }
 
+/// Returns false, and does nothing, if the `take` should not stay open.
+bool session_member::take_push(actors::group_answer& x) {
+  auto late_ms = travel_ms(x);
+  auto may_have_expired = [late_ms](const actors::group_job& job) {
+    return job.kind == actors::job_kind::call && job.timeout_ms <= late_ms;
+  };
+  if (!client_->is_open() || !client_->has_room()
+      || take_.is_stopping != bus_.shared().resting
+      || late_ms > push_travel_ms_max
+      || std::ranges::any_of(x.jobs, may_have_expired))
+    return false;
+  deduct(x.jobs, late_ms);
+  pass_on(x);
+  return true;
+}
+
 task<std::string> session_member::take_jobs() {
-  auto asked = request(group_verb::take{});
-  auto& take = std::get<group_verb::take>(asked.verb);
-  take.wait_ms = actors::group_wait_ms_max;
-  std::optional<uint64_t> role;
   bool asks_again = false;
   while (client_->is_open()) {
-    take.is_stopping = bus_.shared().resting;
-    auto asked_ms = bus_.now_ms();
-    auto answer = co_await bus_.ask_group(asked);
+    take_.wait_ms = actors::group_wait_ms_max;
+    take_.is_stopping = bus_.shared().resting;
+    asked_ms_ = bus_.now_ms();
+    bool is_abandoned = false;
+    group_question asked{shared_request(request(take_))};
+    asked.on_push = [&](actors::group_answer& x) {
+      is_abandoned = !take_push(x);
+      asks_again = asks_again && is_abandoned;
+      return !is_abandoned;
+    };
+    auto answer = co_await bus_.groups().answer_to(std::move(asked));
     if (!answer && answer.error() == ec::not_found)
       co_return actors::leave_reason::deleted;
     if (!answer) {
@@ -141,26 +186,16 @@ task<std::string> session_member::take_jobs() {
     }
     if (!answer->reason.empty())
       co_return answer->reason;
-    // The leave may have failed while there was no leader.
-    if (!leaving_.empty())
-      send_leave();
     // The delay may have been on the way to the group, and then the call has
     // not expired. A second answer shows which it was.
-    asks_again
-      = deduct(answer->jobs, bus_.now_ms() - asked_ms - answer->held_ms)
-        && !asks_again;
+    asks_again = deduct(answer->jobs, travel_ms(*answer)) && !asks_again;
     if (asks_again)
       continue;
-    take.life = answer->life;
-    take.after = answer->after;
-    take.fence = answer->mark.fence;
-    auto fence = answer->mark.holder == member_.id ? take.fence : 0;
-    if (std::exchange(role, fence) != fence)
-      on_role(fence);
-    for (const auto& job : answer->jobs) {
-      note_deadline(job);
-      if (leaving_.empty())
-        on_job(job);
+    pass_on(*answer);
+    // No new `take` follows soon, so one that does not wait stops the pushes.
+    if (is_abandoned && !(client_->is_open() && client_->has_room())) {
+      take_.wait_ms = 0;
+      bus_.tell_group(request(take_));
     }
     co_await client_->wait_for_room();
   }

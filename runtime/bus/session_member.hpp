@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "actors/protocol/groups.hpp"
@@ -15,10 +16,9 @@ namespace eventd::runtime {
 
 class bus;
 
-/// Makes a connected client a member of a group. It fetches the client's jobs,
-/// and renews the lease for as long as it hears from the client. Its owner sets
-/// the functions that write to the client.
-/// Threads: the I/O thread.
+/// Makes a connected client a member of a group. It passes the client's jobs
+/// on, and renews the lease for as long as it hears from the client. Its owner
+/// sets the functions that write to the client. Threads: the I/O thread.
 class session_member : public std::enable_shared_from_this<session_member> {
 public:
   std::function<void(const actors::group_job&)> on_job;
@@ -32,7 +32,7 @@ public:
   /// @param previous_lease lets the member keep its place; it may be empty
   task<result<actors::group_mark>> join(std::string previous_lease);
 
-  /// Fetches jobs until the membership ends or the connection closes. Returns
+  /// Passes jobs on until the membership ends or the connection closes. Returns
   /// the reason.
   /// @pre it has joined
   task<std::string> run();
@@ -55,14 +55,19 @@ private:
   void send_leave();
   task<> send_pings();
   task<std::string> take_jobs();
-  void note_deadline(const actors::group_job& job);
+  int64_t travel_ms(const actors::group_answer& x) const;
+  bool take_push(actors::group_answer& x);
+  void pass_on(const actors::group_answer& x);
 
   bus& bus_;
   const std::shared_ptr<downstream> client_;
   const std::string group_;
   const actors::group_member member_;
   wakeup pause_;
-  std::string leaving_; ///< The reason, once it wants to leave.
+  std::string leaving_;           ///< The reason, once it wants to leave.
+  actors::group_verb::take take_; ///< Says what has arrived.
+  std::optional<uint64_t> role_;  ///< What `on_role` has got last.
+  int64_t asked_ms_ = 0;          ///< When it has sent the last `take`.
   int64_t renewed_ms_ = 0;
   bool is_member_ = false;
   bool has_ended_ = false; ///< The connection has closed.

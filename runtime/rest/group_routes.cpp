@@ -261,7 +261,7 @@ task<result<void>> call_group(group_question& x) {
     co_return ok;
   auto is_operation = asked.is_operation;
   const auto& group = x.group;
-  open_call call{session.bus(), group, std::move(asked)};
+  open_call call{session.bus(), {group, std::move(asked)}};
   if (!is_operation)
     session.when_client_leaves([&call] { call.cancel(); });
   auto view = co_await call.run();
@@ -269,7 +269,7 @@ task<result<void>> call_group(group_question& x) {
   if (!view)
     co_return view.error();
   if (!is_operation || view->id.empty()) {
-    auto outcome = outcome_of(*view);
+    auto outcome = outcome_of(std::move(*view));
     co_return co_await answer_outcome(session, outcome);
   }
   auto& out = session.begin(202);

@@ -125,8 +125,8 @@ std::string job_message(const message_tag& tag, const actors::group_job& x,
   return out.data(x.body).end();
 }
 
-std::string result_message(const message_tag& tag, const actors::call_view& x) {
-  auto outcome = outcome_of(x);
+std::string result_message(const message_tag& tag, actors::call_view x) {
+  auto outcome = outcome_of(std::move(x));
   if (outcome.is_problem)
     return server_message{"error", tag}.end(outcome.body.bytes);
   return server_message{"result", tag}

@@ -52,6 +52,6 @@ std::string job_message(const message_tag& tag, const actors::group_job& x,
                         int64_t wall_ms);
 
 /// Returns a `result` or `error` for a caller. @pre the call has ended
-std::string result_message(const message_tag& tag, const actors::call_view& x);
+std::string result_message(const message_tag& tag, actors::call_view x);
 
 } // namespace eventd::runtime

@@ -8,6 +8,7 @@
 #include <unordered_map>
 
 #include "runtime/bus/channel_follower.hpp"
+#include "runtime/bus/group_client.hpp"
 #include "runtime/bus/member_watch.hpp"
 #include "runtime/bus/open_call.hpp"
 #include "runtime/bus/session_member.hpp"
@@ -53,6 +54,13 @@ private:
     bool has_ended = false;
   };
 
+  struct started_call {
+    open_call call;
+    message_tag tag;
+    size_t bytes = 0;
+    std::shared_ptr<v1_session> session; ///< It lives until the call ends.
+  };
+
   void greet();
   bool hold(size_t bytes);
   void release(size_t bytes);
@@ -65,11 +73,10 @@ private:
   task<result<void>> subscribe(stream& x, read_query query);
   task<result<void>> join(stream& x, std::string previous_lease);
   task<result<void>> watch(stream& x, member_watch members);
-  task<> run_request(message_tag tag, size_t bytes, task<result<void>> work);
   void end_request(size_t bytes);
   void publish(const client_message& x, size_t bytes);
-  task<result<void>> answer(message_tag tag, actors::group_request request);
-  task<> call(message_tag tag, size_t bytes);
+  void answer(message_tag tag, actors::group_request&& request, size_t bytes);
+  void call(client_message& message, size_t bytes);
 
   void start(task<> work) {
     spawn(bus_.context(), std::move(work), shared_from_this());
@@ -82,7 +89,7 @@ private:
   const std::shared_ptr<access::caller> caller_;
   const websocket_ptr socket_;
   std::map<uint64_t, std::shared_ptr<stream>> streams_; ///< By sid.
-  std::unordered_map<uint64_t, open_call> calls_;       ///< By id.
+  std::unordered_map<uint64_t, started_call> calls_;    ///< By id.
   size_t stream_tasks_ = 0;
   size_t held_bytes_ = 0;
   size_t requests_ = 0;
@@ -141,7 +148,7 @@ task<> v1_session::run() {
     end_stream(*x);
   }
   for (auto& [id, x] : calls_)
-    x.cancel();
+    x.call.cancel();
   co_await socket_->finish();
 }
 
@@ -161,17 +168,14 @@ result<void> v1_session::carry_out(client_message& x, size_t bytes) {
     return {};
   case session_op::cancel:
     if (auto found = calls_.find(*x.tag.id); found != calls_.end())
-      found->second.cancel();
+      found->second.call.cancel();
     return {};
   case session_op::call:
     if (calls_.contains(*x.tag.id))
       return failure{ec::conflict, "a call with this id is open", "id"};
     if (calls_.size() >= session_calls_max || !hold(bytes))
       return failure{ec::overloaded, "too many calls are open"};
-    calls_.try_emplace(
-      *x.tag.id, bus_, std::move(x.request.group),
-      std::get<actors::group_verb::call>(std::move(x.request.verb)));
-    start(call(x.tag, bytes));
+    call(x, bytes);
     return {};
   default:
     return x.begins_stream() ? begin_stream(x) : control_stream(x, bytes);
@@ -212,8 +216,7 @@ result<void> v1_session::control_stream(client_message& x, size_t bytes) {
   if (x.op == session_op::member) {
     if (!open || !open->member)
       return failure{ec::fenced, "this sid is not a member of a group", "sid"};
-    auto request = open->member->request(std::move(x.request.verb));
-    start(run_request(x.tag, bytes, answer(x.tag, std::move(request))));
+    answer(x.tag, open->member->request(std::move(x.request.verb)), bytes);
   } else if (!open) {
     return failure{ec::not_found, "no stream with this sid is open", "sid"};
   } else if (x.op == session_op::credit) {
@@ -329,15 +332,6 @@ task<result<void>> v1_session::watch(stream& x, member_watch members) {
 
 // -- requests -----------------------------------------------------------------
 
-task<> v1_session::run_request(message_tag tag, size_t bytes,
-                               task<result<void>> work) {
-  ++requests_;
-  request_bytes_ += bytes;
-  if (auto ok = co_await std::move(work); !ok)
-    send(error_message(tag, ok.error()));
-  end_request(bytes);
-}
-
 void v1_session::end_request(size_t bytes) {
   --requests_;
   request_bytes_ -= bytes;
@@ -356,31 +350,41 @@ void v1_session::publish(const client_message& x, size_t bytes) {
                     });
 }
 
-task<result<void>> v1_session::answer(message_tag tag,
-                                      actors::group_request request) {
-  auto done = co_await bus_.ask_group(std::move(request));
-  if (!done)
-    co_return done.error();
-  if (!done->reason.empty())
-    co_return failure{ec::fenced, "this member is gone: " + done->reason};
-  if (tag.id)
-    send(server_message{"acked", tag}.end());
-  co_return result<void>{};
+void v1_session::answer(message_tag tag, actors::group_request&& request,
+                        size_t bytes) {
+  ++requests_;
+  request_bytes_ += bytes;
+  auto then = [this, alive = shared_from_this(), tag,
+               bytes](const result<actors::group_answer>& x) {
+    if (!x)
+      send(error_message(tag, x.error()));
+    else if (!x->reason.empty())
+      send(
+        error_message(tag, {ec::fenced, "this member is gone: " + x->reason}));
+    else if (tag.id)
+      send(server_message{"acked", tag}.end());
+    end_request(bytes);
+  };
+  bus_.groups().ask({shared_request(std::move(request)), std::move(then)});
 }
 
-task<> v1_session::call(message_tag tag, size_t bytes) {
-  auto& open = calls_.at(*tag.id);
-  auto on_progress = [&](const actors::call_row& x) {
-    send(server_message{"progress", tag}
-           .string("member", x.member)
-           .data(x.body)
+void v1_session::call(client_message& message, size_t bytes) {
+  started_call made{
+    {bus_, std::move(message.request)}, message.tag, bytes, shared_from_this()};
+  auto& x = calls_.try_emplace(*message.tag.id, std::move(made)).first->second;
+  x.call.on_progress = [this, &x](const actors::call_row& row) {
+    send(server_message{"progress", x.tag}
+           .string("member", row.member)
+           .data(row.body)
            .end());
   };
-  auto view = co_await open.run(on_progress);
-  release(bytes);
-  if (!open.is_cancelled())
-    send(view ? result_message(tag, *view) : error_message(tag, view.error()));
-  calls_.erase(*tag.id);
+  x.call.start([this, &x](result<actors::call_view>& view) {
+    auto ended = calls_.extract(*x.tag.id);
+    release(x.bytes);
+    if (!x.call.is_cancelled())
+      send(view ? result_message(x.tag, std::move(*view))
+                : error_message(x.tag, view.error()));
+  });
 }
 
 } // namespace

@@ -63,12 +63,16 @@ struct group_stage : group_world {
     now = end;
   }
 
-  later<group_answer> ask(group_verb::any x, bool syncs = true) {
+  later<group_answer> ask(group_verb::any x, bool syncs = true,
+                          group_reply push = {}) {
     auto out = std::make_shared<result<group_answer>>(failure{ec::none});
-    core->ask({"shop/g", std::move(x)}, [out](result<group_answer> answer) {
+    auto reply = [out](result<group_answer> answer) {
       CHECK(out->error() == ec::none); // Nobody is answered twice.
       *out = std::move(answer);
-    });
+    };
+    core->ask(
+      std::make_shared<group_request>(group_request{"shop/g", std::move(x)}),
+      reply, std::move(push));
     if (syncs)
       sync();
     return out;
