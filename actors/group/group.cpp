@@ -136,8 +136,8 @@ private:
   }
 
   void ask_all(const group_batch& batch) {
-    make_response_promise(); // Otherwise CAF would send an empty response.
-    auto* to = &unsent_[current_sender()];
+    // Without a promise, CAF would send an empty response.
+    auto* to = &unsent_[make_response_promise().source()];
     for (const auto& x : batch.entries) {
       auto id = x.id;
       auto answer = [to, id](result<group_answer>&& y) {
