@@ -4,13 +4,12 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <set>
 #include <string>
-#include <system_error>
-#include <thread>
 #include <type_traits>
 #include <utility>
 
@@ -22,8 +21,9 @@
 namespace eventd::runtime {
 
 /// Runs work that may block for ever, as on a network file system whose server
-/// is gone. Each job has a thread of its own. If that never ends, it is left
-/// behind: not even the destructor waits for it.
+/// is gone. A job gets an idle thread or a new one, so it does not wait for
+/// other jobs. If it never ends, it is left behind: not even the destructor
+/// waits for it.
 /// Threads: the context's. Blocking: never.
 class slow_work {
 public:
@@ -44,17 +44,19 @@ public:
   /// @param place the folder that it works in. While a job hangs there, no
   ///   other starts there, so that hanging threads do not add up
   /// @errors `ec::timeout`: it takes too long, or another job hangs there;
-  ///   `ec::overloaded`: the system has no more threads
+  ///   `ec::overloaded`: there is no thread for it
   template <class Work>
   task<result<std::invoke_result_t<Work&>>> run(std::string place, Work work) {
     using answer = std::invoke_result_t<Work&>;
     if (shared_->hanging.contains(place))
       co_return hangs(place);
-    auto x = std::make_shared<state<answer>>();
+    auto x = std::make_shared<state<result<answer>>>();
     steady_timer timer{context_, timeout_};
     x->timer = &timer;
-    auto body = [x, place, shared = shared_, work = std::move(work)]() mutable {
-      auto made = std::make_shared<answer>(work());
+    begin([x, place, shared = shared_,
+           work = std::move(work)](bool may_run) mutable {
+      auto made = std::make_shared<result<answer>>(
+        may_run ? result<answer>{work()} : no_thread(place));
       shared->post([x, place, shared, made] {
         x->made = std::move(*made);
         if (x->timer)
@@ -62,10 +64,7 @@ public:
         else if (x->hangs)
           shared->hanging.erase(shared->hanging.find(place));
       });
-    };
-    if (!begin(std::move(body)))
-      co_return failure{ec::overloaded,
-                        "there are too many threads to read '" + place + "'"};
+    });
     auto [is_cut] = co_await timer.async_wait(no_throw);
     x->timer = nullptr;
     if (x->made)
@@ -103,15 +102,12 @@ private:
     return {ec::timeout, "the file system of '" + place + "' does not answer"};
   }
 
-  template <class Body>
-  static bool begin(Body body) {
-    try {
-      std::thread{std::move(body)}.detach();
-      return true;
-    } catch (const std::system_error&) {
-      return false;
-    }
+  static failure no_thread(const std::string& place) {
+    return {ec::overloaded,
+            "there are too many threads to read '" + place + "'"};
   }
+
+  static void begin(std::function<void(bool may_run)> job);
 
   net::io_context& context_;
   std::chrono::milliseconds timeout_;

@@ -3,8 +3,8 @@
 
 #pragma once
 
-#include "runtime/engine/job_pool.hpp"
 #include "runtime/engine/kafka/client.hpp"
+#include "runtime/host/job_pool.hpp"
 
 namespace eventd::runtime::engine::kafka {
 

@@ -6,8 +6,8 @@
 #include <thread>
 
 #include "runtime/engine/driver.hpp"
-#include "runtime/engine/job_pool.hpp"
 #include "runtime/engine/rabbitmq/worker.hpp"
+#include "runtime/host/job_pool.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
 

@@ -10,13 +10,14 @@
 #include <list>
 #include <mutex>
 #include <thread>
+#include <vector>
 
 #include "actors/host/engine_driver.hpp"
 
-namespace eventd::runtime::engine {
+namespace eventd::runtime {
 
-/// Runs the calls of a driver that block. It starts threads when they are
-/// needed, and they end when they are idle. Threads: any.
+/// Runs calls that block. It starts a thread when none is free, and a thread
+/// ends when it has been idle for a while. Threads: any.
 class job_pool {
 public:
   using clock = std::chrono::steady_clock;
@@ -30,9 +31,13 @@ public:
   job_pool(const job_pool&) = delete;
   job_pool& operator=(const job_pool&) = delete;
 
-  /// Passes the result of `job` to `then`. It passes `ec::unreachable` instead
-  /// if too many jobs wait, or if this one has waited for
-  /// `limits::engine_patience_ms`.
+  /// Calls `work(true)` on one of the threads. It calls `work(false)` instead,
+  /// perhaps at once, if too many jobs wait, if the system has no more threads,
+  /// or if this job has waited for `limits::engine_patience_ms`.
+  void add(std::function<void(bool may_run)> work);
+
+  /// For the driver of an engine: passes the result of `job` to `then`, or
+  /// `ec::unreachable` if the job may not run.
   template <class T, class Job>
   void run(actors::engine_handler<T> then, Job job) {
     add([then = std::move(then), job = std::move(job)](bool may_run) mutable {
@@ -48,17 +53,21 @@ private:
     clock::time_point end;
   };
 
-  void add(std::function<void(bool)> work);
-  void serve(std::list<std::thread>::iterator self);
+  struct worker {
+    std::thread thread;
+    std::condition_variable woken;
+  };
+
+  bool find_thread();
+  void serve(std::list<worker>::iterator self);
 
   const size_t threads_max_;
   std::mutex mutex_;
-  std::condition_variable changed_;
   std::deque<entry> waiting_;
-  std::list<std::thread> threads_;
-  std::thread ended_; ///< The thread that has ended last. The next joins it.
-  size_t idle_ = 0;
+  std::list<worker> workers_;
+  /// The last one gets the next job, so that those that are too many can end.
+  std::vector<worker*> idle_;
   bool is_closed_ = false;
 };
 
-} // namespace eventd::runtime::engine
+} // namespace eventd::runtime
