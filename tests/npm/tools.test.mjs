@@ -77,6 +77,19 @@ it('a Subscription of 2019 is paused and resumed, from a file with CR', async (a
   has(await eventctl('subscription pause none'), { code: 3 });
 });
 
+it('eventd-bench measures sessions, and fails without its channel', async (at) => {
+  const eventd = at.node.url;
+  const measure = (what) => run(join(binDir, 'eventd-bench'),
+    `session ${what} --server ${eventd} --warmup 0 --duration 0.05`.split(' ')).catch((x) => x);
+  has(await measure('pipeline'), { code: 1, stderr: /not_found/ });
+  const file = replaceFile(join(newFolder(at.t), 'bench.json'), JSON.stringify(
+    { apiVersion: 'messaging.knative.dev/v1', kind: 'Channel', metadata: { name: 'bench' } }));
+  has(await tool(eventd, `eventctl apply -f ${file}`), { code: 0 });
+  await until(() => tool(eventd, 'eventctl publish default/bench'), { code: 0 });
+  for (const what of ['pipeline --in-flight 8', 'call --in-flight 8', 'crowd --clients 120'])
+    has(await measure(what), { stdout: /"events":[1-9]/, stderr: '' });
+});
+
 test('the eventd.yaml of the package has every option, with a default that works', async (t) => {
   const eventd = join(binDir, 'eventd');
   const { stdout: config } = await run(join(root, 'tools/debian/default-config'), [eventd]);
