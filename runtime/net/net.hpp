@@ -10,6 +10,7 @@
 #include <boost/asio/basic_socket_acceptor.hpp>
 #include <boost/asio/basic_stream_socket.hpp>
 #include <boost/asio/basic_waitable_timer.hpp>
+#include <boost/asio/deferred.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -37,5 +38,9 @@ inline constexpr net::use_awaitable_t<io_executor> use_task{};
 
 /// Errors come back as the first element of a tuple, never as an exception.
 inline constexpr auto no_throw = net::as_tuple(use_task);
+
+/// The same, but the operation needs no coroutine frame of its own, and so is
+/// not a `task`. It is for the path of every event.
+inline constexpr auto frameless = net::as_tuple(net::deferred);
 
 } // namespace eventd::runtime

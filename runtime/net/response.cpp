@@ -25,10 +25,18 @@ void append_number(std::string& out, uint64_t x, int base = 10) {
 } // namespace
 
 bool is_safe_value(std::string_view text) {
-  return std::none_of(text.begin(), text.end(), [](char c) {
-    auto byte = static_cast<unsigned char>(c);
-    return (byte < 0x20 && c != '\t') || byte == 0x7f;
-  });
+  auto is_control
+    = [](unsigned char c) { return (c < 0x20 && c != '\t') || c == 0x7f; };
+  // The compiler checks a block of fixed size in one step. Tokens are long.
+  constexpr size_t block = 16;
+  for (; text.size() >= block; text.remove_prefix(block)) {
+    unsigned char found = 0;
+    for (char c : std::string_view{text.data(), block})
+      found |= static_cast<unsigned char>(is_control(c));
+    if (found != 0)
+      return false;
+  }
+  return std::none_of(text.begin(), text.end(), is_control);
 }
 
 bool is_token(std::string_view text) {

@@ -26,24 +26,32 @@ public:
   tls_session* tls() { return tls_.get(); }
   bool is_open() const { return socket_.is_open(); }
 
-  template <class Token>
-  auto async_read_some(const auto& buffers, Token&& token) {
-    if (!tls_)
-      return socket_.async_read_some(buffers, std::forward<Token>(token));
-    net::mutable_buffer first = first_buffer(buffers);
-    return async_tls_transfer(
-      socket_, first.size() > 0 && tls_->is_drained(),
-      [this, first] { return move_now(first); }, std::forward<Token>(token));
+  template <class Buffers, class Token>
+  auto async_read_some(const Buffers& buffers, Token&& token) {
+    return net::async_initiate<Token, void(error_code, size_t)>(
+      [this](auto done, const Buffers& into) -> void {
+        if (!tls_)
+          return socket_.async_read_some(into, std::move(done));
+        net::mutable_buffer first = first_buffer(into);
+        async_tls_transfer(
+          socket_, *tls_, first, [this, first] { return move_now(first); },
+          std::move(done));
+      },
+      token, buffers);
   }
 
-  template <class Token>
-  auto async_write_some(const auto& buffers, Token&& token) {
-    if (!tls_)
-      return socket_.async_write_some(buffers, std::forward<Token>(token));
-    net::const_buffer first = first_buffer(buffers);
-    return async_tls_transfer(
-      socket_, false, [this, first] { return move_now(first); },
-      std::forward<Token>(token));
+  template <class Buffers, class Token>
+  auto async_write_some(const Buffers& buffers, Token&& token) {
+    return net::async_initiate<Token, void(error_code, size_t)>(
+      [this](auto done, const Buffers& from) -> void {
+        if (!tls_)
+          return socket_.async_write_some(from, std::move(done));
+        net::const_buffer first = first_buffer(from);
+        async_tls_transfer(
+          socket_, *tls_, {}, [this, first] { return move_now(first); },
+          std::move(done));
+      },
+      token, buffers);
   }
 
   /// Whether the client has ended the connection. Does not wait.

@@ -28,8 +28,12 @@ namespace {
 // We do not use OpenSSL's own socket BIO, because its writes to a closed
 // connection raise SIGPIPE, which ends the process.
 
+tls_wire& wire_of(BIO* x) {
+  return *static_cast<tls_wire*>(BIO_get_data(x));
+}
+
 int socket_of(BIO* x) {
-  return static_cast<tcp_socket*>(BIO_get_data(x))->native_handle();
+  return wire_of(x).socket.native_handle();
 }
 
 /// OpenSSL keeps reading as long as only TLS's own messages arrive, and a peer
@@ -58,6 +62,11 @@ int write_socket(BIO* x, const char* bytes, int size) {
 
 int read_socket(BIO* x, char* bytes, int size) {
   BIO_clear_retry_flags(x);
+  if (auto& taken = wire_of(x).taken; !taken.empty()) {
+    auto n = taken.copy(bytes, static_cast<size_t>(size));
+    taken.substr(n).swap(taken); // An idle connection keeps no memory.
+    return static_cast<int>(n);
+  }
   if (--reads_left < 0) {
     BIO_set_retry_read(x);
     return -1;
@@ -72,7 +81,7 @@ long control_socket(BIO*, int what, long, void*) {
   return what == BIO_CTRL_FLUSH ? 1 : 0; // It buffers nothing.
 }
 
-BIO* open_bio(tcp_socket& socket) {
+BIO* open_bio(tls_wire& wire) {
   static BIO_METHOD* const method = [] {
     auto* made
       = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "eventd");
@@ -83,7 +92,7 @@ BIO* open_bio(tcp_socket& socket) {
   }();
   auto* x = BIO_new(method);
   EVENTD_ASSERT(x != nullptr);
-  BIO_set_data(x, &socket);
+  BIO_set_data(x, &wire);
   BIO_set_init(x, 1);
   return x;
 }
@@ -189,12 +198,12 @@ int expect(SSL* x, const net::ip::address& server) {
 tls_session::tls_session(tcp_socket& socket,
                          std::shared_ptr<const tls_context> context,
                          std::string host)
-  : socket_(socket), context_(std::move(context)), host_(std::move(host)),
+  : wire_{socket}, context_(std::move(context)), host_(std::move(host)),
     ssl_(SSL_new(context_->made.get()), &SSL_free) {
   EVENTD_ASSERT(ssl_ != nullptr);
   auto* x = ssl_.get();
   SSL_set_app_data(x, this);
-  auto* bio = open_bio(socket_);
+  auto* bio = open_bio(wire_);
   SSL_set_bio(x, bio, bio);
   auto name = plain_name(host_);
   error_code no_address;
@@ -211,9 +220,9 @@ tls_session::tls_session(tcp_socket& socket,
 }
 
 tls_session::tls_session(tcp_socket& socket, SSL_CTX* server)
-  : socket_(socket), host_("the client"), ssl_(SSL_new(server), &SSL_free) {
+  : wire_{socket}, host_("the client"), ssl_(SSL_new(server), &SSL_free) {
   EVENTD_ASSERT(ssl_ != nullptr);
-  auto* bio = open_bio(socket_);
+  auto* bio = open_bio(wire_);
   SSL_set_bio(ssl_.get(), bio, bio);
   SSL_set_accept_state(ssl_.get());
 }
@@ -238,7 +247,7 @@ task<result<void>> tls_session::begin() {
       co_return result<void>{};
     auto failed = step.failed;
     if (step.wait)
-      std::tie(failed) = co_await socket_.async_wait(*step.wait, no_throw);
+      std::tie(failed) = co_await wire_.socket.async_wait(*step.wait, no_throw);
     if (!problem_.empty())
       co_return failure{ec::unreachable, problem_};
     if (failed)
@@ -305,7 +314,7 @@ tls_session::read_some(net::mutable_buffer into) {
     auto step = read_now(into);
     if (!step.wait)
       co_return std::tuple{step.failed, step.bytes};
-    auto [failed] = co_await socket_.async_wait(*step.wait, no_throw);
+    auto [failed] = co_await wire_.socket.async_wait(*step.wait, no_throw);
     if (failed)
       co_return std::tuple{failed, size_t{0}};
   }
@@ -319,8 +328,14 @@ tls_session::progress tls_session::peek_now() {
   return progress_of(returned, n);
 }
 
+void tls_session::take(net::const_buffer encrypted) {
+  wire_.taken.append(static_cast<const char*>(encrypted.data()),
+                     encrypted.size());
+}
+
 bool tls_session::is_drained() const {
-  return SSL_has_pending(ssl_.get()) == 0 && SSL_get_shutdown(ssl_.get()) == 0
+  return wire_.taken.empty() && SSL_has_pending(ssl_.get()) == 0
+         && SSL_get_shutdown(ssl_.get()) == 0
          && SSL_is_init_finished(ssl_.get()) == 1;
 }
 

@@ -18,6 +18,12 @@
 
 namespace eventd::runtime {
 
+/// The socket as OpenSSL sees it.
+struct tls_wire {
+  tcp_socket& socket;
+  std::string taken = {}; ///< Read from the socket, but not yet by OpenSSL.
+};
+
 /// One side of TLS over a socket that somebody else owns. It needs no buffers
 /// while it is idle. One read and one write may run at the same time, and
 /// closing the socket ends both with an error.
@@ -63,6 +69,10 @@ public:
   /// socket.
   bool is_drained() const;
 
+  /// Takes bytes that the owner has read from the socket. They come first in
+  /// the next read. Nobody may read or peek while the owner's read is pending.
+  void take(net::const_buffer encrypted);
+
   SSL* native() { return ssl_.get(); }
 
   /// Tells the peer that nothing more comes, if that works without waiting.
@@ -76,7 +86,7 @@ private:
   void note_problem(unsigned long error);
   static int on_certificate(int is_good, X509_STORE_CTX* chain);
 
-  tcp_socket& socket_;
+  tls_wire wire_;
   std::shared_ptr<const tls_context> context_;
   std::string host_;
   std::string problem_;

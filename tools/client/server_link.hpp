@@ -48,8 +48,8 @@ public:
       return socket_.async_read_some(into, std::move(done));
     auto first = runtime::first_buffer(into);
     runtime::async_tls_transfer(
-      socket_, first.size() > 0 && tls_->is_drained(),
-      [this, first] { return tls_->read_now(first); }, std::move(done));
+      socket_, *tls_, first, [this, first] { return tls_->read_now(first); },
+      std::move(done));
   }
 
   template <class Buffers, class Handler>
@@ -58,7 +58,7 @@ public:
       return socket_.async_write_some(from, std::move(done));
     auto first = runtime::first_buffer(from);
     runtime::async_tls_transfer(
-      socket_, false, [this, first] { return tls_->write_now(first); },
+      socket_, *tls_, {}, [this, first] { return tls_->write_now(first); },
       std::move(done));
   }
 
