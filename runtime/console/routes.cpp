@@ -37,7 +37,7 @@ task<> handle_console(http_session& session) {
   auto file = std::ranges::find(files, name.empty() ? "index.html" : name,
                                 &console_file::name);
   if (file == files.end())
-    return session.refuse({ec::not_found, "the console has no such file"});
+    return session.fail({ec::not_found, "the console has no such file"});
   auto lists = [&](std::string_view header, std::string_view word) {
     return session.header(header).find(word) != std::string_view::npos;
   };

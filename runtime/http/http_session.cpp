@@ -152,16 +152,33 @@ void http_session::close() {
 
 // -- the way of a request -----------------------------------------------------
 
+/// The usual request needs only this coroutine, that of its handler, and
+/// `send`. Each further one would cost every publish an allocation.
 task<> http_session::run() {
-  // GCC 12 breaks a coroutine that awaits in a condition and has no variable.
-  auto& socket = *socket_;
-  while (co_await read_header()) {
-    co_await serve();
+  do {
+    begin_request();
+    auto is_whole = parse_header();
+    while (is_whole && !*is_whole) {
+      if (idle_ && worker_.shared().draining)
+        co_return;
+      auto reading = socket_->async_read_some(make_room(), frameless);
+      auto [failed, n] = co_await std::move(reading);
+      if (failed)
+        co_return;
+      end_ += n;
+      if (std::exchange(idle_, false))
+        set_header_deadline();
+      is_whole = parse_header();
+    }
+    auto answering = is_whole ? serve() : fail_and_close(is_whole.error());
+    co_await std::move(answering);
+    // Publishes are counted by channel. The status is 0 if the client has gone.
+    if (status_ != 0 && routed_.row && !routed_.row->takes_events)
+      worker_.shared().requests.count(routed_.row->pattern,
+                                      word_of(routed_.request.verb), status_);
     end_request();
-    if (!keep_alive_ || !socket.is_open())
-      break;
-  }
-  if (lingers_ && socket.is_open())
+  } while (keep_alive_ && socket_->is_open());
+  if (lingers_ && socket_->is_open())
     co_await linger();
 }
 
@@ -170,15 +187,15 @@ void http_session::end_request() {
   worker_.shared().bodies.give_back(std::exchange(reserved_bytes_, 0));
 }
 
-/// Makes room behind the unread bytes, at most one step. It frees the memory
+/// Returns room behind the unread bytes, at most one step. It frees the memory
 /// that a larger request has needed before.
-void http_session::make_room() {
+net::mutable_buffer http_session::make_room() {
   auto held = end_ - begin_;
   auto size = input_.empty() ? input_bytes_min
                              : (held / input_step_bytes + 1) * input_step_bytes;
   auto fits = end_ < input_.size() && input_.size() <= size;
   if (fits && held > 0)
-    return;
+    return net::buffer(input_) + end_;
   if (fits || input_.size() == size) {
     std::memmove(input_.data(), input_.data() + begin_, held);
   } else {
@@ -188,12 +205,11 @@ void http_session::make_room() {
   }
   begin_ = 0;
   end_ = held;
+  return net::buffer(input_) + end_;
 }
 
 task<bool> http_session::receive() {
-  make_room();
-  auto [failed, n] = co_await socket_->async_read_some(
-    net::buffer(input_.data() + end_, input_.size() - end_), no_throw);
+  auto [failed, n] = co_await socket_->async_read_some(make_room(), no_throw);
   end_ += n;
   co_return !failed;
 }
@@ -201,12 +217,17 @@ task<bool> http_session::receive() {
 bool http_session::had_fold(std::string_view bytes) {
   if (bytes.empty())
     return false;
-  auto begins_line = std::exchange(last_byte_, bytes.back()) == '\n';
-  return (begins_line && (bytes[0] == ' ' || bytes[0] == '\t'))
-         || bytes.find("\n ") != bytes.npos || bytes.find("\n\t") != bytes.npos;
+  auto is_space = [](char c) { return c == ' ' || c == '\t'; };
+  if (std::exchange(last_byte_, bytes.back()) == '\n' && is_space(bytes[0]))
+    return true;
+  for (auto at = bytes.find('\n'); at < bytes.size() - 1;
+       at = bytes.find('\n', at + 1))
+    if (is_space(bytes[at + 1]))
+      return true;
+  return false;
 }
 
-task<bool> http_session::read_header() {
+void http_session::begin_request() {
   parser_.emplace(request_, bounds().body_bytes_max, bounds().header);
   if (output_.capacity() > output_bytes_kept)
     output_.shrink_to_fit();
@@ -225,40 +246,38 @@ task<bool> http_session::read_header() {
     set_deadline(bounds().idle_timeout_s);
   else
     set_header_deadline();
-  for (;;) {
-    if (begin_ < end_) {
-      boost::system::error_code failed;
-      auto used = parser_->put(
-        net::buffer(input_.data() + begin_, end_ - begin_), failed);
-      folded_ = had_fold(unread().substr(0, used)) || folded_;
-      header_bytes_ += used;
-      begin_ += used;
-      if (parser_->is_header_done() && !failed)
-        co_return true; // The framing guard checks the total size.
-      // The parser limits each field, so many small fields would pass.
-      if ((!failed || failed == http::error::need_more)
-          && header_bytes_ + (end_ - begin_) > bounds().header.bytes_max)
-        failed = http::error::header_limit;
-      if (header_bytes_ == 0 && lacks_version(unread()))
-        failed = http::error::bad_version;
-      if (failed && failed != http::error::need_more) {
-        keep_alive_ = false;
-        lingers_ = true;
-        auto large = failed == http::error::header_limit;
-        failure why{large ? ec::payload_too_large : ec::invalid_request,
-                    "the request's header: " + failed.message()
-                      + (large ? " (--header-bytes-max)" : "")};
-        co_await fail(why, large ? 431 : 400);
-        co_return false;
-      }
-    }
-    if (idle_ && worker_.shared().draining)
-      co_return false;
-    if (!co_await receive())
-      co_return false;
-    if (std::exchange(idle_, false))
-      set_header_deadline();
-  }
+}
+
+/// Parses the unread bytes, and returns whether the header is complete.
+result<bool> http_session::parse_header() {
+  if (begin_ == end_)
+    return false;
+  boost::system::error_code failed;
+  auto used = parser_->put(net::buffer(unread()), failed);
+  folded_ = had_fold(unread().substr(0, used)) || folded_;
+  header_bytes_ += used;
+  begin_ += used;
+  if (parser_->is_header_done() && !failed)
+    return true; // The framing guard checks the total size.
+  // The parser limits each field, so many small fields would pass.
+  if ((!failed || failed == http::error::need_more)
+      && header_bytes_ + (end_ - begin_) > bounds().header.bytes_max)
+    failed = http::error::header_limit;
+  if (header_bytes_ == 0 && lacks_version(unread()))
+    failed = http::error::bad_version;
+  if (!failed || failed == http::error::need_more)
+    return false;
+  auto large = failed == http::error::header_limit;
+  return failure{large ? ec::payload_too_large : ec::invalid_request,
+                 "the request's header: " + failed.message()
+                   + (large ? " (--header-bytes-max)" : "")};
+}
+
+/// Answers a request whose header cannot be accepted.
+task<> http_session::fail_and_close(const failure& why) {
+  keep_alive_ = false;
+  lingers_ = true;
+  return fail(why, why == ec::payload_too_large ? 431 : 0);
 }
 
 /// Returns false if this listener does not serve the route.
@@ -285,46 +304,43 @@ task<> http_session::serve() {
     = framing_guard({request_.method(), request_.target(), request_.version(),
                      request_.fields(), header_bytes_, folded_},
                     bounds().header);
-  if (!passed) {
-    keep_alive_ = false;
-    lingers_ = true;
-    co_return co_await fail(passed.error(),
-                            passed.error() == ec::payload_too_large ? 431 : 0);
-  }
+  if (!passed)
+    return fail_and_close(passed.error());
   framing_ = *passed;
   keep_alive_ = !framing_.close && !worker_.shared().draining;
   body_done_ = framing_.kind == body_framing::none
                || (framing_.kind == body_framing::length
                    && framing_.content_length == 0);
-  if (!find_route()) {
-    failure why{ec::not_found, "this port takes events only at a K_SINK"};
-    co_return co_await fail(why);
-  }
-  if (framing_.is_encoded && !is_for_service()) {
-    keep_alive_ = false;
-    lingers_ = true;
-    failure why{ec::unsupported_media,
-                "a body with Content-Encoding is not supported",
-                "content-encoding"};
-    co_return co_await fail(why);
-  }
-  if (routed_.row->takes_events && actors::is_broker_ingress(framing_.host)
-      && worker_.shared().serving)
-    co_await prefer_broker(worker_.bus(), routed_.request);
-  // This is checked here for all routes, so that no handler can forget it.
-  if (!framing_.from_browser || co_await admit_page())
-    co_await handle();
-  // Publishes are counted by channel. The status is 0 if the client has gone.
-  if (status_ != 0 && !routed_.row->takes_events)
-    worker_.shared().requests.count(routed_.row->pattern,
-                                    word_of(routed_.request.verb), status_);
+  if (!find_route())
+    return fail({ec::not_found, "this port takes events only at a K_SINK"});
+  if (framing_.is_encoded && !is_for_service())
+    return fail_and_close({ec::unsupported_media,
+                           "a body with Content-Encoding is not supported",
+                           "content-encoding"});
+  return framing_.from_browser || is_at_broker_ingress() ? prepare_and_handle()
+                                                         : handle();
 }
 
-/// This is not a coroutine, because each publish would pay for its frame.
+bool http_session::is_at_broker_ingress() const {
+  return routed_.row->takes_events && actors::is_broker_ingress(framing_.host)
+         && worker_.shared().serving;
+}
+
+task<> http_session::prepare_and_handle() {
+  if (is_at_broker_ingress())
+    co_await prefer_broker(worker_.bus(), routed_.request);
+  // This is checked here for all routes, so that no handler can forget it.
+  auto goes_on = true;
+  if (framing_.from_browser)
+    goes_on = co_await admit_page();
+  if (goes_on)
+    co_await handle();
+}
+
 task<> http_session::handle() {
   const auto& row = *routed_.row;
   if (!worker_.shared().serving && !row.always)
-    return refuse(worker_.shared().not_yet());
+    return fail(worker_.shared().not_yet());
   if (row.open_to != route_audience::everybody)
     if (auto known = identify(); !known)
       return handle_unidentified(known.error());
@@ -335,15 +351,11 @@ task<> http_session::handle_caller() {
   const auto& row = *routed_.row;
   if (row.open_to != route_audience::everybody)
     if (auto ok = authorize(); !ok)
-      return refuse(ok.error());
+      return fail(ok.error());
   if (!routed_.is_allowed)
-    return refuse({ec::method_not_allowed, wrong_method(method(), routed_)},
-                  "Allow: " + std::string{row.methods} + "\r\n");
+    return fail({ec::method_not_allowed, wrong_method(method(), routed_)}, 0,
+                "Allow: " + std::string{row.methods} + "\r\n");
   return row.answer(*this);
-}
-
-task<> http_session::refuse(failure why, std::string headers) {
-  co_await fail(why, 0, headers);
 }
 
 task<> http_session::linger() {

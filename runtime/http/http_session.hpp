@@ -87,6 +87,11 @@ public:
   ///   bytes), `ec::invalid_request`, `ec::unreachable` (the client is gone)
   task<result<std::string_view>> read_body(size_t bytes_max);
 
+  /// Whether the whole body has come with the header, as it usually does. Then
+  /// `take_body` does what `read_body` does, without a coroutine.
+  bool has_whole_body() const;
+  result<std::string_view> take_body(size_t bytes_max);
+
   // -- for the handlers: who asks -------------------------------------------
 
   const std::shared_ptr<access::caller>& caller() const { return caller_; }
@@ -101,6 +106,9 @@ public:
   void mark_dry_run() { is_dry_run_ = true; }
 
   // -- for the handlers: the answer -------------------------------------------
+
+  // None of these keeps an argument, except for `write`. So a handler that is
+  // not a coroutine can return their task.
 
   /// Starts the answer's head; add fields with `add_header`.
   std::string& begin(unsigned status);
@@ -137,10 +145,6 @@ public:
     return fail(why, why == ec::overloaded ? 503 : 0);
   }
 
-  /// Like `fail`, but it keeps its arguments. So a handler that is not a
-  /// coroutine can return it.
-  task<> refuse(failure why, std::string headers = {});
-
   /// Sets the name of a new object, for errors and the audit log.
   void name_object(std::string name);
 
@@ -164,10 +168,14 @@ public:
 
 private:
   task<> run();
-  task<bool> read_header();
+  void begin_request();
+  result<bool> parse_header();
   task<> serve();
+  task<> fail_and_close(const failure& why);
   bool find_route();
   task<bool> admit_page();
+  bool is_at_broker_ingress() const;
+  task<> prepare_and_handle();
   task<> handle();
   task<> handle_unidentified(failure why);
   task<> handle_caller();
@@ -176,14 +184,14 @@ private:
   result<void> authorize();
   void check_again();
   task<bool> receive();
-  task<bool> send();
+  task<> send();
   task<result<void>> continue_if_asked();
   task<result<std::string_view>> read_known_length(size_t bytes_max);
   task<result<std::string_view>> read_chunked(size_t bytes_max);
   task<> linger();
   result<void> reserve(size_t bytes, size_t body_bytes);
   bool had_fold(std::string_view bytes);
-  void make_room();
+  net::mutable_buffer make_room();
   void end_request();
   bool is_event_source() const;
   bool is_for_service() const { return request().subresource == "proxy"; }
@@ -226,6 +234,7 @@ private:
   bool body_done_ = true;
   bool keep_alive_ = false;
   bool lingers_ = false;
+  bool is_broken_ = false;   ///< Sending has failed.
   bool is_admitted_ = false; ///< `caller_` has identified this request.
   bool is_change_ = false;   ///< The audit log waits for its status.
   bool is_dry_run_ = false;

@@ -8,6 +8,7 @@
 
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
+#include "storage/model/assert.hpp"
 
 /// How a session reads a body: the limits come first, then `100 Continue`,
 /// then the bytes.
@@ -106,9 +107,31 @@ task<result<void>> http_session::continue_if_asked() {
   co_return result<void>{};
 }
 
+bool http_session::has_whole_body() const {
+  return !body_done_ && framing_.kind == body_framing::length
+         && framing_.content_length <= end_ - begin_;
+}
+
+result<std::string_view> http_session::take_body(size_t bytes_max) {
+  EVENTD_ASSERT(has_whole_body());
+  auto size = static_cast<size_t>(framing_.content_length);
+  if (size > bytes_max)
+    return too_large(bytes_max);
+  if (auto ok = reserve(size, size); !ok)
+    return ok.error();
+  // Nothing is read into the buffer until the request is answered, so a view is
+  // enough.
+  auto body = unread().substr(0, size);
+  begin_ += size;
+  body_done_ = true;
+  return body;
+}
+
 task<result<std::string_view>> http_session::read_body(size_t bytes_max) {
   if (body_done_)
     co_return std::string_view{};
+  if (has_whole_body())
+    co_return take_body(bytes_max);
   pace_.begin(worker_.now_s());
   result<std::string_view> body;
   if (framing_.kind == body_framing::length)
@@ -124,17 +147,7 @@ http_session::read_known_length(size_t bytes_max) {
   if (framing_.content_length > bytes_max)
     co_return too_large(bytes_max);
   auto size = static_cast<size_t>(framing_.content_length);
-  auto here = std::min(size, end_ - begin_);
-  if (here == size) {
-    if (auto ok = reserve(size, size); !ok)
-      co_return ok.error();
-    // The usual case: it came with the header. Nothing is read into the buffer
-    // until the request is answered, so a view is enough.
-    auto body = unread().substr(0, size);
-    begin_ += size;
-    body_done_ = true;
-    co_return body;
-  }
+  auto here = end_ - begin_;
   // A length alone takes no memory: only what came in makes room for more. But
   // where there is none for the whole, it is said before the body comes.
   if (worker_.shared().bodies.used() + size > room_for(size))

@@ -24,6 +24,14 @@
 /// How a session answers.
 namespace eventd::runtime {
 
+namespace {
+
+task<> send_nothing() {
+  co_return;
+}
+
+} // namespace
+
 std::string& http_session::begin(unsigned status) {
   skip_small_body();
   if (!body_done_) {
@@ -42,24 +50,23 @@ std::string& http_session::begin(unsigned status) {
 }
 
 void http_session::skip_small_body() {
-  if (body_done_ || framing_.kind != body_framing::length
-      || framing_.expects_continue || framing_.content_length > end_ - begin_)
+  if (!has_whole_body() || framing_.expects_continue)
     return;
   begin_ += framing_.content_length;
   body_done_ = true;
 }
 
-task<bool> http_session::send() {
+task<> http_session::send() {
   set_deadline(bounds().idle_timeout_s);
-  auto [failed, n]
-    = co_await net::async_write(*socket_, net::buffer(output_), no_throw);
+  auto writing = net::async_write(*socket_, net::buffer(output_), frameless);
+  auto [failed, n] = co_await std::move(writing);
   deadline_s_ = 0;
   output_.clear();
   if (output_.capacity() > limits::read_chunk_bytes_max)
     output_.shrink_to_fit();
-  if (failed)
+  is_broken_ = failed.failed();
+  if (is_broken_)
     keep_alive_ = false;
-  co_return !failed;
 }
 
 std::string http_session::base_url() const {
@@ -78,14 +85,14 @@ task<> http_session::finish(std::string_view body) {
   // A 304 has the length of the body, but not its bytes.
   end_response(output_, body, keep_alive_,
                method() == "HEAD" || status_ == 304);
-  co_await send();
+  return send();
 }
 
 task<> http_session::finish_without_body() {
   if (!keep_alive_ || !speaks_chunked())
     add_header(output_, "Connection", keep_alive_ ? "keep-alive" : "close");
   output_ += "\r\n";
-  co_await send();
+  return send();
 }
 
 task<> http_session::answer_uncached(std::string_view type,
@@ -103,7 +110,8 @@ task<bool> http_session::begin_stream() {
   if (!keep_alive_)
     output_ += "Connection: close\r\n";
   output_ += "\r\n";
-  co_return co_await send();
+  co_await send();
+  co_return !is_broken_;
 }
 
 task<bool> http_session::write(std::string_view bytes) {
@@ -113,16 +121,17 @@ task<bool> http_session::write(std::string_view bytes) {
     append_chunk(output_, bytes);
   else
     output_ += bytes;
-  co_return co_await send();
+  co_await send();
+  co_return !is_broken_;
 }
 
 task<> http_session::end_stream(std::string_view trailer) {
   if (!speaks_chunked())
-    co_return;
+    return send_nothing();
   output_ += "0\r\n";
   output_ += trailer;
   output_ += "\r\n";
-  co_await send();
+  return send();
 }
 
 bool http_session::is_event_source() const {
@@ -135,7 +144,7 @@ bool http_session::is_event_source() const {
 task<> http_session::fail(const failure& why, unsigned status,
                           std::string_view headers) {
   if (why == ec::unreachable && !socket_->is_open())
-    co_return;
+    return send_nothing();
   if (status == 0)
     status = http_status(why.code);
   auto wait_s = retry_after_s(status);
@@ -144,7 +153,7 @@ task<> http_session::fail(const failure& why, unsigned status,
     append_retry(text, wait_s);
     add_header(begin(200), "Content-Type", media_type(read_format::sse));
     add_header(output_, "Cache-Control", "no-cache");
-    co_return co_await finish(text);
+    return finish(text);
   }
   auto& out = begin(status);
   if (wait_s != 0)
@@ -162,7 +171,7 @@ task<> http_session::fail(const failure& why, unsigned status,
     add_header(out, "Content-Type", problem_media_type);
     text = problem_json(why, status);
   }
-  co_await finish(text);
+  return finish(text);
 }
 
 void http_session::probe_client() {

@@ -223,10 +223,10 @@ task<> handle_object(http_session& session) {
   auto removes
     = verb == request_verb::remove || verb == request_verb::remove_all;
   if (session.request().kind == &actors::pod_kind && !reads && !removes)
-    return session.refuse(actors::pods_are_not_written(),
-                          session.request().subresource.empty()
-                            ? "Allow: GET, DELETE\r\n"
-                            : "Allow: GET\r\n");
+    return session.fail(actors::pods_are_not_written(), 0,
+                        session.request().subresource.empty()
+                          ? "Allow: GET, DELETE\r\n"
+                          : "Allow: GET\r\n");
   return reads ? answer_read(session) : answer_change(session);
 }
 

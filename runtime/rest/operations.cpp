@@ -108,9 +108,8 @@ task<> handle_metrics(http_session& session) {
 
 task<> handle_nothing(http_session& session) {
   const auto& services = session.worker().shared().options.services;
-  return session.refuse(
-    {ec::not_found,
-     "there is nothing at this path" + services.hint_about(session.host())});
+  return session.fail({ec::not_found, "there is nothing at this path"
+                                        + services.hint_about(session.host())});
 }
 
 } // namespace eventd::runtime

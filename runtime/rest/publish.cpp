@@ -50,7 +50,12 @@ task<> store_events(http_session& session) {
       co_return;
     counts = found->counts;
   }
-  auto body = co_await session.read_body(shared.options.bounds.body_bytes_max);
+  auto bytes_max = shared.options.bounds.body_bytes_max;
+  result<std::string_view> body;
+  if (session.has_whole_body())
+    body = session.take_body(bytes_max);
+  else
+    body = co_await session.read_body(bytes_max);
   if (body) {
     auto stored = co_await on.publish(key, session.fields(), *body);
     if (stored)
@@ -90,10 +95,10 @@ task<> handle_events(http_session& session) {
 
 task<> handle_no_channel(http_session& session) {
   const auto& services = session.worker().shared().options.services;
-  return session.refuse({ec::invalid_request,
-                         "a channel takes events at /{namespace}/{name}, or at "
-                         "/ with a host that names it"
-                           + services.hint_about(session.host())});
+  return session.fail({ec::invalid_request,
+                       "a channel takes events at /{namespace}/{name}, or at "
+                       "/ with a host that names it"
+                         + services.hint_about(session.host())});
 }
 
 } // namespace eventd::runtime
