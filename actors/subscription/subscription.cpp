@@ -237,6 +237,15 @@ void subscription_state::seek_in(const channel_status& channel,
   pump();
 }
 
+/// Returns a literal, which is empty if the subscription is not paused.
+std::string_view subscription_state::paused_reason() const {
+  if (spec.paused)
+    return "Requested";
+  if (window.gone())
+    return "Gone";
+  return stopped_at_damage ? "CorruptRecord" : "";
+}
+
 subscription_status subscription_state::status() const {
   subscription_status x;
   x.uid = spec.uid;
@@ -244,12 +253,7 @@ subscription_status subscription_state::status() const {
   x.name = spec.name;
   x.channel = spec.channel;
   x.ready = ready;
-  if (spec.paused)
-    x.paused_reason = "Requested";
-  else if (window.gone())
-    x.paused_reason = "Gone";
-  else if (stopped_at_damage)
-    x.paused_reason = "CorruptRecord";
+  x.paused_reason = paused_reason();
   x.paused = !x.paused_reason.empty();
   x.low = window.low();
   x.end = end;
@@ -273,8 +277,7 @@ subscription_status subscription_state::status() const {
 void subscription_state::report_changes(int64_t now) {
   if (!wiring.supervisor || !report_is_due)
     return;
-  auto x = status();
-  auto condition = (x.ready ? "ready " : "not ready ") + x.paused_reason;
+  std::pair condition{ready, paused_reason()};
   if (condition == reported_condition
       && now < reported_ms + report_interval_ms) {
     wake_at(reported_ms + report_interval_ms);
@@ -282,8 +285,8 @@ void subscription_state::report_changes(int64_t now) {
   }
   report_is_due = false;
   reported_ms = now;
-  reported_condition = std::move(condition);
-  self->send(wiring.supervisor, atom::report_v, std::move(x));
+  reported_condition = condition;
+  self->send(wiring.supervisor, atom::report_v, status());
 }
 
 // -- time ---------------------------------------------------------------------
@@ -295,10 +298,13 @@ int64_t subscription_state::now_us() const {
 }
 
 void subscription_state::wake_at(int64_t at_ms) {
+  // CAF's timers cannot be taken back: one that fires earlier will do.
+  auto has_timer = [&] { return !ticks.empty() && *ticks.begin() <= at_ms; };
+  if (has_timer()) // The usual case does not read the clock.
+    return;
   auto now = now_ms();
-  at_ms = std::min(std::max(at_ms, now + 1), now + timer_max_ms);
-  // CAF's timers can not be taken back: one that fires earlier will do.
-  if (!ticks.empty() && *ticks.begin() <= at_ms)
+  at_ms = std::clamp(at_ms, now + 1, now + timer_max_ms);
+  if (has_timer())
     return;
   ticks.insert(at_ms);
   self->delayed_send(self, std::chrono::milliseconds(at_ms - now),

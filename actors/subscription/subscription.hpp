@@ -62,6 +62,8 @@ struct subscription_wiring {
   uint64_t seed = 0; ///< For the jitter of the default retry schedule.
   std::function<void(const std::string&)> warn; ///< A line for the log.
   std::function<int64_t()> wall_ms = [] { return int64_t{0}; };
+  /// Returns false only for a URL that leads to no channel. May be empty.
+  std::function<bool(std::string_view)> may_be_channel;
 };
 
 /// Follows one channel for one subscriber: carries out what `delivery_window`
@@ -134,6 +136,7 @@ struct subscription_state {
   void fetch(const delivery_step& step);
   delivery_request request_for(const delivery_step& step,
                                event_batch event) const;
+  bool needs_lineage(delivery_leg leg) const;
   void dispatch(const delivery_step& step, event_batch event);
   void tell_group_about(const delivery_step& step, delivery_request& request);
   void ask_for_room(int64_t now_ms);
@@ -178,6 +181,7 @@ struct subscription_state {
   void configure(subscription_spec changed);
   caf::result<log_offset> seek(log_offset offset);
   void seek_in(const channel_status& channel, pending_seek request);
+  std::string_view paused_reason() const;
   subscription_status status() const;
   caf::result<std::string> inquire(const std::string& text);
   inquiry_answer trace(const inquiry_request& x) const;
@@ -252,7 +256,7 @@ struct subscription_state {
   std::set<int64_t> ticks; ///< When timers fire; each is earlier than the rest.
   bool report_is_due = true;
   int64_t reported_ms = 0;
-  std::string reported_condition;
+  std::optional<std::pair<bool, std::string_view>> reported_condition;
 };
 
 /// Starts a subscription. Its answers: `subscription_actor` in interfaces.hpp.

@@ -155,6 +155,15 @@ void subscription_state::fetch(const delivery_step& step) {
       });
 }
 
+/// The lineage and the cause are only stored with an event in a channel. No
+/// subscriber sees them. A member of a group may be a channel.
+bool subscription_state::needs_lineage(delivery_leg leg) const {
+  const auto& uri = spec.subscriber_uri;
+  return leg != delivery_leg::subscriber || !spec.reply_uri.empty()
+         || !wiring.may_be_channel || group_target_of(uri)
+         || wiring.may_be_channel(uri);
+}
+
 delivery_request subscription_state::request_for(const delivery_step& step,
                                                  event_batch event) const {
   const auto& tracked = window.at(step);
@@ -168,7 +177,7 @@ delivery_request subscription_state::request_for(const delivery_step& step,
   if (step.leg == delivery_leg::reply) {
     request.target = spec.reply_uri;
     request.headers = tracked.reply_headers;
-  } else {
+  } else if (needs_lineage(step.leg)) {
     request.headers.push_back(
       lineage_after(spec, wiring.info, step.offset, request.event[0]));
     request.headers.emplace_back(
@@ -201,11 +210,12 @@ void subscription_state::dispatch(const delivery_step& step,
     patience_ms *= job_extensions_max;
   }
   auto id = next_attempt_id++;
+  auto began_us = now_us();
   attempts[id]
     = {step,
        request.target,
-       now_us(),
-       now_ms() + patience_ms + answer_grace_ms,
+       began_us,
+       began_us / 1'000 + patience_ms + answer_grace_ms,
        inherited_by_reply(spec, request),
        step.leg == delivery_leg::reply ? event_batch{} : request.event};
   if (request.target.empty()) {
@@ -283,9 +293,10 @@ void subscription_state::on_answer(uint64_t attempt_id,
   attempts.erase(entry);
   if (auto member = hinted_number(outcome.headers, hint::busy))
     return window.park(sent.step, *member);
+  auto ended_us = now_us();
   ++wiring.stats->deliveries;
   wiring.stats->delivery_duration.record(
-    static_cast<uint64_t>(std::max<int64_t>(now_us() - sent.began_us, 0)));
+    static_cast<uint64_t>(std::max<int64_t>(ended_us - sent.began_us, 0)));
   if (!sent.inherited.empty() && !outcome.reply.empty())
     replies.mark(whole_name(spec.uid), sent.inherited, outcome);
   if (has_hint(outcome.headers, hint::broken))
@@ -295,7 +306,7 @@ void subscription_state::on_answer(uint64_t attempt_id,
   if (has_failed)
     note_failure(sent, outcome);
   auto was_probing = window.probing();
-  auto fate = window.on_outcome(sent.step, outcome, now_ms(),
+  auto fate = window.on_outcome(sent.step, outcome, ended_us / 1'000,
                                 static_cast<uint32_t>(random() % 1'001));
   note_receipts(sent, outcome.receipt, fate);
   note_fate(sent, fate);

@@ -99,6 +99,7 @@ void supervisor_state::start(subscription_child& x) {
   wiring.seed = next_seed_++;
   wiring.warn = wiring_.warn;
   wiring.wall_ms = wiring_.wall_ms;
+  wiring.may_be_channel = wiring_.may_be_channel;
   x.actor = self_->spawn(subscription, std::move(wiring), x.spec);
   self_->monitor(x.actor);
   uids_[x.actor.address()] = x.spec.uid;

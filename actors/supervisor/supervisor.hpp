@@ -54,6 +54,7 @@ struct supervisor_wiring {
   /// One line about a restart, or a subscriber's replies. Any thread.
   std::function<void(const std::string& line)> warn;
   std::shared_ptr<engine> engines; ///< Needed only for logs in engines.
+  std::function<bool(std::string_view)> may_be_channel; ///< For subscriptions.
 };
 
 /// Starts channels and subscriptions and starts them again when they die.

@@ -99,10 +99,24 @@ size_t dispatcher::target_attempts_max() const {
 
 task<> dispatcher::run(actors::delivery_request request,
                        delivery_promise promise, share took) {
-  auto outcome = co_await attempt(request, *took.to);
-  if (ended_.empty())
-    net::post(context_, [this] { answer_all(); });
-  ended_.push_back({std::move(promise), std::move(outcome), std::move(took)});
+  auto finish = [&](result<actors::delivery_outcome> outcome) {
+    if (ended_.empty())
+      net::post(context_, [this] { answer_all(); });
+    ended_.push_back({std::move(promise), std::move(outcome), std::move(took)});
+  };
+  result<delivery_proof> proof;
+  if (!request.secrets.empty())
+    proof = co_await proofs_.find(request);
+  if (!proof && is_retryable(proof.error()))
+    co_return finish(proof.error());
+  if (!proof)
+    co_return finish(outcome_of(unsent(proof.error())));
+  auto& to = *took.to;
+  auto text = build_delivery(request, to.url, *proof);
+  auto timeout_ms = std::max<int64_t>(request.timeout_ms, 1);
+  auto answer = co_await client_.exchange(to.url, std::move(text), timeout_ms,
+                                          to.answers, to.trust);
+  finish(judge(request, std::move(answer)));
 }
 
 /// What one turn of the I/O thread brings: a subscription that gets all of it
@@ -165,36 +179,25 @@ dispatcher::target_of(const std::string& key, const std::string& url_text,
   return targets_[key] = std::move(made);
 }
 
-task<result<actors::delivery_outcome>>
-dispatcher::attempt(const actors::delivery_request& request, target& to) {
-  const auto& url = to.url;
-  result<delivery_proof> proof;
-  if (!request.secrets.empty())
-    proof = co_await proofs_.find(request);
-  if (!proof && is_retryable(proof.error()))
-    co_return proof.error();
-  if (!proof)
-    co_return outcome_of(unsent(proof.error()));
-  auto text = build_delivery(request, url, *proof);
-  auto timeout_ms = std::max<int64_t>(request.timeout_ms, 1);
-  auto answer = co_await client_.exchange(url, std::move(text), timeout_ms,
-                                          to.answers, to.trust);
+/// Returns an error if the attempt does not count.
+result<actors::delivery_outcome>
+dispatcher::judge(const actors::delivery_request& request,
+                  result<std::unique_ptr<client_answer>> answer) const {
   if (answer)
-    co_return unless_over_quota(request,
-                                outcome_of(**answer, options_.wall_ms()));
+    return unless_over_quota(request, outcome_of(**answer, options_.wall_ms()));
   // Cut by ourselves: the event is delivered by the next start, and this
   // attempt must not count against its subscriber.
   if (is_closed_)
-    co_return node_stops();
+    return node_stops();
   // Others may be to blame: it is made again, and not counted either.
   if (answer.error() == ec::overloaded)
-    co_return answer.error();
+    return answer.error();
   // WORKLOAD restarts such an instance.
   if (request.is_to_instance && answer.error().field == actors::port_is_closed)
-    co_return answer.error();
+    return answer.error();
   if (answer.error() == ec::forbidden)
-    co_return outcome_of(unsent(answer.error()));
-  co_return outcome_of(answer.error());
+    return outcome_of(unsent(answer.error()));
+  return outcome_of(answer.error());
 }
 
 } // namespace eventd::runtime

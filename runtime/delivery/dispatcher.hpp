@@ -94,8 +94,9 @@ private:
 
   task<> run(actors::delivery_request request, delivery_promise promise,
              share took);
-  task<result<actors::delivery_outcome>>
-  attempt(const actors::delivery_request& request, target& to);
+  result<actors::delivery_outcome>
+  judge(const actors::delivery_request& request,
+        result<std::unique_ptr<client_answer>> answer) const;
 
   result<std::shared_ptr<target>>
   target_of(const actors::delivery_request& request);

@@ -46,8 +46,8 @@ bool fits_header(const cloudevents::message& content) {
          && content.headers.size() <= binary_header_fields_max;
 }
 
-void add_forwarded_headers(std::string& out, const delivery_request& request) {
-  auto event = request.event[0];
+void add_forwarded_headers(std::string& out, const delivery_request& request,
+                           const event_view& event) {
   actors::trace_context trace{
     actors::header_value(request.headers, "traceparent"),
     actors::header_value(request.headers, "tracestate")};
@@ -103,7 +103,7 @@ std::string build_delivery(const delivery_request& request, const http_url& url,
     add_header(out, "webhook-signature",
                proof.keys->sign(request.signed_id, proof.now_s, content.body));
   }
-  add_forwarded_headers(out, request);
+  add_forwarded_headers(out, request, event);
   end_request(out, content.body);
   return out;
 }

@@ -224,11 +224,13 @@ client::talk(connection& x, std::shared_ptr<const std::string> request,
              byte_budget& own) {
   x.send(std::move(request));
   // Others first: until then the answer has mostly come, and costs one read.
-  co_await net::post(x.socket.get_executor(), use_task);
+  auto yielding = net::post(x.socket.get_executor(), net::deferred);
+  co_await std::move(yielding);
   auto answer = co_await listen(x, own);
   // Who says yes before it has read all wants the rest; who says no does not.
   if (answer && (*answer)->status / 100 == 2) {
-    co_await x.finish_sending();
+    if (x.sending)
+      co_await x.finish_sending();
     if (x.unsent && x.expired)
       co_return failure{ec::timeout,
                         "the server did not read the request in time"};
