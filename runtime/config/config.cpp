@@ -23,6 +23,7 @@
 #include <rocksdb/version.h>
 #include <yaml-cpp/yaml.h>
 
+#include "runtime/config/cores.hpp"
 #include "runtime/config/directories.hpp"
 #include "runtime/config/options.hpp"
 #include "runtime/text/unicode.hpp"
@@ -57,8 +58,12 @@ void add_options(CLI::App& app, config& x) {
               "Raft groups of a new data directory; fixed from then on")
     ->check(CLI::Range(1u, limits::shards_max))
     ->default_str(std::to_string(limits::shards_default));
-  add_setting(app, "--io-threads", x.io_threads, "Threads of the HTTP gateway")
-    ->check(CLI::Range(1u, 64u));
+  // The package's eventd.yaml copies this, so it cannot depend on the machine.
+  x.io_threads = 0;
+  add_setting(app, "--io-threads", x.io_threads,
+              "Threads for clients and deliveries; 0: half of the usable "
+              "cores, 8 at most")
+    ->check(CLI::Range(0u, 64u));
   add_access_options(app, x.access);
 }
 
@@ -284,6 +289,8 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   if (!file.empty())
     if (auto done = read_file(app, file); !done)
       return done.error();
+  if (x.settings.io_threads == 0)
+    x.settings.io_threads = io_threads_for(usable_cores());
   if (auto done = check_listen(x.settings); !done)
     return done.error();
   if (auto done = check_web(x.settings.web); !done)

@@ -15,9 +15,10 @@ namespace eventd::runtime {
 
 namespace {
 
-/// One thread writes the log for all of them, and takes about a quarter of
-/// the time that they need for an event. So more would only wait for it.
-constexpr size_t default_io_threads_max = 4;
+/// One thread writes the log for all I/O threads, and eight of them bring about
+/// as many single events as it can store. More would only split the requests
+/// that arrive together into smaller writes.
+constexpr size_t default_io_threads_max = 8;
 
 /// The limit of one cgroup. "max" and -1 say that there is none.
 std::optional<size_t> quota_in_cores(const std::filesystem::path& group) {
