@@ -138,6 +138,7 @@ private:
   void ask_all(const group_batch& batch) {
     // Without a promise, CAF would send an empty response.
     auto* to = &unsent_[make_response_promise().source()];
+    to->entries.reserve(batch.entries.size());
     for (const auto& x : batch.entries) {
       auto id = x.id;
       auto answer = [to, id](result<group_answer>&& y) {

@@ -35,8 +35,10 @@ void job_outbox::hand_out(
   const std::function<group_job(const std::string&)>& show) {
   answer.after = pushed_;
   answer.held_ms = now_ms - asked_ms_;
-  for (auto at = tokens.upper_bound(pushed_);
-       at != tokens.end() && bytes_ < taken_bytes_max; ++at) {
+  auto at = tokens.upper_bound(pushed_);
+  answer.jobs.reserve(std::min<size_t>(std::distance(at, tokens.end()),
+                                       taken_bytes_max / taken_job_bytes));
+  for (; at != tokens.end() && bytes_ < taken_bytes_max; ++at) {
     auto x = show(at->second);
     bytes_ += taken_job_bytes + x.body.bytes.size() + x.event.records().size();
     if (x.timeout_ms > 0 || x.kind == job_kind::cancel)

@@ -65,3 +65,24 @@ it('a caller that lets its answers pile up is closed with 4029', async (at) => {
   caller.socket.resume();
   has(await caller.next('closed'), { code: 4029 });
 });
+
+it('a member that stands still gets each call once when it reads again', async (at) => {
+  const member = await at.join('a', { calls: 1_000, leaseMs: 60_000 });
+  (await at.join('b', { leaseMs: 60_000 })).echoes();
+  const caller = await at.connect();
+  const call = { op: 'call', group: at.group, timeoutMs: 300_000 };
+  member.socket.pause();
+  for (const id of range(1_000)) {
+    caller.send({ ...call, id, member: 'a', data: [id, data.slice(0, 16_000)] });
+    if (id % 10 === 9) // It waits behind the others, so these are many turns.
+      has(await caller.ask({ ...call, member: 'b' }), { op: 'result' });
+  }
+  const seen = [];
+  member.each('call', (x) => {
+    seen.push(x.data[0]);
+    member.answer(x);
+  });
+  member.socket.resume();
+  await caller.next({ op: 'result', id: 999 });
+  has(seen, range(1_000));
+});

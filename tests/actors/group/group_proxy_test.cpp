@@ -6,6 +6,7 @@
 #include <caf/event_based_actor.hpp>
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/group/group_batch.hpp"
 #include "actors/protocol/error.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 
@@ -47,6 +48,31 @@ TEST_CASE_METHOD(tests::actor_fixture,
   CHECK(receiver(0, "group://shop/g") == "not_leader");
   CHECK(receiver(1, "group://shop/other") == "not_leader");
   CHECK(receiver(0, "http://shop/g") == "others");
+}
+
+TEST_CASE_METHOD(tests::actor_fixture, "a batch never leaves its node",
+                 "[group]") {
+  auto seen = std::make_shared<std::string>();
+  auto recorder = system.spawn([seen]() -> caf::behavior {
+    return {[seen](atom::call, const group_batch&) { *seen += "batch "; },
+            [seen](atom::call, const call_address&, const caf::message& x) {
+              *seen += x.match_elements<atom::call, group_request>() ? "one "
+                                                                     : "other ";
+            }};
+  });
+  auto map = std::make_shared<shard_map>(1, 1);
+  auto locals = std::make_shared<local_actors>();
+  locals->set_group("shop/g", recorder);
+  auto proxy = make_group_proxy(system, {map, locals, recorder},
+                                caf::actor_cast<dispatcher_actor>(recorder));
+  auto request = std::make_shared<group_request>(group_request{"shop/g"});
+  group_batch batch{{{1, request}, {2, request}}};
+  for (uint64_t leader : {1, 2}) {
+    map->set(shard_id{0}, leader);
+    caf::anon_send(caf::actor_cast<caf::actor>(proxy), atom::call_v, batch);
+    run();
+  }
+  CHECK(*seen == "batch one one ");
 }
 
 } // namespace eventd::actors

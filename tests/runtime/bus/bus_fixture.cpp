@@ -3,6 +3,8 @@
 
 #include "tests/runtime/bus/bus_fixture.hpp"
 
+#include "actors/group/group_batch.hpp"
+
 #include <caf/event_based_actor.hpp>
 #include <caf/send.hpp>
 
@@ -10,9 +12,10 @@ namespace eventd::tests {
 
 namespace {
 
-caf::behavior scripted_group(std::shared_ptr<fake_group> script) {
-  return {[script](atom::call, const actors::group_request& x)
-            -> caf::result<actors::group_answer> {
+caf::behavior scripted_group(caf::event_based_actor* self,
+                             std::shared_ptr<fake_group> script) {
+  auto on_request = [script](atom::call, const actors::group_request& x)
+    -> caf::result<actors::group_answer> {
     std::lock_guard guard{script->mutex};
     script->requests.push_back(x);
     if (script->answers.empty())
@@ -20,7 +23,21 @@ caf::behavior scripted_group(std::shared_ptr<fake_group> script) {
     auto answer = std::move(script->answers.front());
     script->answers.pop_front();
     return to_caf(std::move(answer));
-  }};
+  };
+  auto on_batch = [self, script](atom::call, const actors::group_batch& x) {
+    auto promise = self->make_response_promise();
+    std::lock_guard guard{script->mutex};
+    script->batches.push_back(x.entries.size());
+    if (std::exchange(script->dies, false))
+      return promise.deliver(to_caf(failure{ec::actor_died}));
+    if (script->pushes.empty())
+      return send_singly(x, promise.source(), *self);
+    actors::group_answers all;
+    for (auto& one : std::exchange(script->pushes, {}))
+      all.entries.emplace_back(x.entries.front().id, std::move(one), true);
+    self->send(caf::actor_cast<caf::actor>(promise.source()), std::move(all));
+  };
+  return {on_request, on_batch};
 }
 
 } // namespace

@@ -29,6 +29,10 @@ struct fake_group {
   std::mutex mutex;
   std::deque<result<actors::group_answer>> answers;
   std::vector<actors::group_request> requests;
+  std::vector<size_t> batches; ///< The size of each.
+  /// The next batch gets these instead of an answer.
+  std::vector<actors::group_answer> pushes;
+  bool dies = false; ///< The next batch fails as a whole.
 
   template <class Verb>
   std::vector<Verb> asked() {

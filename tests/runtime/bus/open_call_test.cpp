@@ -19,9 +19,10 @@ TEST_CASE_METHOD(bus_fixture, "a call reports its progress, and then its end",
   group->answers.emplace_back(answer);
   actors::group_verb::call asked;
   asked.body.bytes = "ping";
-  open_call call{bus, "prod/g", asked};
+  open_call call{bus, {"prod/g", asked}};
   int reports = 0;
-  auto view = run(call.run([&](const actors::call_row&) { ++reports; }));
+  call.on_progress = [&](const actors::call_row&) { ++reports; };
+  auto view = run(call.run());
   CHECK(view->state == actors::call_state::succeeded);
   CHECK(reports == 1);
   CHECK(group->asked<actors::group_verb::call>().at(0).body.bytes == "ping");
@@ -31,12 +32,12 @@ TEST_CASE_METHOD(bus_fixture, "a call reports its progress, and then its end",
 
 TEST_CASE_METHOD(bus_fixture, "a call fails only if it was surely not made",
                  "[bus]") {
-  open_call missing{bus, "prod/g", {}};
+  open_call missing{bus, {"prod/g", actors::group_verb::call{}}};
   CHECK(run(missing.run()).error() == ec::no_responders);
   group->answers.emplace_back(failure{ec::unreachable});
-  open_call lost{bus, "prod/g", {}};
+  open_call lost{bus, {"prod/g", actors::group_verb::call{}}};
   CHECK(run(lost.run())->state == actors::call_state::unknown);
   shared.resting = true;
-  open_call late{bus, "prod/g", {}};
+  open_call late{bus, {"prod/g", actors::group_verb::call{}}};
   CHECK(run(late.run()).error() == ec::shutting_down);
 }

@@ -27,6 +27,36 @@ TEST_CASE_METHOD(bus_fixture, "a member gets its jobs until it is replaced",
   CHECK(jobs == "job");
 }
 
+TEST_CASE_METHOD(bus_fixture, "a member whose client is full stops the pushes",
+                 "[bus]") {
+  actors::group_member settings;
+  settings.lease_ms = 60'000;
+  auto client = std::make_shared<tests::fake_downstream>(context);
+  auto member
+    = std::make_shared<session_member>(bus, client, "prod/g", settings);
+  std::string jobs;
+  member->on_job = [&](const actors::group_job& x) {
+    jobs += x.token;
+    client->room = jobs.size() < 2;
+  };
+  group->answers.resize(2);
+  REQUIRE(run(member->join("")));
+  for (const auto* token : {"a", "b", "c", "d"}) {
+    auto& x = group->pushes.emplace_back();
+    x.jobs.emplace_back().token = token;
+    x.after = group->pushes.size();
+  }
+  auto running = start(member->run());
+  using actors::group_verb::take;
+  run_until([&] { return !group->asked<take>().empty(); });
+  CHECK(jobs == "abc");
+  CHECK(group->asked<take>().at(0).after == 3);
+  CHECK(group->asked<take>().at(0).wait_ms == 0);
+  client->open = false;
+  client->changed.notify();
+  CHECK(finish(running) == actors::leave_reason::disconnected);
+}
+
 TEST_CASE_METHOD(bus_fixture, "a group learns why a member's client is gone",
                  "[bus]") {
   group->answers.resize(4);
