@@ -10,6 +10,7 @@ import { Agent } from 'node:https';
 import { createConnection } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { Duplex } from 'node:stream';
 import { json, text } from 'node:stream/consumers';
 import test from 'node:test';
 import tls from 'node:tls';
@@ -83,6 +84,25 @@ it('pipelined requests are answered in order, each for its own caller', async (a
   socket.write(request(`Authorization: Bearer ${at.token}`).repeat(200) + request('Connection: close'));
   has((await inTime(text(socket), 'the answers')).match(/(?<=HTTP\/1.1 )\d+/g),
     [...Array(200).fill('200'), '401']);
+});
+
+it('a record may arrive in pieces', async (at) => {
+  const wire = createConnection({ ...addressOf(at), noDelay: true }).on('error', () => {});
+  at.t.after(() => wire.destroy());
+  const trickle = new Duplex({
+    read() {},
+    async write(bytes, _, done) {
+      for (const byte of bytes)
+        await new Promise((sent) => wire.write(Buffer.of(byte), () => setImmediate(sent)));
+      done();
+    },
+  });
+  wire.on('data', (x) => trickle.push(x)).on('end', () => trickle.push(null));
+  const socket = await shakeHands(at, { socket: trickle });
+  for (let i = 0; i < 3; ++i) {
+    socket.write('GET /livez HTTP/1.1\r\nHost: localhost\r\n\r\n');
+    assert.match(String(await inTime(once(socket, 'data'), 'the answer')), /^HTTP\/1.1 200/);
+  }
 });
 
 it('readers that stand still delay nobody, and lose nothing', async (at) => {

@@ -11,6 +11,7 @@
 #include <caf/send.hpp>
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/channel/lineage.hpp"
 #include "tests/actors/subscription/subscription_world.hpp"
 
 using namespace eventd;
@@ -33,6 +34,31 @@ TEST_CASE_METHOD(subscription_world,
   CHECK(dispatcher->offsets() == up_to(3));
   REQUIRE_FALSE(reports.empty());
   CHECK(reports.back().second.ready);
+}
+
+TEST_CASE_METHOD(subscription_world,
+                 "a delivery has a lineage only if a channel may store it",
+                 "[actors][subscription]") {
+  channel->publish(1);
+  auto spec = a_spec();
+  auto has_lineage = [&] {
+    start(spec);
+    advance(1);
+    REQUIRE(dispatcher->requests.size() == 1);
+    const auto& headers = dispatcher->requests[0].request.headers;
+    return !header_value(headers, lineage_header).empty();
+  };
+  SECTION("to a server") {
+    CHECK_FALSE(has_lineage());
+  }
+  SECTION("to a server whose reply goes on") {
+    spec.reply_uri = "http://replies/";
+    CHECK(has_lineage());
+  }
+  SECTION("to a channel") {
+    spec.subscriber_uri = "http://channel/";
+    CHECK(has_lineage());
+  }
 }
 
 TEST_CASE_METHOD(subscription_world,

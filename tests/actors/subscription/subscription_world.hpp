@@ -58,6 +58,8 @@ public:
     wiring.supervisor = supervisor_handle;
     wiring.stats = stats;
     wiring.seed = 42;
+    wiring.may_be_channel
+      = [](std::string_view url) { return url == "http://channel/"; };
     wiring.warn = [this](const std::string& line) { warnings.push_back(line); };
     subscriber = system.spawn(actors::subscription, wiring, spec);
     advance(0);

@@ -39,6 +39,21 @@ TEST_CASE("a value that could become a second line is left out",
   CHECK(out == "X-A: caf\xc3\xa9\tb\r\n");
 }
 
+TEST_CASE("a control character is found at every place of a long value",
+          "[gateway][response]") {
+  for (size_t at = 0; at < 40; ++at) {
+    std::string value(40, 'x');
+    for (char c : {'\0', '\n', '\x1f', '\x7f'}) {
+      value[at] = c;
+      CHECK_FALSE(is_safe_value(value));
+    }
+    for (char c : {'\t', ' ', '\x80', '\xff'}) {
+      value[at] = c;
+      CHECK(is_safe_value(value));
+    }
+  }
+}
+
 TEST_CASE("a chunk has its size in hex and an empty one is never written",
           "[gateway][response]") {
   std::string out;
