@@ -101,7 +101,7 @@ public:
 private:
   bool starts(const rocksdb::Slice& data, IOStatus& why) {
     if (kind_ == "wal") {
-      auto kinds = contents_.append({data.data(), data.size()});
+      auto kinds = contents_.append(wal_payloads(data.ToStringView()));
       for (auto& x : kinds)
         owner_.pass(x + "/append");
       unsynced_.merge(kinds);

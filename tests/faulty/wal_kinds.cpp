@@ -9,6 +9,7 @@
 
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
+#include "storage/rocks/wal_frame.hpp"
 
 namespace eventd::tests {
 
@@ -108,6 +109,13 @@ private:
 };
 
 } // namespace
+
+std::string wal_payloads(std::string_view frames) {
+  std::string out;
+  for (size_t at = 0; at < frames.size(); at += storage::wal_frame_bytes)
+    out += storage::wal_payload(frames.substr(at, storage::wal_frame_bytes));
+  return out;
+}
 
 std::set<std::string> kinds_of_batch(const std::string& batch) {
   kind_finder finder;

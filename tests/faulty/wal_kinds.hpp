@@ -30,6 +30,9 @@ private:
   std::string batch_;   ///< Of the write that is read.
 };
 
+/// Returns the bytes of RocksDB that are in these frames of a file.
+std::string wal_payloads(std::string_view frames);
+
 /// Kinds of one RocksDB write batch, by its bytes.
 std::set<std::string> kinds_of_batch(const std::string& batch);
 

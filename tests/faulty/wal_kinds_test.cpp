@@ -24,7 +24,7 @@ std::string log_bytes(const std::string& dir) {
   for (const auto& x : std::filesystem::directory_iterator{dir})
     if (x.path().extension() == ".log")
       out << std::ifstream{x.path(), std::ios::binary}.rdbuf();
-  return out.str();
+  return tests::wal_payloads(out.str());
 }
 
 /// What a node wrote that did all this once.

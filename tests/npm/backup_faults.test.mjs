@@ -73,7 +73,8 @@ test('a backup with damage says so, and does not replace a good one', async (t) 
 test('a backup saves the events of a node whose write-ahead log is damaged', async (t) => {
   const at = new Scene(t, await launch(t));
   await at.createChannel();
-  const all = [event(0, { data: 'precious' }), event(1)];
+  // Twice, because a frame of the log may end inside the word.
+  const all = [event(0, { data: 'precious precious' }), event(1)];
   for (const x of all)
     await at.publish([x]);
   damage(at.node, '.log', 'precious');

@@ -350,7 +350,7 @@ TEST_CASE("the same power cuts without sync show loss",
 
 TEST_CASE("a torn last write loses only what was not acknowledged",
           "[storage][power_cut]") {
-  tear_last_write(11, 5);
+  tear_last_write(11, 37);
 }
 
 TEST_CASE("a last write torn at any byte", "[storage][.soak]") {

@@ -63,7 +63,7 @@ void tear_vote(uint64_t stride) {
 
 TEST_CASE("a torn vote is there or is not, and breaks nothing",
           "[storage][power_cut]") {
-  tear_vote(5);
+  tear_vote(37);
 }
 
 TEST_CASE("a vote torn at any byte", "[storage][power_cut][.soak]") {

@@ -161,7 +161,7 @@ TEST_CASE_METHOD(
   damaged_node, "damage to the write-ahead log is refused with the file's name",
   "[system][damage]") {
   kill();
-  auto file = flip_bit_of(files("", ".log"), marker(damaged));
+  auto file = flip_bit_of(files("", ".log"), std::string(100, 'x'));
   check_refused_file(start_refused(), file.filename().string());
 }
 
