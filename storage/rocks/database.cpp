@@ -197,6 +197,8 @@ result<std::optional<std::string>> database::get(family where,
 result<void> database::flush() {
   impl_->logs->spares().yield_space();
   rocksdb::FlushOptions options;
+  // Or else a stop could wait for a compaction that fails again and again.
+  options.allow_write_stall = true;
   if (auto s = impl_->db->Flush(options, impl_->handles); !s.ok())
     return failure_of(s, impl_->db->GetName());
   return {};
