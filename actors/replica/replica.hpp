@@ -160,11 +160,13 @@ private:
       state_applied = {};
     }
   };
-  /// Rows of applied entries that wait for a write that is synced anyway: they
-  /// can be made again from the log.
+  /// Rows of applied entries that are not written yet. They can be made again
+  /// from the log.
   struct held_rows {
     std::vector<storage::row_change> rows;
     raft_index upto; ///< Applied entries whose rows these are.
+    size_t event_bytes = 0;
+    bool has_commands = false;
     /// What compaction may remove once the rows are written.
     std::vector<std::function<void()>> rule_changes;
   };

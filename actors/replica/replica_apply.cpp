@@ -30,8 +30,10 @@ constexpr uint64_t start_step_divisor = 8;
 /// Bytes between two marks that find the index at a distance in bytes.
 constexpr uint64_t mark_bytes = uint64_t{8} << 20;
 
-/// How long rows of applied entries wait for a synced write of this replica.
-constexpr int64_t row_wait_ms = 10;
+/// How long rows of applied entries are held, and for how many bytes of events
+/// at most. The tail cache cannot drop those events meanwhile.
+constexpr int64_t row_wait_ms = 50;
+constexpr size_t held_event_bytes_max = size_t{512} << 10;
 
 } // namespace
 
@@ -42,6 +44,7 @@ void replica_state::advance() {
   if (failed_ || loading_)
     return;
   std::vector<storage::row_change> rows;
+  auto before = state_.applied();
   while (below_ < driver_->visible()) {
     EVENTD_ASSERT(!entries_.empty());
     auto x = std::move(entries_.front());
@@ -54,11 +57,13 @@ void replica_state::advance() {
       return;
   }
   // The disk may be full since the last entry was applied.
-  if (rows.empty())
+  if (state_.applied() == before)
     return move_start_if_far();
   if (tell_applied_)
     tell_applied_(state_.applied());
   rows.push_back(state_.applied_row());
+  if (!held_.rows.empty() && held_.rows.back().key == rows.back().key)
+    held_.rows.pop_back();
   hold(std::move(rows), state_.applied());
   if (!ready_ && barrier_.value != 0 && state_.applied() >= barrier_) {
     ready_ = true;
@@ -77,9 +82,11 @@ void replica_state::apply(raft_index index, entry x,
   note_garbage(payload);
   if (auto done = state_.apply(index, x.record.type, payload, rows); !done)
     return fail(done.error());
-  if (rows.empty())
-    rows.push_back(state_.applied_row());
   log_bytes_ += payload.size();
+  held_.event_bytes += payload.size();
+  if (x.record.type != storage::entry_type::command
+      || !storage::holds_events(payload))
+    held_.has_commands = true;
   if (marks_.empty() || log_bytes_ - marks_.back().bytes >= mark_bytes)
     marks_.push_back({index, log_bytes_});
   log_time stored_at;
@@ -168,13 +175,14 @@ void replica_state::note_command(raft_index index, std::string_view payload) {
   }
 }
 
-/// Each write wakes the LOG WRITER, and most rows are soon followed by one that
-/// it makes anyway.
+/// The rows of commands go with the next write. Those of events are collected
+/// for longer, so that a publish does not wait for the rows of the one before.
 void replica_state::hold(std::vector<storage::row_change> rows,
                          raft_index upto) {
   std::move(rows.begin(), rows.end(), std::back_inserter(held_.rows));
   held_.upto = upto;
-  if (held_.rows.size() >= limits::replica_held_rows_max)
+  if (held_.rows.size() >= limits::replica_held_rows_max
+      || held_.event_bytes >= held_event_bytes_max)
     return write_held();
   if (row_wait_)
     return;
@@ -195,6 +203,12 @@ std::function<void()> replica_state::take_held(storage::write_job& job) {
   if (held_.rows.empty())
     return {};
   auto held = std::exchange(held_, {});
+  // RocksDB inserts rows several times faster in the order of their keys. A
+  // command may remove a range, so its rows keep their place.
+  if (!held.has_commands)
+    std::stable_sort(
+      held.rows.begin(), held.rows.end(),
+      [](const auto& x, const auto& y) { return x.key < y.key; });
   std::move(job.rows.begin(), job.rows.end(), std::back_inserter(held.rows));
   job.rows = std::move(held.rows);
   return [this, upto = held.upto, changes = std::move(held.rule_changes)] {

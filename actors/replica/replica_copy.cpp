@@ -293,8 +293,10 @@ void replica_state::drop_hidden(const storage::shard_state& next) {
   }
   for (const auto& [id, row] : next.channels())
     drop(id, row.start, id);
-  if (!rows.empty())
+  if (!rows.empty()) {
+    held_.has_commands = true;
     hold(std::move(rows), below_);
+  }
   write_held();
 }
 

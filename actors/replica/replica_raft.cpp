@@ -69,7 +69,8 @@ void replica_state::drop_from(raft_index first) {
 
 void replica_state::write(storage::raft_driver::jobs jobs) {
   for (auto& job : jobs) {
-    auto settle = take_held(job);
+    auto takes_rows = held_.has_commands || !job.rows.empty();
+    auto settle = takes_rows ? take_held(job) : nullptr;
     self_->request(log_writer_, caf::infinite, atom::write_v, std::move(job))
       .then(
         [this, settle = std::move(settle)](uint64_t epoch) {
