@@ -246,8 +246,9 @@ bool fault_file_system::loses() {
 }
 
 void fault_file_system::delay() const {
-  if (auto ms = delay_ms_.load(); ms > 0)
-    std::this_thread::sleep_for(std::chrono::milliseconds{ms});
+  constexpr int64_t step_ms = 10;
+  for (int64_t ms = 0; ms < delay_ms_; ms += step_ms)
+    std::this_thread::sleep_for(std::chrono::milliseconds{step_ms});
 }
 
 void fault_file_system::answer_if_alive() const {

@@ -1,0 +1,170 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/schedule/io_loop.hpp"
+
+#include <functional>
+#include <future>
+
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/post.hpp>
+#include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
+
+#include "runtime/schedule/run_queue.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// Stands in for an actor that handles one message.
+struct one_job final : caf::resumable {
+  resume_result resume(caf::execution_unit*, size_t) override {
+    work();
+    return awaiting_message;
+  }
+
+  void intrusive_ptr_add_ref_impl() override {}
+
+  void intrusive_ptr_release_impl() override { ended.set_value(); }
+
+  std::function<void()> work = [] {};
+  std::promise<void> ended;
+  std::future<void> end = ended.get_future();
+};
+
+/// Something that happens once, and that other threads wait for.
+struct one_signal {
+  void give() { given.set_value(); }
+
+  bool comes() const {
+    return seen.wait_for(std::chrono::seconds{30}) == std::future_status::ready;
+  }
+
+  std::promise<void> given;
+  std::shared_future<void> seen = given.get_future();
+};
+
+struct loop_fixture {
+  loop_fixture() { queue->start(); }
+
+  ~loop_fixture() {
+    work.reset();
+    io.join();
+    queue->stop();
+  }
+
+  void post(std::function<void()> handler) {
+    boost::asio::post(context, std::move(handler));
+  }
+
+  /// Returns once a job that a handler began runs on the I/O thread, where it
+  /// does `then`. Until the queue and the thread are idle, workers get it.
+  void on_io_thread(bool blocks, const std::function<void()>& then) {
+    for (auto is_there = false; !is_there;) {
+      auto& job = jobs.emplace_back();
+      auto place = std::make_shared<std::promise<bool>>();
+      job.work = [this, place, then] {
+        auto is_io = std::this_thread::get_id() == io.get_id();
+        place->set_value(is_io);
+        if (is_io)
+          then();
+      };
+      queue->let_block(blocks ? &job : nullptr);
+      post([this, &job] { queue->exec_later(&job); });
+      is_there = place->get_future().get();
+      if (!is_there)
+        job.end.wait();
+    }
+  }
+
+  std::deque<one_job> jobs;
+  one_signal released, served, ran;
+  std::shared_ptr<run_queue> queue = std::make_shared<run_queue>(nullptr, 1);
+  boost::asio::io_context context{1};
+  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{
+    context.get_executor()};
+  std::thread io{[this] { run_io_loop(context); }};
+};
+
+} // namespace
+
+TEST_CASE_METHOD(loop_fixture,
+                 "while an actor holds the I/O thread, its handlers and the "
+                 "other actors go on",
+                 "[schedule]") {
+  auto blocks = GENERATE(true, false);
+  one_job other;
+  other.work = [this] { ran.give(); };
+  on_io_thread(blocks, [&] {
+    // What the actor posts itself must not wait for it either.
+    post([&] {
+      served.give();
+      queue->exec_later(&other);
+    });
+    released.comes();
+  });
+  CHECK(served.comes());
+  CHECK(ran.comes());
+  released.give();
+  other.end.wait();
+  // The thread takes its handlers back.
+  on_io_thread(blocks, [] {});
+}
+
+TEST_CASE_METHOD(loop_fixture,
+                 "an actor does not wait for the end of a long handler",
+                 "[schedule]") {
+  auto& job = jobs.emplace_back();
+  job.work = [this] { ran.give(); };
+  post([&] {
+    queue->exec_later(&job);
+    released.comes();
+  });
+  CHECK(ran.comes());
+  released.give();
+}
+
+TEST_CASE_METHOD(loop_fixture,
+                 "an actor does not wait for the end of a long actor",
+                 "[schedule]") {
+  auto& first = jobs.emplace_back();
+  auto& second = jobs.emplace_back();
+  queue->let_block(GENERATE(true, false) ? &first : nullptr);
+  first.work = [&] {
+    queue->exec_later(&second);
+    released.comes();
+  };
+  second.work = [this] { ran.give(); };
+  queue->exec_later(&first);
+  CHECK(ran.comes());
+  released.give();
+}
+
+TEST_CASE_METHOD(loop_fixture,
+                 "a handler can stop the loop while a stand-in runs it",
+                 "[schedule]") {
+  on_io_thread(true, [this] { released.comes(); });
+  post([this] {
+    context.stop();
+    served.give();
+  });
+  CHECK(served.comes());
+  released.give();
+  io.join();
+  io = std::thread{[] {}};
+}
+
+TEST_CASE("a stopped queue hands back the actors that did not run",
+          "[schedule]") {
+  auto queue = std::make_shared<run_queue>(nullptr, 1);
+  queue->start();
+  CHECK(queue->stop().empty());
+  one_job plain, blocker;
+  queue->let_block(&blocker);
+  queue->exec_later(&blocker);
+  queue->exec_later(&plain);
+  CHECK(queue->stop() == std::vector<caf::resumable*>{&plain, &blocker});
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,70 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <future>
+#include <string>
+#include <vector>
+
+#include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
+
+#include "tests/system/cluster.hpp"
+
+namespace eventd::tests {
+
+// An idle I/O thread syncs by itself, so the write that hangs is its own.
+TEST_CASE("disks that hang stop neither /livez nor heartbeats",
+          "[system][cluster][disk]") {
+  using namespace std::chrono_literals;
+  const std::string channel = "test/a";
+  auto size = GENERATE(size_t{1}, size_t{3});
+  cluster nodes{size,
+                {"--io-threads", "1", "--election-timeout-ms", "1000"},
+                [size](cluster& x) { x.how(1).alone = size == 1; },
+                "eventd_faulty"};
+  nodes.create_channel(channel);
+  auto leader = size == 1 ? 1 : nodes.leader_of_channel(channel);
+  auto client_of = [&](size_t n) {
+    return tools::http_client{*tools::parse_url(nodes.url(n)),
+                              {5s, 30s, nullptr}};
+  };
+  auto status_of = [](const auto& answer) {
+    return answer ? static_cast<int>(answer->status) : 0;
+  };
+  auto tell_disks = [&](const std::string& line) {
+    for (size_t n = 1; n <= size; ++n)
+      nodes.fault(n, line);
+    for (size_t n = 1; n <= size; ++n)
+      REQUIRE(eventually([&] {
+        return nodes.log_of(n).find(line + ": done") != std::string::npos;
+      }));
+  };
+  auto publisher = client_of(leader);
+  for (int i = 0; i < 20; ++i)
+    REQUIRE(status_of(publisher.send(binary_event(channel, std::to_string(i))))
+            == 202);
+  auto term_at = [&](size_t n) {
+    auto view = nodes.view(n);
+    REQUIRE(view.has_value());
+    return text_at(*view, "/shards/" + std::to_string(nodes.shard_of(channel))
+                            + "/term");
+  };
+  auto term = size == 1 ? "" : term_at(leader);
+
+  tell_disks("delay-syncs 600000");
+  auto last = std::async(std::launch::async, [&] {
+    return status_of(publisher.send(binary_event(channel, "last")));
+  });
+  // Longer than any follower would wait for a heartbeat.
+  for (int round = 0; round < 25; ++round) {
+    CHECK(last.wait_for(100ms) == std::future_status::timeout);
+    for (size_t n = 1; n <= size; ++n)
+      CHECK(status_of(client_of(n).send({"GET", "/livez", {}, {}})) == 200);
+  }
+  for (size_t n = 1; size > 1 && n <= size; ++n)
+    CHECK(term_at(n) == term);
+  tell_disks("delay-syncs 0");
+  CHECK(last.get() == 202);
+}
+
+} // namespace eventd::tests
