@@ -9,6 +9,8 @@
 #include <thread>
 
 #include <boost/json/serialize.hpp>
+#include <caf/detail/scope_guard.hpp>
+#include <caf/logger.hpp>
 #include <caf/scoped_actor.hpp>
 #include <spdlog/spdlog.h>
 
@@ -155,6 +157,10 @@ result<void> backup_maker::note_damage(const result<void>& checked) {
 result<raft_index> backup_maker::confirmed(shard_id shard) {
   constexpr std::chrono::seconds patience{2};
   auto end_us = steady_us() + int64_t{limits::owner_patience_ms} * 1'000;
+  // CAF binds this thread to its logger, and the node's stop would wait for the
+  // thread to end. But the thread belongs to a pool.
+  auto unbind = caf::detail::make_scope_guard(
+    [] { caf::logger::set_current_actor_system(nullptr); });
   caf::scoped_actor self{*wiring_.system};
   result<raft_index> answer = backup_stopped();
   auto take = [&](raft_index x) { answer = x; };
