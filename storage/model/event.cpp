@@ -33,6 +33,37 @@ read_attribute(byte_reader& in) {
   return x;
 }
 
+/// Finds the parts that every record has.
+/// @returns what is damaged, or null
+const char* read_record(std::string_view record, std::string_view& id,
+                        std::string_view& source, std::string_view& type,
+                        std::string_view& data) {
+  byte_reader in{record};
+  auto version = in.fixed<uint8_t>();
+  auto kind = in.fixed<uint8_t>();
+  auto n_attributes = in.varint();
+  if (!in.ok() || version > static_cast<uint8_t>(spec_version::v1_0)
+      || kind > static_cast<uint8_t>(data_kind::binary))
+    return "bad head";
+  if (n_attributes < 3 || n_attributes > record.size())
+    return "bad number of attributes";
+  for (uint64_t i = 0; i < n_attributes; ++i) {
+    auto attribute = read_attribute(in);
+    if (!in.ok() || attribute.type > attribute_type::header)
+      return "bad attribute";
+    if (i == 0 && attribute.name == "id")
+      id = attribute.value;
+    else if (i == 1 && attribute.name == "source")
+      source = attribute.value;
+    else if (i == 2 && attribute.name == "type")
+      type = attribute.value;
+    else if (i < 3)
+      return "required attributes are not in order";
+  }
+  data = in.string();
+  return in.at_end() ? nullptr : "bad length of data";
+}
+
 bool is_header(const attribute_view& x) {
   return x.type == attribute_type::header;
 }
@@ -52,43 +83,20 @@ std::string_view to_string(spec_version x) {
 }
 
 [[gnu::flatten]] result<event_view> event_view::parse(std::string_view record) {
-  auto damaged = [](const char* what) {
-    return failure{ec::corrupt_record, std::string{"event record: "} + what};
-  };
-  byte_reader in{record};
-  auto version = in.fixed<uint8_t>();
-  auto kind = in.fixed<uint8_t>();
-  auto n_attributes = in.varint();
-  if (!in.ok() || version > static_cast<uint8_t>(spec_version::v1_0)
-      || kind > static_cast<uint8_t>(data_kind::binary))
-    return damaged("bad head");
-  if (n_attributes < 3 || n_attributes > record.size())
-    return damaged("bad number of attributes");
   event_view x;
   x.record_ = record;
-  static constexpr std::array<std::string_view, 3> required{"id", "source",
-                                                            "type"};
-  std::array<std::string_view*, 3> views{&x.id_, &x.source_, &x.type_};
-  for (uint64_t i = 0; i < n_attributes; ++i) {
-    auto attribute = read_attribute(in);
-    if (!in.ok() || attribute.type > attribute_type::header)
-      return damaged("bad attribute");
-    if (i < required.size()) {
-      if (attribute.name != required[i])
-        return damaged("required attributes are not in order");
-      *views[i] = attribute.value;
-    }
-  }
-  x.data_ = in.string();
-  if (!in.at_end())
-    return damaged("bad length of data");
+  if (const auto* problem
+      = read_record(record, x.id_, x.source_, x.type_, x.data_))
+    return failure{ec::corrupt_record, std::string{"event record: "} + problem};
   return x;
 }
 
 [[gnu::flatten]] event_view event_view::trusted(std::string_view record) {
-  auto x = parse(record);
-  EVENTD_ASSERT(x.has_value());
-  return *x;
+  event_view x;
+  x.record_ = record;
+  const auto* problem = read_record(record, x.id_, x.source_, x.type_, x.data_);
+  EVENTD_ASSERT(problem == nullptr);
+  return x;
 }
 
 spec_version event_view::version() const {
