@@ -4,15 +4,18 @@
 #include <chrono>
 #include <csignal>
 #include <cstdio>
+#include <cstdlib>
 #include <ctime>
 #include <filesystem>
 #include <string>
 #include <utility>
 
+#include <malloc.h>
 #include <spdlog/spdlog.h>
 
 #include "runtime/backup/restore.hpp"
 #include "runtime/config/config.hpp"
+#include "runtime/config/cores.hpp"
 #include "runtime/config/systemd.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "runtime/node/node.hpp"
@@ -57,6 +60,16 @@ void warn_of_open_restore(const config& settings) {
       "not: anyone who reaches {} may read and change everything, also the "
       "Secrets. Start it with the same flags as before, such as --tls",
       settings.listen);
+}
+
+/// glibc gives each thread a heap of its own. Threads take turns to fill the
+/// memtables, so each heap would keep room for one. With few cores they can
+/// share a heap, because they rarely want its lock at the same time.
+/// @pre there is no other thread yet
+void share_heap_on_few_cores() {
+  constexpr size_t few = 2;
+  if (usable_cores() <= few && std::getenv("MALLOC_ARENA_MAX") == nullptr)
+    mallopt(M_ARENA_MAX, 1);
 }
 
 /// Waits for one of the signals, for a moment.
@@ -114,6 +127,7 @@ int main(int argc, char** argv) {
     std::fputs(asked->print->c_str(), stdout);
     return 0;
   }
+  share_heap_on_few_cores();
   const auto& settings = asked->settings;
   auto format
     = settings.log_format == "json" ? log_format::json : log_format::logfmt;

@@ -20,6 +20,10 @@ constexpr size_t memtables_bytes = size_t{32} << 20;
 constexpr size_t wal_bytes_max = size_t{64} << 20;
 constexpr size_t block_cache_bytes = size_t{8} << 20;
 
+/// A larger write goes to its file in pieces. The write-ahead log copies each
+/// piece twice more, so RocksDB's 1 MiB would cost several MB of memory.
+constexpr size_t file_buffer_bytes = size_t{256} << 10;
+
 /// A compaction writes its output before it removes its input. In `idx` and
 /// `state`, new rows lie among old ones. So a compaction takes the files of the
 /// first level with all that they overlap on the next, or later one file with
@@ -71,6 +75,7 @@ rocksdb::DBOptions database_options() {
   x.recycle_log_file_num = 0; // The recovery mode does not allow it.
   x.max_total_wal_size = wal_bytes_max;
   x.db_write_buffer_size = memtables_bytes;
+  x.writable_file_max_buffer_size = file_buffer_bytes;
   x.max_background_jobs = 2;
   x.max_open_files = -1; // Index blocks are read, and checked, at start.
   x.keep_log_file_num = 4;
