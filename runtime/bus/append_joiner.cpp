@@ -10,6 +10,7 @@
 
 #include "runtime/bus/bus.hpp"
 #include "runtime/net/status.hpp"
+#include "runtime/schedule/io_loop.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
 
@@ -74,6 +75,7 @@ void append_joiner::append(std::string_view key,
       return answer_alone(std::vector<append_result>(1));
     groups_.push_back(alone());
     groups_.back()->message.events = std::move(*events);
+    no_help for_large_batch;
     return send_all();
   }
   auto& mine = group_of(key);

@@ -21,6 +21,7 @@
 #include "actors/protocol/registration.hpp"
 #include "runtime/backup/backup_maker.hpp"
 #include "runtime/cluster/tls.hpp"
+#include "runtime/config/cores.hpp"
 #include "runtime/config/directories.hpp"
 #include "runtime/config/host_pattern.hpp"
 #include "runtime/config/kube_access.hpp"
@@ -29,12 +30,11 @@
 #include "runtime/net/url.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "runtime/observe/expiry.hpp"
+#include "runtime/schedule/scheduler.hpp"
 #include "storage/raft/server_id.hpp"
 #include "storage/rocks/set_aside.hpp"
 #include "storage/state/identity.hpp"
 #include "storage/state/recover.hpp"
-#include "runtime/config/cores.hpp"
-#include "runtime/schedule/scheduler.hpp"
 
 namespace eventd::runtime {
 
@@ -120,7 +120,7 @@ cluster_figures figures_of(const actors::shard_map& map, const cluster* links) {
 system_config::system_config() {
   actors::register_types(*this);
   // The other half of the cores is for the I/O threads.
-  use_scheduler(*this, getenv("K_WIDTH") ? atoi(getenv("K_WIDTH")) : std::max<size_t>(1, usable_cores() / 2));
+  use_scheduler(*this, std::max<size_t>(1, usable_cores() / 2));
 }
 
 node::node(const config& settings)

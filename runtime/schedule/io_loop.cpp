@@ -3,7 +3,6 @@
 
 #include "runtime/schedule/io_loop.hpp"
 
-#include <ctime>
 #include <utility>
 
 #include <boost/asio/post.hpp>
@@ -15,23 +14,12 @@ namespace eventd::runtime {
 
 namespace {
 
-long knob(const char* name, long x) {
-  return getenv(name) ? atol(getenv(name)) : x;
-}
+/// A thread that has run more handlers since the last write does not wait for
+/// the disk, because many others would wait with it.
+constexpr size_t handlers_to_wait_max = 24;
 
-/// A thread that was busier than this leaves the actors to the workers, and one
-/// that was busier than that does not wait for the disk. Unit: percent.
-const long load_to_help_max = knob("K_HELP", 90);
-const long load_to_wait_max = knob("K_WAIT", 50);
-
-/// The load is measured over at least this time.
-constexpr std::chrono::milliseconds load_period{4};
-
-std::chrono::nanoseconds thread_time() {
-  timespec x{};
-  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &x);
-  return std::chrono::seconds{x.tv_sec} + std::chrono::nanoseconds{x.tv_nsec};
-}
+/// About what it takes to read a request, pass it on and answer it.
+constexpr size_t handlers_per_request = 3;
 
 class io_loop final : public volunteer {
 public:
@@ -49,7 +37,7 @@ public:
   /// Actors run outside the context's own loop. Inside it, Asio would keep what
   /// they post to itself until the handler ends, where no stand-in finds it.
   void run() {
-    while (context_.run(), promised_) {
+    while (handlers_ += context_.run(), promised_) {
       context_.restart();
       std::exchange(promised_, nullptr)->help(*this);
       take_back();
@@ -59,31 +47,22 @@ public:
   bool offer(run_queue& queue) override {
     if (promised_)
       return promised_.get() == &queue;
-    measure_load();
-    if (load_ > load_to_help_max)
-      return false;
     promised_ = queue.shared_from_this();
     context_.stop();
     return true;
   }
 
-  bool can_wait() const override { return load_ <= load_to_wait_max; }
+  bool will_wait() override {
+    return std::exchange(handlers_, 0) <= handlers_to_wait_max;
+  }
+
+  void count_request() { handlers_ += handlers_per_request; }
 
   void on_late() override { set(duty::serving); }
 
 private:
   /// What the stand-in is to do.
   enum class duty : uint8_t { none, serving, leaving, ended };
-
-  void measure_load() {
-    auto now = std::chrono::steady_clock::now();
-    if (now - measured_at_ < load_period)
-      return;
-    auto used = thread_time();
-    load_ = 100 * (used - used_) / (now - measured_at_);
-    measured_at_ = now;
-    used_ = used;
-  }
 
   void set(duty x) {
     std::lock_guard guard{mutex_};
@@ -119,9 +98,7 @@ private:
 
   boost::asio::io_context& context_;
   std::shared_ptr<run_queue> promised_; ///< Gets help after this handler.
-  std::chrono::steady_clock::time_point measured_at_;
-  std::chrono::nanoseconds used_{0}; ///< Processor time until then.
-  int64_t load_ = 0;                 ///< Unit: percent.
+  size_t handlers_ = 0;                 ///< Run since the last `will_wait`.
 
   std::mutex mutex_;
   std::condition_variable changed_;
@@ -133,6 +110,17 @@ private:
 
 void run_io_loop(boost::asio::io_context& context) {
   io_loop{context}.run();
+}
+
+no_help::no_help() : before_(std::exchange(volunteer::current, nullptr)) {}
+
+no_help::~no_help() {
+  volunteer::current = before_;
+}
+
+void count_further_request() {
+  if (auto* loop = dynamic_cast<io_loop*>(volunteer::current))
+    loop->count_request();
 }
 
 } // namespace eventd::runtime

@@ -127,7 +127,7 @@ caf::resumable* run_queue::take(runner& me) {
   if (stops_)
     return nullptr;
   if (blocking_job_ && (jobs_.empty() || ++overtakers_ > overtakers_max)) {
-    if (me.guest && !(is_disk_quick_ && me.guest->can_wait()))
+    if (me.guest && !(me.guest->will_wait() && is_disk_quick_))
       return nullptr;
     overtakers_ = 0;
     return std::exchange(blocking_job_, nullptr);

@@ -31,8 +31,8 @@ public:
   /// @returns whether it will soon call `queue.help`
   virtual bool offer(run_queue& queue) = 0;
 
-  /// Returns whether the thread can afford to wait for a quick disk.
-  virtual bool can_wait() const = 0;
+  /// A write is due. Returns whether the thread can afford to wait for it.
+  virtual bool will_wait() = 0;
 
   /// An actor keeps the thread for long, so another must do its own work.
   /// Threads: the watchdog's, while `help` runs. Blocking: never.

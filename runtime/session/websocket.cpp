@@ -9,6 +9,7 @@
 
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
+#include "runtime/schedule/io_loop.hpp"
 #include "runtime/session/handshake.hpp"
 
 namespace eventd::runtime {
@@ -193,7 +194,8 @@ private:
       }
       heard();
       if (got.what == incoming::text && is_open()) {
-        ++turn_messages_;
+        if (++turn_messages_ > 1)
+          count_further_request();
         turn_bytes_ += got.payload.size();
         return got.payload;
       }
