@@ -38,9 +38,21 @@ public:
   /// they post to itself until the handler ends, where no stand-in finds it.
   void run() {
     while (handlers_ += context_.run(), promised_) {
-      context_.restart();
-      std::exchange(promised_, nullptr)->help(*this);
-      take_back();
+      auto queue = promised_;
+      for (auto may_write = false; help(*queue, may_write);) {
+        // Handlers that are ready go before a write. They may send what the
+        // actors have just made, such as the same entry to a follower.
+        while (!promised_ && is_quiet() && context_.poll_one() > 0)
+          ++handlers_;
+        may_write = !promised_ && is_quiet();
+        if (promised_)
+          continue;
+        handlers_ = 0;
+        if (!may_write) {
+          queue->hand_over();
+          break;
+        }
+      }
     }
   }
 
@@ -52,10 +64,6 @@ public:
     return true;
   }
 
-  bool will_wait() override {
-    return std::exchange(handlers_, 0) <= handlers_to_wait_max;
-  }
-
   void count_request() { handlers_ += handlers_per_request; }
 
   void on_late() override { set(duty::serving); }
@@ -63,6 +71,16 @@ public:
 private:
   /// What the stand-in is to do.
   enum class duty : uint8_t { none, serving, leaving, ended };
+
+  bool is_quiet() const { return handlers_ <= handlers_to_wait_max; }
+
+  bool help(run_queue& queue, bool may_write) {
+    if (std::exchange(promised_, nullptr))
+      context_.restart();
+    auto is_write_due = queue.help(*this, may_write);
+    take_back();
+    return is_write_due;
+  }
 
   void set(duty x) {
     std::lock_guard guard{mutex_};
@@ -98,7 +116,7 @@ private:
 
   boost::asio::io_context& context_;
   std::shared_ptr<run_queue> promised_; ///< Gets help after this handler.
-  size_t handlers_ = 0;                 ///< Run since the last `will_wait`.
+  size_t handlers_ = 0;                 ///< Run since a write was last due.
 
   std::mutex mutex_;
   std::condition_variable changed_;

@@ -83,13 +83,21 @@ void run_queue::push(caf::resumable* job) {
     jobs_.push_back(job);
 }
 
-void run_queue::help(volunteer& who) {
+bool run_queue::help(volunteer& who, bool may_write) {
   lock held{mutex_};
   if (running_ >= width_ || !has_jobs())
-    return;
+    return false;
   ++running_;
   ask_watchdog();
-  work(held, &who);
+  work(held, {this, &who, may_write && is_disk_quick_});
+  if (blocking_job_ && jobs_.empty() && is_disk_quick_ && !stops_)
+    return true;
+  wake_if_needed();
+  return false;
+}
+
+void run_queue::hand_over() {
+  lock held{mutex_};
   wake_if_needed();
 }
 
@@ -98,7 +106,7 @@ void run_queue::serve() {
   sleeper me;
   lock held{mutex_};
   ++running_;
-  while (work(held, nullptr), !stops_) {
+  while (work(held, {this}), !stops_) {
     me.is_woken = false;
     sleepers_.push_back(&me);
     me.changed.wait(held, [&] { return me.is_woken || stops_; });
@@ -106,14 +114,13 @@ void run_queue::serve() {
 }
 
 /// @pre the thread is counted in `running_`. Afterwards it is not.
-void run_queue::work(lock& held, volunteer* guest) {
-  runner me{this, guest};
+void run_queue::work(lock& held, runner me) {
   current_ = &me;
   runners_.push_back(&me);
   auto end = clock::now() + help_time_max;
   while (auto* job = take(me)) {
     run(held, me, job);
-    if (guest && clock::now() >= end)
+    if (me.guest && clock::now() >= end)
       break;
   }
   std::erase(runners_, &me);
@@ -127,7 +134,7 @@ caf::resumable* run_queue::take(runner& me) {
   if (stops_)
     return nullptr;
   if (blocking_job_ && (jobs_.empty() || ++overtakers_ > overtakers_max)) {
-    if (me.guest && !(me.guest->will_wait() && is_disk_quick_))
+    if (!std::exchange(me.may_block, me.guest == nullptr))
       return nullptr;
     overtakers_ = 0;
     return std::exchange(blocking_job_, nullptr);

@@ -31,9 +31,6 @@ public:
   /// @returns whether it will soon call `queue.help`
   virtual bool offer(run_queue& queue) = 0;
 
-  /// A write is due. Returns whether the thread can afford to wait for it.
-  virtual bool will_wait() = 0;
-
   /// An actor keeps the thread for long, so another must do its own work.
   /// Threads: the watchdog's, while `help` runs. Blocking: never.
   virtual void on_late() = 0;
@@ -65,7 +62,12 @@ public:
   void exec_later(caf::resumable* job) override;
 
   /// Runs actors on the calling thread, for a short time.
-  void help(volunteer& who);
+  /// @param may_write whether it may run the blocker once, if the disk is quick
+  /// @returns whether only the blocker is left. No thread was woken for it, so
+  ///   the caller must soon call this again, or `hand_over`
+  bool help(volunteer& who, bool may_write);
+
+  void hand_over();
 
 private:
   using clock = std::chrono::steady_clock;
@@ -75,9 +77,10 @@ private:
   struct runner {
     run_queue* queue = nullptr;
     volunteer* guest = nullptr; ///< Null: one of our workers.
-    bool is_counted = true;     ///< In `running_`.
-    bool was_seen = false;      ///< By the watchdog, in its current job.
-    bool has_woken = false;     ///< Its job has made an actor runnable.
+    bool may_block = true;
+    bool is_counted = true; ///< In `running_`.
+    bool was_seen = false;  ///< By the watchdog, in its current job.
+    bool has_woken = false; ///< Its job has made an actor runnable.
   };
 
   struct sleeper {
@@ -86,7 +89,7 @@ private:
   };
 
   void serve();
-  void work(lock& held, volunteer* guest);
+  void work(lock& held, runner me);
   caf::resumable* take(runner& me);
   void run(lock& held, runner& me, caf::resumable* job);
   void push(caf::resumable* job);
