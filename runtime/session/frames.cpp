@@ -163,7 +163,7 @@ void append_text_frame(std::string& out, std::string_view text,
 }
 
 /// RFC 6455 5.2.
-struct frame_reader::header {
+struct message_reader::header {
   /// Returns nothing if `bytes` ends before the length does.
   static std::optional<header> read(std::string_view bytes) {
     if (bytes.size() < 2)
@@ -190,13 +190,13 @@ struct frame_reader::header {
   uint64_t length = 0; ///< Of the payload.
 };
 
-boost::asio::mutable_buffer frame_reader::prepare(size_t bytes) {
+boost::asio::mutable_buffer message_reader::prepare(size_t bytes) {
   if (input_.capacity() > 2 * (input_.size() + bytes))
     input_.shrink_to_fit();
   return input_.prepare(bytes);
 }
 
-incoming frame_reader::next() {
+incoming message_reader::next() {
   if (!is_unfinished_ && !message_.empty())
     std::string{}.swap(message_);
   for (;;) {
@@ -223,7 +223,7 @@ incoming frame_reader::next() {
 }
 
 /// Returns `broken` if the header alone is a reason to close.
-incoming frame_reader::check(const header& x) const {
+incoming message_reader::check(const header& x) const {
   auto opcode = x.opcode();
   auto is_control = opcode >= frame_bits::close && opcode <= frame_bits::pong;
   auto is_first = opcode == frame_bits::text || opcode == frame_bits::binary;
@@ -242,7 +242,7 @@ incoming frame_reader::check(const header& x) const {
   return {};
 }
 
-incoming frame_reader::take_data(const header& x, std::string_view payload) {
+incoming message_reader::take_data(const header& x, std::string_view payload) {
   if (!is_unfinished_) {
     is_compressed_ = x.has(frame_bits::compressed);
     checked_ = 0;

@@ -61,10 +61,10 @@ struct incoming {
 };
 
 /// Turns the bytes from a client into messages.
-class frame_reader {
+class message_reader {
 public:
   /// @param inflates whether the client may compress
-  frame_reader(size_t message_bytes_max, bool inflates)
+  message_reader(size_t message_bytes_max, bool inflates)
     : message_bytes_max_(message_bytes_max), inflates_(inflates) {}
 
   /// Returns room for the next bytes, and frees what it no longer needs.

@@ -301,7 +301,7 @@ private:
 
   io_worker& worker_;
   const std::shared_ptr<server_socket> socket_;
-  frame_reader reader_;
+  message_reader reader_;
   size_t turn_messages_ = 0;
   size_t turn_bytes_ = 0;
   std::string output_;  ///< Waits for the next write.

@@ -16,7 +16,7 @@ namespace {
 /// Whatever the bytes are, each message is valid text within the limit.
 void read_as_frames(std::string_view bytes, size_t bytes_max) {
   using runtime::incoming;
-  runtime::frame_reader reader{bytes_max, true};
+  runtime::message_reader reader{bytes_max, true};
   reader.commit(bytes.copy(
     static_cast<char*>(reader.prepare(bytes.size()).data()), bytes.size()));
   for (;;) {

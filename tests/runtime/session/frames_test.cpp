@@ -20,7 +20,7 @@ std::string masked_frame(char bits, std::string payload) {
          + payload;
 }
 
-void feed_reader(frame_reader& reader, std::string_view bytes) {
+void feed_reader(message_reader& reader, std::string_view bytes) {
   reader.commit(bytes.copy(
     static_cast<char*>(reader.prepare(bytes.size()).data()), bytes.size()));
 }
@@ -53,7 +53,7 @@ TEST_CASE("a reader finds the same messages, however the bytes are split",
                + masked_frame('\x80', "\xc9\xc9\x07\x00"s)
                + masked_frame('\x81', "end");
   for (size_t step : {1U, 3U, 1'000U}) {
-    frame_reader reader{18, true};
+    message_reader reader{18, true};
     std::string seen;
     for (size_t i = 0; i < bytes.size(); i += step) {
       feed_reader(reader, bytes.substr(i, step));
@@ -70,7 +70,7 @@ TEST_CASE("a reader finds the same messages, however the bytes are split",
 
 TEST_CASE("a reader refuses a large message before its payload has come",
           "[session][frames]") {
-  frame_reader reader{17, false};
+  message_reader reader{17, false};
   feed_reader(reader, "\x81\x92");
   auto got = reader.next();
   CHECK(got.what == incoming::broken);
