@@ -25,6 +25,10 @@ std::string log_family_name(uint32_t shard) {
   return "log-" + std::to_string(shard);
 }
 
+/// An idle node gives its logs and spares back if they are larger than this. It
+/// is more than a log and a spare, so that a slow node keeps those.
+constexpr uint64_t idle_wal_bytes_max = uint64_t{48} << 20;
+
 /// RocksDB limits its write-ahead log by the size of the batches. So a small
 /// batch takes the rest of its last frame, which would be empty anyway.
 void pad_to_frame(rocksdb::WriteBatch& rows) {
@@ -86,17 +90,26 @@ database::impl::open(const rocksdb::DBOptions& options,
 void database::impl::start_spares() {
   wal_spares::wiring x;
   x.folder = db->GetName();
-  x.warn = [log = db->GetDBOptions().info_log](const rocksdb::Status& why) {
+  // The logger owns the file system, so the spares must not own the logger.
+  auto* log = db->GetDBOptions().info_log.get();
+  x.warn = [log](const rocksdb::Status& why) {
     rocksdb::Warn(log, "spare for the write-ahead log: %s",
                   why.ToString().c_str());
   };
-  // Each flush begins a new log, and `state` has little to write.
-  x.switch_log = [this, warn = x.warn] {
+  auto flush = [this, warn = x.warn](const auto& families) {
     rocksdb::FlushOptions options;
     options.wait = false;
     options.allow_write_stall = true;
-    if (auto s = db->Flush(options, handle_of(state_family)); !s.ok())
+    if (auto s = db->Flush(options, families); !s.ok())
       warn(s);
+  };
+  // Each flush begins a new log, and `state` has little to write.
+  x.switch_log = [this, flush] { flush(handle_of(state_family)); };
+  x.on_idle = [this, flush] {
+    if (logs->log_bytes() + logs->spares().bytes() <= idle_wal_bytes_max)
+      return;
+    logs->spares().rest();
+    flush(handles);
   };
   logs->spares().start(std::move(x));
 }

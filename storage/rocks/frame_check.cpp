@@ -13,7 +13,7 @@
 #include "storage/codec/crc32c.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/rocks/failure_of.hpp"
-#include "storage/rocks/wal_frame.hpp"
+#include "storage/rocks/wal_file_system.hpp"
 
 namespace eventd::storage {
 
@@ -125,9 +125,18 @@ result<void> check_file(rocksdb::FileSystem& files, const std::string& path) {
 result<void> check_wal(rocksdb::FileSystem& files, const std::string& path,
                        uint64_t bytes_max) {
   std::optional<wal_extent> found;
-  if (auto s = scan_wal(files, path, found, bytes_max); !s.ok())
+  auto* logs = dynamic_cast<wal_file_system*>(&files); // It scans only once.
+  auto s = logs != nullptr ? logs->find_end(path, found)
+                           : scan_wal(files, path, found, bytes_max);
+  if (!s.ok())
     return failure_of(s, path);
-  return found ? result<void>{} : check_file(files, path);
+  if (!found)
+    return check_file(files, path);
+  // No loss of power explains that a running node's log ends early.
+  if (auto end = found->frames * wal_frame_bytes;
+      bytes_max != UINT64_MAX && end < bytes_max)
+    return damaged(path, end);
+  return {};
 }
 
 } // namespace

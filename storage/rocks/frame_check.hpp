@@ -25,7 +25,7 @@ namespace eventd::storage {
 /// frame that is torn, because the file ends inside it, is what a power loss
 /// leaves of an unacknowledged write, and passes.
 ///
-/// `sizes` limits the check of logs that are still being written, by name.
+/// `sizes` has the exact lengths of logs that are still being written, by name.
 /// Threads: any. Blocking: reads the files, some 100 MB at most.
 /// @errors `ec::corrupt_store` naming file and position, `ec::io_error`
 result<void> check_frames(rocksdb::FileSystem& files, const std::string& dir,

@@ -78,7 +78,14 @@ public:
     : owner_(owner), number_(number), file_(std::move(file)) {
     state_.prepared_frames = prepared_bytes / wal_frame_bytes;
     owner_.note(number_, state_);
+    std::lock_guard guard{owner_.newest_mutex_};
+    owner_.newest_ = this;
   }
+  writer(const writer&) = delete;
+  writer& operator=(const writer&) = delete;
+  ~writer() override { retire(); }
+
+  bool needs_sync() const { return synced_ != written_ && !has_failed_; }
 
   IOStatus Append(const rocksdb::Slice& data, const IOOptions& options,
                   IODebugContext* debug) override {
@@ -95,6 +102,7 @@ public:
     written_ = place.position;
     state_.end = {place.position, state_.end.bytes + data.size()};
     owner_.note(number_, state_);
+    owner_.spares_.note_write();
     if (data.size() <= small_write_bytes_max
         && ++small_writes_ % small_writes_per_spare == 0
         && state_.end.frames > state_.prepared_frames / 2)
@@ -132,6 +140,7 @@ public:
   }
 
   IOStatus Close(const IOOptions& options, IODebugContext* debug) override {
+    retire();
     // Older versions can open an empty log, but not the frames of a spare.
     if (written_ == 0 && std::exchange(state_.prepared_frames, 0) > 0)
       if (auto s = file_->Truncate(0, options, debug); !s.ok())
@@ -145,6 +154,12 @@ public:
   }
 
 private:
+  void retire() {
+    std::lock_guard guard{owner_.newest_mutex_};
+    if (owner_.newest_ == this)
+      owner_.newest_ = nullptr;
+  }
+
   IOStatus seen(IOStatus s) {
     if (!s.ok())
       has_failed_ = true;
@@ -186,8 +201,10 @@ IOStatus wal_file_system::NewWritableFile(
   auto number = wal_number(path);
   if (number == 0)
     return target()->NewWritableFile(path, options, out, debug);
+  auto s = sync_newest(options.io_options, debug);
+  if (!s.ok())
+    return s;
   std::unique_ptr<rocksdb::FSWritableFile> file;
-  IOStatus s;
   auto prepared_bytes = spares_.take(path);
   if (prepared_bytes > 0) {
     auto segment = std::make_unique<wal_segment>();
@@ -247,7 +264,6 @@ IOStatus wal_file_system::DeleteFile(const std::string& path,
   return target()->DeleteFile(path, options, debug);
 }
 
-/// Scans the log of an earlier process once. `end` stays empty for other files.
 IOStatus wal_file_system::find_end(const std::string& path,
                                    std::optional<wal_extent>& end) {
   auto number = wal_number(path);
@@ -264,6 +280,16 @@ IOStatus wal_file_system::find_end(const std::string& path,
   if (end)
     note(number, {*end, 0, false});
   return s;
+}
+
+/// RocksDB writes to a new log before it syncs the old one. A loss of power in
+/// between would leave a gap, which its recovery does not notice.
+IOStatus wal_file_system::sync_newest(const IOOptions& options,
+                                      IODebugContext* debug) {
+  std::lock_guard guard{newest_mutex_};
+  if (newest_ == nullptr || !newest_->needs_sync())
+    return IOStatus::OK();
+  return newest_->Sync(options, debug);
 }
 
 void wal_file_system::note(uint32_t number, const log_state& x) {

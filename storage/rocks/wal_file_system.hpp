@@ -37,6 +37,11 @@ public:
   /// Returns the size on the disk of all logs in frames, without the spares.
   uint64_t log_bytes() const;
 
+  /// Like `scan_wal`, but scans the log of an earlier process only once. `end`
+  /// stays empty for other files.
+  rocksdb::IOStatus find_end(const std::string& path,
+                             std::optional<wal_extent>& end);
+
   // -- rocksdb::FileSystem ----------------------------------------------------
 
   rocksdb::IOStatus
@@ -70,12 +75,14 @@ private:
     bool is_reusable = false; ///< We wrote and closed it without a failure.
   };
 
-  rocksdb::IOStatus find_end(const std::string& path,
-                             std::optional<wal_extent>& end);
+  rocksdb::IOStatus sync_newest(const rocksdb::IOOptions& options,
+                                rocksdb::IODebugContext* debug);
   void note(uint32_t number, const log_state& x);
 
   mutable std::mutex mutex_;           ///< Never held for I/O.
   std::map<uint32_t, log_state> logs_; ///< Guarded by `mutex_`.
+  std::mutex newest_mutex_;
+  writer* newest_ = nullptr; ///< While it is open. Guarded by `newest_mutex_`.
   wal_spares spares_;
 };
 

@@ -19,7 +19,6 @@ namespace {
 namespace wal_field {
 constexpr size_t length = 4;
 constexpr size_t tag = 6;
-constexpr size_t goes_on = 7;
 constexpr size_t log = 8;
 constexpr size_t synced = 12;
 constexpr size_t payload = wal_frame_bytes - wal_payload_bytes;
@@ -66,11 +65,10 @@ public:
       if (is_ours) {
         ++end.frames;
         end.bytes += wal_payload(sector).size();
-        goes_on_ = sector[wal_field::goes_on] != 0;
         return true;
       }
       part_ = is_frame ? part::old_frames : part::zeros;
-      return is_frame || (!goes_on_ && is_blank(sector));
+      return is_frame || is_blank(sector);
     case part::old_frames:
       // The disk may have stored the sectors of the last writes in any order.
       return !is_ours
@@ -88,11 +86,11 @@ private:
     return sector.find_first_not_of('\0') == std::string_view::npos;
   }
 
-  /// A file that was growing can end in zeros.
+  /// A file that was growing can end in zeros, also inside a write: its size
+  /// may reach the disk before its new blocks do.
   enum class part : uint8_t { log, old_frames, zeros } part_ = part::log;
   uint32_t log_;
   uint32_t position_ = 0;
-  bool goes_on_ = false;
 };
 
 } // namespace
@@ -111,7 +109,7 @@ std::string_view put_wal_frame(char* out, wal_place place,
   auto n = std::min(data.size(), wal_payload_bytes);
   wal_store(out + wal_field::length, static_cast<uint16_t>(n));
   out[wal_field::tag] = wal_tag;
-  out[wal_field::goes_on] = n < data.size() ? 1 : 0;
+  out[wal_field::tag + 1] = 0;
   wal_store(out + wal_field::log, place.log);
   wal_store(out + wal_field::synced, place.synced);
   std::fill(std::copy_n(data.data(), n, out + wal_field::payload),

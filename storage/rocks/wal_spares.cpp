@@ -3,6 +3,7 @@
 
 #include "storage/rocks/wal_spares.hpp"
 
+#include <chrono>
 #include <utility>
 #include <vector>
 
@@ -25,6 +26,8 @@ constexpr uint64_t spare_bytes = uint64_t{20} << 20;
 
 /// A write to the log waits behind at most one such piece on the disk.
 constexpr size_t spare_piece_bytes = size_t{256} << 10;
+
+constexpr std::chrono::seconds idle_look_interval{1};
 
 rocksdb::FileSystem& real_files() {
   return *rocksdb::FileSystem::Default();
@@ -120,6 +123,11 @@ void wal_spares::yield_space() {
   has_room(0);
 }
 
+void wal_spares::rest() {
+  is_resting_ = true;
+  remove_all();
+}
+
 uint64_t wal_spares::bytes() const {
   std::lock_guard guard{mutex_};
   uint64_t sum = 0;
@@ -131,9 +139,17 @@ uint64_t wal_spares::bytes() const {
 void wal_spares::run() {
   std::unique_lock lock{mutex_};
   for (;;) {
-    changed_.wait(lock, [this] { return !is_running_ || wants_spare_; });
+    changed_.wait_for(lock, idle_look_interval,
+                      [this] { return !is_running_ || wants_spare_; });
     if (!is_running_)
       return;
+    if (!wants_spare_) {
+      lock.unlock();
+      if (++quiet_looks_ == 2)
+        wiring_.on_idle();
+      lock.lock();
+      continue;
+    }
     if (spares_.empty()) {
       auto log_bytes = log_bytes_;
       lock.unlock();
@@ -177,7 +193,7 @@ rocksdb::IOStatus wal_spares::fill(const std::string& path,
 
 /// Also removes the spares if the disk has little room.
 bool wal_spares::has_room(uint64_t more_bytes) {
-  if (!is_running())
+  if (!is_running() || is_resting_)
     return false;
   if (wiring_.free_bytes(wiring_.folder) >= free_bytes_min)
     return bytes() + more_bytes <= total_bytes_max;
@@ -190,15 +206,20 @@ std::string wal_spares::new_path() {
   return wiring_.folder + '/' + spare_prefix + std::to_string(++next_number_);
 }
 
-/// Removes the file instead if making it has failed.
+/// Removes the file instead if making it has failed, or after the stop.
 void wal_spares::add(const std::string& path, uint64_t size,
                      const rocksdb::IOStatus& s) {
   if (!s.ok()) {
     remove(path);
     return wiring_.warn(s);
   }
-  std::lock_guard guard{mutex_};
-  spares_.emplace(size, path);
+  std::unique_lock lock{mutex_};
+  if (is_running_) {
+    spares_.emplace(size, path);
+    return;
+  }
+  lock.unlock();
+  remove(path);
 }
 
 void wal_spares::remove(const std::string& path) const {

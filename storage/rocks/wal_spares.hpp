@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
@@ -39,6 +40,8 @@ public:
     /// Hears why a spare could not be made.
     std::function<void(const rocksdb::Status&)> warn;
     disk_reserve::free_bytes_function free_bytes = disk_reserve::free_bytes;
+    /// Hears once that nothing has been written for one or two seconds.
+    std::function<void()> on_idle = [] {};
   };
 
   wal_spares() = default;
@@ -68,6 +71,14 @@ public:
   /// Removes all spares if the disk has little room.
   void yield_space();
 
+  /// Removes all spares, and adds none until the next write.
+  void rest();
+
+  void note_write() {
+    quiet_looks_.store(0, std::memory_order_relaxed);
+    is_resting_.store(false, std::memory_order_relaxed);
+  }
+
   uint64_t bytes() const;
 
 private:
@@ -83,7 +94,9 @@ private:
 
   wiring wiring_; ///< Constant while it runs.
   std::thread thread_;
-  bool has_prepared_ = false; ///< Only for the thread.
+  bool has_prepared_ = false;             ///< Only for the thread.
+  std::atomic<uint64_t> quiet_looks_ = 0; ///< Of the thread, since a write.
+  std::atomic<bool> is_resting_ = false;
 
   mutable std::mutex mutex_; ///< Guards all below. Never held for I/O.
   std::condition_variable changed_;

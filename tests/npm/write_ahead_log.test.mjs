@@ -10,7 +10,7 @@ import { test } from 'node:test';
 
 import { eventctl } from './client_tools.mjs';
 import { inTime, launch } from './fixture.mjs';
-import { has } from './inbox.mjs';
+import { has, range, until } from './inbox.mjs';
 import { Scene, event } from './scene.mjs';
 import { newFolder } from './secured.mjs';
 
@@ -50,6 +50,21 @@ test('events in a prepared file are in a backup, and survive a kill', needsRoom,
   await stop(node, 'SIGKILL');
   await node.start();
   has(await ids(node), sent);
+});
+
+test('a node that becomes idle gives a large log and its spares back', needsRoom, async (t) => {
+  const at = new Scene(t, await launch(t));
+  await at.createChannel();
+  const mib = () => sizes(at.node, /\.log$|^SPARE/).reduce((sum, x) => sum + (x ?? 0), 0) / 2 ** 20;
+  const data = 'x'.repeat(100_000);
+  let sent = 0;
+  for (; mib() < 49; sent += 8)
+    await at.publish(range(8, sent).map((id) => event(id, { data })));
+  await until(() => mib() < 1);
+  await at.publish([event('last')]);
+  await stop(at.node, 'SIGKILL');
+  await at.node.start();
+  has(await at.get(`channels/c/events?from=${sent}`), [{ id: 'last' }]);
 });
 
 test('a stop leaves no frames, which older versions would refuse', needsRoom, async (t) => {

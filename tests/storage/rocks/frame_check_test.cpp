@@ -168,6 +168,18 @@ TEST_CASE_METHOD(big_image_fixture,
   CHECK(done.error().detail.find(path.string()) != std::string::npos);
 }
 
+TEST_CASE_METHOD(image_fixture,
+                 "a log that ends before its known length is refused",
+                 "[storage][frame_check]") {
+  auto path = file(".log");
+  auto bytes = bytes_of(path);
+  std::map<std::string, uint64_t> sizes{{path.filename(), bytes.size()}};
+  auto& files = *rocksdb::FileSystem::Default();
+  CHECK(check_frames(files, image, sizes));
+  write_file(path, bytes.replace(bytes.size() - 512, 512, 512, '\0'));
+  CHECK_FALSE(check_frames(files, image, sizes));
+}
+
 TEST_CASE_METHOD(image_fixture, "a CURRENT that names nothing is refused",
                  "[storage][frame_check]") {
   write_file(image + "/CURRENT", "MANIFEST-999999\n");

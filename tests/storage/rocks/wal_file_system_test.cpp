@@ -164,6 +164,29 @@ TEST_CASE("zeros in place of the last write in a segment are damage",
     log.stored() - wal_frame_bytes, wal_frame_bytes, wal_frame_bytes, '\0')));
 }
 
+TEST_CASE("a log is synced before the next begins, so that no gap can remain",
+          "[storage][wal_file_system]") {
+  written_log log{GENERATE(log_kind::growing, log_kind::prepared)};
+  log.write(10, false);
+  auto end = log.stored();
+  std::unique_ptr<rocksdb::FSWritableFile> next;
+  auto next_path = log.dir / "10.log";
+  REQUIRE(log.logs.NewWritableFile(next_path, {}, &next, nullptr).ok());
+  // Its next frame says how many were synced.
+  log.write(1, false);
+  CHECK(static_cast<size_t>(log.head()[end + 12]) == end / wal_frame_bytes);
+}
+
+TEST_CASE("a closed database leaves nothing that holds its file system",
+          "[storage][wal_file_system]") {
+  auto dir = tests::temp_dir::in_memory();
+  auto real = rocksdb::FileSystem::Default();
+  REQUIRE(database::open({dir.path(), 1, false, {}}));
+  auto holders = real.use_count();
+  REQUIRE(database::open({dir.path(), 1, false, {}}));
+  CHECK(real.use_count() <= holders);
+}
+
 TEST_CASE("a segment that was closed without a write is an empty file",
           "[storage][wal_file_system]") {
   written_log log{log_kind::reused};

@@ -19,7 +19,7 @@ using namespace eventd::storage;
 namespace {
 
 /// Makes the sectors of log 7 from letters: a digit is a frame with that many
-/// synced before it, `+` one whose write goes on, `o` one of an older log, `b`
+/// synced before it, `+` a full one, `o` one of an older log, `b`
 /// a blank one, `m` one from another place, `z` zeros and `x` rubbish.
 std::string sectors_like(std::string_view letters) {
   std::string out;
@@ -56,7 +56,7 @@ TEST_CASE("a frame of the write-ahead log has these bytes",
 
   std::string more(500, 'x');
   CHECK(put_wal_frame(frame.data(), {}, more).size() == 4);
-  CHECK(frame.substr(4, 4) == "\xf0\1\xfa\1");
+  CHECK(frame.substr(4, 4) == std::string_view("\xf0\1\xfa\0", 4));
 }
 
 TEST_CASE("only the name of a write-ahead log has a number",
@@ -80,7 +80,7 @@ TEST_CASE("a log ends only where a loss of power can explain the rest",
     {"012zz", 3, false},  {"01+", 3, false},    {"01+b", 3, false},
     {"012oxo", 3, false}, {"01o3o", 2, true},   {"b1bb", 0, true},
     {"01xb", 2, true},    {"01x", 2, true},     {"01zb", 2, true},
-    {"01z2", 2, true},    {"01+z", 3, true},    {"01mb", 2, true},
+    {"01z2", 2, true},    {"01+z", 3, false},   {"01mb", 2, true},
     {"01zzx", 2, true},   {"01ooo5o", 2, true},
   };
   tests::temp_dir dir;

@@ -88,6 +88,16 @@ TEST_CASE_METHOD(spares_fixture,
   CHECK_FALSE(spares.keep(old_log(), 0));
 }
 
+TEST_CASE_METHOD(spares_fixture, "a rest has no spares, and a write ends it",
+                 "[storage][wal_spares]") {
+  REQUIRE(spares.keep(old_log(), 0));
+  spares.rest();
+  CHECK(files() == 0);
+  CHECK_FALSE(spares.keep(old_log(), 0));
+  spares.note_write();
+  CHECK(spares.keep(old_log(), 0));
+}
+
 TEST_CASE_METHOD(spares_fixture,
                  "spares give way when the disk has little room",
                  "[storage][wal_spares]") {
