@@ -27,7 +27,8 @@ void job_outbox::open(const group_verb::take& x, group_reply reply,
   push_ = std::move(push);
   asked_ms_ = now_ms;
   pushed_ = 0;
-  bytes_ = 0;
+  // One that only stops the pushes would drop its jobs, so it gets none.
+  bytes_ = push_ && x.wait_ms == 0 ? taken_bytes_max : 0;
 }
 
 void job_outbox::hand_out(

@@ -5,6 +5,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/kind/kind.hpp"
 #include "runtime/bus/bus.hpp"
 #include "runtime/bus/problem.hpp"
 #include "storage/model/backoff.hpp"
@@ -51,7 +52,7 @@ int64_t* time_left_ms(group_request& x) {
   return miss ? &miss->grace_ms : nullptr;
 }
 
-void tell_failure(const group_question& x, const failure& why) {
+void tell_failure(const group_ask& x, const failure& why) {
   result<group_answer> failed = why;
   if (x.then)
     x.then(failed);
@@ -64,15 +65,15 @@ group_client::group_client(caf::actor_config& config, bus& on)
 
 // -- requests -----------------------------------------------------------------
 
-void group_client::ask(group_question x) {
+void group_client::ask(group_ask x) {
   pending made{std::move(x), bus_.now_ms()};
   made.waits = made.what.request->wait_ms() != 0;
   send(std::move(made));
 }
 
-task<result<group_answer>> group_client::answer_to(group_question x) {
+task<result<group_answer>> group_client::answer_to(group_ask x) {
   return net::async_initiate<decltype(use_task), void(result<group_answer>)>(
-    [this](auto handler, group_question asked) {
+    [this](auto handler, group_ask asked) {
       asked.then = copyable(std::move(handler));
       ask(std::move(asked));
     },

@@ -14,7 +14,7 @@ namespace eventd::runtime {
 class bus;
 
 /// A request to a GROUP, and who gets its answer.
-struct group_question {
+struct group_ask {
   actors::shared_group_request request;
   /// Gets the outcome, once. It may be empty.
   std::function<void(result<actors::group_answer>&)> then = {};
@@ -48,10 +48,10 @@ public:
   const char* name() const override { return "eventd.group_client"; }
 
   /// Does the work of `bus::ask_group`. No handler runs inside the call.
-  void ask(group_question x);
+  void ask(group_ask x);
 
   /// The same for a coroutine, which takes the place of `then`.
-  task<result<actors::group_answer>> answer_to(group_question x);
+  task<result<actors::group_answer>> answer_to(group_ask x);
 
   // As in `bridge`:
   void sweep();
@@ -60,7 +60,7 @@ public:
 
 private:
   struct pending {
-    group_question what;
+    group_ask what;
     int64_t began_ms = 0;
     int64_t deducted_ms = 0; ///< From the time that the request had left.
     uint64_t tries = 0;

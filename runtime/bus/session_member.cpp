@@ -165,13 +165,19 @@ bool session_member::take_push(actors::group_answer& x) {
 }
 
 task<std::string> session_member::take_jobs() {
+  // For when no new `take` follows soon.
+  auto stop_pushes = [this](group_verb::take x) {
+    x.wait_ms = 0;
+    x.is_stopping = bus_.shared().resting;
+    bus_.tell_group(request(std::move(x)));
+  };
   bool asks_again = false;
   while (client_->is_open()) {
     take_.wait_ms = actors::group_wait_ms_max;
     take_.is_stopping = bus_.shared().resting;
     asked_ms_ = bus_.now_ms();
     bool is_abandoned = false;
-    group_question asked{shared_request(request(take_))};
+    group_ask asked{shared_request(request(take_))};
     asked.on_push = [&](actors::group_answer& x) {
       is_abandoned = !take_push(x);
       asks_again = asks_again && is_abandoned;
@@ -181,6 +187,8 @@ task<std::string> session_member::take_jobs() {
     if (!answer && answer.error() == ec::not_found)
       co_return actors::leave_reason::deleted;
     if (!answer) {
+      if (answer.error() == ec::shutting_down)
+        stop_pushes(take_);
       co_await sleep_ms(limits::stream_retry_ms);
       continue;
     }
@@ -189,14 +197,12 @@ task<std::string> session_member::take_jobs() {
     // The delay may have been on the way to the group, and then the call has
     // not expired. A second answer shows which it was.
     asks_again = deduct(answer->jobs, travel_ms(*answer)) && !asks_again;
-    if (asks_again)
-      continue;
-    pass_on(*answer);
-    // No new `take` follows soon, so one that does not wait stops the pushes.
-    if (is_abandoned && !(client_->is_open() && client_->has_room())) {
-      take_.wait_ms = 0;
-      bus_.tell_group(request(take_));
-    }
+    auto before = take_;
+    if (!asks_again)
+      pass_on(*answer);
+    // The last jobs may never reach the client, so this does not confirm them.
+    if (is_abandoned && !(client_->is_open() && client_->has_room()))
+      stop_pushes(std::move(before));
     co_await client_->wait_for_room();
   }
   co_return actors::leave_reason::disconnected;

@@ -57,7 +57,7 @@ TEST_CASE_METHOD(push_stage,
     CHECK(pushes[2].jobs.at(0).token == pushes[1].jobs[0].token);
   }
   SECTION("a take that does not wait ends the pushes") {
-    CHECK(take(pushes[1].after, 0)->value().jobs.empty());
+    CHECK(take(pushes[0].after, 0)->value().jobs.empty());
     call("4");
     CHECK(pushes.size() == 2);
   }
@@ -81,14 +81,21 @@ TEST_CASE_METHOD(push_stage, "pushes end after so many bytes, or in time",
 }
 
 TEST_CASE_METHOD(push_stage,
-                 "an event that was pushed and expires counts as an attempt",
+                 "a pushed event that expires counts, unless it was dropped",
                  "[group]") {
   auto x = request_for(group_mode::shared);
   x.timeout_ms = 1'000;
   auto outcome = deliver(x);
-  pass(1'000);
-  REQUIRE(outcome->has_value());
-  CHECK(outcome->value().status == 0);
+  SECTION("it has arrived") {
+    pass(1'000);
+    REQUIRE(outcome->has_value());
+    CHECK(outcome->value().status == 0);
+  }
+  SECTION("the session stops the pushes, and does not confirm it") {
+    take(0, 0);
+    pass(1'000);
+    CHECK(outcome->error() == ec::no_responders);
+  }
 }
 
 } // namespace eventd::actors

@@ -3,6 +3,8 @@
 
 #include "runtime/bus/session_member.hpp"
 
+#include <catch2/generators/catch_generators.hpp>
+
 #include "tests/runtime/bus/bus_fixture.hpp"
 
 using namespace eventd;
@@ -27,8 +29,10 @@ TEST_CASE_METHOD(bus_fixture, "a member gets its jobs until it is replaced",
   CHECK(jobs == "job");
 }
 
-TEST_CASE_METHOD(bus_fixture, "a member whose client is full stops the pushes",
+TEST_CASE_METHOD(bus_fixture,
+                 "a member stops the pushes, and confirms only what has fitted",
                  "[bus]") {
+  auto closes = GENERATE(false, true);
   actors::group_member settings;
   settings.lease_ms = 60'000;
   auto client = std::make_shared<tests::fake_downstream>(context);
@@ -37,7 +41,7 @@ TEST_CASE_METHOD(bus_fixture, "a member whose client is full stops the pushes",
   std::string jobs;
   member->on_job = [&](const actors::group_job& x) {
     jobs += x.token;
-    client->room = jobs.size() < 2;
+    (closes ? client->open : client->room) = jobs.size() < 2;
   };
   group->answers.resize(2);
   REQUIRE(run(member->join("")));
@@ -50,10 +54,32 @@ TEST_CASE_METHOD(bus_fixture, "a member whose client is full stops the pushes",
   using actors::group_verb::take;
   run_until([&] { return !group->asked<take>().empty(); });
   CHECK(jobs == "abc");
-  CHECK(group->asked<take>().at(0).after == 3);
+  CHECK(group->asked<take>().at(0).after == 2);
   CHECK(group->asked<take>().at(0).wait_ms == 0);
   client->open = false;
   client->changed.notify();
+  CHECK(finish(running) == actors::leave_reason::disconnected);
+}
+
+TEST_CASE_METHOD(bus_fixture, "a node that stops also stops the pushes",
+                 "[bus]") {
+  actors::group_member settings;
+  settings.lease_ms = 60'000;
+  auto client = std::make_shared<tests::fake_downstream>(context);
+  auto member
+    = std::make_shared<session_member>(bus, client, "prod/g", settings);
+  bool is_pushed = false;
+  member->on_role = [&](uint64_t) { is_pushed = true; };
+  group->answers.resize(2);
+  REQUIRE(run(member->join("")));
+  group->pushes.resize(1);
+  auto running = start(member->run());
+  run_until([&] { return is_pushed; });
+  client->open = false;
+  bus.drain();
+  using actors::group_verb::take;
+  run_until([&] { return !group->asked<take>().empty(); });
+  CHECK(group->asked<take>().at(0).wait_ms == 0);
   CHECK(finish(running) == actors::leave_reason::disconnected);
 }
 
