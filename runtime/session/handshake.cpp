@@ -33,24 +33,25 @@ struct handshake_layer {
   size_t read_some(const auto&, auto&...) { return 0; }
 };
 
-/// Returns the settings for a client that offers these extensions.
-ws::permessage_deflate deflate_for(std::string_view offer) {
-  ws::permessage_deflate x;
-  x.server_enable = true;
-  x.server_no_context_takeover = x.client_no_context_takeover = true;
-  x.server_max_window_bits = 11;
-  if (offer.find("client_max_window_bits") != offer.npos)
-    x.client_max_window_bits = 11;
-  return x;
-}
-
-/// Returns 0 if the response has no extension.
+/// Returns the size of the server's window in a header, or 0 if it names none.
 int window_bits_in(std::string_view extensions) {
   for (const auto& extension : http::ext_list{extensions})
     for (const auto& parameter : extension.second)
       if (parameter.first == "server_max_window_bits")
         return static_cast<int>(parse_number(parameter.second).value_or(0));
   return 0;
+}
+
+/// Returns the settings for a client that offers these extensions.
+ws::permessage_deflate deflate_for(std::string_view offer) {
+  ws::permessage_deflate x;
+  // Beast would answer 8 with 9, which RFC 7692 7.1.2.1 forbids.
+  x.server_enable = window_bits_in(offer) != 8;
+  x.server_no_context_takeover = x.client_no_context_takeover = true;
+  x.server_max_window_bits = 11;
+  if (offer.find("client_max_window_bits") != offer.npos)
+    x.client_max_window_bits = 11;
+  return x;
 }
 
 } // namespace

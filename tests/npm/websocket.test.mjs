@@ -219,6 +219,7 @@ for (const [parameters, answer] of [
   ['', /(?=.*server_no_context_takeover)(?=.*client_no_context_takeover)/],
   ['; client_max_window_bits', /client_max_window_bits=11/],
   ['; server_max_window_bits=9', /server_max_window_bits=9/],
+  ['; server_max_window_bits=8', undefined],
   ['; server_max_window_bits=16', undefined],
   ['; unknown', undefined],
 ]) {
