@@ -77,17 +77,25 @@ it('a Subscription of 2019 is paused and resumed, from a file with CR', async (a
   has(await eventctl('subscription pause none'), { code: 3 });
 });
 
-it('eventd-bench measures sessions, and fails without its channel', async (at) => {
+it('eventd-bench measures sessions, and says what it cannot measure', async (at) => {
   const eventd = at.node.url;
-  const measure = (what) => run(join(binDir, 'eventd-bench'),
-    `session ${what} --server ${eventd} --warmup 0 --duration 0.05`.split(' ')).catch((x) => x);
-  has(await measure('pipeline'), { code: 1, stderr: /not_found/ });
+  const bench = (line, server = eventd) => run(join(binDir, 'eventd-bench'), line.split(' '),
+    { env: { ...process.env, EVENTD_SERVER: server } }).catch((x) => x);
+  const briefly = '--warmup 0 --duration 0.05';
+  const measure = (what) => bench(`session ${what} ${briefly}`);
+  has(await bench('session call', `${eventd}/bus`), { code: 2, stderr: /neither https nor a path/ });
+  const stderr = /there is no channel default\/bench \(not_found\)\n$/;
+  for (const what of ['pipeline', 'crowd --clients 2'])
+    has(await measure(what), { code: 3, stderr });
+  has(await bench('publish --duration 86400'), { code: 1, stderr });
   const file = replaceFile(join(newFolder(at.t), 'bench.json'), JSON.stringify(
     { apiVersion: 'messaging.knative.dev/v1', kind: 'Channel', metadata: { name: 'bench' } }));
   has(await tool(eventd, `eventctl apply -f ${file}`), { code: 0 });
   await until(() => tool(eventd, 'eventctl publish default/bench'), { code: 0 });
   for (const what of ['pipeline --in-flight 8', 'call --in-flight 8', 'crowd --clients 120'])
     has(await measure(what), { stdout: /"events":[1-9]/, stderr: '' });
+  has(await bench(`publish --batch 5 ${briefly}`), { stderr: /^warning: .* without --mode batch/ });
+  has(await bench('verify --acked /dev/null --channel default/bench'), { stderr: /^warning: .* no events/ });
 });
 
 test('the eventd.yaml of the package has every option, with a default that works', async (t) => {

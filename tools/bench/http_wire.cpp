@@ -56,6 +56,7 @@ public:
       link_->close();
     is_shut_out_ = link_->has_tls_problem()
                    || tools::refuses_caller(parser.get().result_int());
+    lacks_channel_ = parser.get().result() == http::status::not_found;
     if (failed && is_late)
       co_return "the server did not answer in time";
     if (failed)
@@ -72,6 +73,8 @@ public:
 
   bool is_shut_out() const override { return is_shut_out_; }
 
+  bool lacks_channel() const override { return lacks_channel_; }
+
 private:
   using answer_parser = http::response_parser<http::string_body>;
 
@@ -80,6 +83,7 @@ private:
   runtime::steady_timer deadline_;
   beast::flat_buffer buffer_;
   bool is_shut_out_ = false;
+  bool lacks_channel_ = false;
   std::string text_;
   std::string offset_;
 };

@@ -20,8 +20,9 @@ void add_load(tools::command app) {
   flags->plan.retry = true;
   auto command = app.add_subcommand(
     "load", "Store a number of events; what fails is sent again");
-  command.footer("Example:\n  eventd-bench load --events 1000000 --size 256 "
-                 "--channel default/bench");
+  command.footer(needs_channel
+                 + "Example:\n  eventd-bench load --events 1000000 --size 256 "
+                   "--channel default/bench");
   add_plan_flags(command, *flags);
   command.add_option("--events", &flags->plan.events_max, "How many")
     .positive()

@@ -30,7 +30,7 @@ using dialect = std::unique_ptr<peer_dialect>;
 
 struct peer_kind {
   const char* name;
-  const char* address; ///< Default of --server.
+  const char* address; ///< Default of --server; empty for eventd.
   dialect (*make_dialect)();
 };
 
@@ -59,7 +59,7 @@ const peer_kind core_nats{"nats", "127.0.0.1:4222", []() -> dialect {
 
 template <traffic Kind>
 const peer_kind sessions{
-  "eventd", "127.0.0.1:8080",
+  "eventd", "",
   []() -> dialect { return std::make_unique<session_dialect>(stream, Kind); }};
 
 /// Checks the flags, and runs the measurement with them.
@@ -68,13 +68,23 @@ exit_code run_checked(const plan_flags& flags, const peer_kind& kind, Run run) {
   auto plan = check(flags);
   if (!plan)
     return tools::report(plan.error());
+  if (auto& at = plan->maker.server;
+      !flags.is_peer && (at.is_tls || !at.prefix.empty()))
+    return tools::report(
+      {ec::invalid_config,
+       at.base() + ": session takes neither https nor a path"});
   tools::catch_interrupts();
   peer to{kind.name, plan->maker.server, kind.make_dialect};
   return run(*plan, to);
 }
 
 void add_server_flags(tools::command command, plan_flags& out) {
-  command.add_option("--server", &out.server.url, "HOST:PORT").show_default();
+  if (out.is_peer)
+    command.add_option("--server", &out.server.url, "HOST:PORT").show_default();
+  else
+    command.add_option(
+      "--server", &out.server.url,
+      "URL of eventd; default: EVENTD_SERVER, or http://127.0.0.1:8080");
   add_pid_flag(command, out.plan.server_pid);
 }
 
@@ -96,7 +106,7 @@ void add_publish_flags(tools::command command, plan_flags& out) {
 std::shared_ptr<plan_flags> flags_for(const peer_kind& kind) {
   auto flags = std::make_shared<plan_flags>();
   flags->server.url = kind.address;
-  flags->is_peer = true;
+  flags->is_peer = !flags->server.url.empty();
   flags->mode = "batch";
   flags->plan.batch = 1;
   return flags;
@@ -213,18 +223,26 @@ tools::command add_group(tools::command parent, const char* name,
 void add_session(tools::command app) {
   auto command
     = add_group(app, "session", "Measure WebSocket, without TLS or a token");
-  command.footer("Events go to the channel default/bench, which has to exist."
-                 "\nExample:\n  eventd-bench session call --in-flight 64 "
-                 "--pid $(pidof eventd)");
-  add_pipeline(command, sessions<traffic::events>);
+  // Each subcommand inherits the footer that is set before it.
+  auto explain = [command](const std::string& note, const char* example) {
+    command.footer(note + "Example:\n  eventd-bench session " + example
+                   + " --pid $(pidof eventd)");
+  };
+  explain("It creates the Group default/bench, which stays: eventctl delete "
+          "group bench\n",
+          "call --in-flight 64");
   add_call(command, sessions<traffic::calls>);
+  explain(needs_channel, "crowd --clients 1000");
   add_crowd(command, sessions<traffic::events>);
+  explain(needs_channel, "pipeline --in-flight 256");
+  add_pipeline(command, sessions<traffic::events>);
 }
 
 void add_peer(tools::command app) {
   auto command
     = add_group(app, "peer", "Measure another event store, to compare with");
   command.footer(
+    "publish, pipeline and latency first empty its stream or queue \"bench\".\n"
     "Examples:\n"
     "  eventd-bench peer redis publish --clients 64 --pipeline 64\n"
     "  eventd-bench peer nats latency --rate 1000 --duration 10");

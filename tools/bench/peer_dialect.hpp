@@ -64,7 +64,8 @@ public:
   virtual std::string follow() = 0;
 
   /// Reads on.
-  /// @errors `ec::io_error`, with the peer's words or what is not understood
+  /// @errors eventd's own, or `ec::io_error` with the peer's words or what is
+  ///   not understood
   result<peer_news> take(std::string_view bytes);
 
 private:

@@ -3,6 +3,8 @@
 
 #include "tools/bench/peer_session.hpp"
 
+#include "tools/client/problem.hpp"
+
 namespace eventd::bench {
 
 namespace {
@@ -137,6 +139,8 @@ result<void> session_dialect::note(std::string_view message, peer_news& news) {
     append_client_frame(news.reply, text_frame, text_.append("}}"));
   } else if (op == "hello" || op == "granted" || op == "standby") {
     ++news.ready;
+  } else if (op == "error") {
+    return tools::failure_of(400, message); // Its type names the real cause.
   } else if (op != "ping" && op != "joined") {
     return session_failure(message);
   }

@@ -55,7 +55,9 @@ void add_plan_flags(tools::command command, plan_flags& out) {
   add_generator_flags(command, plan);
   command.add_option("--mode", &out.mode, "binary, structured or batch")
     .show_default();
-  command.add_option("--batch", &plan.batch, "Events of a batch")
+  command
+    .add_option("--batch", &plan.batch,
+                "Events of a request, with --mode batch")
     .unsigned_between(1, limits::batch_events_max)
     .show_default();
   command
@@ -65,6 +67,10 @@ void add_plan_flags(tools::command command, plan_flags& out) {
   add_pid_flag(command, plan.server_pid);
   command.add_option("--acked", &plan.acked_file,
                      "Append a line \"offset id\" for each stored event");
+  command.when_parsed([command, &out] {
+    if (command.has("--batch") && out.mode != "batch")
+      std::cerr << "warning: --batch has no effect without --mode batch\n";
+  });
 }
 
 void add_time_flags(tools::command command, plan_flags& out) {

@@ -23,6 +23,10 @@ struct plan_flags {
   publish_plan plan = {};
 };
 
+/// For the help of the commands that do not create their channel.
+inline const std::string needs_channel
+  = "The channel has to exist: eventctl create channel bench\n";
+
 /// Adds --threads and --size.
 void add_generator_flags(tools::command command, publish_plan& out);
 

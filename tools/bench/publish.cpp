@@ -12,8 +12,9 @@ namespace eventd::bench {
 void add_publish(tools::command app) {
   auto flags = std::make_shared<plan_flags>();
   auto command = app.add_subcommand("publish", "Measure publishing");
-  command.footer("Example:\n  eventd-bench publish --connections 64 "
-                 "--size 256 --pid $(pidof eventd)");
+  command.footer(needs_channel
+                 + "Example:\n  eventd-bench publish --connections 64 "
+                   "--size 256 --pid $(pidof eventd)");
   add_plan_flags(command, *flags);
   add_time_flags(command, *flags);
   command

@@ -122,13 +122,15 @@ private:
       if (auto now = steady::now(); now >= run_.measure && now < run_.end)
         done.figures.refusals.record((now - begin).count());
       done.last_error = why;
-      if (peer.is_shut_out()) {
+      auto is_last = !run_.plan.retry || attempt == retries_max;
+      if (peer.is_shut_out()
+          || (is_last && peer.lacks_channel() && done.acked == 0)) {
         run_.is_shut_out = true;
         co_return;
       }
       timer.expires_after(pause_after_error);
       co_await timer.async_wait(no_throw);
-      if (!run_.plan.retry || attempt == retries_max || tools::interrupted())
+      if (is_last || tools::interrupted())
         co_return;
     }
   }

@@ -81,6 +81,9 @@ exit_code verify(const verify_flags& x) {
   if (!ledger)
     return tools::report(
       {ledger.error().code, x.acked + ": " + ledger.error().detail});
+  if (ledger->acked() == 0)
+    std::cerr << "warning: " << tools::shown_path(x.acked)
+              << " names no events, so none can be missing\n";
   auto problems = compare(*ledger, x);
   if (!problems)
     return tools::report(problems.error());

@@ -43,6 +43,9 @@ public:
   /// Whether the last `send` failed for a token, a right or a certificate, as
   /// all further ones would.
   virtual bool is_shut_out() const { return false; }
+
+  /// Whether the last `send` failed because the channel does not exist.
+  virtual bool lacks_channel() const { return false; }
 };
 
 /// Makes one connection of a thread, whose context and events outlive it.
