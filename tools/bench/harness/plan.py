@@ -52,8 +52,12 @@ class Plan:
             f"eventd deliver {subscribers} rate {rate} slow {slow}", field,
             self.works.eventd_deliver, subscribers, rate, slow)
 
-    def stored(self, field, events=None):
-        events = events or self.options.events
+    def killed(self, events):
+        return self.ours(f"eventd killed {events}", "ready_s",
+                         self.works.eventd_killed, events)
+
+    def stored(self, field):
+        events = self.options.events
         return self.ours(f"eventd stored {events}", field,
                          self.works.eventd_stored, events)
 
@@ -167,15 +171,15 @@ class Plan:
                   self.as_other(idle, "eventd, idle"))
 
     def p7(self):
+        usual = self.killed(self.options.events)
         yield Row("P7.million.redis",
                   f"ready after SIGKILL, {self.options.events} events", S,
-                  self.stored("ready_s"), self.redis_stored("ready_s"))
+                  usual, self.redis_stored("ready_s"))
         if self.options.long:
             yield Row("P7.ten-million.million",
                       "ready after SIGKILL, 10 000 000 events", S,
-                      self.stored("ready_s", 10 * MILLION),
-                      self.as_other(self.stored("ready_s"),
-                                    f"eventd, {self.options.events}"))
+                      self.killed(10 * MILLION),
+                      self.as_other(usual, f"eventd, {self.options.events}"))
 
     def p8(self):
         for key, field, what, unit in (
@@ -237,7 +241,7 @@ class Plan:
         yield Row("P12.crowd.nats",
                   f"{what} copies, each event to {n} sessions", CPU,
                   self.ours("eventd ws crowd", field, works.eventd_ws_crowd, n),
-                  self.other("NATS, as many subscribers", "nats crowd", field,
+                  self.other("NATS, which stores nothing", "nats crowd", field,
                              works.nats_crowd, n))
 
     @staticmethod

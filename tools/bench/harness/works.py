@@ -63,9 +63,10 @@ class Works:
 
     def load(self, stage, server, events, mode="batch"):
         """Stores so many events, as P2 does or one by one."""
+        batch = ["--batch", BATCH] if mode == "batch" else []
         return self.bench(stage, "load", "--server", server.url, "--pid",
                           server.pid, "--size", SIZE, "--connections", CLIENTS,
-                          "--mode", mode, "--batch", BATCH, "--events", events)
+                          "--mode", mode, *batch, "--events", events)
 
     def peer(self, stage, server, what, *args):
         return self.bench(stage, "peer", server.name, what, "--server",
@@ -190,11 +191,19 @@ class Works:
             self.bench(stage, *replay)  # Once before, for the page cache.
             line["http_replay"] = self.bench(stage, *replay)
             line["http_replay_per_s"] = line["http_replay"]["events_per_s"]
-            line["ready_s"] = ready_after_kill(server)
             server.stop()
             line["tool_replay_per_s"] = self._tool_replay(stage, server,
                                                           events)
             return line
+
+    def eventd_killed(self, events):
+        """Kills it right after the load, because an idle node empties its
+        write-ahead log, and then has nothing to recover."""
+        with self.stage() as stage:
+            server = self.eventd(stage)
+            self.load(stage, server, events)
+            return {"bench": "killed", "events": events,
+                    "ready_s": ready_after_kill(server)}
 
     def redis_stored(self, events):
         with self.stage() as stage:
