@@ -89,8 +89,8 @@ bool run_queue::help(volunteer& who, bool may_write) {
     return false;
   ++running_;
   ask_watchdog();
-  work(held, {this, &who, may_write && is_disk_quick_});
-  if (blocking_job_ && jobs_.empty() && is_disk_quick_ && !stops_)
+  work(held, {this, &who, may_write && is_disk_quick()});
+  if (blocking_job_ && jobs_.empty() && is_disk_quick() && !stops_)
     return true;
   wake_if_needed();
   return false;
@@ -162,10 +162,15 @@ void run_queue::run(lock& held, runner& me, caf::resumable* job) {
     intrusive_ptr_release(job);
   held.lock();
   set_counted(me, true);
+  // A turn without a sync is quick on any disk, so a slow one only fades.
   if (blocks)
-    is_disk_quick_ = clock::now() - began <= quick_disk_time_max;
+    disk_time_ = std::max(clock::now() - began, disk_time_ * 3 / 4);
   if (result == caf::resumable::resume_later)
     push(job);
+}
+
+bool run_queue::is_disk_quick() const {
+  return disk_time_ <= quick_disk_time_max;
 }
 
 void run_queue::set_counted(runner& x, bool is_counted) {

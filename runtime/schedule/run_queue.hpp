@@ -67,6 +67,7 @@ public:
   ///   the caller must soon call this again, or `hand_over`
   bool help(volunteer& who, bool may_write);
 
+  /// Leaves the blocker to a worker.
   void hand_over();
 
 private:
@@ -93,6 +94,7 @@ private:
   caf::resumable* take(runner& me);
   void run(lock& held, runner& me, caf::resumable* job);
   void push(caf::resumable* job);
+  bool is_disk_quick() const;
   void set_counted(runner& x, bool is_counted);
   bool wake_if_needed();
   void ask_watchdog();
@@ -110,7 +112,7 @@ private:
   std::deque<caf::resumable*> jobs_;
   caf::resumable* blocking_job_ = nullptr; ///< The blocker, if it is runnable.
   size_t overtakers_ = 0;                  ///< Jobs taken while it has waited.
-  bool is_disk_quick_ = true;              ///< Judged by its last turn.
+  clock::duration disk_time_{};            ///< Its longest recent turn.
   size_t running_ = 0; ///< Threads that will soon take a job if there is one.
   std::vector<runner*> runners_;
   std::vector<sleeper*> sleepers_; ///< The last has the warmest cache.

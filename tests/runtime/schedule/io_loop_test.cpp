@@ -45,6 +45,17 @@ struct one_signal {
   std::shared_future<void> seen = given.get_future();
 };
 
+/// A volunteer that has no work of its own.
+struct idle_volunteer final : volunteer {
+  idle_volunteer() { current = this; }
+
+  ~idle_volunteer() override { current = nullptr; }
+
+  bool offer(run_queue&) override { return true; }
+
+  void on_late() override {}
+};
+
 struct loop_fixture {
   loop_fixture() { queue->start(); }
 
@@ -153,6 +164,31 @@ TEST_CASE_METHOD(loop_fixture,
   released.give();
   io.join();
   io = std::thread{[] {}};
+}
+
+TEST_CASE("a turn without a sync does not make a slow disk count as quick",
+          "[schedule]") {
+  auto queue = std::make_shared<run_queue>(nullptr, 1);
+  idle_volunteer me;
+  std::deque<one_job> turns;
+  auto runs_here = [&](int takes_ms) {
+    std::thread::id where;
+    auto& turn = turns.emplace_back();
+    turn.work = [&] {
+      where = std::this_thread::get_id();
+      std::this_thread::sleep_for(std::chrono::milliseconds{takes_ms});
+    };
+    queue->let_block(&turn);
+    queue->exec_later(&turn);
+    queue->help(me, true);
+    turn.end.wait();
+    return where == std::this_thread::get_id();
+  };
+  CHECK(runs_here(10));
+  queue->start();
+  for (int i = 0; i < 5; ++i)
+    CHECK_FALSE(runs_here(0));
+  queue->stop();
 }
 
 TEST_CASE("a stopped queue hands back the actors that did not run",
