@@ -35,7 +35,7 @@ constexpr size_t spare_workers = 2;
 } // namespace
 
 thread_local volunteer* volunteer::current = nullptr;
-thread_local run_queue::runner* run_queue::current_ = nullptr;
+thread_local run_queue::runner* run_queue::this_runner = nullptr;
 
 run_queue::run_queue(caf::actor_system* system, size_t width)
   : caf::execution_unit(system), width_(width) {}
@@ -66,7 +66,7 @@ std::vector<caf::resumable*> run_queue::stop() {
 }
 
 void run_queue::exec_later(caf::resumable* job) {
-  auto* me = current_ && current_->queue == this ? current_ : nullptr;
+  auto* me = this_runner && this_runner->queue == this ? this_runner : nullptr;
   auto comes = me || (volunteer::current && volunteer::current->offer(*this));
   lock held{mutex_};
   push(job);
@@ -115,7 +115,7 @@ void run_queue::serve() {
 
 /// @pre the thread is counted in `running_`. Afterwards it is not.
 void run_queue::work(lock& held, runner me) {
-  current_ = &me;
+  this_runner = &me;
   runners_.push_back(&me);
   auto end = clock::now() + help_time_max;
   while (auto* job = take(me)) {
@@ -124,7 +124,7 @@ void run_queue::work(lock& held, runner me) {
       break;
   }
   std::erase(runners_, &me);
-  current_ = nullptr;
+  this_runner = nullptr;
   set_counted(me, false);
   if (stops_)
     watchdog_.notify_all();

@@ -102,7 +102,7 @@ private:
 
   bool has_jobs() const { return !jobs_.empty() || blocking_job_ != nullptr; }
 
-  static thread_local runner* current_;
+  static thread_local runner* this_runner;
 
   const size_t width_;
   std::atomic<const caf::resumable*> blocker_{nullptr};

@@ -163,12 +163,12 @@ void append_text_frame(std::string& out, std::string_view text,
 }
 
 /// RFC 6455 5.2.
-struct message_reader::header {
+struct message_reader::head {
   /// Returns nothing if `bytes` ends before the length does.
-  static std::optional<header> read(std::string_view bytes) {
+  static std::optional<head> read(std::string_view bytes) {
     if (bytes.size() < 2)
       return std::nullopt;
-    header x;
+    head x;
     x.bits = static_cast<unsigned char>(bytes[0]);
     x.is_masked = (bytes[1] & 0x80) != 0;
     x.length = bytes[1] & 0x7f;
@@ -201,7 +201,7 @@ incoming message_reader::next() {
     std::string{}.swap(message_);
   for (;;) {
     auto* begin = static_cast<char*>(input_.data().data());
-    auto x = header::read({begin, input_.size()});
+    auto x = head::read({begin, input_.size()});
     if (!x)
       return {};
     if (auto problem = check(*x); problem.what == incoming::broken)
@@ -223,7 +223,7 @@ incoming message_reader::next() {
 }
 
 /// Returns `broken` if the header alone is a reason to close.
-incoming message_reader::check(const header& x) const {
+incoming message_reader::check(const head& x) const {
   auto opcode = x.opcode();
   auto is_control = opcode >= frame_bits::close && opcode <= frame_bits::pong;
   auto is_first = opcode == frame_bits::text || opcode == frame_bits::binary;
@@ -242,7 +242,7 @@ incoming message_reader::check(const header& x) const {
   return {};
 }
 
-incoming message_reader::take_data(const header& x, std::string_view payload) {
+incoming message_reader::take_data(const head& x, std::string_view payload) {
   if (!is_unfinished_) {
     is_compressed_ = x.has(frame_bits::compressed);
     checked_ = 0;

@@ -79,10 +79,10 @@ public:
   size_t held_bytes() const { return input_.size() + message_.size(); }
 
 private:
-  struct header;
+  struct head;
 
-  incoming check(const header& x) const;
-  incoming take_data(const header& x, std::string_view payload);
+  incoming check(const head& x) const;
+  incoming take_data(const head& x, std::string_view payload);
 
   const size_t message_bytes_max_;
   const bool inflates_;

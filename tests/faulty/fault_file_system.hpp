@@ -42,7 +42,7 @@ public:
   ///   fail-syncs N      so many syncs answer EIO; "always": all
   ///   lose-sync         the next sync of the write-ahead log and all after it
   ///                     answer EIO; what was synced before is in DATA_DIR.cut
-  ///   delay-syncs MS    each sync takes so much longer, also one that has begun
+  ///   delay-syncs MS    each sync takes so much longer, also a running one
   ///   full on|off       appends answer ENOSPC
   ///   read-only         all changes answer EROFS
   /// After a loss of power the data directory holds what was synced, bytes and

@@ -138,10 +138,13 @@ void story::say_who_leads(const std::string& unless) {
   auto found = served_by();
   if (!found)
     return say(unless);
+  // A node opens its CHANNEL again when it is elected again.
+  auto term = status(*found).term;
+  if (std::exchange(places_[*found].term, term) != term)
+    places_[*found].next.reset();
   auto end = place_of(*found);
-  say(name_of(*found) + " leads orders at term "
-      + std::to_string(status(*found).term.value) + ", end_offset "
-      + (end ? std::to_string(end->value) : "unknown"));
+  say(name_of(*found) + " leads orders at term " + std::to_string(term.value)
+      + ", end_offset " + (end ? std::to_string(end->value) : "unknown"));
 }
 
 // -- events -------------------------------------------------------------------

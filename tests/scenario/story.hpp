@@ -41,6 +41,7 @@ private:
   /// Where the channel's next entry begins, as a node's CHANNEL has it.
   struct place {
     uint64_t life = 0;
+    raft_term term;
     std::optional<log_offset> next;
   };
 

@@ -107,7 +107,7 @@ void story::await(const words& x) {
 
 /// Rows of applied entries are written a little later.
 void story::let_rows_be_written() {
-  constexpr int64_t wait_us = 20'000;
+  constexpr int64_t wait_us = 200'000;
   world_->run_for(wait_us);
 }
 

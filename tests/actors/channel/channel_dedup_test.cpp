@@ -130,7 +130,7 @@ TEST_CASE_METHOD(node_fixture, "the window is there again after a restart",
     restart();
   }
   SECTION("of the node, with all rows written") {
-    advance(20);
+    advance(rows_written_ms);
     stop();
     start();
   }
@@ -139,7 +139,7 @@ TEST_CASE_METHOD(node_fixture, "the window is there again after a restart",
     advance(1);
   }
   SECTION("of the actor, when the tail has nothing any more") {
-    advance(20);
+    advance(rows_written_ms);
     tail->drop(orders.id);
     kill(owner(orders));
     advance(1);
@@ -163,7 +163,7 @@ TEST_CASE_METHOD(node_fixture, "damage in the window does not stop a channel",
   // The next entry of the shard holds four events.
   publish(orders, {"b", "c", "d", "e"});
   publish(orders, {"f"});
-  advance(20);
+  advance(rows_written_ms);
   storage::write_batch damage{*database};
   damage.put(storage::log_family(orders.shard),
              storage::log_key(index.value().index + 1), "nonsense");

@@ -44,7 +44,7 @@ TEST_CASE_METHOD(node_fixture,
   for (int i = 0; i < 100; ++i) {
     expected.push_back(std::to_string(i));
     publish(orders, {expected.back()});
-    advance(20);
+    advance(rows_written_ms);
   }
   CHECK(tail->bytes() <= tail_bytes);
   std::vector<event_batch> found;
@@ -85,7 +85,7 @@ TEST_CASE_METHOD(node_fixture,
   auto index = propose(orders.shard, storage::put_cursors{});
   publish(orders, {"b"});
   publish(orders, {"c"});
-  advance(20);
+  advance(rows_written_ms);
   storage::write_batch damage{*database};
   damage.put(storage::log_family(orders.shard),
              storage::log_key(index.value().index + 1), "nonsense");
@@ -246,7 +246,7 @@ TEST_CASE_METHOD(node_fixture, "a channel finds the first event of a time",
   // Its row is not on the disk yet, those before may be.
   publish(orders, {"d"});
   check(first);
-  advance(20);
+  advance(rows_written_ms);
   check(first);
   SECTION("on the disk alone") {
     tail->drop(orders.id);

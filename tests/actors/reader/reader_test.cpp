@@ -82,7 +82,7 @@ TEST_CASE_METHOD(reader_world, "a reader says when an offset was trimmed",
     propose(orders.shard, storage::trim_channel{orders.id, log_offset{6}, 1})
       .code()
     == ec::none);
-  advance(20);
+  advance(rows_written_ms);
   auto x = read_disk(5, 100);
   REQUIRE(x.code() == ec::offset_trimmed);
   CHECK(x.answer().error().offset == 6);

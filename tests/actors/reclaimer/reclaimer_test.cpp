@@ -34,7 +34,7 @@ TEST_CASE_METHOD(node_fixture,
     append(more, events({std::to_string(i)}, big));
     append(others, events({std::to_string(i)}, big));
   }
-  advance(20);
+  advance(rows_written_ms);
   REQUIRE(database->flush());
   auto log = storage::log_family(orders.shard);
   auto before = database->disk_bytes(log);
@@ -82,7 +82,7 @@ struct full_disk_world : node_fixture {
       append(orders, events({std::to_string(i)}, big));
       append(more, events({std::to_string(i)}, big));
     }
-    advance(20);
+    advance(rows_written_ms);
     REQUIRE(database->flush());
   }
 

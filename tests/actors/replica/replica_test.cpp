@@ -305,7 +305,7 @@ TEST_CASE_METHOD(replica_world,
   for (int i = 0; i < 21; ++i)
     REQUIRE(append(orders, events({std::to_string(i)}, big)).code()
             == ec::none);
-  advance(20);
+  advance(rows_written_ms);
   auto start = start_of(*database);
   CHECK(start > raft_index{0});
   restart();
@@ -328,7 +328,7 @@ TEST_CASE_METHOD(replica_world,
   for (int i = 0; i < 20; ++i)
     REQUIRE(append(orders, events({std::to_string(i)}, big)).code()
             == ec::none);
-  advance(20);
+  advance(rows_written_ms);
   REQUIRE(database->flush());
   auto log = storage::log_family(shard);
   CHECK(database->disk_bytes(log) > 20 * big.size());
@@ -348,7 +348,7 @@ TEST_CASE_METHOD(replica_world, "old versions of an object leave the disk",
   for (int i = 0; i < 20; ++i)
     REQUIRE(propose(shard_id{0}, storage::put_resource{"a", big, 5}).code()
             == ec::none);
-  advance(20);
+  advance(rows_written_ms);
   REQUIRE(database->flush());
   CHECK(database->disk_bytes(storage::log_family(shard_id{0}))
         < 8 * big.size());

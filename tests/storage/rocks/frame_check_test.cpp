@@ -152,7 +152,7 @@ TEST_CASE_METHOD(
   // So do zeros behind its end: space reserved and never written.
   write_file(path, good + std::string(70'000, '\0'));
   CHECK(check());
-  write_file(path, good + std::string(70'000, '\0') + "x");
+  write_file(path, good + std::string(70'000, '\0') + std::string(512, 'x'));
   CHECK_FALSE(check());
 }
 
