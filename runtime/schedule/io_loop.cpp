@@ -18,6 +18,9 @@ namespace {
 /// the disk, because many others would wait with it.
 constexpr size_t handlers_to_wait_max = 24;
 
+/// The same if a worker is of little use.
+constexpr size_t handlers_to_wait_alone_max = 256;
+
 /// About what it takes to read a request, pass it on and answer it.
 constexpr size_t handlers_per_request = 3;
 
@@ -42,9 +45,9 @@ public:
       for (auto may_write = false; help(*queue, may_write);) {
         // Handlers that are ready go before a write. They may send what the
         // actors have just made, such as the same entry to a follower.
-        while (!promised_ && is_quiet() && context_.poll_one() > 0)
+        while (!promised_ && is_quiet(*queue) && context_.poll_one() > 0)
           ++handlers_;
-        may_write = !promised_ && is_quiet();
+        may_write = !promised_ && is_quiet(*queue);
         if (promised_)
           continue;
         handlers_ = 0;
@@ -72,7 +75,11 @@ private:
   /// What the stand-in is to do.
   enum class duty : uint8_t { none, serving, leaving, ended };
 
-  bool is_quiet() const { return handlers_ <= handlers_to_wait_max; }
+  bool is_quiet(const run_queue& queue) const {
+    return handlers_ <= handlers_to_wait_max
+           || (handlers_ <= handlers_to_wait_alone_max
+               && queue.is_worker_of_little_use());
+  }
 
   bool help(run_queue& queue, bool may_write) {
     if (std::exchange(promised_, nullptr))

@@ -69,6 +69,12 @@ struct loop_fixture {
     boost::asio::post(context, std::move(handler));
   }
 
+  void take_requests_for(one_job& job) {
+    for (size_t i = 1; i < requests; ++i)
+      count_further_request();
+    queue->exec_later(&job);
+  }
+
   /// Returns once a job that a handler began runs on the I/O thread, where it
   /// does `then`. Until the queue and the thread are idle, workers get it.
   void on_io_thread(bool blocks, const std::function<void()>& then) {
@@ -82,13 +88,14 @@ struct loop_fixture {
           then();
       };
       queue->let_block(blocks ? &job : nullptr);
-      post([this, &job] { queue->exec_later(&job); });
+      post([this, &job] { take_requests_for(job); });
       is_there = place->get_future().get();
       if (!is_there)
         job.end.wait();
     }
   }
 
+  size_t requests = 1; ///< Taken by the handler that begins a job.
   std::deque<one_job> jobs;
   one_signal released, served, ran;
   std::shared_ptr<run_queue> queue = std::make_shared<run_queue>(nullptr, 1);
@@ -113,7 +120,7 @@ TEST_CASE_METHOD(loop_fixture,
       served.give();
       queue->exec_later(&other);
     });
-    released.comes();
+    released.seen.wait();
   });
   CHECK(served.comes());
   CHECK(ran.comes());
@@ -130,7 +137,7 @@ TEST_CASE_METHOD(loop_fixture,
   job.work = [this] { ran.give(); };
   post([&] {
     queue->exec_later(&job);
-    released.comes();
+    released.seen.wait();
   });
   CHECK(ran.comes());
   released.give();
@@ -144,7 +151,7 @@ TEST_CASE_METHOD(loop_fixture,
   queue->let_block(GENERATE(true, false) ? &first : nullptr);
   first.work = [&] {
     queue->exec_later(&second);
-    released.comes();
+    released.seen.wait();
   };
   second.work = [this] { ran.give(); };
   queue->exec_later(&first);
@@ -155,7 +162,7 @@ TEST_CASE_METHOD(loop_fixture,
 TEST_CASE_METHOD(loop_fixture,
                  "a handler can stop the loop while a stand-in runs it",
                  "[schedule]") {
-  on_io_thread(true, [this] { released.comes(); });
+  on_io_thread(true, [this] { released.seen.wait(); });
   post([this] {
     context.stop();
     served.give();
@@ -164,6 +171,43 @@ TEST_CASE_METHOD(loop_fixture,
   released.give();
   io.join();
   io = std::thread{[] {}};
+}
+
+TEST_CASE_METHOD(loop_fixture,
+                 "on few cores, an I/O thread writes for 64 requests, but not "
+                 "for 100",
+                 "[schedule]") {
+  requests = 64;
+  on_io_thread(true, [] {});
+  jobs.back().end.wait();
+
+  requests = 100;
+  std::thread::id where;
+  auto& write = jobs.emplace_back();
+  write.work = [&] { where = std::this_thread::get_id(); };
+  queue->let_block(&write);
+  post([&] { take_requests_for(write); });
+  write.end.wait();
+  CHECK(where != io.get_id());
+}
+
+TEST_CASE("a worker is of use with more cores, or if many actors have work",
+          "[schedule]") {
+  CHECK_FALSE(run_queue(nullptr, 2).is_worker_of_little_use());
+  auto queue = std::make_shared<run_queue>(nullptr, 1);
+  idle_volunteer me;
+  one_job write;
+  queue->let_block(&write);
+  std::deque<one_job> turns(33);
+  for (auto& x : turns) {
+    CHECK(queue->is_worker_of_little_use());
+    queue->exec_later(&x);
+    queue->help(me, true);
+  }
+  CHECK_FALSE(queue->is_worker_of_little_use());
+  queue->exec_later(&write);
+  queue->help(me, true);
+  CHECK(queue->is_worker_of_little_use());
 }
 
 TEST_CASE("a turn without a sync does not make a slow disk count as quick",
