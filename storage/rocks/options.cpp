@@ -24,6 +24,10 @@ constexpr size_t block_cache_bytes = size_t{8} << 20;
 /// piece twice more, so RocksDB's 1 MiB would cost several MB of memory.
 constexpr size_t file_buffer_bytes = size_t{256} << 10;
 
+/// A table file goes to the disk in such steps. If it went all at once, the
+/// next sync of the write-ahead log would wait for all of it.
+constexpr uint64_t table_step_bytes = uint64_t{1} << 20;
+
 /// A compaction writes its output before it removes its input. In `idx` and
 /// `state`, new rows lie among old ones. So a compaction takes the files of the
 /// first level with all that they overlap on the next, or later one file with
@@ -76,6 +80,7 @@ rocksdb::DBOptions database_options() {
   x.max_total_wal_size = wal_bytes_max;
   x.db_write_buffer_size = memtables_bytes;
   x.writable_file_max_buffer_size = file_buffer_bytes;
+  x.bytes_per_sync = table_step_bytes;
   x.max_background_jobs = 2;
   x.max_open_files = -1; // Index blocks are read, and checked, at start.
   x.keep_log_file_num = 4;
