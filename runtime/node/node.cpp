@@ -236,6 +236,7 @@ result<void> node::open_storage() {
   options.path = settings_.data_dir;
   options.shards = settings_.shards.value_or(limits::shards_default);
   options.has_copies = settings_.cluster.has_value();
+  options.warn = [](const std::string& why) { spdlog::warn("{}", why); };
   auto opened = storage::database::open(options);
   if (!opened)
     return opened.error();

@@ -4,6 +4,7 @@
 #include "storage/rocks/database.hpp"
 
 #include <array>
+#include <mutex>
 
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
@@ -87,16 +88,26 @@ database::impl::open(const rocksdb::DBOptions& options,
   return self;
 }
 
-void database::impl::start_spares() {
+void database::impl::start_spares(const options& settings) {
   wal_spares::wiring x;
   x.folder = db->GetName();
   // The logger owns the file system, so the spares must not own the logger.
   auto* log = db->GetDBOptions().info_log.get();
-  x.warn = [log](const rocksdb::Status& why) {
-    rocksdb::Warn(log, "spare for the write-ahead log: %s",
-                  why.ToString().c_str());
+  auto warn_once = [log, tell = settings.warn](std::string what) {
+    return
+      [log, tell, what = std::move(what),
+       first = std::make_shared<std::once_flag>()](const rocksdb::Status& why) {
+        auto text = what + ": " + why.ToString();
+        rocksdb::Warn(log, "%s", text.c_str());
+        if (tell)
+          std::call_once(*first, tell,
+                         text + "; repeats are only in the file LOG");
+      };
   };
-  auto flush = [this, warn = x.warn](const auto& families) {
+  x.warn = warn_once("a spare file for the write-ahead log cannot be used, so "
+                     "writes may be slower");
+  auto flush = [this, warn = warn_once("cannot begin a new write-ahead log")](
+                 const auto& families) {
     rocksdb::FlushOptions options;
     options.wait = false;
     options.allow_write_stall = true;
@@ -156,7 +167,7 @@ result<std::unique_ptr<database>> database::open(const options& x) {
     if (auto done = (*opened)->check_mark(x.path); !done)
       return done.error();
   if (!x.read_only && !x.file_system)
-    (*opened)->start_spares();
+    (*opened)->start_spares(x);
   return std::unique_ptr<database>{new database(std::move(*opened))};
 }
 

@@ -108,6 +108,9 @@ public:
     /// Other nodes have the data, too: where the database is damaged for good,
     /// the directory is marked (set_aside.hpp).
     bool has_copies = false;
+    /// Hears of a problem that loses nothing, but makes writes slower.
+    /// Threads: any.
+    std::function<void(const std::string&)> warn = {};
   };
 
   /// Opens or creates. A damaged write-ahead log, manifest or index block is

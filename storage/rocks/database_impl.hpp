@@ -51,7 +51,7 @@ struct database::impl {
   }
 
   /// Lets the write-ahead log use spare files.
-  void start_spares();
+  void start_spares(const options& settings);
 
   ~impl() {
     if (!db)
