@@ -11,7 +11,8 @@ PARTS = range(1, 13)
 MILLION = 1_000_000
 
 # The rows that say most about speed. `--only speed` selects them.
-SPEED = ["P1.single-64.redis", "P1.single-1.redis", "P1.channels", "P1.tls",
+SPEED = ["P1.single-64.redis", "P1.single-1.redis", "P1.single-64.rabbitmq",
+         "P1.single-1.rabbitmq", "P1.channels", "P1.tls",
          "P2.batch.redis", "P3.p50.redis", "P4.one", "P10.single",
          "P12.publish", "P12.call-64", "P12.crowd"]
 
