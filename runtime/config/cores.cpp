@@ -15,9 +15,9 @@ namespace eventd::runtime {
 
 namespace {
 
-/// One thread writes the log for all I/O threads, and eight of them bring about
-/// as many single events as it can store. More would only split the requests
-/// that arrive together into smaller writes.
+/// One thread writes the log for all I/O threads. We estimate that eight of
+/// them bring as many single events as it can store. More would only split the
+/// requests that arrive together into smaller writes.
 constexpr size_t default_io_threads_max = 8;
 
 /// The limit of one cgroup. "max" and -1 say that there is none.

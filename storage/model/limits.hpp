@@ -275,8 +275,8 @@ inline constexpr size_t link_calls_max = 65'536;
 inline constexpr size_t replica_recent_bytes_max = size_t{2} << 20;
 inline constexpr size_t replica_recent_entries_max = 4'096;
 
-/// Rows of applied entries that a replica holds back for its next synced write.
-/// Past it: they are written at once.
+/// Rows of applied entries that a replica collects before it writes them. With
+/// more, it writes them at once.
 inline constexpr size_t replica_held_rows_max = 4'096;
 
 /// Largest Raft message between nodes, but for a single larger entry.
