@@ -18,6 +18,8 @@ constexpr size_t places_min = 64;
 /// loaded ahead.
 constexpr size_t drops_ahead = 8;
 
+constexpr size_t wasted_key_bytes_max = 16;
+
 /// `rest` is what the key has after source and id. Most keys have none, so
 /// `prefetch` need not build them. Never 0.
 uint32_t tag_of(const event_view& event, std::string_view rest = {}) {
@@ -123,7 +125,17 @@ void dedup_window::drop_oldest() {
   if (order_.size() > drops_ahead)
     __builtin_prefetch(&places_[home_of(order_[drops_ahead].tag)]);
   drop(first_number_++, order_.front().tag);
+  dropped_key_.swap(order_.front().key);
   order_.pop_front();
+}
+
+/// A full window drops one key for each that it adds, and most keys of a
+/// channel have about the same length. Then this allocates nothing.
+std::string dedup_window::copy_key() {
+  auto room = dropped_key_.capacity();
+  if (room < key_.size() || room > key_.size() + wasted_key_bytes_max)
+    return key_;
+  return std::move(dropped_key_.assign(key_));
 }
 
 // -- the window ---------------------------------------------------------------
@@ -147,7 +159,7 @@ void dedup_window::add_key(log_offset at, log_time now) {
   make_room();
   auto& free = places_[search(tag_, key_)];
   auto number = static_cast<uint32_t>(first_number_ + order_.size());
-  order_.push_back({key_, tag_, at, now});
+  order_.push_back({copy_key(), tag_, at, now});
   free = {tag_, number};
 }
 

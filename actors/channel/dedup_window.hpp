@@ -86,6 +86,7 @@ private:
   void make_key(const event_view& event);
   std::optional<log_offset> find_key(log_time now) const;
   void add_key(log_offset at, log_time now);
+  std::string copy_key();
   const entry& entry_of(const place& x) const;
   size_t home_of(uint32_t tag) const { return tag & (places_.size() - 1); }
   size_t after(size_t i) const { return (i + 1) & (places_.size() - 1); }
@@ -101,6 +102,7 @@ private:
   std::vector<place> places_;            ///< A power of two, at most half full.
   std::string key_;                      ///< Of the event in hand.
   uint32_t tag_ = 0;
+  std::string dropped_key_; ///< Its memory can hold the next key.
 };
 
 } // namespace eventd::actors

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include <boost/container/small_vector.hpp>
+
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
 
@@ -55,7 +57,7 @@ private:
   attribute_view id_;
   attribute_view source_;
   attribute_view type_;
-  std::vector<attribute_view> others_;
+  boost::container::small_vector<attribute_view, 8> others_;
   std::span<const attribute_view> headers_;
   data_kind kind_ = data_kind::none;
   std::string_view data_;

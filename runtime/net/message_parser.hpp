@@ -89,6 +89,7 @@ private:
 
   /// `text_` does not grow any more: views into it can be made.
   void end_header() {
+    fields_.reserve(places_.size() / 2);
     for (size_t i = 0; i + 1 < places_.size(); i += 2)
       fields_.push_back({at(places_[i]), at(places_[i + 1])});
   }
@@ -120,6 +121,7 @@ public:
                  const header_bounds& header = {})
     : out_(out), body_bytes_max_(body_bytes_max), header_(header) {
     out.clear();
+    out.places_.reserve(usual_places);
     // Beast would answer a known length beyond its limit with a bare error;
     // our own limits are checked with words.
     this->body_limit(boost::none);
@@ -204,6 +206,9 @@ protected:
   void on_finish_impl(error_code& ec) override { ec = {}; }
 
 private:
+  /// For the names and values of eight fields.
+  static constexpr size_t usual_places = 16;
+
   void count_beside(size_t bytes, error_code& ec) {
     beside_bytes_ += bytes;
     // The client bounds an answer as a whole.

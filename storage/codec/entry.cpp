@@ -148,6 +148,7 @@ result<std::string_view> open_row(std::string_view row) {
 
 std::string encode_idx_row(const idx_row& x) {
   std::string body;
+  body.reserve(sizeof x);
   put_fixed(body, static_cast<uint16_t>(x.shard.value));
   put_fixed(body, x.index.value);
   put_fixed(body, x.count);

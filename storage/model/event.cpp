@@ -112,10 +112,14 @@ std::vector<attribute_view> event_view::collect(Wanted wanted) const {
   byte_reader in{record_.substr(2)};
   auto n = in.varint();
   std::vector<attribute_view> xs;
-  xs.reserve(n + 2); // Who shows them adds offset and time.
-  for (; n > 0; --n)
-    if (auto x = read_attribute(in); wanted(x))
-      xs.push_back(x);
+  for (; n > 0; --n) {
+    auto x = read_attribute(in);
+    if (!wanted(x))
+      continue;
+    if (xs.empty())
+      xs.reserve(n + 2); // Who shows them adds offset and time.
+    xs.push_back(x);
+  }
   return xs;
 }
 
@@ -195,7 +199,7 @@ event_batch::open_with(std::shared_ptr<const std::string> bytes,
     auto record = all.substr(position + length_bytes, length);
     if (auto fine = check(record); !fine)
       return fine.error();
-    x.begins_.push_back(static_cast<uint32_t>(position));
+    x.begins_.push_back(static_cast<char32_t>(position));
     position += length_bytes + length;
   }
   if (position != all.size())
@@ -218,7 +222,7 @@ event_batch::reopen(std::shared_ptr<const std::string> bytes, size_t position,
 
 event_view event_batch::operator[](size_t i) const {
   std::string_view all{*bytes_};
-  auto begin = begins_[i];
+  size_t begin = begins_[i];
   return event_view::trusted(
     all.substr(begin + length_bytes, length_at(all, begin)));
 }
@@ -227,7 +231,7 @@ std::string_view event_batch::records() const {
   if (begins_.empty())
     return {};
   std::string_view all{*bytes_};
-  auto last = begins_.back();
+  size_t last = begins_.back();
   auto end = last + length_bytes + length_at(all, last);
   return all.substr(begins_.front(), end - begins_.front());
 }
@@ -236,8 +240,7 @@ event_batch event_batch::slice(size_t first, size_t end) const {
   EVENTD_ASSERT(first <= end && end <= begins_.size());
   event_batch x;
   x.bytes_ = bytes_;
-  x.begins_.assign(begins_.begin() + static_cast<ptrdiff_t>(first),
-                   begins_.begin() + static_cast<ptrdiff_t>(end));
+  x.begins_ = begins_.substr(first, end - first);
   x.first_offset = first_offset + first;
   x.stored_at = stored_at;
   x.logged_at = logged_at;

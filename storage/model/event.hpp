@@ -159,7 +159,9 @@ private:
                                        Check check);
 
   std::shared_ptr<const std::string> bytes_;
-  std::vector<uint32_t> begins_; ///< Where each record's length stands.
+  /// Where each record's length stands. Most batches hold one event, and a
+  /// string needs no allocation for that.
+  std::u32string begins_;
 };
 
 } // namespace eventd
