@@ -77,14 +77,14 @@ public:
     return {};
   }
 
-  rocksdb::Status DeleteCF(uint32_t, const rocksdb::Slice&) override {
+  rocksdb::Status DeleteCF(uint32_t id, const rocksdb::Slice&) override {
+    if (id > idx_id)
+      found.insert("truncate");
     return {};
   }
 
-  rocksdb::Status DeleteRangeCF(uint32_t id, const rocksdb::Slice&,
+  rocksdb::Status DeleteRangeCF(uint32_t, const rocksdb::Slice&,
                                 const rocksdb::Slice&) override {
-    if (id > idx_id)
-      found.insert("truncate");
     return {};
   }
 

@@ -9,6 +9,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "storage/log/write_job.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/storage_node.hpp"
 #include "tests/fixtures/temp_dir.hpp"
@@ -60,6 +61,19 @@ TEST_CASE("the kinds of what a node writes are told from its log's bytes",
     INFO(x);
     CHECK_FALSE(found.contains(x));
   }
+}
+
+TEST_CASE("a write that removes the end of a log is named",
+          "[storage][wal_kinds]") {
+  tests::temp_dir dir;
+  auto db
+    = std::move(storage::database::open({dir / "data", 2, false, {}}).value());
+  storage::write_job job;
+  job.truncate = job.log_end = raft_index{1};
+  storage::write_batch batch{*db};
+  storage::stage(job, batch);
+  REQUIRE(db->write(batch, true));
+  CHECK(wal_kinds{}.append(log_bytes(dir / "data")).contains("truncate"));
 }
 
 TEST_CASE("a write is named with its last byte, however its bytes come",

@@ -8,6 +8,7 @@
 #include <random>
 #include <set>
 #include <thread>
+#include <utility>
 
 #include <catch2/catch_test_macros.hpp>
 
@@ -169,6 +170,20 @@ size_t undelivered(const http_sink& sink, const ledger& known) {
                   [&](auto& x) { return !came.contains(x.first); }));
 }
 
+/// Waits as long as events arrive. An ordered subscription takes one at a time,
+/// so after many kills it is far behind.
+size_t undelivered_at_rest(const http_sink& sink, const ledger& known) {
+  auto left = undelivered(sink, known);
+  auto has_fewer = [&] {
+    std::this_thread::sleep_for(std::chrono::milliseconds{100});
+    auto before = std::exchange(left, undelivered(sink, known));
+    return left < before;
+  };
+  while (left > 0 && eventually(has_fewer)) {
+  }
+  return left;
+}
+
 void survive_kills(int kills, unsigned seed) {
   http_sink first{{}, false};
   http_sink second{{}, false};
@@ -198,8 +213,8 @@ void survive_kills(int kills, unsigned seed) {
     CHECK(x.unexpected() == 0);
   CHECK(known.size() > static_cast<size_t>(kills) * 50);
   check_log(node, known);
-  CHECK(eventually([&] { return undelivered(first, known) == 0; }));
-  CHECK(eventually([&] { return undelivered(second, known) == 0; }));
+  CHECK(undelivered_at_rest(first, known) == 0);
+  CHECK(undelivered_at_rest(second, known) == 0);
 }
 
 } // namespace

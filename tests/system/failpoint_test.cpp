@@ -175,7 +175,8 @@ private:
     auto gone
       = nodes_.send({"DELETE", resource_path("channels", name), {}, {}});
     INFO(gone.body);
-    REQUIRE(gone.status == 200);
+    // 404 if the node died before it could answer, and another was asked.
+    REQUIRE((gone.status == 200 || gone.status == 404));
   }
 
   /// What was refused for good is in the dead letter channel, all of it.
