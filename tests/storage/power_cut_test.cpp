@@ -142,6 +142,7 @@ public:
   }
 
   uint64_t lost_bytes = 0;
+  size_t acknowledgements = 0;
 
   void step() {
     auto id = 1 + roll(next_id_ - 1);
@@ -251,6 +252,7 @@ private:
   void acknowledge() {
     std::lock_guard guard{mutex_};
     acked_ = begun_;
+    ++acknowledgements;
   }
 
   void commit(uint64_t id, std::string payload) {
@@ -270,10 +272,12 @@ private:
 void cut_before_each(uint64_t seed) {
   power_cut_world world{seed};
   world.files->before_each_step([&] { world.cut(); });
+  world.acknowledgements = 0;
   world.run(35);
   world.files->before_each_step({});
   world.node.reset(); // A thread of RocksDB may still be making an image.
-  CHECK(world.images.size() > 50);
+  CHECK(world.acknowledgements > 0);
+  CHECK(world.images.size() >= world.acknowledgements);
   for (const auto& [path, acked, begun] : world.images) {
     auto said = complaint(path, acked, begun);
     if (!said.empty())

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iostream>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -77,25 +78,29 @@ public:
 
   /// A node dies there, and comes back.
   void die_at(const failpoint& x, bool cut) {
-    // Only a leader has what nobody else has.
-    auto n = x.how == way::diverged ? trial_.leader() : trial_.follower();
     auto line = (cut ? "cut-at " : "die ") + x.name + " 1";
+    size_t n = 0;
+    std::optional<int> code;
+    // The logs do not differ if a follower got the last entry before it died.
+    auto diverged = x.how == way::diverged;
+    for (auto tries = diverged ? 4 : 1; tries > 0 && !code; --tries) {
+      if (n != 0) {
+        nodes_.kill(n); // So it forgets the failpoint.
+        start_all();
+      }
+      // Only a leader has what nobody else has.
+      n = diverged ? trial_.leader() : trial_.follower();
+      lead_to(x.how, n, line);
+      code = nodes_.wait_end(n, reach_max);
+    }
     INFO(line << ", node " << n);
-    lead_to(x.how, n, line);
-    auto code = nodes_.wait_end(n, reach_max);
     {
       INFO(nodes_.last_words());
       REQUIRE(code == killed);
       CHECK(nodes_.log_of(n).find(" at " + x.name) != std::string::npos);
     }
     ++hits_;
-    for (size_t i = 1; i <= nodes_.size(); ++i)
-      if (!nodes_.is_running(i))
-        nodes_.start(i);
-    for (size_t i = 1; i <= nodes_.size(); ++i)
-      nodes_.wait_ready(i);
-    nodes_.wait_healthy(60s);
-    CHECK(trial_.progresses(50, 10s));
+    start_all();
   }
 
   void settle() {
@@ -107,6 +112,16 @@ public:
   }
 
 private:
+  void start_all() {
+    for (size_t i = 1; i <= nodes_.size(); ++i)
+      if (!nodes_.is_running(i))
+        nodes_.start(i);
+    for (size_t i = 1; i <= nodes_.size(); ++i)
+      nodes_.wait_ready(i);
+    nodes_.wait_healthy(60s);
+    CHECK(trial_.progresses(50, 10s));
+  }
+
   void lead_to(way how, size_t n, const std::string& line) {
     switch (how) {
     case way::load:
