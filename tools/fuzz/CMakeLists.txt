@@ -29,7 +29,8 @@ foreach(name access/identity access/jwt access/token_file api/protobuf
     bus/read_query net/response http/router bus/call_text
     bus/member_text net/framing_guard net/url rancher/bus_event
     session/client_message session/frames api/object_options
-    api/request api/openapi_schema api/discovery api/discovery_groups)
+    api/request api/openapi_schema api/discovery api/discovery_groups
+    api/definitions)
   list(APPEND parsers ${CMAKE_SOURCE_DIR}/runtime/${name}.cpp)
 endforeach()
 add_library(eventd_fuzzed STATIC EXCLUDE_FROM_ALL ${parsers})
