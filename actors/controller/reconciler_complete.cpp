@@ -14,6 +14,7 @@
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/kind/status.hpp"
 #include "actors/protocol/error.hpp"
+#include "actors/registry/registry.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 
