@@ -27,6 +27,10 @@ if(EVENTD_SANITIZE)
   target_compile_options(eventd_rules INTERFACE
     -fsanitize=${EVENTD_SANITIZE} -fno-sanitize-recover=all)
   target_link_options(eventd_rules INTERFACE -fsanitize=${EVENTD_SANITIZE})
+  # CAF binds a reference to null when it spawns a function without arguments,
+  # as many tests do. AddressSanitizer still reports any read through null.
+  target_compile_options(eventd_rules INTERFACE
+    $<$<STREQUAL:$<TARGET_PROPERTY:SOURCE_DIR>,${CMAKE_SOURCE_DIR}/tests>:-fno-sanitize=null>)
 endif()
 
 # LLVM's linker is several times faster. What is shipped does not depend on it.
