@@ -135,6 +135,7 @@ node::~node() {
 result<std::unique_ptr<node>>
 node::start(const config& settings, const std::function<bool()>& interrupted) {
   spdlog::info("eventd {} starts", EVENTD_VERSION);
+  spdlog::info("I/O threads: {}", settings.io_threads);
   auto bounds = settings.bounds;
   auto files = raise_file_limit();
   auto connections = connections_for(files, bounds.connections_max);

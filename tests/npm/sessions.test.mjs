@@ -4,8 +4,10 @@
 // Following and publishing over `eventd.v1`, bare CloudEvents and EventSource.
 
 import assert from 'node:assert/strict';
+import { test } from 'node:test';
 
-import { soakOnly } from './fixture.mjs';
+import { startEventd } from '../../tools/bench/launcher.mjs';
+import { binDir, soakOnly } from './fixture.mjs';
 import { has, pluck, range, until } from './inbox.mjs';
 import { Scene, event, events, onOneNode } from './scene.mjs';
 
@@ -301,3 +303,10 @@ it('a client that answers no ping is closed with 4008, and others stay', async (
   assert.ok(Date.now() - time >= 3 * pingMs - 1_000);
   has(await living.ask({ op: 'call', group: at.group }), { status: 503 });
 }, soakOnly);
+
+test('a start says how many I/O threads the cores gave', async (t) => {
+  let log = '';
+  await startEventd(t, binDir, ['--io-threads', '0'], { onLog: (text) => { log += text; } });
+  await until(() => log.includes('ready at'));
+  assert.match(log, /msg="I\/O threads: [1-8]"/);
+});
