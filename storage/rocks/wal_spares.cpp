@@ -4,6 +4,7 @@
 #include "storage/rocks/wal_spares.hpp"
 
 #include <chrono>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -24,8 +25,10 @@ constexpr const char* spare_prefix = "SPARE-";
 constexpr uint64_t first_spare_bytes = uint64_t{4} << 20;
 constexpr uint64_t spare_bytes = uint64_t{20} << 20;
 
-/// A write to the log waits behind at most one such piece on the disk.
-constexpr size_t spare_piece_bytes = size_t{256} << 10;
+/// A spare is written in small pieces with pauses, because a write to the log
+/// waits behind the piece that is on its way to the disk.
+constexpr size_t spare_piece_bytes = size_t{64} << 10;
+constexpr std::chrono::microseconds spare_piece_pause{500};
 
 constexpr std::chrono::seconds idle_look_interval{1};
 
@@ -181,12 +184,15 @@ rocksdb::IOStatus wal_spares::fill(const std::string& path,
   auto s = file.open(path);
   std::string piece(spare_piece_bytes, '\0');
   wal_place place;
-  for (uint64_t done = 0; s.ok() && done < size; done += piece.size()) {
+  // After the stop, `add` removes the unfinished file.
+  for (uint64_t done = 0; s.ok() && done < size && is_running();
+       done += piece.size()) {
     for (size_t at = 0; at < piece.size(); at += wal_frame_bytes) {
       put_wal_frame(&piece[at], place, "");
       ++place.position;
     }
     s = file.Append(piece, {}, nullptr);
+    std::this_thread::sleep_for(spare_piece_pause);
   }
   return s.ok() ? file.Sync({}, nullptr) : s;
 }
