@@ -164,7 +164,7 @@ func TestBadDataIsRefusedForGood(t *testing.T) {
 
 func TestAnEventThatHasTimedOutIsNotAcknowledged(t *testing.T) {
 	c, _ := New(Config{OnError: func(error) {}})
-	m := &member{client: c, events: make(chan job, 1)}
+	m := &member{client: c, events: newPool(1, 0)}
 	runs := 0
 	m.OnEvent = func(ctx context.Context, _ *Delivery) error {
 		runs++
@@ -178,7 +178,7 @@ func TestAnEventThatHasTimedOutIsNotAcknowledged(t *testing.T) {
 	x.Event = []byte(`{"specversion":"1.0"}`)
 	for _, age := range []time.Duration{0, time.Second} {
 		ms.dispatch(&x, time.Now().Add(-age))
-		(<-m.events).run()
+		m.running.Wait()
 	}
 	same(t, runs, 1)
 	same(t, len(ms.outbox), 0)

@@ -8,8 +8,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"runtime/debug"
-	"sync"
-	"time"
 )
 
 // Delivery is an event that a member has to handle. It can come more than once.
@@ -63,60 +61,28 @@ func CallOf(ctx context.Context) CallInfo {
 	return info
 }
 
-// item is a message of eventd.v1 that a take returns.
-type item struct {
-	CallInfo
-	Op, Delivery, Call, Subscription string
-	Attempt                          int
-	TimeoutMs                        int64
-	Event, Data, DataBase64          json.RawMessage
-}
-
-// openCalls can cancel the calls that have no answer yet, by their ids.
-type openCalls struct{ sync.Map }
-
-func (o *openCalls) cancel(id string) {
-	if cancel, ok := o.LoadAndDelete(id); ok {
-		cancel.(context.CancelFunc)()
-	}
-}
-
-func (ms *membership) dispatch(x *item, givenAt time.Time) {
-	deadline := givenAt.Add(time.Duration(x.TimeoutMs) * time.Millisecond)
-	switch x.Op {
-	case "event":
-		var ctx context.Context = ms.contact
-		cancel := func() {}
-		if x.TimeoutMs > 0 { // An older eventd does not tell.
-			ctx, cancel = context.WithDeadline(ctx, deadline)
-		}
-		ms.enqueue(ms.events, job{
-			run:  func() { defer cancel(); ms.handleEvent(ctx, x) },
-			drop: cancel,
-		})
-	case "call":
-		ctx, cancel := context.WithDeadline(
-			context.WithValue(ms.contact, callKey{}, x.CallInfo), deadline)
-		ms.open.Store(x.Call, cancel)
-		ms.enqueue(ms.calls, job{
-			run:  func() { ms.handleCall(ctx, x) },
-			drop: func() { ms.open.cancel(x.Call) },
-		})
-	case "cancel":
-		ms.open.cancel(x.Call)
-	}
-}
-
 // guard turns a panic of the user's code into an error, and reports its stack.
-func (m *member) guard(what string, run func() error) (err error) {
-	defer func() {
-		if cause := recover(); cause != nil {
-			err = &Failure{Code: "panic", Message: fmt.Sprint(cause)}
-			m.client.report(fmt.Errorf("eventd: %s of member %s: %w\n%s",
-				what, m.ID, err, debug.Stack()))
-		}
+// The code gets a goroutine of its own, because runtime.Goexit would end ours.
+func (m *member) guard(what string, run func() error) error {
+	ended := make(chan error, 1)
+	go func() {
+		var err error
+		hasReturned := false
+		defer func() {
+			if cause := recover(); !hasReturned {
+				if cause == nil {
+					cause = "runtime.Goexit or panic(nil)"
+				}
+				err = &Failure{Code: "panic", Message: fmt.Sprint(cause)}
+				m.client.report(fmt.Errorf("eventd: %s of member %s: %w\n%s",
+					what, m.ID, err, debug.Stack()))
+			}
+			ended <- err
+		}()
+		err = run()
+		hasReturned = true
 	}()
-	return run()
+	return <-ended
 }
 
 // outcome runs a handler, and returns its failure or nil.
@@ -134,28 +100,15 @@ func (m *member) outcome(what string, run func() error) (failure *Failure) {
 	return failure
 }
 
-// isOverdue looks at the clock, which is ahead of the timer after a pause.
-func isOverdue(ctx context.Context) bool {
-	deadline, ok := ctx.Deadline()
-	return ok && !time.Now().Before(deadline)
-}
-
-func (ms *membership) handleEvent(ctx context.Context, x *item) {
-	if ms.ctx.Err() != nil {
-		return
-	}
-	ack := message{Op: "ack", Delivery: x.Delivery}
+func (ms *membership) handleEvent(
+	ctx context.Context, x *item,
+) (message, *Failure) {
+	ack := message{Op: "ack"}
 	d := Delivery{
 		Subscription: x.Subscription, Attempt: x.Attempt, Fence: x.Fence,
 	}
 	failure := ms.outcome("OnEvent", func() error {
 		err := d.UnmarshalJSON(x.Event)
-		if err == nil && isOverdue(ctx) {
-			err = context.DeadlineExceeded
-		}
-		if err == nil {
-			err = ctx.Err()
-		}
 		if err == nil {
 			err = ms.OnEvent(ctx, &d)
 		}
@@ -164,27 +117,13 @@ func (ms *membership) handleEvent(ctx context.Context, x *item) {
 		}
 		return err
 	})
-	if failure != nil && isOverdue(ctx) {
-		// eventd has ended this attempt already.
-		ms.client.report(fmt.Errorf("eventd: attempt %d of event %s is past "+
-			"the Subscription's timeout: %w", d.Attempt, d.ID, failure))
-		return
-	}
-	// Nobody else sees this failure before the event is given up.
-	if failure != nil && failure.Code != "panic" && ms.ctx.Err() == nil {
-		ms.client.report(fmt.Errorf("eventd: attempt %d of event %s: %w",
-			d.Attempt, d.ID, failure))
-	}
-	ms.send(ack.failedWith(failure))
+	return ack, failure
 }
 
-func (ms *membership) handleCall(ctx context.Context, x *item) {
-	defer ms.open.cancel(x.Call)
+func (ms *membership) handleCall(
+	ctx context.Context, x *item,
+) (message, *Failure) {
 	reply := message{Op: "answer", Call: x.Call}
-	// Without an answer, the caller hears from eventd that its time is over.
-	if ctx.Err() != nil || isOverdue(ctx) {
-		return
-	}
 	failure := ms.outcome("method "+x.Method, func() error {
 		serve := ms.Methods[x.Method]
 		if serve == nil {
@@ -200,7 +139,5 @@ func (ms *membership) handleCall(ctx context.Context, x *item) {
 		}
 		return err
 	})
-	if failure == nil || ctx.Err() == nil {
-		ms.send(reply.failedWith(failure))
-	}
+	return reply, failure
 }

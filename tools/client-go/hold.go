@@ -42,6 +42,11 @@ func (h *hold) extend(until time.Time) {
 	h.timer.Reset(time.Until(until))
 }
 
+func (h *hold) end() {
+	h.timer.Stop()
+	h.cancel()
+}
+
 // holdKeeper has the current hold of a membership.
 type holdKeeper struct {
 	mutex       sync.Mutex
@@ -51,8 +56,7 @@ type holdKeeper struct {
 
 func (k *holdKeeper) release() {
 	if k.current != nil {
-		k.current.timer.Stop()
-		k.current.cancel()
+		k.current.end()
 		k.current = nil
 	}
 }
@@ -77,7 +81,7 @@ func (ms *membership) updateHold(fence uint64, until time.Time) {
 	}
 	h, done := newHold(ms.ctx, fence, until), make(chan struct{})
 	k.current, ms.lastHold = h, done
-	ms.spawn("OnHold", func() {
+	ms.spawn(func() {
 		defer close(done)
 		if h.Err() != nil {
 			return

@@ -21,7 +21,8 @@ type Member struct {
 
 	// OnEvent handles an event. If it returns nil, the event is acknowledged.
 	// Its context ends at the Subscription's timeout, with the membership, or
-	// when no node has served the member for a lease.
+	// when no node has served the member for a lease. The deadline moves if
+	// eventd hands the running job out again after a restart or failover.
 	OnEvent func(context.Context, *Delivery) error
 	// Methods answer the calls. The name "" is for calls without a method.
 	Methods Methods
@@ -35,8 +36,9 @@ type Member struct {
 
 	// Parallel is how many events are handled at a time. The default is 16.
 	Parallel int
-	// Prefetch is how many more events may wait in this process. Their timeout
-	// runs while they wait. Parallel and Prefetch together are at most 1024.
+	// Prefetch is how many more events may wait in this process. The member
+	// takes them only while its handlers are quick, because their timeout runs
+	// while they wait. Parallel and Prefetch together are at most 1024.
 	Prefetch int
 	// Calls is how many calls are handled at a time. The default is 16.
 	Calls int
@@ -112,8 +114,8 @@ func (g Group) Join(ctx context.Context, options Member) error {
 	m.path = g.path + "/members/" + id
 	m.lastHold = make(chan struct{})
 	close(m.lastHold)
-	m.events = m.startPool(m.Parallel, m.Parallel+m.Prefetch)
-	m.calls = m.startPool(m.Calls, m.Calls)
+	m.events = newPool(m.Parallel, m.Prefetch)
+	m.calls = newPool(m.Calls, 0)
 	defer m.stop()
 	again := m.newRetrier()
 	for {
@@ -134,7 +136,7 @@ type member struct {
 	Member
 	client        *Client
 	path          string
-	events, calls chan job       // The jobs that wait for a handler.
+	events, calls *pool
 	running       sync.WaitGroup // The goroutines that run the user's code.
 	lastHold      chan struct{}  // Closed when the last OnHold has returned.
 }
@@ -184,54 +186,16 @@ func (m *member) join(
 	return nil, err
 }
 
-// job is an event or a call. If it is not run, drop (or nil) cleans up.
-type job struct{ run, drop func() }
-
-func (m *member) startPool(handlers, room int) chan job {
-	jobs := make(chan job, room)
-	for i := 0; i < handlers; i++ {
-		m.spawn("a handler", func() {
-			for next := range jobs {
-				next.run()
-			}
-		})
-	}
-	return jobs
-}
-
-// enqueue never blocks, so that polling goes on. eventd keeps no more jobs open
-// than a pool has room for. So if it is full, eventd has taken some back, most
-// likely the oldest. An event that is dropped here comes again.
-func (m *member) enqueue(jobs chan job, next job) {
-	if len(jobs) == cap(jobs) {
-		select {
-		case oldest := <-jobs:
-			if oldest.drop != nil {
-				oldest.drop()
-			}
-			m.client.report(fmt.Errorf("eventd: member %s dropped a job that "+
-				"has waited too long for a handler", m.ID))
-		default:
-		}
-	}
-	if cap(jobs) > 0 {
-		jobs <- next
-	}
-}
-
-func (m *member) spawn(what string, run func()) {
+func (m *member) spawn(run func()) {
 	m.running.Add(1)
 	go func() {
 		defer m.running.Done()
-		// guard has reported the only error that there can be.
-		_ = m.guard(what, func() error { run(); return nil })
+		run()
 	}()
 }
 
 // stop gives cancelled handlers a second to return.
 func (m *member) stop() {
-	close(m.events)
-	close(m.calls)
 	done := make(chan struct{})
 	go func() {
 		m.running.Wait()

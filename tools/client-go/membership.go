@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -22,7 +23,7 @@ type membership struct {
 	renewedAt time.Time // When the last request was sent that was answered.
 	outbox    chan message
 	hold      holdKeeper
-	open      openCalls
+	oldUntil  time.Time             // Until then, eventd counts as older.
 	contact   *hold                 // Ends a lease after the last answer.
 	fault     atomic.Pointer[error] // The panic of OnHold.
 }
@@ -53,7 +54,13 @@ func (ms *membership) run(
 	go ms.sendAll()
 	go ms.drainAfter(stop)
 	if ms.OnJoin != nil {
-		ms.spawn("OnJoin", func() { ms.OnJoin(ms.ctx) })
+		ms.spawn(func() {
+			// guard has reported the only error that there can be.
+			_ = ms.guard("OnJoin", func() error {
+				ms.OnJoin(ms.ctx)
+				return nil
+			})
+		})
 	}
 	poll := func(n *node, patience time.Duration) *Error {
 		e := ms.take(n, patience)
@@ -96,25 +103,29 @@ func (ms *membership) run(
 // it was sent, and in an idle group every second one does not wait. That leaves
 // the rest of the lease to notice a frozen node.
 func (ms *membership) take(n *node, patience time.Duration) *Error {
-	sentAt := time.Now()
-	wait := least(ms.renewedAt.Add(ms.Heartbeat).Sub(sentAt), 5*time.Minute)
-	if wait = wait.Truncate(time.Millisecond); wait < 0 {
-		wait = 0
+	ms.events.settle()
+	ms.calls.settle()
+	var sentAt time.Time
+	var wait time.Duration
+	var got *takeOutcome
+	for got == nil {
+		sentAt = time.Now()
+		wait = least(ms.renewedAt.Add(ms.Heartbeat).Sub(sentAt), 5*time.Minute)
+		if wait = wait.Truncate(time.Millisecond); wait < 0 {
+			wait = 0
+		}
+		got = ms.ask(n, wait, patience)
 	}
-	a, failure := ms.client.fetch(ms.ctx, n, request{
-		method: "POST", patience: wait + patience,
-		path: fmt.Sprintf("%s/take%s&max=1024&wait=%.3f&after=%s", ms.path,
-			ms.lease, wait.Seconds(), url.QueryEscape(ms.cursor)),
-	})
-	if failure != nil {
-		return failure
+	if got.failure != nil {
+		ms.oldUntil = time.Time{} // The next node may be newer.
+		return got.failure
 	}
 	var taken struct {
 		Items          []item
 		Cursor, Holder string
 		Fence          uint64
 	}
-	if failure = a.decode(&taken); failure != nil {
+	if failure := got.decode(&taken); failure != nil {
 		return failure
 	}
 	ms.cursor, ms.renewedAt = taken.Cursor, sentAt
@@ -129,6 +140,63 @@ func (ms *membership) take(n *node, patience time.Duration) *Error {
 		ms.dispatch(&taken.Items[i], givenAt)
 	}
 	return nil
+}
+
+type takeOutcome struct {
+	answer
+	failure *Error
+}
+
+// ask sends one take, and returns nil if another must replace it. That has the
+// same cursor. So it ends this one, and gets any items that this answer has.
+func (ms *membership) ask(n *node, wait, patience time.Duration) *takeOutcome {
+	end := time.Now().Add(wait)
+	events, eventRoom := ms.events.room()
+	calls, callRoom := ms.calls.room()
+	path := fmt.Sprintf("%s/take%s&wait=%.3f&after=%s", ms.path, ms.lease,
+		wait.Seconds(), url.QueryEscape(ms.cursor))
+	isOld := time.Now().Before(ms.oldUntil)
+	if isOld {
+		eventRoom, callRoom = nil, nil
+		path += fmt.Sprintf("&max=%d", clamp(events+calls, 1, 1024))
+	} else {
+		path += fmt.Sprintf("&max=1024&events=%d&calls=%d", events, calls)
+		if busy := ms.events.busy(); len(busy) > 0 {
+			path += "&busy=" + strings.Join(busy, ",")
+		}
+	}
+	ended := make(chan *takeOutcome, 1)
+	go func() {
+		a, failure := ms.client.fetch(ms.ctx, n,
+			request{method: "POST", path: path, patience: wait + patience})
+		ended <- &takeOutcome{a, failure}
+	}()
+	for {
+		select {
+		case got := <-ended:
+			if isOld || got.failure == nil || got.failure.Status != 400 {
+				return got
+			}
+			ms.oldUntil = time.Now().Add(time.Minute)
+			return nil
+		case <-eventRoom:
+		case <-callRoom:
+		}
+		if time.Now().Before(end) {
+			return nil
+		}
+		eventRoom, callRoom = nil, nil // The answer is due.
+	}
+}
+
+func clamp(n, low, high int) int {
+	if n < low {
+		return low
+	}
+	if n > high {
+		return high
+	}
+	return n
 }
 
 // keepContact lets the handlers run until then. If they were cancelled already,

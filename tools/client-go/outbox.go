@@ -27,6 +27,8 @@ type message struct {
 	RetryAfterMs int64           `json:"retryAfterMs,omitempty"`
 	Reply        json.RawMessage `json:"reply,omitempty"`
 	Data         json.RawMessage `json:"data,omitempty"`
+
+	job string // Of an ack.
 }
 
 // failedWith turns an ack or an answer into a failure, unless that is nil.
@@ -34,7 +36,7 @@ func (m message) failedWith(f *Failure) message {
 	if f == nil {
 		return m
 	}
-	m = message{Op: m.Op, Delivery: m.Delivery, Call: m.Call, Status: f.Status}
+	m.Status, m.Reply, m.Data = f.Status, nil, nil
 	if m.Op == "answer" {
 		m.Data, _ = json.Marshal(f) // Two strings cannot fail.
 		return m
@@ -134,19 +136,19 @@ func (ms *membership) post(
 
 // settle returns the messages that have failed only for now, such as a drain
 // during a failover. They are fewer than the batch, so that repeating ends. It
-// reports other refusals, except late answers, whose callers have been told.
+// reports other refusals.
 func (ms *membership) settle(
 	batch []message, results []ackResult,
 ) (rest []message) {
 	count, detail := 0, ""
 	for i, result := range results {
-		isLate := i < len(batch) && batch[i].Op == "answer" &&
-			result.Type == "/errors/fenced"
 		if isTransient(&Error{Status: result.Status}) && i < len(batch) &&
 			len(rest)+1 < len(batch) {
 			rest = append(rest, batch[i])
-		} else if result.Op == "error" && !isLate {
+		} else if result.Op == "error" {
 			count, detail = count+1, result.Detail
+		} else if i < len(batch) && batch[i].job != "" {
+			ms.events.forget(batch[i])
 		}
 	}
 	if count > 0 {

@@ -21,6 +21,7 @@ import (
 
 type command struct {
 	ID                                      int64
+	Handlers                                int
 	Op, Group, Member, Channel, Key, Method string
 	Data                                    json.RawMessage
 	LeaseMs, TimeoutMs                      time.Duration
@@ -28,8 +29,8 @@ type command struct {
 }
 
 type job struct {
-	Key        string
-	Hold, Fail bool
+	Key                     string
+	Crash, Hold, Hang, Fail bool
 }
 
 type line map[string]any
@@ -53,6 +54,13 @@ func check(err error) {
 
 func work(ctx context.Context, j job) (line, error) {
 	say(line{"began": j.Key})
+	if j.Crash {
+		check(syscall.Kill(os.Getpid(), syscall.SIGKILL))
+		select {}
+	}
+	if j.Hang {
+		<-released.Done()
+	}
 	if j.Hold {
 		select {
 		case <-released.Done():
@@ -87,7 +95,7 @@ func join(client *eventd.Client, c command) {
 	var once sync.Once
 	check(client.Group(c.Group).Join(ctx, eventd.Member{
 		ID: c.Member, Lease: c.LeaseMs * time.Millisecond,
-		Parallel: 8, OnEvent: onEvent,
+		Parallel: c.Handlers, OnEvent: onEvent,
 		Calls: 8, Methods: eventd.Methods{"work": eventd.Method(work)},
 		OnJoin: func(context.Context) {
 			once.Do(func() { say(line{"id": c.ID}) })
@@ -150,7 +158,7 @@ func main() {
 	check(err)
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
-		var c command
+		c := command{Handlers: 8}
 		check(json.Unmarshal(lines.Bytes(), &c))
 		go obey(client, c)
 	}

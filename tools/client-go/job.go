@@ -1,0 +1,182 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+package eventd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"sync"
+	"time"
+)
+
+// item is a message of eventd.v1 that a take returns.
+type item struct {
+	CallInfo
+	Op, Delivery, Job, Call, Subscription string
+	Attempt                               int
+	TimeoutMs                             int64
+	Event, Data, DataBase64               json.RawMessage
+}
+
+// key names an attempt of an event, or a call. An older eventd sends no Job.
+func (x *item) key() string {
+	if x.Job != "" {
+		return x.Job
+	}
+	return x.Delivery + x.Call
+}
+
+func (x *item) timeout() time.Duration {
+	return time.Duration(x.TimeoutMs) * time.Millisecond
+}
+
+func (x *item) name() string {
+	if x.Op == "call" {
+		return fmt.Sprintf("a call of method %q", x.Method)
+	}
+	var event struct{ ID string }
+	_ = json.Unmarshal(x.Event, &event) // The name is only for the log.
+	return fmt.Sprintf("attempt %d of event %s", x.Attempt, event.ID)
+}
+
+// job is an event or a call that this member has taken.
+type job struct {
+	*item
+	ms       *membership
+	ctx      context.Context
+	cancel   context.CancelFunc
+	givenAt  time.Time
+	delivery string // The latest one. The pool's mutex guards it.
+}
+
+// extend moves the deadline of an event, unless its context has ended.
+func (j *job) extend(deadline time.Time) bool {
+	limit, ok := j.ctx.(*timeLimit)
+	if ok = ok && limit.Err() == nil; ok {
+		limit.extend(deadline)
+	}
+	return ok
+}
+
+// timeLimit is a context whose deadline can move.
+type timeLimit struct {
+	*hold
+	once sync.Once
+	err  error
+}
+
+func (l *timeLimit) Deadline() (time.Time, bool) {
+	return *l.until.Load(), true
+}
+
+func (l *timeLimit) Err() error {
+	if l.hold.Err() == nil {
+		return nil
+	}
+	l.once.Do(func() {
+		if l.err = context.Canceled; isOverdue(l) {
+			l.err = context.DeadlineExceeded
+		}
+	})
+	return l.err
+}
+
+// Value hides the inner context from the package context. Otherwise derived
+// contexts would take their error from that one, which is always Canceled.
+func (l *timeLimit) Value(key any) any {
+	if value := l.Context.Value(key); value != any(l.Context) {
+		return value
+	}
+	return nil
+}
+
+// isOverdue looks at the clock, which is ahead of the timer after a pause.
+func isOverdue(ctx context.Context) bool {
+	deadline, ok := ctx.Deadline()
+	return ok && !time.Now().Before(deadline)
+}
+
+func (ms *membership) dispatch(x *item, givenAt time.Time) {
+	j := &job{item: x, ms: ms, givenAt: givenAt, delivery: x.Delivery}
+	deadline := givenAt.Add(x.timeout())
+	switch x.Op {
+	case "event":
+		if result, isKnown := ms.events.adopt(x, deadline); isKnown {
+			if result != nil {
+				go ms.send(*result)
+			}
+			return
+		}
+		if x.TimeoutMs > 0 {
+			h := newHold(ms.contact, 0, deadline)
+			j.ctx, j.cancel = &timeLimit{hold: h}, h.end
+		} else { // An older eventd does not tell.
+			j.ctx, j.cancel = context.WithCancel(ms.contact)
+		}
+		ms.start(ms.events, j)
+	case "call":
+		j.ctx, j.cancel = context.WithDeadline(
+			context.WithValue(ms.contact, callKey{}, x.CallInfo), deadline)
+		ms.start(ms.calls, j)
+	case "cancel":
+		ms.calls.cancel(x.Call)
+	}
+}
+
+func (m *member) start(p *pool, j *job) {
+	starts, dropped := p.add(j)
+	for _, old := range dropped {
+		old.drop(p)
+	}
+	if starts {
+		m.spawn(func() {
+			for ; j != nil; j = p.next() {
+				j.run(p)
+			}
+		})
+	}
+}
+
+func (j *job) drop(p *pool) {
+	p.finish(j, nil)
+	if j.ms.ctx.Err() == nil {
+		j.ms.client.report(fmt.Errorf("eventd: member %s dropped %s, which "+
+			"has waited too long for a handler", j.ms.ID, j.name()))
+	}
+}
+
+func (j *job) run(p *pool) {
+	ms, handle := j.ms, j.ms.handleCall
+	if j.ctx.Err() != nil || isOverdue(j.ctx) {
+		j.drop(p)
+		return
+	}
+	if j.Op == "event" {
+		handle = ms.handleEvent
+		// If it has waited here, it still needs its whole time.
+		if j.TimeoutMs > 0 && time.Since(j.givenAt) > j.timeout()/10 {
+			ms.send(message{Op: "progress", Call: p.progress(j)})
+		}
+	}
+	result, failure := handle(j.ctx, j.item)
+	isOver := isOverdue(j.ctx) || ms.ctx.Err() != nil ||
+		j.Op == "call" && j.ctx.Err() != nil
+	switch {
+	case isOver && failure == nil:
+		ms.client.report(fmt.Errorf("eventd: %s has ended too late, after its "+
+			"timeout or a cancellation", j.name()))
+	case isOver:
+		ms.client.report(fmt.Errorf("eventd: %s has failed too late, after "+
+			"its timeout or a cancellation: %w", j.name(), failure))
+		p.finish(j, nil) // eventd has ended it already.
+		return
+	case failure != nil && j.Op == "event" && failure.Code != "panic":
+		// Nobody else sees this failure before the event is given up.
+		ms.client.report(fmt.Errorf("eventd: %s: %w", j.name(), failure))
+	}
+	result = result.failedWith(failure)
+	p.finish(j, &result)
+	ms.send(result)
+}
