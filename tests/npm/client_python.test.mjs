@@ -37,7 +37,7 @@ async function drain(child) {
   has(await inTime(once(child, 'close'), 'the drain'), [0, null]);
 }
 
-for (const name of ['values', 'repeats', 'node']) {
+for (const name of ['values', 'repeats', 'takes', 'node']) {
   it(`${name}_test.py passes`, async (t, node) => {
     const { stderr } = await finish(node.url,
       '-m', 'unittest', 'discover', '-s', 'tests/clients/python', '-p', `${name}_test.py`);
@@ -154,6 +154,29 @@ member.run()`);
   await until(() => at.members(), { members: [{ draining: true }] });
   await drain(child);
   has(await call, { status: 502, body: { code: 'gone' } });
+});
+
+it('forked children end on SIGTERM and on exit, and the member stays', async (t, node) => {
+  const at = new Scene(t, node, 'forks');
+  const child = start(t, node.url, '-c', `import eventd, multiprocessing, os, sys, time
+member = eventd.Client().member("${at.group}")
+@member.method("")
+def work():
+    child = multiprocessing.get_context("fork").Process(target=time.sleep, args=[600])
+    child.start()
+    child.terminate()
+    child.join()
+    if not os.fork():
+        member.close()
+        sys.exit()
+    os.wait()
+    print(child.exitcode)
+member.run()`);
+  await until(() => at.members(), { members: [{}] });
+  await at.call('call');
+  await child.says('-15');
+  has(await at.members(), { members: [{}] });
+  await drain(child);
 });
 
 it('TLS needs the right authority and a token, also from a kubeconfig', async (t) => {

@@ -26,7 +26,9 @@ joined = queue.SimpleQueue()
 @dataclass
 class Work:
     key: str
+    crash: bool = False
     hold: bool = False
+    hang: bool = False
     fail: bool = False
 
 
@@ -37,6 +39,10 @@ def say(**fields):
 
 def handle(x, context, failure):
     say(began=x.key)
+    if x.crash:
+        os.kill(os.getpid(), signal.SIGKILL)
+    if x.hang:
+        released.wait()
     while x.hold and not released.is_set():
         if context.wait_cancelled(0.02):
             say(cancelled=x.key)
@@ -48,8 +54,9 @@ def handle(x, context, failure):
 
 
 def join(command):
-    member = client.member(command["group"], command["member"], parallel=8,
-                           calls=8, lease=command["leaseMs"] / 1000)
+    member = client.member(command["group"], command["member"], calls=8,
+                           parallel=command.get("handlers", 8),
+                           lease=command["leaseMs"] / 1000)
 
     @member.on_event
     def on_event(event, context):

@@ -221,6 +221,18 @@ class Groups(Scene):
             job = jobs.get(timeout=PATIENCE)
         self.assertTrue(job.cancelled)
 
+    def test_a_hung_handler_does_not_outlast_a_drain_from_outside(self):
+        began, never = threading.Event(), threading.Event()
+        member = self.client.member("g", drain_timeout=0.1)
+        member.on_event(lambda: began.set() or never.wait())
+        self.share(delivery={"timeout": "PT1S"})
+        self.client.publish("c", Event("a"))
+        member.start()
+        self.assertTrue(began.wait(PATIENCE))
+        member._poller.drain()  # This sets no timer, like `eventctl drain`.
+        with self.assertRaisesRegex(eventd.Error, "has not drained"):
+            member.wait(PATIENCE)
+
     def test_an_event_is_cancelled_after_its_timeout(self):
         ends = queue.Queue()
         member = self.client.member("g")

@@ -90,8 +90,8 @@ class Mistakes(unittest.TestCase):
         client = Client("http://127.0.0.1:1")
         member = client.member("g")
 
-        async def later(event):
-            pass
+        def later(event):
+            yield
 
         for text, mistake in {
             "not a URL": lambda: Client("ftp://localhost:8080"),
@@ -109,7 +109,7 @@ class Mistakes(unittest.TestCase):
             "timeout must": lambda: client.call("g", "m", timeout=5000),
             "not both": lambda: client.call("g", "m", member="a", holder=True),
             "credit must": lambda: client.member("g", parallel=4, credit=2),
-            "async": lambda: member.on_event(later),
+            "generator": lambda: member.on_event(later),
             "use a dataclass": lambda: member.method("m")(lambda a, b, c: 0),
             "128 letters": lambda: member.method(lambda: 0),
         }.items():

@@ -1,18 +1,18 @@
 # Copyright 2026 The eventd authors.
 # SPDX-License-Identifier: Apache-2.0
 
-"""Runs the handlers of a member in threads."""
+"""Calls the handlers of a member, and makes messages of their results."""
 
 import inspect
 import threading
 import time
-from collections import deque
-from collections.abc import Callable
+from collections.abc import AsyncGenerator, Awaitable, Callable, Generator
+from concurrent.futures import Future
 from math import inf
 from typing import Any
 
 from ._calls import body_in
-from ._codec import decode
+from ._codec import decode, encode
 from ._errors import Failure, HandlerError, log
 from ._event import Event
 from ._outbox import Message, Outbox, failure_for
@@ -31,10 +31,16 @@ class Context:
 
     def __init__(self, item: Message, outbox: Outbox,
                  changed: threading.Condition) -> None:
+        self._changed = changed
+        self._was_told = False  # The handler has seen that it is cancelled.
+        self._has_result = False
+        self._assign(item, outbox)
+
+    def _assign(self, item: Message, outbox: Outbox) -> None:
+        """Takes the job, or takes it again with a new delivery."""
         self._item = item
         self._id: str = item.get("delivery") or item["call"]
         self._outbox = outbox
-        self._changed = changed
         self._is_cancelled = False
         self._timeout: float = item.get("timeoutMs", inf) / 1000
         self._given_at = time.monotonic()
@@ -59,7 +65,9 @@ class Context:
     @property
     def cancelled(self) -> bool:
         """Whether the time is over, or the member is gone or cut off."""
-        return self._is_cancelled or time.monotonic() >= self._end()
+        with self._changed:
+            self._was_told |= self._has_ended()
+            return self._was_told
 
     def wait_cancelled(self, timeout: float | None = None) -> bool:
         """Sleeps, but ends early and returns True if it is `cancelled`."""
@@ -72,7 +80,7 @@ class Context:
 
     def progress(self, data: object = None) -> None:
         """Asks eventd for the whole timeout again, up to ten in all."""
-        if not self.cancelled:
+        if not self._has_ended():
             now = time.monotonic()
             self._deadline = (
                 max(self._deadline, now + _CALL_SECONDS_MAX)
@@ -81,6 +89,23 @@ class Context:
                     self._given_at + _EVENT_TIMEOUTS_MAX * self._timeout))
         message: Message = {"op": "progress", "call": self._id}
         self._outbox.put(message if data is None else message | {"data": data})
+
+    def _has_ended(self) -> bool:
+        return self._is_cancelled or time.monotonic() >= self._end()
+
+    def _counts(self) -> bool:
+        """Returns whether eventd may still want the result.
+
+        A handler that was told to stop may leave its work half done. One that
+        has never asked does all of it, even while its member is cut off.
+        """
+        if "call" in self._item:
+            return not self._has_ended()
+        return not self._was_told and time.monotonic() < self._deadline
+
+    def _name(self) -> str:
+        return (f"event {self._item['event']['id']!r}" if "event" in self._item
+                else f"method {self._item.get('method', '')!r}")
 
     def _end(self) -> float:
         late = _LATE_SECONDS if "call" in self._item else 0
@@ -91,13 +116,13 @@ class Handler:
     """A function that takes the data, a `Context`, both, or nothing."""
 
     def __init__(self, function: Callable[..., Any], is_typed: bool) -> None:
-        if (inspect.iscoroutinefunction(function)
-                or inspect.isasyncgenfunction(function)
+        if (inspect.isasyncgenfunction(function)
                 or inspect.isgeneratorfunction(function)):
-            raise TypeError("a handler cannot be async, or a generator")
+            raise TypeError("a handler cannot be a generator")
         signature = inspect.signature(function, eval_str=True)
         kinds = [Any if x.annotation is x.empty else x.annotation
-                 for x in signature.parameters.values()]
+                 for x in signature.parameters.values()
+                 if x.kind != x.KEYWORD_ONLY or x.default is x.empty]
         if kinds[1:] not in ([], [Any], [Context]):
             raise TypeError("a handler takes one argument, and perhaps a "
                             f"Context, not {signature}; use a dataclass")
@@ -110,7 +135,28 @@ class Handler:
         arguments = [data] if self._takes_data else []
         if self._takes_context:
             arguments.append(context)
-        return self._function(*arguments)
+        return completed(self._function(*arguments))
+
+
+def completed(result: Any) -> Any:
+    """Finishes the work that a function has returned instead of doing it.
+
+    Only the result shows this, because a decorator hides what is below it.
+    """
+    while True:
+        if inspect.isawaitable(result):
+            import asyncio  # It takes longer to load than this package.
+            result = asyncio.run(_awaited(result))
+        elif isinstance(result, Future):
+            result = result.result()
+        elif isinstance(result, (Generator, AsyncGenerator)):
+            raise TypeError("a handler cannot return a generator")
+        else:
+            return result
+
+
+async def _awaited(work: Awaitable[Any]) -> Any:
+    return await work
 
 
 def handle_event(handler: Handler, context: Context) -> Message:
@@ -118,6 +164,7 @@ def handle_event(handler: Handler, context: Context) -> Message:
     reply = handler(Event.from_dict(context._item["event"]), context)
     if isinstance(reply, Event):
         message["reply"] = reply.to_dict()
+        encode(message)  # Fails now, and not when it is sent again.
     return message
 
 
@@ -136,10 +183,8 @@ def handle_call(methods: dict[str, Handler], context: Context) -> Message:
     return message if result is None else message | {"data": result}
 
 
-def _failed(context: Context, error: BaseException) -> Message:
-    item = context._item
-    what = (f"event {item['event']['id']!r}" if "event" in item
-            else f"method {item.get('method', '')!r}")
+def failed(context: Context, error: BaseException) -> Message:
+    item, what = context._item, context._name()
     if not isinstance(error, Failure):
         log.error("the handler of %s has failed", what, exc_info=error)
         code = (error.code if isinstance(error, HandlerError)
@@ -152,79 +197,3 @@ def _failed(context: Context, error: BaseException) -> Message:
         if error.retry_after is not None:
             message["retryAfterMs"] = round(error.retry_after * 1000)
     return message
-
-
-class Pool:
-    """The events or the calls of a member, from the take to the result."""
-
-    def __init__(self, handle: Callable[[Context], Message],
-                 credit: int) -> None:
-        self._handle = handle
-        self._credit = credit
-        self._waiting: deque[Context] = deque()
-        self._running: set[Context] = set()
-        self._lock = threading.RLock()
-        self._has_work = threading.Condition(self._lock)
-        self._changed = threading.Condition(self._lock)
-        self._is_closed = False
-
-    def add(self, items: list[Message], outbox: Outbox,
-            lease_end: float) -> None:
-        """Adds jobs. All are cancelled at `lease_end`, unless it moves on."""
-        with self._lock:
-            self._waiting += (Context(x, outbox, self._changed) for x in items)
-            now = time.monotonic()
-            for context in (*self._running, *self._waiting):
-                if now < context._lease_end:
-                    context._lease_end = lease_end
-            # eventd exceeds the credit only if it has taken older jobs back.
-            if (excess := len(self._waiting) - self._credit) > 0:
-                log.warning("dropping %d jobs that waited too long", excess)
-                for _ in range(excess):
-                    self._waiting.popleft()
-            self._has_work.notify(len(items))
-
-    def cancel(self, calls: set[str] | None = None) -> None:
-        """Cancels these calls, or else everything."""
-        with self._lock:
-            for context in (*self._running, *self._waiting):
-                context._is_cancelled |= calls is None or context._id in calls
-            self._waiting = deque(x for x in self._waiting if not x.cancelled)
-            self._changed.notify_all()
-
-    def close(self) -> None:
-        with self._lock:
-            self._is_closed = True
-            self.cancel()
-            self._has_work.notify_all()
-
-    def work(self) -> None:
-        while context := self._next():
-            try:
-                self._run(context)
-            finally:
-                with self._lock:
-                    self._running.remove(context)
-
-    def _next(self) -> Context | None:
-        with self._lock:
-            while not (self._waiting or self._is_closed):
-                self._has_work.wait()
-            if self._is_closed:
-                return None
-            context = self._waiting.popleft()
-            self._running.add(context)
-            return context
-
-    def _run(self, context: Context) -> None:
-        if context.cancelled or time.monotonic() > context._deadline:
-            return  # eventd no longer waits for it.
-        try:
-            message = self._handle(context)
-            # A handler that was cancelled may have left its work half done.
-            if not context.cancelled:
-                context._outbox.put(message)
-        except BaseException as error:  # sys.exit() must not end the thread.
-            message = _failed(context, error)
-            if not context.cancelled:
-                context._outbox.put(message)

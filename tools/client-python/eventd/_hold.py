@@ -8,6 +8,7 @@ import time
 from collections.abc import Callable
 
 from ._errors import log
+from ._handlers import completed
 
 
 class Hold:
@@ -17,7 +18,7 @@ class Hold:
         self._until = 0.0
         self._has_ended = False
         self._is_acting = False  # From `on_hold(fence)` to the end of the next.
-        self._after_resigning: Callable[[], None] | None = None
+        self._after_resigning: Callable[[], object] | None = None
 
     def fence(self) -> int:
         with self._changed:
@@ -29,7 +30,7 @@ class Hold:
             self._fence, self._until = fence, until
             self._changed.notify_all()
 
-    def resign(self, then: Callable[[], None]) -> None:
+    def resign(self, then: Callable[[], object]) -> None:
         """Gives the role up for good. Calls `then` once `on_hold` knows."""
         with self._changed:
             self._after_resigning = then
@@ -57,8 +58,8 @@ class Hold:
             # Another member may have been the holder between two fences.
             told = 0 if told else fence
             try:
-                on_hold(told)
-            except Exception:
+                completed(on_hold(told))
+            except BaseException:  # sys.exit() must not end the thread.
                 log.exception("on_hold has failed")
             with self._changed:
                 self._is_acting = bool(told)

@@ -3,20 +3,21 @@
 
 """A member of a group."""
 
-import contextlib
 import functools
+import os
 import queue
 import re
-import signal
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from typing import Any, Self, TypeVar, overload
 
 from ._cluster import Cluster
 from ._errors import Error, log
-from ._handlers import Handler, Pool, handle_call, handle_event
+from ._handlers import Handler, handle_call, handle_event
 from ._hold import Hold
 from ._poller import Poller, spawn
+from ._pool import Pool
+from ._signals import catching
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -30,6 +31,7 @@ class Member:
     def __init__(self, cluster: Cluster, path: str, id: str, parallel: int,
                  settings: dict[str, Any], drain_timeout: float) -> None:
         self.id = id
+        self._process = 0  # The one that has started it.
         self._cluster, self._path = cluster, path
         self._parallel, self._settings = parallel, settings
         self._drain_timeout = drain_timeout
@@ -81,8 +83,10 @@ class Member:
         on_event, methods = self._on_event, self._methods
         credit = self._settings["credit"] if on_event else 0
         calls = self._settings["calls"] if methods else 0
-        pools = (Pool(functools.partial(handle_event, on_event), credit),
-                 Pool(functools.partial(handle_call, methods), calls))
+        pools = (Pool(functools.partial(handle_event, on_event),
+                      min(self._parallel, credit), credit),
+                 Pool(functools.partial(handle_call, methods), calls, calls))
+        self._process = os.getpid()
         poller = self._poller = Poller(
             self._cluster, self._path, self.id,
             self._settings | {"credit": credit, "calls": calls},
@@ -92,8 +96,7 @@ class Member:
         except BaseException:
             self._poller = None
             raise
-        threads = [spawn(pool.work) for pool, n in zip(
-            pools, (min(self._parallel, credit), calls)) for _ in range(n)]
+        threads = [spawn(x.work) for x in pools for _ in range(x.handlers)]
         if self._on_hold:
             threads.append(
                 spawn(functools.partial(self._hold.report, self._on_hold)))
@@ -104,7 +107,7 @@ class Member:
 
         In the main thread, SIGTERM or SIGINT drains, and a second one closes.
         """
-        with self._signals():
+        with catching(self._on_signal):
             if not self._poller:
                 self.start()
             if not self._ended.is_set() and self._news.get():
@@ -130,6 +133,8 @@ class Member:
 
     def close(self) -> None:
         """Leaves at once, and cancels the handlers without waiting for them."""
+        if self._is_inherited():
+            return
         if self._poller and not self._ended.is_set():
             self._poller.leave()
         self._end()
@@ -139,11 +144,17 @@ class Member:
         return self
 
     def __exit__(self, *_: object) -> None:
+        if self._is_inherited():
+            return
         try:
             self.drain()
             self.wait()
         finally:
             self.close()
+
+    def _is_inherited(self) -> bool:
+        """A forked child that exits must not end the member of its parent."""
+        return self._process not in (0, os.getpid())
 
     def _check_new(self, what: str, old: object) -> None:
         if self._poller or self._ended.is_set():
@@ -170,6 +181,8 @@ class Member:
         for pool in pools:
             pool.close()
         if not self._error:
+            # If somebody else has drained it, nothing limits this wait yet.
+            self._drain_timer = self._drain_timer or spawn(self._limit_drain)
             for thread in threads:
                 thread.join()
         self._end()
@@ -189,12 +202,3 @@ class Member:
         self._news.put(True)
         if self._poller:
             self._poller.drain()  # This also ends a join that keeps failing.
-
-    @contextlib.contextmanager
-    def _signals(self) -> Iterator[None]:
-        with contextlib.ExitStack() as stack:
-            if threading.current_thread() is threading.main_thread():
-                for number in signal.SIGTERM, signal.SIGINT:
-                    old = signal.signal(number, self._on_signal)
-                    stack.callback(signal.signal, number, old)
-            yield

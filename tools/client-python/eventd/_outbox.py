@@ -5,6 +5,7 @@
 
 import threading
 from collections import deque
+from collections.abc import Callable
 from typing import Any
 
 from ._cluster import Attempts, Cluster
@@ -35,7 +36,9 @@ class Outbox:
     """Belongs to one lease. What comes during a request forms the next."""
 
     def __init__(self, cluster: Cluster, path: str, lease: str,
-                 patience: float) -> None:
+                 patience: float,
+                 on_acked: Callable[[str], None] = lambda _: None) -> None:
+        self._on_acked = on_acked  # It gets each delivery that has ended.
         self._cluster = cluster
         self._path = f"{path}/ack"
         self._query = {"lease": lease}
@@ -44,7 +47,8 @@ class Outbox:
         self._changed = threading.Condition()
         self._closed = threading.Event()
 
-    def put(self, message: Message, may_wait: bool = True) -> None:
+    def put(self, message: Message, may_wait: bool = True) -> bool:
+        """Returns False if the lease has ended."""
         entry = message, encode(message)
         with self._changed:
             while may_wait and len(self._waiting) >= _WAITING_MAX:
@@ -53,6 +57,7 @@ class Outbox:
                 self._waiting.append(entry)
                 if len(self._waiting) == 1:
                     self._changed.notify_all()
+            return not self._closed.is_set()
 
     def close(self) -> None:
         with self._changed:
@@ -103,6 +108,8 @@ class Outbox:
                 rest.append(entry)
             elif result["op"] == "error":
                 late.append(result["detail"])
+            elif "delivery" in entry[0]:
+                self._on_acked(entry[0]["delivery"])
         if late:
             log.warning("eventd has refused %d of %d results: %s",
                         len(late), len(batch), late[0])

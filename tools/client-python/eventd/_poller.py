@@ -3,6 +3,7 @@
 
 """Keeps a member in its group, and takes its work."""
 
+import queue
 import secrets
 import threading
 import time
@@ -12,10 +13,13 @@ from typing import Any
 from ._cluster import PATIENCE_SECONDS, Attempts, Cluster
 from ._codec import encode
 from ._errors import Error, MemberGone, log
-from ._handlers import Pool
 from ._hold import Hold
-from ._node import Request
+from ._node import Answer, Request
 from ._outbox import Outbox
+from ._pool import Pool
+
+# After so long, the member tries again whether eventd knows `events`.
+_OLD_SERVER_SECONDS = 60
 
 
 def spawn(target: Callable[[], object]) -> threading.Thread:
@@ -40,6 +44,7 @@ class Poller:
         self._patience = min(self._lease_seconds / 4, PATIENCE_SECONDS)
         self._lease = self._cursor = ""
         self._outbox = Outbox(cluster, path, "", 0)
+        self._is_old_until = 0.0
         self._is_draining = False
         self._stop = threading.Event()
 
@@ -58,8 +63,9 @@ class Poller:
                 if self._is_draining or not attempts.go_on_after(error):
                     raise
         self._lease, self._cursor = answer["lease"], "0"
+        self._is_old_until = 0
         self._outbox = Outbox(self._cluster, self._path, self._lease,
-                              self._patience)
+                              self._patience, self._events.forget)
         spawn(self._outbox.run)
         self._confirm(answer, sent_at)
         if self._stop.is_set():
@@ -112,23 +118,27 @@ class Poller:
                     raise
                 if gone.reason == "left":
                     return False
-                log.warning("the lease of %s has expired", self._id)
+                log.warning("the lease of %s has expired; if a handler keeps "
+                            "the GIL for so long, raise `lease`", self._id)
                 return not self._is_draining
             except Error as error:
+                self._is_old_until = 0  # The next node may be newer.
                 is_hopeless = self._is_draining and (
                     time.monotonic() - heard_at
                     > self._lease_seconds + self._cluster.timeout)
                 if is_hopeless or not attempts.go_on_after(
-                        error, pause_max=self._patience):
+                        error, pause_max=min(self._patience, 1)):
                     raise
         return False
 
     def _take(self, wait: float, patience: float) -> None:
-        query = {"max": 1024, "wait": f"{wait:.3f}", "lease": self._lease,
-                 "after": self._cursor}
-        sent_at = time.monotonic()
-        answer = self._cluster.exchange(
-            Request("POST", f"{self._path}/take", query), patience, wait).json()
+        self._events.settle()
+        self._calls.settle()
+        end = time.monotonic() + wait
+        answer = None
+        while answer is None:
+            sent_at = time.monotonic()
+            answer = self._ask(max(end - sent_at, 0), patience)
         # If this process was paused, the work may belong to another by now.
         # What does not comes again, because the cursor stays.
         is_stale = (time.monotonic() - sent_at
@@ -145,6 +155,41 @@ class Poller:
             pool.add([x for x in items if x["op"] == op
                       and x.get("call") not in cancelled],
                      self._outbox, lease_end)
+
+    def _ask(self, wait: float, patience: float) -> Any:
+        """Sends one take. Returns None if another must replace it.
+
+        The next take has the same cursor. So it ends this one, and gets any
+        items that this one's answer has.
+        """
+        end = time.monotonic() + wait
+        news: queue.SimpleQueue[Answer | Exception | None] = queue.SimpleQueue()
+        events, calls = (x.room(lambda: news.put(None))
+                         for x in (self._events, self._calls))
+        query = {"max": min(max(events + calls, 1), 1024), "lease": self._lease,
+                 "wait": f"{wait:.3f}", "after": self._cursor}
+        is_old = time.monotonic() < self._is_old_until
+        if not is_old:
+            query |= {"max": 1024, "events": events, "calls": calls,
+                      "busy": ",".join(self._events.busy()) or None}
+        request = Request("POST", f"{self._path}/take", query)
+
+        def send() -> None:
+            try:
+                news.put(self._cluster.exchange(request, patience, wait))
+            except Exception as error:
+                news.put(error)
+
+        spawn(send)
+        while (answer := news.get()) is None:
+            if not is_old and time.monotonic() < end:
+                return None  # A handler has become free.
+        if isinstance(answer, Answer):
+            return answer.json()
+        if is_old or not isinstance(answer, Error) or answer.status != 400:
+            raise answer
+        self._is_old_until = time.monotonic() + _OLD_SERVER_SECONDS
+        return None
 
     def _confirm(self, answer: dict[str, Any], sent_at: float) -> None:
         holds = answer.get("holder") == self._id and not self._stop.is_set()
