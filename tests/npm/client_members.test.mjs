@@ -6,11 +6,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { buffer } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 
-import { becomes, startClient, startProxy } from './client_tools.mjs';
+import { becomes, startClient, startOlderNode, startProxy } from './client_tools.mjs';
 import { freePort, patientServer } from './fixture.mjs';
 import { has, range, sorted, until } from './inbox.mjs';
-import { events, onOneNode } from './scene.mjs';
+import { channelRef, events, onOneNode } from './scene.mjs';
 
 const it = onOneNode('members of the JavaScript client');
 const polling = (at, urls = at.node.url, more = {}) =>
@@ -156,6 +157,42 @@ both('slips get a clear error', async (at, client) => {
     [{ member: 'a/../b' }, /id|member/]])
     await assert.rejects(client.join(at.group, options).ready, { status: 400, message });
   await assert.rejects(client.publish(`${at.namespace}/nope`, { type: 'a' }), { type: 'not_found' });
+});
+
+both('a generator is no handler, because its body would not run', async (at, client) => {
+  for (const handler of [function* () {}, async function* () {}]) {
+    for (const options of [{ onEvent: handler }, { onCall: handler }, { methods: { handler } }])
+      assert.throws(() => client.join(at.group, options), /generator/);
+    assert.throws(() => client.subscribe(at.channel, handler), /generator/);
+  }
+  await Promise.all(['c', 'dead'].map((name) => at.createChannel(name)));
+  await at.share({}, { delivery: { retry: 0, deadLetterSink: { ref: channelRef('dead') } } });
+  await at.publish(events(1));
+  const wrapped = async () => (async function* () {})();
+  await client.join(at.group, { onEvent: wrapped, onCall: wrapped }).ready;
+  await assert.rejects(client.call(at.group), /generator/);
+  await at.holds('dead', [{ knativeerrordata: (x) => /generator/.test(atob(x)) }]);
+});
+
+it('a poller asks again as soon as a handler is free', async (at) => {
+  await at.createChannel();
+  await at.share();
+  await at.publish(events(10));
+  const seen = [];
+  // A take that asks for no event would wait for 20 s each time.
+  polling(at).join(at.group,
+    { credit: 1, leaseMs: 600_000, onEvent: (x) => sleep(30).then(() => seen.push(Number(x.id))) });
+  await becomes(() => sorted(seen), range(10));
+});
+
+it('a poller works with a node that does not know the numbers of free handlers', async (at) => {
+  await at.createChannel();
+  await at.share();
+  await at.publish(events(3));
+  const seen = [];
+  const client = polling(at, await startOlderNode(at.t, at.node));
+  client.join(at.group, { credit: 1, onEvent: (x) => seen.push(x.id) });
+  await becomes(() => [seen.sort(), client.errors], [['0', '1', '2'], []]);
 });
 
 it('lost answers lose no event, and repeat no call', async (at) => {

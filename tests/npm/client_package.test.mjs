@@ -12,8 +12,10 @@ import { eventctl, modules, root, run } from './client_tools.mjs';
 import { inFolder, startNode } from './fixture.mjs';
 
 const typedUse = `import { connect } from 'eventd-client';
+import { CloudEvent } from 'cloudevents';
 const client = connect('', { WebSocket });
 export const n: number = (await client.call<number>('g')).data;
+client.publish('c', [new CloudEvent({ type: 'a', data: new Uint8Array() })]);
 // @ts-expect-error
 client.publish('c', { data: 'an event needs a type' });
 `;
@@ -37,11 +39,12 @@ test('the package is small and typed, and runs its README', async (t) => {
   assert.equal(JSON.parse(installed('package.json')).dependencies, undefined);
   const bytes = Buffer.byteLength(installed('dist/client.js'));
   t.diagnostic(`${bytes} bytes`);
-  assert.ok(bytes < 21_000);
+  assert.ok(bytes < 24_000);
 
   const node = await startNode(t);
   await eventctl(node, 'apply', '-f', 'docs/examples/demo/channel.yaml');
-  symlinkSync(join(modules, 'ws'), join(cwd, 'node_modules/ws'));
+  for (const name of ['ws', 'cloudevents'])
+    symlinkSync(join(modules, name), join(cwd, 'node_modules', name));
   const [, example] = installed('README.md').match(/```js\n(.*?)```/s);
   writeFileSync(join(cwd, 'use.js'), example.replace(/http:[^']*/, node.url));
   assert.equal(await here(process.execPath, 'use.js'), 'hello\n42\n');

@@ -128,6 +128,35 @@ test('an event is remembered until its ack is confirmed', async (t) => {
   assert.equal(sent.at(-1).status, 400, 'a bad reply fails the delivery');
 });
 
+test('what a handler returns after its signal does not count', async (t) => {
+  const { client, sent, say } = setUp(t);
+  const finish = [];
+  const wait = () => new Promise((x) => finish.push(x));
+  client.join('g', { onEvent: ({ id }, job) => wait(id === 'watches' && job.signal) });
+  const deliver = async (turn) => {
+    for (const id of ['watches', 'ignores'])
+      await say({ op: 'event', job: id, delivery: `${id} ${turn}`, event: { id } });
+  };
+  const acks = () => sent.filter((x) => x.op === 'ack').map((x) => x.delivery);
+  await deliver(1);
+  await say({ op: 'left', reason: 'disconnected' });
+  await becomes(() => sent.length, 2);
+  await deliver(2);
+  assert.equal(finish.length, 2);
+  finish.splice(0).forEach((x) => x());
+  await becomes(() => [acks(), finish.length], [['ignores 2'], 1]);
+  assert.match(`${client.errors}`, /event watches .* late/);
+  finish[0]();
+  await becomes(acks, ['ignores 2', 'watches 2']);
+});
+
+test('a handler that blocks the process beyond its timeout is late', async (t) => {
+  const { client, sent, say } = setUp(t);
+  client.join('g', { onEvent: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300) });
+  await say({ op: 'event', timeoutMs: 250, event: {} });
+  assert.deepEqual([client.errors.map((x) => x.type), sent.length], [['late'], 1]);
+});
+
 test('a token is sent in base64url, unless it comes after close()', async (t) => {
   const offers = [];
   class WebSocket {

@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { createConnection, createServer } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual, promisify } from 'node:util';
@@ -16,7 +17,7 @@ import { isDeepStrictEqual, promisify } from 'node:util';
 import WebSocket from 'ws';
 
 import { connect } from '../../tools/client-js/src/client.js';
-import { binDir, patienceMs } from './fixture.mjs';
+import { binDir, patienceMs, patientServer } from './fixture.mjs';
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));
 export const modules = join(root, 'tests/npm/node_modules');
@@ -59,6 +60,28 @@ export function startProgram(t, program, words, env) {
   child.says = (line) =>
     becomes(() => child.lines.includes(line) ? line : child.lines, line);
   return child;
+}
+
+/** Returns the URL of a proxy that polls as eventd did before a take had `events` and `busy`. */
+export async function startOlderNode(t, node) {
+  const server = patientServer(async (request, response) => {
+    const { method, url } = request;
+    const headers = { 'content-type': 'application/json' };
+    if (/[?&](events|calls|busy)=/.test(url)) {
+      return response.writeHead(400, headers)
+        .end('{"type":"/errors/invalid_request","status":400,"detail":"unknown parameter"}');
+    }
+    try {
+      const answer = await fetch(node.url + url, { method, headers, body: await buffer(request) });
+      const text = (await answer.text()).replace(/,"job":"\w+"/g, '');
+      response.writeHead(answer.status, headers).end(text);
+    } catch {
+      response.destroy(); // The test has ended.
+    }
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close().closeAllConnections());
+  return `http://127.0.0.1:${server.address().port}`;
 }
 
 /**

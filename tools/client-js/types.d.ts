@@ -62,13 +62,17 @@ export class EventdError extends Error {
 
 // -- events -------------------------------------------------------------------
 
-/** The client fills in `specversion`, `id` and `source` if they are missing. */
+/**
+ * The client fills in `specversion`, `id` and `source` if they are missing. An
+ * event of the package `cloudevents` fits, and so does one that you have read.
+ */
 export interface NewEvent {
   type: string;
   id?: string;
   source?: string;
   subject?: string;
-  time?: string;
+  time?: string | Date;
+  /** Bytes, such as a Buffer, are sent as `data_base64`. */
   data?: any;
   [attribute: string]: unknown;
 }
@@ -77,6 +81,7 @@ export interface CloudEvent extends NewEvent {
   specversion: string;
   id: string;
   source: string;
+  time?: string;
 }
 
 export interface Published {
@@ -173,14 +178,16 @@ export interface Membership extends Stream {
 
 export interface Delivery {
   /**
-   * Aborted when the member loses its connection or its membership. With
-   * `poll`, also after `timeoutMs`.
+   * Aborted after `timeoutMs`, and when the member loses its connection or its
+   * membership. What the handler returns after that does not count.
    */
   signal: AbortSignal;
   /** How much of the Subscription's timeout was left when eventd sent it. */
   timeoutMs?: number;
   /** Sets the event for the Subscription's `reply`. */
   reply(event: NewEvent): void;
+  /** Stays the same if eventd hands this attempt out again. */
+  job?: string;
   subscription?: string;
   epoch?: string;
   offset?: number;

@@ -5,7 +5,7 @@
 
 /** @import { Message } from './messages.js' */
 /** @import { JoinOptions } from '../types.js' */
-import { failureOf } from './messages.js';
+import { failureOf, noGenerator } from './messages.js';
 
 // eventd cancels a call at its deadline, but not if the group has moved to
 // another node meanwhile. So the member does it itself, this much later.
@@ -59,7 +59,8 @@ export async function answer(stream, options, message, stop) {
   wait(facts.timeoutMs);
   try {
     const handler = handlerOf(options, facts.method);
-    send('answer', await handler(data, { ...facts, signal, progress }));
+    send('answer',
+      noGenerator(await handler(data, { ...facts, signal, progress })));
   } catch (/** @type {any} */ error) {
     const { status, message } = failureOf(error);
     const code = String(error?.code ?? error?.type ?? status).slice(0, 128);

@@ -1,79 +1,184 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Runs a member's handler for its events. An event is remembered until eventd
-// confirms the acknowledgement, so that a redelivery does not run it again.
+// Runs a member's handler for its events. eventd hands a job out again after a
+// restart or a lost connection. The handler that runs, or has succeeded, then
+// answers for the new delivery.
 
 /** @import { Message } from './messages.js' */
-import { complete, failureOf } from './messages.js';
+import { now } from './connection.js';
+import { timeoutMsMax } from './drain.js';
+import { complete, failureOf, noGenerator, problem } from './messages.js';
 import { Request } from './request.js';
 
-// Four times the largest credit. Beyond it, the oldest event is forgotten.
+// Four times the largest credit. Beyond it, the oldest success is forgotten.
 const rememberedMax = 4096;
+
+// A take names at most so many jobs, and a finished one only for so long.
+const busyMax = 128;
+const busyMsMax = 60_000;
 
 /**
  * @typedef {object} Job
- * @property {(goesOn: boolean) => void} [wake] Wakes a redelivery that waits.
- * @property {boolean} [isRunning]
- * @property {boolean} [isDone] The handler has succeeded.
+ * @property {string} key
+ * @property {Message} message Its newest delivery.
+ * @property {number} until When that delivery times out.
+ * @property {boolean} isOpen That delivery can still be acknowledged.
+ * @property {number} [timer]
+ * @property {AbortController} [stop]
+ * @property {number} [doneAt] When the handler has succeeded.
  * @property {object} [reply]
  */
 
-/**
- * Returns the function that handles a delivery. The caller aborts its signal
- * once the delivery can no longer be acknowledged.
- * @param {import('./session.js').Session} session
- * @param {import('../types.js').JoinOptions['onEvent']} onEvent
- */
-export function deliveries(session, onEvent) {
-  /** @type {Map<string, Job>} */
-  const jobs = new Map();
+/** Older servers send no `job`. @param {Message} x */
+const keyOf = (x) => x.job ?? JSON.stringify(
+  [x.subscription, x.epoch, x.offset, x.attempt, x.event.source, x.event.id]);
 
-  /** @type {(message: Message, signal: AbortSignal) => Promise<void>} */
-  const take = async (message, signal) => {
-    const { op, sid, delivery, deadline, event, ...facts } = message;
-    const key = JSON.stringify(
-      [facts.subscription, facts.epoch, facts.offset, event.source, event.id]);
-    const job = jobs.get(key) ?? {};
-    if (jobs.set(key, job).size > rememberedMax) {
-      const [oldest] = jobs.keys();
-      jobs.delete(oldest);
-    }
-    if (job.isRunning) {
-      job.wake?.(false); // Only the newest delivery can be acknowledged.
-      const goesOn = await new Promise((wake) => { job.wake = wake; });
-      return goesOn && !signal.aborted ? take(message, signal) : undefined;
-    }
-    const ack = { op: 'ack', sid, delivery };
-    const fail = (/** @type {any} */ error) => {
-      jobs.delete(key);
-      const ms = Math.ceil(error?.retryAfterMs);
-      const retryAfterMs = ms > 0 && Number.isSafeInteger(ms) ? ms : undefined;
-      if (!signal.aborted)
-        session.link.send({ ...ack, ...failureOf(error), retryAfterMs });
-    };
-    if (!job.isDone) {
-      job.isRunning = true;
-      try {
-        await onEvent?.(event,
-          { ...facts, signal, reply(x) { job.reply = complete(x); } });
-        job.isDone = true;
-      } catch (error) {
-        fail(error);
-      }
-      job.isRunning = false;
-      job.wake?.(true);
-    }
-    if (!job.isDone || signal.aborted)
+/** @param {Job} job */
+function abort(job) {
+  clearTimeout(job.timer);
+  job.isOpen = false;
+  job.stop?.abort();
+}
+
+/** @type {(job: Job, until: number) => void} */
+function abortAt(job, until) {
+  clearTimeout(job.timer);
+  job.until = until;
+  job.timer = setTimeout(abort, Math.min(until - now(), timeoutMsMax), job);
+}
+
+/** @param {Message} message */
+const endOf = ({ timeoutMs = Infinity }) => now() + timeoutMs;
+
+export class Deliveries {
+  #session;
+  #member;
+  /** @type {Map<string, Job>} The jobs whose handlers have not returned. */
+  running = new Map();
+  /** @type {Map<string, Job>} The successes that eventd has not confirmed. */
+  #done = new Map();
+
+  /**
+   * @param {import('./session.js').Session} session
+   * @param {{ onEvent?: Function, onFree(): void,
+   *   onLate(error: Error): void }} member
+   */
+  constructor(session, member) {
+    this.#session = session;
+    this.#member = member;
+  }
+
+  /** The jobs that eventd should give to no other member. */
+  busy() {
+    return [...this.running.values(), ...this.#done.values()]
+      .filter((x) => x.doneAt ? now() < x.doneAt + busyMsMax : x.isOpen)
+      .flatMap((x) => x.message.job ?? []).slice(0, busyMax);
+  }
+
+  abortAll() {
+    this.running.forEach(abort);
+  }
+
+  /** @param {Message} message */
+  async take(message) {
+    const key = keyOf(message);
+    // A poller has set the deadline on our own clock.
+    const until = message.deadline ?? endOf(message);
+    if (until <= now())
       return;
-    try {
-      await new Request(session, { ...ack, reply: job.reply }).answer;
-      jobs.delete(key);
-    } catch (/** @type {any} */ error) {
-      // A reply that is not valid would be refused again and again.
-      if ([undefined, 400, 413].includes(error.status))
-        fail({ eventdStatus: 400, message: error.message });
+    const known = this.running.get(key) ?? this.#done.get(key);
+    /** @type {Job} */
+    const job = Object.assign(known ?? {},
+      { key, message, until, isOpen: true });
+    if (job.doneAt)
+      return this.#confirm(job);
+    abortAt(job, until);
+    if (known)
+      return;
+    this.running.set(key, job);
+    // The job may come again while a handler that was aborted still runs.
+    // It then starts anew, and asks for a whole timeout.
+    while (!await this.#run(job) && job.isOpen && now() < job.until) {
+      const { sid, delivery: call } = job.message;
+      this.#session.link.send({ op: 'progress', sid, call });
+      abortAt(job, endOf(job.message));
+      job.reply = undefined;
     }
-  };
-  return take;
+    clearTimeout(job.timer);
+    this.running.delete(key);
+    this.#member.onFree();
+    if (!job.doneAt)
+      return;
+    if (this.#done.set(key, job).size > rememberedMax) {
+      const [oldest] = this.#done.keys();
+      this.#done.delete(oldest);
+    }
+    if (job.isOpen)
+      await this.#confirm(job);
+  }
+
+  /** Runs the handler. Returns whether its result counts. @param {Job} job */
+  async #run(job) {
+    const { op, sid, delivery, deadline, event, ...facts } = job.message;
+    const { signal } = job.stop = new AbortController();
+    let hasSignal = false;
+    // A handler that has seen its signal may have stopped halfway.
+    const isLate = () => hasSignal && signal.aborted || now() >= job.until;
+    try {
+      noGenerator(await this.#member.onEvent?.(event, {
+        ...facts,
+        get signal() {
+          hasSignal = true;
+          return signal;
+        },
+        reply(/** @type {any} */ x) { job.reply = complete(x); },
+      }));
+      if (isLate())
+        this.#reportLate(job);
+      else
+        job.doneAt = now();
+      return !!job.doneAt;
+    } catch (/** @type {any} */ error) {
+      const counts = !isLate();
+      if (counts)
+        this.#fail(job, error);
+      else if (error?.name !== 'AbortError')
+        this.#reportLate(job, `: ${failureOf(error).message}`);
+      return counts;
+    }
+  }
+
+  /** @param {Job} job */
+  async #confirm(job) {
+    const { message: { sid, delivery }, reply } = job;
+    try {
+      await new Request(this.#session, { op: 'ack', sid, delivery, reply })
+        .answer;
+    } catch (/** @type {any} */ error) {
+      if (error.status === 409 && now() >= job.until)
+        this.#reportLate(job);
+      // A reply that is not valid would be refused again and again.
+      if (![undefined, 400, 413].includes(error.status))
+        return;
+      this.#fail(job, { eventdStatus: 400, message: error.message });
+    }
+    this.#done.delete(job.key);
+  }
+
+  /** @type {(job: Job, error: any) => void} */
+  #fail({ isOpen, message: { sid, delivery } }, error) {
+    const ms = Math.ceil(error?.retryAfterMs);
+    const retryAfterMs = ms > 0 && Number.isSafeInteger(ms) ? ms : undefined;
+    if (isOpen) {
+      this.#session.link.send(
+        { op: 'ack', sid, delivery, ...failureOf(error), retryAfterMs });
+    }
+  }
+
+  /** @param {Job} job */
+  #reportLate(job, why = '') {
+    this.#member.onLate(problem(409, 'late', 'the handler of event '
+      + `${job.message.event.id} has ended too late to count${why}`));
+  }
 }

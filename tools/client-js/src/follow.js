@@ -7,13 +7,14 @@
 /** @import { Kind } from './stream.js' */
 /** @import { Session } from './session.js' */
 /** @import { SubscribeOptions, WatchOptions } from '../types.js' */
-import { problem } from './messages.js';
+import { noGenerator, problem } from './messages.js';
 import { Stream } from './stream.js';
 
 /** @param {unknown} handler */
 function checkHandler(handler) {
   if (typeof handler !== 'function')
     throw new TypeError('the handler must be a function');
+  noGenerator(handler);
 }
 
 /**

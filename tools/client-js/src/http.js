@@ -7,6 +7,7 @@
 /** @import { Message } from './messages.js' */
 /** @import { Outcome } from './nodes.js' */
 import { now, pauseMs } from './connection.js';
+import { base64Of } from './messages.js';
 import { Nodes, groupPath, partsOf, pathOf } from './nodes.js';
 import { Poller } from './poller.js';
 
@@ -31,9 +32,8 @@ async function resultOf({ headers, body, json }) {
   const contentType = headers?.get('content-type');
   if (contentType?.startsWith('text/'))
     return { ...result, contentType, data: await body.text() };
-  const bytes = new Uint8Array(await body.arrayBuffer());
-  const text = Array.from(bytes, (x) => String.fromCharCode(x)).join('');
-  return { ...result, contentType, dataBase64: btoa(text) };
+  return { ...result, contentType,
+    dataBase64: base64Of(await body.arrayBuffer()) };
 }
 
 /** @type {(outcome: Outcome) => Message} */

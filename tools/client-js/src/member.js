@@ -7,12 +7,14 @@
 /** @import { Session } from './session.js' */
 /** @import { JoinOptions, Membership } from '../types.js' */
 import { answer } from './answer.js';
-import { deliveries } from './deliveries.js';
-import { timeoutMsMax, trackDrain } from './drain.js';
+import { Deliveries } from './deliveries.js';
+import { trackDrain } from './drain.js';
 import { trackHold } from './hold.js';
+import { noGenerator, plain } from './messages.js';
 import { Stream } from './stream.js';
 
-/** @typedef {(stop: AbortController) => unknown} Work */
+// What eventd takes for `credit` and `calls` if they are missing.
+const handlersDefault = 64;
 
 /** @param {JoinOptions} options */
 function check(options) {
@@ -24,10 +26,61 @@ function check(options) {
   if (methods && (!handlers.length
       || handlers.some((x) => typeof x !== 'function')))
     throw new TypeError('methods must be a plain object of functions');
+  [onEvent, onCall, onHold, onEnd, ...handlers].forEach(noGenerator);
+  if (fields.will?.event)
+    Object.assign(fields,
+      { will: { ...fields.will, event: plain(fields.will.event) } });
   if ('poll' in fields)
     throw new TypeError('poll is an option of connect, not of join');
   return { ...fields, ...!onEvent && { credit: 0 },
     ...!onCall && !methods && { calls: 0 } };
+}
+
+/**
+ * Runs the handlers of a member, and knows how many are free.
+ * @param {Session} session
+ * @param {JoinOptions} options
+ * @param {() => Stream} stream
+ */
+function trackWork(session, options, stream) {
+  let onFree = () => {};
+  const events = new Deliveries(session, {
+    onEvent: options.onEvent,
+    onFree: () => onFree(),
+    onLate: (error) => stream().hasEnded || session.tell(session.report, error),
+  });
+  /** @type {Map<string, AbortController>} */
+  const calls = new Map();
+  /** @type {(max: number | undefined, running: { size: number }) => number} */
+  const free = (max, { size }) => Math.max((max || handlersDefault) - size, 0);
+  return {
+    /** @param {Message} message */
+    async take(message) {
+      const { op, call, deadline } = message;
+      if (op === 'event') {
+        await events.take(message);
+      } else if (op === 'cancel') {
+        calls.get(call)?.abort();
+      } else if (op === 'call' && session.link.time < deadline) {
+        const stop = new AbortController();
+        calls.set(call, stop);
+        await session.tell(answer, stream(), options, message, stop);
+        calls.delete(call);
+        onFree();
+      }
+    },
+    abortAll() {
+      events.abortAll();
+      calls.forEach((x) => x.abort());
+    },
+    /** @type {import('./poller.js').Load} */
+    load: {
+      events: () => free(options.credit, events.running),
+      calls: () => free(options.calls, calls),
+      busy: () => events.busy(),
+      watch(callback) { onFree = callback; },
+    },
+  };
 }
 
 /**
@@ -37,33 +90,20 @@ function check(options) {
  * @returns {Membership}
  */
 export function join(session, group, options = {}) {
-  /** @type {Message} */
-  const opening = { ...check(options), op: 'join', group };
-  const { onEvent, onHold, onEnd } = options;
-  const deliver = deliveries(session, onEvent);
+  const work = trackWork(session, options, () => stream);
+  /** @type {Message} Only a poller calls `load`. JSON leaves it out. */
+  const opening
+    = { ...check(options), op: 'join', group, load: () => work.load };
+  const { onHold, onEnd } = options;
   const hold = trackHold(session, onHold);
   const drainer = trackDrain(opening, hold.resign);
-  /** @type {Map<string, AbortController>} The open deliveries and calls. */
-  const open = new Map();
-  const abortAll = () => open.forEach((x) => x.abort());
-  /** @type {(id: string, work: Work, deadline?: number) => Promise<void>} */
-  const run = async (token, work, deadline) => {
-    const controller = new AbortController();
-    const timer = deadline && setTimeout(() => controller.abort(),
-      Math.min(deadline - session.link.time, timeoutMsMax)) || 0;
-    controller.signal.addEventListener('abort', () => clearTimeout(timer));
-    open.set(token, controller);
-    await session.tell(work, controller);
-    clearTimeout(timer);
-    open.delete(token);
-  };
   /** @type {Stream} */
   const stream = new Stream(session, {
     onEnd,
     expects: drainer.expects,
     opening: () => opening,
     take(message) {
-      const { op, member, lease, leaseMs, call, deadline } = message;
+      const { op, member, lease, leaseMs } = message;
       if (op === 'joined')
         Object.assign(opening, { member, lease, leaseMs });
       else if (op === 'granted' || op === 'standby')
@@ -71,18 +111,13 @@ export function join(session, group, options = {}) {
       else if (op === 'polled')
         hold.confirm(message.fence, message.sentAt, opening.leaseMs);
       else if (op === 'cut-off')
-        abortAll();
-      else if (op === 'event')
-        run(message.delivery, ({ signal }) => deliver(message, signal),
-          deadline);
-      else if (op === 'call' && session.link.time < deadline)
-        run(call, (stop) => answer(stream, options, message, stop));
-      else if (op === 'cancel')
-        open.get(call)?.abort();
+        work.abortAll();
+      else
+        session.tell(work.take, message);
     },
     lose() {
       hold.grant();
-      abortAll();
+      work.abortAll();
     },
   });
   return {

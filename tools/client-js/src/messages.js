@@ -41,10 +41,48 @@ export function failureOf(error) {
 const random = () => Math.random().toString(36).slice(2);
 export const newId = () => random() + random();
 
+/**
+ * Returns a handler or its result, unless that is a generator. Its body would
+ * never run, and yet the call would seem to succeed.
+ * @param {any} x
+ */
+export function noGenerator(x) {
+  if (/Generator/.test(x?.[Symbol.toStringTag]))
+    throw new TypeError('a handler cannot be a generator');
+  return x;
+}
+
+/** @type {(x: unknown) => x is ArrayBuffer | ArrayBufferView} */
+const isBytes = (x) => ArrayBuffer.isView(x) || x instanceof ArrayBuffer;
+
+/** @param {ArrayBuffer | ArrayBufferView} x */
+export function base64Of(x) {
+  const bytes = ArrayBuffer.isView(x)
+    ? new Uint8Array(x.buffer, x.byteOffset, x.byteLength) : new Uint8Array(x);
+  return btoa(Array.from(bytes, (n) => String.fromCharCode(n)).join(''));
+}
+
+/**
+ * Returns an event in its JSON format. It leaves out what eventd adds to an
+ * event that is read, because eventd refuses these attributes in a publish.
+ * @param {any} given
+ */
+export function plain(given) {
+  const { eventdoffset, eventdtime, eventdpartition, ...event }
+    = given?.toJSON?.() ?? given ?? {};
+  if (isBytes(event.data)) {
+    event.data_base64 = event.data;
+    delete event.data;
+  }
+  return Object.fromEntries(Object.entries(event)
+    .filter(([, x]) => x !== undefined)
+    .map(([name, x]) => [name, isBytes(x) ? base64Of(x) : x]));
+}
+
 /** @param {import('../types.js').NewEvent} event */
 export const complete = (event) => ({
   specversion: '1.0',
   id: newId(),
   source: '/eventd-client',
-  ...event,
+  ...plain(event),
 });

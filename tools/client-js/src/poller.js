@@ -17,6 +17,20 @@ const joinMsMax = 5000;
 // A take waits no longer, because proxies close requests that seem idle.
 const waitMsMax = 20_000;
 
+// After a restart, eventd waits only 3 s to hear which jobs we still have.
+const pauseMsMax = 500;
+
+// Quick handlers return within this time, which saves a take that asks for 0.
+const quickMs = 5;
+
+/**
+ * @typedef {object} Load What the handlers of the member are doing.
+ * @property {() => number} events How many are free.
+ * @property {() => number} calls
+ * @property {() => string[]} busy
+ * @property {(onFree: () => void) => void} watch Replaces the last callback.
+ */
+
 const ended = { status: 409, type: 'fenced', detail: 'no longer a member' };
 
 export class Poller {
@@ -26,6 +40,10 @@ export class Poller {
   #member;
   #path;
   #settings;
+  /** @type {Load} */
+  #load;
+  /** The node does not know `events`, `calls` and `busy`. */
+  #isOldNode = false;
   #leaseMs;
   #lease = '';
   /** How long a take waits, and how much later its answer may be. */
@@ -51,7 +69,8 @@ export class Poller {
    * @param {(message: Message) => void} tell
    */
   constructor(nodes, pauseMs, join, tell) {
-    const { op, sid, group, member, lease, graceMs, ...more } = join;
+    const { op, sid, group, member, lease, graceMs, load, ...more } = join;
+    this.#load = load();
     this.#nodes = nodes;
     this.#pauseMs = pauseMs;
     this.#tell = tell;
@@ -110,18 +129,24 @@ export class Poller {
     const member = this.#member;
     const leaseMs = this.#leaseMs;
     this.#tell({ op: 'joined', member, leaseMs });
-    for (let after = '0', sentAt = 0, waitMs = 0; !this.#isLeaving;) {
-      const { error, json } = await this.#insist((failures) => {
-        // At first and after a failure, we want to know at once how we stand.
-        waitMs = failures || !sentAt ? 0 : this.#quarterMs;
-        sentAt = now();
-        const query = new URLSearchParams(
-          { max: '1024', wait: `${waitMs / 1000}`, lease, after });
-        return [`/take?${query}`,
-          { needs: 'cursor', silenceMs: waitMs + this.#quarterMs }];
-      });
+    for (let after = '0', isFirst = true; !this.#isLeaving;) {
+      if (!this.#load.events() || !this.#load.calls()) {
+        await new Promise((resolve) => {
+          this.#load.watch(() => resolve(0));
+          setTimeout(resolve, quickMs);
+        });
+      }
+      const taken = await this.#take(after, isFirst);
+      if (!taken)
+        continue;
+      const { error, json, sentAt, waitMs } = taken;
+      if (error?.status === 400 && !this.#isOldNode) {
+        this.#isOldNode = true;
+        continue;
+      }
       if (error)
         return error;
+      isFirst = false;
       after = json.cursor;
       clearTimeout(this.#cutOffTimer);
       this.#cutOffTimer
@@ -130,21 +155,58 @@ export class Poller {
       this.#tell({ op: 'polled', fence, sentAt });
       // The answer may have waited for us while the process was paused.
       const givenAt = Math.min(now(), sentAt + waitMs + this.#quarterMs);
-      for (const item of json.items ?? [])
+      for (const item of json.items ?? []) {
+        this.#isOldNode &&= !item.job;
         this.#tell('timeoutMs' in item
           ? { ...item, deadline: givenAt + item.timeoutMs } : item);
+      }
     }
   }
 
   /**
+   * Resolves with nothing if it has asked for 0 and a handler becomes free. The
+   * next take then ends this one, and gets its items, as after a lost answer.
+   * @param {string} after
+   * @param {boolean} isFirst
+   * @returns {Promise<Outcome & { sentAt: number, waitMs: number } | void>}
+   */
+  #take(after, isFirst) {
+    const load = this.#load;
+    let [sentAt, waitMs, isStale] = [0, 0, false];
+    return new Promise((resolve) => void this.#insist((failures) => {
+      if (isStale)
+        return;
+      // At first and after a failure, we want to know at once how we stand.
+      waitMs = failures || isFirst ? 0 : this.#quarterMs;
+      sentAt = now();
+      const [events, calls, busy] = [load.events(), load.calls(), load.busy()];
+      load.watch(() => {
+        isStale ||= !this.#isOldNode
+          && !!(!events && load.events() || !calls && load.calls());
+        if (isStale)
+          resolve();
+      });
+      const room = this.#isOldNode ? '' : `&events=${events}&calls=${calls}`
+        + (busy.length ? `&busy=${busy}` : '');
+      const query = new URLSearchParams(
+        { max: '1024', wait: `${waitMs / 1000}`, lease: this.#lease, after });
+      return [`/take?${query}${room}`,
+        { needs: 'cursor', silenceMs: waitMs + this.#quarterMs }];
+    }).then((outcome) => resolve({ ...outcome, sentAt, waitMs })));
+  }
+
+  /**
    * Repeats a request until eventd has answered it, or the membership ends.
-   * @param {(failures: number) => [string, object]} next
+   * It also ends if `next` returns no request.
+   * @param {(failures: number) => [string, object] | undefined} next
    * @returns {Promise<Outcome>}
    */
   async #insist(next) {
     const { signal } = this.#stop;
     for (let failures = 0; !signal.aborted; ++failures) {
-      const [path, request] = next(failures);
+      const [path, request] = next(failures) ?? [];
+      if (!request)
+        break;
       const outcome
         = await this.#nodes.ask(this.#path + path, { ...request, signal });
       const status = outcome.error?.status;
@@ -154,7 +216,7 @@ export class Poller {
         break;
       // A longer pause could cost the lease.
       await this.#sleep(Math.min(this.#pauseMs(failures),
-        this.#lease ? this.#quarterMs / 2 : Infinity));
+        this.#lease ? Math.min(this.#quarterMs / 2, pauseMsMax) : Infinity));
     }
     return { error: ended };
   }
