@@ -5,13 +5,15 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
 import { root } from './client_tools.mjs';
-import { inTime } from './fixture.mjs';
+import { binDir, inTime } from './fixture.mjs';
 import { go } from './go_tools.mjs';
 import { Inbox, has, pluck } from './inbox.mjs';
+import { newFolder } from './secured.mjs';
 
 const folder = join(root, 'tests/clients');
 const python = join(root, 'tools/client-python');
@@ -28,8 +30,10 @@ const builders = {
     command: ['/usr/bin/python3', '-B', join(folder, 'python/driver.py')],
     env: { PYTHONPATH: python },
   }),
-  'js': async () => ({ command: js }),
+  'js': async () => ({ command: js, hasSession: true }),
   'js-poll': async () => ({ command: js, config: { poll: true } }),
+  // It has no driver of its own: see `ShellWorker`.
+  'eventctl': async () => ({ command: js, config: { poll: true }, Worker: ShellWorker }),
 };
 
 /** Returns `[name, promise]` for each client, or for those in TEST_CLIENTS. */
@@ -39,20 +43,37 @@ export function buildDrivers(dir) {
   return names.map((name) => [name, builders[name](dir)]);
 }
 
-/** A running driver, and the lines that it has printed. It ends with its test. */
-export class Driver extends Inbox {
-  #lastId = 0;
+/** The lines that a worker has printed. Its process ends with its test. */
+class Worker extends Inbox {
   log = '';
+
+  spawn(t, program, words, env) {
+    const child = this.child = spawn(program, words, { env: { ...process.env, ...env } });
+    this.ended = once(child, 'close');
+    t.after(() => child.kill('SIGKILL'));
+    child.stdin.on('error', () => {}); // `ask` reports a driver that has ended.
+    child.stderr.on('data', (text) => { this.log += text; });
+    createInterface({ input: child.stdout }).on('line', (x) => this.add(JSON.parse(x)));
+  }
+
+  /** The keys for which the handler has printed `began`, `done` or `cancelled`. */
+  keys(step) {
+    return pluck(this.all({ [step]: Boolean }), step);
+  }
+
+  async exits() {
+    has(await inTime(this.ended, 'the end of the driver'), [0, null]);
+  }
+}
+
+/** A running driver. */
+export class Driver extends Worker {
+  #lastId = 0;
 
   constructor(t, { command: [program, ...words], env, config }, settings) {
     super();
-    this.child = spawn(program, [...words, JSON.stringify({ ...settings, ...config })],
-      { env: { ...process.env, ...env, NODE_EXTRA_CA_CERTS: settings.caFile } });
-    this.ended = once(this.child, 'close');
-    t.after(() => this.child.kill('SIGKILL'));
-    this.child.stdin.on('error', () => {}); // `ask` reports a driver that has ended.
-    this.child.stderr.on('data', (text) => { this.log += text; });
-    createInterface({ input: this.child.stdout }).on('line', (x) => this.add(JSON.parse(x)));
+    this.spawn(t, program, [...words, JSON.stringify({ ...settings, ...config })],
+      { ...env, NODE_EXTRA_CA_CERTS: settings.caFile });
   }
 
   /** Sends a command, and returns its answer. */
@@ -64,13 +85,24 @@ export class Driver extends Inbox {
       this.ended.then((how) => resolve({ error: `the driver has ended: ${how}` }));
     }), `${op} ${JSON.stringify(fields)}`);
   }
+}
 
-  /** The keys for which the handler has printed `began`, `done` or `cancelled`. */
-  keys(step) {
-    return pluck(this.all({ [step]: Boolean }), step);
+/** `eventctl work`. It knows the commands `join` and `release`, and handles only events. */
+class ShellWorker extends Worker {
+  constructor(t, _, settings) {
+    super();
+    Object.assign(this, { t, settings, dir: newFolder(t) });
   }
 
-  async exits() {
-    has(await inTime(this.ended, 'the end of the driver'), [0, null]);
+  async ask(op, { group, member, leaseMs, handlers = 8 } = {}) {
+    const { urls, namespace } = this.settings;
+    if (op === 'release') {
+      writeFileSync(join(this.dir, 'released'), '');
+    } else {
+      this.spawn(this.t, join(binDir, 'eventctl'), ['--server', urls.join(), 'work',
+        `${namespace}/${group}`, '--member', member, '--lease', `${leaseMs / 1000}`,
+        '--parallel', `${handlers}`, '--', join(folder, 'js/handler.sh'), this.dir]);
+    }
+    return {};
   }
 }

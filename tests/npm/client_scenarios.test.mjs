@@ -1,9 +1,10 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// One table of scenarios for the Go, Python and JavaScript clients. All clients
-// go through a scenario at the same time, each in a namespace of its own. Each
-// scenario ends with the check that no event is lost and no call has run twice.
+// One table of scenarios for the Go, Python and JavaScript clients, and for
+// `eventctl work`. All go through a scenario at the same time, each in a namespace
+// of its own. Each scenario ends with the check that no event is lost and no call
+// has run twice.
 
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -13,7 +14,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { buildDrivers } from './client_drivers.mjs';
 import { Trial, leaseMs } from './client_trial.mjs';
 import { settled, startCluster } from './cluster.mjs';
-import { launch } from './fixture.mjs';
+import { freePort, launch, soakOnly } from './fixture.mjs';
 import { has, pluck, range, until } from './inbox.mjs';
 import { channelRef } from './scene.mjs';
 import { User, launchSecured, newFolder, replaceFile } from './secured.mjs';
@@ -24,9 +25,22 @@ const oneNode = async (t) => [await launch(t)];
 const threeNodes = async (t) =>
   (await startCluster(t, ['--shards', '1', '--log-level', 'error'])).nodes;
 
+/** The node has the same address after a restart. */
+const fixedNode = async (t) => [await launch(t, ['--listen', `127.0.0.1:${await freePort()}`])];
+
+async function fixedNodes(t) {
+  const start = async (owner, flags) => {
+    const at = flags.indexOf('--listen') + 1;
+    const [host] = flags[at].split(':');
+    flags[at] = `${host}:${await freePort(host)}`;
+    return launch(owner, flags);
+  };
+  return (await startCluster(t, ['--shards', '1', '--log-level', 'error'], start)).nodes;
+}
+
 /** Waits until a member that joins now and never renews its lease has expired. */
-async function outlastLease(at) {
-  await at.http('PUT', 'groups/clock/members/idle', { leaseMs });
+async function outlastLease(at, ms = leaseMs) {
+  await at.http('PUT', 'groups/clock/members/idle', { leaseMs: ms });
   await until(() => at.get('groups/clock/members'), { members: [] });
 }
 
@@ -152,6 +166,108 @@ async function workerDrains(trial, [node]) {
   assert.deepEqual(worker.keys('done').slice(3).sort(), ['held call', 'held event']);
 }
 
+/** Starts a worker whose events become dead letters after `retry` more attempts. */
+async function startQueue(trial, nodes, delivery, member) {
+  await trial.at.createChannel('dead');
+  await trial.start({ urls: pluck(nodes, 'url') },
+    { retry: 0, deadLetterSink: { ref: channelRef('dead') }, ...delivery }, member);
+}
+
+// `eventctl work` reports progress, so it has ten timeouts for a job.
+const timeoutOf = ({ program }) => program.Worker ? 'PT1S' : 'PT2S';
+
+async function jobHangs(trial, nodes) {
+  await startQueue(trial, nodes, { timeout: timeoutOf(trial) }, { handlers: 1 });
+  const { at, worker } = trial;
+  await trial.publish({ hang: true }, 'hung');
+  await worker.next({ began: 'hung' });
+  await Promise.all(range(4).map(() => trial.publish()));
+  await until(() => at.get('channels/dead/events'), (x) => x.length > 0);
+  // An event that the worker took now, and did not start, would time out.
+  await outlastLease(at, 3000);
+  await worker.ask('release');
+  await trial.endsWithDead(['hung']);
+}
+
+async function resultIsLate(trial, nodes) {
+  await startQueue(trial, nodes, { timeout: timeoutOf(trial), retry: 100 }, { handlers: 1 });
+  const { at, worker } = trial;
+  await trial.publish({ hang: true }, 'slow');
+  await worker.next({ began: 'slow' });
+  const isLogged = () => /^(?=.*late).*slow/m.test(worker.log);
+  // `eventctl work` stops the command by itself.
+  await (trial.program.Worker ? until(isLogged) : outlastLease(at, 2500));
+  await worker.ask('release');
+  await until(isLogged);
+  // The retry has to run the handler again.
+  await worker.next({ began: 'slow' });
+  await trial.endsWithDead([]);
+}
+
+/** The nodes restart in turn, and the last one twice. Two jobs run all that time. */
+const nodesRestart = (signal) => async (trial, nodes, together) => {
+  // eventd keeps a job for its worker only if that polls.
+  const { hasSession } = trial.program;
+  await startQueue(trial, nodes, { timeout: 'PT300S' },
+    { handlers: hasSession ? 3 : 2, leaseMs: 60_000 });
+  for (const key of ['hold', 'hang']) {
+    await trial.publish({ [key]: true }, key);
+    await trial.worker.next({ began: key });
+  }
+  const standby = hasSession ? trial.worker : trial.newDriver();
+  if (!hasSession)
+    await trial.join(standby, 'w2');
+  const restart = (node) => together(async () => {
+    node.child.kill(signal);
+    await node.ended;
+    await node.start();
+    if (nodes.length > 1)
+      await settled(node);
+  });
+  for (const node of nodes) {
+    await restart(node);
+    // eventd hands the two older events out before this one.
+    await standby.next({ done: await trial.publish() });
+  }
+  // This time, the jobs end before eventd hands them out again.
+  await restart(nodes.at(-1));
+  await trial.worker.ask('release');
+  await trial.endsWithDead([]);
+  await until(() => trial.story('hang'), 'began done');
+  // A session cancels its handlers when its connection breaks.
+  await until(() => trial.story('hold'), hasSession ? /^(began cancelled )*began done$/ : 'began done');
+};
+
+async function jobKillsWorker(trial, nodes) {
+  // The new worker is there long before the lease of the old one ends.
+  await startQueue(trial, nodes, { retry: 1 }, { handlers: 2, leaseMs: 600_000 });
+  let isSupervised = true;
+  const supervise = () => trial.worker.ended.then(async () => {
+    if (!isSupervised)
+      return;
+    await trial.join(trial.worker = trial.newDriver(), 'w1').catch(() => {}); // It may die first.
+    supervise();
+  });
+  supervise();
+  try {
+    await trial.publish({ crash: true }, 'killer');
+    await Promise.all(range(4).map(() => trial.publish()));
+    await trial.endsWithDead(['killer']);
+  } finally {
+    isSupervised = false;
+  }
+  has(trial.story('killer'), /^began( began){1,3}$/);
+}
+
+/** `eventctl work` takes part in these. */
+const jobScenarios = [
+  ['a hung job costs no other job its attempt', oneNode, jobHangs],
+  ['a late result is logged, and does not count', oneNode, resultIsLate],
+  ['long jobs outlast a restart of eventd', fixedNode, nodesRestart('SIGKILL')],
+  ['long jobs outlast restarts of three nodes', fixedNodes, nodesRestart('SIGTERM'), soakOnly],
+  ['a job that kills its worker becomes a dead letter', oneNode, jobKillsWorker],
+];
+
 const scenarios = [
   ['the node that leads the group is killed', threeNodes, nodeFails('SIGKILL', 1, [2, 1, 3])],
   ['the node that the client uses is killed', threeNodes, nodeFails('SIGKILL', 2, [2, 3, 1])],
@@ -188,7 +304,7 @@ async function runScenario(t, clients, start, script) {
       await script(trial, nodes, together);
       await trial.check();
     } catch (error) {
-      pluck(trial.drivers, 'log').forEach((log) => own.diagnostic(log.slice(-3000)));
+      pluck(trial.drivers.slice(0, 8), 'log').forEach((log) => own.diagnostic(log.slice(-3000)));
       throw error;
     }
   }).finally(leave)));
@@ -197,6 +313,12 @@ async function runScenario(t, clients, start, script) {
 test('all clients', async (t) => {
   const clients = buildDrivers(newFolder(t));
   await Promise.allSettled(clients.map(([, program]) => program));
-  for (const [claim, start, script] of scenarios)
-    await t.test(claim, { concurrency: true }, (own) => runScenario(own, clients, start, script));
+  const libraries = clients.filter(([name]) => name !== 'eventctl');
+  const only = new RegExp(process.env.TEST_SCENARIOS ?? '');
+  for (const [table, some] of [[scenarios, libraries], [jobScenarios, clients]]) {
+    for (const [claim, start, script, options] of table.filter(([x]) => only.test(x))) {
+      await t.test(claim, { concurrency: true, ...options },
+        (own) => runScenario(own, some, start, script));
+    }
+  }
 });

@@ -24,33 +24,59 @@ export class Trial {
   /** The answers to all calls that have ended, each with its `key`. */
   calls = [];
   #lastKey = 0;
+  #settings;
+  #member;
 
   /** `at` is the client's namespace, as the administrator sees it on a node that stays well. */
   constructor(at) {
     this.at = at;
   }
 
-  /** Starts the drivers with these settings, and waits until the worker is a member. */
-  async start(settings, delivery = { retry: 100 }) {
+  /**
+   * Starts the drivers with these settings, and waits until the worker is a member.
+   * `member` has further fields for each `join`.
+   */
+  async start(settings, delivery = { retry: 100 }, member = {}) {
     const { at } = this;
+    this.#settings = { namespace: at.namespace, ...settings };
+    this.#member = member;
     await at.createChannel();
     await at.share({ ordering: 'unordered' },
       { delivery: { backoffPolicy: 'linear', backoffDelay: 'PT0.05S', ...delivery } });
-    [this.worker, this.caller] = this.drivers = [0, 1].map(
-      () => new Driver(at.t, this.program, { namespace: at.namespace, ...settings }));
-    this.joined = await this.join(this.worker, 'w1');
+    this.caller = this.newDriver(Driver);
+    this.joined = await this.join(this.worker = this.newDriver(), 'w1');
+  }
+
+  newDriver(Kind = this.program.Worker ?? Driver) {
+    this.drivers.push(new Kind(this.at.t, this.program, this.#settings));
+    return this.drivers.at(-1);
   }
 
   async join(driver, member) {
-    has(await driver.ask('join', { group: 'g', member, leaseMs }), { error: undefined });
+    has(await driver.ask('join', { group: 'g', member, leaseMs, ...this.#member }),
+      { error: undefined });
     return until(() => this.at.members(), (x) => pluck(x.members, 'id').includes(member));
+  }
+
+  /** What the handlers of all drivers have printed for this key, such as `began done`. */
+  story(key) {
+    return this.drivers.flatMap((x) => x.all()).flatMap(
+      (line) => ['began', 'cancelled', 'done'].filter((step) => line[step] === key)).join(' ');
+  }
+
+  /** Waits until the Subscription has finished all events, and checks its dead letters. */
+  async endsWithDead(keys) {
+    const { length } = await this.at.get('channels/c/events');
+    await until(() => this.at.object('subscriptions/jobs'),
+      { body: { status: { eventd: { lag: 0, offset: length } } } });
+    assert.deepEqual(pluck(await this.at.get('channels/dead/events'), 'id').sort(), keys);
   }
 
   /** Publishes an event, and repeats that with the same id until it succeeds. */
   async publish(data, key = `event${++this.#lastKey}`) {
     await until(() => this.caller.ask('publish', { channel: 'c', key, data: { key, ...data } }),
       (x) => !x.error || this.at.t.signal.aborted);
-    if (!data?.fail)
+    if (!data?.fail && !data?.crash && !data?.hang)
       this.published.push(key);
     return key;
   }

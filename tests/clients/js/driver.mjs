@@ -29,12 +29,16 @@ function die(error) {
 let release;
 const released = new Promise((resolve) => { release = resolve; });
 
-async function work({ key, hold, fail }, { signal }) {
+async function work({ key, crash, hold, hang, fail }, job) {
   print({ began: key });
-  if (hold && await Promise.race([released, once(signal, 'abort')])) {
+  if (crash)
+    process.kill(process.pid, 'SIGKILL');
+  if (hold && await Promise.race([released, once(job.signal, 'abort')])) {
     print({ cancelled: key });
-    throw signal.reason;
+    throw job.signal.reason;
   }
+  if (hang)
+    await released;
   if (fail)
     throw Object.assign(new Error('it failed'), { code: 'E_WORK' });
   print({ done: key });
@@ -42,9 +46,9 @@ async function work({ key, hold, fail }, { signal }) {
 }
 
 const commands = {
-  async join({ group, member: id, leaseMs }) {
+  async join({ group, member: id, leaseMs, handlers = 8 }) {
     const member = client.join(`${namespace}/${group}`, {
-      member: id, leaseMs, graceMs: leaseMs, credit: 8, calls: 8,
+      member: id, leaseMs, graceMs: leaseMs, credit: handlers, calls: 8,
       onEvent: (event, delivery) => work(event.data, delivery),
       methods: { work },
       onEnd: die,
