@@ -10,6 +10,7 @@
 #include "runtime/bus/call_text.hpp"
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
+#include "tools/eventctl/data_flag.hpp"
 #include "tools/eventctl/table.hpp"
 #include "tools/eventctl/verbatim.hpp"
 
@@ -56,7 +57,7 @@ result<tools::http_request> call_request(const call_options& x) {
   *path += tools::query_of({{"require", x.all ? x.rule : ""},
                             {"keep", x.keep ? "1" : ""},
                             {"method", x.method}});
-  auto data = tools::read_data(x.data);
+  auto data = data_of(x.data, x.content_type);
   if (!data)
     return data.error();
   tools::header_list headers{{"Prefer", "wait=" + std::to_string(x.timeout_s)}};

@@ -13,6 +13,7 @@
 #include "tools/client/cloudevent.hpp"
 #include "tools/client/problem.hpp"
 #include "tools/eventctl/batches.hpp"
+#include "tools/eventctl/data_flag.hpp"
 
 namespace eventd::eventctl {
 
@@ -64,7 +65,7 @@ result<tools::http_answer> send_events(tools::http_client& server,
 exit_code publish_one(tools::http_client& server, const std::string& path,
                       const publish_options& x) {
   auto event = x.event;
-  auto data = tools::read_data(x.data);
+  auto data = data_of(x.data, event.content_type);
   if (!data)
     return tools::report(data.error());
   event.data = std::move(*data);
