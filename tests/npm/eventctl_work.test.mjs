@@ -8,7 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { eventctl, startProgram } from './client_tools.mjs';
+import { eventctl, startOlderNode, startProgram } from './client_tools.mjs';
 import { startCluster } from './cluster.mjs';
 import { run, serve } from './command_tools.mjs';
 import { binDir, freePort, inTime, launch } from './fixture.mjs';
@@ -150,6 +150,24 @@ it('runs no more commands than --parallel, and finishes them after a signal', as
   await next.prints(/^done/, 2);
   has([worker, next].flatMap((x) => x.matches(/^done/)).sort().join(''),
     'done 0done 1done 2done 3done 4');
+});
+
+it('takes no event while a call has its only command', async (s) => {
+  await queue(s, []);
+  const worker = await work(s, 'if [ $JOB_KIND = call ]; then hold >&2; else echo "done $JOB_ID"; fi');
+  const called = call(s);
+  await worker.held();
+  await s.publish(events(1));
+  await work(s, 'echo "done $JOB_ID"', '--member w2').then((x) => x.prints('done 0'));
+  worker.release();
+  has(await called, { code: 0 });
+});
+
+it('works with a node that does not know the numbers of free handlers', async (s) => {
+  await queue(s, events(3));
+  s.servers = await startOlderNode(s.t, s.node);
+  await (await work(s, 'echo "done $JOB_ID"')).prints(/^done/, 3);
+  await caughtUp(s);
 });
 
 it('leaves at once after a second signal, and kills a stubborn command', async (s) => {

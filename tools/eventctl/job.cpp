@@ -39,6 +39,7 @@ job job_of(std::string_view message) {
   job x;
   x.is_call = string_at(message, "op") == "call";
   x.token = string_at(message, x.is_call ? "call" : "delivery");
+  x.id = string_at(message, "job");
   auto event = raw_at(message, "event");
   auto id = x.is_call ? x.token : string_at(event, "id");
   std::string kind = x.is_call ? "call" : "event";
@@ -65,6 +66,15 @@ job job_of(std::string_view message) {
                        "JOB_METHOD=" + string_at(message, "method"),
                        "JOB_FENCE=" + string_at(message, "fence")};
   return x;
+}
+
+std::string progress_message(const job& x) {
+  std::string made;
+  ce::json_object_writer out{made};
+  out.string("op", "progress");
+  out.string("call", x.token);
+  out.close();
+  return made;
 }
 
 std::string failure_message(const job& x, std::string_view code,

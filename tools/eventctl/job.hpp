@@ -15,12 +15,18 @@ namespace eventd::eventctl {
 struct job {
   bool is_call = false;
   std::string token = {}; ///< The id of the call or delivery.
-  std::string name = {};  ///< For the log, such as "event 4711".
+  /// The same if eventd hands this attempt out again. Empty for a call, and
+  /// from an older server.
+  std::string id = {};
+  std::string name = {}; ///< For the log, such as "event 4711".
   child_input input = {};
 };
 
 /// Reads an `event` or `call` message.
 job job_of(std::string_view message);
+
+/// Returns the message that asks for more time.
+std::string progress_message(const job& x);
 
 /// Returns the `ack` or `answer` that says that the job has failed.
 std::string failure_message(const job& x, std::string_view code,

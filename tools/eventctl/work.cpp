@@ -35,6 +35,8 @@ constexpr int64_t work_parallel_max = 64;
 constexpr milliseconds work_pause_first{100};
 /// The longest take, and the longest pause after a failure.
 constexpr milliseconds work_round{1'000};
+/// While all commands run, the member asks for cancels this often.
+constexpr milliseconds work_round_busy{250};
 
 constexpr auto work_footer = R"(Examples:
   eventctl work default/workers --parallel 4 -- ./resize.sh
@@ -157,18 +159,19 @@ private:
   result<void> poll() {
     if (work_signals > 0 && !is_draining_)
       return drain();
-    if (clock::now() >= progress_at_)
-      if (auto done = report_progress(); !done)
+    auto wait = pool_.report_interval(options_.lease_s < 6 ? milliseconds{300}
+                                                           : work_round);
+    if (clock::now() >= reported_at_ + wait / 2)
+      if (auto done = report(); !done)
         return done;
-    auto answer = ask("POST", target("/take") + "&max=1024&wait="
-                                + (options_.lease_s < 6 ? "0.3" : "1")
-                                + "&after=" + tools::percent_encoded(cursor_));
+    auto answer = take(wait);
     if (!answer)
       return answer.error();
     cursor_ = string_at(*answer, "cursor");
     if (cursor_.empty())
       return failure{ec::internal, "the server's answer has no cursor"};
     for (auto item : elements_at(*answer, "items")) {
+      is_old_node_ = is_old_node_ && raw_at(item, "job").empty();
       if (auto op = string_at(item, "op"); op == "cancel")
         pool_.cancel(string_at(item, "call"));
       else if (op == "event" || op == "call")
@@ -177,28 +180,45 @@ private:
     return {};
   }
 
+  /// Asks for as many jobs as can start. Without room it waits here and not at
+  /// eventd, so that it can ask for the next job as soon as a command ends.
+  result<std::string> take(milliseconds wait) {
+    auto room = pool_.await_room(std::min(wait, work_round_busy));
+    auto seconds = room == 0 ? 0 : std::chrono::duration<double>{wait}.count();
+    auto to = target("/take") + "&wait=" + std::to_string(seconds)
+              + "&after=" + tools::percent_encoded(cursor_);
+    if (!is_old_node_) {
+      auto count = std::to_string(room);
+      auto busy = pool_.busy();
+      // Events and calls share the room, so `max` limits their sum.
+      auto answer = ask("POST", to + "&max=" + (room == 0 ? "1024" : count)
+                                  + "&events=" + count + "&calls=" + count
+                                  + (busy.empty() ? "" : "&busy=" + busy));
+      if (answer || answer.error() != ec::invalid_request)
+        return answer;
+      is_old_node_ = true;
+    }
+    return ask("POST", to + "&max=1024");
+  }
+
   /// Asks for more time for the open events. This is also the only way to learn
   /// that eventd has taken one back.
-  result<void> report_progress() {
-    auto tokens = pool_.open_events();
-    if (!tokens.empty()) {
+  result<void> report() {
+    auto reports = pool_.reports();
+    if (!reports.empty()) {
       std::string list;
-      for (const auto& x : tokens) {
-        list += list.empty() ? '[' : ',';
-        runtime::cloudevents::json_object_writer out{list};
-        out.string("op", "progress");
-        out.string("call", x);
-        out.close();
-      }
+      for (const auto& x : reports)
+        list += (list.empty() ? '[' : ',') + x.message;
       auto answer = ask("POST", target("/ack"), list + ']');
       if (!answer)
         return answer.error();
       auto items = elements_at(*answer, "items");
-      for (size_t i = 0; i < std::min(items.size(), tokens.size()); ++i)
-        if (raw_at(items[i], "status") == "409")
-          pool_.cancel(tokens[i]);
+      for (size_t i = 0; i < std::min(items.size(), reports.size()); ++i)
+        if (auto status = raw_at(items[i], "status");
+            status.empty() || status == "409")
+          pool_.settle(reports[i], !status.empty());
     }
-    progress_at_ = clock::now() + work_round / 2;
+    reported_at_ = clock::now();
     return {};
   }
 
@@ -233,7 +253,8 @@ private:
   std::string instance_ = tools::random_id();
   std::string lease_; ///< Empty while it is not a member.
   std::string cursor_;
-  clock::time_point progress_at_;
+  clock::time_point reported_at_;
+  bool is_old_node_ = false; ///< It does not know `events`, `calls` and `busy`.
   bool has_joined_ = false;
   bool is_draining_ = false;
   bool has_left_ = false;
