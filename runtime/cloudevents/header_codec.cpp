@@ -19,6 +19,14 @@ namespace {
 /// except the space, the quote and the percent sign.
 constexpr char_set safe_chars{"!#$&'()*+,-./:;<=>?@[\\]^_`{|}~"};
 
+/// Whether the character at `i` goes into a header as it is. The specification
+/// asks to encode all spaces, but most SDKs do not decode. Every receiver reads
+/// a plain space correctly, except at the ends, where HTTP removes it.
+bool goes_plain(std::string_view value, size_t i) {
+  return safe_chars.has(value[i])
+         || (value[i] == ' ' && i > 0 && i + 1 < value.size());
+}
+
 /// Unquotes `"…"` by RFC 7230 section 3.2.6; anything else is its own value.
 std::string_view unquoted(std::string_view raw, arena& memory) {
   if (raw.size() < 2 || !raw.starts_with('"') || !raw.ends_with('"'))
@@ -70,10 +78,10 @@ std::string_view percent_decoded(std::string_view x, arena& memory) {
 bool encodes_to(std::string_view value, std::string_view raw) {
   static constexpr std::string_view digits = "0123456789ABCDEF";
   size_t i = 0;
-  for (auto c : value) {
-    auto byte = static_cast<unsigned char>(c);
-    if (safe_chars.has(c)) {
-      if (i >= raw.size() || raw[i++] != c)
+  for (size_t at = 0; at < value.size(); ++at) {
+    auto byte = static_cast<unsigned char>(value[at]);
+    if (goes_plain(value, at)) {
+      if (i >= raw.size() || raw[i++] != value[at])
         return false;
     } else {
       if (raw.size() - i < 3 || raw[i] != '%' || raw[i + 1] != digits[byte >> 4]
@@ -123,13 +131,13 @@ void append_encoded(std::string& out, std::string_view value) {
     out.append(value);
     return;
   }
-  for (auto c : value) {
-    auto byte = static_cast<unsigned char>(c);
-    if (safe_chars.has(c)) {
-      out.push_back(c);
+  for (size_t i = 0; i < value.size(); ++i) {
+    if (goes_plain(value, i)) {
+      out.push_back(value[i]);
     } else {
       out.push_back('%');
-      ascii::append_hex(out, byte, ascii::hex_case::upper);
+      ascii::append_hex(out, static_cast<unsigned char>(value[i]),
+                        ascii::hex_case::upper);
     }
   }
 }

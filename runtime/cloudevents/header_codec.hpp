@@ -20,14 +20,14 @@ namespace eventd::runtime::cloudevents {
 /// done; a `%` that begins no escape stands for itself. In 0.1 an extension
 /// that is a JSON integer or boolean has that type.
 ///
-/// `"Euro%20%E2%82%AC"` gives "Euro €" and needs no raw header;
+/// `"Euro %E2%82%AC"` gives "Euro €" and needs no raw header;
 /// `"\"a b\""` gives "a b" and keeps the raw header.
 /// @returns false where the outcome is not UTF-8
 bool decode_header(std::string_view raw, spec_version version, arena& memory,
                    attribute_view& x);
 
-/// Appends `value` in canonical encoding: space, quote, `%` and all that is not
-/// printable ASCII as `%XX`. The result never holds a control character.
+/// Appends `value` in our encoding: a space at either end, quote, `%` and all
+/// that is not printable ASCII as `%XX`. The result has no control character.
 void append_encoded(std::string& out, std::string_view value);
 
 /// The header value for an attribute of an event of this version.

@@ -27,8 +27,10 @@ void require(bool x) {
 /// Characters that encoding leaves in a header: none that ends a line or a
 /// quoted string, and ASCII only.
 bool is_encoded(std::string_view x) {
-  return std::all_of(x.begin(), x.end(),
-                     [](char c) { return c > 0x20 && c < 0x7f && c != '"'; });
+  return !x.starts_with(' ') && !x.ends_with(' ')
+         && std::all_of(x.begin(), x.end(), [](char c) {
+              return c >= 0x20 && c < 0x7f && c != '"';
+            });
 }
 
 std::string encoded(std::string_view value) {

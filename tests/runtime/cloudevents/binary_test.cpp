@@ -146,9 +146,10 @@ TEST_CASE("a header value that is not canonical leaves as it came",
   };
   const std::vector<row> rows{
     {"plain", "plain", false},
-    {"Euro%20%E2%82%AC%20%F0%9F%98%80", "Euro € 😀", false},
+    {"Euro %E2%82%AC %F0%9F%98%80", "Euro € 😀", false},
+    {"a%20b", "a b", true},
     {"Euro%20%e2%82%ac", "Euro €", true},
-    {"a b", "a b", true},
+    {"a b", "a b", false},
     {"\"a b\"", "a b", true},
     {R"("a \"b\" \\ c")", R"(a "b" \ c)", true},
     {"\"half", "\"half", true},
@@ -291,7 +292,7 @@ TEST_CASE("a header of ours never holds a control character",
   for (const auto& [name, value] : out.headers)
     for (auto c : value)
       CHECK((static_cast<unsigned char>(c) >= 0x20 && c != 0x7f));
-  CHECK(header_of(out, "ce-knativeerrordest") == "http://x/%0D%0AEvil:%201");
+  CHECK(header_of(out, "ce-knativeerrordest") == "http://x/%0D%0AEvil: 1");
   CHECK(header_of(out, "ce-id") == "%7F%01");
   CHECK(header_of(out, "content-type") == "(none)");
 }

@@ -14,7 +14,8 @@ TEST_CASE("a value is encoded as the binding says", "[runtime][cloudevents]") {
     append_encoded(out, x);
     return out;
   };
-  CHECK(encoded("Euro € 😀") == "Euro%20%E2%82%AC%20%F0%9F%98%80");
+  CHECK(encoded("Euro € 😀") == "Euro %E2%82%AC %F0%9F%98%80");
+  CHECK(encoded("  a  b ") == "%20 a  b%20");
   CHECK(encoded("~!#'\"%") == "~!#'%22%25");
   CHECK(encoded("\r\n\x7f") == "%0D%0A%7F");
 }
