@@ -128,6 +128,21 @@ value evaluation::convert(const value& x, type to) {
   return {to, made->number};
 }
 
+std::optional<attribute_view> find_attribute(const event_view& event,
+                                             std::string_view name) {
+  if (auto found = event.find(name))
+    return found;
+  if (name == "schemaurl")
+    return event.find("dataschema");
+  auto type
+    = name == "datamediatype" ? event.find("datacontenttype") : std::nullopt;
+  if (type) {
+    auto bare = type->value.substr(0, type->value.find(';'));
+    type->value = bare.substr(0, bare.find_last_not_of(" \t") + 1);
+  }
+  return type;
+}
+
 value evaluation::read(const node& x) {
   using namespace std::string_view_literals;
   if (x.what == node::kind::data)
@@ -140,7 +155,7 @@ value evaluation::read(const node& x) {
     return {type::string, 0, to_string(event_.version())};
   // The search jumps from name to name, so it reads only some of the bytes.
   spend((event_.record().size() - event_.data().size()) / 8);
-  auto found = event_.find(x.text);
+  auto found = find_attribute(event_, x.text);
   if (!found)
     return fail(error_kind::missing_attribute);
   value made{type::string, 0, found->value};

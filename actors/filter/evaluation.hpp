@@ -18,6 +18,11 @@ inline constexpr size_t steps_per_byte = 64;
 /// buffer of this size.
 inline constexpr size_t made_text_bytes_max = size_t{1} << 20;
 
+/// As `event_view::find`, but also knows two names of Knative's filters:
+/// `schemaurl`, and `datamediatype` for the content type without parameters.
+std::optional<attribute_view> find_attribute(const event_view& event,
+                                             std::string_view name);
+
 /// The specification's errors that depend on the event.
 enum class error_kind : uint8_t {
   none,

@@ -150,7 +150,7 @@ std::optional<std::string_view> attribute_text(const event_view& event,
                                                std::string_view name) {
   if (name == "specversion")
     return to_string(event.version());
-  if (auto found = event.find(name))
+  if (auto found = cesql::find_attribute(event, name))
     return found->value;
   return {};
 }

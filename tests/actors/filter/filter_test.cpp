@@ -41,6 +41,16 @@ TEST_CASE("a filter matches only if it is true without an error", "[filter]") {
   }
 }
 
+TEST_CASE("a filter knows Knative's names for schema and media type",
+          "[filter]") {
+  auto batch = tests::order_event(
+    {{"dataschema", "urn:row", {}, {}},
+     {"datacontenttype", "text/csv ; header=present", {}, {}}});
+  CHECK(parsed_filter("schemaurl = 'urn:row' AND datamediatype = 'text/csv'")
+          .matches(batch[0]));
+  CHECK(attribute_text(batch[0], "datamediatype") == "text/csv");
+}
+
 TEST_CASE("a filter tells which attributes every match has", "[filter]") {
   for (const auto& x :
        filter_rows{{"a = 'x' AND (b > 1 AND c = '')", "a=x c= "},
