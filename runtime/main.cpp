@@ -163,7 +163,8 @@ int main(int argc, char** argv) {
                  settings.data_dir);
   if (await_ready(**node, signals)) {
     notify("READY=1\nSTATUS=listening at " + (*node)->url());
-    spdlog::info("ready at {}", (*node)->url());
+    spdlog::info("ready at {0} with the console at {0}/console",
+                 (*node)->url());
     std::printf("ready %s\n", (*node)->url().c_str());
     std::fflush(stdout);
     int signal = 0;

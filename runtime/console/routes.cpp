@@ -7,6 +7,7 @@
 
 #include "runtime/console/files.hpp"
 #include "runtime/http/http_session.hpp"
+#include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
 
 namespace eventd::runtime {
@@ -23,6 +24,18 @@ constexpr std::string_view console_policy
     "trusted-types 'none'";
 
 } // namespace
+
+task<> handle_root(http_session& session) {
+  // Somebody who wanted a Service must learn that there is none.
+  const auto& services = session.worker().shared().options.services;
+  auto hint = services.hint_about(session.host());
+  if (!hint.empty()
+      || session.header("accept").find("text/html") == std::string_view::npos)
+    return session.fail(
+      {ec::not_found, "there is nothing at this path" + hint});
+  add_header(session.begin(302), "Location", "console");
+  return session.finish({});
+}
 
 task<> handle_console(http_session& session) {
   auto name = session.request().name;

@@ -13,6 +13,9 @@ namespace eventd::runtime {
 
 task<> handle_console(http_session& session);
 
+/// Sends a browser that opens "/" to the console.
+task<> handle_root(http_session& session);
+
 inline constexpr auto console_routes = std::to_array<http_route>({
   for_everybody({"/console", read_only, handle_console}),
   for_everybody({"/console/{name}", read_only, handle_console}),

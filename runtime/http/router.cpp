@@ -254,7 +254,8 @@ router::router(const std::vector<std::span<const http_route>>& tables,
   : service_{"{service}", "", fallbacks.service},
     no_object_(for_identified({"", "", fallbacks.no_object})),
     no_channel_(for_identified({"", "", fallbacks.no_channel})),
-    nothing_(for_identified({"", "", fallbacks.nothing})) {
+    nothing_(for_identified({"", "", fallbacks.nothing})),
+    root_(for_everybody({"", "", fallbacks.root})) {
   for (auto table : tables) {
     for (const auto& row : table) {
       auto parts = read_pattern(row.pattern);
@@ -277,7 +278,9 @@ void router::route_by_host(std::string_view method, std::string_view host,
   auto key = actors::channel_of_host(host);
   // A name with a space would be that of a partition.
   if (!key || key->find(' ') != key->npos)
-    return refuse(fallback_for(method), out);
+    return refuse(
+      method == "GET" && out.request.path == "/" ? root_ : fallback_for(method),
+      out);
   auto& x = out.request;
   x.text = std::make_unique<std::string>(std::move(*key));
   x.key = *x.text;

@@ -131,6 +131,7 @@ struct fallback_handlers {
   http_handler no_object = nullptr;  ///< The path is below /api or /apis.
   http_handler no_channel = nullptr; ///< It looks like a publish.
   http_handler nothing = nullptr;    ///< All others.
+  http_handler root = nullptr;       ///< GET of "/", if the host names nothing.
 };
 
 /// A request and its route.
@@ -177,6 +178,7 @@ private:
   const http_route no_object_;
   const http_route no_channel_;
   const http_route nothing_;
+  const http_route root_;
 };
 
 } // namespace eventd::runtime

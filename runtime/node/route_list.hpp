@@ -16,10 +16,11 @@ namespace eventd::runtime {
 /// adds its table here.
 inline const router& all_routes() {
   // A WebSocket on a channel's events has the path of a read, so it is first.
-  static const router made{
-    {session_routes, rest_routes, kube_routes, rancher::rancher_routes,
-     serving_routes, console_routes},
-    {handle_service, handle_no_object, handle_no_channel, handle_nothing}};
+  static const router made{{session_routes, rest_routes, kube_routes,
+                            rancher::rancher_routes, serving_routes,
+                            console_routes},
+                           {handle_service, handle_no_object, handle_no_channel,
+                            handle_nothing, handle_root}};
   return made;
 }
 
