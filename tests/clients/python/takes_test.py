@@ -99,7 +99,9 @@ class Takes(unittest.TestCase):
         self.reply.put((200, {"items": items, "cursor": cursor}))
 
     def ack(self):
-        return self.node.acks.get(timeout=PATIENCE)
+        message = self.node.acks.get(timeout=PATIENCE)
+        # On a busy machine, a job may start late and ask for more time.
+        return self.ack() if message["op"] == "progress" else message
 
     def test_a_handler_is_not_free_until_it_returns(self):
         self.hold()

@@ -143,7 +143,7 @@ def completed(result: Any) -> Any:
 
     Only the result shows this, because a decorator hides what is below it.
     """
-    while True:
+    while result is not None:
         if inspect.isawaitable(result):
             import asyncio  # It takes longer to load than this package.
             result = asyncio.run(_awaited(result))
@@ -152,7 +152,8 @@ def completed(result: Any) -> Any:
         elif isinstance(result, (Generator, AsyncGenerator)):
             raise TypeError("a handler cannot return a generator")
         else:
-            return result
+            break
+    return result
 
 
 async def _awaited(work: Awaitable[Any]) -> Any:

@@ -180,7 +180,11 @@ class Poller:
             except Exception as error:
                 news.put(error)
 
-        spawn(send)
+        if (self._events.handlers and not events
+                or self._calls.handlers and not calls):
+            spawn(send)
+        else:
+            send()  # Nothing will replace it.
         while (answer := news.get()) is None:
             if not is_old and time.monotonic() < end:
                 return None  # A handler has become free.

@@ -14,7 +14,7 @@ from ._errors import log
 from ._handlers import Context, failed
 from ._outbox import Message, Outbox
 
-# A take waits so long for quick handlers, which saves a take for nothing.
+# A take waits so long for quick handlers, so that it can ask for more.
 _SETTLE_SECONDS = 0.005
 # A pool takes no more jobs ahead than it has finished in about this time.
 _AHEAD_SECONDS = 0.25
@@ -52,7 +52,8 @@ class Pool:
         """Waits a moment if new jobs have just filled the pool."""
         with self._lock:
             self._has_room.wait_for(
-                self._room, self._added_at + _SETTLE_SECONDS - time.monotonic())
+                self._is_settled,
+                self._added_at + _SETTLE_SECONDS - time.monotonic())
 
     def room(self, on_room: Callable[[], None]) -> int:
         """Returns how many jobs to take. If none, calls `on_room` later."""
@@ -113,6 +114,9 @@ class Pool:
             finally:
                 if os.getpid() == self._process:
                     self._release(context)
+
+    def _is_settled(self) -> bool:
+        return len(self._running) + len(self._waiting) <= self.handlers // 2
 
     def _room(self) -> int:
         ahead = min(self._credit - self.handlers, int(self._finished_lately()))
@@ -195,7 +199,8 @@ class Pool:
             self._running.remove(context)
             self._finished = self._finished_lately() + 1
             self._finished_at = time.monotonic()
-            self._has_room.notify()
+            if self._is_settled():
+                self._has_room.notify()
             if self._on_room and self._room():
                 self._on_room()
                 self._on_room = None
