@@ -9,6 +9,8 @@ import { Empty, Icon } from './ui';
 
 export interface Column<T> {
   title: string;
+  /** It replaces the title in a `Table`. */
+  head?: Children;
   cell: (row: T) => Children;
   /** In a `List`, it makes the column sortable. */
   value?: (row: T) => string | number | undefined;
@@ -25,13 +27,13 @@ interface Props<T> {
   heading?: (column: Column<T>) => Children;
 }
 
-export function Table<T>({ rows, columns, keyOf, linkOf, heading = (x) => x.title }: Props<T>) {
+export function Table<T>({ rows, columns, keyOf, linkOf, heading = (x) => x.head ?? x.title }: Props<T>) {
   function open(event: MouseEvent, row: T) {
     if (linkOf && !(event.target as Element).closest('a, button') && !String(getSelection()))
       go(linkOf(row));
   }
   return (
-    <div class="scroll">
+    <div class="scroll" tabIndex={linkOf ? undefined : 0}>
       <table class={linkOf && 'linked'}>
         <thead><tr>{columns.map((x) => <th scope="col" class={x.look}>{heading(x)}</th>)}</tr></thead>
         <tbody>
