@@ -8,7 +8,7 @@ import { useMemo, useRef } from 'preact/hooks';
 import { type Query, root } from './api';
 import { count, counted, cut, indented, moment, positionOf, sum } from './format';
 import { type Item, linkTo } from './model';
-import { type Slice, type StoredEvent, pageEvents, read, readBackward, readForward, readOn } from './reading';
+import { type Slice, type StoredEvent, pageEvents, read, readBackward, readForward, readOn, searchedText } from './reading';
 import { canCall } from './session';
 import { go, here, isAway, route, usePoll } from './state';
 import { type Column, Table } from './table';
@@ -108,7 +108,7 @@ function Paging({ of: { slices, follows, skipped }, isStill }: { of: Shown; isSt
   const { from, before, filter } = route().query;
   const [x] = slices;
   const matches = sum(slices.map((y) => y.events.length));
-  const told = filter && !from ? `${count(matches)} of ${counted(sum(slices.map((y) => y.to - y.from)), 'event')} match`
+  const told = filter && !from ? `${count(matches)} of ${counted(sum(slices.map((y) => y.to - y.from)), 'event')} ${searchedText(filter) ? 'have this text' : 'match'}`
     : slices.length > 1 ? 'The newest of all partitions. Choose one to see older events.'
       : x.end > x.earliest ? `The log has the offsets ${count(x.earliest)} to ${count(x.end - 1)}` : '';
   const state = isAway() ? 'Not following' : isStill ? 'Holding still'
@@ -168,9 +168,9 @@ export function Events({ item: log }: { item: Item }) {
   return <>
     <Form defaults={[query.from, query.filter, partition].join()} look="toolbar"
       onSubmit={(values) => go(at({ ...values, from: positionOf(values.from) }))}>
-      <Field label="Filter" isWide>
+      <Field label="Filter or text" isWide>
         <input name="filter" class="mono" spellcheck={false} defaultValue={query.filter}
-          placeholder="type = 'order.paid' AND data.total > 100" />
+          placeholder="a word, or type = 'order.paid' AND data.total > 100" />
       </Field>
       <Field label="From an offset or time">
         <input name="from" list="positions" autocomplete="off" defaultValue={query.from} placeholder="the newest" />

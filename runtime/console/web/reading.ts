@@ -22,8 +22,22 @@ export const pageEvents = 50;
 /** A search for matches ends after so many offsets or requests. The user can go on. */
 const [searchedMax, requestsMax] = [100_000, 20];
 
+/** What only a condition has. Anything else is a text to search for. */
+const operators = /[=<>(]|\b(AND|X?OR|NOT) \S|\b[Ll][Ii][Kk][Ee] *['"]|^(not )?exists \w|\bEXISTS \w/;
+
+/** Returns the text to search for, or nothing if the user has typed a condition. Quotes make anything a text. */
+export const searchedText = (typed = '') => typed.trim().match(/^"([^"]*)"$|^'([^']*)'$/)?.slice(1).join('')
+  ?? (operators.test(typed) ? '' : typed.trim());
+
+/** Turns what the user has typed into a filter. */
+function filterOf(typed = '') {
+  // eventd lowers each character by itself. A pattern cannot have a backslash everywhere, so `_` stands for it.
+  const pattern = [...searchedText(typed)].map((x) => ({ '%': '\\%', '_': '\\_', '\\': '_', "'": "''" })[x] ?? x.toLowerCase()).join('');
+  return pattern ? ['id', 'type', 'source', 'subject', 'data'].map((x) => `TRY(LOWER(${x}) LIKE '%${pattern}%')`).join(' OR ') : typed.trim();
+}
+
 export async function read(log: Item, query: Query) {
-  const answer = await request(callPath(log, 'events'), { query });
+  const answer = await request(callPath(log, 'events'), { query: { ...query, filter: filterOf(query.filter as string) } });
   const header = (name: string) => answer.headers.get(`eventd-${name}`) ?? '';
   return {
     events: parseExactly(await answer.text()) as StoredEvent[], epoch: header('epoch'),
