@@ -76,6 +76,29 @@ export async function request(path: string, options: Options = {}) {
 export const json = async <T>(path: string, options?: Options): Promise<T> => (
   (await request(path, options)).json());
 
+/** Returns the texts of the `Warning` headers. They are UTF-8, but a browser reads each byte as a character. */
+export const warningsOf = (answer: Response) => [...answer.headers.get('warning')?.matchAll(/"((?:[^"\\]|\\.)*)"/g) ?? []]
+  .map((x) => new TextDecoder().decode(Uint8Array.from(x[1].replace(/\\(.)/g, '$1'), (y) => y.charCodeAt(0))));
+
+/** Limits the traffic of one poll: the longer an answer is, the later the next request is due. */
+export class Pace {
+  pauseMs = 0;
+  private readAt = 0;
+
+  constructor(private bytesPerS: number) {}
+
+  get isDue() {
+    return performance.now() >= this.readAt + this.pauseMs;
+  }
+
+  async read(path: string, options?: Options) {
+    const text = await (await request(path, options)).text();
+    // The limit keeps two samples in the five minutes that a chart covers.
+    [this.readAt, this.pauseMs] = [performance.now(), Math.min(1000 * text.length / this.bytesPerS, 240_000)];
+    return text;
+  }
+}
+
 const { rawJSON } = JSON as { rawJSON?: (text: string) => unknown };
 
 /** Parses JSON for display. Long numbers keep their digits, if the browser can do that. */

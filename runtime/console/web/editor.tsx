@@ -6,7 +6,7 @@
 import { CORE_SCHEMA, dump, load } from 'js-yaml';
 import { useState } from 'preact/hooks';
 
-import { type ApiError, json } from './api';
+import { type ApiError, json, request, warningsOf } from './api';
 import { type Item, type Kind, type Manifest, apiOf, itemOf, linkTo, pathOf } from './model';
 import { canOnKind } from './session';
 import { everywhere, go, useAction, usePoll } from './state';
@@ -76,20 +76,33 @@ interface Draft { text: string; base: string }
 export const drafts = new Map<string, Draft>();
 addEventListener('beforeunload', (event) => drafts.size > 0 && event.preventDefault());
 
+/** By uid. The page of a new object shows them, because the editor is gone by then. */
+export const warnedAtCreation = new Map<string, string[]>();
+
+export const Warnings = ({ of = [] }: { of?: string[] }) => <>{of.map((x) => <Notice tone="warn"><b>Warning:</b> {x}</Notice>)}</>;
+
+interface Written { made: Manifest; warnings: string[] }
+
+async function write(method: string, path: string, body: Manifest, dryRun?: string): Promise<Written> {
+  const answer = await request(path, { method, body, query: { dryRun } });
+  return { made: await answer.json(), warnings: warningsOf(answer) };
+}
+
 function Editor({ id, kind, stored, may, verb, submit }: {
   id: string; kind: Kind; stored: string; may: boolean; verb: string;
   /** `base` is the stored text at the time of the first edit. */
-  submit: (object: Manifest, base: string, dryRun?: string) => Promise<Manifest>;
+  submit: (object: Manifest, base: string, dryRun?: string) => Promise<Written>;
 }) {
   const draft = drafts.get(id);
   const setDraft = (to?: Draft) => to ? drafts.set(id, to) : drafts.delete(id);
-  const action = useAction<{ isDry: boolean; lines: ReturnType<typeof changes> }>();
+  const action = useAction<{ isDry: boolean; warnings: string[]; lines: ReturnType<typeof changes> }>();
   const { text, base } = draft ?? { text: stored, base: stored };
   const send = (isDry: boolean) => action.run(async () => {
-    const made = await submit(parse(text), base, isDry ? 'All' : undefined);
+    warnedAtCreation.delete(id);
+    const { made, warnings } = await submit(parse(text), base, isDry ? 'All' : undefined);
     if (!isDry)
       setDraft(undefined);
-    return { isDry, lines: changes(verb === 'Save' ? base : '', textOf(made)) };
+    return { isDry, warnings, lines: changes(verb === 'Save' ? base : '', textOf(made)) };
   });
   function edit(to?: string) {
     setDraft(to === undefined ? to : { text: to, base });
@@ -104,6 +117,7 @@ function Editor({ id, kind, stored, may, verb, submit }: {
     <div class="grid lopsided">
       <div class="stack">
         <Problem error={action.error} />
+        <Warnings of={action.data?.warnings} />
         {action.data && <Notice tone="ok">
           {!action.data.isDry ? 'Saved.' : `eventd would accept this, and ${action.data.lines.length ? 'change these lines' : 'change nothing'}. Nothing is saved yet.`}
           {action.data.isDry && <pre class="diff">{action.data.lines.map((x) => <div class={x.sign === '+' ? 'ok' : 'bad'}>{x.sign} {x.line}</div>)}</pre>}
@@ -123,12 +137,12 @@ function Editor({ id, kind, stored, may, verb, submit }: {
 export function Edit({ item: { kind, ns, name, object } }: { item: Item }) {
   const path = pathOf(kind, ns, name);
   // A new status gives a new version, too. Only a change of the manifest is a conflict.
-  async function submit(body: Manifest, base: string, dryRun?: string, triesLeft = 3): Promise<Manifest> {
+  async function submit(body: Manifest, base: string, dryRun?: string, triesLeft = 3): Promise<Written> {
     const now = await json<Manifest>(path);
     if (textOf(now) !== base)
       throw new Error('Somebody else has changed this object meanwhile. Copy your changes, and discard them to see the new version.');
     body.metadata.resourceVersion = now.metadata.resourceVersion;
-    return json<Manifest>(path, { method: 'PUT', body, query: { dryRun } }).catch((why: ApiError) => (
+    return write('PUT', path, body, dryRun).catch((why: ApiError) => (
       why.status === 409 && triesLeft ? submit(body, base, dryRun, triesLeft - 1) : Promise.reject(why)));
   }
   return <Editor id={object.metadata.uid} kind={kind} stored={textOf(object)}
@@ -147,10 +161,12 @@ export function Create({ kind, ns }: { kind: Kind; ns: string }) {
   const namespace = ns === everywhere ? 'default' : ns;
   const metadata = { name: `my-${kind.name.toLowerCase()}`, ...kind.isNamespaced && { namespace } };
   async function submit(body: Manifest, _: string, dryRun?: string) {
-    const made = await json<Manifest>(pathOf(kind, body.metadata.namespace ?? namespace), { method: 'POST', body, query: { dryRun } });
-    if (!dryRun)
+    const { made, warnings } = await write('POST', pathOf(kind, body.metadata.namespace ?? namespace), body, dryRun);
+    if (!dryRun) {
+      warnedAtCreation.set(made.metadata.uid, warnings);
       go(linkTo(itemOf(kind, made)));
-    return made;
+    }
+    return { made, warnings };
   }
   return <Editor id={`${ns}/${kind.id}`} kind={kind} may={canOnKind(ns, 'create', kind)} verb="Create" submit={submit}
     stored={toYaml({ apiVersion: kind.apiVersion, kind: kind.name, metadata, spec: examples[kind.id] })} />;

@@ -8,7 +8,7 @@ import { useMemo } from 'preact/hooks';
 
 import { variable } from './chart';
 import { compact, count, cut, perSecond, sum } from './format';
-import { scopeName } from './lists';
+import { scopeAndAge } from './lists';
 import { logs, rateOf, withRole, world } from './live';
 import {
   type Destination, type Item, type Kind, type Tone, keyOf, keyOfItem, keyOfLog, linkTo, logOf, referenceOf,
@@ -47,11 +47,11 @@ function boxOf(x: Item): Box {
   const figure = x.kind.role === 'log' ? perSecond(rateOf(x, 'endOffset'))
     : x.figures.lag ? `lag ${compact(x.figures.lag)}` : '';
   return {
-    icon: x.kind.role!, name: x.name, tone, href: linkTo(x, { tab }),
+    icon: x.kind.role ?? 'objects', name: x.name, tone, href: linkTo(x, { tab }),
     longestNote: x.kind.role === 'log' || x.kind.role === 'subscription'
       ? `${x.kind.name} · ${urgency(x.health) < 2 ? label.replace(/\d/g, '0') : '00000/s'}` : undefined,
     note: [x.kind.name, urgency(x.health) < 2 ? label : figure].filter(Boolean).join(' · '),
-    title: `${x.kind.name} ${x.ns}/${x.name}: ${detail ?? label}`,
+    title: `${x.kind.name} ${x.ns}/${x.name}: ${label}. ${detail ?? ''}`,
   };
 }
 
@@ -72,7 +72,8 @@ function addTarget({ boxes }: Graph, known: Map<string, Item>, ns: string, to: D
     return `url ${to.uri}`;
   }
   const key = keyOf(ref.namespace || ns, ref.kind, ref.name);
-  const [item, kind] = [known.get(key), kindByName(ref.kind, ref.apiVersion)];
+  const kind = kindByName(ref.kind, ref.apiVersion);
+  const item = known.get(key) ?? world.others.find((x) => x.kind === kind && keyOfItem(x) === key);
   const isMissing = kind && hasListed(ref.namespace || ns, kind);
   boxes.set(key, item ? boxOf(item) : {
     icon: kind?.role ?? 'objects', name: ref.name, isMissing,
@@ -172,9 +173,9 @@ function Edge({ arrow, plan, name }: { arrow: Arrow; plan: Plan; name: string })
 }
 
 const Node = ({ box, at }: { box: Box; at: dagre.Node }) => (
-  <a href={box.href} class={`box ${box.tone} is-${box.icon}`} aria-label={box.title ?? `${box.note} ${box.name}`}>
+  <a href={box.href} class={`box ${box.tone} is-${box.icon}`}>
     <g transform={`translate(${at.x - at.width / 2} ${at.y - boxHeight / 2})`}>
-      <title>{box.title}</title>
+      <title>{box.title ?? `${box.note} ${box.name}`}</title>
       <rect width={at.width} height={boxHeight} rx={9} />
       <rect class="chip" x={9} y={11} width={30} height={30} rx={7} />
       <path d={icons[box.icon]} transform="translate(15 17) scale(.75)" />
@@ -205,7 +206,7 @@ export function Flow() {
   const weight = (x: Item) => 2 * urgency(x.health) + (x.kind.role === 'log' ? 1 : 0);
   const drawn = found.length > drawnMax ? found.toSorted((a, b) => weight(a) - weight(b)).slice(0, drawnMax) : found;
   return (
-    <Page title="Flow" above={scopeName()}>
+    <Page title="Flow" above={scopeAndAge()}>
       {drawn.length < found.length && <Notice tone="info">
         This shows {drawn.length} of {count(found.length)} objects, those in trouble first.
         Search for a name{ns === everywhere && ', or choose a namespace'}.

@@ -16,6 +16,12 @@ import { Badge, Empty, Forbidden, Loading, ObjectLink, Page, Target } from './ui
 
 export const scopeName = () => route().ns === everywhere ? 'All namespaces' : `Namespace ${route().ns}`;
 
+/** Also says how old the figures may be, if long lists make that matter. */
+export function scopeAndAge() {
+  const pauseS = Math.max(0, ...[...world.lists.values()].map((x) => x.whole.pauseMs)) / 1000;
+  return scopeName() + (pauseS < 10 ? '' : ` · figures are up to ${Math.ceil(pauseS / 10) * 10} s old`);
+}
+
 export function CreateLink({ kind: id, isPrimary }: { kind: string; isPrimary?: boolean }) {
   const [kind, { ns }] = [kindById(id)!, route()];
   return canOnKind(ns, 'create', kind)
@@ -66,7 +72,7 @@ function RolePage({ title, role, kinds, shown, children }: {
     ? <Empty icon={role} title={`No ${kinds[0]} yet`}>{children}<CreateLink kind={kinds[0]} /></Empty>
     : <Forbidden right={`list ${kinds[0]} here, or choose another namespace`} />;
   return (
-    <Page title={title} above={scopeName()} actions={actions}>
+    <Page title={title} above={scopeAndAge()} actions={actions}>
       <ItemList rows={withRole(role)} columns={shown} empty={empty} />
     </Page>);
 }

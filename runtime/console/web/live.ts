@@ -4,14 +4,13 @@
 // What is going on: the objects that move events, this node, and their recent past.
 // eventd keeps no history, so the charts begin when the console is opened.
 
-import { type ApiError, json, request } from './api';
+import { type ApiError, Pace, request } from './api';
 import { sum } from './format';
-import { type Item, type Kind, type Manifest, itemOf, keyOfItem, pathOf } from './model';
+import { Listing } from './listing';
+import { type Item, type Kind, keyOfItem } from './model';
 import { canOnKind, canSeeCluster, canSeeMetrics, session } from './session';
 import { changed, repeat } from './state';
 
-/** A list ends here, and the page says so. */
-export const objectsMax = 50_000;
 export const historyS = 300;
 /** Beyond so many objects, each keeps only the samples that its rate needs. */
 const historiesMax = 300;
@@ -50,12 +49,12 @@ export const historyOf = (x: Item) => histories.get(x.object.metadata.uid) ?? []
 export const rateOf = (x: Item, name: typeof counters[number]) => historyOf(x).at(-1)?.[`${name}Rate`];
 
 const emptyWorld = () => ({
-  items: [] as Item[], quotas: [] as Item[], lists: new Map<Kind, Item[]>(),
+  items: [] as Item[], others: [] as Item[], lists: new Map<Kind, Listing>(),
   totals: [] as Sample[], isLoaded: false, isCut: false,
   error: undefined as Error | undefined,
 });
 
-/** The chosen namespace. */
+/** The chosen namespace. Its `items` have a role, and the `others` can only need attention. */
 export let world = emptyWorld();
 
 export const withRole = (role: Kind['role']) => world.items.filter((x) => x.kind.role === role);
@@ -94,26 +93,27 @@ export function watchNamespace(ns: string) {
   const own = world = emptyWorld();
   const { lists } = own;
   let round = 0;
-  async function load(kind: Kind) {
-    const list = await json<{ items: Manifest[]; metadata: { continue?: string } }>(
-      pathOf(kind, ns), { query: { limit: objectsMax } });
-    own.isCut ||= !!list.metadata.continue;
-    lists.set(kind, list.items.map((x) => itemOf(kind, x)));
+  async function load(kind: Kind, isForced: boolean) {
+    const list = lists.get(kind) ?? new Listing(kind, ns);
+    const fresh = await list.update(isForced);
+    lists.set(kind, list);
+    const isCrowded = Math.max(own.items.length, fresh.length) > historiesMax;
+    if (kind.role)
+      fresh.forEach((x) => record(x, isCrowded ? 2 * rateWindowS : historyS));
   }
   return repeat(async (isForced) => {
     // Most kinds have no objects, so those are asked for less often.
     const asksAll = isForced || ++round % 5 === 0;
-    const kinds = session.kinds.filter((x) => (x.role || x.name === 'ResourceQuota') && canOnKind(ns, 'list', x));
-    const error = await forEach(kinds.filter((x) => asksAll || lists.get(x)?.length !== 0), load);
+    const kinds = session.kinds.filter((x) => x.hasHealth && canOnKind(ns, 'list', x));
+    const error = await forEach(kinds.filter((x) => asksAll || lists.get(x)?.items.length !== 0), (x) => load(x, isForced));
     if (own !== world)
       return;
     own.error = error;
-    const all = kinds.flatMap((x) => lists.get(x) ?? []);
-    [own.items, own.quotas] = [all.filter((x) => x.kind.role), all.filter((x) => !x.kind.role)];
-    if (!own.error) {
-      own.items.forEach((x) => record(x, own.items.length > historiesMax ? 2 * rateWindowS : historyS));
+    own.isCut = [...lists.values()].some((x) => x.isCut);
+    const all = kinds.flatMap((x) => lists.get(x)?.items ?? []);
+    [own.items, own.others] = [all.filter((x) => x.kind.role), all.filter((x) => !x.kind.role)];
+    if (!own.error)
       addTotals();
-    }
     own.isLoaded = true;
     for (const [uid, history] of histories) {
       if (history.at(-1)!.time < Date.now() / 1000 - historyS)
@@ -147,9 +147,13 @@ export const node = {
 export const metric = (name: string) => [
   ...node.metrics?.matchAll(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)$`, 'gm')) ?? []].map((x) => +x[1]);
 
+/** The metrics of 1 000 channels and Subscriptions have 1 MB. */
+const metricsPace = new Pace(20_000);
+
 async function loadNode() {
   node.notReady = await request('readyz').then(() => '', (x: ApiError) => x.status ? x.message : '');
-  node.metrics = canSeeMetrics() ? await (await request('metrics')).text() : undefined;
+  if (metricsPace.isDue)
+    node.metrics = canSeeMetrics() ? await metricsPace.read('metrics') : undefined;
   if (canSeeCluster() && !node.isAlone) {
     const answer = await request('v1/cluster', { allow: [404] });
     node.isAlone = !answer.ok;

@@ -5,7 +5,7 @@
 
 import { everywhere, link } from './state';
 import type { Query } from './api';
-import { bytes, count, counted, quantity } from './format';
+import { bytes, count, counted, moment, quantity } from './format';
 
 export interface Kind {
   /** The plural. If an earlier kind has the same, the group follows. */
@@ -17,6 +17,8 @@ export interface Kind {
   isNamespaced: boolean;
   verbs: string[];
   role?: 'log' | 'subscription' | 'source' | 'group';
+  /** Whether its objects can need attention. */
+  hasHealth: boolean;
 }
 
 export interface Reference { apiVersion?: string; kind: string; name: string; namespace?: string }
@@ -28,13 +30,17 @@ export interface Condition {
 type Counters = 'earliestOffset' | 'endOffset' | 'bytes' | 'duplicates' | 'partitions' | 'partition'
   | 'shard' | 'offset' | 'lag' | 'inFlight' | 'waiting' | 'delivered' | 'attemptsFailed'
   | 'deadLettered' | 'givenUp' | 'skipped' | 'failed' | 'failedLacking' | 'failuresInRow'
-  | 'filterPassed' | 'filterRejected' | 'filterErrors' | 'events' | 'corruptOffset';
-type Texts = 'engine' | 'topic' | 'lastError' | 'filterLastError' | 'pausedReason';
+  | 'filterPassed' | 'filterRejected' | 'filterErrors' | 'events' | 'corruptOffset'
+  | 'pending' | 'retrying' | 'refused';
+type Texts = 'engine' | 'topic' | 'lastError' | 'lastErrorTime' | 'filterLastError' | 'pausedReason'
+  | 'delivery' | 'message';
 
 /** `status.eventd` of any kind. */
 export interface Figures
   extends Partial<Record<Counters, number>>, Partial<Record<Texts, string>> {
   paused?: boolean;
+  oldestWaiting?: { offset: number; partition?: number; since?: string; reason: string; message: string };
+  lastLoss?: { at: string; message: string };
   byPartition?: Figures[];
 }
 
@@ -63,8 +69,17 @@ export interface Item {
   kind: Kind; ns: string; name: string; object: Manifest; figures: Figures; health: Health;
 }
 
-/** A lag of so many events needs attention. */
-const lagWorrying = 1000;
+const [minuteMs, dayMs] = [60_000, 86_400_000];
+
+/** It is NaN if there is no time, so every comparison is false. */
+const ageMs = (time = '') => Date.now() - Date.parse(time);
+
+/** Joins texts. Not all of the server's are sentences. */
+const sentences = (...all: (string | false | 0 | undefined)[]) => all.flatMap((x) => x || [])
+  .map((x) => x[0].toUpperCase() + x.slice(1) + (/[.!?]$/.test(x) ? '' : '.')).join(' ');
+
+/** With these reasons, the delivery works, and only has more to do. */
+const harmless = ['InLine', 'RateLimit', 'MembersBusy'];
 
 const pauses: Partial<Record<string, string>> = {
   Requested: 'Nothing is delivered until you resume.',
@@ -72,18 +87,37 @@ const pauses: Partial<Record<string, string>> = {
   CorruptRecord: 'The next event is damaged. Seek past it.',
 };
 
+/** Says how many events wait, since when, and why. */
+export function waitingOf({ oldestWaiting: x, pending }: Figures) {
+  const since = x?.since ? `${pending === 1 ? '' : ', the oldest'} since ${moment(x.since)}` : '';
+  return x ? sentences(`${counted(pending, 'event')} ${pending === 1 ? 'waits' : 'wait'}${since}`, x.message) : '';
+}
+
+/** For a `delivery` that is not OK. */
+export const toneOfDelivery = (text: string): Tone => /^(Failing|Waiting|Losing)/.test(text) ? 'bad' : 'warn';
+
 function healthOfDelivery(x: Figures): Health | undefined {
-  const failed = x.failed ? `${counted(x.failed, 'failed event')} can be sent again.` : '';
-  if (x.paused)
-    return { tone: 'warn', label: 'Paused', detail: pauses[x.pausedReason ?? 'Requested'] ?? x.pausedReason };
-  if (x.failuresInRow)
-    return { tone: 'bad', label: 'Failing', detail: x.lastError, tab: failed && 'failed' };
-  if (failed)
-    return { tone: 'warn', label: `${count(x.failed)} failed`, detail: failed, tab: 'failed' };
-  if ((x.lag ?? 0) >= lagWorrying)
-    return { tone: 'warn', label: 'Behind', detail: `${counted(x.lag, 'event')} behind.` };
-  if (x.filterErrors)
-    return { tone: 'warn', label: 'Filter errors', detail: x.filterLastError };
+  const { delivery = 'OK', oldestWaiting: oldest, lastLoss } = x;
+  const loss = ageMs(lastLoss?.at) < dayMs && `Events were lost at ${moment(lastLoss!.at)}. ${sentences(lastLoss!.message)}`;
+  const isStuck = oldest && !harmless.includes(oldest.reason);
+  const isBehind = delivery.startsWith('Behind');
+  const tab = x.retrying ? 'waiting' : x.failed ? 'failed' : undefined;
+  const detail = sentences(
+    x.paused && (pauses[x.pausedReason ?? 'Requested'] ?? x.pausedReason),
+    (isStuck || delivery !== 'OK') && waitingOf(x),
+    delivery.startsWith('Failing') && !isStuck && x.lastError && `The last error: ${x.lastError}`,
+    delivery === 'Filter fails' && `The filter has failed for ${counted(x.filterErrors, 'event')}: ${x.filterLastError}`,
+    loss, x.failed && `${counted(x.failed, 'failed event')} can be sent again.`);
+  if (isBehind && !isStuck && !loss && !x.failed)
+    return { tone: ageMs(oldest?.since) > minuteMs ? 'warn' : 'info', label: delivery, detail };
+  const label = delivery !== 'OK' ? delivery : isStuck ? 'Waiting' : loss ? 'Lost events' : x.failed && `${count(x.failed)} failed`;
+  return label ? { tone: toneOfDelivery(delivery), label, detail, tab } : undefined;
+}
+
+/** A source stays Ready while single events fail. One that its sink has refused is lost. */
+function healthOfSource({ lastError, lastErrorTime, refused }: Figures): Health | undefined {
+  const detail = sentences(`At ${moment(lastErrorTime)}: ${lastError}`, refused && `The sink has refused ${counted(refused, 'event')}`);
+  return ageMs(lastErrorTime) < (refused ? dayMs : 5 * minuteMs) ? { tone: 'warn', label: 'Recent error', detail } : undefined;
 }
 
 /** It warns at 90 %, as the alert does. A limit of 0 objects forbids a kind, which is no trouble. */
@@ -98,7 +132,7 @@ function healthOfQuota({ hard = {}, used = {} }: Manifest['status'] = {}): Healt
   return detail ? { tone: 'warn', label: 'Nearly full', detail } : undefined;
 }
 
-function healthOf({ status }: Manifest): Health {
+function healthOf(kind: Kind, { status }: Manifest): Health {
   const condition = (type: string) => status?.conditions?.find((x) => x.type === type);
   // A Deployment has no condition Ready.
   const ready = condition('Ready') ?? condition(condition('Progressing')?.status === 'False' ? 'Progressing' : 'Available');
@@ -107,17 +141,18 @@ function healthOf({ status }: Manifest): Health {
     return { tone: 'ok', label: 'Completed' };
   if (ready && ready.status !== 'True') {
     const tone = ready.status === 'False' ? 'bad' : 'warn';
-    return { tone, label: 'Not ready', detail: ready.message || ready.reason, tab: 'status' };
+    const why = ready.message || figures.message || ready.reason;
+    return { tone, label: 'Not ready', detail: figures.oldestWaiting ? sentences(why, waitingOf(figures)) : why, tab: 'status' };
   }
   if (figures.corruptOffset !== undefined)
     return { tone: 'bad', label: 'Damaged', detail: `The event at offset ${figures.corruptOffset} is damaged.` };
-  return healthOfDelivery(figures) ?? healthOfQuota(status)
+  return (kind.role === 'source' ? healthOfSource : healthOfDelivery)(figures) ?? healthOfQuota(status)
     ?? (ready ? { tone: 'ok', label: 'Ready' } : { tone: 'idle', label: 'Stored' });
 }
 
 export const itemOf = (kind: Kind, object: Manifest): Item => ({
   kind, object, ns: object.metadata.namespace ?? everywhere, name: object.metadata.name,
-  figures: object.status?.eventd ?? {}, health: healthOf(object),
+  figures: object.status?.eventd ?? {}, health: healthOf(kind, object),
 });
 
 export const urgency = ({ tone }: Health) => ({ bad: 0, warn: 1, info: 2, ok: 3, idle: 3 })[tone];

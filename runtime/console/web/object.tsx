@@ -4,14 +4,15 @@
 // The page of one object. Some roles add tabs and buttons to it.
 
 import type { FunctionComponent } from 'preact';
+import { useEffect } from 'preact/hooks';
 
 import { type ApiError, json, request } from './api';
 import { channelView } from './channel';
-import { Edit, drafts, toYaml } from './editor';
+import { Edit, Warnings, drafts, toYaml, warnedAtCreation } from './editor';
 import { count, moment } from './format';
 import { groupView } from './group';
 import { record } from './live';
-import { type Condition, type Item, type Kind, type Manifest, itemOf, linkTo, pathOf, urgency } from './model';
+import { type Condition, type Item, type Kind, type Manifest, itemOf, linkTo, pathOf } from './model';
 import { canCall, canOnKind, kindById } from './session';
 import { type Action, everywhere, go, link, route, useAction, usePoll } from './state';
 import { subscriptionView } from './subscription';
@@ -102,13 +103,16 @@ function Loaded({ item, above, error }: { item: Item; above: preact.ComponentChi
   if (item.kind.id === 'pods' && canCall(item, 'get', 'log'))
     tabs.push({ id: 'log', label: 'Log', Body: Log });
   const open = tabs.find((x) => x.id === route().query.tab) ?? tabs[0];
-  const { health } = item;
+  const { health, object: { metadata: { uid } } } = item;
+  useEffect(() => () => void warnedAtCreation.delete(uid), [uid]);
   return (
     <Page title={item.name} above={above} badge={health.tone !== 'idle' && <Badge {...health} />}
       actions={<><Delete item={item} />{Actions && <Actions item={item} action={action} />}</>}>
       <PollProblem error={error} />
-      {urgency(health) < 2 && health.detail && health.label !== `${count(item.figures.failed)} failed`
-        && <Notice tone={health.tone}><b>{health.label}:</b> {health.detail}</Notice>}
+      <Warnings of={warnedAtCreation.get(uid)} />
+      {health.detail && <Notice tone={health.tone}>
+        {health.label !== `${count(item.figures.failed)} failed` && <b>{health.label}{health.label.includes(':') ? '.' : ':'} </b>}{health.detail}
+      </Notice>}
       <Outcome of={action} />
       {Summary && <Summary item={item} />}
       <nav class="tabs" aria-label="Views of this object">

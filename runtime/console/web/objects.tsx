@@ -3,35 +3,33 @@
 
 // Lists any kind, with the columns that the server names for it.
 
-import { json } from './api';
+import { useState } from 'preact/hooks';
+
+import { Pace } from './api';
 import { Create } from './editor';
 import { count } from './format';
+import { type Table, asTable, objectsMax } from './listing';
 import { CreateLink, scopeName } from './lists';
-import { objectsMax } from './live';
-import { type Kind, type Metadata, pathOf } from './model';
+import { type Kind, type Metadata, pathOf, toneOfDelivery } from './model';
 import { canOnKind, kindById, session } from './session';
 import { everywhere, go, link, route, usePoll } from './state';
 import { type Column, List } from './table';
 import { Await, Badge, Card, Empty, Forbidden, Notice, Page } from './ui';
 
-interface Row { cells: (string | number | null)[]; object: { metadata: Metadata } }
-interface Listing {
-  columnDefinitions: { name: string; type: string; priority: number }[];
-  rows: Row[];
-  metadata: { continue?: string };
-}
+type Listing = Table<{ object: { metadata: Metadata } }>;
+type Row = NonNullable<Listing['rows']>[number];
 
 function Cell({ title, text }: { title: string; text: string }) {
   const isGood = /^(True|OK|(\d+)\/\2)$/.test(text);
   return /^(Ready|Delivery)$/i.test(title) && text
-    ? <Badge tone={isGood ? 'ok' : /^(False|Failing)/.test(text) ? 'bad' : 'warn'} label={text} />
+    ? <Badge tone={isGood ? 'ok' : text === 'False' ? 'bad' : toneOfDelivery(text)} label={text} />
     : <span class="cell" title={text}>{text}</span>;
 }
 
 function Rows({ kind, ns }: { kind: Kind; ns: string }) {
-  const listing = usePoll('', () => json<Listing>(pathOf(kind, ns), {
-    query: { limit: objectsMax }, headers: { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' },
-  }), 3000);
+  const [pace] = useState(() => new Pace(40_000));
+  const listing = usePoll<Listing>('', async (last) => last && !pace.isDue ? last
+    : JSON.parse(await pace.read(pathOf(kind, ns), { query: { limit: objectsMax }, headers: asTable })), 3000);
   const linkOf = ({ object: { metadata } }: Row) => link([metadata.namespace ?? ns, kind.id, metadata.name]);
   function show({ columnDefinitions, rows, metadata }: Listing) {
     const columns: Column<Row>[] = columnDefinitions.flatMap(({ name: title, type, priority }, i) => priority ? [] : {

@@ -3,7 +3,7 @@
 
 import { Chart } from './chart';
 import { bytes, compact, count, counted, sum } from './format';
-import { CreateLink, columns, scopeName } from './lists';
+import { CreateLink, columns, scopeAndAge } from './lists';
 import { logs, metric, node, rateOf, withRole, world } from './live';
 import { type Health, type Item, linkTo, urgency } from './model';
 import { canOnKind, kindById } from './session';
@@ -37,7 +37,7 @@ function findingsOfNodes() {
 }
 
 function Attention() {
-  const found = [...findingsOfNodes(), ...[...world.quotas, ...world.items].filter((x) => urgency(x.health) < 2).map((x) => (
+  const found = [...findingsOfNodes(), ...[...world.others, ...world.items].filter((x) => urgency(x.health) < 2).map((x) => (
     { ...x.health, what: `${x.kind.name} ${x.ns}/${x.name}`, href: linkTo(x, { tab: x.health.tab }) }))]
     .sort((a, b) => urgency(a) - urgency(b));
   const limit = route().query.all ? 1000 : findingsShown;
@@ -127,7 +127,7 @@ export const NodeCharts = () => (
   </div>);
 
 export const Overview = () => (
-  <Page title="Overview" above={scopeName()}>
+  <Page title="Overview" above={scopeAndAge()}>
     <Attention />
     {!world.isLoaded ? <Loading /> : world.items.length ? <Traffic /> : !world.error && <FirstSteps />}
     <NodeCharts />

@@ -94,6 +94,8 @@ async function discover() {
           name: responseKind.kind, plural, group,
           apiVersion: group ? `${group}/${version}` : version,
           isNamespaced: scope === 'Namespaced', verbs, role: roleOf(plural, categories),
+          // Of the core group, a Pod's owner tells of its trouble, and a Service has no conditions.
+          hasHealth: group ? !!categories?.includes('all') : plural === 'resourcequotas',
         });
       }
     }

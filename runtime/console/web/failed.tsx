@@ -1,0 +1,176 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The events that a Subscription or Trigger is retrying, and those that have failed for good.
+
+import { useState } from 'preact/hooks';
+
+import { type Query, json } from './api';
+import { counted, cut, moment, positionOf } from './format';
+import { type Item, callPath, linkTo, logOf } from './model';
+import { canCall, kindByName } from './session';
+import { type Action, here, route, useAction, usePoll } from './state';
+import { type Column, Table } from './table';
+import { Ask, Await, Button, Card, Empty, Field, Forbidden, KeepFocus, Notice, Outcome, type Values } from './ui';
+
+interface Failure {
+  offset: number; partition?: number; id: string; type: string; attempts?: number; error: string;
+  answer?: string; at?: string; nextAt?: string; outcome?: string; retrying?: boolean; deadLetter?: boolean;
+}
+
+interface Failures {
+  items: Failure[]; total: number; next?: { from: number; partition?: number };
+  lacking?: { count: number; from: number; partition?: number }[];
+}
+
+interface Props { item: Item; action: Action<string>; list: Failures }
+
+const place = ({ offset, partition }: Failure) => ({ offset, partition });
+const keyOf = (x: Failure) => `${x.partition === undefined ? '' : `${x.partition}:`}${x.offset}`;
+
+/** Returns enough of the channel or Broker for links and rights. */
+export function logItemOf(item: Item): Item {
+  const { kind, name, apiVersion } = logOf(item);
+  return { ...item, name, kind: kindByName(kind, apiVersion) ?? kindByName('Channel')! };
+}
+
+/** Makes a request for each query. One that fails does not stop the others. */
+async function sendAgain(item: Item, ...queries: Query[]) {
+  let total = 0;
+  const problems: string[] = [];
+  for (const query of queries) {
+    const { retried, detail } = await json<{ retried: number; detail?: string }>(callPath(item, 'failed/retry'), { method: 'POST', query })
+      .catch((why) => ({ retried: 0, detail: why.message }));
+    total += retried;
+    problems.push(...detail ? [detail] : []);
+  }
+  const problem = problems.length > 1 ? `${counted(problems.length, 'event')} cannot be sent. The first: ${problems[0]}` : problems.join();
+  if (!total)
+    throw new Error(problem || 'No failed event matches.');
+  return `eventd sends ${counted(total, 'event')} again${item.figures.paused ? ' when you resume' : ''}. ${problem}`;
+}
+
+async function sendByTime(item: Item, { since, until }: Values) {
+  if (!since.trim() && !until.trim())
+    throw new Error('Give one of the times, or both.');
+  // The list shows whole seconds, so the last one counts to its end.
+  return sendAgain(item, { since: positionOf(since), until: positionOf(until).replace('.000Z', '.999Z') });
+}
+
+async function drop(item: Item, query?: Query) {
+  const { dropped } = await json<{ dropped: number }>(callPath(item, 'failed'), { method: 'DELETE', query });
+  return `Dropped ${counted(dropped, 'event')} from the list.`;
+}
+
+/** `note` follows the number of attempts. */
+const columnsOf = (item: Item, note: Column<Failure>['cell'], buttons: Column<Failure>['cell']): Column<Failure>[] => [
+  { title: 'Offset', cell: (x) => <a href={linkTo(logItemOf(item), { event: x.offset, in: x.partition })}>{keyOf(x)}</a> },
+  { title: 'Event', cell: (x) => <><span class="tag">{cut(x.type, 30)}</span> <code>{cut(x.id, 18)}</code></>, look: 'extra' },
+  {
+    title: 'Why', look: 'wide',
+    cell: (x) => <span title={`${x.error}\n${x.answer ?? ''}`}>{x.error}<code class="block muted">{x.answer}</code></span>,
+  },
+  {
+    title: 'Failed', look: 'extra',
+    cell: (x) => <>{moment(x.at)}<small class="block muted">{!!x.attempts && `${counted(x.attempts, 'attempt')}, `}{note(x)}</small></>,
+  },
+  {
+    title: 'Actions', look: 'number',
+    cell: (x) => <div class="row end tight">
+      <a class="button small" href={linkTo(logItemOf(item), { tab: 'trace', ...place(x) })}>Trace</a>{buttons(x)}
+    </div>,
+  },
+];
+
+const Footer = ({ list: { next }, children }: { list: Failures; children: string }) => (
+  <footer>
+    <span>{children}</span>
+    <div class="row">
+      {route().query.from && <a class="button small" href={here({ from: '', partition: '' })}>First</a>}
+      {next && <a key="next" class="button small" href={here(next)}>Next</a>}
+    </div>
+  </footer>);
+
+function FailedCard({ item, action, list, list: { items, total } }: Props) {
+  const may = canCall(item, 'create', 'seek');
+  const [keys, setKeys] = useState<string[]>([]);
+  const chosen = items.filter((x) => keys.includes(keyOf(x)));
+  const send = (...queries: Query[]) => action.run(() => sendAgain(item, ...queries));
+  const box = (label: string, rows: Failure[]) => (
+    <input type="checkbox" aria-label={label} disabled={!may} checked={rows.length > 0 && rows.every((x) => chosen.includes(x))}
+      onChange={({ currentTarget: { checked } }) => setKeys([...chosen.filter((x) => !rows.includes(x)), ...checked ? rows : []].map(keyOf))} />);
+  const columns = columnsOf(item, (x) => x.outcome?.replace('-', ' '), (x) => <>
+    <Button look="small" may={may} isBusy={x.retrying} onClick={() => send(place(x))}>
+      {!x.retrying ? 'Send again' : item.figures.paused ? 'Waits for Resume' : 'Sending…'}
+    </Button>
+    <Ask label="Drop" title={`Drop the event at offset ${x.offset}?`} verb="Drop" look="danger" isSmall may={may}
+      action={action} work={() => drop(item, place(x))}>
+      <p>You cannot send it again from here afterwards. It stays in the channel.</p>
+    </Ask>
+  </>);
+  const tools = <>
+    <Ask label="Drop all" title="Drop all failed events?" verb="Drop" look="danger" may={may} action={action} work={() => drop(item)}>
+      <p>You cannot send these {counted(total, 'event')} again from here afterwards. They stay in the channel.</p>
+    </Ask>
+    <Ask label="Send by time" title="Send failed events again" verb="Send again" may={may} action={action} work={(x) => sendByTime(item, x)}>
+      <p class="muted">eventd sends those whose last failure lies in this time. Type a time as the list shows it.</p>
+      <div class="pair">
+        <Field label="Since"><input name="since" autocomplete="off" placeholder="the first" /></Field>
+        <Field label="Until"><input name="until" autocomplete="off" placeholder="now" /></Field>
+      </div>
+    </Ask>
+    {chosen.length > 0 && <Button look="primary" isBusy={action.isBusy} onClick={() => send(...chosen.map(place)).then(() => setKeys([]))}>
+      Send {chosen.length} selected again
+    </Button>}
+    <Button key="all" look={chosen.length ? undefined : 'primary'} may={may} isBusy={action.isBusy} onClick={() => send({})}>Send all again</Button>
+  </>;
+  const choice = { title: 'Select', look: 'choice', head: box('Select all on this page', items), cell: (x: Failure) => box(`Select offset ${keyOf(x)}`, [x]) };
+  return total === 0
+    ? <Card><Empty icon="ok" title="No failed events"><p>Events that eventd gives up, or sends to the dead letter sink, are listed here.</p></Empty></Card>
+    : <Card title={counted(total, 'failed event')} aside={tools}>
+      <Table rows={items} columns={[choice, ...columns]} keyOf={keyOf} />
+      <Footer list={list}>Only this subscriber gets an event that you send again.</Footer>
+    </Card>;
+}
+
+function RetryingCard({ item, action, list }: Props) {
+  const may = canCall(item, 'create', 'seek');
+  // Without the state, eventd would drop an event that has failed for good meanwhile.
+  const query = (x: Failure) => ({ ...place(x), state: 'waiting' });
+  const giveUp = (x: Failure) => drop(item, query(x)).then(() => `eventd gives up the event at offset ${x.offset}.`);
+  const next = (x: Failure) => (x.nextAt ? `the next at ${moment(x.nextAt)}` : item.figures.paused ? 'paused' : 'one under way')
+    + (x.deadLetter ? ', to the dead letter sink' : '');
+  const columns = columnsOf(item, next, (x) => <>
+    <Button look="small" may={may} onClick={() => action.run(() => sendAgain(item, query(x)))}>Try now</Button>
+    <Ask label="Give up" title={`Give up the event at offset ${x.offset}?`} verb="Give up" look="danger" isSmall may={may}
+      action={action} work={() => giveUp(x)}>
+      <p>It goes to the dead letter sink, if there is one. You can send it again from the failed events.</p>
+    </Ask>
+  </>);
+  return list.total === 0
+    ? <Card><Empty icon="ok" title="No event is being retried"><p>Events that wait for another attempt are listed here.</p></Empty></Card>
+    : <Card title={`${counted(list.total, 'event')} being retried`}>
+      <Table rows={list.items} columns={columns} keyOf={keyOf} />
+      <Footer list={list}>These buttons touch no other event.</Footer>
+    </Card>;
+}
+
+function Pages({ item, state }: { item: Item; state?: 'waiting' }) {
+  const { from, partition } = route().query;
+  const action = useAction();
+  const loaded = usePoll(`${from} ${partition}`, () => json<Failures>(callPath(item, 'failed'), { query: { state, from, partition, limit: 50 } }));
+  const Body = state ? RetryingCard : FailedCard;
+  return <KeepFocus><Outcome of={action} /><Await of={loaded}>{(list) => <>
+    {list.lacking?.map((x) => <Notice tone="warn">
+      The list was full, so it lacks {counted(x.count, 'event')} from offset {x.from}
+      {x.partition !== undefined && ` of partition ${x.partition}`}. To send them again, seek there.
+    </Notice>)}
+    <Body key="list" item={item} action={action} list={list} />
+  </>}</Await></KeepFocus>;
+}
+
+export const Failed = ({ item, state }: { item: Item; state?: 'waiting' }) => (
+  canCall(logItemOf(item), 'get', 'events') ? <Pages item={item} state={state} />
+    : <Card><Forbidden right={`read the events of ${logOf(item).name}`} /></Card>);
+
+export const Retrying = ({ item }: { item: Item }) => <Failed item={item} state="waiting" />;
