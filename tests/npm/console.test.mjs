@@ -5,28 +5,16 @@
 // needs the program `chromium` on PATH, or in the variable CHROMIUM.
 
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
 
-import { Tab, startBrowser } from './console_tab.mjs';
-import { launch, patientServer, startSink } from './fixture.mjs';
+import { Tab, listen, markup, startBrowser } from './console_tab.mjs';
+import { launch, startSink } from './fixture.mjs';
 import { has, pluck, range, until } from './inbox.mjs';
 import { startMock } from './kafka_server.mjs';
-import { programs } from './pod_programs.mjs';
 import { Scene, channelRef, event } from './scene.mjs';
 import { bindingOf, startSecured } from './secured.mjs';
-
-const markup = '<img src=x onerror=alert(1)><script>alert(2)</script>"\'&amp;';
-
-async function listen(t, handler) {
-  const server = patientServer(handler).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  t.after(() => server.close());
-  t.after(() => server.closeAllConnections());
-  return `http://127.0.0.1:${server.address().port}`;
-}
 
 /** `billing` refuses all three events, `audit` takes them, and one member is in `g`. */
 async function furnish(t, admin) {
@@ -263,6 +251,24 @@ async function browsing(browser, scene) {
   await tab.close();
 }
 
+async function searching(browser, scene) {
+  await scene.createChannel();
+  await scene.publish([
+    event('a', { data: { note: 'Connection REFUSED' } }), event('refused-1'), event('c', { type: 'order.paid', subject: "O'Brien" }),
+    event('d', { datacontenttype: 'text/plain', data: '100% of C:\\Ärger\\ is a=b' }), event('e', { data: { n: 1000, ok: true } })]);
+  const tab = await Tab.open(browser, scene.node.url, 'console#/searched/channels/c');
+  for (const [typed, offsets] of [
+    ['refused', '10'], ['connection refused', '0'], ['order.paid', '2'], ['100%', '3'], ["o'brien", '2'], ['c:\\ärger\\', '3'],
+    ['order_paid', ''], ['"a=b"', '3'], ['exists subject', '2'], ["id like 'r%'", '1'], ['data.ok AND data.n', '4'],
+  ]) {
+    await tab.fill('Filter', typed);
+    await tab.click('Show');
+    await tab.shows(`${offsets.length} of 5 events`);
+    await tab.column(1, [...offsets]);
+  }
+  await tab.close();
+}
+
 async function longList(browser, scene) {
   const tab = await Tab.open(browser, scene.node.url);
   // The server would take a minute to create so many.
@@ -291,24 +297,6 @@ async function partitions(t, browser) {
   await tab.close();
 }
 
-async function workloads(t, browser) {
-  const scene = new Scene(t, await launch(t, ['--program-dir', programs]));
-  for (const [name, command] of [['good', [`${programs}/say`, markup]], ['bad', ['/not/allowed']]]) {
-    const labels = { name };
-    has(await scene.http('POST', '/apis/apps/v1/namespaces/npm/deployments', { metadata: { name }, spec: {
-      selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers: [{ name, command }] } } } }), { status: 201 });
-  }
-  const tab = await Tab.open(browser, scene.node.url, 'console#/npm/deployments/bad');
-  await tab.shows(/Not ready:.*not\/allowed/);
-  await tab.go('npm/objects/pods');
-  await tab.page.locator('.badge.ok', { hasText: '1/1' }).waitFor();
-  has(await tab.page.getByText('Create Pod').count(), 0);
-  await tab.page.locator('a.name').click();
-  await tab.click('Log');
-  await tab.shows(markup);
-  await tab.close();
-}
-
 test('the files need no token, are small, and come with a strict policy', async (t) => {
   const anybody = (await startSecured(t)).as();
   const files = await Promise.all(['', '/app.js', '/app.css', '/icon.svg', '/licences.txt']
@@ -327,6 +315,14 @@ test('the files need no token, are small, and come with a strict policy', async 
   has(await anybody.http('GET', '/console/missing.js'), { status: 404 });
 });
 
+test('a browser that opens / lands in the console, and eventd names it when it is ready', async (t) => {
+  const node = await launch(t, ['--log-level', 'info']);
+  const open = (accept) => fetch(`${node.url}/`, { headers: { accept } });
+  has(await open('text/html,application/xhtml+xml,*/*;q=0.8'), { status: 200, url: `${node.url}/console` });
+  has(await open('*/*'), { redirected: false });
+  await until(() => node.log, (x) => x.split('\n').some((line) => line.includes('ready') && line.includes(`${node.url}/console`)));
+});
+
 test('in Chromium', async (t) => {
   const browser = await startBrowser();
   t.after(() => browser.close());
@@ -336,8 +332,8 @@ test('in Chromium', async (t) => {
   await t.test('an operator repairs it, and sends its failed events again', () => asOperator(browser, admin, got));
   await t.test('a new user begins with nothing, below a prefix', (own) => firstSteps(own, browser, node));
   await t.test('a channel is followed, paged and filtered', (own) => browsing(browser, new Scene(own, node)));
+  await t.test('a plain word searches for that text', (own) => searching(browser, new Scene(own, node, 'searched')));
   await t.test('a full quota, missing channels and a lost node show', (own) => troubles(browser, new Scene(own, node, 'troubled')));
   await t.test('a list of 10 000 objects is sorted, paged and searched', (own) => longList(browser, new Scene(own, node)));
-  await t.test('a Deployment shows its trouble, and a Pod its log', (own) => workloads(own, browser));
   await t.test('partitions are shown together, or one by one', (own) => partitions(own, browser));
 });

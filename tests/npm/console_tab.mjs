@@ -4,12 +4,13 @@
 // Chromium, and a tab of it with the console.
 
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
 import { chromium } from 'playwright-core';
 
-import { patienceMs } from './fixture.mjs';
+import { patienceMs, patientServer } from './fixture.mjs';
 import { has, until } from './inbox.mjs';
 
 /** Where it is about noon, and not UTC. So no test runs across midnight. */
@@ -20,6 +21,17 @@ export const startBrowser = () => chromium.launch({
     ?? process.env.PATH.split(delimiter).map((x) => join(x, 'chromium')).find(existsSync),
   args: ['--disable-gpu', '--disable-quic'],
 });
+
+export const markup = '<img src=x onerror=alert(1)><script>alert(2)</script>"\'&amp;';
+
+/** Starts an HTTP server, and returns its URL. */
+export async function listen(t, handler) {
+  const server = patientServer(handler).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.after(() => server.close());
+  t.after(() => server.closeAllConnections());
+  return `http://127.0.0.1:${server.address().port}`;
+}
 
 /** One tab. It notes all that must never happen, and `close` checks that. */
 export class Tab {
