@@ -10,12 +10,14 @@ namespace eventd::actors {
 
 namespace {
 
-result<delivery_outcome> outcome_of(job_news news) {
+result<delivery_outcome> outcome_of(job_news news, bool has_takers) {
   auto& x = news.outcome;
   if (news.what == job_news::kind::lost)
     return member_was_lost(news.member);
   if (news.what == job_news::kind::gone && !x.error.empty())
     return failure{ec::overloaded, x.error};
+  if (news.member.empty() && !has_takers)
+    return group_is_empty();
   if (news.what == job_news::kind::gone || news.member.empty())
     return failure{ec::no_responders, "no member of the group took the event"};
   x.body.resize(std::min(x.body.size(), limits::error_data_bytes_max));
@@ -51,6 +53,9 @@ void delivery_table::deliver(delivery_request x,
   if (from && std::exchange(from->term, x.origin.term) < x.origin.term)
     for (auto id : std::exchange(from->jobs, {}))
       jobs_.finish(id, {job_news::kind::gone});
+  if (from && jobs_.pollers().awaits_claims())
+    return reply(failure{
+      ec::overloaded, "the group has just started, and waits for its members"});
   job_order order;
   order.bytes = x.event.records().size();
   if (auto ok = jobs_.check_room(1, order.bytes); !ok)
@@ -70,15 +75,18 @@ void delivery_table::deliver(delivery_request x,
   else if (now - *turn.unwanted_ms >= x.timeout_ms)
     return reply(nobody_subscribed());
   wish.rank = turn.rank;
+  wish.claimant = jobs_.pollers().take_claim(x);
   wish.mode = group_target_of(x.target).value_or(group_target{}).mode;
   wish.key = x.origin.key;
   wish.is_alone = has_hint(x.headers, hint::alone);
+  wish.is_retry = x.origin.attempt > 1;
   auto window = hinted_number(x.headers, hint::window);
   wish.uses_share = window == uint64_t{window_of_members};
   if (wish.mode == group_mode::by_key) {
     wish.sender = x.origin.subscription;
     wish.sender_max = (window.value_or(0) + 1) / 2;
-    if (auto backlog = hinted_number(x.headers, hint::backlog))
+    if (auto backlog = hinted_number(x.headers, hint::backlog);
+        backlog && wish.claimant.empty())
       if (auto member = jobs_.scheduler().busy_member(wish, *backlog))
         return reply(member_is_busy(*member));
   }
@@ -102,7 +110,8 @@ void delivery_table::add(job_order order, sender* from, kept_rank turn,
       return;
     if (--own->second.all == 0)
       open_.erase(own);
-    auto outcome = outcome_of(std::move(news));
+    auto outcome = outcome_of(std::move(news),
+                              jobs_.scheduler().has_takers(job_kind::event));
     if (from)
       from->jobs.erase(id);
     turn.until_ms = world_.now_ms() + limits::event_wait_ms_max;

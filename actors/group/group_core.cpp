@@ -41,6 +41,12 @@ group_core::group_core(group_world& world, std::string namespace_name)
   };
 }
 
+bool group_core::load(const group_rows& rows) {
+  auto is_readable = members_.load(rows);
+  jobs_.pollers().expect_claims();
+  return is_readable;
+}
+
 void group_core::ask(const shared_group_request& request, group_reply reply,
                      group_reply push) {
   namespace verb = group_verb;
@@ -124,7 +130,8 @@ void group_core::forget_kept(const group_reply& reply) {
 void group_core::flush() {
   jobs_.flush();
   for (const auto& x : jobs_.scheduler().drained())
-    members_.release(x);
+    if (!jobs_.pollers().may_have_claims(x.lease))
+      members_.release(x);
   deliveries_.flush();
 }
 

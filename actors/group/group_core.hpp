@@ -18,7 +18,7 @@ public:
   group_core& operator=(const group_core&) = delete;
 
   /// As `presence::load`. Call it first.
-  bool load(const group_rows& rows) { return members_.load(rows); }
+  bool load(const group_rows& rows);
 
   /// @param push if it is set, a `take` gets its jobs there, and stays open
   void ask(const shared_group_request& request, group_reply reply,

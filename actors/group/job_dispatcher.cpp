@@ -67,8 +67,11 @@ void job_dispatcher::members_changed(const roster_update& news) {
       box->taker(members_.farewell(x.ref()));
     // If a session expires without a `miss`, it was its node that failed.
     auto reason = members_.end_of(x.lease);
-    if (box && !x.polls ? box->is_missed && reason != leave_reason::left
-                        : reason == leave_reason::expired)
+    auto has_died = box && !x.polls
+                      ? box->is_missed && reason != leave_reason::left
+                      : reason == leave_reason::expired;
+    // A supervisor may start a worker again before its death is noticed.
+    if (has_died || (box && reason == leave_reason::replaced))
       lost[x.lease] = box ? box->sent : 0;
     outboxes_.erase(x.lease);
   }
@@ -190,7 +193,11 @@ void job_dispatcher::post(job_id id, const job& x, const std::string& url) {
 void job_dispatcher::posted(job_id id, job_news news) {
   if (auto x = jobs_.find(id); x != jobs_.end() && news.outcome.status == 0) {
     scheduler_.set_silent(x->second.lease, true);
-    add_hint(news.outcome.headers, hint::broken);
+    // An endpoint that hangs was not killed. The request has a timer of its
+    // own, which may fire a little before ours.
+    auto left_ms = x->second.deadline_ms - world_.now_ms();
+    if (left_ms > x->second.order.timeout_ms / 16)
+      add_hint(news.outcome.headers, hint::broken);
   }
   finish(id, std::move(news));
 }

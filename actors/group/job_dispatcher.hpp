@@ -136,6 +136,7 @@ private:
   std::optional<job> extract(job_id id, bool cancels);
   void judge(const job& x, job_news& news);
   void expire(job_id id);
+  void reserve_resource(const std::string& name);
   result<job_id> find(const std::string& token, const member_ref& member);
   group_job shown(const std::string& token, int64_t now) const;
   uint64_t fill(const std::string& lease, job_outbox& box, std::string token);
@@ -153,6 +154,8 @@ private:
   poller_table pollers_;
   std::vector<std::string> filled_; ///< Leases of outboxes with news.
   std::unordered_map<std::string, open_receipt> receipts_; ///< By token.
+  /// Resources whose job was just answered, by the end of their pause.
+  std::multimap<int64_t, std::string> reserved_;
   int64_t pauses_end_ms_ = 0; ///< For failing members; 0 if none pauses.
   uint64_t fence_ = 0;
   size_t bytes_ = 0;

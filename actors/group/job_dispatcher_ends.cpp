@@ -15,6 +15,10 @@ namespace {
 /// A member that keeps failing is tried this often.
 constexpr int64_t member_pause_ms = 1'000;
 
+/// Rancher's library locks a resource until the handler has returned, which is
+/// after we have confirmed its reply. It drops an event that comes before that.
+constexpr int64_t resource_pause_ms = 100;
+
 } // namespace
 
 result<job_id> job_dispatcher::find(const std::string& token,
@@ -57,6 +61,7 @@ bool job_dispatcher::answer(const group_verb::answer& x, group_reply reply) {
   } else {
     reply(group_answer{});
   }
+  reserve_resource(jobs_.at(*id).order.wish.label.resource);
   finish(*id, std::move(news));
   return true;
 }
@@ -79,6 +84,15 @@ void job_dispatcher::progress(group_verb::progress x, group_reply reply) {
 void job_dispatcher::receipt(const std::string& token) {
   if (auto found = receipts_.extract(token))
     found.mapped().reply(group_answer{});
+}
+
+void job_dispatcher::reserve_resource(const std::string& name) {
+  if (name.empty())
+    return;
+  auto until_ms = world_.now_ms() + resource_pause_ms;
+  scheduler_.reserve(name);
+  reserved_.emplace(until_ms, name);
+  world_.wake_at(until_ms);
 }
 
 // -- the end of a job ---------------------------------------------------------
@@ -163,6 +177,8 @@ void job_dispatcher::tick() {
     hand_out(box);
   }
   pollers_.tick();
+  while (!reserved_.empty() && world_.is_due(reserved_.begin()->first, now))
+    scheduler_.release(reserved_.extract(reserved_.begin()).mapped());
   std::erase_if(receipts_, [&](const auto& x) {
     if (!world_.is_due(x.second.until_ms, now))
       return false;

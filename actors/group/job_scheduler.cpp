@@ -56,8 +56,14 @@ void job_scheduler::add(job_id id, job_wish wish) {
     .emplace(wish.rank, id);
   alone_waiting_ += !where && wish.is_alone;
   ++lanes_[kind].jobs;
+  auto claimant = members_.find(wish.claimant);
+  auto is_claimed
+    = claimant != members_.end()
+      && (wish.mode != group_mode::exclusive || &claimant->second == holder_);
   jobs_[id] = {std::move(wish), where};
-  if (where)
+  if (is_claimed)
+    start(id, claimant->second);
+  else if (where)
     start_own(*where, kind);
   else
     start_shared(kind);
@@ -71,6 +77,10 @@ bool job_scheduler::may_run(const member_state& x, const job_wish& wish) const {
       && x.is_silent && x.member.has_connection())
     return false;
   if (wish.uses_share && x.member.share > 0 && x.running[0] >= x.member.share)
+    return false;
+  auto places
+    = wish.uses_share && x.member.share > 0 ? x.member.share : x.member.credit;
+  if (wish.is_retry && (x.retries >= x.allowed || 2 * x.retries >= places))
     return false;
   if (wish.sender_max > 0 && lanes_[0].takers > 1)
     if (auto own = x.by_sender.find(wish.sender);
@@ -105,11 +115,17 @@ bool job_scheduler::start_one(member_state& x, size_t kind) {
   auto id = x.has_room(kind) ? next_for(x, kind) : std::nullopt;
   if (!id)
     return false;
-  auto& job = jobs_.at(*id);
   // The member takes no later job meanwhile, or it might never be free.
-  if (job.wish.is_alone && x.running[kind] > 0)
+  if (jobs_.at(*id).wish.is_alone && x.running[kind] > 0)
     return false;
-  unqueue(*id, job);
+  start(*id, x);
+  return true;
+}
+
+void job_scheduler::start(job_id id, member_state& x) {
+  auto& job = jobs_.at(id);
+  auto kind = index(job.wish.kind);
+  unqueue(id, job);
   job.where = &x;
   job.is_running = true;
   if (!job.wish.label.resource.empty())
@@ -118,13 +134,15 @@ bool job_scheduler::start_one(member_state& x, size_t kind) {
     ++x.by_sender[job.wish.sender];
   change(x, kind, [&] {
     ++x.running[kind];
+    x.retries += job.wish.is_retry;
     x.turn[kind] = ++turns_;
     x.runs_alone = x.runs_alone || job.wish.is_alone;
-    if (x.member.polls && x.given.insert(*id).second)
+    if (x.member.polls && x.given.insert(id).second) {
+      ++x.given_of_kind[kind];
       x.given_bytes += job.wish.bytes;
+    }
   });
-  started_.push_back(*id);
-  return true;
+  started_.push_back(id);
 }
 
 /// Starts the jobs that any member may do, for as long as one can take them.
@@ -165,14 +183,17 @@ void job_scheduler::forget(job_id id) {
   --lanes_[kind].jobs;
   if (!x.is_running)
     return unqueue(id, x);
-  busy_.erase(x.wish.label.resource);
+  busy_.extract(x.wish.label.resource);
   if (x.wish.sender_max > 0 && --x.where->by_sender[x.wish.sender] == 0)
     x.where->by_sender.erase(x.wish.sender);
   change(*x.where, kind, [&] {
     --x.where->running[kind];
+    x.where->retries -= x.wish.is_retry;
     x.where->runs_alone = x.where->runs_alone && !x.wish.is_alone;
-    if (x.where->given.erase(id) > 0)
+    if (x.where->given.erase(id) > 0) {
+      --x.where->given_of_kind[kind];
       x.where->given_bytes -= x.wish.bytes;
+    }
   });
   std::erase(started_, id);
 }
@@ -183,20 +204,28 @@ void job_scheduler::remove(job_id id) {
     return;
   auto* where = found->second.where;
   auto kind = index(found->second.wish.kind);
-  auto frees_resource
-    = found->second.is_running && !found->second.wish.label.resource.empty();
+  auto resource = found->second.is_running ? found->second.wish.label.resource
+                                           : std::string{};
   forget(id);
   start_shared(kind);
   if (where && where->member.polls)
     start_all(*where);
   else if (where)
     start_own(*where, kind);
-  if (!frees_resource)
-    return;
-  start_shared(1 - kind);
-  for (auto& [lease, x] : members_) {
-    start_own(x, 0);
-    start_own(x, 1);
+  if (!resource.empty() && !busy_.contains(resource))
+    start_any();
+}
+
+void job_scheduler::release(const std::string& resource) {
+  busy_.extract(resource);
+  start_any();
+}
+
+void job_scheduler::start_any() {
+  for (size_t kind : {0, 1}) {
+    start_shared(kind);
+    for (auto& [lease, x] : members_)
+      start_own(x, kind);
   }
 }
 

@@ -31,7 +31,10 @@ struct job_wish {
   /// Of the jobs that wait, the one with the lowest rank goes first.
   uint64_t rank = 0;
   job_label label = {};
-  bool is_alone = false;   ///< Its member has no other event meanwhile.
+  bool is_alone = false; ///< Its member has no other event meanwhile.
+  /// It has failed before, and may hang again. Such events get half of a
+  /// member, and do not count towards what a failing one is allowed.
+  bool is_retry = false;
   bool uses_share = false; ///< `group_member::share` applies.
   /// If there are several members, each runs at most this many jobs of the
   /// sender. Otherwise one member's keys could fill the whole window. 0 means
@@ -39,6 +42,16 @@ struct job_wish {
   uint64_t sender_max = 0;
   std::string sender = {};
   size_t bytes = 0; ///< What it adds to the answer to a poll.
+  /// The lease of a member that still works on this job from before a restart.
+  /// It gets the job at once, even if it has no room.
+  std::string claimant = {};
+};
+
+/// The most jobs that a poller wants.
+struct wanted_jobs {
+  uint32_t all = 0;
+  uint32_t events = UINT32_MAX;
+  uint32_t calls = UINT32_MAX;
 };
 
 /// Decides which member does which job, and when. A job that several members
@@ -72,10 +85,10 @@ public:
                                       uint64_t backlog) const;
 
   /// Records whether a member has failed at an event. A member that keeps
-  /// failing gets one event at a time, and twice as many after each success.
-  /// After each failure it gets no shared event until `end_pauses`, unless all
-  /// members keep failing. Without that pause it would always have the fewest
-  /// jobs, and use up all attempts.
+  /// failing gets one new event and one retry at a time, and twice as many
+  /// after each success. After each failure it gets no shared event until
+  /// `end_pauses`, unless all members keep failing. Without that pause it would
+  /// always have the fewest jobs, and use up all attempts.
   /// @returns whether there is another member, which does not keep failing
   bool judge(const std::string& lease, bool has_failed);
   void end_pauses();
@@ -93,7 +106,12 @@ public:
   /// A poller gets jobs only while it waits for them. From now on it may get
   /// this many, calls first, as far as they fit into one answer.
   /// @param batch how many it asks for at a time; 0 leaves that as it is
-  void set_wanted(const std::string& lease, uint32_t jobs, uint32_t batch = 0);
+  void set_wanted(const std::string& lease, wanted_jobs jobs,
+                  uint32_t batch = 0);
+
+  /// The jobs for this resource wait until each `reserve` has its `release`.
+  void reserve(const std::string& resource) { busy_.insert(resource); }
+  void release(const std::string& resource);
 
   /// Returns the draining members that have no job left.
   std::vector<member_ref> drained() const;
@@ -116,13 +134,15 @@ private:
     uint32_t failures = 0;         ///< In a row.
     uint32_t allowed = UINT32_MAX; ///< Events at a time, after failures.
     std::array<uint32_t, 2> running{};
+    uint32_t retries = 0;                      ///< Of the running events.
     std::map<std::string, uint64_t> by_sender; ///< Jobs with a `sender_max`.
     std::array<uint64_t, 2> turn{};            ///< When it last got a job.
     std::array<queue, 2> waiting; ///< Jobs that only this member may do.
     // Of a poller, see `set_wanted`:
-    uint32_t wanted = 0;
+    wanted_jobs wanted;
     uint32_t batch = 0;
     std::unordered_set<job_id> given; ///< Started since then.
+    std::array<uint32_t, 2> given_of_kind{};
     size_t given_bytes = 0;
 
     uint32_t room_max(size_t kind) const {
@@ -174,12 +194,14 @@ private:
     count(x, kind, 1);
   }
   void follow_holder();
+  void start_any();
   void start_all(member_state& x);
   const member_state* member_for_key(const job_wish& wish) const;
   member_state* member_for(const job_wish& wish);
   bool may_run(const member_state& x, const job_wish& wish) const;
   std::optional<job_id> next_for(const member_state& x, size_t kind) const;
   bool start_one(member_state& x, size_t kind);
+  void start(job_id id, member_state& x);
   void start_shared(size_t kind);
   void start_own(member_state& x, size_t kind);
   void unqueue(job_id id, const entry& x);
@@ -193,7 +215,8 @@ private:
   size_t named_ = 0;
   size_t alone_waiting_ = 0; ///< `is_alone` jobs that wait for any member.
   std::unordered_map<job_id, entry> jobs_;
-  std::unordered_set<std::string> busy_; ///< Resources of running jobs.
+  /// The resources of running jobs, and those that are reserved.
+  std::unordered_multiset<std::string> busy_;
   std::array<lane, 2> lanes_;
   std::vector<job_id> started_;
 };

@@ -22,8 +22,10 @@ constexpr uint32_t member_failures_max = 5;
 bool job_scheduler::member_state::has_room(size_t kind) const {
   return running[kind] < room_max(kind)
          && (!member.polls
-             || (given.size() < wanted && given_bytes < taken_bytes_max))
-         && (kind != 0 || (!runs_alone && running[kind] < allowed));
+             || (given.size() < wanted.all && given_bytes < taken_bytes_max
+                 && given_of_kind[kind]
+                      < (kind == 0 ? wanted.events : wanted.calls)))
+         && (kind != 0 || (!runs_alone && running[kind] - retries < allowed));
 }
 
 bool job_scheduler::member_state::keeps_failing() const {
@@ -192,16 +194,17 @@ void job_scheduler::set_silent(const std::string& lease, bool is_silent) {
   start_own(found->second, 1);
 }
 
-void job_scheduler::set_wanted(const std::string& lease, uint32_t jobs,
+void job_scheduler::set_wanted(const std::string& lease, wanted_jobs jobs,
                                uint32_t batch) {
   auto& x = members_.at(lease);
   change(x, [&] {
     x.wanted = jobs;
     x.batch = batch > 0 ? batch : x.batch;
     x.given.clear();
+    x.given_of_kind = {};
     x.given_bytes = 0;
   });
-  if (jobs > 0)
+  if (jobs.all > 0)
     start_all(x);
 }
 

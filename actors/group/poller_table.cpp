@@ -20,6 +20,7 @@ void poller_table::members_changed(const roster_update& news) {
   for (const auto& x : news.gone)
     if (auto gone = pollers_.extract(x.lease)) {
       ends_.erase(x.lease);
+      set_busy(gone.mapped(), {});
       for (const auto& open : gone.mapped().polls)
         open.reply(members_.farewell(x.ref()));
     }
@@ -67,6 +68,39 @@ job_outbox* poller_table::outbox_of(const std::string& lease) {
   return found == pollers_.end() ? nullptr : &found->second.box;
 }
 
+// -- claims -------------------------------------------------------------------
+
+void poller_table::expect_claims() {
+  claims_end_ms_ = world_.now_ms() + limits::claims_wait_ms;
+  for (const auto& [lease, x] : pollers_)
+    unheard_.insert(lease);
+}
+
+void poller_table::set_busy(poller& x, std::vector<std::string> jobs) {
+  unheard_.erase(x.member.lease);
+  for (const auto& job : std::exchange(x.busy, std::move(jobs)))
+    if (auto claim = claims_.find(job);
+        claim != claims_.end() && claim->second == x.member.lease)
+      claims_.erase(claim);
+  for (const auto& job : x.busy)
+    claims_.try_emplace(job, x.member.lease);
+}
+
+bool poller_table::may_have_claims(const std::string& lease) {
+  auto found = pollers_.find(lease);
+  return found != pollers_.end()
+         && (unheard_.contains(lease) || !found->second.busy.empty())
+         && !world_.is_due(claims_end_ms_ + limits::claims_wait_ms,
+                           world_.now_ms());
+}
+
+std::string poller_table::take_claim(const delivery_request& x) {
+  if (claims_.empty())
+    return {};
+  auto claim = claims_.extract(job_name(x.origin, x.event[0]));
+  return claim ? std::move(claim.mapped()) : std::string{};
+}
+
 // -- requests -----------------------------------------------------------------
 
 void poller_table::poll(const group_verb::poll& x, group_reply reply) {
@@ -80,6 +114,7 @@ void poller_table::poll(const group_verb::poll& x, group_reply reply) {
   if (!own)
     return reply(members_.farewell(x.member));
   take_back(*own, x.id);
+  set_busy(*own, x.busy);
   if (x.has_cursor) {
     while (!own->polls.empty())
       end_poll(*own, 0, {});
@@ -129,7 +164,7 @@ void poller_table::take_back(poller& x, const std::string& id) {
 /// Call it when the polls have changed.
 void poller_table::reset(poller& x) {
   if (std::exchange(x.has_asked, false))
-    scheduler_.set_wanted(x.member.lease, 0);
+    scheduler_.set_wanted(x.member.lease, {});
   if (x.polls.empty())
     return ends_.erase(x.member.lease);
   auto end_ms = INT64_MAX;
@@ -170,7 +205,12 @@ void poller_table::serve(poller& x) {
   auto max = open.asked.max;
   auto places = unsent(x, max);
   if (!std::exchange(x.has_asked, true)) {
-    scheduler_.set_wanted(x.member.lease, max - places.size(), max);
+    // The jobs that wait here may be of either kind.
+    auto left = static_cast<uint32_t>(max - places.size());
+    scheduler_.set_wanted(x.member.lease,
+                          {left, left - std::min(left, open.asked.fewer_events),
+                           left - std::min(left, open.asked.fewer_calls)},
+                          max);
     wake(x.member.lease);
   } else if (!places.empty() || open.asked.wait_ms == 0
              || x.role != role_of(x)) {

@@ -16,6 +16,10 @@ namespace eventd::limits {
 /// Polls of one member that wait. Beyond it, the oldest ends without jobs.
 inline constexpr size_t member_polls_max = 16;
 
+/// How long the events of a group that has started wait for the first poll of
+/// each stored member, which says what that member still works on.
+inline constexpr int64_t claims_wait_ms = 3'000;
+
 } // namespace eventd::limits
 
 namespace eventd::actors {
@@ -38,6 +42,22 @@ public:
   /// The poll is answered in `flush` at the earliest.
   void poll(const group_verb::poll& x, group_reply reply);
   void hang_up(const group_verb::hang_up& x);
+
+  /// Call it when the stored members have been loaded.
+  void expect_claims();
+
+  /// Whether a member may still work on events that it has not named yet.
+  bool awaits_claims() const {
+    return !unheard_.empty() && world_.now_ms() < claims_end_ms_;
+  }
+
+  /// Whether this member may work on events from before the start, which their
+  /// subscriptions have not sent again yet. If so, a tick follows.
+  bool may_have_claims(const std::string& lease);
+
+  /// Returns the lease of the member that still works on this event, or else an
+  /// empty text. A claim counts only once.
+  std::string take_claim(const delivery_request& x);
 
   /// Returns null if no poller has this lease.
   job_outbox* outbox_of(const std::string& lease);
@@ -85,12 +105,14 @@ private:
     std::vector<open_poll> polls;
     std::deque<sent_answer> answers; ///< The last ones, for `take_back`.
     std::set<uint64_t> returned;     ///< Places whose answer was lost.
+    std::vector<std::string> busy;   ///< As its last poll said.
     uint64_t role = 0;      ///< The fence that it was told; 0 as a standby.
     bool has_asked = false; ///< The scheduler knows the last of `polls`.
   };
 
   poller* find(const member_ref& x);
   uint64_t role_of(const poller& x) const;
+  void set_busy(poller& x, std::vector<std::string> jobs);
   void take_back(poller& x, const std::string& id);
   std::vector<uint64_t> unsent(poller& x, size_t count_max);
   void serve(poller& x);
@@ -105,6 +127,9 @@ private:
   std::unordered_map<std::string, poller> pollers_; ///< By lease.
   std::vector<std::string> due_;                    ///< Leases, for `flush`.
   deadline_set ends_; ///< By lease: when its first poll is over.
+  std::unordered_map<std::string, std::string> claims_; ///< Leases, by job.
+  std::set<std::string> unheard_; ///< Leases of loaded members without a poll.
+  int64_t claims_end_ms_ = 0;
   uint64_t fence_ = 0;
 };
 

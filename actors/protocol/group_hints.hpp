@@ -37,6 +37,9 @@ inline constexpr std::string_view backlog = "backlog=";
 inline constexpr std::string_view one_member = "one-member";
 /// The connection to the endpoint has failed, so the event may have killed it.
 inline constexpr std::string_view broken = "broken";
+/// No connection could be made, so the event is not to blame. Any target's
+/// outcome may have this hint.
+inline constexpr std::string_view unreachable = "unreachable";
 /// The time is over, but the event may never have reached the poller.
 inline constexpr std::string_view unconfirmed = "unconfirmed";
 /// No attempt was made, see `backlog`. A number follows, which is the same for
@@ -79,6 +82,12 @@ inline void remove_hints(header_list& headers) {
 inline failure member_was_lost(const std::string& id) {
   return {ec::no_responders,
           "member " + id + " was lost while it had the event", "member"};
+}
+
+/// Returns the error for an event that has waited in vain in an empty group.
+inline failure group_is_empty() {
+  return {ec::no_responders, "the group has no member that takes events",
+          "members"};
 }
 
 inline bool is_loss_of_member(const failure& x) {

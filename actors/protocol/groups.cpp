@@ -3,8 +3,10 @@
 
 #include "actors/protocol/groups.hpp"
 
+#include "actors/object/metadata.hpp"
 #include "actors/protocol/named_fields.hpp"
 #include "actors/text/token.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
 
@@ -155,6 +157,9 @@ void each_field(auto& f, group_verb::poll& x) {
   f("after", x.after);
   f("fence", x.role);
   f("continued", x.is_continued);
+  f("fewerevents", x.fewer_events);
+  f("fewercalls", x.fewer_calls);
+  f("busy", x.busy);
 }
 
 void each_field(auto& f, group_verb::hang_up& x) {
@@ -209,6 +214,20 @@ group_verb::any verb_numbered(uint8_t number) {
 }
 
 } // namespace
+
+std::string job_name(const delivery_origin& from, const event_view& event) {
+  if (from.subscription.empty())
+    return {};
+  auto text = from.subscription;
+  for (auto x : {from.epoch.value, from.offset.value, uint64_t{from.attempt}})
+    text.append(" ").append(std::to_string(x));
+  auto hash = stable_hash(text.append(" ").append(event.id()));
+  std::string name;
+  for (size_t i = 0; i < sizeof hash; ++i, hash >>= 8U)
+    ascii::append_hex(name, static_cast<unsigned char>(hash),
+                      ascii::hex_case::lower);
+  return name;
+}
 
 void set_member(group_verb::any& verb, const member_ref& member) {
   std::visit(

@@ -134,6 +134,12 @@ struct poll {
   uint64_t after = 0;
   uint64_t role = 0; ///< The fence of that answer if it was the holder's.
   bool is_continued = false; ///< It is not the first poll of that wait.
+  // How many of `max` it cannot start, because their handlers are busy. Nodes
+  // before protocol version 5 ignore these, and `busy`.
+  uint32_t fewer_events = 0;
+  uint32_t fewer_calls = 0;
+  /// The `job_name` of each event that it still works on.
+  std::vector<std::string> busy = {};
 };
 
 /// The client of a `poll` is gone. Ends it, or takes its jobs back.
@@ -208,6 +214,10 @@ using group_actor = dispatcher_actor::extend<
 
 /// Returns the error for a call that no member takes.
 failure nobody_takes(const std::string& group, const group_verb::call& x);
+
+/// Returns a name that stays the same if one attempt is handed out again, as
+/// after a restart. It is empty if the event is not from a Subscription.
+std::string job_name(const delivery_origin& from, const event_view& event);
 
 /// Returns a random text that differs with each start of the process.
 const std::string& this_run();

@@ -23,12 +23,29 @@ failure parameter_must_be(const query_parameter& x, const std::string& what) {
 }
 
 template <class T>
-result<void> take_count(const query_parameter& given, uint64_t most, T& to) {
-  auto number = parse_number(given.value).value_or(0);
-  if (number == 0 || number > most)
-    return parameter_must_be(given, "a whole number from 1 to "
+result<void> take_count(const query_parameter& given, uint64_t most, T& to,
+                        uint64_t least = 1) {
+  auto number = parse_number(given.value).value_or(UINT64_MAX);
+  if (number < least || number > most)
+    return parameter_must_be(given, "a whole number from "
+                                      + std::to_string(least) + " to "
                                       + std::to_string(most));
   to = static_cast<T>(number);
+  return {};
+}
+
+result<void> take_busy(const query_parameter& given, group_question& x) {
+  // So many fit into a URL that proxies pass on.
+  constexpr size_t jobs_max = 128;
+  constexpr size_t name_bytes = 16;
+  for (std::string_view rest = given.value; !rest.empty();) {
+    auto name = take_word(rest, ',');
+    if (name.size() != name_bytes || x.busy.size() == jobs_max)
+      return parameter_must_be(given, "the field job of at most "
+                                        + std::to_string(jobs_max)
+                                        + " events, with commas between them");
+    x.busy.emplace_back(name);
+  }
   return {};
 }
 
@@ -64,6 +81,11 @@ result<void> take_parameter(const query_parameter& given, group_question& x) {
     return take_count(given, call_ms_max, x.timeout_ms);
   } else if (given.name == "max") {
     return take_count(given, limits::in_flight_max, x.max);
+  } else if (given.name == "events" || given.name == "calls") {
+    auto& room = given.name == "events" ? x.events : x.calls;
+    return take_count(given, limits::in_flight_max, room.emplace(), 0);
+  } else if (given.name == "busy") {
+    return take_busy(given, x);
   } else if (given.name == "wait") {
     return take_wait(given, x);
   } else if (given.name == "require") {

@@ -5,6 +5,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/protocol/groups.hpp"
 #include "runtime/net/net.hpp"
@@ -32,6 +33,9 @@ struct group_question {
   int64_t timeout_ms = 0;
   std::optional<int64_t> wait_ms = {};
   uint32_t max = 1;
+  std::optional<uint32_t> events = {};
+  std::optional<uint32_t> calls = {};
+  std::vector<std::string> busy = {};
   std::optional<std::string> cursor = {};
 
   actors::member_ref ref() const { return {member, lease}; }

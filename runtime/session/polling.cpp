@@ -35,6 +35,9 @@ constexpr size_t posted_messages_max = size_t{2} * limits::in_flight_max;
 result<group_verb::poll> poll_of(const group_question& x) {
   group_verb::poll made{x.ref(), actors::new_token(), x.max};
   made.whole_wait_ms = x.wait_ms.value_or(take_wait_ms_default);
+  made.fewer_events = x.max - std::min(x.max, x.events.value_or(x.max));
+  made.fewer_calls = x.max - std::min(x.max, x.calls.value_or(x.max));
+  made.busy = x.busy;
   made.has_cursor = x.cursor.has_value();
   if (!x.cursor || *x.cursor == "0")
     return made;
@@ -236,7 +239,8 @@ task<result<void>> ack_for_poller(group_question& x) {
 } // namespace
 
 task<> handle_take(http_session& session) {
-  return serve_group(session, take_for_poller, " max wait lease after ");
+  return serve_group(session, take_for_poller,
+                     " max events calls busy wait lease after ");
 }
 
 task<> handle_ack(http_session& session) {

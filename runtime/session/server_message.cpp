@@ -29,7 +29,8 @@ std::string delivery_message(const message_tag& tag,
     out.string("subscription", from.subscription)
       .string("epoch", std::to_string(from.epoch.value))
       .number("offset", from.offset.value)
-      .number("attempt", from.attempt);
+      .number("attempt", from.attempt)
+      .string("job", actors::job_name(from, x.event[0]));
   if (from.fence != 0)
     out.number("fence", from.fence);
   return out.raw("event", event).end();

@@ -39,6 +39,8 @@ TEST_CASE_METHOD(
   REQUIRE(jobs.size() == 2);
   CHECK(jobs[0].body.bytes != jobs[1].body.bytes);
   ask(of<group_verb::answer>("b", jobs[0].token));
+  CHECK(jobs_of("b").size() == 1); // Rancher's library still holds its lock.
+  pass(100);
   CHECK(jobs_of("b").size() == 2);
   CHECK(jobs_of("a").empty());
 }

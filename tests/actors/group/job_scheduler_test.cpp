@@ -3,6 +3,8 @@
 
 #include "actors/group/job_scheduler.hpp"
 
+#include <catch2/generators/catch_generators.hpp>
+
 #include "tests/actors/group/group_stage.hpp"
 
 namespace eventd::actors {
@@ -116,6 +118,23 @@ TEST_CASE("only the keys of a member that leaves move to others", "[group]") {
   auto after = spread(1'000);
   for (size_t i = 0; i < before.size(); ++i)
     CHECK((before[i] == 'b') == (after.at(i) != before[i]));
+}
+
+TEST_CASE("retries that hang leave room for new events", "[group]") {
+  three_members x{4};
+  x.scheduler.set_silent("a", false);
+  job_wish retry;
+  retry.is_retry = true;
+  auto is_failing = GENERATE(false, true);
+  for (int i = 0; is_failing && i < 5; ++i)
+    x.scheduler.judge("a", true);
+  x.scheduler.end_pauses();
+  for (job_id id = 0; id < 8; ++id)
+    x.scheduler.add(id, retry);
+  CHECK(x.starters() == (is_failing ? "a" : "aa"));
+  for (job_id id = 8; id < 16; ++id)
+    x.scheduler.add(id, {});
+  CHECK(x.starters() == (is_failing ? "a" : "aa"));
 }
 
 } // namespace eventd::actors

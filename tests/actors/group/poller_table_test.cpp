@@ -81,6 +81,42 @@ TEST_CASE_METHOD(poll_stage, "a poller gets jobs only while it asks for them",
   CHECK(take("a").size() == 3);
 }
 
+TEST_CASE_METHOD(poll_stage,
+                 "a poller gets no more than its handlers can start",
+                 "[group]") {
+  for (uint64_t offset = 0; offset < 3; ++offset)
+    share(offset);
+  ask(of<group_verb::call>("", "1"));
+  auto x = poll_of("a");
+  x.fewer_calls = 8;
+  x.fewer_events = 7;
+  auto jobs = ask(x)->value().jobs;
+  REQUIRE(jobs.size() == 1);
+  CHECK(jobs[0].kind == job_kind::event);
+  x = poll_of("a");
+  x.fewer_events = 8;
+  jobs = ask(x)->value().jobs;
+  REQUIRE(jobs.size() == 1);
+  CHECK(jobs[0].kind == job_kind::call);
+}
+
+TEST_CASE_METHOD(poll_stage,
+                 "a forgotten job goes to the one who still runs it",
+                 "[group]") {
+  auto job = request_for(group_mode::shared, 0);
+  auto x = poll_of("a", 1, 1'000);
+  x.fewer_events = 1;
+  x.busy = {job_name(job.origin, job.event[0])};
+  auto busy = ask(x);
+  auto idle = ask(poll_of("b", 1, 1'000));
+  auto is_retry = GENERATE(false, true);
+  job.origin.attempt += is_retry ? 1 : 0;
+  deliver(job);
+  pass(2'000);
+  CHECK(busy->value().jobs.size() == (is_retry ? 0 : 1));
+  CHECK(idle->value().jobs.size() == (is_retry ? 1 : 0));
+}
+
 TEST_CASE_METHOD(poll_stage, "jobs that do not fit into an answer stay free",
                  "[group]") {
   for (const auto* id : {"1", "2"}) {
@@ -259,6 +295,27 @@ TEST_CASE_METHOD(poll_stage, "a window grows until it holds two batches",
   CHECK(ask(of<group_verb::room>("", "s"))->value().after == 5);
   share(5);
   CHECK(ask(of<group_verb::room>("", "s"))->error() == ec::none);
+}
+
+TEST_CASE_METHOD(poll_stage, "a drain outlasts a failover while its job runs",
+                 "[group]") {
+  auto job = request_for(group_mode::shared, 0);
+  deliver(job);
+  REQUIRE(take("a").size() == 1);
+  ask(of<group_verb::drain>("a"));
+  fail_over();
+  CHECK(size() == 2);
+  auto x = poll_of("a");
+  x.busy = {job_name(job.origin, job.event[0])};
+  ask(x);
+  take("b");
+  auto outcome = deliver(job);
+  auto jobs = take("a");
+  REQUIRE(jobs.size() == 1);
+  finish("a", jobs[0]);
+  CHECK(outcome->value().status == 200);
+  take("a");
+  CHECK(size() == 1);
 }
 
 } // namespace eventd::actors
