@@ -62,6 +62,7 @@ eventd_test(NAME test_simulation
     simulation/simulation_test.cpp
     simulation/workload.cpp
     simulation/workload.hpp
+    simulation/workload_backlog.cpp
     simulation/workload_filter.cpp
     simulation/workload_group.cpp
     simulation/workload_source.cpp
@@ -119,9 +120,9 @@ function(eventd_of_version name ahead dropped)
     EVENTD_PROTOCOL_VERSIONS_AHEAD=${ahead}
     EVENTD_PROTOCOL_VERSIONS_DROPPED=${dropped})
 endfunction()
-eventd_of_version(eventd_before -2 0)
+eventd_of_version(eventd_before -3 0)
 eventd_of_version(eventd_next 1 0)
-eventd_of_version(eventd_next_only 1 4)
+eventd_of_version(eventd_next_only 1 5)
 
 # eventd with a disk that fails as it is told.
 add_executable(eventd_faulty

@@ -227,10 +227,12 @@ void channel_state::do_chores(int64_t now_ms) {
   window_.expire(log_now());
   wake_late_sleepers(now_ms);
   free_idle_memory();
-  if (memory_)
+  if (memory_) {
     trim_memory();
-  else if (ready_ && !trimming_ && now_ms >= retention_due_ms_)
+    wake_for_retention();
+  } else if (ready_ && !trimming_ && now_ms >= retention_due_ms_) {
     check_retention();
+  }
   if (!reported_)
     report(true);
 }
@@ -319,6 +321,7 @@ void channel_state::trim(const trim_plan& plan) {
                                                 std::memory_order_relaxed);
         start_ = plan.start;
         bytes_below_ = plan.bytes_below;
+        wake_for_retention();
         report(true);
       },
       [this](const caf::error&) { trimming_ = false; });

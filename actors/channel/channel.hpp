@@ -118,6 +118,7 @@ private:
     int64_t deadline_ms;
     caf::typed_response_promise<log_offset> promise;
     std::shared_ptr<const event_interest> wanted;
+    std::optional<log_offset> needed;
   };
   struct early {
     std::function<void()> answer;
@@ -175,6 +176,7 @@ private:
   void do_chores(int64_t now_ms);
   int64_t next_tick_ms(int64_t now_ms) const;
   void wake_waiters();
+  void wake_for_retention();
   void index_new_events();
   void wake_sleeper(uint64_t id);
   void wake_late_sleepers(int64_t now_ms);

@@ -189,7 +189,7 @@ void channel_state::answer_await(
   const await_request& x, caf::typed_response_promise<log_offset> promise) {
   auto is_indexed = x.wanted && index_.keep(*x.wanted, steady_ms());
   auto next = is_indexed ? index_.first(*x.wanted, x.seen) : x.seen;
-  if (end_ > next || x.wait_ms <= 0) {
+  if (end_ > next || x.wait_ms <= 0 || x.needed.value_or(start_) < start_) {
     promise.deliver(end_);
     return;
   }
@@ -199,7 +199,7 @@ void channel_state::answer_await(
     return;
   }
   auto wait = std::min(x.wait_ms, limits::wait_ms_max);
-  waiter made{x.seen, steady_ms() + wait, promise, x.wanted};
+  waiter made{x.seen, steady_ms() + wait, promise, x.wanted, x.needed};
   if (is_indexed) {
     for (auto key : x.wanted->keys)
       sleepers_by_key_.emplace(key, next_sleeper_);
@@ -259,6 +259,20 @@ void channel_state::wake_late_sleepers(int64_t now_ms) {
     wake_sleeper(id);
   // Whoever still sleeps has asked since then.
   index_.expire(now_ms - 2 * limits::wait_ms_max);
+}
+
+/// Lets subscriptions count what they have lost, as soon as it is gone.
+void channel_state::wake_for_retention() {
+  auto has_lost
+    = [this](const waiter& x) { return x.needed.value_or(start_) < start_; };
+  remove_where(waiters_, [&](waiter& x) {
+    if (has_lost(x))
+      x.promise.deliver(end_);
+    return has_lost(x);
+  });
+  for (auto next = sleepers_.begin(); next != sleepers_.end();)
+    if (auto x = next++; has_lost(x->second))
+      wake_sleeper(x->first);
 }
 
 void channel_state::wake_waiters() {

@@ -8,19 +8,76 @@
 #include "actors/kind/status.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/text/utf8.hpp"
+#include "storage/model/calendar.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
+std::string answer_in_a_word(int32_t status) {
+  return status == 0 ? "no answer" : std::to_string(status);
+}
+
+/// Returns the worst thing that there is to say.
 std::string delivery_in_a_word(const subscription_status& x) {
   if (x.paused)
     return "Paused";
+  const auto& oldest = x.oldest;
+  auto summary = words_of(oldest.reason).summary;
+  auto is_moving = oldest.reason <= wait_reason::members_busy;
+  if (!is_moving && !summary.empty())
+    return std::string{summary};
+  if (x.failures_in_row > 0)
+    return "Failing: " + answer_in_a_word(x.last_status);
+  if (oldest.retrying > 0)
+    return "Retrying: " + answer_in_a_word(oldest.retry_status);
   // A node of an older version reports no failures in a row.
-  if (x.failures_in_row == 0)
-    return x.attempts_failed > 0 && x.delivered == 0 ? "Failing" : "OK";
-  return "Failing: "
-         + (x.last_status == 0 ? "no answer" : std::to_string(x.last_status));
+  if (x.attempts_failed > 0 && x.delivered == 0 && x.failed == 0
+      && oldest.lost_ms == 0)
+    return "Failing";
+  if (oldest.is_losing)
+    return "Losing events";
+  if (oldest.is_late)
+    return is_moving ? std::string{summary} : "Waiting";
+  return oldest.filter_fails ? "Filter fails" : "OK";
+}
+
+void add_backlog(json::object& own, const subscription_status& report) {
+  const auto& x = report.oldest;
+  own["pending"] = x.pending;
+  own["retrying"] = x.retrying;
+  if (x.lost_ms > 0)
+    own["lastLoss"] = json::object{
+      {"at", format_time(x.lost_ms)},
+      {"message", (x.loss.empty() ? "the channel has removed" : x.loss)
+                    + " events before they were delivered"}};
+  if (x.reason == wait_reason::none)
+    return;
+  auto& oldest = own["oldestWaiting"].emplace_object();
+  oldest["offset"] = report.low.value;
+  if (x.since_ms > 0)
+    oldest["since"] = format_time(x.since_ms);
+  oldest["reason"] = words_of(x.reason).name;
+  oldest["message"] = readable(x.message);
+  if (x.block != wait_block::none)
+    oldest["blocks"] = x.block == wait_block::order ? "Order" : "Limit";
+}
+
+/// Whether this object of one partition tells more than that of another: the
+/// older of two waiting events, or the newer of two losses.
+bool tells_more(const json::object& x, const json::object& other) {
+  if (x.contains("at"))
+    return string_at(x, "at") > string_at(other, "at");
+  return x.contains("since")
+         && (!other.contains("since")
+             || string_at(x, "since") < string_at(other, "since"));
+}
+
+/// Sorts the results of `delivery_in_a_word` by how bad they are.
+int badness_of(std::string_view word) {
+  if (word == "OK")
+    return 0;
+  return word == "Filter fails" || word.starts_with("Behind") ? 1 : 2;
 }
 
 /// Adds the figures of one partition to those of all. Numbers add up, and of a
@@ -37,9 +94,15 @@ void add_partition(json::object& sums, json::object own,
         item.get_object()["partition"] = partition;
         all.push_back(item);
       }
+    } else if (x.is_object()) {
+      if (is_new || tells_more(x.get_object(), sum->value().get_object()))
+        (sum->value() = x).get_object()["partition"] = partition;
     } else if (!is_new && x.is_number()) {
       sum->value() = number_at(sums, key) + number_at(own, key);
-    } else if (x == true || (key == "delivery" && x != "OK")) {
+    } else if (x == true
+               || (key == "delivery"
+                   && badness_of(string_at(own, key))
+                        > badness_of(string_at(sums, key)))) {
       sum->value() = x;
     }
   }
@@ -69,6 +132,7 @@ void add_figures(json::object& status, const subscription_status& report) {
   own["lag"] = report.end > report.low ? report.end - report.low : 0;
   own["inFlight"] = report.in_flight;
   own["waiting"] = report.waiting;
+  add_backlog(own, report);
   own["delivered"] = report.delivered;
   own["attemptsFailed"] = report.attempts_failed;
   own["deadLettered"] = report.dead_lettered;

@@ -14,7 +14,6 @@
 
 #include "actors/link/link_bytes.hpp"
 #include "actors/protocol/groups.hpp"
-#include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/workloads.hpp"
 #include "storage/model/bytes.hpp"
@@ -83,13 +82,14 @@ caf::atom_value atom_of(const caf::message& what) {
   return what.get_as<caf::atom_value>(0);
 }
 
-void remove_new_figures(caf::message& answer) {
+void remove_new_figures(caf::message& answer, uint32_t version) {
   using status_list = std::vector<subscription_status>;
   if (answer.match_elements<subscription_status>())
-    remove_new_figures(answer.get_mutable_as<subscription_status>(0));
-  else if (answer.match_elements<status_list>())
-    for (auto& x : answer.get_mutable_as<status_list>(0))
-      remove_new_figures(x);
+    remove_new_figures(answer.get_mutable_as<subscription_status>(0), version);
+  else if (answer.match_elements<status_list>()
+           || answer.match_elements<uint64_t, status_list>())
+    for (auto& x : answer.get_mutable_as<status_list>(answer.size() - 1))
+      remove_new_figures(x, version);
 }
 
 /// How long the answer may take. Unit: ms.
@@ -341,8 +341,8 @@ void link_actor::send_answer(caf::mailbox_element& what) {
                     {ec::not_leader, "the actor ended before it answered"});
     return refuse(from.node, from.call, from_caf(why));
   }
-  if (wiring_.outlet->version(from.node) < inquiries_protocol)
-    remove_new_figures(content);
+  if (auto known = wiring_.outlet->version(from.node); known < backlog_protocol)
+    remove_new_figures(content, known);
   auto out = begin(peer_message::answer, from.call);
   auto is_handle = content.match_elements<channel_actor>()
                    || content.match_elements<subscription_actor>();

@@ -31,6 +31,7 @@ void each_field(auto& f, failed_event& x) {
   f("key", x.key);
   f("retrying", x.is_retrying);
   f("cause", x.cause);
+  f("next", x.next_ms);
 }
 
 void each_field(auto& f, inquiry_request& x) {
@@ -38,6 +39,9 @@ void each_field(auto& f, inquiry_request& x) {
   f("first", x.first);
   f("end", x.end);
   f("limit", x.limit);
+  f("waiting", x.is_only_waiting);
+  f("since", x.since_ms);
+  f("until", x.until_ms);
   f("epoch", x.epoch);
   f("filter", x.filter_mark);
   f("matches", x.matches);

@@ -64,15 +64,29 @@ struct failed_event {
   uint64_t key = 0;         ///< As `delivery_window::key_of` returns it.
   bool is_retrying = false; ///< A user has asked to send it again.
   failure_cause cause;
+  int64_t next_ms = 0; ///< Wall time of the next attempt, if that is planned.
 };
 
-enum class inquiry_verb : uint8_t { list, retry, drop, trace };
+/// Nodes before protocol version 5 refuse the last two.
+enum class inquiry_verb : uint8_t {
+  list,
+  retry,
+  drop,
+  trace,
+  list_waiting, ///< The events that wait for another attempt.
+  retry_period,
+};
 
 struct inquiry_request {
   inquiry_verb verb = inquiry_verb::list;
   uint64_t first = 0; ///< It is about the offsets from `first` up to `end`.
   uint64_t end = 0;
   uint64_t limit = 0; ///< Only for a list.
+  /// A retry or drop leaves the list of failed events alone.
+  bool is_only_waiting = false;
+  // For `retry_period`: the wall times between which the last attempt failed.
+  int64_t since_ms = 0;
+  int64_t until_ms = 0;
 
   // Only for a trace. The asker has the event, so it applies the filter.
   uint64_t epoch = 0;
@@ -90,8 +104,9 @@ struct inquiry_answer {
   uint64_t changed = 0; ///< Events that are sent again, or were dropped.
   uint64_t removed = 0; ///< Not sent again, because the log has lost them.
 
-  // Only in a trace.
+  /// In a trace. It is `retrying` after a change of an event that was waiting.
   event_state state = event_state::unknown;
+  // Only in a trace.
   std::string detail;
   std::string subscriber_uri;
   std::string reply_uri; ///< Empty if the event surely had no reply.

@@ -237,7 +237,8 @@ typename Inspector::result_type inspect(Inspector& f, undelivered& x) {
 /// are refused while they are there, and LINK takes the other figures out.
 std::string channel_with_figures(const subscription_status& x);
 void read_channel_with_figures(std::string_view text, subscription_status& x);
-void remove_new_figures(subscription_status& x);
+/// Takes out what a node of this protocol version cannot read.
+void remove_new_figures(subscription_status& x, uint32_t version);
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, subscription_status& x) {

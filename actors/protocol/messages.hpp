@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/protocol/backlog.hpp"
 #include "actors/protocol/resource_calls.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
@@ -107,6 +108,8 @@ struct await_request {
   /// Other events need not end the wait, and it may last up to 30 s longer.
   /// Never sent to another node.
   std::shared_ptr<const event_interest> wanted = nullptr;
+  /// The wait also ends if retention removes this offset. Never sent either.
+  std::optional<log_offset> needed = {};
 };
 
 // -- the log ------------------------------------------------------------------
@@ -388,6 +391,7 @@ struct subscription_status {
   /// Failed attempts since an event was last delivered.
   uint64_t failures_in_row = 0;
   int32_t last_status = 0; ///< Of the last of these; 0: no answer.
+  backlog oldest = {};     ///< Only for nodes of `backlog_protocol`.
 };
 
 } // namespace eventd::actors

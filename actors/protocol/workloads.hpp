@@ -37,6 +37,8 @@ inline constexpr int64_t proxied_ms_max = 3'600'000;
 /// The `field` of an `ec::unreachable` if nothing listens on the port, so that
 /// no server has seen the request.
 inline constexpr const char* port_is_closed = "port";
+/// The same if the connection has failed in another way, as at the name or TLS.
+inline constexpr const char* no_connection = "connection";
 
 /// A `delivery_request` loses its `secrets` on the way to another node, so they
 /// travel among its headers.

@@ -83,6 +83,7 @@ struct controller_wiring {
   /// If it is empty, new objects get no defaults.
   std::function<result<json::value>(std::string_view)> parse_yaml;
   std::function<void(const std::string&)> note; ///< A line for the log.
+  std::function<void(const std::string&)> warn; ///< The same, about trouble.
   std::function<void()> every_second;           ///< May be empty.
 };
 
@@ -142,9 +143,9 @@ struct controller_core {
   runner* runner_of(const resource_kind& kind) const;
 
   int64_t now() const { return wiring.wall_ms(); }
-  void note(const std::string& line) const {
-    if (wiring.note)
-      wiring.note(line);
+  void note(const std::string& line, bool is_bad = false) const {
+    if (const auto& log = is_bad && wiring.warn ? wiring.warn : wiring.note)
+      log(line);
   }
   /// Returns a function that finds the address of an object in the table, and
   /// says no more about it than the readers of `referrer` may know.

@@ -4,8 +4,35 @@
 #include "actors/runner/subscription_reports.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace eventd::actors {
+
+void subscription_reports::news::add(const std::string& what, bool is_bad_too,
+                                     const char* why) {
+  text += (text.empty() ? "" : "; ") + what;
+  if (reason.empty() || (is_bad_too && !is_bad))
+    reason = why;
+  is_bad = is_bad || is_bad_too;
+}
+
+/// Each reason is told once, until the events are on time again.
+void subscription_reports::tell_of_backlog(const subscription_status& now,
+                                           entry& x, news& made) {
+  const auto& oldest = now.oldest;
+  if (!std::exchange(x.filter_fails, oldest.filter_fails) && x.filter_fails)
+    made.add("its filter fails, and passes events over: " + now.filter_error,
+             true, "FilterFailed");
+  if (!oldest.is_late && oldest.reason <= wait_reason::in_line)
+    x.told.clear();
+  if (oldest.is_late && oldest.reason > wait_reason::in_line
+      && x.told.emplace(oldest.reason, oldest.block).second)
+    made.add(std::to_string(oldest.pending)
+               + " event(s) wait: " + oldest.message,
+             oldest.reason > wait_reason::members_busy
+               && now.paused_reason != "Requested",
+             "EventsWait");
+}
 
 subscription_reports::news
 subscription_reports::take(const subscription_status& now) {
@@ -13,35 +40,36 @@ subscription_reports::take(const subscription_status& now) {
   auto is_first = found == seen_.end();
   auto& x = is_first ? seen_[now.uid] : found->second;
   news made;
-  auto tell = [&](const std::string& what, bool is_bad, const char* reason) {
-    made.text += (made.text.empty() ? "" : "; ") + what;
-    if (made.reason.empty() || (is_bad && !made.is_bad))
-      made.reason = reason;
-    made.is_bad = made.is_bad || is_bad;
-  };
+  if (const auto& own = now.oldest; own.lost > x.lost)
+    made.add(own.loss + (own.counts_unwanted ? " up to " : " ")
+               + std::to_string(own.lost - x.lost)
+               + " event(s) before they were delivered",
+             true, "EventsLost");
+  x.lost = now.oldest.lost;
   if (now.paused != x.paused)
-    tell(now.paused ? "paused: " + now.paused_reason : "goes on",
-         now.paused && now.paused_reason != "Requested",
-         now.paused ? "Paused" : "Resumed");
+    made.add(now.paused ? "paused: " + now.paused_reason : "goes on",
+             now.paused && now.paused_reason != "Requested",
+             now.paused ? "Paused" : "Resumed");
   if (!is_first && now.given_up > x.given_up)
-    tell("gave up " + std::to_string(now.given_up - x.given_up)
-           + " event(s), see eventctl failed: " + now.last_error,
-         true, "EventsLost");
+    made.add("gave up " + std::to_string(now.given_up - x.given_up)
+               + " event(s), see eventctl failed: " + now.last_error,
+             true, "EventsLost");
   if (now.dead_lettered > x.dead_lettered)
-    tell(std::to_string(now.dead_lettered - x.dead_lettered)
-           + " dead letter(s): " + now.last_error,
-         true, "DeadLettered");
+    made.add(std::to_string(now.dead_lettered - x.dead_lettered)
+               + " dead letter(s): " + now.last_error,
+             true, "DeadLettered");
   // Nothing waits while an attempt is on the wire, so only an event that was
   // delivered shows that the subscriber is back.
   auto delivers = !is_first && now.delivered > x.delivered;
   auto fails = now.waiting > 0 && !now.last_error.empty();
   if (!x.stuck && fails && !delivers) {
     x.stuck = true;
-    tell("cannot deliver: " + now.last_error, true, "DeliveryFailed");
+    made.add("cannot deliver: " + now.last_error, true, "DeliveryFailed");
   } else if (x.stuck && !fails && delivers) {
     x.stuck = false;
-    tell("delivers again", false, "DeliveryResumed");
+    made.add("delivers again", false, "DeliveryResumed");
   }
+  tell_of_backlog(now, x, made);
   // The text can quote a subscriber, so control characters are replaced.
   std::replace_if(
     made.text.begin(), made.text.end(),

@@ -6,7 +6,9 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "actors/protocol/messages.hpp"
 
@@ -22,6 +24,8 @@ public:
     std::string reason; ///< The worst part of it, in one word.
     bool is_bad = false;
     bool changes_conditions = false;
+
+    void add(const std::string& what, bool is_bad_too, const char* why);
   };
 
   /// The first report after a start is news only if it is bad.
@@ -40,11 +44,18 @@ private:
     uint64_t delivered = 0;
     uint64_t given_up = 0;
     uint64_t dead_lettered = 0;
+    uint64_t lost = 0;
+    /// Since its events were last on time.
+    std::set<std::pair<wait_reason, wait_block>> told;
+    bool filter_fails = false;
     std::string paused_reason;
     bool ready = false;
     bool paused = false;
     bool stuck = false; ///< The operator was told that it cannot deliver.
   };
+
+  static void tell_of_backlog(const subscription_status& now, entry& x,
+                              news& made);
 
   std::map<std::string, entry> seen_; ///< By uid.
 };

@@ -185,7 +185,8 @@ void subscription_runner::take(const subscription_status& report) {
       news.text = "partition " + std::to_string(*i) + ": " + news.text;
     if (!news.text.empty())
       core.note("subscription " + report.namespace_name + "/" + name + ": "
-                + news.text);
+                  + news.text,
+                news.is_bad);
     // A pause that a user has asked for needs no Event.
     if (news.is_bad || news.reason == "DeliveryResumed")
       leader.record(key, news.is_bad, news.reason, news.text);

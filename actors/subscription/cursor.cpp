@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <memory>
+#include <span>
+#include <utility>
 
 #include "storage/model/bytes.hpp"
 #include "storage/model/limits.hpp"
@@ -19,6 +21,11 @@ using storage::put_varint;
 
 constexpr uint8_t format_version = 1;
 constexpr uint8_t flag_gone = 1;
+
+/// Older versions refuse a longer list of waiting events.
+constexpr size_t listed_events_max = 2'024;
+/// Begins the URL that holds the others.
+constexpr char more_mark = 1;
 
 constexpr uint64_t zigzag(int64_t x) {
   return static_cast<uint64_t>(x) << 1 ^ static_cast<uint64_t>(x >> 63);
@@ -78,17 +85,11 @@ void put_reply(std::string& out, const waiting_event& x,
   }
 }
 
-void put_waiting(std::string& out, const cursor& x) {
-  payload_budget budget;
-  auto urls = urls_of(x);
-  put_varint(out, urls.size() + (x.history.empty() ? 0 : 1));
-  for (auto url : urls)
-    put_string(out, url);
-  if (!x.history.empty())
-    put_string(out, '\0' + x.history);
-  put_varint(out, x.waiting.size());
-  auto previous = x.low;
-  for (const auto& event : x.waiting) {
+void put_events(std::string& out, std::span<const waiting_event> events,
+                log_offset previous, const std::vector<std::string_view>& urls,
+                payload_budget& budget) {
+  put_varint(out, events.size());
+  for (const auto& event : events) {
     put_varint(out, event.offset - previous);
     previous = event.offset;
     out.push_back(static_cast<char>(event.leg));
@@ -108,6 +109,27 @@ void put_waiting(std::string& out, const cursor& x) {
                                                : std::string_view{});
     }
   }
+}
+
+void put_waiting(std::string& out, const cursor& x) {
+  payload_budget budget;
+  auto urls = urls_of(x);
+  std::span all{x.waiting};
+  auto listed = all.first(std::min(all.size(), listed_events_max));
+  std::string list;
+  put_events(list, listed, x.low, urls, budget);
+  std::string more{more_mark};
+  if (listed.size() < all.size()) {
+    put_events(more, all.subspan(listed.size()), listed.back().offset, urls,
+               budget);
+    urls.emplace_back(more);
+  }
+  put_varint(out, urls.size() + (x.history.empty() ? 0 : 1));
+  for (auto url : urls)
+    put_string(out, url);
+  if (!x.history.empty())
+    put_string(out, '\0' + x.history);
+  out += list;
 }
 
 /// Reads a count of things that take a byte each at least.
@@ -160,24 +182,44 @@ result<waiting_event> read_waiting(byte_reader& in, log_offset previous,
   return x;
 }
 
-result<void> read_events(byte_reader& in, cursor& x) {
-  std::vector<std::string> urls;
-  for (auto n = read_count(in, limits::waiting_events_max * 4); n > 0; --n)
-    urls.emplace_back(in.string());
-  if (!urls.empty() && urls.back().starts_with('\0')) {
-    x.history = urls.back().substr(1);
-    urls.pop_back();
-  }
-  auto previous = x.low;
-  auto max = limits::waiting_events_max + limits::in_flight_max;
+result<void> read_waiting_list(byte_reader& in, size_t max,
+                               const std::vector<std::string>& urls,
+                               cursor& x) {
   for (auto n = read_count(in, max); n > 0; --n) {
+    auto previous = x.waiting.empty() ? x.low : x.waiting.back().offset;
     auto event = read_waiting(in, previous, urls);
     if (!event)
       return event.error();
     if (!x.waiting.empty() && event->offset == previous)
       return damaged("a waiting event is listed twice");
-    previous = event->offset;
     x.waiting.push_back(std::move(*event));
+  }
+  return {};
+}
+
+result<void> read_events(byte_reader& in, cursor& x) {
+  std::vector<std::string> urls;
+  for (auto n = read_count(in, limits::waiting_events_max * 4); n > 0; --n)
+    urls.emplace_back(in.string());
+  auto take_last = [&urls](char mark) {
+    std::string text;
+    if (!urls.empty() && urls.back().starts_with(mark)) {
+      text = urls.back().substr(1);
+      urls.pop_back();
+    }
+    return text;
+  };
+  x.history = take_last('\0');
+  auto more = take_last(more_mark);
+  if (auto ok = read_waiting_list(in, listed_events_max, urls, x); !ok)
+    return ok;
+  if (byte_reader rest{more}; !more.empty()) {
+    auto max = limits::waiting_events_max + limits::in_flight_max;
+    if (auto ok = read_waiting_list(rest, max - listed_events_max, urls, x);
+        !ok)
+      return ok;
+    if (!rest.at_end())
+      return damaged("its length is wrong");
   }
   for (auto n = read_count(in, limits::given_up_kept_max); n > 0; --n) {
     undelivered event;

@@ -70,6 +70,10 @@ struct cursor {
 /// The history follows a zero byte in one more URL, which no event refers to.
 /// Older versions read such a cursor, and write it without. That shows that
 /// they have delivered events of which the history knows nothing.
+///
+/// The list has at most 2 024 waiting events. The others, [n][n x waiting],
+/// follow a byte 1 in a URL before the history. An older version tries those
+/// as if they were new.
 std::string encode(const cursor& x);
 
 /// @errors `ec::corrupt_record`, `ec::format_too_new`

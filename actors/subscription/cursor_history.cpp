@@ -79,6 +79,8 @@ std::string encode(const cursor_history& x) {
   for (const auto& y : x.spans)
     for (auto number : {y.first, y.end, static_cast<uint64_t>(y.state)})
       storage::put_varint(out, number);
+  if (x.lost_ms > 0)
+    storage::put_varint(out, static_cast<uint64_t>(x.lost_ms));
   return out;
 }
 
@@ -93,6 +95,8 @@ std::optional<cursor_history> decode_history(std::string_view text) {
   for (auto n = in.varint(); n > 0 && in.ok(); --n)
     x.spans.push_back(
       {in.varint(), in.varint(), static_cast<event_state>(in.varint())});
+  if (!in.rest().empty())
+    x.lost_ms = static_cast<int64_t>(in.varint());
   if (!in.ok())
     return {};
   return x;

@@ -97,8 +97,7 @@ void add_failure(failed_event& x, std::string_view url,
   x.at_ms = wall_ms;
 }
 
-failed_event failure_in_cursor(log_offset offset,
-                               const delivery_window::tracked_event& event) {
+failed_event failure_in_cursor(log_offset offset, const tracked_event& event) {
   failed_event made;
   made.offset = offset.value;
   made.key = event.key;

@@ -9,7 +9,7 @@
 
 #include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/messages.hpp"
-#include "actors/subscription/delivery_window.hpp"
+#include "actors/subscription/delivery_step.hpp"
 
 /// Says why an event is dead-lettered. Pure; any thread; never blocks.
 namespace eventd::actors {
@@ -43,8 +43,7 @@ void add_failure(failed_event& x, std::string_view url,
 
 /// Returns what a cursor keeps of the failures of an event that waits. It has
 /// no run if no attempt has failed.
-failed_event failure_in_cursor(log_offset offset,
-                               const delivery_window::tracked_event& event);
+failed_event failure_in_cursor(log_offset offset, const tracked_event& event);
 
 /// Whether a channel refused the event because it goes round in a loop. Another
 /// attempt would be refused, too.

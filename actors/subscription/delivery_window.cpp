@@ -7,7 +7,6 @@
 #include <limits>
 
 #include "actors/protocol/group_hints.hpp"
-#include "actors/protocol/group_target.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/retry_policy.hpp"
 #include "storage/model/assert.hpp"
@@ -15,146 +14,7 @@
 
 namespace eventd::actors {
 
-namespace {
-
-constexpr int64_t never_ms = std::numeric_limits<int64_t>::max();
-
-/// A subscriber that is down, with a full window that waits, is still shown a
-/// new event this often: if all that wait are poison, it may be well again.
-constexpr int64_t trickle_interval_ms = 60'000;
-
-/// Legs that end an event go before those that begin one.
-constexpr std::array leg_order{delivery_leg::reply, delivery_leg::dead_letter,
-                               delivery_leg::subscriber};
-
-size_t index_of(delivery_leg leg) {
-  return static_cast<size_t>(leg);
-}
-
-} // namespace
-
-// -- sending ------------------------------------------------------------------
-
-delivery_step delivery_window::next(int64_t now_ms) {
-  delivery_step step;
-  if (spec_.paused || in_flight() >= in_flight_limit())
-    return step;
-  if (!bucket_.ready(now_ms)) {
-    step.what = delivery_step::kind::wait;
-    step.until_ms = bucket_.ready_at_ms(now_ms);
-    return step;
-  }
-  auto wake_ms = never_ms;
-  if (auto offset = pick(now_ms, wake_ms)) {
-    bucket_.take();
-    return begin_attempt(*offset);
-  }
-  if (wake_ms != never_ms) {
-    step.what = delivery_step::kind::wait;
-    step.until_ms = wake_ms;
-  }
-  return step;
-}
-
-std::optional<log_offset> delivery_window::pick(int64_t now_ms,
-                                                int64_t& wake_ms) {
-  look_ahead(now_ms, wake_ms);
-  sample_parked(now_ms, wake_ms);
-  auto crowded = probing() && tracked_.size() >= in_flight_max();
-  if (crowded && now_ms >= trickle_ms_)
-    if (auto offset = take_fresh(now_ms))
-      return offset;
-  if (auto offset = pick_due(now_ms, wake_ms))
-    return offset;
-  if (crowded && !gone_ && now_ms < trickle_ms_)
-    wake_ms = std::min(wake_ms, trickle_ms_);
-  return take_fresh(now_ms);
-}
-
-std::optional<log_offset> delivery_window::pick_due(int64_t now_ms,
-                                                    int64_t& wake_ms) const {
-  for (auto leg : leg_order) {
-    if (auto until = rest_until_ms_[index_of(leg)]; now_ms < until) {
-      wake_ms = std::min(wake_ms, until);
-      continue;
-    }
-    const auto& ready = ready_[index_of(leg)];
-    if (ready.empty() || !leg_is_open(leg))
-      continue;
-    if (ready.begin()->first <= now_ms)
-      return ready.begin()->second;
-    wake_ms = std::min(wake_ms, ready.begin()->first);
-  }
-  return {};
-}
-
-std::optional<log_offset> delivery_window::take_fresh(int64_t now_ms) {
-  while (!fresh_.empty() && may_take_fresh(now_ms)) {
-    auto [offset, key] = fresh_.front();
-    fresh_.pop_front();
-    forget_passed_ranges();
-    if (probing())
-      trickle_ms_ = now_ms + trickle_interval_ms;
-    tracked_event event;
-    event.key = key;
-    event.due_ms = now_ms;
-    if (queues_.contains(key) && group_target_of(spec_.subscriber_uri))
-      set_queued(event, true);
-    track(offset, std::move(event));
-    // An event behind another of its key waits for it; look at the next.
-    if (ready_[index_of(delivery_leg::subscriber)].contains({now_ms, offset}))
-      return offset;
-  }
-  return {};
-}
-
-bool delivery_window::may_take_fresh(int64_t now_ms) const {
-  if (!leg_is_open(delivery_leg::subscriber)
-      || now_ms < rest_until_ms_[index_of(delivery_leg::subscriber)]
-      || !may_read_on())
-    return false;
-  if (spec_.ordering == delivery_ordering::ordered)
-    return tracked_.empty();
-  return !probing() || tracked_.size() < in_flight_max()
-         || now_ms >= trickle_ms_;
-}
-
-/// Whether one more event could fail. A cursor has room for only so many.
-bool delivery_window::may_wait() const {
-  return waiting() - queued_ < limits::waiting_events_max;
-}
-
-bool delivery_window::may_read_on() const {
-  return may_wait()
-         && queued_ < (looks_far_ ? limits::queued_events_max
-                                  : limits::waiting_events_max);
-}
-
-bool delivery_window::leg_is_open(delivery_leg leg) const {
-  if (leg == delivery_leg::subscriber
-      && (gone_ || replies_held_bytes_ >= limits::replies_held_bytes_max))
-    return false;
-  return leg_in_flight_[index_of(leg)]
-         < health(leg).window() + (health(leg).probing() ? 0 : excused_);
-}
-
-delivery_step delivery_window::begin_attempt(log_offset offset) {
-  auto& event = tracked_.at(offset);
-  delivery_step step;
-  step.what = delivery_step::kind::send;
-  step.offset = offset;
-  step.leg = wire_leg(event);
-  step.attempt = event.attempts + 1;
-  step.generation = generation_;
-  ready_[index_of(step.leg)].erase({event.due_ms, offset});
-  event.in_flight = true;
-  ++in_flight_;
-  ++leg_in_flight_[index_of(step.leg)];
-  return step;
-}
-
-const delivery_window::tracked_event&
-delivery_window::at(const delivery_step& sent) const {
+const tracked_event& delivery_window::at(const delivery_step& sent) const {
   EVENTD_ASSERT(is_current(sent));
   return tracked_.at(sent.offset);
 }
@@ -169,12 +29,13 @@ event_fate delivery_window::on_outcome(const delivery_step& sent,
                                        const delivery_outcome& outcome,
                                        int64_t now_ms,
                                        uint32_t chance_permille) {
+  auto was_probe = probe_ == sent.offset;
   auto event = end_attempt(sent);
   if (event == tracked_.end())
     return event_fate::forgotten;
   unpark(std::exchange(event->second.parked_for, {}), 2);
   if (!has_hint(outcome.headers, hint::one_member))
-    judge_target(sent.leg, outcome, now_ms);
+    judge_target(sent, was_probe, outcome, now_ms);
   if (!is_failure(sent.leg, outcome))
     return on_delivered(event, sent.leg, outcome, now_ms);
   return on_failed(event, sent.leg, outcome, now_ms, chance_permille);
@@ -200,32 +61,36 @@ delivery_window::end_attempt(const delivery_step& sent) {
   event->second.in_flight = false;
   --in_flight_;
   excused_ -= excused_ > 0 ? 1 : 0;
-  --leg_in_flight_[index_of(sent.leg)];
+  --queue_in_flight_[queue_of(event->second)];
+  if (probe_ == sent.offset)
+    probe_.reset();
   if (!event->second.is_abandoned)
     return event;
   finish(event);
   return tracked_.end();
 }
 
-void delivery_window::judge_target(delivery_leg leg,
+void delivery_window::judge_target(const delivery_step& sent, bool was_probe,
                                    const delivery_outcome& outcome,
                                    int64_t now_ms) {
   // It asks for a rest from all events, not only from this one.
-  auto& rest_until_ms = rest_until_ms_[index_of(leg)];
+  auto& rest_until_ms = rest_until_ms_[index_of(sent.leg)];
   rest_until_ms
     = std::max(rest_until_ms, now_ms
                                 + asked_pause_ms(spec_.delivery, outcome.status,
                                                  outcome.retry_after_ms));
-  auto& target = health(leg);
-  if (classify(outcome.status) != verdict::retriable) {
-    target.on_answer(in_flight_max());
-    return;
-  }
-  if (target.on_failure() && leg == delivery_leg::subscriber) {
-    // Nothing is held for one that is down: it is read again when needed.
+  auto& target = health_[index_of(sent.leg)];
+  auto judged = classify(outcome.status);
+  if (judged != verdict::retriable)
+    return target.on_answer(in_flight_max(),
+                            judged == verdict::delivered && sent.attempt == 1);
+  target.on_failure(now_ms, has_hint(outcome.headers, hint::unreachable));
+  if (was_probe && target.probing())
+    target.on_failed_probe(now_ms);
+  // Nothing is held for one that is away: it is read again when needed.
+  if (sent.leg == delivery_leg::subscriber && target.probing()
+      && target.is_unreachable())
     drop_fresh();
-    trickle_ms_ = now_ms + trickle_interval_ms;
-  }
 }
 
 event_fate delivery_window::on_delivered(tracked_map::iterator event,
@@ -277,19 +142,38 @@ event_fate delivery_window::on_failed(tracked_map::iterator event,
                                  outcome.retry_after_ms, chance_permille});
   auto sink_is_closed
     = leg == delivery_leg::dead_letter && (!has_sink || ends_loop(outcome));
-  if (move.what == next_move::kind::give_up || sink_is_closed) {
+  if (move.what != next_move::kind::retry || sink_is_closed)
+    return end_leg(event, leg, outcome, now_ms);
+  x.due_ms = now_ms + move.delay_ms;
+  if (!is_endless(leg)) {
+    must_commit(event->first, x);
+    return event_fate::goes_on;
+  }
+  // A crash may forget this attempt: its number decides nothing.
+  if (retried_.second != version_)
+    retried_.first = version_;
+  retried_.second = ++version_;
+  make_ready(event->first, x);
+  return event_fate::goes_on;
+}
+
+/// The event gets no more attempts on this leg.
+event_fate delivery_window::end_leg(tracked_map::iterator event,
+                                    delivery_leg leg,
+                                    const delivery_outcome& outcome,
+                                    int64_t now_ms) {
+  if (leg == delivery_leg::dead_letter || spec_.dead_letter_uri.empty()) {
     record_given_up(event->first, outcome, url_of(leg));
     finish(event);
     urgent_version_ = version_;
     return event_fate::given_up;
   }
-  if (move.what == next_move::kind::dead_letter) {
-    release_reply(x);
-    x.leg = delivery_leg::dead_letter;
-    x.attempts = 0;
-    x.error = make_error_extensions(url_of(leg), outcome);
-  }
-  x.due_ms = now_ms + move.delay_ms;
+  auto& x = event->second;
+  release_reply(x);
+  x.leg = delivery_leg::dead_letter;
+  x.attempts = 0;
+  x.error = make_error_extensions(url_of(leg), outcome);
+  x.due_ms = now_ms;
   must_commit(event->first, x);
   return event_fate::goes_on;
 }
@@ -330,7 +214,7 @@ void delivery_window::finish(tracked_map::iterator event) {
   auto offset = event->first;
   auto& x = event->second;
   EVENTD_ASSERT(!x.in_flight);
-  ready_[index_of(wire_leg(x))].erase({x.due_ms, offset});
+  ready_[queue_of(x)].erase({x.due_ms, offset});
   uncommitted_.erase(x.version);
   release_reply(x);
   forget_parked(offset, x);
@@ -360,7 +244,7 @@ void delivery_window::make_ready(log_offset offset, tracked_event& event) {
   if (queue != queues_.end() && *queue->second.begin() != offset)
     return;
   set_queued(event, false);
-  ready_[index_of(wire_leg(event))].emplace(event.due_ms, offset);
+  ready_[queue_of(event)].emplace(event.due_ms, offset);
 }
 
 void delivery_window::must_commit(log_offset offset, tracked_event& event) {
@@ -383,6 +267,12 @@ delivery_leg delivery_window::wire_leg(const tracked_event& event) {
   if (event.leg == delivery_leg::reply && event.reply.empty())
     return delivery_leg::subscriber;
   return event.leg;
+}
+
+size_t delivery_window::queue_of(const tracked_event& event) {
+  auto leg = wire_leg(event);
+  return leg == delivery_leg::subscriber && event.attempts > 0 ? retry_queue
+                                                               : index_of(leg);
 }
 
 const std::string& delivery_window::url_of(delivery_leg leg) const {

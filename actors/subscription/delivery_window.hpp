@@ -17,41 +17,20 @@
 
 #include "actors/protocol/messages.hpp"
 #include "actors/subscription/cursor.hpp"
+#include "actors/subscription/delivery_step.hpp"
 #include "actors/subscription/pace.hpp"
 
 namespace eventd::limits {
 
-/// Events that a subscription to a group has read and not tried, because their
-/// key or their member is busy. Past it: the log is not read on.
+/// Events that a subscription has read and not tried, because their key or
+/// their member is busy. Past it: the log is not read on. The lower limit holds
+/// while the oldest event does not stand still.
 inline constexpr size_t queued_events_max = 20'000;
+inline constexpr size_t queued_events_usual_max = 1'000;
 
 } // namespace eventd::limits
 
 namespace eventd::actors {
-
-/// What to do next for a subscriber.
-struct delivery_step {
-  enum class kind : uint8_t {
-    send, ///< Make an attempt; then call `on_outcome` or `put_back` with this.
-    wait, ///< Nothing can be sent before `until_ms`.
-    idle, ///< Nothing can be sent before another call changes something.
-  };
-  kind what = kind::idle;
-  log_offset offset{};
-  delivery_leg leg = delivery_leg::subscriber; ///< Who gets the request.
-  uint32_t attempt = 0;                        ///< On this leg, from 1.
-  uint64_t generation = 0; ///< Tells attempts from before a `reset`.
-  int64_t until_ms = 0;
-};
-
-/// How an attempt changed the event's fate.
-enum class event_fate : uint8_t {
-  goes_on, ///< It waits, or its next leg begins.
-  delivered,
-  dead_lettered,
-  given_up,
-  forgotten, ///< The attempt was made before a `reset` or `abandon`.
-};
 
 /// Decides what one subscriber gets next. Sends nothing, reads no clock, holds
 /// no event but replies: the caller brings the time, the keys of the events and
@@ -59,30 +38,13 @@ enum class event_fate : uint8_t {
 ///
 /// An event is `fresh` when it was offered, `tracked` from its first attempt
 /// until it is delivered, dead-lettered, given up or skipped. A failed attempt
-/// changes the cursor; the event's next attempt is not made before
+/// changes the cursor. If attempts are limited, the next one is not made before
 /// `on_committed` says that this change is durable. With low 7, and 7 waiting,
 /// 8 and 9 delivered, the cursor is {low 7, done [8, 10), waiting 7}.
 /// Threads: one. Blocking: never. Times: any steady clock, in ms.
 class delivery_window {
 public:
-  /// An event between its first attempt and its end.
-  struct tracked_event {
-    delivery_leg leg = delivery_leg::subscriber;
-    bool in_flight = false;
-    bool is_suspect = false; ///< A member of a group was lost while it had it.
-    bool is_abandoned = false; ///< It is done when its attempt has ended.
-    bool is_queued = false;    ///< Counts towards `limits::queued_events_max`.
-    uint8_t spared = 0;    ///< How often `spare` has given it an attempt back.
-    uint32_t attempts = 0; ///< That failed, on this leg.
-    int64_t due_ms = 0;
-    int32_t last_status = 0;
-    uint64_t key = 0;
-    std::optional<uint64_t> parked_for; ///< The member, if it ever was.
-    uint64_t version = 0; ///< Of the change that must be durable; 0: none.
-    event_batch reply;    ///< Reply leg; empty: the subscriber is asked again.
-    header_list reply_headers;
-    error_extensions error; ///< Dead letter leg.
-  };
+  using tracked_map = std::map<log_offset, tracked_event>;
 
   struct read_plan {
     log_offset from;
@@ -112,8 +74,8 @@ public:
   // -- reading ---------------------------------------------------------------
 
   /// What should be read from the log now, if anything. Each read may answer
-  /// less. A subscriber that is down is not read ahead for.
-  std::optional<read_plan> wants_more(int64_t now_ms) const;
+  /// less. A subscriber that cannot be reached is not read ahead for.
+  std::optional<read_plan> wants_more() const;
 
   /// Takes the keys of the events from `first` on.
   /// @returns false, and takes nothing, unless `first` is what `wants_more`
@@ -138,8 +100,12 @@ public:
 
   /// Everything below `earliest` has left the log: it is skipped and counted,
   /// but for attempts on the wire and replies that are still to be handed on.
+  /// @param held the caller still has the untried events from here on
   /// @returns how many events were skipped
-  uint64_t on_trimmed(log_offset earliest);
+  uint64_t on_trimmed(log_offset earliest, log_offset held = {});
+
+  /// Counts events that another incarnation has taken with it as skipped.
+  void count_skipped(uint64_t events) { skipped_ += events; }
 
   // -- sending ---------------------------------------------------------------
 
@@ -181,16 +147,29 @@ public:
   /// Makes no more attempts for an event. One that is on the wire is forgotten.
   void abandon(log_offset offset);
 
+  /// Makes the next attempt of a tracked event due at once. It alone ignores a
+  /// slowdown and a rest.
+  void try_now(log_offset offset);
+
+  /// Does what follows an event's last attempt, which has ended like this.
+  /// @pre it is tracked, and not on the wire
+  event_fate give_up(log_offset offset, const delivery_outcome& last,
+                     int64_t now_ms);
+
+  /// Returns the earliest time of an event's next attempt.
+  int64_t next_attempt_ms(const tracked_event& event) const;
+
   // -- groups ----------------------------------------------------------------
 
   /// As `put_back`, if the target takes no event at all now. Nothing goes to it
   /// until then, and the event stays ahead of the newer ones.
   void hold(const delivery_step& sent, int64_t until_ms);
 
-  /// A member was lost while it had this event. If losses can lead to a dead
-  /// letter, the event is a suspect from now on, which a member gets alone.
+  /// A member was lost while it had this event. The second loss makes it a
+  /// suspect, or the first if there are both `retry` and a dead letter sink.
+  /// @param is_sure false: the member may have been away before it was asked
   /// @returns whether it was one before, so that this attempt has failed
-  bool suspect(const delivery_step& sent);
+  bool suspect(const delivery_step& sent, bool is_sure = true);
 
   /// The attempt may never have reached its poller. If it was the event's last,
   /// the event gets it back, a few times.
@@ -227,6 +206,11 @@ public:
   /// The same for a change of something else that is stored with the cursor.
   uint64_t touch() { return urgent_version_ = ++version_; }
 
+  /// Whether only attempts that have no limit have failed since this version.
+  bool has_only_retried_since(uint64_t version) const {
+    return retried_.second == version_ && retried_.first <= version;
+  }
+
   /// The cursor as it was at `version`, or a newer one, is durable.
   void on_committed(uint64_t version);
 
@@ -239,6 +223,21 @@ public:
   uint32_t in_flight() const { return in_flight_ + orphans_; }
   size_t waiting() const { return tracked_.size() - in_flight_; }
   bool probing() const { return health(delivery_leg::subscriber).probing(); }
+  const tracked_map& tracked() const { return tracked_; }
+  const leg_health& health(delivery_leg leg) const {
+    return health_[static_cast<size_t>(leg)];
+  }
+  int64_t rest_until_ms(delivery_leg leg) const {
+    return rest_until_ms_[static_cast<size_t>(leg)];
+  }
+
+  /// Returns how many events below the channel's `end` are not finished.
+  uint64_t pending(log_offset end) const;
+
+  /// Returns what keeps newer events from going before the oldest one.
+  wait_block block(log_offset end) const;
+
+  uint32_t in_flight_limit() const;
   bool gone() const { return gone_; }
   const counts& totals() const { return totals_; }
   uint64_t given_up() const { return given_up_; }
@@ -254,7 +253,6 @@ public:
   void check_invariants() const;
 
 private:
-  using tracked_map = std::map<log_offset, tracked_event>;
   using range_list = boost::container::deque<offset_range>;
 
   struct fresh_event {
@@ -265,9 +263,17 @@ private:
   // -- who goes next ---------------------------------------------------------
 
   std::optional<log_offset> pick(int64_t now_ms, int64_t& wake_ms);
-  std::optional<log_offset> pick_due(int64_t now_ms, int64_t& wake_ms) const;
-  std::optional<log_offset> take_fresh(int64_t now_ms);
-  bool may_take_fresh(int64_t now_ms) const;
+  std::optional<log_offset> pick_due(size_t queue, int64_t now_ms,
+                                     int64_t& wake_ms);
+  std::optional<log_offset> pick_retry(int64_t now_ms, int64_t& wake_ms);
+  std::optional<log_offset> pick_new(int64_t now_ms, int64_t& wake_ms);
+  std::optional<log_offset> pick_probe(int64_t now_ms, int64_t& wake_ms);
+  log_offset least_tried(size_t queue, int64_t now_ms) const;
+  std::optional<size_t> find_probe() const;
+  bool take_fresh(size_t index, int64_t now_ms);
+  bool may_take_fresh() const;
+  bool may_probe() const;
+  bool is_endless(delivery_leg leg) const;
   bool may_wait() const;
   bool may_read_on() const;
   bool leg_is_open(delivery_leg leg) const;
@@ -291,8 +297,10 @@ private:
                        const delivery_outcome& outcome, int64_t now_ms,
                        uint32_t chance_permille);
   bool has_bad_reply(delivery_leg leg, const delivery_outcome& outcome) const;
-  void judge_target(delivery_leg leg, const delivery_outcome& outcome,
-                    int64_t now_ms);
+  void judge_target(const delivery_step& sent, bool was_probe,
+                    const delivery_outcome& outcome, int64_t now_ms);
+  event_fate end_leg(tracked_map::iterator event, delivery_leg leg,
+                     const delivery_outcome& outcome, int64_t now_ms);
   void record_given_up(log_offset offset, const delivery_outcome& outcome,
                        const std::string& url);
   void hold_reply(tracked_event& event, const delivery_outcome& outcome);
@@ -312,15 +320,11 @@ private:
   void drop_fresh();
   void forget_passed_ranges();
 
+  /// There is a queue for each leg, and this one for the subscriber's retries.
+  static constexpr size_t retry_queue = 3;
+  static size_t queue_of(const tracked_event& event);
   static delivery_leg wire_leg(const tracked_event& event);
-  leg_health& health(delivery_leg leg) {
-    return health_[static_cast<size_t>(leg)];
-  }
-  const leg_health& health(delivery_leg leg) const {
-    return health_[static_cast<size_t>(leg)];
-  }
   uint32_t in_flight_max() const;
-  uint32_t in_flight_limit() const;
 
   subscription_spec spec_;
   incarnation epoch_;
@@ -332,8 +336,8 @@ private:
   /// Ascending.
   range_list done_ahead_;
 
-  /// Due time and offset of what may be sent, for each leg.
-  std::array<std::set<std::pair<int64_t, log_offset>>, 3> ready_;
+  /// Due time and offset of what may be sent, for each queue.
+  std::array<std::set<std::pair<int64_t, log_offset>>, 4> ready_;
   /// What waits for a commit, by the version it needs.
   std::map<uint64_t, log_offset> uncommitted_;
   /// Where order counts: the tracked events of each key; the first may go.
@@ -345,7 +349,7 @@ private:
   bool looks_far_ = false; ///< `limits::queued_events_max` applies.
 
   std::array<leg_health, 3> health_;
-  std::array<uint32_t, 3> leg_in_flight_{};
+  std::array<uint32_t, 4> queue_in_flight_{};
   /// Until when each leg gets no request, because its target asked for a rest
   /// (`Retry-After`).
   std::array<int64_t, 3> rest_until_ms_{};
@@ -354,11 +358,16 @@ private:
   uint32_t orphans_ = 0; ///< On the wire since before a `reset`.
   uint64_t generation_ = 1;
   token_bucket bucket_;
-  int64_t trickle_ms_ = 0; ///< When a target that is down is shown a new event.
+  std::optional<log_offset> probe_; ///< It is on the wire.
+  int64_t probe_began_ms_ = 0;
+  std::optional<log_offset> hurried_; ///< See `try_now`.
+  bool is_turn_of_new_ = false;
   size_t replies_held_bytes_ = 0;
 
   uint64_t version_ = 1;
   uint64_t urgent_version_ = 1;
+  /// The versions before and after the last run of failures without a limit.
+  std::pair<uint64_t, uint64_t> retried_;
   counts totals_;
   uint64_t given_up_ = 0;
   uint64_t skipped_ = 0;

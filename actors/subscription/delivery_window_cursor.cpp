@@ -84,7 +84,9 @@ void delivery_window::configure(subscription_spec spec, int64_t now_ms) {
 void delivery_window::reset(incarnation epoch, log_offset low) {
   orphans_ += in_flight_;
   in_flight_ = excused_ = 0;
-  leg_in_flight_.fill(0);
+  queue_in_flight_.fill(0);
+  probe_.reset();
+  hurried_.reset();
   ++generation_;
   tracked_.clear();
   queues_.clear();
@@ -104,18 +106,22 @@ void delivery_window::reset(incarnation epoch, log_offset low) {
 
 // -- reading ------------------------------------------------------------------
 
-std::optional<delivery_window::read_plan>
-delivery_window::wants_more(int64_t now_ms) const {
+std::optional<delivery_window::read_plan> delivery_window::wants_more() const {
   // Read on when less than two windows are left: the next are on their way
-  // while these are delivered.
-  auto enough = std::min<size_t>(size_t{2} * in_flight_max(),
-                                 limits::read_ahead_events_max / 2);
+  // while these are delivered. Probes need many events to choose from.
+  auto enough = may_probe()
+                  ? limits::waiting_events_max
+                  : std::min<size_t>(size_t{2} * in_flight_max(),
+                                     limits::read_ahead_events_max / 2);
   if (spec_.paused || gone_ || fresh_.size() >= enough || !may_read_on())
     return {};
-  if (probing() && (!fresh_.empty() || !may_take_fresh(now_ms)))
+  uint64_t events_max = limits::read_ahead_events_max;
+  if (!probing())
+    events_max -= fresh_.size();
+  else if (!may_probe() && (!fresh_.empty() || !may_take_fresh()))
     return {};
-  uint64_t events_max
-    = probing() ? 1 : limits::read_ahead_events_max - fresh_.size();
+  else if (!may_probe())
+    events_max = 1;
   events_max = std::min(events_max, next_known(read_end_) - read_end_);
   return read_plan{read_end_, static_cast<uint32_t>(events_max)};
 }
@@ -163,17 +169,21 @@ uint64_t delivery_window::key_of(const event_view& event) const {
   return hash_of(event.id());
 }
 
-uint64_t delivery_window::on_trimmed(log_offset earliest) {
+uint64_t delivery_window::on_trimmed(log_offset earliest, log_offset held) {
   auto before = skipped_;
   for (auto event = tracked_.begin();
        event != tracked_.end() && event->first < earliest;) {
     auto next = std::next(event);
-    if (!event->second.in_flight && event->second.reply.empty()) {
+    const auto& x = event->second;
+    if (!x.in_flight && x.reply.empty()
+        && (x.attempts > 0 || event->first < held)) {
       ++skipped_;
       finish(event);
     }
     event = next;
   }
+  for (; !fresh_.empty() && frontier() < std::min(earliest, held); ++skipped_)
+    fresh_.pop_front();
   auto jumped_from = read_end_;
   while (read_end_ < earliest) {
     auto hole_end = std::min(next_known(read_end_), earliest);
@@ -228,6 +238,15 @@ log_offset delivery_window::frontier() const {
 log_offset delivery_window::low() const {
   return tracked_.empty() ? frontier()
                           : std::min(frontier(), tracked_.begin()->first);
+}
+
+uint64_t delivery_window::pending(log_offset end) const {
+  auto unread = end > read_end_ ? end - read_end_ : 0;
+  uint64_t known
+    = std::distance(tracked_.lower_bound(read_end_), tracked_.end());
+  for (auto x = range_reaching(read_end_); x != done_ahead_.end(); ++x)
+    known += x->end - std::max(x->first, read_end_);
+  return tracked_.size() + fresh_.size() + unread - std::min(unread, known);
 }
 
 /// The first range that holds `from`, or lies beyond it.

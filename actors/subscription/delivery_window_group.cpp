@@ -42,8 +42,9 @@ uint32_t delivery_window::in_flight_limit() const {
 }
 
 bool delivery_window::is_full() const {
-  const auto& due = ready_[static_cast<size_t>(delivery_leg::subscriber)];
-  auto has_more = !due.empty() || (!fresh_.empty() && may_read_on());
+  auto has_more = !ready_[index_of(delivery_leg::subscriber)].empty()
+                  || !ready_[retry_queue].empty()
+                  || (!fresh_.empty() && may_read_on());
   return has_more && spec_.ordering != delivery_ordering::ordered
          && !spec_.paused && !gone_ && !probing()
          && in_flight() >= in_flight_limit()
@@ -61,11 +62,14 @@ void delivery_window::hold(const delivery_step& sent, int64_t until_ms) {
   rest_until_ms = std::max(rest_until_ms, until_ms);
 }
 
-bool delivery_window::suspect(const delivery_step& sent) {
+bool delivery_window::suspect(const delivery_step& sent, bool is_sure) {
+  auto is_guarded = spec_.delivery.retry && !spec_.dead_letter_uri.empty();
   if (!is_current(sent) || sent.leg == delivery_leg::dead_letter
-      || !spec_.delivery.retry || spec_.dead_letter_uri.empty())
+      || (!is_sure && !is_guarded))
     return false;
-  return std::exchange(tracked_.at(sent.offset).is_suspect, true);
+  auto& event = tracked_.at(sent.offset);
+  return (std::exchange(event.was_lost, true) || is_guarded)
+         && std::exchange(event.is_suspect, true);
 }
 
 bool delivery_window::spare(const delivery_step& sent, int64_t now_ms) {
@@ -106,7 +110,7 @@ void delivery_window::park(const delivery_step& sent, uint64_t member) {
 /// Events that are read far ahead drop out of the buffer, and have to be read
 /// again. So the window looks that far only to get past a slow member.
 void delivery_window::look_ahead(int64_t now_ms, int64_t& wake_ms) {
-  if (queued_ < limits::waiting_events_max) {
+  if (queued_ < limits::queued_events_usual_max) {
     looks_far_ = false;
   } else if (!looks_far_) {
     const auto& oldest = tracked_.begin()->second;

@@ -4,14 +4,14 @@
 // What the window does for the list of failed events, and for traces.
 
 #include <algorithm>
+#include <utility>
 
 #include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/retry_policy.hpp"
 
 namespace eventd::actors {
 
-const delivery_window::tracked_event*
-delivery_window::find(log_offset offset) const {
+const tracked_event* delivery_window::find(log_offset offset) const {
   auto event = tracked_.find(offset);
   return event == tracked_.end() ? nullptr : &event->second;
 }
@@ -57,7 +57,7 @@ void delivery_window::reopen(log_offset offset, uint64_t key, int64_t now_ms) {
     const auto& newer = tracked_.at(first);
     if (newer.in_flight)
       return;
-    ready_[static_cast<size_t>(wire_leg(newer))].erase({newer.due_ms, first});
+    ready_[queue_of(newer)].erase({newer.due_ms, first});
   }
   if (offset >= frontier()) {
     auto range = range_reaching(offset);
@@ -88,6 +88,26 @@ void delivery_window::abandon(log_offset offset) {
     forget_passed_ranges();
   }
   ++version_;
+}
+
+void delivery_window::try_now(log_offset offset) {
+  auto& event = tracked_.at(offset);
+  if (event.in_flight)
+    return;
+  ready_[queue_of(event)].erase({event.due_ms, offset});
+  event.due_ms = 0;
+  make_ready(offset, event);
+  hurried_ = offset;
+}
+
+event_fate delivery_window::give_up(log_offset offset,
+                                    const delivery_outcome& last,
+                                    int64_t now_ms) {
+  auto event = tracked_.find(offset);
+  auto& x = event->second;
+  ready_[queue_of(x)].erase({x.due_ms, offset});
+  uncommitted_.erase(std::exchange(x.version, 0));
+  return end_leg(event, x.leg, last, now_ms);
 }
 
 } // namespace eventd::actors

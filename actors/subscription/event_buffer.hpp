@@ -25,6 +25,12 @@ public:
 
   void clear();
 
+  /// Returns the lowest offset that it holds, or the highest of all if none.
+  log_offset first() const {
+    return batches_.empty() ? log_offset{UINT64_MAX}
+                            : batches_.front().first_offset;
+  }
+
   /// Bytes of the records held.
   uint64_t bytes() const { return bytes_; }
 

@@ -57,42 +57,96 @@ private:
   int64_t filled_ms_ = 0;
 };
 
-/// How many requests a target may have at once, by how its last ones ended. A
-/// target whose last attempts all failed is probed with one request; each
-/// answer then doubles the window.
+/// How many requests a target may have at once and how soon, by how its last
+/// ones ended. If they all failed, it is slowed down. Then it may be down, or
+/// the events may be bad. Only a new event, a probe, can tell.
 class leg_health {
 public:
-  /// So many failures in a row, and the target counts as down: fewer are
-  /// usual when one server behind a name restarts.
+  /// So many failures in a row slow a target down: fewer are usual when one
+  /// server behind a name restarts.
   static constexpr uint32_t failures_until_probing = 5;
+
+  /// The pause between two retries that have no end, and between two probes.
+  static constexpr int64_t pause_ms = 400;
+  /// Each probe that fails is one more event that waits, so they become rare.
+  static constexpr int64_t probe_pause_ms_max = 5'000;
 
   explicit leg_health(uint32_t window_max = 1) : window_(window_max) {}
 
-  /// The target answered, whatever it thinks of the event.
-  void on_answer(uint32_t window_max) {
-    window_ = std::min(window_max, window_ * 2);
-    failures_ = 0;
+  /// The target answered, whatever it thinks of the event. If it has taken a
+  /// new event, it was never to blame, and gets its whole window back.
+  void on_answer(uint32_t window_max, bool took_new_event = false) {
+    *this = leg_health{probing() && took_new_event
+                         ? window_max
+                         : std::min(window_max, window_ * 2)};
   }
 
   /// No answer, or one that asks to try again later.
+  /// @param is_unreachable no connection could be made
   /// @returns whether probing begins with this
-  bool on_failure() {
+  bool on_failure(int64_t now_ms = 0, bool is_unreachable = false) {
+    is_unreachable_ = is_unreachable;
+    takes_probes_ = !is_unreachable;
+    failed_ms_ = now_ms;
     if (++failures_ < failures_until_probing)
       return false;
     window_ = 1;
     return failures_ == failures_until_probing;
   }
 
-  bool probing() const { return failures_ >= failures_until_probing; }
+  /// Allows probes to a target that could not be reached a while ago.
+  /// @returns when that is possible, or 0 if it is done
+  int64_t look_again(int64_t now_ms) {
+    takes_probes_ = now_ms >= failed_ms_ + probe_pause_ms_max;
+    return takes_probes_ ? 0 : failed_ms_ + probe_pause_ms_max;
+  }
 
-  /// Requests that may be on the wire; at least 1.
+  /// A probe has failed, or hangs. The first few follow each other quickly.
+  void on_failed_probe(int64_t now_ms) {
+    auto n = probes_++;
+    probe_ms_
+      = now_ms
+        + (n < quick_probes ? int64_t{1} << n
+                            : std::clamp(n * 10, pause_ms, probe_pause_ms_max));
+  }
+
+  /// There is no event that could be a probe now.
+  void put_off_probe(int64_t now_ms) { probe_ms_ = now_ms + pause_ms; }
+
+  /// Counts a retry of a target that is slowed down.
+  /// @returns whether it is the turn of an event that has begun to fail lately
+  bool on_slow_retry(int64_t now_ms) {
+    retry_ms_ = now_ms + pause_ms;
+    return !(was_turn_of_oldest_ = !was_turn_of_oldest_);
+  }
+
+  bool probing() const { return failures_ >= failures_until_probing; }
+  bool is_unreachable() const { return is_unreachable_; }
+  bool takes_probes() const { return probing() && takes_probes_; }
+  bool seems_down() const {
+    return probing() && (is_unreachable_ || probes_ >= quick_probes);
+  }
+  int64_t failed_probes() const { return probes_; }
+  int64_t probe_ms() const { return probe_ms_; }
+  int64_t retry_ms() const { return retry_ms_; }
+
+  /// Requests that may be on the wire besides a probe; at least 1.
   uint32_t window() const { return window_; }
 
   void limit(uint32_t window_max) { window_ = probing() ? 1 : window_max; }
 
 private:
+  static constexpr int64_t quick_probes = 8;
+
   uint32_t window_;
   uint64_t failures_ = 0;
+  int64_t probes_ = 0;
+  int64_t probe_ms_ = 0;
+  int64_t retry_ms_ = 0;
+  int64_t failed_ms_ = 0;
+  bool is_unreachable_ = false;
+  bool takes_probes_ = true;
+  bool was_turn_of_oldest_ = false;
 };
 
 } // namespace eventd::actors

@@ -15,8 +15,6 @@ namespace eventd::actors {
 
 namespace {
 
-constexpr int64_t report_interval_ms = 1'000;
-
 /// No timer is longer: a sleeping subscription looks around now and then, and
 /// a timer that is out of date does not keep an ended actor's memory for long.
 constexpr int64_t timer_max_ms = 60'000;
@@ -92,9 +90,10 @@ void subscription_state::on_cursor(const std::string& bytes,
   if (from->epoch == anew.epoch)
     anew.low = partition_in(spec.channel) ? channel.earliest : channel.end;
   history.mark(0, anew.low.value, event_state::unknown);
+  note_loss(from->waiting.size(), loss_by_new_start);
   anew.history = encode(history);
   anew.given_up = from->given_up;
-  anew.skipped = from->skipped;
+  anew.skipped = from->skipped + from->waiting.size();
   anew.last_given_up = from->last_given_up;
   anew.gone = from->gone;
   begin(anew, false);
@@ -235,58 +234,6 @@ void subscription_state::seek_in(const channel_status& channel,
   seeking = std::move(request);
   report_is_due = true;
   pump();
-}
-
-/// Returns a literal, which is empty if the subscription is not paused.
-std::string_view subscription_state::paused_reason() const {
-  if (spec.paused)
-    return "Requested";
-  if (window.gone())
-    return "Gone";
-  return stopped_at_damage ? "CorruptRecord" : "";
-}
-
-subscription_status subscription_state::status() const {
-  subscription_status x;
-  x.uid = spec.uid;
-  x.namespace_name = spec.namespace_name;
-  x.name = spec.name;
-  x.channel = spec.channel;
-  x.ready = ready;
-  x.paused_reason = paused_reason();
-  x.paused = !x.paused_reason.empty();
-  x.low = window.low();
-  x.end = end;
-  x.in_flight = window.in_flight();
-  x.waiting = static_cast<uint32_t>(window.waiting());
-  x.delivered = window.totals().delivered;
-  x.attempts_failed = window.totals().attempts_failed;
-  x.dead_lettered = window.totals().dead_lettered;
-  x.given_up = window.given_up();
-  x.skipped = window.skipped();
-  x.last_given_up = window.last_given_up();
-  x.last_error = last_error;
-  filter.add_figures(x);
-  x.failed = failures.size();
-  x.failed_lacking = history.lacking;
-  x.failures_in_row = history.failures_in_row;
-  x.last_status = history.failures_in_row > 0 ? history.last_status : 0;
-  return x;
-}
-
-void subscription_state::report_changes(int64_t now) {
-  if (!wiring.supervisor || !report_is_due)
-    return;
-  std::pair condition{ready, paused_reason()};
-  if (condition == reported_condition
-      && now < reported_ms + report_interval_ms) {
-    wake_at(reported_ms + report_interval_ms);
-    return;
-  }
-  report_is_due = false;
-  reported_ms = now;
-  reported_condition = condition;
-  self->send(wiring.supervisor, atom::report_v, status());
 }
 
 // -- time ---------------------------------------------------------------------

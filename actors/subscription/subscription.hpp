@@ -22,6 +22,7 @@
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
+#include "actors/subscription/backlog_watch.hpp"
 #include "actors/subscription/cursor_history.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/event_buffer.hpp"
@@ -162,16 +163,25 @@ struct subscription_state {
   void on_committed(uint64_t version);
   caf::result<caf::unit_t> rest();
   void answer_rest(int64_t now_ms);
+
+  // -- what waits, and what is lost ------------------------------------------
+
+  std::string_view paused_reason() const;
+  subscription_status status() const;
   void report_changes(int64_t now_ms);
+  void date_oldest();
+  void ask_for_earliest(std::function<void()> then);
+  void skip_removed(log_offset up_to);
+  void note_loss(uint64_t events, std::string_view cause);
 
   // -- failed events ---------------------------------------------------------
 
-  failed_event& trouble_of(log_offset offset,
-                           const delivery_window::tracked_event& tracked);
+  failed_event& trouble_of(log_offset offset, const tracked_event& tracked);
   void note_failure(const attempt& sent, const delivery_outcome& outcome);
   void note_fate(const attempt& sent, event_fate fate);
-  void read_name(log_offset offset);
+  void read_name(log_offset offset, std::function<void()> then);
   void store_failures(cursor_commit then, uint64_t version);
+  void forget_ended_failures();
   void resend(int64_t now_ms);
   void stop_resending(uint64_t first, uint64_t end);
   void forget_epoch();
@@ -181,13 +191,15 @@ struct subscription_state {
   void configure(subscription_spec changed);
   caf::result<log_offset> seek(log_offset offset);
   void seek_in(const channel_status& channel, pending_seek request);
-  std::string_view paused_reason() const;
-  subscription_status status() const;
   caf::result<std::string> inquire(const std::string& text);
   inquiry_answer trace(const inquiry_request& x) const;
   inquiry_answer list_failures(const inquiry_request& x) const;
+  inquiry_answer list_waiting(const inquiry_request& x);
+  void answer_with_names(text_promise promise, const inquiry_request& x);
   inquiry_answer retry_failures(const inquiry_request& x);
   inquiry_answer drop_failures(const inquiry_request& x);
+  result<inquiry_answer> change_failures(const inquiry_request& x);
+  result<void> give_up(log_offset offset);
   void answer_when_stored(text_promise promise, const inquiry_answer& answer);
 
   // -- time ------------------------------------------------------------------
@@ -212,6 +224,8 @@ struct subscription_state {
   /// Why the events in the window have failed so far.
   std::map<log_offset, failed_event> troubles;
   std::vector<pending_answer> pending_answers;
+  /// The events below it that are sent again are all in the window.
+  uint64_t resend_from = 0;
 
   bool starting = false; ///< The cursor and the channel's end are asked for.
   bool placed = false;   ///< `window` stands at a place in the channel.
@@ -249,6 +263,8 @@ struct subscription_state {
   int64_t rest_deadline_ms = 0;
   /// Who waits for the cursor.
   std::vector<caf::typed_response_promise<caf::unit_t>> rest_promises;
+  int64_t committed_ms = 0; ///< When the last cursor was sent, and its size.
+  size_t committed_bytes = 0;
   backoff start_backoff;
   backoff read_backoff;
   backoff commit_backoff;
@@ -256,6 +272,9 @@ struct subscription_state {
   std::set<int64_t> ticks; ///< When timers fire; each is earlier than the rest.
   bool report_is_due = true;
   int64_t reported_ms = 0;
+  std::optional<int64_t> report_again_ms; ///< Even if nothing happens.
+  backlog_watch watch;
+  bool is_dating = false; ///< The oldest event is read for its time.
   std::optional<std::pair<bool, std::string_view>> reported_condition;
 };
 

@@ -37,10 +37,22 @@ void subscription_state::note_receipts(const attempt& sent,
 void subscription_state::commit_changes(int64_t now) {
   if (window.version() <= committed_version)
     return;
-  if (now < commit_backoff.not_before_ms) {
-    wake_at(commit_backoff.not_before_ms);
-    return;
-  }
+  // Thousands of waiting events make a cursor large, so it is written less
+  // often.
+  constexpr size_t usual_cursor_bytes_max = 4'096;
+  constexpr size_t bytes_a_ms = 200;
+  constexpr size_t bytes_a_ms_for_retries = 10;
+  auto due_ms = commit_backoff.not_before_ms;
+  auto is_awaited = !rest_promises.empty() || !pending_answers.empty()
+                    || seeking || !receipts.empty();
+  auto pace = window.has_only_retried_since(committed_version)
+                ? bytes_a_ms_for_retries
+                : bytes_a_ms;
+  if (!is_awaited && committed_bytes > usual_cursor_bytes_max)
+    due_ms = std::max(due_ms, committed_ms
+                                + static_cast<int64_t>(committed_bytes / pace));
+  if (now < due_ms)
+    return wake_at(due_ms);
   // An urgent commit does not wait for an ordinary one.
   auto urgent = !rest_promises.empty() || failures.has_changes()
                 || window.urgent_version()
@@ -55,6 +67,8 @@ void subscription_state::commit_changes(int64_t now) {
   history.listed = failures.size();
   here.history = encode(history);
   cursor_commit x{spec.uid, whole_id(wiring.info.id), encode(here), urgent};
+  committed_ms = now;
+  committed_bytes = x.cursor.size();
   if (failures.has_changes())
     store_failures(std::move(x), version);
   else
@@ -86,6 +100,7 @@ void subscription_state::on_commit_failed(bool was_urgent,
   urgent_sent_version = committed_version;
   commit_backoff.on_failure(now_ms());
   last_error = "the cursor was not stored: " + from_caf(why).detail;
+  committed_bytes = 0;
   report_is_due = true;
   pump();
 }

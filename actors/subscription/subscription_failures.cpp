@@ -72,9 +72,8 @@ void subscription_state::store_failures(cursor_commit then, uint64_t version) {
 
 // -- what attempts leave behind -----------------------------------------------
 
-failed_event&
-subscription_state::trouble_of(log_offset offset,
-                               const delivery_window::tracked_event& tracked) {
+failed_event& subscription_state::trouble_of(log_offset offset,
+                                             const tracked_event& tracked) {
   if (auto found = troubles.find(offset); found != troubles.end())
     return found->second;
   if (troubles.size() > 2 * (window.waiting() + window.in_flight()))
@@ -87,6 +86,8 @@ subscription_state::trouble_of(log_offset offset,
 void subscription_state::note_failure(const attempt& sent,
                                       const delivery_outcome& outcome) {
   auto& trouble = trouble_of(sent.step.offset, window.at(sent.step));
+  if (trouble.id.empty() && !sent.event.empty())
+    name_event(trouble, sent.event[0]);
   // The list is about why it went to the sink, and not about the sink.
   if (sent.step.leg == delivery_leg::dead_letter && !ends_loop(outcome))
     return;
@@ -117,38 +118,83 @@ void subscription_state::note_fate(const attempt& sent, event_fate fate) {
     failures.remove(0, earliest.value);
   if (!failures.put(x))
     history.add_lacking(offset);
-  else if (sent.event.empty())
-    read_name(sent.step.offset);
+  else if (x.id.empty())
+    read_name(sent.step.offset, [this] { pump(); });
 }
 
-/// An attempt to pass a reply on does not have the event that was answered.
-void subscription_state::read_name(log_offset offset) {
+/// A cursor has no names, and an attempt to pass a reply on has another event.
+/// If the event cannot be read, it is listed by its offset alone.
+void subscription_state::read_name(log_offset offset,
+                                   std::function<void()> then) {
   self
     ->request(wiring.channel, caf::infinite, atom::read_v,
               read_request{offset, 1, 1})
     .then(
-      [this, offset](const read_result& read) {
+      [this, offset, then](const read_result& read) {
         if (read.batches.empty() || read.batches[0].first_offset != offset)
-          return;
-        failures.update(offset.value, offset.value + 1, [&](failed_event& x) {
-          name_event(x, read.batches[0][0]);
-        });
-        window.touch();
-        pump();
+          return then();
+        auto name = [&](failed_event& x) { name_event(x, read.batches[0][0]); };
+        if (auto found = troubles.find(offset); found != troubles.end())
+          name(found->second);
+        if (failures.update(offset.value, offset.value + 1, name) > 0)
+          window.touch();
+        then();
       },
-      [](const caf::error&) {}); // It stays listed, by its offset alone.
+      [then](const caf::error&) { then(); });
+}
+
+/// Ends the attempts of an event that has failed some.
+result<void> subscription_state::give_up(log_offset offset) {
+  const auto& event = *window.find(offset);
+  if (event.attempts == 0) // It is on its way to the dead letter sink.
+    return {};
+  if (event.in_flight) {
+    auto open = std::ranges::find_if(attempts, [&](const auto& x) {
+      return x.second.step.offset == offset && window.is_current(x.second.step);
+    });
+    if (open == attempts.end())
+      return failure{ec::not_leader, "the event is being read for an attempt"};
+    window.put_back(open->second.step, now_ms());
+    attempts.erase(open);
+  }
+  const auto& cause = trouble_of(offset, event).cause;
+  delivery_outcome last;
+  last.status = event.last_status;
+  last.body = cause.answer;
+  last.error = "given up on request";
+  attempt sent;
+  sent.step.offset = offset;
+  sent.step.leg = event.leg;
+  auto fate = window.give_up(offset, last, now_ms());
+  note_receipts(sent, {}, fate);
+  note_fate(sent, fate);
+  if (fate == event_fate::given_up)
+    ++wiring.stats->undelivered;
+  forget_ended_failures();
+  return {};
+}
+
+/// Without an event that fails, nothing would ever end the row of failures.
+void subscription_state::forget_ended_failures() {
+  if (std::ranges::none_of(window.tracked(),
+                           [](const auto& x) { return x.second.has_failed(); }))
+    history.failures_in_row = 0;
 }
 
 // -- sending again ------------------------------------------------------------
 
 void subscription_state::resend(int64_t now) {
+  const auto& all = failures.retrying();
   size_t count = 0;
-  for (auto [offset, key] : failures.retrying()) {
-    window.reopen(log_offset{offset}, key, now);
+  for (auto x = all.lower_bound(resend_from);
+       x != all.end() && count < resent_at_once; ++x) {
+    window.reopen(log_offset{x->first}, x->second, now);
     // Those that fail again wait like any event, and do not hold up the rest.
-    const auto* tracked = window.find(log_offset{offset});
-    if ((!tracked || tracked->attempts == 0) && ++count == resent_at_once)
-      break;
+    const auto* tracked = window.find(log_offset{x->first});
+    if (!tracked || tracked->attempts == 0)
+      ++count;
+    else if (count == 0)
+      resend_from = x->first + 1;
   }
 }
 
@@ -165,6 +211,7 @@ void subscription_state::stop_resending(uint64_t first, uint64_t end) {
 void subscription_state::forget_epoch() {
   failures.remove(0, UINT64_MAX);
   troubles.clear();
+  watch.oldest.reset();
   history = {};
   history.filter_mark = filter.mark();
   earliest = {};

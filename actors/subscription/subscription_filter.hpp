@@ -39,6 +39,8 @@ public:
   /// Returns `mark_of` its filter.
   uint64_t mark() const { return mark_; }
 
+  uint64_t errors() const { return errors_; }
+
   /// Makes it count events that it has seen before, as after a seek.
   void count_again() { counted_end_ = {}; }
 

@@ -4,6 +4,7 @@
 // How SUBSCRIPTION answers questions about its failed events, and traces.
 
 #include <algorithm>
+#include <memory>
 
 #include "actors/protocol/error.hpp"
 #include "actors/subscription/dead_letter.hpp"
@@ -21,7 +22,7 @@ struct finding {
   std::string detail = {};
 };
 
-finding under_way(const delivery_window::tracked_event& x, bool has_failed) {
+finding under_way(const tracked_event& x, bool has_failed) {
   if (x.leg == delivery_leg::dead_letter)
     return {event_state::retrying,
             x.attempts == 0 ? "it is on its way to the dead letter sink"
@@ -100,13 +101,54 @@ subscription_state::list_failures(const inquiry_request& x) const {
   return made;
 }
 
+inquiry_answer subscription_state::list_waiting(const inquiry_request& x) {
+  inquiry_answer made;
+  auto limit = std::min<uint64_t>(x.limit, inquiry_events_max);
+  auto now = now_ms();
+  for (const auto& [offset, event] : window.tracked()) {
+    if (!event.has_failed() || event.is_abandoned)
+      continue;
+    ++made.total;
+    if (offset.value < x.first || offset.value >= x.end
+        || made.events.size() == limit)
+      continue;
+    auto& item = made.events.emplace_back(trouble_of(offset, event));
+    item.cause.is_dead_letter = event.leg == delivery_leg::dead_letter;
+    if (!event.in_flight && !spec.paused && !window.gone())
+      item.next_ms
+        = wiring.wall_ms()
+          + std::max<int64_t>(window.next_attempt_ms(event) - now, 0);
+  }
+  return made;
+}
+
+/// After a restart, the events must be read to learn their names.
+void subscription_state::answer_with_names(text_promise promise,
+                                           const inquiry_request& x) {
+  auto open = std::make_shared<size_t>(1);
+  auto ended = [this, open, promise, x]() mutable {
+    if (--*open == 0)
+      promise.deliver(encode(list_waiting(x)));
+  };
+  for (const auto& event : list_waiting(x).events) {
+    if (event.id.empty()) {
+      ++*open;
+      read_name(log_offset{event.offset}, ended);
+    }
+  }
+  ended();
+}
+
 inquiry_answer subscription_state::retry_failures(const inquiry_request& x) {
   inquiry_answer made;
-  made.removed
-    = failures.update(x.first, std::min(x.end, earliest.value),
-                      [](failed_event& y) { y.is_retrying = false; });
-  made.changed = failures.update(std::max(x.first, earliest.value), x.end,
-                                 [](failed_event& y) { y.is_retrying = true; });
+  resend_from = 0;
+  failures.update(x.first, x.end, [&](failed_event& y) {
+    if (x.verb == inquiry_verb::retry_period
+        && (y.at_ms < x.since_ms || y.at_ms > x.until_ms))
+      return;
+    y.is_retrying = y.offset >= earliest.value;
+    ++(y.is_retrying ? made.changed : made.removed);
+  });
   return made;
 }
 
@@ -125,6 +167,27 @@ inquiry_answer subscription_state::drop_failures(const inquiry_request& x) {
   }
   if (x.first == 0 && x.end == UINT64_MAX)
     history.lacking = history.lacking_from = 0;
+  return made;
+}
+
+/// An event that waits for another attempt is changed only if it is named
+/// alone.
+result<inquiry_answer>
+subscription_state::change_failures(const inquiry_request& x) {
+  auto drops = x.verb == inquiry_verb::drop;
+  inquiry_answer made;
+  if (!x.is_only_waiting)
+    made = drops ? drop_failures(x) : retry_failures(x);
+  log_offset offset{x.first};
+  const auto* event = x.end - x.first == 1 ? window.find(offset) : nullptr;
+  if (!event || !event->has_failed() || event->is_abandoned)
+    return made;
+  if (!drops)
+    window.try_now(offset);
+  else if (auto ok = give_up(offset); !ok)
+    return ok.error();
+  made.changed = 1;
+  made.state = event_state::retrying;
   return made;
 }
 
@@ -149,7 +212,12 @@ caf::result<std::string> subscription_state::inquire(const std::string& text) {
     return encode(trace(*x));
   if (x->verb == inquiry_verb::list)
     return encode(list_failures(*x));
-  if (x->verb != inquiry_verb::retry && x->verb != inquiry_verb::drop)
+  if (x->verb == inquiry_verb::list_waiting) {
+    auto promise = self->make_response_promise<std::string>();
+    answer_with_names(promise, *x);
+    return promise;
+  }
+  if (x->verb > inquiry_verb::retry_period)
     return to_caf(failure{ec::invalid_request, "this needs a newer eventd"});
   if (pending_answers.size() >= pending_answers_max)
     return to_caf(
@@ -157,11 +225,13 @@ caf::result<std::string> subscription_state::inquire(const std::string& text) {
   auto promise = self->make_response_promise<std::string>();
   self->request(wiring.channel, caf::infinite, atom::status_v)
     .then(
-      [this, promise, what = *x](const channel_status& channel) {
+      [this, promise, what = *x](const channel_status& channel) mutable {
         earliest = channel.earliest;
-        answer_when_stored(promise, what.verb == inquiry_verb::retry
-                                      ? retry_failures(what)
-                                      : drop_failures(what));
+        skip_removed(std::min(earliest, window.touched()));
+        if (auto done = change_failures(what))
+          answer_when_stored(promise, *done);
+        else
+          promise.deliver(to_caf(done.error()));
       },
       [promise](const caf::error& why) mutable { promise.deliver(why); });
   return promise;

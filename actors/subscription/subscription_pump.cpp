@@ -116,9 +116,11 @@ void subscription_state::make_attempt(const delivery_step& step) {
 }
 
 void subscription_state::fetch(const delivery_step& step) {
+  // The search for probes has pushed the next events out of the buffer.
+  auto count = step.is_next_in_line ? limits::read_ahead_events_max : 1;
   self
     ->request(wiring.channel, caf::infinite, atom::read_v,
-              read_request{step.offset, 1, limits::read_ahead_bytes_max})
+              read_request{step.offset, count, limits::read_ahead_bytes_max})
     .then(
       [this, step](const read_result& read) {
         auto is_current = window.is_current(step);
@@ -128,15 +130,18 @@ void subscription_state::fetch(const delivery_step& step) {
         if (has_event && is_current && now_ms() >= rests_until_ms) {
           if (damaged_offset == step.offset)
             clear_damage();
+          if (step.is_next_in_line && buffer.find(step.offset).empty())
+            for (const auto& batch : read.batches)
+              buffer.add(batch, window.low());
           dispatch(step, read.batches.front().slice(0, 1));
         } else if (!has_event && is_current && read.epoch == window.epoch()
                    && read.next > step.offset) {
           window.skip(step);
           stop_resending(step.offset.value, step.offset.value + 1);
+          note_loss(1, loss_by_retention);
           last_error = "the event at offset "
                        + std::to_string(step.offset.value)
                        + " was removed from the topic before it was delivered";
-          report_is_due = true;
         } else {
           window.put_back(step, now_ms() + put_back_ms);
         }
@@ -149,6 +154,8 @@ void subscription_state::fetch(const delivery_step& step) {
         auto is_damaged = from_caf(why) == ec::corrupt_record;
         window.put_back(step,
                         now_ms() + (is_damaged ? damaged_ms : put_back_ms));
+        if (buffer.first() < step.offset) // It must not count as held.
+          buffer.clear();
         if (is_current)
           on_read_failed(why, step.offset);
         pump();
@@ -307,12 +314,12 @@ void subscription_state::on_answer(uint64_t attempt_id,
   if (!sent.inherited.empty() && !outcome.reply.empty())
     replies.mark(whole_name(spec.uid), sent.inherited, outcome);
   if (has_hint(outcome.headers, hint::broken))
-    window.suspect(sent.step);
+    window.suspect(sent.step, false);
   auto has_failed
     = window.is_current(sent.step) && window.is_failure(sent.step.leg, outcome);
   if (has_failed)
     note_failure(sent, outcome);
-  auto was_probing = window.probing();
+  watch.on_outcome(sent.step.leg);
   auto fate = window.on_outcome(sent.step, outcome, ended_us / 1'000,
                                 static_cast<uint32_t>(random() % 1'001));
   note_receipts(sent, outcome.receipt, fate);
@@ -328,8 +335,10 @@ void subscription_state::on_answer(uint64_t attempt_id,
     ++wiring.stats->dead_letters;
   if (fate == event_fate::given_up)
     ++wiring.stats->undelivered;
-  if (!was_probing && window.probing())
+  if (has_failed && window.health(delivery_leg::subscriber).seems_down())
     buffer.clear();
+  if (has_failed && sent.step.offset < earliest)
+    skip_removed(sent.step.offset + 1);
   report_is_due = true;
 }
 
@@ -365,12 +374,16 @@ void subscription_state::on_no_answer(uint64_t attempt_id,
     ++history.failures_in_row;
     history.last_status = is_broken ? 503 : 507;
   }
-  if (group_target_of(sent.url))
+  auto is_to_group = group_target_of(sent.url).has_value();
+  watch.on_obstacle(sent.step.leg, from_caf(why), is_to_group, now_ms());
+  if (is_to_group)
     window.hold(sent.step,
                 now_ms()
                   + (why == ec::no_responders ? regroup_ms : put_back_ms));
   else
     window.put_back(sent.step, now_ms() + put_back_ms);
+  if (sent.step.offset < earliest)
+    skip_removed(sent.step.offset + 1);
   attempts.erase(entry);
   report_is_due = true;
 }

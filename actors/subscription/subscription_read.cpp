@@ -29,7 +29,7 @@ void subscription_state::read_on(int64_t now) {
     wake_at(read_backoff.not_before_ms);
     return;
   }
-  auto plan = window.wants_more(now);
+  auto plan = window.wants_more();
   if (plan && damaged_offset) {
     if (plan->from < *damaged_offset) {
       plan->events_max = static_cast<uint32_t>(
@@ -118,15 +118,22 @@ void subscription_state::await_end(bool wants_events) {
       awaiting = false;
     look_again_ms = now_ms() + look_interval_ms;
   };
-  self
-    ->request(wiring.channel, caf::infinite, atom::await_v,
-              await_request{end, await_ms, awaited})
+  await_request wait{end, await_ms, awaited};
+  if (window.low() < end)
+    wait.needed = std::max(window.low(), earliest);
+  self->request(wiring.channel, caf::infinite, atom::await_v, std::move(wait))
     .then(
-      [this, heard](log_offset now_end) {
-        heard();
-        report_is_due = report_is_due || end != now_end;
-        end = now_end;
-        pump();
+      [this, heard, wants_events](log_offset now_end) {
+        auto has_grown = std::exchange(end, now_end) != now_end;
+        report_is_due = report_is_due || has_grown;
+        auto go_on = [this, heard] {
+          heard();
+          pump();
+        };
+        if (window.low() < end && !(wants_events && has_grown))
+          ask_for_earliest(go_on);
+        else
+          go_on();
       },
       [this, heard](const caf::error&) {
         heard();
@@ -142,7 +149,8 @@ void subscription_state::on_read(const read_result& read,
   end = read.end;
   if (read.epoch != window.epoch())
     return begin_epoch(read.epoch);
-  earliest = read.earliest;
+  if (std::exchange(earliest, read.earliest) != read.earliest)
+    skip_removed(std::min(earliest, from));
   if (read.batches.empty() && read.next <= from && read.next < read.end) {
     read_backoff.on_failure(now_ms()); // It got no event, but there are more.
     return;
@@ -152,26 +160,26 @@ void subscription_state::on_read(const read_result& read,
     clear_damage();
   else if (damaged_offset && *damaged_offset < from)
     damage_look_ms = now_ms() + damaged_ms; // That event's retry will tell.
+  auto errors = filter.errors();
   filter.take(plan, read, window, buffer);
+  if (filter.errors() != errors)
+    watch.on_filter_error(now_ms());
 }
 
 void subscription_state::on_read_failed(const caf::error& why,
                                         log_offset from) {
   auto failed = from_caf(why);
   report_is_due = true;
-  last_error
-    = failed.detail.empty() ? std::string{name_of(failed.code)} : failed.detail;
   if (failed == ec::offset_trimmed && failed.offset.value_or(0) > from.value) {
-    auto skipped = window.on_trimmed(log_offset{*failed.offset});
-    last_error = std::to_string(skipped) + " events below offset "
-                 + std::to_string(*failed.offset)
-                 + " were removed by retention before they were delivered";
-    stop_resending(0, *failed.offset);
+    earliest = log_offset{*failed.offset};
+    skip_removed(earliest);
     ++read_turn;
-    if (damaged_offset && damaged_offset->value < *failed.offset)
-      clear_damage();
     return;
   }
+  last_error
+    = failed.detail.empty() ? std::string{name_of(failed.code)} : failed.detail;
+  watch.on_obstacle(delivery_leg::subscriber, {ec::internal, last_error}, false,
+                    now_ms());
   if (failed == ec::corrupt_record)
     note_damage(log_offset{failed.offset.value_or(from.value)}, from);
   read_backoff.on_failure(now_ms());
@@ -193,15 +201,19 @@ void subscription_state::clear_damage() {
 }
 
 void subscription_state::begin_epoch(incarnation epoch) {
+  auto lost = window.waiting();
+  window.count_skipped(lost);
   window.reset(epoch, log_offset{0});
   buffer.clear();
   read_elsewhere();
   filter.count_again();
   forget_epoch();
+  note_loss(lost, loss_by_new_start);
 }
 
 void subscription_state::read_elsewhere() {
   ++read_turn;
+  resend_from = 0;
   read_backoff.on_success();
   clear_damage();
 }

@@ -91,7 +91,9 @@ std::string text_of(const column& column, const table_view& view,
     return column.text(document.get_object());
   std::string text;
   append_values(text, document, column.path);
-  if (column.is_time)
+  // A figure is there only while it applies.
+  if (column.is_time
+      && !(text.empty() && column.path.starts_with("status.eventd.")))
     return age_of(text, view.now_ms);
   return text;
 }

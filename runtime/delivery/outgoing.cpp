@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <optional>
 
+#include "actors/protocol/group_hints.hpp"
+#include "actors/protocol/workloads.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/inheritance.hpp"
@@ -171,6 +173,9 @@ delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {
 delivery_outcome outcome_of(const failure& why) {
   delivery_outcome out;
   out.error = why.detail.empty() ? std::string{name_of(why.code)} : why.detail;
+  if (why == ec::forbidden || why.field == actors::port_is_closed
+      || why.field == actors::no_connection)
+    actors::add_hint(out.headers, actors::hint::unreachable);
   return out;
 }
 

@@ -13,6 +13,7 @@
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/post.hpp>
 
+#include "actors/protocol/workloads.hpp"
 #include "runtime/net/connection.hpp"
 #include "runtime/net/deadline.hpp"
 #include "runtime/net/framing_guard.hpp"
@@ -239,6 +240,12 @@ client::talk(connection& x, std::shared_ptr<const std::string> request,
   co_return answer;
 }
 
+static failure before_request(failure why) {
+  if (why == ec::unreachable && why.field.empty())
+    why.field = actors::no_connection;
+  return why;
+}
+
 task<result<std::unique_ptr<client_answer>>>
 client::exchange(const http_url& url, std::string request, int64_t timeout_ms,
                  byte_budget& own,
@@ -269,7 +276,7 @@ client::exchange(const http_url& url, std::string request, int64_t timeout_ms,
     else if (stale) // The server may have seen it on the first connection.
       out = failure{opened.error().code, opened.error().detail};
     else
-      out = opened.error();
+      out = before_request(opened.error());
     x->late.clear();
     if (out && !is_once) {
       keep(std::move(x));

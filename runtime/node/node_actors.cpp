@@ -245,6 +245,7 @@ void node::spawn_controller() {
   wiring.new_uid = new_uuid;
   wiring.parse_yaml = first_document;
   wiring.note = [](const std::string& line) { spdlog::info("{}", line); };
+  wiring.warn = [](const std::string& line) { spdlog::warn("{}", line); };
   wiring.every_second = [link = link_, watch = clock_watch{}]() mutable {
     if (link)
       link->sweep();

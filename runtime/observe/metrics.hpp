@@ -127,6 +127,7 @@ struct metrics_input {
   std::vector<actors::subscription_status> subscriptions = {};
   std::vector<actors::source_report> sources = {};
   process_figures process = {};
+  int64_t wall_ms = 0;
   uint64_t connections = 0;
   uint64_t websockets = 0;
   uint64_t group_requests = 0;

@@ -15,6 +15,10 @@ namespace eventd::runtime {
 
 namespace {
 
+std::string text_label(const std::string& label, std::string_view text) {
+  return label + "=\"" + escape_label(text) + '"';
+}
+
 /// Names the items that need attention most, and sums up the others.
 template <class T>
 class metric_rows {
@@ -36,19 +40,32 @@ public:
   }
 
   /// Writes one family. `get` returns a number, or nothing to skip an item.
+  /// Of seconds, the other items get their maximum instead of their sum.
   template <class Get>
   void write(std::string_view name, std::string_view help, Get get) {
     out_.family(name, name.ends_with("_total") ? "counter" : "gauge", help);
     uint64_t sum = 0;
     for (size_t i = 0; i < items_.size(); ++i) {
       std::optional<uint64_t> number = std::invoke(get, *items_[i]);
-      if (i >= labels_.size())
+      if (i >= labels_.size() && name.ends_with("_seconds"))
+        sum = std::max(sum, number.value_or(0));
+      else if (i >= labels_.size())
         sum += std::min(number.value_or(0), UINT64_MAX - sum);
       else if (number)
         out_.sample(name, labels_[i], std::to_string(*number));
     }
     if (left_out() > 0)
       out_.sample(name, rest_, std::to_string(sum));
+  }
+
+  /// Writes a 1 with one more label for each named item that has a text for it.
+  template <class Get>
+  void write_label(std::string_view name, std::string_view help,
+                   const std::string& label, Get get) {
+    out_.family(name, "gauge", help);
+    for (size_t i = 0; i < labels_.size(); ++i)
+      if (auto text = get(*items_[i]); !text.empty())
+        out_.sample(name, labels_[i] + ',' + text_label(label, text), "1");
   }
 
   size_t left_out() const { return items_.size() - labels_.size(); }
@@ -59,10 +76,6 @@ private:
   std::vector<const T*> items_;
   std::vector<std::string> labels_; ///< Of the first items.
 };
-
-std::string text_label(const std::string& label, std::string_view text) {
-  return label + "=\"" + escape_label(text) + '"';
-}
 
 std::string rest_labels(const std::string& first, const std::string& second) {
   return text_label(first, other_label) + ',' + text_label(second, other_label);
@@ -109,13 +122,35 @@ uint64_t failed_in(const actors::subscription_status& x) {
   return x.failed + x.failed_lacking;
 }
 
-size_t
-subscription_metrics(metrics_page& out,
-                     const std::vector<actors::subscription_status>& all) {
+void backlog_metrics(metric_rows<actors::subscription_status>& rows,
+                     int64_t wall_ms) {
+  rows.write("eventd_subscription_pending_events",
+             "Events that are not finished.",
+             [](const auto& x) { return x.oldest.pending; });
+  rows.write("eventd_subscription_retrying_events",
+             "Events that have failed an attempt, and will get another.",
+             [](const auto& x) { return x.oldest.retrying; });
+  rows.write(
+    "eventd_subscription_oldest_waiting_seconds",
+    "Age of the oldest event that is not finished; 0 if there is none.",
+    [wall_ms](const auto& x) -> uint64_t {
+      auto since_ms = x.oldest.since_ms;
+      return since_ms > 0 && since_ms < wall_ms ? (wall_ms - since_ms) / 1'000
+                                                : 0;
+    });
+  rows.write_label(
+    "eventd_subscription_waiting_reason", "Why that event waits.", "reason",
+    [](const auto& x) { return words_of(x.oldest.reason).name; });
+}
+
+size_t subscription_metrics(metrics_page& out,
+                            const std::vector<actors::subscription_status>& all,
+                            int64_t wall_ms) {
   using status = actors::subscription_status;
   auto rank = [](const status& x) {
     return std::tuple{
-      x.failures_in_row > 0 || (x.paused && x.paused_reason != "Requested"),
+      x.failures_in_row > 0 || (x.paused && x.paused_reason != "Requested")
+        || x.oldest.is_late || x.oldest.is_losing,
       std::bit_width(lag_in(x) >> 10U),
       failed_in(x) + x.skipped + x.filter_errors > 0, x.attempts_failed > 0};
   };
@@ -132,6 +167,7 @@ subscription_metrics(metrics_page& out,
              "Delivery attempts in progress.", &status::in_flight);
   rows.write("eventd_subscription_waiting_events",
              "Events that wait for another attempt.", &status::waiting);
+  backlog_metrics(rows, wall_ms);
   rows.write("eventd_subscription_paused", "1 while paused.", &status::paused);
   rows.write("eventd_subscription_filter_errors_total",
              "Events for which its filter failed since it was started.",
@@ -217,7 +253,7 @@ void write_object_metrics(metrics_page& out, const metrics_input& x) {
   kind_metrics(out, objects.kinds);
   const std::pair<const char*, size_t> left_out[]{
     {"channels", channel_metrics(out, x.channels)},
-    {"subscriptions", subscription_metrics(out, x.subscriptions)},
+    {"subscriptions", subscription_metrics(out, x.subscriptions, x.wall_ms)},
     {"sources", source_metrics(out, x.sources)},
     {"quotas", quota_metrics(out, objects.quotas)}};
   out.family("eventd_metrics_left_out", "gauge",

@@ -15,6 +15,7 @@
 #include "runtime/net/response.hpp"
 #include "runtime/rest/inquiries.hpp"
 #include "runtime/rest/routes.hpp"
+#include "storage/model/calendar.hpp"
 
 namespace eventd::runtime {
 
@@ -29,6 +30,9 @@ struct failed_query {
   std::optional<uint64_t> partition;
   std::optional<uint64_t> from;
   std::optional<uint64_t> limit;
+  std::optional<int64_t> since_ms;
+  std::optional<int64_t> until_ms;
+  bool is_about_waiting = false;
 };
 
 /// What one request asks of one partition.
@@ -38,25 +42,57 @@ struct failed_step {
   actors::inquiry_request what;
 };
 
-result<failed_query> parse_failed_query(std::string_view query, bool is_list) {
+result<void> take_failed_parameter(const query_parameter& x, inquiry_verb verb,
+                                   failed_query& made) {
+  if (x.name == "state") {
+    made.is_about_waiting = x.value == "waiting";
+    if (!made.is_about_waiting && x.value != "failed")
+      return failure{ec::invalid_request,
+                     "parameter state must be waiting or failed", x.name};
+    return {};
+  }
+  if (verb == inquiry_verb::retry && (x.name == "since" || x.name == "until")) {
+    auto ms = parse_time(x.value);
+    if (!ms)
+      return failure{ec::invalid_request,
+                     "parameter " + x.name + ": " + ms.error().detail, x.name};
+    (x.name == "since" ? made.since_ms : made.until_ms)
+      = std::max<int64_t>(*ms, 0);
+    return {};
+  }
+  auto is_list = verb == inquiry_verb::list;
+  auto* field = x.name == "offset"             ? &made.offset
+                : x.name == "partition"        ? &made.partition
+                : x.name == "from" && is_list  ? &made.from
+                : x.name == "limit" && is_list ? &made.limit
+                                               : nullptr;
+  if (!field)
+    return failure{ec::invalid_request, "unknown parameter " + x.name, x.name};
+  auto number = number_in(x);
+  if (!number)
+    return number.error();
+  *field = *number;
+  return {};
+}
+
+result<failed_query> parse_failed_query(std::string_view query,
+                                        inquiry_verb verb) {
   auto parameters = split_query(query);
   if (!parameters)
     return parameters.error();
   failed_query made;
-  for (const auto& x : *parameters) {
-    auto* field = x.name == "offset"             ? &made.offset
-                  : x.name == "partition"        ? &made.partition
-                  : x.name == "from" && is_list  ? &made.from
-                  : x.name == "limit" && is_list ? &made.limit
-                                                 : nullptr;
-    if (!field)
-      return failure{ec::invalid_request, "unknown parameter " + x.name,
-                     x.name};
-    auto number = number_in(x);
-    if (!number)
-      return number.error();
-    *field = *number;
-  }
+  for (const auto& x : *parameters)
+    if (auto ok = take_failed_parameter(x, verb, made); !ok)
+      return ok.error();
+  if (made.is_about_waiting && verb != inquiry_verb::list && !made.offset)
+    return failure{ec::invalid_request,
+                   "name the waiting event with the parameter offset",
+                   "offset"};
+  if (made.offset && (made.since_ms || made.until_ms))
+    return failure{ec::invalid_request, "give an offset or times, but not both",
+                   "offset"};
+  if (made.since_ms > made.until_ms.value_or(INT64_MAX))
+    return failure{ec::invalid_request, "since is later than until", "since"};
   if (made.limit.value_or(1) == 0 || made.limit > failed_page_max)
     return failure{ec::invalid_request,
                    "parameter limit must be a number from 1 to 10000", "limit"};
@@ -95,11 +131,20 @@ plan_steps(http_session& session, inquiry_verb verb, failed_query query) {
   if (query.partition ? *query.partition >= count : count > 1 && query.offset)
     co_return actors::needs_partition(count);
   auto chosen = query.partition.value_or(0);
+  if (verb == inquiry_verb::list && query.is_about_waiting)
+    verb = inquiry_verb::list_waiting;
+  if (query.since_ms || query.until_ms)
+    verb = inquiry_verb::retry_period;
   std::vector<failed_step> steps;
   for (uint32_t i = 0; i < count; ++i) {
     if (query.partition && i != chosen && !query.from)
       continue;
     failed_step x{key, actors::partition_in((*parts)[i].log), {verb}};
+    x.what.is_only_waiting = query.is_about_waiting;
+    if (verb == inquiry_verb::retry_period) {
+      x.what.since_ms = query.since_ms.value_or(0);
+      x.what.until_ms = query.until_ms.value_or(INT64_MAX);
+    }
     if (x.partition)
       x.key = actors::partition_name(key, i);
     if (i == chosen)
@@ -131,7 +176,14 @@ std::string failed_item(const actors::failed_event& x, const failed_step& step,
   made["source"] = x.cause.source;
   made["type"] = x.cause.type;
   add_attempts(made, x, shown);
-  made["outcome"] = x.cause.is_dead_letter ? "dead-lettered" : "given-up";
+  auto waits = step.what.verb == inquiry_verb::list_waiting;
+  made["outcome"] = waits                    ? "waiting"
+                    : x.cause.is_dead_letter ? "dead-lettered"
+                                             : "given-up";
+  if (waits && x.cause.is_dead_letter)
+    made["deadLetter"] = true;
+  if (x.next_ms > 0)
+    made["nextAt"] = to_rfc3339(x.next_ms);
   if (x.is_retrying)
     made["retrying"] = true;
   return boost::json::serialize(made);
@@ -182,6 +234,7 @@ task<result<std::string>> change_failed(http_session& session,
                                         std::optional<uint64_t> offset) {
   uint64_t changed = 0;
   uint64_t removed = 0;
+  auto was_waiting = false;
   for (const auto& step : steps) {
     auto done = co_await take_step(session.bus(), step);
     if (!done) {
@@ -193,19 +246,31 @@ task<result<std::string>> change_failed(http_session& session,
     }
     changed += done->changed;
     removed += done->removed;
+    was_waiting = done->state == actors::event_state::retrying;
   }
   if (offset && changed == 0) {
     auto which = "the event at offset " + std::to_string(*offset);
+    if (steps.front().what.is_only_waiting)
+      co_return failure{ec::not_found, which + " is not being retried"};
     if (removed == 0)
-      co_return failure{ec::not_found, which + " is not among the failed ones"};
+      co_return failure{
+        ec::not_found,
+        which + " is not among the failed ones, nor is it being retried"};
     co_return failure{
       ec::offset_trimmed,
       which + " was removed by retention, and cannot be sent again"};
   }
   auto drops = steps.front().what.verb == inquiry_verb::drop;
-  spdlog::info("subscription {}: {} failed events {}", session.request().key,
-               changed, drops ? "were dropped" : "are sent again");
   boost::json::object made;
+  if (was_waiting) {
+    made["state"] = "waiting";
+    spdlog::info("subscription {}: the event at offset {} is {} on request",
+                 session.request().key, offset.value_or(0),
+                 drops ? "given up" : "tried now");
+  } else {
+    spdlog::info("subscription {}: {} failed events {}", session.request().key,
+                 changed, drops ? "were dropped" : "are sent again");
+  }
   made[drops ? "dropped" : "retried"] = changed;
   if (!drops)
     made["removed"] = removed;
@@ -218,7 +283,7 @@ task<result<std::string>> change_failed(http_session& session,
 task<result<std::string>> failed_answer(http_session& session,
                                         inquiry_verb verb) {
   auto is_list = verb == inquiry_verb::list;
-  auto query = parse_failed_query(session.request().query, is_list);
+  auto query = parse_failed_query(session.request().query, verb);
   if (!query)
     co_return query.error();
   auto steps = co_await plan_steps(session, verb, *query);

@@ -96,6 +96,7 @@ task<> handle_metrics(http_session& session) {
   if (auto trusted = shared.authority.now().trusted)
     add_expiry(input.certificates, trusted->tls.get(), "server", "client-ca");
   input.process = read_process_figures();
+  input.wall_ms = shared.options.wall_ms();
   input.connections = shared.connections;
   input.refusals = shared.authority.audit.refusals();
   input.websockets = shared.websockets;

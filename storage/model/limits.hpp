@@ -70,7 +70,7 @@ inline constexpr uint64_t read_bytes_max = uint64_t{4} << 20;
 
 /// Events of one subscription that wait for their next attempt. Past it the
 /// subscription stops advancing and says so in its status.
-inline constexpr size_t waiting_events_max = 1'000;
+inline constexpr size_t waiting_events_max = 10'000;
 
 /// Requests on the wire per subscription: default and largest.
 inline constexpr uint32_t in_flight_default = 32;

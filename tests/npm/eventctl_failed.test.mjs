@@ -37,7 +37,7 @@ it('lists, retries and drops the failed events of a Subscription', async (s) => 
   await listed(s, `${s.namespace}/s`, [{ offset: 0 }, { offset: 1 }, { offset: 2 }]);
   has(await output(s, 'failed list s --offset 1 -o table'),
     /^OFFSET +ID +TYPE +AGE +ATTEMPTS +OUTCOME +ERROR\n1 +1 +a +\d+s +1 +given-up .*401 .*\n$/);
-  await until(() => output(s, 'get subscriptions -o table'), /FAILED +DELIVERY\n.* 3 +Failing: 401\n/);
+  await until(() => output(s, 'get subscriptions -o table'), /FAILED +DELIVERY .*\n.* 3 +Failing: 401 +0\s/);
   has(await output(s, 'describe subscription s'), /failed: 3\n/);
   await until(() => output(s, 'get events -o table'), /EventsLost.*gave up \d event\(s\), see eventctl failed: /);
   for (const line of ['failed list s -o wide', 'failed list s -o json', 'failed list s -o yaml',

@@ -20,7 +20,7 @@ const lists = (at, offsets, path = list) => until(
 const figures = (at, eventd) => until(
   () => at.get(at.pathOf('Subscription', 's')), { status: { eventd } });
 const tableOf = async (at, kind) => (await at.http('GET', at.pathOf(kind), undefined,
-  { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' })).body.rows[0].cells.slice(-2);
+  { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' })).body.rows[0].cells.slice(-4, -2);
 
 /** Makes a subscriber of `c` that answers with its `status`, at first 401. */
 async function refuser(at, spec, name = 's', settings = {}) {

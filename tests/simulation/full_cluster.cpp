@@ -298,6 +298,27 @@ void full_cluster::ask_group(size_t i, group_request what,
       request_patience_ms, unpacked(std::move(then)));
 }
 
+void full_cluster::inquire(size_t i, const std::string& subscription,
+                           const inquiry_request& what,
+                           then_with<inquiry_answer> then) {
+  auto decode = unpacked<std::string>([then](const result<std::string>& text) {
+    then(text ? decode_inquiry_answer(*text) : text.error());
+  });
+  ask(i, &full_node::controller,
+      caf::make_message(atom::lookup_v, "default/" + subscription),
+      request_patience_ms,
+      [this, i, what, decode](const result<caf::message>& found) {
+        if (!found)
+          return decode(found.error());
+        auto whom = [&](full_node&) {
+          return caf::actor_cast<caf::actor>(
+            found->get_as<subscription_actor>(0));
+        };
+        ask(i, whom, caf::make_message(atom::find_v, encode(what)),
+            request_patience_ms, decode);
+      });
+}
+
 void full_cluster::append(size_t i, const std::string& channel,
                           event_batch events, then_with<append_result> then) {
   ask_channel(i, channel, caf::make_message(atom::append_v, std::move(events)),

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "actors/protocol/error.hpp"
+#include "actors/protocol/inquiry.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/simulation/full_node.hpp"
 
@@ -74,6 +75,9 @@ public:
              then_with<actors::object_changes> then);
   void ask_group(size_t i, actors::group_request what,
                  then_with<actors::group_answer> then);
+  void inquire(size_t i, const std::string& subscription,
+               const actors::inquiry_request& what,
+               then_with<actors::inquiry_answer> then);
   void append(size_t i, const std::string& channel, event_batch events,
               then_with<actors::append_result> then);
   void read(size_t i, const std::string& channel, log_offset from,

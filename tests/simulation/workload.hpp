@@ -67,4 +67,9 @@ std::unique_ptr<workload> make_source_workload(full_cluster& cluster);
 /// lost within its lease, and each job is done.
 std::unique_ptr<workload> make_group_workload(full_cluster& cluster);
 
+/// Some events are bad, members are lost, the Subscription is paused, and
+/// retention is short. Each event is delivered, listed as failed, counted as
+/// lost or shown as waiting, and in the end no sound one waits.
+std::unique_ptr<workload> make_backlog_workload(full_cluster& cluster);
+
 } // namespace eventd::tests

@@ -26,10 +26,17 @@ struct failed_options {
   std::vector<std::string> words;
   std::optional<int64_t> offset;
   std::optional<int64_t> partition;
+  bool is_about_waiting = false;
+  std::string since;
+  std::string until;
 
+  std::string state() const { return is_about_waiting ? "waiting" : ""; }
   std::string query() const {
     return tools::query_of(
       {{"offset", offset ? std::to_string(*offset) : ""},
+       {"state", state()},
+       {"since", since},
+       {"until", until},
        {"partition", partition ? std::to_string(*partition) : ""}});
   }
 };
@@ -120,10 +127,12 @@ result<json::value> fetch_failed(tools::http_client& server,
           || parse_number(text_at(item, {"partition"})).value_or(0)
                == static_cast<uint64_t>(*x.partition))
         items.push_back(item);
+    auto from = text_at(*page, {"next", "from"});
     auto next
-      = tools::query_of({{"from", text_at(*page, {"next", "from"})},
+      = tools::query_of({{"from", from},
+                         {"state", x.state()},
                          {"partition", text_at(*page, {"next", "partition"})}});
-    if (next.empty() || next == query) {
+    if (from.empty() || next == query) {
       page->get_object()["items"] = std::move(items);
       return page;
     }
@@ -131,10 +140,16 @@ result<json::value> fetch_failed(tools::http_client& server,
   }
 }
 
-std::string failed_table(const json::array& items, bool is_wide) {
+std::string next_attempt_of(const json::value& item) {
+  auto at = parse_rfc3339(text_at(item, {"nextAt"}));
+  auto left_ms = at.value_or(0) - runtime::wall_ms();
+  return !at ? "-" : left_ms < 1'000 ? "now" : "in " + short_age(left_ms);
+}
+
+std::string failed_table(const json::array& items, bool is_wide, bool wait) {
   auto has_partitions = find_at(items.front(), {"partition"}) != nullptr;
-  std::vector<table_row> rows{
-    {"OFFSET", "ID", "TYPE", "AGE", "ATTEMPTS", "OUTCOME", "ERROR"}};
+  std::vector<table_row> rows{{"OFFSET", "ID", "TYPE", "AGE", "ATTEMPTS",
+                               wait ? "NEXT" : "OUTCOME", "ERROR"}};
   if (has_partitions)
     rows.front().insert(rows.front().begin(), "PARTITION");
   if (is_wide)
@@ -147,7 +162,9 @@ std::string failed_table(const json::array& items, bool is_wide) {
                   text_at(x, {"type"}),
                   at ? short_age(runtime::wall_ms() - *at) : "<unknown>",
                   text_at(x, {"attempts"}),
-                  is_retrying ? "retrying" : text_at(x, {"outcome"}),
+                  wait          ? next_attempt_of(x)
+                  : is_retrying ? "retrying"
+                                : text_at(x, {"outcome"}),
                   text_at(x, {"error"})};
     if (has_partitions)
       row.insert(row.begin(), text_at(x, {"partition"}));
@@ -165,17 +182,22 @@ exit_code list_failed(const globals& shared, tools::http_client& server,
     return tools::report(list.error());
   const auto& items = array_at(*list, {"items"});
   if (items.empty() && x.offset)
-    return tools::report({ec::not_found, owner.text() + " does not list offset "
-                                           + std::to_string(*x.offset)
-                                           + " as failed"});
+    return tools::report(
+      {ec::not_found, owner.text() + " does not list offset "
+                        + std::to_string(*x.offset)
+                        + (x.is_about_waiting ? " as waiting" : " as failed")});
   auto format = format_of(shared);
   if (!is_table(format))
     std::cout << (format == output_format::yaml ? to_yaml(*list)
                                                 : to_pretty_json(*list));
   else if (items.empty())
-    std::cerr << owner.text() << " lists no failed events\n";
+    std::cerr << owner.text()
+              << (x.is_about_waiting
+                    ? " has no events that wait for another attempt\n"
+                    : " lists no failed events\n");
   else
-    std::cout << failed_table(items, format == output_format::wide);
+    std::cout << failed_table(items, format == output_format::wide,
+                              x.is_about_waiting);
   warn_of_lacking(*list);
   return exit_code::ok;
 }
@@ -199,6 +221,10 @@ exit_code change_failed(const globals& shared, tools::http_client& server,
     std::cout << to_pretty_json(*said);
   else if (shared.output == "yaml")
     std::cout << to_yaml(*said);
+  else if (text_at(*said, {"state"}) == "waiting")
+    std::cout << owner.text() << (is_retry ? " tries" : " has given up")
+              << " the event at offset " << x.offset.value_or(0)
+              << (is_retry ? " now\n" : "\n");
   else
     std::cout << owner.text() << (is_retry ? " sends " : " has dropped ")
               << count << (count == "1" ? " failed event" : " failed events")
@@ -243,8 +269,19 @@ void add_failed_verb(tools::command parent, const globals& shared,
                 "NAME or NAMESPACE/NAME of a Subscription or Trigger. If both "
                 "have this name, write 'trigger NAME' for the Trigger")
     .required();
-  command.add_option("--offset", &x->offset, "Only this event; default: all")
+  command
+    .add_option("--offset", &x->offset,
+                "Only this event, which may also be one that is being "
+                " retried; default: all failed ones")
     .between(0, INT64_MAX);
+  command.add_flag("--waiting", x->is_about_waiting,
+                   "Only events that are being retried, and have not failed");
+  if (verb == "retry") {
+    command.add_option("--since", &x->since,
+                       "Only events that failed at this time or later");
+    command.add_option("--until", &x->until,
+                       "Only events that failed at this time or earlier");
+  }
   tools::add_partition_flag(
     command, x->partition,
     "Only in this partition; --offset needs it if there are several");
@@ -259,6 +296,7 @@ void add_failed(tools::command app, const globals& shared) {
   parent.require_subcommand();
   parent.footer(
     "Examples:\n  eventctl failed list shop/billing -o wide\n"
+    "  eventctl failed list shop/billing --waiting\n"
     "  eventctl failed retry shop/billing --offset 7\n"
     "  eventctl failed drop trigger paid -n shop\n\n"
     "retry ends with 6 if it cannot send all failed events again, because\n"
@@ -269,7 +307,8 @@ void add_failed(tools::command app, const globals& shared) {
   add_failed_verb(parent, shared, "retry",
                   "Send failed events again, to this subscriber only");
   add_failed_verb(parent, shared, "drop",
-                  "Take events off the list; they stay in their channel");
+                  "Take events off the list, or give up one that is being "
+                  "retried; they stay in their channel");
 }
 
 } // namespace eventd::eventctl

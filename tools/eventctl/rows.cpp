@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "storage/model/ascii.hpp"
+#include "storage/model/calendar.hpp"
 
 namespace eventd::eventctl {
 
@@ -30,6 +31,12 @@ std::string url_of(const json::value& resource) {
   return url.empty()
            ? text_at(resource, {"metadata", "annotations", "eventd.dev/url"})
            : url;
+}
+
+std::string age_of_oldest(const json::value& resource, int64_t now_ms) {
+  auto since = parse_rfc3339(
+    text_at(resource, {"status", "eventd", "oldestWaiting", "since"}));
+  return since ? short_age(now_ms - *since) : "";
 }
 
 /// Returns the elements of a list, or else the value itself.
@@ -60,7 +67,7 @@ std::vector<table_row> rows_of(const std::string& kind,
   head.insert(head.end(), {"READY", "REASON"});
   // These come last, because scripts count the older columns.
   if (subscription)
-    head.insert(head.end(), {"FAILED", "DELIVERY"});
+    head.insert(head.end(), {"FAILED", "DELIVERY", "PENDING", "OLDEST"});
   for (auto& x : items) {
     auto& row = rows.emplace_back();
     if (with_namespace)
@@ -75,7 +82,9 @@ std::vector<table_row> rows_of(const std::string& kind,
     row.insert(row.end(), {ready.status, ready.reason});
     if (subscription)
       row.insert(row.end(), {text_at(x, {"status", "eventd", "failed"}),
-                             text_at(x, {"status", "eventd", "delivery"})});
+                             text_at(x, {"status", "eventd", "delivery"}),
+                             text_at(x, {"status", "eventd", "pending"}),
+                             age_of_oldest(x, now_ms)});
   }
   return rows;
 }

@@ -76,6 +76,8 @@ constexpr auto columns = std::to_array<column>({
   reason_column,
   failed_column,
   delivery_column,
+  pending_column,
+  oldest_column,
 });
 
 constexpr auto condition_names = std::to_array<resource_kind::renamed>({

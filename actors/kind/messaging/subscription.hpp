@@ -17,10 +17,15 @@ inline constexpr column failed_column{"Failed", "status.eventd.failed",
                                       "The events in the list of failed ones."};
 inline constexpr column delivery_column{
   "Delivery", "status.eventd.delivery",
-  "OK, Paused, or how the attempts fail since the last delivery."};
-inline constexpr auto subscription_columns
-  = std::to_array<column>({name_column, age_column, ready_column, reason_column,
-                           failed_column, delivery_column});
+  "OK, or why events fail, wait or are lost."};
+inline constexpr column pending_column{"Pending", "status.eventd.pending",
+                                       "The events that are not finished."};
+inline constexpr column oldest_column{
+  "Oldest", "status.eventd.oldestWaiting.since",
+  "How long ago the oldest of them was stored.", false, true};
+inline constexpr auto subscription_columns = std::to_array<column>(
+  {name_column, age_column, ready_column, reason_column, failed_column,
+   delivery_column, pending_column, oldest_column});
 
 /// Reads a Subscription.
 /// @errors `ec::invalid_resource` with the path of the first wrong field

@@ -60,6 +60,8 @@ T with_local_fields(T x) {
     x.signed_id = "id";
   if constexpr (requires { x.is_to_instance; })
     x.is_to_instance = true;
+  if constexpr (requires { x.needed; })
+    x.needed = log_offset{1};
   if constexpr (requires { x.start_group; })
     x.start_group = "group";
   if constexpr (std::is_same_v<T, append_result>) {
@@ -162,6 +164,7 @@ subscription_status some_subscription_status() {
   x.failed_lacking = 14;
   x.failures_in_row = 15;
   x.last_status = 401;
+  x.oldest = filled<backlog>();
   return x;
 }
 

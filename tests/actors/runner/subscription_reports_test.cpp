@@ -62,4 +62,19 @@ TEST_CASE("a report is told once, and what ends it, too",
   CHECK_FALSE(reports.last("u-1"));
 }
 
+TEST_CASE("a loss is told when it happens, and not again after a restart",
+          "[controller][subscription_reports]") {
+  subscription_reports reports;
+  auto x = ready_report();
+  x.skipped = 5;
+  x.oldest.is_losing = true;
+  CHECK(reports.take(x).text.empty());
+  x.oldest.lost = 2;
+  x.oldest.loss = "retention has removed";
+  x.oldest.counts_unwanted = true;
+  CHECK(reports.take(x).text
+        == "retention has removed up to 2 event(s) before they were delivered");
+  CHECK(reports.take(x).text.empty());
+}
+
 } // namespace eventd::actors

@@ -183,7 +183,7 @@ TEST_CASE("a cursor of a newer format is refused as such", "[actors][cursor]") {
   CHECK(x.error() == ec::format_too_new);
 }
 
-TEST_CASE("a cursor of a thousand dead letters stays small",
+TEST_CASE("a cursor of ten thousand dead letters stays small",
           "[actors][cursor]") {
   cursor x;
   for (uint64_t i = 0; i < limits::waiting_events_max; ++i) {
@@ -195,13 +195,31 @@ TEST_CASE("a cursor of a thousand dead letters stays small",
     x.waiting.push_back(dead);
   }
   auto bytes = encode(x);
-  CHECK(bytes.size() < limits::cursor_payload_bytes_max + 16'384);
+  CHECK(bytes.size() < limits::cursor_payload_bytes_max + 131'072);
   auto back = decode_cursor(bytes);
   REQUIRE(back.has_value());
   REQUIRE(back->waiting.size() == limits::waiting_events_max);
   CHECK(back->waiting.front().error.data.size() == 1'024);
   CHECK(back->waiting.back().error.data.empty());
   CHECK(back->waiting.back().error.dest == "http://subscriber.example/path");
+}
+
+TEST_CASE("an older version finds no more waiting events than it can read",
+          "[actors][cursor]") {
+  cursor x;
+  x.history = "past";
+  x.waiting.resize(3'000);
+  for (uint64_t i = 0; i < x.waiting.size(); ++i)
+    x.waiting[i].offset = log_offset{2 * i};
+  auto bytes = encode(x);
+  auto back = decode_cursor(bytes).value();
+  CHECK(back.waiting.back().offset == log_offset{5'998});
+  CHECK(back.history == "past");
+  // Such a version takes the rest for a URL that nobody refers to.
+  auto mark = bytes.find("\x01\xd0\x07"); // 976 more follow.
+  REQUIRE(mark != bytes.npos);
+  bytes[mark] = 'h';
+  CHECK(decode_cursor(bytes).value().waiting.size() == 2'024);
 }
 
 TEST_CASE("a reply too large for the cursor is left out, its event is not",

@@ -49,7 +49,7 @@ struct two_members : window_world {
   }
 
   bool read_once() {
-    auto plan = window.wants_more(now);
+    auto plan = window.wants_more();
     if (!plan || plan->from >= end)
       return false;
     auto count = std::min<uint64_t>(plan->events_max, end - plan->from);
@@ -105,7 +105,7 @@ TEST_CASE("the failures of one member do not slow the others down",
   CHECK(x.send_all().size() == 8);
 }
 
-TEST_CASE("a second loss counts, but only with retry and a dead letter sink",
+TEST_CASE("the third loss counts, or the second with retry and a sink",
           "[actors][delivery_window]") {
   for (auto has_retry : {false, true}) {
     for (auto has_sink : {false, true}) {
@@ -118,6 +118,7 @@ TEST_CASE("a second loss counts, but only with retry and a dead letter sink",
       auto step = x.send();
       CHECK_FALSE(x.window.suspect(step));
       CHECK(x.window.suspect(step) == (has_retry && has_sink));
+      CHECK(x.window.suspect(step));
     }
   }
 }
@@ -127,7 +128,7 @@ TEST_CASE("other keys pass a stuck member, whose own follow later and in order",
   auto key_count = GENERATE(2U, 100U, 10'000U);
   two_members x{10'000, key_count};
   x.work();
-  CHECK(x.window.waiting() == limits::waiting_events_max);
+  CHECK(x.window.waiting() == limits::queued_events_usual_max);
   x.work_past();
   CHECK(x.done == 5'000);
   CHECK(x.window.in_flight() == 0);
@@ -174,7 +175,7 @@ TEST_CASE("what waits for a stuck member has a bound, and retention ends it",
   x.work_past();
   CHECK(x.window.waiting() == limits::queued_events_max);
   CHECK(encode(x.window.to_cursor(0)).size() < 50'000);
-  x.window.on_trimmed(x.end);
+  x.window.on_trimmed(x.end, x.end);
   x.stuck.reset();
   x.work();
   CHECK(x.window.skipped() + x.done == 50'000);

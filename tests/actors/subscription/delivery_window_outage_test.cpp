@@ -19,27 +19,21 @@ using namespace eventd;
 using namespace eventd::actors;
 using namespace eventd::tests;
 
-TEST_CASE("a subscriber that is down is probed with one event",
+TEST_CASE("a subscriber that cannot be reached gets one retry at a time",
           "[actors][delivery_window]") {
   window_world x{plain(8)};
   for (const auto& step : x.send_all())
-    x.answer(step, answered(0));
-  x.commit();
+    x.answer(step, refused());
   CHECK(x.window.probing());
-  // What was read ahead is forgotten; a new event is shown in a minute.
-  CHECK_FALSE(x.window.wants_more(0).has_value());
-  auto plan = x.window.wants_more(60'000);
-  REQUIRE(plan.has_value());
-  CHECK(plan->from == log_offset{8});
-  CHECK(plan->events_max == 1);
+  CHECK_FALSE(x.window.wants_more().has_value());
   x.now = 10'000;
-  auto probe = x.send();
-  CHECK(probe.offset < log_offset{8});
+  auto retry = x.send();
+  CHECK(retry.offset < log_offset{8});
   CHECK(x.next().what != kind::send);
-  x.answer(probe, answered(0));
-  x.commit();
-  probe = x.send();
-  x.answer(probe, answered(200));
+  x.answer(retry, refused());
+  CHECK(x.next().until_ms == 10'400);
+  x.now = 10'400;
+  x.answer(x.send(), answered(200));
   CHECK_FALSE(x.window.probing());
   auto two = x.send_all();
   CHECK(two.size() == 2);
@@ -89,13 +83,13 @@ TEST_CASE("an hour of outage keeps about one window waiting",
     auto step = x.next();
     if (step.what == kind::send) {
       ++attempts;
-      x.answer(step, answered(0));
+      x.answer(step, refused());
       x.commit();
     } else {
       REQUIRE(step.what == kind::wait);
       x.now = step.until_ms;
     }
-    REQUIRE(x.window.waiting() <= 32 + 62);
+    REQUIRE(x.window.waiting() <= 32 + 4);
   }
   CHECK(attempts < 20'000);
   // It is back: each event once, and never more than the window at a time.
@@ -135,33 +129,11 @@ TEST_CASE("one poison event does not keep new ones from an idle subscriber",
   CHECK(x.answer(step, answered(200)) == event_fate::delivered);
 }
 
-TEST_CASE("a window full of poison still lets a new event through",
-          "[actors][delivery_window]") {
-  window_world x{plain(4), 4};
-  auto fail_for = [&](int64_t ms) {
-    for (auto end = x.now + ms; x.now < end;) {
-      auto step = x.next();
-      if (step.what == kind::send) {
-        if (step.offset >= log_offset{4})
-          return true;
-        x.answer(step, answered(500));
-        x.commit();
-      } else {
-        x.now = step.what == kind::wait ? step.until_ms : end;
-      }
-    }
-    return false;
-  };
-  CHECK_FALSE(fail_for(600'000));
-  x.end = log_offset{5};
-  CHECK(fail_for(61'000));
-}
-
-TEST_CASE("a window with a thousand waiting stops advancing",
+TEST_CASE("a window with ten thousand waiting stops advancing",
           "[actors][delivery_window]") {
   auto spec = plain(32);
   spec.dead_letter_uri = "http://sink/";
-  window_world x{spec, 5'000};
+  window_world x{spec, 15'000};
   // The subscriber refuses every event and the sink is down.
   while (x.now < 100'000) {
     auto step = x.next();
@@ -175,7 +147,9 @@ TEST_CASE("a window with a thousand waiting stops advancing",
   }
   CHECK(x.window.waiting() == limits::waiting_events_max);
   CHECK(x.window.low() == log_offset{0});
-  CHECK_FALSE(x.window.wants_more(x.now));
+  CHECK_FALSE(x.window.wants_more());
+  CHECK(x.window.block(x.end) == wait_block::limit);
+  CHECK(x.window.pending(x.end) == 15'000);
 }
 
 TEST_CASE("whatever happens, no event is lost and none overtakes its key",

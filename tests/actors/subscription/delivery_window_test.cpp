@@ -211,7 +211,7 @@ TEST_CASE("410 ends requests to the subscriber but not to the sink",
   CHECK(step.leg == delivery_leg::dead_letter);
   x.answer(step, answered(200));
   CHECK(x.next().what == kind::idle);
-  CHECK_FALSE(x.window.wants_more(x.now));
+  CHECK_FALSE(x.window.wants_more());
 
   SECTION("also after a restart") {
     x.restart(spec);
@@ -231,7 +231,7 @@ TEST_CASE("a paused window sends and reads nothing",
   spec.paused = true;
   window_world x{spec};
   CHECK(x.next().what == kind::idle);
-  CHECK_FALSE(x.window.wants_more(0));
+  CHECK_FALSE(x.window.wants_more());
   spec.paused = false;
   x.window.configure(spec, 0);
   CHECK(x.send_all().size() == 4);

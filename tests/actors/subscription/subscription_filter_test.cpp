@@ -24,8 +24,8 @@ TEST_CASE("a cursor passes unwanted events, but no open one",
   auto run = [&](uint64_t answered) {
     event_buffer buffer;
     // After a restart, a read ends where the cursor has finished events.
-    for (auto plan = window.wants_more(0);
-         plan && plan->from < log.end_offset(); plan = window.wants_more(0)) {
+    for (auto plan = window.wants_more(); plan && plan->from < log.end_offset();
+         plan = window.wants_more()) {
       read_result read;
       read.batches = {log.slice(plan->from.value, log.size())};
       read.next = log.end_offset();

@@ -22,7 +22,8 @@ TEST_CASE_METHOD(subscription_world,
                  "then gets everything",
                  "[actors][subscription]") {
   bool is_up = false;
-  dispatcher->answer = [&](const auto&) { return answered(is_up ? 200 : 0); };
+  dispatcher->answer
+    = [&](const auto&) { return is_up ? answered(200) : refused(); };
   dispatcher->takes_ms = 1;
   auto spec = a_spec();
   bool is_ordered = false;
@@ -37,8 +38,8 @@ TEST_CASE_METHOD(subscription_world,
     channel->publish(20);
     advance(60'000);
     auto x = status();
-    // A window, those sent before five failures told, one more a minute.
-    REQUIRE(x.waiting <= spec.max_in_flight + 4 + 61);
+    // A window, and those that were sent before the fifth failure.
+    REQUIRE(x.waiting <= spec.max_in_flight + 4);
   }
   CHECK(status().delivered == 0);
   CHECK(channel->events_read < 20'000);

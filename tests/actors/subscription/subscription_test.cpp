@@ -206,7 +206,9 @@ TEST_CASE_METHOD(subscription_world,
                  "[actors][subscription]") {
   channel->publish(1);
   dispatcher->answer = [](const auto&) { return answered(500); };
-  start(a_spec());
+  auto spec = a_spec();
+  spec.delivery.retry = 100;
+  start(spec);
   CHECK(dispatcher->requests.size() <= 1);
   replica->holds = true;
   advance(60'000);

@@ -10,6 +10,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/protocol/group_hints.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "tests/fixtures/test_events.hpp"
 
@@ -40,6 +41,12 @@ inline delivery_outcome answered(int32_t status) {
   return x;
 }
 
+inline delivery_outcome refused() {
+  delivery_outcome x;
+  add_hint(x.headers, hint::unreachable);
+  return x;
+}
+
 inline delivery_outcome replied(const event_batch& event) {
   auto x = answered(200);
   x.reply = event;
@@ -54,7 +61,7 @@ struct window_world {
     : window(std::move(spec), from, 0), end{events} {}
 
   void read() {
-    while (auto plan = window.wants_more(now)) {
+    while (auto plan = window.wants_more()) {
       if (plan->from >= end)
         return;
       auto n = std::min<uint64_t>(plan->events_max, end - plan->from);
@@ -74,7 +81,7 @@ struct window_world {
   delivery_step next() {
     read();
     auto step = window.next(now);
-    window.check_invariants();
+    check();
     return step;
   }
 
@@ -87,8 +94,14 @@ struct window_world {
 
   event_fate answer(const delivery_step& step, const delivery_outcome& how) {
     auto fate = window.on_outcome(step, how, now, 500);
-    window.check_invariants();
+    check();
     return fate;
+  }
+
+  /// The check walks all events, so a large window gets it only now and then.
+  void check() {
+    if (window.waiting() < 100 || ++checks % 100 == 0)
+      window.check_invariants();
   }
 
   void commit() { window.on_committed(window.version()); }
@@ -114,6 +127,7 @@ struct window_world {
   log_offset end;
   std::vector<uint64_t> keys;
   int64_t now = 0;
+  size_t checks = 0;
 };
 
 } // namespace eventd::tests

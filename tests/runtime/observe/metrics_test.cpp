@@ -191,7 +191,7 @@ TEST_CASE("a page has a bound on its series, and names those in trouble",
   objects.quotas.back().used = 9;
   stats.objects.set(objects);
   auto page = render_metrics(input);
-  CHECK(std::ranges::count(page, '\n') < 15'000);
+  CHECK(std::ranges::count(page, '\n') < 19'000);
   CHECK(line(page, "eventd_subscription_failures_in_row{subscription=\"/1999\"")
           .ends_with(" 1"));
   CHECK(line(page, "eventd_source_up{source=\"1999\"").ends_with(" 0"));

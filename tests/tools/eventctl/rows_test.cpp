@@ -41,8 +41,9 @@ TEST_CASE("a subscription's row shows its lag, and Unknown without conditions",
   auto rows = rows_of("Subscription", {subscription}, false, 0);
   CHECK(rows[0]
         == table_row{"NAME", "AGE", "LAG", "READY", "REASON", "FAILED",
-                     "DELIVERY"});
-  CHECK(rows[1] == table_row{"b", "<unknown>", "7", "Unknown", "", "", ""});
+                     "DELIVERY", "PENDING", "OLDEST"});
+  CHECK(rows[1]
+        == table_row{"b", "<unknown>", "7", "Unknown", "", "", "", "", ""});
 }
 
 TEST_CASE("a Table has the server's columns, all of them only when asked for",

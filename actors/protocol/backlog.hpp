@@ -1,0 +1,68 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+/// What a subscription has not done yet, and why. Pure.
+namespace eventd::actors {
+
+/// The version of the protocol between nodes that has brought `backlog`.
+inline constexpr uint32_t backlog_protocol = 5;
+
+/// Why the oldest unfinished event waits. Nodes send the numbers.
+enum class wait_reason : uint8_t {
+  none, ///< No event waits.
+  in_line,
+  rate_limit,
+  members_busy,
+  retrying,
+  subscriber_down,
+  retry_after,
+  no_members,
+  service_down,
+  quota_exceeded,
+  reply_fails,
+  sink_fails,
+  paused,
+  damaged,
+  unavailable, ///< A part of eventd is away or overloaded.
+};
+
+/// What keeps newer events behind the oldest one. Nodes send the numbers.
+enum class wait_block : uint8_t { none, order, limit };
+
+struct wait_words {
+  std::string_view name; ///< For programs: "NoMembers".
+  /// For the column DELIVERY. Empty: the failed attempts say what is wrong.
+  std::string_view summary;
+};
+
+/// A reason from a newer node counts as `unavailable`.
+wait_words words_of(wait_reason x);
+
+/// The oldest work of a subscription that is not done, and its recent losses.
+struct backlog {
+  uint64_t pending = 0;     ///< Events that are not finished.
+  uint64_t retrying = 0;    ///< Those of them that have failed an attempt.
+  int32_t retry_status = 0; ///< Of the oldest of these; 0: no answer.
+
+  // Of the oldest event:
+  wait_reason reason = wait_reason::none;
+  wait_block block = wait_block::none;
+  int64_t since_ms = 0; ///< When it was stored; 0: not known yet.
+  bool is_late = false; ///< It has waited longer than is usual.
+  std::string message;
+
+  uint64_t lost = 0; ///< Events that went undelivered since the actor started.
+  std::string loss;  ///< The last cause, as words that "3 events" can follow.
+  bool counts_unwanted = false; ///< A filter may not have wanted all of them.
+  int64_t lost_ms = 0;    ///< When that last happened, also before a restart.
+  bool is_losing = false; ///< That was a short while ago.
+  bool filter_fails = false; ///< It has failed a short while ago.
+};
+
+} // namespace eventd::actors

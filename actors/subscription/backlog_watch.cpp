@@ -1,0 +1,202 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/subscription/backlog_watch.hpp"
+
+#include <algorithm>
+
+#include "actors/protocol/group_hints.hpp"
+#include "actors/protocol/storage_meter.hpp"
+#include "actors/protocol/workloads.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// Nobody says when an obstacle has gone. While it lasts, an attempt or a read
+/// meets it again within this time.
+constexpr int64_t obstacle_ms = 6'000;
+
+wait_reason reason_for(const failure& why, bool is_to_group) {
+  if (is_over_quota(why))
+    return wait_reason::quota_exceeded;
+  if (why.field == workload_is_broken)
+    return wait_reason::service_down;
+  if (is_to_group
+      && (why.field == group_is_empty().field || why == ec::not_leader
+          || why == ec::not_found))
+    return wait_reason::no_members;
+  if (why == ec::no_responders)
+    return is_to_group ? wait_reason::members_busy : wait_reason::in_line;
+  return wait_reason::unavailable;
+}
+
+std::string with_detail(std::string text, std::string_view detail) {
+  return detail.empty() ? text : text.append(": ").append(detail);
+}
+
+std::string words_for(wait_block x, log_offset oldest) {
+  auto event = "the event at offset " + std::to_string(oldest.value);
+  if (x == wait_block::order)
+    return "; to keep their order, newer events wait for " + event;
+  if (x == wait_block::limit)
+    return "; no new event is tried, because "
+           + std::to_string(limits::waiting_events_max)
+           + " wait for another attempt, beginning with " + event;
+  return {};
+}
+
+/// After a restart, only the status is known.
+std::string error_of(const tracked_event* event, std::string_view known) {
+  return known.empty() && event && event->last_status != 0
+           ? "status " + std::to_string(event->last_status)
+           : std::string{known};
+}
+
+const char* words_for_line(delivery_leg leg, bool is_held) {
+  if (leg == delivery_leg::dead_letter)
+    return "the dead letter sink has not answered yet";
+  return is_held ? "the events wait for their turn"
+                 : "the subscriber has not answered yet";
+}
+
+} // namespace
+
+bool backlog_watch::obstacle::stops_all() const {
+  return reason == wait_reason::no_members
+         || reason == wait_reason::service_down
+         || reason == wait_reason::quota_exceeded;
+}
+
+const backlog_watch::obstacle*
+backlog_watch::obstacle_of(delivery_leg leg, int64_t now_ms) const {
+  const auto& x = obstacles_[index_of(leg)];
+  return now_ms < x.until_ms ? &x : nullptr;
+}
+
+void backlog_watch::on_obstacle(delivery_leg leg, const failure& why,
+                                bool is_to_group, int64_t now_ms) {
+  obstacle met{reason_for(why, is_to_group), why.detail, now_ms + obstacle_ms};
+  // A Service that crashes again and again is starting half of the time.
+  const auto* known = obstacle_of(leg, now_ms);
+  if (!known || known->reason != wait_reason::service_down || met.stops_all())
+    obstacles_[index_of(leg)] = std::move(met);
+}
+
+void backlog_watch::on_outcome(delivery_leg leg) {
+  // Members can answer, and still be too few.
+  if (auto& x = obstacles_[index_of(leg)];
+      x.reason != wait_reason::members_busy)
+    x.until_ms = 0;
+}
+
+bool backlog_watch::is_stopped(int64_t now_ms) const {
+  const auto* x = obstacle_of(delivery_leg::subscriber, now_ms);
+  return x && x->stops_all();
+}
+
+void backlog_watch::find_reason(const facts& x, backlog& made) const {
+  const auto& window = x.window;
+  auto because = [&made](wait_reason reason, std::string text) {
+    made.reason = reason;
+    made.message = std::move(text);
+  };
+  if (x.spec.paused || window.gone())
+    return because(wait_reason::paused,
+                   x.spec.paused ? "delivery is paused"
+                                 : "the subscriber has answered 410 Gone, so "
+                                   "delivery is paused");
+  auto name = "the event at offset " + std::to_string(window.low().value);
+  if (x.is_damaged)
+    return because(wait_reason::damaged, name + " is damaged");
+  const auto* event = window.find(window.low());
+  auto leg = event ? event->leg : delivery_leg::subscriber;
+  auto attempts = event ? event->attempts : 0;
+  const auto& target = window.health(leg);
+  const auto* met = obstacle_of(leg, x.now_ms);
+  auto is_stopped = met && met->stops_all();
+  auto detail = is_stopped ? met->detail : error_of(event, x.last_error);
+  auto fails = is_stopped || attempts > 0 || target.probing();
+  if (fails && leg == delivery_leg::dead_letter)
+    return because(
+      wait_reason::sink_fails,
+      with_detail("the dead letter sink does not take " + name, detail));
+  if (is_stopped)
+    return because(met->reason, met->detail);
+  if (fails && leg == delivery_leg::reply)
+    return because(
+      wait_reason::reply_fails,
+      with_detail("the reply to " + name + " is not taken", detail));
+  // After an obstacle, a group gets a short pause of the same kind.
+  if (window.rest_until_ms(leg) > x.now_ms && !met)
+    return because(wait_reason::retry_after,
+                   with_detail("the subscriber has asked for a pause", detail));
+  if (fails && target.is_unreachable())
+    return because(wait_reason::subscriber_down,
+                   with_detail("the subscriber cannot be reached", detail));
+  if (attempts > 0)
+    return because(wait_reason::retrying,
+                   with_detail(name + " has failed " + std::to_string(attempts)
+                                 + (attempts == 1 ? " attempt" : " attempts"),
+                               detail));
+  if (met)
+    return because(met->reason, met->reason == wait_reason::members_busy
+                                  ? "no member of the group is free"
+                                  : met->detail);
+  auto is_paced = x.spec.rate > 0 && made.pending > window.in_flight()
+                  && window.in_flight() < window.in_flight_limit();
+  if (is_paced)
+    return because(wait_reason::rate_limit, "the subscriber gets at most "
+                                              + std::to_string(x.spec.rate)
+                                              + " requests a second");
+  because(wait_reason::in_line,
+          words_for_line(leg, made.pending > window.in_flight()));
+}
+
+backlog backlog_watch::describe(const facts& x) const {
+  backlog made;
+  made.lost = lost_;
+  made.loss = loss_;
+  made.lost_ms = x.lost_ms;
+  made.counts_unwanted = lost_ > 0 && x.spec.filter != nullptr;
+  made.is_losing = x.lost_ms > 0 && x.wall_ms < x.lost_ms + recent_trouble_ms;
+  made.filter_fails
+    = filter_error_ms_ && x.now_ms < *filter_error_ms_ + recent_trouble_ms;
+  made.pending = x.window.pending(x.end);
+  if (made.pending == 0)
+    return made;
+  for (const auto& [offset, event] : x.window.tracked())
+    if (event.has_failed() && made.retrying++ == 0)
+      made.retry_status = event.last_status;
+  find_reason(x, made);
+  made.block = x.window.block(x.end);
+  made.message += words_for(made.block, x.window.low());
+  made.since_ms = oldest ? oldest->stored_ms : 0;
+  // A job may take long without anybody waiting.
+  auto is_at_work = made.reason == wait_reason::in_line && made.retrying == 0
+                    && made.pending <= x.window.in_flight()
+                    && !obstacle_of(delivery_leg::subscriber, x.now_ms);
+  made.is_late = made.since_ms > 0 && !is_at_work
+                 && x.wall_ms >= made.since_ms + late_event_ms;
+  return made;
+}
+
+std::optional<int64_t> backlog_watch::next_change_ms(const backlog& told,
+                                                     int64_t now_ms,
+                                                     int64_t wall_ms) const {
+  std::optional<int64_t> first;
+  auto consider = [&](bool applies, int64_t at_ms) {
+    if (applies && at_ms > now_ms)
+      first = std::min(first.value_or(at_ms), at_ms);
+  };
+  auto shift_ms = now_ms - wall_ms;
+  consider(told.since_ms > 0, told.since_ms + late_event_ms + shift_ms);
+  consider(told.is_losing, told.lost_ms + recent_trouble_ms + shift_ms);
+  consider(told.filter_fails, filter_error_ms_.value_or(0) + recent_trouble_ms);
+  for (const auto& x : obstacles_)
+    consider(told.pending > 0, x.until_ms);
+  return first;
+}
+
+} // namespace eventd::actors

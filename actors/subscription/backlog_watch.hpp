@@ -1,0 +1,90 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "actors/protocol/backlog.hpp"
+#include "actors/subscription/delivery_window.hpp"
+
+namespace eventd::actors {
+
+/// An event that has waited this long is late, whatever the reason.
+inline constexpr int64_t late_event_ms = 10'000;
+
+/// How long a loss, or an error of the filter, counts as recent.
+inline constexpr int64_t recent_trouble_ms = 300'000;
+
+/// Values of `backlog::loss`.
+inline constexpr std::string_view loss_by_retention = "retention has removed";
+inline constexpr std::string_view loss_by_new_start
+  = "the channel has begun anew, and has lost";
+
+/// Finds out why the oldest event of a subscription waits. It keeps what the
+/// window does not know. Pure. Threads: one.
+class backlog_watch {
+public:
+  /// What the subscription knows at one moment.
+  struct facts {
+    const delivery_window& window;
+    const subscription_spec& spec;
+    log_offset end;
+    int64_t now_ms = 0;
+    int64_t wall_ms = 0;
+    int64_t lost_ms = 0;         ///< Wall time.
+    bool is_damaged = false;     ///< The oldest event cannot be read.
+    std::string_view last_error; ///< Of the oldest event, if it has one.
+  };
+
+  /// An attempt could not be made, so that it does not count.
+  void on_obstacle(delivery_leg leg, const failure& why, bool is_to_group,
+                   int64_t now_ms);
+  /// An attempt was made.
+  void on_outcome(delivery_leg leg);
+  void on_filter_error(int64_t now_ms) { filter_error_ms_ = now_ms; }
+  /// @param cause a literal
+  void on_loss(uint64_t events, std::string_view cause) {
+    lost_ += events;
+    loss_ = cause;
+  }
+
+  /// Whether nothing gets through to the subscriber for now.
+  bool is_stopped(int64_t now_ms) const;
+
+  backlog describe(const facts& x) const;
+
+  /// Returns when this description becomes wrong if nothing else happens.
+  std::optional<int64_t> next_change_ms(const backlog& told, int64_t now_ms,
+                                        int64_t wall_ms) const;
+
+  /// The oldest event, and the wall time at which it was stored.
+  struct dated_event {
+    log_offset offset;
+    int64_t stored_ms = 0;
+    bool is_guessed = false;
+  };
+  std::optional<dated_event> oldest;
+
+private:
+  struct obstacle {
+    wait_reason reason = wait_reason::none;
+    std::string detail;
+    int64_t until_ms = 0;
+
+    bool stops_all() const;
+  };
+
+  const obstacle* obstacle_of(delivery_leg leg, int64_t now_ms) const;
+  void find_reason(const facts& x, backlog& made) const;
+
+  std::array<obstacle, 3> obstacles_; ///< By leg.
+  std::optional<int64_t> filter_error_ms_;
+  uint64_t lost_ = 0;
+  std::string_view loss_;
+};
+
+} // namespace eventd::actors
