@@ -107,6 +107,30 @@ groups:
       summary: >-
         The subscriber of {{ $labels.subscription }} takes no events. Its status
         has the last error. Repair the subscriber.
+  # The reason is no label, because the alert would begin anew when it changes.
+  - alert: EventdEventsWait
+    expr: >-
+      max by (job, subscription)
+      (eventd_subscription_oldest_waiting_seconds) > 300
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        {{ $own := printf "{job=%q,subscription=%q}" $labels.job $labels.subscription -}}
+        {{ $labels.subscription }} has
+        {{ range query (printf "sum(eventd_subscription_pending_events%s)" $own) }}{{ .Value }}{{ end }}
+        unfinished events, the oldest for {{ humanizeDuration $value }}:
+        {{- range query (printf "count by (reason) (eventd_subscription_waiting_reason%s)" $own) }}
+        {{ .Labels.reason }}{{ end }}. Its status.eventd.oldestWaiting says more.
+  - alert: EventdFilterFails
+    expr: >-
+      sum by (job, subscription) (increase(
+      eventd_subscription_filter_errors_total{subscription!="other"}[15m])) > 0
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        The filter of {{ $labels.subscription }} fails for some events, which are
+        not delivered. Its status has the last error. Use EXISTS or TRY.
   - alert: EventdFailedEvents
     expr: sum by (job, subscription) (eventd_subscription_failed_events) > 0
     for: 15m

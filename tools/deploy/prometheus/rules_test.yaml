@@ -171,6 +171,35 @@ tests:
           error. Repair the subscriber.
 - interval: 1m
   input_series:
+  - {series: 'eventd_subscription_oldest_waiting_seconds{job="eventd",instance="a",subscription="shop/bad"}', values: 0+60x40}
+  - {series: 'eventd_subscription_pending_events{job="eventd",instance="a",subscription="shop/bad"}', values: 3x40}
+  - {series: 'eventd_subscription_waiting_reason{job="eventd",instance="a",subscription="shop/bad",reason="NoMembers"}', values: 1x40}
+  - {series: 'eventd_subscription_oldest_waiting_seconds{job="eventd",instance="a",subscription="shop/good"}', values: 20x27 900 900 900 900 0x10}
+  - {series: 'eventd_subscription_pending_events{job="eventd",instance="a",subscription="shop/good"}', values: 500x40}
+  alert_rule_test:
+  - alertname: EventdEventsWait
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, subscription: shop/bad}
+      exp_annotations:
+        summary: >-
+          shop/bad has 3 unfinished events, the oldest for 30m 0s: NoMembers. Its
+          status.eventd.oldestWaiting says more.
+- interval: 1m
+  input_series:
+  - {series: 'eventd_subscription_filter_errors_total{job="eventd",instance="a",subscription="shop/bad"}', values: 0x25 1x15}
+  - {series: 'eventd_subscription_filter_errors_total{job="eventd",instance="a",subscription="shop/good"}', values: 0 7x40}
+  alert_rule_test:
+  - alertname: EventdFilterFails
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, subscription: shop/bad}
+      exp_annotations:
+        summary: >-
+          The filter of shop/bad fails for some events, which are not delivered.
+          Its status has the last error. Use EXISTS or TRY.
+- interval: 1m
+  input_series:
   - {series: 'eventd_subscription_failed_events{job="eventd",instance="a",subscription="shop/bad"}', values: 2x40}
   - {series: 'eventd_subscription_failed_events{job="eventd",instance="a",subscription="shop/good"}', values: 0x40}
   alert_rule_test:
