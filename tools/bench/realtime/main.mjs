@@ -9,6 +9,7 @@ import { parseArgs } from 'node:util';
 
 import { inTime } from '../launcher.mjs';
 
+import { bad, down } from './bad_events.mjs';
 import { idle } from './crowd.mjs';
 import { presence, takeover } from './groups.mjs';
 import { backlog, pollers } from './polling.mjs';
@@ -18,7 +19,7 @@ import { cleanUp } from './servers.mjs';
 
 const usage = `usage: tools/bench/sessions [OPTION]... [PROGRAMS]
 
-Measures idle WebSocket sessions and groups in about three minutes. Prints a
+Measures sessions, groups and bad events in about eight minutes. Prints a
 table for each part, and all figures as one line of JSON. PROGRAMS is the folder
 that has eventd (default: build/release/bin).
 
@@ -29,12 +30,14 @@ that has eventd (default: build/release/bin).
   backlog   events/s of one member that polls for batches of 100, and of one
             WebSocket session
   pollers   memory and processor time of members that poll and get nothing
+  bad       events/s of sound events if one in a hundred is answered with 500
+  down      requests that a subscriber gets while it answers all with 503
 
   --only PART,...   run only these parts
   --sessions N      for idle (10000)
   --pollers N       for pollers (1000)
-  --events N        for each round of backlog (100000)
-  --idle-seconds S  how long idle and pollers measure (15, one ping interval)
+  --events N        for each round of backlog and bad (100000)
+  --idle-seconds S  how long idle, pollers and down measure (15)
   --rounds N        the number of samples grows with it (3)
 
 tools/bench/compare --only P12 measures publishing, calls, and one event to many
@@ -42,7 +45,7 @@ sessions. Needs Linux, and the npm packages that (cd tests/npm && ./install)
 installs.`;
 
 /** @type {Record<string, (plan: Plan) => Promise<Row[]>>} */
-const parts = { idle, takeover, presence, backlog, pollers };
+const parts = { idle, takeover, presence, backlog, pollers, bad, down };
 
 function readCommandLine() {
   const text = /** @type {const} */ ({ type: 'string' });
@@ -112,7 +115,7 @@ async function run({ help, names, plan }) {
     + `load ${loadavg()[0]}, Node ${process.version}`;
   console.log(`${machine}\n`);
   const patienceS = 90 + 4 * plan.idleSeconds
-    + (6 + plan.events / 2000) * plan.rounds;
+    + (6 + plan.events / 500) * plan.rounds;
   /** @type {Record<string, Row[]>} */
   const figures = {};
   for (const name of names) {
