@@ -268,7 +268,7 @@ private:
   std::optional<log_offset> pick_retry(int64_t now_ms, int64_t& wake_ms);
   std::optional<log_offset> pick_new(int64_t now_ms, int64_t& wake_ms);
   std::optional<log_offset> pick_probe(int64_t now_ms, int64_t& wake_ms);
-  log_offset least_tried(size_t queue, int64_t now_ms) const;
+  log_offset find_retry(size_t queue, retry_turn turn, int64_t now_ms) const;
   std::optional<size_t> find_probe() const;
   bool take_fresh(size_t index, int64_t now_ms);
   bool may_take_fresh() const;

@@ -104,19 +104,22 @@ delivery_window::pick_due(size_t queue, int64_t now_ms, int64_t& wake_ms) {
     wake_ms = std::min(wake_ms, due_ms);
     return {};
   }
-  // What has only met an outage must not wait behind thousands of bad events.
-  return is_slow && target.on_slow_retry(now_ms) ? least_tried(queue, now_ms)
-                                                 : offset;
+  return is_slow ? find_retry(queue, target.on_slow_retry(now_ms), now_ms)
+                 : offset;
 }
 
-/// Returns the newest of the due events that have had the fewest attempts.
-log_offset delivery_window::least_tried(size_t queue, int64_t now_ms) const {
+/// @pre an event of the queue is due
+log_offset delivery_window::find_retry(size_t queue, retry_turn turn,
+                                       int64_t now_ms) const {
+  if (turn == retry_turn::longest_due)
+    return ready_[queue].begin()->second;
   log_offset best;
   auto fewest = std::numeric_limits<uint32_t>::max();
   for (auto [due_ms, offset] : ready_[queue]) {
     if (due_ms > now_ms)
       break;
-    auto attempts = tracked_.at(offset).attempts;
+    auto attempts
+      = turn == retry_turn::newest ? 0U : tracked_.at(offset).attempts;
     if (attempts < fewest || (attempts == fewest && offset > best)) {
       fewest = attempts;
       best = offset;

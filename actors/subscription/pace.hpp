@@ -57,6 +57,9 @@ private:
   int64_t filled_ms_ = 0;
 };
 
+/// Which of the events that are due gets a retry.
+enum class retry_turn : uint8_t { longest_due, newest, least_tried };
+
 /// How many requests a target may have at once and how soon, by how its last
 /// ones ended. If they all failed, it is slowed down. Then it may be down, or
 /// the events may be bad. Only a new event, a probe, can tell.
@@ -114,10 +117,12 @@ public:
   void put_off_probe(int64_t now_ms) { probe_ms_ = now_ms + pause_ms; }
 
   /// Counts a retry of a target that is slowed down.
-  /// @returns whether it is the turn of an event that has begun to fail lately
-  bool on_slow_retry(int64_t now_ms) {
+  /// @returns whose turn it is. What has only met an outage must not wait
+  /// behind
+  ///   thousands of bad events.
+  retry_turn on_slow_retry(int64_t now_ms) {
     retry_ms_ = now_ms + pause_ms;
-    return !(was_turn_of_oldest_ = !was_turn_of_oldest_);
+    return static_cast<retry_turn>(slow_retries_++ % 3);
   }
 
   bool probing() const { return failures_ >= failures_until_probing; }
@@ -140,13 +145,13 @@ private:
 
   uint32_t window_;
   uint64_t failures_ = 0;
+  uint64_t slow_retries_ = 0;
   int64_t probes_ = 0;
   int64_t probe_ms_ = 0;
   int64_t retry_ms_ = 0;
   int64_t failed_ms_ = 0;
   bool is_unreachable_ = false;
   bool takes_probes_ = true;
-  bool was_turn_of_oldest_ = false;
 };
 
 } // namespace eventd::actors

@@ -19,8 +19,8 @@ namespace {
 using namespace std::chrono_literals;
 
 /// As hello.cpp has them.
-constexpr uint32_t today = 4;
-constexpr uint32_t next = 5;
+constexpr uint32_t today = 5;
+constexpr uint32_t next = 6;
 
 std::string connected_by(uint32_t version) {
   return "is connected, with protocol version " + std::to_string(version);

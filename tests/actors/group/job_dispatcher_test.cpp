@@ -1,6 +1,9 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <catch2/generators/catch_generators.hpp>
+
+#include "actors/protocol/group_hints.hpp"
 #include "tests/actors/group/group_stage.hpp"
 
 namespace eventd::actors {
@@ -52,6 +55,23 @@ TEST_CASE_METHOD(group_stage,
     pass(group_wait_ms_max);
     CHECK(confirmed->error() == ec::outcome_unknown);
   }
+}
+
+TEST_CASE_METHOD(group_stage,
+                 "an endpoint that hangs was not killed by its event",
+                 "[group]") {
+  auto member = session_named("a", 1);
+  member.is_session = false;
+  member.url = "http://a/";
+  ask(group_verb::join{member});
+  auto request = request_for(group_mode::shared);
+  request.timeout_ms = 1'600;
+  auto outcome = deliver(request);
+  auto hangs = GENERATE(false, true);
+  pass(hangs ? 1'599 : 10);
+  posted.at(0)(delivery_outcome{});
+  sync();
+  CHECK(has_hint(outcome->value().headers, hint::broken) == !hangs);
 }
 
 } // namespace eventd::actors

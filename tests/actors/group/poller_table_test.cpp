@@ -282,8 +282,9 @@ TEST_CASE_METHOD(poll_stage, "a draining member never becomes the holder",
   leave("a", leave_reason::left);
   CHECK(ask({})->value().mark.holder.empty());
   CHECK(call_holder("1")->error() == ec::no_responders);
-  fail_over(); // Its jobs end with the old leader.
-  sync();
+  fail_over();
+  CHECK(ask({})->value().mark.holder.empty());
+  take("b"); // It no longer runs its job.
   CHECK(size() == 0);
 }
 

@@ -135,8 +135,8 @@ TEST_CASE("one event is tried now or given up, and no other moves",
   x.commit();
   auto steps = x.send_all();
   REQUIRE(steps.size() == (has_sink ? 2 : 1));
-  CHECK((steps.front().leg == delivery_leg::dead_letter) == has_sink);
-  CHECK(steps.back().offset == log_offset{1});
+  CHECK(steps.front().offset == log_offset{1});
+  CHECK((steps.back().leg == delivery_leg::dead_letter) == has_sink);
 }
 
 TEST_CASE("a subscriber that was away is found again, though no retry is near",

@@ -208,6 +208,7 @@ TEST_CASE_METHOD(subscription_world,
   dispatcher->answer = [](const auto&) { return answered(500); };
   auto spec = a_spec();
   spec.delivery.retry = 100;
+  spec.delivery.backoff_delay_ms = 1'000;
   start(spec);
   CHECK(dispatcher->requests.size() <= 1);
   replica->holds = true;

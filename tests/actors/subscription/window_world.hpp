@@ -77,10 +77,16 @@ struct window_world {
     return offset < keys.size() ? keys[offset] : 0;
   }
 
-  /// Next step, with reading.
+  /// Next step, with reading. The window may want more once it has seen the
+  /// time.
   delivery_step next() {
     read();
     auto step = window.next(now);
+    if (auto plan = window.wants_more();
+        step.what != kind::send && plan && plan->from < end) {
+      read();
+      step = window.next(now);
+    }
     check();
     return step;
   }
