@@ -285,6 +285,7 @@ TEST_CASE_METHOD(poll_stage, "a draining member never becomes the holder",
   fail_over();
   CHECK(ask({})->value().mark.holder.empty());
   take("b"); // It no longer runs its job.
+  sync();
   CHECK(size() == 0);
 }
 
