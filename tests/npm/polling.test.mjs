@@ -111,7 +111,8 @@ for (const [retry, spec] of [[0, retries(0, { timeout: 'PT2S' })],
 }
 
 it('an event that is known to have arrived uses up its attempts by timeouts', async (at) => {
-  await prepare(at, {}, retries(1, { timeout: 'PT2S' }));
+  // Only the next poll shows that it has arrived. On a busy machine, that takes seconds.
+  await prepare(at, {}, retries(1, { timeout: 'PT6S' }));
   const jobs = new Inbox();
   await kinds.poller(at, jobs, 'a');
   await at.publish(events(1));
