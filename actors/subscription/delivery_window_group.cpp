@@ -8,6 +8,7 @@
 
 #include "actors/protocol/group_hints.hpp"
 #include "actors/subscription/delivery_window.hpp"
+#include "actors/subscription/retry_policy.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {

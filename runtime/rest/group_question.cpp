@@ -7,6 +7,7 @@
 #include "runtime/bus/member_text.hpp"
 #include "runtime/bus/problem.hpp"
 #include "runtime/bus/read_query.hpp"
+#include "runtime/http/event_text.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
