@@ -272,10 +272,10 @@ void add_failed_verb(tools::command parent, const globals& shared,
   command
     .add_option("--offset", &x->offset,
                 "Only this event, which may also be one that is being "
-                " retried; default: all failed ones")
+                "retried; default: all failed ones")
     .between(0, INT64_MAX);
   command.add_flag("--waiting", x->is_about_waiting,
-                   "Only events that are being retried, and have not failed");
+                   "Only events that wait for another attempt");
   if (verb == "retry") {
     command.add_option("--since", &x->since,
                        "Only events that failed at this time or later");
