@@ -14,6 +14,7 @@
 
 #include "actors/link/link_bytes.hpp"
 #include "actors/protocol/groups.hpp"
+#include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/workloads.hpp"
 #include "storage/model/bytes.hpp"
