@@ -113,12 +113,8 @@ void controller_state::lead(shard_id shard, uint64_t node) {
 
 /// Marks the shard as served once SUPERVISOR has handled all earlier messages.
 void controller_state::settle(shard_id shard, uint64_t node) {
-  core.self->request(core.wiring.supervisor, caf::infinite, atom::chans_v)
-    .then(
-      [this, shard, node](const std::vector<channel_status>&) {
-        core.wiring.map->set_served(shard, node);
-      },
-      [](const caf::error&) {});
+  core.after_supervisor(
+    [this, shard, node] { core.wiring.map->set_served(shard, node); });
 }
 
 void controller_state::begin_reconciling() {
@@ -170,6 +166,7 @@ void controller_state::changed(const std::string& key,
 
 void controller_state::apply(const table_row& before, const stored_object& x) {
   if (x.kind) {
+    core.index_by_shard(x, before);
     for (auto* each : core.runners)
       each->changed(x, before);
     types_.changed(x);
@@ -226,9 +223,7 @@ controller_node_actor::behavior_type controller(controller_self self,
     [x](atom::change, const std::string& request) {
       return x->change_for_other(request);
     },
-    [x](atom::lookup, const std::string& name) {
-      return x->subscriptions.lookup(name);
-    },
+    [x](atom::lookup, const std::string& name) { return x->lookup(name); },
     [x](atom::report, const std::string& uid, std::string& report) {
       x->take(uid, std::move(report));
     },

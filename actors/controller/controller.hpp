@@ -76,6 +76,7 @@ public:
   caf::result<bool> stop(const std::string& uid);
 
   // -- for the whole cluster
+  caf::result<subscription_actor> lookup(const std::string& name);
   caf::result<raft_index> confirm();
   void tick();
 

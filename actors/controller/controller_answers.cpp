@@ -11,6 +11,7 @@
 #include "actors/controller/subscribers.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/protocol/error.hpp"
+#include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
 
 namespace eventd::actors {
@@ -99,21 +100,26 @@ controller_state::change_for_other(const std::string& text) {
 
 caf::result<object_list> controller_state::find(const object_query& what) {
   auto promise = core.self->make_response_promise<object_list>();
-  auto finish = [this, what, promise](auto figures) mutable {
-    auto found = core.table.list(what);
-    if (figures && !what.name.empty())
-      for (auto& x : found)
+  auto go_on = [this, asked = what, promise]() mutable {
+    auto found = asked.chosen.empty()
+                   ? core.table.page(asked)
+                   : object_list{asked.chosen, core.table.version(), {}};
+    if (!asked.figures || found.objects.empty()) {
+      promise.deliver(std::move(found));
+      return;
+    }
+    if (!asked.name.empty()) {
+      asked.chosen = found.objects;
+      for (auto& x : found.objects)
         x = with_subscribers(core, x);
-    promise.deliver(
-      object_list{std::move(found), core.table.version(), std::move(figures)});
+    }
+    with_figures(asked, [promise, found](auto figures) mutable {
+      found.figures = std::move(figures);
+      promise.deliver(std::move(found));
+    });
   };
-  auto go_on = [this, what, finish]() mutable {
-    if (what.figures)
-      with_figures(what, finish);
-    else
-      finish(std::shared_ptr<const object_figures>{});
-  };
-  if (!what.fresh) {
+  // A node that has not loaded its objects must not say that there are none.
+  if (!what.fresh && core.table.version() > 0) {
     go_on();
     return promise;
   }
@@ -154,8 +160,10 @@ void controller_state::wake(const stored_object* x) {
     if (x ? !may_match : now < w.end_ms)
       return false;
     auto found = core.table.changes_after(w.what, w.after);
-    if (x && found && found->changes.empty())
+    if (x && found && found->changes.empty()) {
+      w.after = found->version; // So that it reads each change only once.
       return false;
+    }
     if (is_about_rights(w.what))
       rights_version_ = w.after;
     answer_to(w.promise)(std::move(found));
@@ -178,6 +186,23 @@ void controller_state::with_figures(const object_query& what,
     x->reports(what, then);
   else
     then(std::make_shared<object_figures>());
+}
+
+caf::result<subscription_actor>
+controller_state::lookup(const std::string& name) {
+  auto promise = core.self->make_response_promise<subscription_actor>();
+  if (subscriptions.lookup(name, promise))
+    return promise;
+  // This node may not have heard of it yet.
+  confirmed([this, name, promise](const result<void>& done) mutable {
+    if (!done)
+      promise.deliver(to_caf(done.error()));
+    else if (!subscriptions.lookup(name, promise))
+      promise.deliver(
+        to_caf(failure{ec::not_found, "no running subscription "
+                                        + std::string{whole_name(name)}}));
+  });
+  return promise;
 }
 
 caf::result<raft_index> controller_state::confirm() {

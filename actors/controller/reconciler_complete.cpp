@@ -22,11 +22,6 @@ namespace eventd::actors {
 
 namespace {
 
-bool is_ready(const json::object& document) {
-  const auto& ready = ready_in(object_at(document, "status"));
-  return ready.empty() || string_at(ready, "status") == "True";
-}
-
 standing standing_by_references(const object_table& table,
                                 const std::vector<reference>& all) {
   condition made{"ReferenceExists", condition_status::yes};
@@ -46,14 +41,12 @@ constexpr uint64_t complete_list_ticks = 60 * ticks_a_second;
 // -- when ---------------------------------------------------------------------
 
 void reconciler::begin() {
-  for (const auto& [key, row] : core_.table.rows()) {
-    if (!row.object->kind || row.implied)
-      continue;
-    auto document = parse_document(row.object->document());
-    if (row.deleting || (row.log && !row.log->opened)
-        || concerns_workloads(*row.object->kind) || row.object->kind->refers_to
-        || (document && !is_ready(*document)))
-      dirty_.insert(key);
+  for (const auto* row : core_.table.rows()) {
+    const auto* kind = row->object->kind;
+    if (kind
+        && (row->deleting || row->not_ready || (row->log && !row->log->opened)
+            || concerns_workloads(*kind) || kind->refers_to))
+      dirty_.insert(row->object->key);
   }
   pump();
 }

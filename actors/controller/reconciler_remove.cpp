@@ -10,6 +10,7 @@
 
 #include "actors/controller/reconciler.hpp"
 #include "actors/kind/core/core.hpp"
+#include "actors/registry/registry.hpp"
 
 namespace eventd::actors {
 
@@ -109,10 +110,12 @@ void reconciler::tear_down(const std::string& key, next_step then) {
 std::vector<std::string> reconciler::dependents_of(const table_row& row) const {
   std::vector<std::string> found;
   if (row.object->kind == &namespace_kind) {
-    for (const auto& [key, x] : core_.table.rows())
-      if (!x.deleting && x.object->kind
-          && x.object->namespace_name() == row.object->name())
-        found.push_back(key);
+    for (const auto* kind : kinds())
+      for (const auto* x : core_.table.rows(kind->key(row.object->name(), "")))
+        if (!x->deleting)
+          found.push_back(x->object->key);
+    // Triggers then go before their Broker, and need no status about its loss.
+    std::ranges::sort(found);
     return found;
   }
   auto uid = uid_in(*row.object);
@@ -126,24 +129,26 @@ std::vector<std::string> reconciler::dependents_of(const table_row& row) const {
   return found;
 }
 
-/// Removes these objects in batches, and stops after a batch with a failure.
+/// Removes these objects in batches, from the last to the first. It stops after
+/// a batch with a failure.
 void reconciler::remove_all(std::vector<std::string> keys,
                             const done_handler& then) {
   if (keys.empty()) {
     then({});
     return;
   }
-  auto part = std::min(keys.size(), removals_max);
-  auto rest = std::make_shared<std::vector<std::string>>(
-    keys.begin() + static_cast<ptrdiff_t>(part), keys.end());
-  keys.resize(part);
+  auto left = keys.size() - std::min(keys.size(), removals_max);
+  std::vector<std::string> batch(keys.begin() + static_cast<ptrdiff_t>(left),
+                                 keys.end());
+  keys.resize(left);
+  auto rest = std::make_shared<std::vector<std::string>>(std::move(keys));
   answer_counter answers{[this, rest, then](const result<void>& done) {
     if (done)
       remove_all(std::move(*rest), then);
     else
       then(done);
   }};
-  for (const auto& key : keys) {
+  for (const auto& key : batch) {
     const auto* row = core_.table.find(key);
     if (!row)
       continue;

@@ -6,10 +6,13 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/status.hpp"
+#include "actors/registry/registry.hpp"
 
 namespace eventd::actors {
 
@@ -38,16 +41,20 @@ object_ptr with_subscribers(const controller_core& core, object_ptr x) {
     return x;
   json::array list;
   std::set<std::string> seen;
-  for (const auto& key : core.users_of(*x)) {
+  std::vector<std::string> users;
+  for (const auto* kind : kinds())
+    if (kind->read_subscription)
+      for (auto& key : core.users_of(*x, kind->key(x->namespace_name(), ""),
+                                     subscribers_shown_max))
+        users.push_back(std::move(key));
+  for (const auto& key : users) {
     if (seen.size() == subscribers_shown_max)
       break;
     const auto* row = core.table.find_live(key);
-    if (!row || !row->object->kind->read_subscription
-        || !seen.insert(key).second)
+    if (!row || !seen.insert(key).second)
       continue;
     auto user = document_in(row);
-    if (user && row->object->namespace_name() == x->namespace_name()
-        && string_at(*user, "spec.channel.name") == x->name())
+    if (user && string_at(*user, "spec.channel.name") == x->name())
       list.push_back(subscriber_status(*user));
   }
   auto document = parse_document(x->document());

@@ -47,6 +47,9 @@ channel_actor directory_state::find(const std::string& name) {
 caf::result<channel_actor> directory_state::lookup(const std::string& name) {
   if (auto found = find(name))
     return found;
+  if (known_.contains(name))
+    return to_caf(
+      failure{ec::not_leader, "channel " + name + " is not open yet"});
   if (!in_cluster() || !catalog_)
     return to_caf(unknown(name));
   // It may have been made on another node a moment ago.

@@ -215,7 +215,7 @@ using route_watcher_actor = caf::typed_actor<
 
 /// DIRECTORY: channel name to the actor that owns it.
 using directory_actor = caf::typed_actor<
-  // Fails: not_found.
+  // Fails: not_found; not_leader if the channel is not open yet.
   caf::replies_to<atom::lookup, std::string>::with<channel_actor>,
   // Tells the watcher all routes now and every change later.
   caf::reacts_to<atom::watch, route_watcher_actor>,
@@ -267,7 +267,7 @@ using supervisor_actor = caf::typed_actor<
   caf::replies_to<atom::follow, subscription_spec>::with<subscription_actor>,
   // Ends a subscription and removes its cursor. uid.
   caf::replies_to<atom::unfollow, std::string>::with<caf::unit_t>,
-  // The actor of "namespace/name". Fails: not_found.
+  // The actor of "namespace/name". Fails: not_leader, actor_died.
   caf::replies_to<atom::lookup, std::string>::with<subscription_actor>,
   // What SUBSCRIPTION and CHANNEL tell about themselves, at most once a second.
   caf::reacts_to<atom::report, subscription_status>,
@@ -305,7 +305,9 @@ using controller_actor = store_actor::extend_with<shard_watcher_actor>::
   extend_with<resources_actor>::extend_with<source_watcher_actor>::extend<
     // A change from the STORE of another node, and its answer, as text.
     caf::replies_to<atom::change, std::string>::with<std::string>,
-    // The SUBSCRIPTION "namespace/name", wherever it runs. Fails: not_found.
+    // The SUBSCRIPTION "namespace/name", wherever it runs. Fails: not_found if
+    // there is no such object; not_leader while it starts; unreachable if it
+    // cannot start.
     caf::replies_to<atom::lookup, std::string>::with<subscription_actor>,
     // The newest report of each, of all nodes. Never fail.
     caf::replies_to<atom::subs>::with<std::vector<subscription_status>>,

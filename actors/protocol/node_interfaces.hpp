@@ -15,6 +15,9 @@ namespace eventd::actors {
 /// The first version of the protocol between nodes that has these messages.
 inline constexpr uint32_t effects_protocol = 4;
 
+/// From this version on, a request for reports may have a prefix on each line.
+inline constexpr uint32_t prefix_lists_protocol = 5;
+
 /// CONTROLLER, as the CONTROLLERs of all nodes see it.
 using controller_node_actor = controller_actor::extend<
   // The newest reports of this node's SOURCEs whose keys have this prefix.

@@ -101,6 +101,13 @@ struct object_query {
   /// Whether to read the newest state of the cluster, or what this node knows.
   bool fresh = true;
   bool figures = false; ///< Ask for live figures, too.
+  /// A list without a name begins after this "namespace/name", and has at most
+  /// `limit` objects, unless that is 0.
+  std::string after = {};
+  uint64_t limit = 0;
+  /// If there are any, they are the answer. A reader gets the figures for a
+  /// part of an earlier list in this way.
+  std::vector<object_ptr> chosen = {};
 };
 
 /// Figures that are shown in `status.eventd` and never stored.
@@ -114,6 +121,7 @@ struct object_list {
   std::vector<object_ptr> objects;               ///< By namespace and name.
   uint64_t version = 0;                          ///< Of the whole store.
   std::shared_ptr<const object_figures> figures; ///< Null: none were asked for.
+  uint64_t remaining = 0; ///< How many objects the limit has left out.
 };
 
 /// One change of one object. At least one of the pointers is set.

@@ -49,6 +49,22 @@ target_finder controller_core::finder(const json::object& referrer) const {
   };
 }
 
+void controller_core::index_by_shard(const stored_object& x,
+                                     const table_row& before) {
+  auto has_home = x.kind->role == kind_role::source
+                  || x.kind->role == kind_role::group || x.kind->read_workload;
+  auto shards_of = [&](const table_row& row) {
+    if (row.log)
+      return place_of(*row.log).shards;
+    return has_home ? std::set<shard_id>{home_of(x)} : std::set<shard_id>{};
+  };
+  for (auto shard : shards_of(before))
+    keys_by_shard[shard].erase(x.key);
+  if (const auto* row = table.find(x.key))
+    for (auto shard : shards_of(*row))
+      keys_by_shard[shard].insert(x.key);
+}
+
 runner* controller_core::runner_of(const resource_kind& kind) const {
   for (auto* x : runners)
     if (x->runs(&kind))
@@ -56,14 +72,15 @@ runner* controller_core::runner_of(const resource_kind& kind) const {
   return nullptr;
 }
 
-std::vector<std::string>
-controller_core::users_of(const stored_object& x) const {
+std::vector<std::string> controller_core::users_of(const stored_object& x,
+                                                   std::string_view prefix,
+                                                   size_t most) const {
   if (!x.kind || x.kind->role != kind_role::log)
-    return table.users_of(x.key);
+    return table.users_of(x.key, prefix, most);
   std::vector<std::string> found;
   for (const auto& log :
        keys_of(kind_role::log, x.namespace_name(), x.kind->run_name(x.name())))
-    for (auto& key : table.users_of(log))
+    for (auto& key : table.users_of(log, prefix, most))
       found.push_back(std::move(key));
   return found;
 }
@@ -95,6 +112,14 @@ std::set<uint64_t> controller_core::reachable() const {
   for (auto node : wiring.members.that_speak(sources_protocol, 0))
     nodes.insert(node);
   return nodes;
+}
+
+void controller_core::after_supervisor(std::function<void()> then) const {
+  self
+    ->request(caf::actor_cast<caf::actor>(wiring.supervisor), caf::infinite,
+              atom::await_v, std::string{})
+    .then([then = std::move(then)](bool) { then(); },
+          [](const caf::error&) {}); // The node ends with its SUPERVISOR.
 }
 
 void controller_core::propose(shard_id shard, const storage::command& what,

@@ -132,12 +132,18 @@ struct controller_core {
   /// The newest report of each source that runs here.
   report_table<std::string> source_reports;
   binding_index bindings;
+  /// The keys of the logs, sources, groups and workloads of each shard. A
+  /// subscription is found through its log.
+  std::map<shard_id, std::set<std::string>> keys_by_shard;
   /// By shard. They forward to its present leader, here or on another node.
   std::vector<supervisor_actor> supervisors;
   std::vector<replica_actor> replicas;
   std::vector<runner*> runners;      ///< Each runner adds itself.
   reconciler_base* leader = nullptr; ///< Null: another node leads shard 0.
   uint64_t term = 0;                 ///< Grows each time that `leader` ends.
+
+  /// Brings `keys_by_shard` up to date with a change in the table.
+  void index_by_shard(const stored_object& x, const table_row& before);
 
   /// Returns null if nothing runs the objects of this kind.
   runner* runner_of(const resource_kind& kind) const;
@@ -152,7 +158,10 @@ struct controller_core {
   target_finder finder(const json::object& referrer) const;
   /// Returns the keys of the objects that refer to this one. For a log, that
   /// includes the users of the other objects that share it.
-  std::vector<std::string> users_of(const stored_object& x) const;
+  /// `prefix` and `most` limit the keys for each of these objects.
+  std::vector<std::string> users_of(const stored_object& x,
+                                    std::string_view prefix = {},
+                                    size_t most = SIZE_MAX) const;
   /// Returns the shard whose leader runs a source or a group.
   shard_id home_of(std::string_view namespace_name,
                    std::string_view name) const;
@@ -214,6 +223,9 @@ struct controller_core {
             then(from_caf(why));
         });
   }
+
+  /// Calls `then` when this node's SUPERVISOR has handled all earlier messages.
+  void after_supervisor(std::function<void()> then) const;
 
   /// Returns a continuation that does nothing once the present `leader` has
   /// ended. The next leader finishes what this one has begun.

@@ -12,7 +12,6 @@
 #include "actors/engine/partitioner.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/registry/registry.hpp"
-#include "actors/supervisor/report_table.hpp"
 
 namespace eventd::actors {
 
@@ -31,12 +30,6 @@ log_runner::log_runner(controller_core& shared)
     auto found = routes_.find(route_name(log.info));
     return found == routes_.end() ? channel_actor{} : found->second.partitioner;
   };
-}
-
-void log_runner::take_over(shard_id shard) {
-  for (const auto& [key, row] : core.table.rows())
-    if (row.log && (row.log->engine || row.log->info.shard == shard))
-      refresh(key);
 }
 
 void log_runner::refresh(const std::string& key) {
@@ -63,7 +56,8 @@ void log_runner::changed(const stored_object& x, const table_row& before) {
       && (!log || before.log->info.id != log->info.id))
     shut(before.log->info);
   route(x.namespace_name(), name);
-  if (log && log->opened && !log->engine)
+  // Also before it is open, so that its clients wait, and get no 404.
+  if (log && !log->engine)
     core.self->send(core.wiring.directory, atom::place_v, log->info,
                     log->settings.dedup_window_ms > 0);
   if (log)
@@ -177,14 +171,12 @@ channel_actor log_runner::make_partitioner(const log_part& log,
 
 void log_runner::reports(const object_query& what,
                          const figures_handler& then) {
-  auto name = what.name.empty() ? "" : what.kind->run_name(what.name);
-  reader.gather(report_prefix(what.namespace_name, name),
-                [then](const std::vector<channel_status>& found) {
-                  auto made = std::make_shared<object_figures>();
-                  for (const auto& x : found)
-                    made->channels[x.info.id] = x;
-                  then(made);
-                });
+  reader.gather(what, [then](const std::vector<channel_status>& found) {
+    auto made = std::make_shared<object_figures>();
+    for (const auto& x : found)
+      made->channels[x.info.id] = x;
+    then(made);
+  });
 }
 
 } // namespace eventd::actors

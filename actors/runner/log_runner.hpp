@@ -55,7 +55,6 @@ private:
   };
 
   void refresh(const std::string& key) override;
-  void take_over(shard_id shard) override;
   void let_go(shard_id shard) override;
   void open(const log_part& log);
   void shut(const channel_info& x);

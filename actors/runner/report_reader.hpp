@@ -12,6 +12,7 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -30,10 +31,15 @@ public:
 
   explicit report_reader(const controller_core& core) : core_(core) {}
 
-  /// Collects the reports whose keys have this prefix. A node of an older
-  /// version sends all that it has, and a node that is away sends none.
-  void gather(const std::string& prefix,
+  /// Collects the reports of these objects, or all if the query has no kind. A
+  /// node of an older version sends more, and a node that is away sends none.
+  void gather(const object_query& what,
               std::function<void(std::vector<T>)> then) const {
+    auto prefix
+      = what.kind ? prefix_of(*what.kind, what.namespace_name, what.name) : "";
+    std::string lines;
+    for (const auto& x : what.chosen)
+      lines += prefix_of(*x->kind, x->namespace_name(), x->name()) + '\n';
     auto found = std::make_shared<std::vector<T>>();
     answer_counter answers{
       [found, then](const result<void>&) { then(std::move(*found)); }};
@@ -44,7 +50,9 @@ public:
         done({});
       };
       auto fail = [done](const caf::error&) { done({}); };
-      if (core_.speaks(node, effects_protocol))
+      if (!lines.empty() && core_.speaks(node, prefix_lists_protocol))
+        core_.ask(node, whom, gather_patience, take, fail, Atom{}, lines);
+      else if (core_.speaks(node, effects_protocol))
         core_.ask(node, whom, gather_patience, take, fail, Atom{}, prefix);
       else
         ask_old_node(node, gather_patience, take, fail);
@@ -55,7 +63,7 @@ public:
   /// Answers the present request with the newest reports of all nodes.
   caf::result<std::vector<T>> answer_all() const {
     auto promise = core_.self->template make_response_promise<std::vector<T>>();
-    gather("", [promise](std::vector<T> found) mutable {
+    gather({}, [promise](std::vector<T> found) mutable {
       promise.deliver(std::move(found));
     });
     return promise;
@@ -105,6 +113,13 @@ private:
   static constexpr std::chrono::milliseconds gather_patience{1'000};
   static constexpr std::chrono::milliseconds poll_patience{2'000};
   static constexpr uint64_t silent_ticks_max = 5 * ticks_a_second;
+
+  static std::string prefix_of(const resource_kind& kind,
+                               std::string_view space, std::string_view name) {
+    if (of_sources)
+      return kind.key_prefix() + report_prefix(space, name);
+    return report_prefix(space, name.empty() ? "" : kind.run_name(name));
+  }
 
   std::set<uint64_t> nodes() const {
     return of_sources ? core_.reachable() : core_.leaders();

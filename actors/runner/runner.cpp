@@ -3,6 +3,7 @@
 
 #include "actors/runner/runner.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 namespace eventd::actors {
@@ -22,13 +23,19 @@ void runner::lead(shard_id shard, lead_stage stage) {
   if (stage == lead_stage::none)
     let_go(shard);
   else if (leads(shard))
-    take_over(shard);
+    for (const auto& key : core.keys_by_shard[shard])
+      if (const auto* row = core.table.find(key))
+        take_over(*row);
 }
 
-void runner::take_over(shard_id shard) {
-  for (const auto& [key, row] : core.table.rows())
-    if (runs(row.object->kind) && core.home_of(*row.object) == shard)
-      refresh(key);
+bool runner::leads_any() const {
+  return std::ranges::any_of(
+    stages_, [this](const auto& x) { return x.second >= needs_; });
+}
+
+void runner::take_over(const table_row& row) {
+  if (runs(row.object->kind))
+    refresh(row.object->key);
 }
 
 placement runner::where(const stored_object& x) const {

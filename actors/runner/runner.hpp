@@ -134,11 +134,12 @@ public:
 protected:
   lead_stage stage_of(shard_id shard) const;
   bool leads(shard_id shard) const { return stage_of(shard) >= needs_; }
+  bool leads_any() const;
 
   /// Starts, changes or stops what runs for the object with this key.
   virtual void refresh(const std::string& key) = 0;
-  /// Refreshes the objects that may run on this shard.
-  virtual void take_over(shard_id shard);
+  /// Called for each object in `keys_by_shard` when this node gets its shard.
+  virtual void take_over(const table_row& row);
   /// Stops what runs only because this node led the shard.
   virtual void let_go(shard_id shard) = 0;
 

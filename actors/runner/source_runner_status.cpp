@@ -90,15 +90,13 @@ source_runner::all_reports(bool of_all_nodes) {
 
 void source_runner::reports(const object_query& what,
                             const figures_handler& then) {
-  reader.gather(what.kind->key_prefix()
-                  + report_prefix(what.namespace_name, what.name),
-                [then](const std::vector<std::string>& found) {
-                  auto made = std::make_shared<object_figures>();
-                  for (const auto& text : found)
-                    if (auto x = decode_source_report(text))
-                      made->sources[x->uid] = json::serialize(x->figures);
-                  then(made);
-                });
+  reader.gather(what, [then](const std::vector<std::string>& found) {
+    auto made = std::make_shared<object_figures>();
+    for (const auto& text : found)
+      if (auto x = decode_source_report(text))
+        made->sources[x->uid] = json::serialize(x->figures);
+    then(made);
+  });
 }
 
 // -- on the leader of shard 0 -------------------------------------------------
@@ -139,11 +137,7 @@ void source_runner::poll(bool wants_all) {
   auto take_news = [this](uint64_t node, const std::vector<std::string>& news,
                           bool is_complete) { hear(node, news, is_complete); };
   auto has_objects = [this](const resource_kind* kind) {
-    if (!runs(kind))
-      return false;
-    const auto& rows = core.table.rows();
-    auto first = rows.lower_bound(kind->key_prefix());
-    return first != rows.end() && first->second.object->kind == kind;
+    return runs(kind) && !core.table.rows(kind->key_prefix()).empty();
   };
   if (wants_all)
     reader.want_all();

@@ -17,7 +17,6 @@
 #include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/store/edit.hpp"
-#include "actors/supervisor/report_table.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -80,21 +79,37 @@ result<resolved_subscription> resolve(const controller_core& core,
 
 /// Returns the log that a subscription follows, or null.
 const log_part* subscription_runner::log_of(const stored_object& x) const {
-  auto document = parse_document(x.document());
-  if (!document)
-    return nullptr;
-  auto manifest = x.kind->read_subscription(*document);
-  return manifest
-           ? core.table.find_log(x.namespace_name(), manifest->spec.channel)
-           : nullptr;
+  const auto* row = core.table.find(x.key);
+  return row ? core.table.find_log(x.namespace_name(), row->follows) : nullptr;
 }
 
 // -- on every node ------------------------------------------------------------
 
-void subscription_runner::take_over(shard_id) {
-  for (const auto& [key, row] : core.table.rows())
-    if (runs(row.object->kind))
-      refresh(key);
+void subscription_runner::take_over(const table_row& row) {
+  if (!row.log)
+    return;
+  for (auto& key : core.users_of(*row.object))
+    if (const auto* user = core.table.find(key);
+        user && user->follows == row.log->info.name)
+      due_.insert(std::move(key));
+  if (!is_starting_)
+    start_some();
+}
+
+/// The next ones follow when SUPERVISOR has spawned these.
+void subscription_runner::start_some() {
+  is_starting_ = !due_.empty();
+  if (!is_starting_)
+    return;
+  for (size_t i = 0; i < subscription_starts_max && !due_.empty(); ++i)
+    refresh(due_.extract(due_.begin()).value());
+  core.after_supervisor([this] { start_some(); });
+}
+
+/// A subscription that somebody asks for does not wait for its turn.
+void subscription_runner::start_if_due(const std::string& key) {
+  if (due_.erase(key) > 0)
+    refresh(key);
 }
 
 void subscription_runner::let_go(shard_id shard) {
@@ -163,6 +178,8 @@ subscription_runner::parts_of(const subscription_spec& spec,
 }
 
 void subscription_runner::refresh(const std::string& key) {
+  if (!leads_any())
+    return;
   // `tear_down` ends a subscription that is being deleted.
   const auto* row = core.table.find_live(key);
   auto document = document_in(row && runs(row->object->kind) ? row : nullptr);
@@ -207,44 +224,99 @@ void subscription_runner::rest(shard_id shard, answer_counter& pending) {
 
 void subscription_runner::reports(const object_query& what,
                                   const figures_handler& then) {
-  auto name = what.name.empty() ? "" : what.kind->run_name(what.name);
-  reader.gather(report_prefix(what.namespace_name, name),
-                [then](const std::vector<subscription_status>& found) {
-                  auto made = std::make_shared<object_figures>();
-                  for (const auto& x : found)
-                    made->subscriptions[x.uid] = x;
-                  then(made);
-                });
+  for (const auto& x : what.chosen)
+    start_if_due(x->key);
+  reader.gather(what, [then](const std::vector<subscription_status>& found) {
+    auto made = std::make_shared<object_figures>();
+    for (const auto& x : found)
+      made->subscriptions[x.uid] = x;
+    then(made);
+  });
 }
 
-caf::result<subscription_actor>
-subscription_runner::lookup(const std::string& name) {
+// -- finding one --------------------------------------------------------------
+
+/// Returns an empty text if nothing keeps it from starting. The text names no
+/// other object, because the caller may not be allowed to read this one.
+std::string subscription_runner::why_not_started(const table_row& row) const {
+  const auto* log = log_of(*row.object);
+  if (log && !row.not_ready)
+    return {};
+  auto document = document_in(&row);
+  auto found
+    = document ? resolve(core, *row.object->kind, *document) : document.error();
+  if (!found)
+    return "its spec cannot be carried out";
+  if (!log || !found->channel_exists)
+    return "its channel or Broker does not exist, or has no log";
+  if (!found->subscriber.ok())
+    return "its subscriber has no address";
+  return found->ok() ? "" : "its reply or dead letter sink has no address";
+}
+
+bool subscription_runner::lookup(const std::string& name,
+                                 lookup_promise promise) {
   auto slash = name.find('/');
+  const table_row* row = nullptr;
   for (const auto& key : keys_of(kind_role::subscription, name.substr(0, slash),
-                                 whole_name(name).substr(slash + 1))) {
-    const auto* row = core.table.find_live(key);
-    const auto* log = row ? log_of(*row->object) : nullptr;
-    if (!log)
-      continue;
-    auto all = log->partitions(core.replicas.size());
-    auto i = partition_in(name);
-    if (i.value_or(0) >= all.size() || (i && !log->engine))
-      break;
-    auto shard = all[i.value_or(0)].shard;
-    auto own = log->engine && !i ? partition_name(name, 0) : name;
-    if (stage_of(shard) >= lead_stage::behind)
-      return core.self->delegate(
-        caf::actor_cast<supervisor_actor>(core.wiring.supervisor),
-        atom::lookup_v, own);
-    call_address to;
-    to.kind = call_target::subscription;
-    to.shard = shard;
-    to.name = own;
-    return caf::actor_cast<subscription_actor>(
-      core.self->spawn(forwarder, core.wiring.forwarding, std::move(to)));
+                                 whole_name(name).substr(slash + 1)))
+    if (const auto* x = core.table.find_live(key);
+        x && !(row && log_of(*row->object)))
+      row = x;
+  if (!row)
+    return false;
+  auto x = row->object;
+  auto why = why_not_started(*row);
+  if (why.empty()) {
+    find_actor(*x, name, promise);
+    return true;
   }
-  return to_caf(failure{ec::not_found, "no running subscription "
-                                         + std::string{whole_name(name)}});
+  // If it had started before the problem came up, it is only paused.
+  reader.gather(
+    {x->kind, std::string{x->namespace_name()}, std::string{x->name()}},
+    [this, x, name, promise,
+     why](const std::vector<subscription_status>& running) mutable {
+      if (!running.empty())
+        return find_actor(*x, name, promise);
+      promise.deliver(to_caf(
+        failure{ec::unreachable,
+                std::string{x->kind->name} + " '" + std::string{x->name()}
+                  + "' does not run: " + why + "; see its status"}));
+    });
+  return true;
+}
+
+void subscription_runner::find_actor(const stored_object& x,
+                                     const std::string& name,
+                                     lookup_promise promise) {
+  auto fail
+    = [promise](const caf::error& why) mutable { promise.deliver(why); };
+  const auto* log = log_of(x);
+  if (!log || !log->opened)
+    return fail(to_caf(
+      failure{ec::not_leader, "the subscription's channel is not open yet"}));
+  auto all = log->partitions(core.replicas.size());
+  auto i = partition_in(name);
+  if (i.value_or(0) >= all.size() || (i && !log->engine))
+    return fail(
+      to_caf(failure{ec::not_found, "the subscription has no such partition"}));
+  call_address to;
+  to.kind = call_target::subscription;
+  to.shard = all[i.value_or(0)].shard;
+  to.name = log->engine && !i ? partition_name(name, 0) : name;
+  if (stage_of(to.shard) < lead_stage::behind) {
+    promise.deliver(caf::actor_cast<subscription_actor>(
+      core.self->spawn(forwarder, core.wiring.forwarding, std::move(to))));
+    return;
+  }
+  start_if_due(x.key);
+  core.self
+    ->request(core.wiring.supervisor, caf::infinite, atom::lookup_v, to.name)
+    .then(
+      [promise](const subscription_actor& found) mutable {
+        promise.deliver(found);
+      },
+      fail);
 }
 
 } // namespace eventd::actors

@@ -6,14 +6,21 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
+
+#include <caf/typed_response_promise.hpp>
 
 #include "actors/runner/report_reader.hpp"
 #include "actors/runner/runner.hpp"
 #include "actors/runner/subscription_reports.hpp"
 
 namespace eventd::actors {
+
+/// A new leader starts this many subscriptions at a time. In between it opens
+/// logs and answers requests, so no publish waits for thousands of them.
+inline constexpr size_t subscription_starts_max = 64;
 
 /// Returns what a Subscription has to do now, with its references looked up.
 /// @errors why it cannot be read, although it was valid when it was stored
@@ -42,8 +49,11 @@ public:
   void forget_reports() override;
   void tear_down(const table_row& row, const done_handler& then) override;
 
-  /// Returns the SUBSCRIPTION "namespace/name", or a FORWARDER to it.
-  caf::result<subscription_actor> lookup(const std::string& name);
+  using lookup_promise = caf::typed_response_promise<subscription_actor>;
+
+  /// Answers with the SUBSCRIPTION "namespace/name", or a FORWARDER to it.
+  /// @returns false, without answering, if the table has no such object
+  bool lookup(const std::string& name, lookup_promise promise);
 
   /// Returns the key of the subscription with this name. If there is none, it
   /// returns the key that the first kind would give it.
@@ -68,7 +78,12 @@ private:
   };
 
   void refresh(const std::string& key) override;
-  void take_over(shard_id shard) override;
+  void take_over(const table_row& row) override;
+  void start_some();
+  void start_if_due(const std::string& key);
+  std::string why_not_started(const table_row& row) const;
+  void find_actor(const stored_object& x, const std::string& name,
+                  lookup_promise promise);
   void let_go(shard_id shard) override;
   void unfollow(const stored_object& x);
   void take(const subscription_status& report);
@@ -82,6 +97,8 @@ private:
                                                  const log_part& log) const;
 
   std::map<std::string, sent_spec> sent_; ///< By uid.
+  std::set<std::string> due_; ///< The keys of those that wait for their start.
+  bool is_starting_ = false;  ///< `start_some` will be called again.
   subscription_reports reports_;
 };
 

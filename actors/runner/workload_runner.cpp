@@ -65,11 +65,9 @@ void workload_runner::tick() {
   core.wiring.hosts->sweep(steady_ms());
 }
 
-void workload_runner::take_over(shard_id shard) {
-  for (const auto& [key, row] : core.table.rows())
-    if (row.object->kind && row.object->kind->read_workload
-        && core.home_of(*row.object) == shard)
-      refresh(key);
+void workload_runner::take_over(const table_row& row) {
+  if (row.object->kind->read_workload)
+    refresh(row.object->key);
 }
 
 void workload_runner::let_go(shard_id) {

@@ -63,7 +63,7 @@ private:
   };
 
   void refresh(const std::string& key) override;
-  void take_over(shard_id shard) override;
+  void take_over(const table_row& row) override;
   void let_go(shard_id shard) override;
   void ended(const std::string& uid, const caf::error& why) override;
   void restart(const std::string& uid) override;

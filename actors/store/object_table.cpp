@@ -30,16 +30,22 @@ void add_target(std::vector<std::string>& out,
     add_target(out, *to->ref);
 }
 
-/// Returns the keys of the objects that this one refers to, whether they exist
-/// or not.
-std::vector<std::string> targets_of(const resource_kind* kind,
-                                    const json::object& document) {
-  std::vector<std::string> found;
+/// What an object refers to, whether it exists or not.
+struct object_targets {
+  std::vector<std::string> keys;
+  std::string log; ///< See `table_row::follows`.
+};
+
+object_targets targets_of(const resource_kind* kind,
+                          const json::object& document) {
+  object_targets made;
+  auto& found = made.keys;
   if (kind && kind->read_log) {
     if (auto x = kind->read_log(document))
       add_target(found, x->delivery.dead_letter);
   } else if (kind && kind->read_subscription) {
     if (auto x = kind->read_subscription(document)) {
+      made.log = x->spec.channel;
       add_target(found, x->channel);
       add_target(found, x->subscriber);
       add_target(found, x->reply);
@@ -54,7 +60,7 @@ std::vector<std::string> targets_of(const resource_kind* kind,
     for (const auto& x : kind->refers_to(document))
       add_target(found, x);
   }
-  return found;
+  return made;
 }
 
 std::vector<std::string> owners_of(const json::object& document) {
@@ -77,10 +83,17 @@ std::string space_document(std::string_view name) {
                  {"status", {{"phase", "Active"}}}});
 }
 
-std::vector<std::string> second_of(const auto& index, std::string_view first) {
+std::string_view key_of_row(const table_row* x) {
+  return x->object->key;
+}
+
+std::vector<std::string> second_of(const auto& index, std::string_view first,
+                                   std::string_view prefix, size_t most) {
   std::vector<std::string> found;
-  for (auto i = index.lower_bound({std::string{first}, {}});
-       i != index.end() && i->first == first; ++i)
+  for (auto i = index.lower_bound({std::string{first}, std::string{prefix}});
+       i != index.end() && i->first == first && i->second.starts_with(prefix)
+       && found.size() < most;
+       ++i)
     found.push_back(i->second);
   return found;
 }
@@ -107,12 +120,12 @@ table_row object_table::put(const std::string& key,
                             std::shared_ptr<const std::string> document,
                             uint64_t version) {
   stale_.erase(key);
-  auto parsed = parse_document(*document);
-  if (!parsed)
-    return {}; // It stays in the log, and the caller reports it.
   if (const auto* known = find(key);
       known && !known->implied && known->object->version == version)
     return {};
+  auto parsed = parse_document(*document);
+  if (!parsed)
+    return {}; // It stays in the log, and the caller reports it.
   auto x = std::make_shared<stored_object>();
   x->key = key;
   x->kind = kind_of_key(key);
@@ -127,8 +140,10 @@ table_row object_table::put(const std::string& key,
                   && string_at(ready, "reason") != "PodFailed";
   row.log = log_of(*x, *parsed);
   row.object = x;
+  auto targets = targets_of(x->kind, *parsed);
+  row.follows = std::move(targets.log);
   auto before = set(key, std::move(row), version);
-  for (auto& target : targets_of(x->kind, *parsed))
+  for (auto& target : targets.keys)
     users_.emplace(std::move(target), key);
   for (auto& uid : owners_of(*parsed))
     owned_.emplace(std::move(uid), key);
@@ -143,16 +158,20 @@ table_row object_table::set(const std::string& key, table_row row,
     version_ = newest_;
   count_kind(row, 1);
   table_row before;
+  auto after = row.object;
+  auto rank
+    = std::ranges::lower_bound(sorted_, std::string_view{key}, {}, key_of_row);
   if (auto place = rows_.find(key); place != rows_.end()) {
-    before = std::move(place->second);
+    before = std::exchange(place->second, std::move(row));
     leave(*before.object);
     count_kind(before, -1);
-    if (!row.object)
+    if (!after) {
+      sorted_.erase(rank);
       rows_.erase(place);
+    }
+  } else if (after) {
+    sorted_.insert(rank, &rows_.emplace(key, std::move(row)).first->second);
   }
-  auto after = row.object;
-  if (after)
-    rows_[key] = std::move(row);
   if (after || before.object)
     remember({before.object, after, version});
   if (!after != !before.object)
@@ -173,7 +192,8 @@ void object_table::leave(const stored_object& x) {
   auto document = parse_document(x.document());
   if (!document)
     return;
-  for (auto& target : targets_of(x.kind, *document))
+  auto targets = targets_of(x.kind, *document);
+  for (auto& target : targets.keys)
     users_.erase({std::move(target), x.key});
   for (auto& uid : owners_of(*document))
     owned_.erase({std::move(uid), x.key});
@@ -187,9 +207,6 @@ void object_table::count_kind(const table_row& row, int step) {
                   .first->second;
   total.all += step;
   total.not_ready += row.not_ready ? step : 0;
-  auto prefix = kind->key(row.object->namespace_name(), "");
-  if ((counts_[prefix] += step) == 0)
-    counts_.erase(prefix);
 }
 
 void object_table::imply_space(std::string_view name, uint64_t version) {
@@ -298,23 +315,34 @@ const log_part* object_table::find_log(std::string_view namespace_name,
 
 // -- many ---------------------------------------------------------------------
 
-std::vector<object_ptr> object_table::list(const object_query& what) const {
-  std::vector<object_ptr> found;
+std::span<const table_row* const>
+object_table::rows(std::string_view prefix) const {
+  auto head = [&](auto* x) { return key_of_row(x).substr(0, prefix.size()); };
+  auto found = std::ranges::equal_range(sorted_, prefix, {}, head);
+  return {found.begin(), found.end()};
+}
+
+object_list object_table::page(const object_query& what) const {
+  object_list made{{}, version_, {}};
   // A single object is looked up directly.
   if (!what.name.empty()
       && (!what.namespace_name.empty() || !what.kind->is_namespaced)) {
     if (const auto* row = find(what.kind->key(what.namespace_name, what.name)))
-      found.push_back(row->object);
-    return found;
+      made.objects.push_back(row->object);
+    return made;
   }
-  auto begin = what.kind->key_prefix();
-  if (!what.namespace_name.empty())
-    begin += what.namespace_name + '/';
-  for (auto i = rows_.lower_bound(begin);
-       i != rows_.end() && i->first.starts_with(begin); ++i)
-    if (matches(what, *i->second.object))
-      found.push_back(i->second.object);
-  return found;
+  auto prefix = what.kind->key_prefix();
+  auto all = rows(
+    what.namespace_name.empty() ? prefix : prefix + what.namespace_name + '/');
+  auto next = std::ranges::upper_bound(
+    all, std::string_view{prefix += what.after}, {}, key_of_row);
+  // The rest can be counted only if all of it matches.
+  auto most = what.limit == 0 || !what.name.empty() ? UINT64_MAX : what.limit;
+  for (; next != all.end() && made.objects.size() < most; ++next)
+    if (matches(what, *(*next)->object))
+      made.objects.push_back((*next)->object);
+  made.remaining = all.end() - next;
+  return made;
 }
 
 result<object_changes> object_table::changes_after(const object_query& what,
@@ -342,10 +370,8 @@ result<object_changes> object_table::changes_after(const object_query& what,
 
 size_t object_table::count(const resource_kind* kind,
                            std::string_view space) const {
-  if (kind) {
-    auto found = counts_.find(kind->key(space, ""));
-    return found == counts_.end() ? 0 : found->second;
-  }
+  if (kind)
+    return rows(kind->key(space, "")).size();
   auto found = spaces_used_.find(space);
   return found == spaces_used_.end()
            ? 0
@@ -360,12 +386,14 @@ std::vector<kind_count> object_table::kind_counts() const {
   return made;
 }
 
-std::vector<std::string> object_table::users_of(std::string_view key) const {
-  return second_of(users_, key);
+std::vector<std::string> object_table::users_of(std::string_view key,
+                                                std::string_view prefix,
+                                                size_t most) const {
+  return second_of(users_, key, prefix, most);
 }
 
 std::vector<std::string> object_table::owned_by(std::string_view uid) const {
-  return second_of(owned_, uid);
+  return second_of(owned_, uid, {}, SIZE_MAX);
 }
 
 } // namespace eventd::actors

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -41,6 +42,7 @@ struct table_row {
   bool implied = false;  ///< A namespace that is in use, but was never created.
   bool not_ready = false; ///< Its condition `Ready` is False or Unknown.
   std::unique_ptr<const log_part> log; ///< Null if the object is not a log.
+  std::string follows; ///< The name of a subscription's log, or empty.
 };
 
 /// Holds all objects, as far as this node's replica of shard 0 has applied
@@ -82,8 +84,16 @@ public:
 
   // -- many -------------------------------------------------------------------
 
-  /// Returns the matching objects, sorted by namespace and name.
-  std::vector<object_ptr> list(const object_query& what) const;
+  /// Returns the matching objects, sorted by namespace and name. Those before
+  /// `what.after` and beyond `what.limit` cost no time.
+  object_list page(const object_query& what) const;
+  std::vector<object_ptr> list(const object_query& what) const {
+    return page(what).objects;
+  }
+
+  /// Returns the rows whose keys begin like this, in their order. The span is
+  /// valid until the table changes.
+  std::span<const table_row* const> rows(std::string_view prefix = {}) const;
 
   /// Returns the matching changes after `version`; there may be none yet.
   /// @errors `ec::offset_trimmed` if the table has forgotten some of them
@@ -91,7 +101,10 @@ public:
                                        uint64_t version) const;
 
   /// Returns the keys of the objects that refer to this one.
-  std::vector<std::string> users_of(std::string_view key) const;
+  /// @param prefix of the keys to return
+  std::vector<std::string> users_of(std::string_view key,
+                                    std::string_view prefix = {},
+                                    size_t most = SIZE_MAX) const;
   /// Returns the keys of the objects that this one owns.
   std::vector<std::string> owned_by(std::string_view uid) const;
 
@@ -107,9 +120,6 @@ public:
   /// The Raft index of the last change, which is the resourceVersion of a list.
   uint64_t version() const { return version_; }
   size_t size() const { return rows_.size(); }
-  const std::map<std::string, table_row, std::less<>>& rows() const {
-    return rows_;
-  }
 
 private:
   using index = std::set<std::pair<std::string, std::string>, std::less<>>;
@@ -122,11 +132,12 @@ private:
   void remember(object_change x);
 
   std::map<std::string, table_row, std::less<>> rows_;
+  /// The same rows in an array, because a map cannot count a range.
+  std::vector<const table_row*> sorted_;
   index users_; ///< Pairs of a key, and the key of an object that refers to it.
   /// Pairs of an owner's uid, and the key of an object that it owns.
   index owned_;
   std::map<std::string, size_t, std::less<>> spaces_used_;
-  std::map<std::string, size_t> counts_; ///< By the start of their keys.
   std::map<const resource_kind*, kind_count> kinds_;
   std::deque<object_change> changes_;
   size_t changes_bytes_ = 0;

@@ -166,9 +166,10 @@ backlog backlog_watch::describe(const facts& x) const {
   made.pending = x.window.pending(x.end);
   if (made.pending == 0)
     return made;
-  for (const auto& [offset, event] : x.window.tracked())
-    if (event.has_failed() && made.retrying++ == 0)
-      made.retry_status = event.last_status;
+  const auto& retrying = x.window.retrying();
+  made.retrying = retrying.size();
+  if (!retrying.empty())
+    made.retry_status = x.window.tracked().at(*retrying.begin()).last_status;
   find_reason(x, made);
   made.block = x.window.block(x.end);
   made.message += words_for(made.block, x.window.low());

@@ -101,8 +101,10 @@ event_fate delivery_window::on_delivered(tracked_map::iterator event,
   // As in Knative, 202 says "accepted", whatever its body holds.
   if (leg == delivery_leg::subscriber && !spec_.reply_uri.empty()
       && outcome.status != 202 && !outcome.reply.empty()) {
-    if (x.leg != delivery_leg::reply)
+    if (x.leg != delivery_leg::reply) {
       x.attempts = 0;
+      retrying_.erase(event->first);
+    }
     x.leg = delivery_leg::reply;
     x.due_ms = now_ms;
     hold_reply(x, outcome);
@@ -125,6 +127,7 @@ event_fate delivery_window::on_failed(tracked_map::iterator event,
   ++totals_.attempts_failed;
   if (x.attempts < std::numeric_limits<uint32_t>::max())
     ++x.attempts;
+  retrying_.insert(event->first);
   x.last_status = outcome.status;
   if (leg == delivery_leg::subscriber && asks_to_stop(outcome.status))
     gone_ = true;
@@ -171,6 +174,7 @@ event_fate delivery_window::end_leg(tracked_map::iterator event,
   auto& x = event->second;
   release_reply(x);
   x.leg = delivery_leg::dead_letter;
+  retrying_.insert(event->first);
   x.attempts = 0;
   x.error = make_error_extensions(url_of(leg), outcome);
   x.due_ms = now_ms;
@@ -205,6 +209,8 @@ void delivery_window::track(log_offset offset, tracked_event event) {
   if (spec_.ordering != delivery_ordering::unordered)
     queues_[event.key].insert(offset);
   replies_held_bytes_ += event.reply.records().size();
+  if (event.has_failed())
+    retrying_.insert(offset);
   auto [added, is_new] = tracked_.emplace(offset, std::move(event));
   EVENTD_ASSERT(is_new);
   make_ready(offset, added->second);
@@ -220,6 +226,8 @@ void delivery_window::finish(tracked_map::iterator event) {
   forget_parked(offset, x);
   auto key = x.key;
   set_queued(x, false);
+  if (x.has_failed())
+    retrying_.erase(offset);
   tracked_.erase(event);
   // It came from a cursor, and reading has not got so far.
   if (offset >= frontier())

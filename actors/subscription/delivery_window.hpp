@@ -224,6 +224,8 @@ public:
   size_t waiting() const { return tracked_.size() - in_flight_; }
   bool probing() const { return health(delivery_leg::subscriber).probing(); }
   const tracked_map& tracked() const { return tracked_; }
+  /// Returns the tracked events that wait because an attempt has failed.
+  const std::set<log_offset>& retrying() const { return retrying_; }
   const leg_health& health(delivery_leg leg) const {
     return health_[static_cast<size_t>(leg)];
   }
@@ -329,6 +331,7 @@ private:
   subscription_spec spec_;
   incarnation epoch_;
   tracked_map tracked_;
+  std::set<log_offset> retrying_;
   boost::container::deque<fresh_event>
     fresh_;             ///< Offered, ascending, no attempt yet.
   log_offset read_end_; ///< Where reading goes on.

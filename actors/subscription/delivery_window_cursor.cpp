@@ -89,6 +89,7 @@ void delivery_window::reset(incarnation epoch, log_offset low) {
   hurried_.reset();
   ++generation_;
   tracked_.clear();
+  retrying_.clear();
   queues_.clear();
   parked_.clear();
   queued_ = 0;
@@ -348,8 +349,12 @@ void delivery_window::check_invariants() const {
   EVENTD_ASSERT(spec_.ordering != delivery_ordering::unordered
                 || waiting_somewhere == waiting());
   size_t replies = 0;
-  for (const auto& [offset, event] : tracked_)
+  size_t failed = 0;
+  for (const auto& [offset, event] : tracked_) {
     replies += event.reply.records().size();
+    failed += event.has_failed() ? 1 : 0;
+  }
+  EVENTD_ASSERT(failed == retrying_.size());
   EVENTD_ASSERT(replies == replies_held_bytes_);
   EVENTD_ASSERT(version_ >= urgent_version_ && low() <= frontier());
 }

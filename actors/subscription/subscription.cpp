@@ -182,10 +182,10 @@ void subscription_state::configure(subscription_spec changed) {
 caf::result<log_offset> subscription_state::seek(log_offset offset) {
   auto is_starting = !placed && !stopped_at_damage;
   if (is_starting || seek_under_way)
-    return to_caf(failure{ec::overloaded, "subscription " + spec.namespace_name
-                                            + "/"
-                                            + std::string{whole_name(spec.name)}
-                                            + " is still starting"});
+    return to_caf(failure{is_starting ? ec::not_leader : ec::overloaded,
+                          "subscription " + spec.namespace_name + "/"
+                            + std::string{whole_name(spec.name)}
+                            + " is still starting"});
   seek_under_way = true;
   pending_seek request{self->make_response_promise<log_offset>(), offset, 0};
   self->request(wiring.channel, caf::infinite, atom::status_v)

@@ -176,8 +176,7 @@ result<void> subscription_state::give_up(log_offset offset) {
 
 /// Without an event that fails, nothing would ever end the row of failures.
 void subscription_state::forget_ended_failures() {
-  if (std::ranges::none_of(window.tracked(),
-                           [](const auto& x) { return x.second.has_failed(); }))
+  if (window.retrying().empty())
     history.failures_in_row = 0;
 }
 

@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "storage/model/words.hpp"
+
 namespace eventd::actors {
 
 /// Returns the prefix of the keys of one object's reports. With an empty `name`
@@ -49,11 +51,15 @@ public:
   /// Requires that there is a report with this key.
   const T& at(const std::string& key) const { return rows_.at(key).report; }
 
-  std::vector<T> with_prefix(const std::string& prefix) const {
+  /// Takes a prefix from each line. An empty text returns all reports.
+  std::vector<T> with_prefix(std::string_view lines) const {
     std::vector<T> found;
-    for (auto i = rows_.lower_bound(prefix);
-         i != rows_.end() && i->first.starts_with(prefix); ++i)
-      found.push_back(i->second.report);
+    do {
+      std::string prefix{take_word(lines, '\n')};
+      for (auto i = rows_.lower_bound(prefix);
+           i != rows_.end() && i->first.starts_with(prefix); ++i)
+        found.push_back(i->second.report);
+    } while (!lines.empty());
     return found;
   }
 

@@ -53,7 +53,7 @@ void supervisor_state::start(channel_child& x) {
   self_->monitor(actor);
   x.actor = caf::actor_cast<channel_actor>(actor);
   start_bridge(x);
-  x.due_ms = 0;
+  channel_ids_[actor.address()] = x.info.id;
   x.policy.started(now_ms());
   if (wiring_.locals)
     wiring_.locals->set_channel(x.info.id, actor);
@@ -65,6 +65,8 @@ void supervisor_state::leave(const channel_child& x) {
   if (wiring_.locals)
     wiring_.locals->erase_channel(x.info.id);
   channel_reports_.erase(report_key(x.info));
+  if (x.actor)
+    channel_ids_.erase(x.actor.address());
 }
 
 void supervisor_state::leave(subscription_child& x) {
@@ -83,7 +85,7 @@ void supervisor_state::start(subscription_child& x) {
   auto* owner = channel_named(x.spec.namespace_name + "/" + x.spec.channel);
   if (owner == nullptr || !owner->actor) {
     // Its channel is about to be started again, or is gone.
-    x.due_ms = now_ms() + restart_policy::first_ms;
+    due_subscriptions_.emplace(now_ms() + restart_policy::first_ms, x.spec.uid);
     arm(restart_policy::first_ms);
     return;
   }
@@ -106,7 +108,6 @@ void supervisor_state::start(subscription_child& x) {
   if (wiring_.locals)
     wiring_.locals->set_subscription(label_of(x.spec),
                                      caf::actor_cast<caf::actor>(x.actor));
-  x.due_ms = 0;
   x.policy.started(now_ms());
 }
 
@@ -117,13 +118,14 @@ void supervisor_state::arm(int64_t delay_ms) {
 void supervisor_state::tick() {
   if (stopping_)
     return;
-  auto now = now_ms();
-  for (auto& [id, x] : channels_)
-    if (!x.actor && x.due_ms <= now)
-      start(x);
-  for (auto& [uid, x] : subscriptions_)
-    if (!x.actor && x.due_ms <= now)
-      start(x);
+  auto start_due = [this, now = now_ms()](auto& due, auto& children) {
+    while (!due.empty() && due.begin()->first <= now)
+      if (auto x = children.find(due.extract(due.begin()).mapped());
+          x != children.end() && !x->second.actor)
+        this->start(x->second);
+  };
+  start_due(due_channels_, channels_);
+  start_due(due_subscriptions_, subscriptions_);
 }
 
 // -- ending
@@ -134,25 +136,22 @@ void supervisor_state::end(const caf::actor_addr& address,
   for (const auto& x : wiring_.vital)
     if (x.address == address && why != caf::exit_reason::user_shutdown)
       wiring_.fatal(x.name, from_caf(why));
-  auto left = leaving_.extract(address);
-  if (left)
+  if (auto left = leaving_.extract(address))
     forget_cursor(std::move(left.mapped()));
   if (ending_.erase(address) > 0) {
     if (ending_.empty())
       stopped_.deliver(caf::unit);
   } else if (auto uid = uids_.extract(address)) {
     restart(subscriptions_.at(uid.mapped()), why);
-  } else if (!left) {
-    for (auto& [id, x] : channels_)
-      if (x.actor && x.actor.address() == address)
-        return restart(x, why);
+  } else if (auto id = channel_ids_.extract(address)) {
+    restart(channels_.at(id.mapped()), why);
   }
 }
 
 void supervisor_state::restart(channel_child& x, const caf::error& why) {
   x.actor = nullptr;
   auto delay = x.policy.died(now_ms());
-  x.due_ms = now_ms() + delay;
+  due_channels_.emplace(now_ms() + delay, x.info.id);
   tell_restart("channel " + label_of(x.info), why, delay);
   arm(delay);
   // They do not monitor it themselves, because CAF keeps the monitor of an
@@ -170,7 +169,7 @@ void supervisor_state::restart(subscription_child& x, const caf::error& why) {
   status.ready = false;
   subscription_reports_.put(report_key(x.spec), std::move(status));
   auto delay = x.policy.died(now_ms());
-  x.due_ms = now_ms() + delay;
+  due_subscriptions_.emplace(now_ms() + delay, x.spec.uid);
   tell_restart("subscription " + label_of(x.spec), why, delay);
   arm(delay);
 }
@@ -264,7 +263,7 @@ supervisor_state::follow(const subscription_spec& spec) {
     return x.actor;
   }
   auto* owner = channel_named(spec.namespace_name + "/" + spec.channel);
-  if (owner == nullptr && wiring_.map)
+  if (stopping_ || (owner == nullptr && wiring_.map))
     return to_caf(
       not_here("channel " + spec.namespace_name + "/" + spec.channel));
   if (owner == nullptr)

@@ -96,7 +96,6 @@ private:
     channel_settings settings;
     channel_actor actor;
     restart_policy policy;
-    int64_t due_ms = 0; ///< When to start again, while there is no actor.
     std::set<std::string> subscriptions; ///< Their uids.
     caf::actor
       bridge; ///< Fills it from a topic without offsets, if it has one.
@@ -106,7 +105,6 @@ private:
     channel_id channel;
     subscription_actor actor;
     restart_policy policy;
-    int64_t due_ms = 0;
     caf::typed_response_promise<bool> awaited; ///< Until it is ready.
   };
 
@@ -149,7 +147,11 @@ private:
   std::map<channel_id, channel_child> channels_;
   std::unordered_map<std::string, channel_id> by_name_;     ///< "ns/name".
   std::map<std::string, subscription_child> subscriptions_; ///< By uid.
-  std::map<caf::actor_addr, std::string> uids_; ///< Of those that run.
+  std::map<caf::actor_addr, std::string> uids_;       ///< Of those that run.
+  std::map<caf::actor_addr, channel_id> channel_ids_; ///< The same.
+  /// The children to start again, by when they are due.
+  std::multimap<int64_t, channel_id> due_channels_;
+  std::multimap<int64_t, std::string> due_subscriptions_;
   report_table<channel_status> channel_reports_;
   report_table<subscription_status> subscription_reports_;
   /// Not down yet. At most as many as there were subscriptions.

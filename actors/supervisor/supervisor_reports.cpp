@@ -33,12 +33,10 @@ std::string supervisor_state::report_key(const subscription_spec& x) {
 caf::result<subscription_actor>
 supervisor_state::lookup(const std::string& name) const {
   auto found = subscription_reports_.with_prefix(name + ' ');
-  if (found.empty() && partition_in(name)) // CONTROLLER knows that it exists.
-    return to_caf(
-      failure{ec::not_leader,
-              "the subscription has not started in all partitions yet"});
-  if (found.empty())
-    return to_caf(failure{ec::not_found, "no running subscription " + name});
+  if (found.empty()) // CONTROLLER asks only for those that exist.
+    return to_caf(failure{ec::not_leader, "subscription "
+                                            + std::string{whole_name(name)}
+                                            + " has not started yet"});
   if (const auto& actor = subscriptions_.at(found.front().uid).actor)
     return actor;
   return to_caf(failure{ec::actor_died, "subscription "

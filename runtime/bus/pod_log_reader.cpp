@@ -154,6 +154,11 @@ task<result<std::string>> pod_log_reader::begin(std::string namespace_name,
   workload_ = actors::workload_of_pod(*pod);
   query_.what.pod = name;
   auto answer = co_await ask();
+  if (!answer && answer.error() == ec::not_found)
+    co_return failure{
+      ec::unreachable,
+      "the Pod '" + name
+        + "' does not run now; it is being replaced or removed"};
   if (!answer)
     co_return answer.error();
   query_.what.wait_ms = log_wait_ms;

@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include <algorithm>
+#include <span>
 #include <string>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -28,6 +30,10 @@ constexpr size_t piece_bytes = size_t{64} << 10;
 /// A selector reads this many objects at a time, for the same reason.
 constexpr size_t selected_at_once = 256;
 
+/// A list gets its live figures for this many objects at a time, so that a slow
+/// client holds few of them.
+constexpr size_t figures_at_once = 500;
+
 constexpr std::string_view table_media_type
   = "application/json;as=Table;v=v1;g=meta.k8s.io";
 
@@ -47,7 +53,7 @@ std::string_view place_of(const actors::stored_object& x) {
 /// Where the next page begins.
 struct list_page {
   std::string next;
-  uint64_t remaining = 0;
+  uint64_t remaining = 0; ///< 0 if it is not known.
 };
 
 /// Lets the other handlers of this thread run.
@@ -55,41 +61,87 @@ task<> yield_thread() {
   co_await net::post(co_await net::this_coro::executor, use_task);
 }
 
-/// Keeps the objects that the client selects. The selector has to parse each.
+/// Keeps the objects that the client selects. The selector has to parse each,
+/// so `refused` remembers the others for the next call.
 task<> keep_selected(std::vector<actors::object_ptr>& all,
-                     const selector& which) {
-  if (which.selects_all())
+                     const read_options& options,
+                     std::unordered_set<actors::object_ptr>& refused) {
+  std::erase_if(all, [&](const auto& x) {
+    return place_of(*x) <= options.after || refused.contains(x);
+  });
+  if (options.select.selects_all())
     co_return;
   size_t kept = 0;
   for (size_t i = 0; i < all.size(); ++i) {
-    if (which.matches(*all[i]))
+    if (options.select.matches(*all[i]))
       all[kept++] = all[i];
+    else
+      refused.insert(all[i]);
     if (i % selected_at_once == selected_at_once - 1)
       co_await yield_thread();
   }
   all.resize(kept);
 }
 
+/// Returns enough selected objects for a page. If a selector leaves too few, it
+/// asks for twice as many from the same start, so that a page has one version.
+task<result<actors::object_list>> find_page(bus& on, actors::object_query query,
+                                            const read_options& options) {
+  query.figures = false;
+  query.after = options.after;
+  query.limit = options.limit;
+  if (query.limit > 0 && !options.select.selects_all())
+    query.limit = std::max<uint64_t>(query.limit, selected_at_once);
+  std::unordered_set<actors::object_ptr> refused;
+  for (;; query.limit *= 2) {
+    auto found = co_await on.find_objects(query);
+    if (!found)
+      co_return found;
+    co_await keep_selected(found->objects, options, refused);
+    if (found->remaining == 0 || found->objects.size() >= options.limit)
+      co_return found;
+    query.fresh = false;
+  }
+}
+
 /// Keeps the objects of this page.
-list_page cut_page(std::vector<actors::object_ptr>& all, uint64_t version,
-                   uint64_t limit) {
-  if (limit == 0 || all.size() <= limit)
+list_page cut_page(actors::object_list& found, const read_options& options) {
+  auto& all = found.objects;
+  if (options.limit == 0 || all.size() + found.remaining <= options.limit)
     return {};
   list_page page;
-  page.remaining = all.size() - limit;
-  all.resize(limit);
-  page.next = std::to_string(version) + ':';
+  if (found.remaining == 0 || options.select.selects_all())
+    page.remaining = all.size() + found.remaining - options.limit;
+  all.resize(options.limit);
+  page.next = std::to_string(found.version) + ':';
   page.next += place_of(*all.back());
   return page;
+}
+
+/// Returns the next objects of a list with their figures, if the query wants
+/// any. A list does not fail for lack of figures, as when a node is away.
+task<actors::object_list> next_part(bus& on, actors::object_query query,
+                                    std::span<const actors::object_ptr> rest) {
+  rest = rest.first(std::min(rest.size(), figures_at_once));
+  actors::object_list made;
+  made.objects.assign(rest.begin(), rest.end());
+  if (!query.figures)
+    co_return made;
+  query.fresh = false;
+  query.chosen = made.objects;
+  auto found = co_await on.find_objects(query);
+  if (found)
+    made = std::move(*found);
+  co_return made;
 }
 
 std::string begin_list(const api_request& request, const std::string& version,
                        const list_page& page) {
   boost::json::object meta{{"resourceVersion", version}};
-  if (!page.next.empty()) {
+  if (!page.next.empty())
     meta["continue"] = page.next;
+  if (page.remaining > 0)
     meta["remainingItemCount"] = page.remaining;
-  }
   auto api_version = request.group.empty() ? std::string{request.version}
                                            : std::string{request.group} + '/'
                                                + std::string{request.version};
@@ -104,19 +156,15 @@ std::string begin_list(const api_request& request, const std::string& version,
 /// Writes a list in pieces. A short list gets a length, as older clients
 /// expect.
 task<> write_list(http_session& session, const api_request& request,
-                  const read_options& options, actors::object_list found) {
-  auto& all = found.objects;
-  if (!options.after.empty())
-    std::erase_if(all,
-                  [&](const auto& x) { return place_of(*x) <= options.after; });
-  co_await keep_selected(all, options.select);
+                  const read_options& options,
+                  const actors::object_query& query,
+                  actors::object_list found) {
   found.version = options.page_version.value_or(found.version);
-  auto page = cut_page(all, found.version, options.limit);
+  auto page = cut_page(found, options);
   auto version = std::to_string(found.version);
   auto base = session.base_url();
   auto view = view_of(session, options, base);
   view.kind = request.kind;
-  view.figures = found.figures.get();
   std::string text;
   if (options.is_table)
     begin_table(text, view, {version, page.next, page.remaining});
@@ -126,14 +174,20 @@ task<> write_list(http_session& session, const api_request& request,
   add_header(out, "Content-Type",
              options.is_table ? table_media_type : "application/json");
   bool streams = false;
-  bool first = true;
-  for (const auto& x : found.objects) {
-    text += std::exchange(first, false) ? "" : ",";
+  actors::object_list part;
+  for (size_t i = 0; i < found.objects.size(); ++i) {
+    if (i % figures_at_once == 0) {
+      auto rest = std::span{found.objects}.subspan(i);
+      part = co_await next_part(session.bus(), query, rest);
+      view.figures = part.figures.get();
+    }
+    const auto& x = part.objects.at(i % figures_at_once);
+    text += i == 0 ? "" : ",";
     if (options.is_table) {
       append_row(text, view, *x);
     } else {
       text += boost::json::serialize(
-        shown(*x, base, found.figures.get(), request.version));
+        shown(*x, base, view.figures, request.version));
     }
     if (text.size() < piece_bytes)
       continue;
@@ -177,9 +231,12 @@ task<> write_one(http_session& session, const api_request& request,
 }
 
 task<> write_found(http_session& session, const api_request& request,
-                   const read_options& options, actors::object_list found) {
+                   const read_options& options,
+                   const actors::object_query& query,
+                   actors::object_list found) {
   if (request.name.empty())
-    co_return co_await write_list(session, request, options, std::move(found));
+    co_return co_await write_list(session, request, options, query,
+                                  std::move(found));
   if (found.objects.empty())
     co_return co_await session.fail(no_such(request));
   co_await write_one(session, request, options, found);
@@ -240,10 +297,14 @@ task<> answer_read(http_session& session) {
   // It compares the object with the result of a dry run, which has no figures.
   if (session.header("kubectl-command") == "kubectl diff")
     query.figures = false;
-  auto found = co_await session.bus().find_objects(query);
+  auto search = session.request().name.empty()
+                  ? find_page(session.bus(), query, *options)
+                  : session.bus().find_objects(query);
+  auto found = co_await std::move(search);
   if (!found)
     co_return co_await session.fail(found.error());
-  co_await write_found(session, session.request(), *options, std::move(*found));
+  co_await write_found(session, session.request(), *options, query,
+                       std::move(*found));
 }
 
 task<> handle_definitions(http_session& session) {
@@ -267,7 +328,12 @@ task<> handle_definitions(http_session& session) {
   for (const auto& x : definitions())
     if (request.name.empty() || x->name() == request.name)
       found.objects.push_back(x);
-  co_await write_found(session, request, *options, std::move(found));
+  std::unordered_set<actors::object_ptr> refused;
+  if (request.name.empty())
+    co_await keep_selected(found.objects, *options, refused);
+  actors::object_query without_figures;
+  co_await write_found(session, request, *options, without_figures,
+                       std::move(found));
 }
 
 } // namespace eventd::runtime

@@ -23,7 +23,8 @@ struct subscription_part {
 };
 
 /// Returns one part for each partition, in their order.
-/// @errors `ec::not_found` if "namespace/name" does not run
+/// @errors `ec::not_found` if "namespace/name" does not exist;
+///   `ec::not_leader` while it starts; `ec::unreachable` if it cannot start
 task<result<std::vector<subscription_part>>> find_parts(bus& on,
                                                         std::string key);
 

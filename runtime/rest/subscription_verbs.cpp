@@ -142,7 +142,8 @@ task<> handle_seek(http_session& session) {
   auto query = parse_seek_query(session.request().query);
   if (!query)
     co_return co_await session.fail(query.error());
-  auto moved = co_await seek(session, *query);
+  auto moved = co_await find_owner<std::vector<seek_step>>(
+    [&] { return seek(session, *query); });
   if (!moved)
     co_return co_await session.fail(moved.error());
   auto text = seek_answer(session.request().key, *moved);

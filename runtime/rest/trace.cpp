@@ -213,7 +213,13 @@ private:
     what.epoch = at.epoch.value;
     what.filter_mark = actors::mark_of(filter);
     what.matches = !filter || filter->matches(at.event[0]);
-    x.answer = co_await inquire(session_.bus(), x.key, what);
+    auto attempt = [&] { return inquire(session_.bus(), x.key, what); };
+    auto question = waits_for_owners_
+                      ? find_owner<actors::inquiry_answer>(attempt)
+                      : attempt();
+    x.answer = co_await std::move(question);
+    if (!x.answer && can_be_found_later(x.answer.error()))
+      waits_for_owners_ = false;
     if (x.answer && x.answer->state == event_state::filtered && filter)
       if (auto why = filter->problem_with(at.event[0]); !why.empty())
         x.answer->detail = "the filter has failed: " + why;
@@ -319,6 +325,7 @@ private:
   const int64_t deadline_ms_;
   const event_search search_;
   const bool has_room_;
+  bool waits_for_owners_ = true; ///< Until one wait was in vain.
   size_t events_ = 0;
   size_t fates_ = 0;
 };

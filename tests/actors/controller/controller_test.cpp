@@ -19,7 +19,13 @@ TEST_CASE_METHOD(runner_world,
                  "a controller finds a subscription here and there",
                  "[actors][controller]") {
   std::string name{"prod/audit"};
-  CHECK(ask<subscription_actor>(atom::lookup_v, name).code() == ec::not_found);
+  // Only the leader of shard 0 can tell that it does not exist.
+  CHECK(ask<subscription_actor>(atom::lookup_v, name).code() == ec::not_leader);
+  lead(0, 2);
+  auto missing = ask<subscription_actor>(atom::lookup_v, name);
+  apply_awaited();
+  CHECK(missing.code() == ec::not_found);
+  log->calls.clear();
   put_channel("orders", 1, 1);
   put_audit();
   lead(1, 1);

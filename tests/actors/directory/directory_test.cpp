@@ -156,3 +156,14 @@ TEST_CASE_METHOD(directory_world, "a dead watcher harms nobody",
   CHECK(dead.empty());
   CHECK(alive == std::vector<std::string>{"a/b one"});
 }
+
+TEST_CASE_METHOD(directory_world, "a channel that is not open is not missing",
+                 "[actors][directory]") {
+  channel_info info;
+  info.namespace_name = "a";
+  info.name = "b";
+  caf::anon_send(directory, atom::place_v, info, true);
+  CHECK(lookup("a/b").code() == ec::not_leader);
+  caf::anon_send(directory, atom::shut_v, "a/b");
+  CHECK(lookup("a/b").code() == ec::not_found);
+}

@@ -83,7 +83,7 @@ TEST_CASE_METHOD(
   // Its shard has not applied it yet.
   put_channel("orders", 1, 1, false);
   CHECK(log->count("open orders") == 0);
-  CHECK(log->count("place orders repeatable") == 0);
+  CHECK(log->count("place orders repeatable") == 1);
   put_channel("orders", 1, 1);
   CHECK(log->count("open orders") == 1);
   put_channel("orders", 1, 1);

@@ -49,9 +49,11 @@ TEST_CASE("a runner gets the objects of its role from the stage that it needs",
        }) {
     controller_core core;
     core.replicas.resize(2);
-    for (const auto* kind : {&group_kind, &secret_kind})
-      core.table.put(kind->key("prod", "a"),
-                     std::make_shared<const std::string>("{}"), 1);
+    for (const auto* kind : {&group_kind, &secret_kind}) {
+      auto key = kind->key("prod", "a");
+      core.table.put(key, std::make_shared<const std::string>("{}"), 1);
+      core.index_by_shard(*core.table.find(key)->object, {});
+    }
     noting_runner groups{core, x.needs};
     CHECK(core.runner_of(group_kind) == &groups);
     CHECK(core.runner_of(secret_kind) == nullptr);

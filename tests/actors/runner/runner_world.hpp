@@ -36,6 +36,7 @@ struct runner_log {
   std::vector<actors::call_address> calls; ///< That the link was to carry.
   actors::channel_settings settings;       ///< Of the last channel opened.
   std::vector<caf::typed_response_promise<raft_index>> waiting;
+  std::string prefixes; ///< Of the last reports that were asked for.
   bool link_answers = true;
   std::string fence;        ///< What shard 1 keeps as `objects_cursor`.
   bool has_applied = false; ///< False: `await` waits for `flush`.
@@ -117,7 +118,8 @@ inline caf::behavior run_fake_supervisor(caf::event_based_actor*,
       log->steps.push_back("rest " + std::to_string(shard.value));
       return caf::unit;
     },
-    [](atom::subs, const std::string&) {
+    [log](atom::subs, const std::string& prefixes) {
+      log->prefixes = prefixes;
       return std::vector<subscription_status>{report_of("here")};
     },
     [](atom::subs,
@@ -125,7 +127,6 @@ inline caf::behavior run_fake_supervisor(caf::event_based_actor*,
       return {uint64_t{0}, std::vector<subscription_status>{}};
     },
     [](atom::await, const std::string&) { return true; },
-    [](atom::chans) { return std::vector<channel_status>{}; },
   };
 }
 

@@ -103,3 +103,59 @@ TEST_CASE_METHOD(runner_world,
   put_audit("", R"({"eventd.dev/paused": "true"})");
   CHECK(log->count("follow u-1 paused") == 1);
 }
+
+TEST_CASE_METHOD(runner_world, "a node that lags finds a new subscription",
+                 "[actors][controller]") {
+  lead(0, 2);
+  lead(1, 1);
+  auto found
+    = ask<subscription_actor>(atom::lookup_v, std::string{"prod/audit"});
+  put_channel("orders", 1, 1);
+  put_audit();
+  apply_awaited();
+  CHECK(found.code() == ec::none);
+}
+
+TEST_CASE_METHOD(runner_world,
+                 "many subscriptions hold up neither a log nor a request",
+                 "[actors][controller]") {
+  put_channel("orders", 1, 0);
+  put_channel("bills", 2, 1);
+  std::vector<std::string> numbers;
+  for (size_t i = 0; i < 6 * subscription_starts_max; ++i) {
+    const auto& n = numbers.emplace_back(std::to_string(1'000 + i));
+    auto made = tests::subscription();
+    made["metadata"].get_object()["name"] = "audit" + n;
+    made["metadata"].get_object()["uid"] = n;
+    change(audit_key + n, json::serialize(made));
+  }
+  for (auto shard : {shard_id{0}, shard_id{1}}) {
+    map->set(shard, 1);
+    caf::anon_send(controller, atom::lead_v, shard, uint64_t{1});
+  }
+  ask<subscription_actor>(atom::lookup_v, "prod/audit" + numbers.back());
+  auto step = [&](const std::string& what) {
+    return std::ranges::find(log->steps, what) - log->steps.begin();
+  };
+  auto late = step("follow " + numbers[numbers.size() - 2]);
+  CHECK(step("open bills") < late);
+  CHECK(step("follow " + numbers.back()) < late);
+  for (const auto& n : numbers)
+    CHECK(log->count("follow " + n) == 1);
+
+  object_query page{&subscription_kind, "", "", false};
+  page.limit = 2;
+  page.chosen = ask<object_list>(atom::find_v, page).value().objects;
+  page.figures = true;
+  CHECK(ask<object_list>(atom::find_v, page).value().figures != nullptr);
+  CHECK(log->prefixes == "prod/audit1000 \nprod/audit1001 \n");
+}
+
+TEST_CASE_METHOD(runner_world,
+                 "a node without its objects answers no empty list",
+                 "[actors][controller]") {
+  object_query all{&subscription_kind, "", "", false};
+  CHECK(ask<object_list>(atom::find_v, all).code() == ec::not_leader);
+  put_audit();
+  CHECK(ask<object_list>(atom::find_v, all).value().objects.size() == 1);
+}

@@ -149,4 +149,28 @@ TEST_CASE_METHOD(table_fixture, "an object knows what it owns",
   CHECK(table.owned_by("u-8").empty());
 }
 
+TEST_CASE_METHOD(table_fixture,
+                 "a page begins after a name, and counts the rest",
+                 "[store][table]") {
+  for (const auto* place : {"b/4", "a/2", "b/3", "a/1", "c/5", "a/2"})
+    put(channel_kind.key_prefix() + place, {});
+  put(audit_key, {});
+  auto page = [&](const char* space, const char* after, uint64_t limit) {
+    auto found
+      = table.page({&channel_kind, space, "", true, false, after, limit});
+    std::string names;
+    for (const auto& x : found.objects)
+      names += x->name();
+    return names + '+' + std::to_string(found.remaining);
+  };
+  CHECK(page("", "", 0) == "12345+0");
+  CHECK(page("", "", 2) == "12+3");
+  CHECK(page("", "a/2", 2) == "34+1");
+  CHECK(page("b", "a/1", 1) == "3+1");
+  CHECK(page("b", "c/5", 1) == "+0");
+  table.remove(channel_kind.key("a", "2"), ++version);
+  CHECK(page("", "a/2", 2) == "34+1");
+  CHECK(page("", "", 2) == "13+2");
+}
+
 } // namespace eventd::actors

@@ -118,8 +118,9 @@ fake_store(fake_store_actor::stateful_pointer<fake_store_state> self,
       objects->queries.push_back(what);
       actors::object_list out;
       out.version = objects->version;
+      out.objects = what.chosen;
       for (const auto& [key, x] : objects->all)
-        if (is_meant(what, *x))
+        if (what.chosen.empty() && is_meant(what, *x))
           out.objects.push_back(x);
       return out;
     },
