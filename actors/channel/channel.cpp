@@ -31,9 +31,6 @@ constexpr int64_t tick_grain_ms = 100;
 constexpr int64_t retention_check_ms_min = 1'000;
 constexpr int64_t retention_check_ms_max = 60'000;
 
-/// Events read at a time while the window is filled again.
-constexpr uint32_t refill_events = 4'096;
-
 } // namespace
 
 void channel_state::init(pointer self, channel_info info,
@@ -118,71 +115,10 @@ void channel_state::begin_at(const channel_place& place) {
   if (std::exchange(begun_, true))
     return become_ready();
   begin_clocks(place);
-  window_ = dedup_window{settings_.dedup_window_ms, limits::dedup_events_max};
+  reset_window(start_);
   for (auto& x : std::exchange(early_, {}))
     x.answer();
-  if (!window_.enabled() || end_ == start_)
-    return become_ready();
-  find_window();
-}
-
-/// Asks where the window begins, as if it were a retention.
-void channel_state::find_window() {
-  channel_settings window;
-  window.retention_age_ms = settings_.dedup_window_ms;
-  window.retention_events = limits::dedup_events_max;
-  self_
-    ->request(wiring_.reader, caf::infinite, atom::retain_v, info_, window,
-              log_now())
-    .then(
-      [this](const trim_plan& plan) {
-        refill_window(std::clamp(plan.start, start_, end_));
-      },
-      [this](const caf::error&) { refill_window(start_); });
-}
-
-void channel_state::fill_window(const std::vector<event_batch>& batches) {
-  for (const auto& batch : batches)
-    for (size_t i = 0; i < batch.size(); ++i)
-      window_.add(batch[i], batch.first_offset + i, batch.logged_at);
-}
-
-void channel_state::refill_window(log_offset from) {
-  // The newest may not have their rows on the disk yet, but are in the tail.
-  std::vector<event_batch> tail;
-  if (from < end_)
-    wiring_.tail->read(info_.id, from, static_cast<uint32_t>(end_ - from),
-                       limits::tail_cache_bytes_max, tail);
-  if (!tail.empty()) {
-    fill_window(tail);
-    from = tail.back().end_offset();
-  }
-  if (from >= end_)
-    return become_ready();
-  stored_read_request what{
-    info_, {from, refill_events, limits::read_bytes_max}, end_};
-  self_->request(wiring_.reader, caf::infinite, atom::read_v, what)
-    .then(
-      [this, from](const read_result& x) {
-        fill_window(x.batches);
-        // What is on its way to the disk can be read a moment later.
-        refill_window(x.batches.empty() ? from : x.next);
-      },
-      [this, from](const caf::error& why) {
-        // Damage in the window's part of the log: what lies behind it is
-        // looked at, and the damage itself is reported by readers.
-        auto x = from_caf(why);
-        if (x == ec::corrupt_record && x.offset) {
-          corrupt_offset_ = corrupt_offset_.value_or(*x.offset);
-          refill_window(std::max(from, log_offset{*x.offset}) + 1);
-        } else if (x == ec::offset_trimmed && x.offset
-                   && log_offset{*x.offset} > from) {
-          refill_window(log_offset{*x.offset});
-        } else {
-          // Without its window the channel would store repeats.
-          end(why);
-        }
-      });
+  become_ready();
 }
 
 void channel_state::become_ready() {
@@ -190,7 +126,15 @@ void channel_state::become_ready() {
   report(true);
   tick_in(tick_ms);
   wake_waiters();
-  for (auto& x : std::exchange(parked_, {})) {
+  take_parked();
+}
+
+void channel_state::take_parked() {
+  while (ready_ && !parked_.empty()) {
+    if (!can_take(parked_.front()))
+      return load_window();
+    auto x = std::move(parked_.front());
+    parked_.pop_front();
     queue_bytes_ -= x.batch.records().size();
     parked_requests_ -= x.count();
     take(std::move(x));
@@ -225,6 +169,8 @@ void channel_state::tick_in(int64_t wait_ms) {
 void channel_state::do_chores(int64_t now_ms) {
   chores_due_ms_ = now_ms + tick_ms;
   window_.expire(log_now());
+  count_window();
+  limit_window(now_ms - published_ms_);
   wake_late_sleepers(now_ms);
   free_idle_memory();
   if (memory_) {
@@ -242,7 +188,8 @@ void channel_state::do_chores(int64_t now_ms) {
 int64_t channel_state::next_tick_ms(int64_t now_ms) const {
   auto next = now_ms + idle_tick_ms;
   bool keeps = start_ != end_;
-  if (!reported_ || !ready_ || trimming_ || (memory_ && keeps))
+  if (!reported_ || !ready_ || trimming_ || (memory_ && keeps)
+      || has_large_window())
     next = chores_due_ms_;
   else if (keeps)
     next = std::max(chores_due_ms_, std::min(next, retention_due_ms_));
@@ -309,6 +256,11 @@ void channel_state::trim(const trim_plan& plan) {
     trimming_ = false;
     return;
   }
+  // The window can be longer than the retention.
+  if (unloaded_ && *unloaded_ < std::min(plan.start, end_)) {
+    held_trim_ = plan;
+    return load_window(plan.start);
+  }
   auto command = std::make_shared<const std::string>(storage::encode(
     storage::trim_channel{info_.id, plan.start, plan.bytes_below}));
   self_
@@ -342,7 +294,7 @@ channel_status channel_state::standing() const {
 void channel_state::configure(const channel_settings& settings) {
   settings_ = settings;
   if (window_.enabled() != (settings.dedup_window_ms > 0))
-    window_ = dedup_window{settings.dedup_window_ms, limits::dedup_events_max};
+    reset_window({});
   else
     window_.set_window(settings.dedup_window_ms);
   retention_due_ms_ = 0;

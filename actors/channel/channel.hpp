@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <utility>
 #include <variant>
@@ -31,6 +32,14 @@
 #include "storage/log/log_clock.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/disk_reserve.hpp"
+
+namespace eventd::limits {
+
+/// The memory of the dedup windows of all CHANNELs of a node: about 25 million
+/// events. Past it, a channel unloads its window after each publish.
+inline constexpr uint64_t dedup_bytes_max = uint64_t{512} << 20;
+
+} // namespace eventd::limits
 
 namespace eventd::actors {
 
@@ -57,6 +66,7 @@ public:
   using pointer = channel_whole_actor::stateful_pointer<channel_state>;
 
   channel_state() = default;
+  ~channel_state();
 
   void init(pointer self, channel_info info, channel_settings settings,
             channel_wiring wiring);
@@ -128,19 +138,28 @@ private:
   // -- coming to be ready
   void find_place();
   void begin_at(const channel_place& place);
-  void refill_window(log_offset from);
-  void find_window();
-  void fill_window(const std::vector<event_batch>& batches);
   void become_ready();
+  void take_parked();
   /// Answers now, or once the channel knows where it stands.
   template <class T, class F>
   caf::result<T> when_begun(F answer);
+  // -- the dedup window: channel_window.cpp
+  void reset_window(std::optional<log_offset> unloaded);
+  void count_window();
+  void load_window(log_offset needed_below = {});
+  void load_more(log_offset from, std::vector<event_batch> batches);
+  void load_past(log_offset from, const caf::error& why);
+  void end_loading();
+  bool has_large_window() const;
+  void limit_window(int64_t idle_ms);
   // -- appending
   result<void> admit(const request& x);
   template <class Answer>
   caf::result<Answer> accept(request x);
+  bool can_take(const request& x) const;
   void take(request x);
-  append_result place_part(request& x, size_t begin, size_t end, log_time now);
+  append_result place_part(request& x, std::span<const fingerprint> prints,
+                           size_t begin, size_t end, log_time now);
   bool place_events(request& x);
   bool may_propose() const;
   void pump();
@@ -196,7 +215,7 @@ private:
   channel_wiring wiring_;
   raft_term term_;     ///< Of the leader whose word `end_` is.
   bool begun_ = false; ///< `start_` and `end_` are known.
-  bool ready_ = false; ///< Offsets can be given.
+  bool ready_ = false; ///< `next_` is known.
   storage::log_clock clock_;
   log_offset start_;
   log_offset end_;  ///< Committed.
@@ -207,8 +226,14 @@ private:
   int64_t timed_ms_ = 0; ///< When that was, by the steady clock.
   storage::clock_steps clock_steps_;
   dedup_window window_;
+  /// The window lacks the events from here on, so none can be appended.
+  std::optional<log_offset> unloaded_;
+  bool is_loading_ = false;
+  std::optional<trim_plan> held_trim_; ///< Waits until the window is loaded.
+  size_t counted_window_bytes_ = 0; ///< Its part of `node_stats::dedup_bytes`.
+  int64_t published_ms_ = 0; ///< Last use of the window, by the steady clock.
   source_claims claims_;
-  queue<request> parked_;     ///< Came before the channel was ready.
+  queue<request> parked_;     ///< Wait for `ready_`, or for the window.
   queue<request> queue_;      ///< Have offsets, not proposed.
   queue<request> in_flight_;  ///< Proposed; by offset.
   queue<request> copies_;     ///< Nothing new: wait for their originals.

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include <boost/container/small_vector.hpp>
+
 #include "storage/codec/entry.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/limits.hpp"
@@ -65,18 +67,24 @@ channel_state::append(joined_append what) {
   return accept<std::vector<append_result>>(std::move(x));
 }
 
+/// The claim of a source has no events, and so needs no window.
+bool channel_state::can_take(const request& x) const {
+  return ready_ && (!unloaded_ || x.batch.empty());
+}
+
 template <class Answer>
 caf::result<Answer> channel_state::accept(request x) {
   if (auto ok = admit(x); !ok)
     return to_caf(ok.error());
   auto promise = self_->make_response_promise<Answer>();
   x.promise = promise;
-  if (ready_) {
+  if (parked_requests_ == 0 && can_take(x)) {
     take(std::move(x));
   } else {
     queue_bytes_ += x.batch.records().size();
     parked_requests_ += x.count();
     parked_.push_back(std::move(x));
+    take_parked();
   }
   return promise;
 }
@@ -103,13 +111,14 @@ void channel_state::take(request x) {
 }
 
 /// Gives offsets to the new events of one part and counts the others.
-append_result channel_state::place_part(request& x, size_t begin, size_t end,
+append_result channel_state::place_part(request& x,
+                                        std::span<const fingerprint> prints,
+                                        size_t begin, size_t end,
                                         log_time now) {
   append_result part;
   log_offset first_copy;
   for (auto i = begin; i < end; ++i) {
-    auto event = x.batch[i];
-    if (auto at = window_.find_or_add(event, next_, now)) {
+    if (auto at = window_.find_or_add(prints[i], next_, now)) {
       if (part.duplicates++ == 0)
         first_copy = *at;
       x.durable_at = std::max(x.durable_at, *at + 1);
@@ -133,16 +142,20 @@ append_result channel_state::place_part(request& x, size_t begin, size_t end,
 
 /// @returns whether any of its events is new
 bool channel_state::place_events(request& x) {
-  auto now = log_now();
-  window_.prefetch(x.batch);
+  published_ms_ = steady_ms();
+  auto now = clock_.now(published_ms_);
+  boost::container::small_vector<fingerprint, 64> room(x.batch.size());
+  std::span prints{room.data(), room.size()};
+  window_.prepare(x.batch, prints);
   if (x.sizes.empty())
-    x.parts.push_back(place_part(x, 0, x.batch.size(), now));
+    x.parts.push_back(place_part(x, prints, 0, x.batch.size(), now));
   x.parts.reserve(x.sizes.size());
   size_t begin = 0;
   for (auto size : x.sizes) {
-    x.parts.push_back(place_part(x, begin, begin + size, now));
+    x.parts.push_back(place_part(x, prints, begin, begin + size, now));
     begin += size;
   }
+  count_window();
   if (x.stored > 0 || x.batch.empty())
     x.durable_at = next_;
   return x.stored > 0;
@@ -244,6 +257,8 @@ void channel_state::answer_durable() {
     copy_requests_ -= x.count();
     return true;
   });
+  if (parked_requests_ == 0)
+    limit_window(0);
 }
 
 /// Where the window finds what was stored after all, the publisher may try

@@ -3,39 +3,37 @@
 
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
-#include <string>
-#include <string_view>
+#include <span>
 #include <vector>
 
-#include <boost/container/deque.hpp>
-
+#include "actors/channel/fingerprint.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
 
 namespace eventd::actors {
-
-/// Sets `key` to the bytes that an event shares only with its duplicates.
-void write_dedup_key(std::string& key, const event_view& event);
 
 /// Remembers which (source, id) came lately, and at which offset. Bounded by
 /// time and by number. It is not stored: whoever owns the channel fills it
 /// again from the channel's last events. CloudEvents 1.0, "id": source + id
 /// identify an event.
 ///
-/// It is looked at for every event: a table of eight bytes a place, with
-/// linear probing, that finds what is nearly always one access to memory.
+/// It is a queue of numbered entries, 16 bytes each. Those of one hash bucket
+/// form a chain from the newest to the oldest. A chain ends at the first number
+/// that has left the queue, so the oldest entries leave without any work.
 class dedup_window {
 public:
   /// `window_ms` 0 turns it off: nothing is ever a duplicate.
-  explicit dedup_window(int64_t window_ms = 0, size_t events_max = 0)
-    : window_ms_(window_ms), events_max_(events_max) {}
+  /// @pre `events_max <= 65'536`
+  explicit dedup_window(int64_t window_ms = 0, size_t events_max = 0);
 
   /// The offset at which the event stands already, if it came in the window
   /// before `now`.
-  std::optional<log_offset> find(const event_view& event, log_time now);
+  std::optional<log_offset> find(const event_view& event, log_time now) const;
 
   /// Remembers an event. Where it is in the window, the new offset counts.
   void add(const event_view& event, log_offset at, log_time now);
@@ -43,21 +41,21 @@ public:
   /// `find`, and `add` where it finds nothing.
   std::optional<log_offset> find_or_add(const event_view& event, log_offset at,
                                         log_time now);
+  std::optional<log_offset> find_or_add(const fingerprint& print, log_offset at,
+                                        log_time now);
 
-  /// Starts to load the parts of the table that these events will need. It
-  /// changes nothing, and only makes `find_or_add` for them faster.
-  void prefetch(const event_batch& events) const;
+  /// Puts the fingerprint of each event into `prints`, and starts to load the
+  /// memory that `find_or_add` will need for them. Does nothing if it is off.
+  void prepare(const event_batch& events, std::span<fingerprint> prints) const;
 
   /// Returns the number by which `correct` finds the event that is added next.
-  uint32_t next_number() const {
-    return static_cast<uint32_t>(first_number_ + order_.size());
-  }
+  uint32_t next_number() const { return first_ + size_; }
 
   /// Gives an event another offset, or with none forgets it. It does nothing
   /// unless the window still has that event at `was`.
   void correct(uint32_t number, log_offset was, std::optional<log_offset> at);
 
-  /// Forgets what lies before the window.
+  /// Forgets what lies before the window, and frees its memory.
   void expire(log_time now);
 
   /// Forgets events whose offsets were given and then taken back.
@@ -67,42 +65,68 @@ public:
   void set_window(int64_t window_ms) { window_ms_ = window_ms; }
 
   bool enabled() const { return window_ms_ > 0 && events_max_ > 0; }
-  size_t size() const { return order_.size(); }
+  size_t size() const { return size_; }
+
+  /// @pre `size() > 0`
+  log_offset oldest() const { return stamp_of(first_).at; }
+
+  /// The memory that it has allocated.
+  size_t bytes() const { return bytes_; }
 
 private:
-  struct entry {
-    std::string key;
-    uint32_t tag;
+  static constexpr uint32_t block_entries = 64;
+
+  struct stamp {
     log_offset at;
     log_time seen;
   };
+  using stamps = std::array<stamp, block_entries>;
 
-  /// A place of the table.
-  struct place {
-    uint32_t tag = 0;    ///< Of the key, and where its search begins; 0: free.
-    uint32_t number = 0; ///< Of the entry, counted from the first ever.
+  struct entry {
+    fingerprint print;
+    uint16_t back = 0;     ///< Distance to the next in the chain; 0: none.
+    uint16_t later_ms = 0; ///< Than the `base` of its block.
   };
 
-  void make_key(const event_view& event);
-  std::optional<log_offset> find_key(log_time now) const;
-  void add_key(log_offset at, log_time now);
-  std::string copy_key();
-  const entry& entry_of(const place& x) const;
-  size_t home_of(uint32_t tag) const { return tag & (places_.size() - 1); }
-  size_t after(size_t i) const { return (i + 1) & (places_.size() - 1); }
-  size_t search(uint32_t tag, std::string_view key) const;
-  void make_room();
-  void drop(uint32_t number, uint32_t tag);
+  /// In a busy channel, offsets follow each other and times are close, so one
+  /// stamp serves a block. Other blocks have an `exact` stamp for each entry.
+  struct block {
+    stamp base;
+    std::unique_ptr<stamps> exact;
+    std::array<entry, block_entries> entries;
+  };
+
+  bool has(uint32_t number) const { return number - first_ < size_; }
+  size_t block_of(uint32_t number) const {
+    return number / block_entries & (blocks_.size() - 1);
+  }
+  size_t bucket_of(const fingerprint& print) const {
+    return print.low & (heads_.size() - 1);
+  }
+  entry& entry_of(uint32_t number) const {
+    return blocks_[block_of(number)]->entries[number % block_entries];
+  }
+  bool is_over(log_time seen, log_time now) const {
+    return seen.value + static_cast<uint64_t>(window_ms_) <= now.value;
+  }
+  stamp stamp_of(uint32_t number) const;
+  void set_exact(uint32_t number, stamp x);
+  std::optional<log_offset> search(const fingerprint& print,
+                                   log_time now) const;
+  void push(const fingerprint& print, stamp x);
+  void link(uint32_t number);
+  void resize(size_t buckets);
+  void free_block(uint32_t number);
   void drop_oldest();
 
   int64_t window_ms_;
   size_t events_max_;
-  boost::container::deque<entry> order_; ///< Oldest first.
-  uint32_t first_number_ = 0;            ///< Of the oldest; wraps around.
-  std::vector<place> places_;            ///< A power of two, at most half full.
-  std::string key_;                      ///< Of the event in hand.
-  uint32_t tag_ = 0;
-  std::string dropped_key_; ///< Its memory can hold the next key.
+  uint32_t first_ = 0; ///< Number of the oldest entry; wraps around.
+  uint32_t size_ = 0;
+  size_t bytes_ = 0;
+  std::vector<std::unique_ptr<block>> blocks_; ///< A ring; a power of two.
+  /// The newest number of each bucket. A power of two, at least `size_`.
+  std::vector<uint32_t> heads_;
 };
 
 } // namespace eventd::actors

@@ -91,6 +91,10 @@ void node_figures(metrics_page& out, const actors::node_stats& x) {
           "Events given up without a dead letter sink.", value(x.undelivered));
   out.one("eventd_events_trimmed_total", "counter",
           "Events hidden by retention.", value(x.events_trimmed));
+  out.one("eventd_dedup_window_bytes", "gauge", "Memory of the dedup windows.",
+          value(x.dedup_bytes));
+  out.one("eventd_dedup_window_loads_total", "counter",
+          "Dedup windows that were read from the log.", value(x.dedup_loads));
 }
 
 void damage_figures(metrics_page& out, const actors::node_stats& x) {

@@ -9,7 +9,7 @@
 #include <boost/json/parse.hpp>
 #include <openssl/evp.h>
 
-#include "actors/channel/dedup_window.hpp"
+#include "actors/channel/fingerprint.hpp"
 #include "runtime/engine/driver.hpp"
 #include "runtime/engine/nats/reader.hpp"
 #include "storage/model/base64.hpp"

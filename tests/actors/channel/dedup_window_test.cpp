@@ -86,7 +86,6 @@ TEST_CASE_METHOD(window_world,
                  "copy left",
                  "[actors][dedup_window]") {
   // As when the window is filled again from a log that holds both copies.
-  // Long, so that no string stands inside its entry.
   std::string id(100, 'k');
   add(id, 1, 1'000);
   add(id, 2, 1'000);
@@ -187,6 +186,8 @@ struct plain_window {
   void forget_from(uint64_t first) {
     for (; !list.empty() && list.back().at >= first; list.pop_back())
       forget(list.back());
+    for (const auto& x : list) // An older copy counts again.
+      newest[x.id] = x.at;
   }
   void pop_front() {
     forget(list.front());
@@ -216,7 +217,7 @@ TEST_CASE("a dedup window says what a plain list would say",
   uint64_t now = 1'000;
   uint64_t next = 10;
   for (int i = 0; i < 20'000; ++i) {
-    now += dice() % 5;
+    now += dice() % 1'000 == 0 ? 400 + dice() % 200 : dice() % 5;
     auto id = std::to_string(dice() % 300);
     auto event = one_event(id);
     switch (dice() % 20) {
@@ -244,4 +245,41 @@ TEST_CASE("a dedup window says what a plain list would say",
     plain.expire(now);
     REQUIRE(window.size() == plain.list.size());
   }
+}
+
+TEST_CASE("a dedup window takes 22 bytes for an event, and gives them back",
+          "[actors][dedup_window]") {
+  dedup_window window{120'000, 65'536};
+  auto event = [](uint64_t i) {
+    return one_event(std::string(100, 'k') + std::to_string(i));
+  };
+  for (uint64_t i = 0; i < 15'000; ++i)
+    window.add(event(i)[0], log_offset{i}, log_time{8 * i});
+  CHECK(window.bytes() < 22 * 15'000);
+  log_time later{120'000 + 8 * 14'899};
+  window.expire(later);
+  CHECK(window.bytes() < 5'000);
+  for (uint64_t i = 14'900; i < 15'000; ++i)
+    CHECK(window.find(event(i)[0], later) == log_offset{i});
+  window.expire(log_time{240'000});
+  CHECK(window.bytes() == 0);
+}
+
+TEST_CASE_METHOD(window_world,
+                 "a dedup window keeps distant times and corrected offsets",
+                 "[actors][dedup_window]") {
+  window.set_window(1'000'000);
+  auto number = window.next_number();
+  add("a", 1, 1'000);
+  add("b", 2, 500'000);
+  add("c", 3, 500);
+  CHECK(find("b", 1'499'999) == 2);
+  CHECK(find("b", 1'500'000) == -1);
+  CHECK(find("c", 1'000'500) == -1);
+  window.correct(number, log_offset{1}, log_offset{70});
+  window.correct(number + 1, log_offset{2}, {});
+  window.correct(number + 2, log_offset{9}, {});
+  CHECK(find("a", 500'000) == 70);
+  CHECK(find("b", 500'000) == -1);
+  CHECK(find("c", 500'000) == 3);
 }

@@ -1,0 +1,37 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "storage/model/event.hpp"
+
+namespace eventd::actors {
+
+/// Sets `key` to the bytes that an event shares only with its duplicates.
+void write_dedup_key(std::string& key, const event_view& event);
+
+using sip_words = std::array<uint64_t, 2>;
+
+/// Returns the 128 bits of SipHash-1-3.
+sip_words sip_hash(const sip_words& secret, std::string_view bytes);
+
+/// Stands for the dedup key of an event. It is hashed with a secret that never
+/// leaves the process, so nobody can choose two keys with one fingerprint. By
+/// chance, one in 2^80 events matches another in a full window (decision 32).
+struct fingerprint {
+  uint32_t high = 0;
+  uint32_t middle = 0;
+  uint32_t low = 0;
+
+  bool operator==(const fingerprint&) const = default;
+};
+
+/// Threads: any.
+fingerprint fingerprint_of(const event_view& event);
+
+} // namespace eventd::actors
