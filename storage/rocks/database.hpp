@@ -138,7 +138,8 @@ public:
   /// `status` says whether all was read. In `idx` and the logs it also sees
   /// rows that were removed by range, until a compaction drops them: whoever
   /// walks there must know from the state which rows there are, or ask `get`.
-  /// `background` reads leave the block cache alone.
+  /// `background` reads leave the block cache alone. In `state`, only they see
+  /// one moment; others get each row as it is when they reach it.
   cursor walk(family where, bool background = false) const;
 
   /// Rewrites the keys of a range so that what `rules()` gives up leaves the

@@ -7,6 +7,8 @@
 // errors, and ends as if nothing followed. One that ignores them reports all
 // errors, as `Get` does (docs/internals/decisions/0015).
 
+#include <optional>
+
 #include <rocksdb/iterator.h>
 #include <rocksdb/snapshot.h>
 
@@ -19,12 +21,16 @@ namespace {
 
 /// Passes by what was removed by range, by asking `Get` for each row. For the
 /// state, which is small.
+///
+/// When a snapshot is released, RocksDB 7.8 rewrites the tables of all logs
+/// that it has not rewritten yet. So only a walk that needs one takes one.
 class standing_rows final : public rocksdb::Iterator {
 public:
   standing_rows(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* where,
-                rocksdb::ReadOptions options)
-    : db_(db), where_(where), moment_(db) {
-    options.snapshot = moment_.snapshot();
+                rocksdb::ReadOptions options, bool needs_snapshot)
+    : db_(db), where_(where) {
+    if (needs_snapshot)
+      options.snapshot = moment_.emplace(db).snapshot();
     all_.reset(db->NewIterator(options, where));
     options.ignore_range_deletions = false;
     get_options_ = options;
@@ -76,7 +82,7 @@ private:
 
   rocksdb::DB* db_;
   rocksdb::ColumnFamilyHandle* where_;
-  rocksdb::ManagedSnapshot moment_;
+  std::optional<rocksdb::ManagedSnapshot> moment_;
   rocksdb::ReadOptions get_options_;
   std::unique_ptr<rocksdb::Iterator> all_;
   rocksdb::PinnableSlice value_;
@@ -99,7 +105,7 @@ std::unique_ptr<rocksdb::Iterator> database::iterate(family where,
   auto* db = impl_->db.get();
   auto* handle = impl_->handle_of(where);
   if (where.which == family::kind::state)
-    return std::make_unique<standing_rows>(db, handle, options);
+    return std::make_unique<standing_rows>(db, handle, options, background);
   return std::unique_ptr<rocksdb::Iterator>{db->NewIterator(options, handle)};
 }
 

@@ -1,0 +1,41 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <chrono>
+#include <filesystem>
+#include <set>
+#include <thread>
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "storage/codec/key.hpp"
+#include "storage/rocks/database.hpp"
+#include "tests/fixtures/print.hpp"
+#include "tests/fixtures/temp_dir.hpp"
+
+using namespace eventd;
+using namespace eventd::storage;
+
+TEST_CASE("a walk of the state, as at a start, does not rewrite the logs",
+          "[storage][database]") {
+  tests::temp_dir dir;
+  database::options options;
+  options.path = dir / "data";
+  auto db = std::move(database::open(options).value());
+  write_batch batch{*db};
+  batch.put(log_family(shard_id{0}), log_key(raft_index{1}), "entry");
+  batch.put(state_family, "key", "row");
+  REQUIRE(db->write(batch, true));
+  REQUIRE(db->flush());
+  auto tables = [&] {
+    std::set<std::filesystem::path> found;
+    for (const auto& x : std::filesystem::directory_iterator{options.path})
+      if (x.path().extension() == ".sst")
+        found.insert(x.path());
+    return found;
+  };
+  auto before = tables();
+  db->walk(state_family).seek("");
+  std::this_thread::sleep_for(std::chrono::milliseconds{300});
+  CHECK(tables() == before);
+}
