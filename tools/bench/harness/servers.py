@@ -203,18 +203,24 @@ def eventd(stage, bin_dir, io_threads=1):
     return server
 
 
-def cluster(stage, bin_dir, io_threads=1):
-    """Three nodes with the channel default/bench; its leader comes first."""
-    hosts = {n: f"127.0.0.{n}" for n in (1, 2, 3)}
+def cluster_nodes(stage, bin_dir, count, io_threads=1, more=()):
+    """Starts a cluster, and returns its nodes by their ids."""
+    hosts = {n: f"127.0.0.{n}" for n in range(1, count + 1)}
     links = {n: f"{host}:{free_port(host)}" for n, host in hosts.items()}
     peers = ",".join(f"{n}={links[n]}" for n in links)
     nodes = {n: Eventd(stage, bin_dir, io_threads, hosts[n], f"eventd{n}",
                        ["--node-id", n, "--cluster-listen", links[n],
-                        "--peers", peers]) for n in hosts}
+                        "--peers", peers, *more]) for n in hosts}
     for node in nodes.values():
         node.launch()
     for node in nodes.values():
         node.wait_ready()
+    return nodes
+
+
+def cluster(stage, bin_dir, io_threads=1):
+    """Three nodes with the channel default/bench; its leader comes first."""
+    nodes = cluster_nodes(stage, bin_dir, 3, io_threads)
     nodes[1].apply([channel()])
     wait_for("the channel's leader",
              lambda: nodes[1].leader("default/bench") > 0, pause_s=0.1)

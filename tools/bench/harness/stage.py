@@ -140,6 +140,11 @@ def written_bytes(pid):
     return _number_after(f"/proc/{pid}/io", "write_bytes:")
 
 
+def read_bytes(pid: int) -> int:
+    """What a process has read from files so far, also from the page cache."""
+    return _number_after(f"/proc/{pid}/io", "rchar:")
+
+
 def cpu_s(pid: int) -> float:
     """Time on a processor, of all threads. Finer than the ticks of `stat`."""
     total = 0
