@@ -21,7 +21,7 @@ TEST_CASE("a walk of the state, as at a start, does not rewrite the logs",
   tests::temp_dir dir;
   database::options options;
   options.path = dir / "data";
-  auto db = std::move(database::open(options).value());
+  auto db = database::open(options).value();
   write_batch batch{*db};
   batch.put(log_family(shard_id{0}), log_key(raft_index{1}), "entry");
   batch.put(state_family, "key", "row");
