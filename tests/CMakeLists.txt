@@ -57,6 +57,7 @@ eventd_test(NAME test_simulation
     simulation/full_cluster.cpp
     simulation/full_cluster.hpp
     simulation/full_cluster_test.cpp
+    simulation/hanging_disk_test.cpp
     simulation/full_node.cpp
     simulation/full_node.hpp
     simulation/simulation_test.cpp

@@ -26,7 +26,7 @@ void channel_state::request::refuse(const caf::error& why) {
 }
 
 result<void> channel_state::admit(const request& x) {
-  if (!memory_ && wiring_.reserve && wiring_.reserve->low(steady_ms()))
+  if (!memory_ && wiring_.reserve && wiring_.reserve->low())
     return failure{ec::no_space, "the disk is nearly full"};
   // An empty batch only claims the channel for a source.
   if (!memory_ && !x.batch.empty())

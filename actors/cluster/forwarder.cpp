@@ -37,8 +37,8 @@ void hand_on(forwarder_state& state, caf::response_promise promise,
              caf::message what) {
   auto to = state.to;
   to.node = state.wiring.map->owner(to.shard);
-  if (to.node == 0) {
-    auto outside = why_outside(state.wiring.map->place());
+  if (to.node == 0 || state.wiring.map->is_behind()) {
+    auto outside = state.wiring.map->why_unavailable();
     refuse(promise, outside.empty()
                       ? "no node leads shard " + std::to_string(to.shard.value)
                           + " at the moment"

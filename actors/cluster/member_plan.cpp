@@ -143,6 +143,22 @@ member_step next_member_step(const shard_status& now,
   return step;
 }
 
+bool votes_everywhere(uint64_t node, const std::vector<shard_status>& shards) {
+  return std::ranges::all_of(shards, [node](const shard_status& x) {
+    return !x.changing && std::ranges::any_of(x.servers, [node](const auto& y) {
+      return storage::node_of(y.server) == node && is_voter(y);
+    });
+  });
+}
+
+bool has_a_server(uint64_t node, const std::vector<shard_status>& shards) {
+  return std::ranges::any_of(shards, [node](const shard_status& x) {
+    return std::ranges::any_of(x.servers, [node](const auto& y) {
+      return storage::node_of(y.server) == node;
+    });
+  });
+}
+
 std::string dialed_address(const raft_server& x) {
   return x.address.substr(0, x.address.find('#'));
 }
@@ -157,8 +173,19 @@ bool has_heir(const shard_status& shard, const std::vector<node_view>& nodes,
                           });
   };
   return std::any_of(nodes.begin(), nodes.end(), [&](const node_view& x) {
-    return x.node != self && x.connected && !x.leaving && votes(x);
+    return x.node != self && x.connected && !x.leaving
+           && x.disk != disk_state::stalled && votes(x);
   });
+}
+
+bool is_quickly_elected(uint64_t node, const std::vector<node_view>& nodes) {
+  auto is_fast = [](const node_view& x) {
+    return x.connected && x.disk == disk_state::ok;
+  };
+  auto found = std::ranges::find(nodes, node, &node_view::node);
+  return found != nodes.end() && is_fast(*found) && !found->leaving
+         && 2 * std::ranges::count_if(nodes, is_fast)
+              > std::ranges::count_if(nodes, &node_view::connected);
 }
 
 uint64_t preferred_leader(shard_id shard,

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/protocol/disk_health.hpp"
 #include "actors/protocol/messages.hpp"
 #include "storage/raft/configuration.hpp"
 
@@ -26,6 +27,7 @@ struct node_view {
   /// The newest protocol between nodes that it speaks, or spoke when it was
   /// there last.
   uint32_t protocol = 1;
+  disk_state disk = disk_state::ok;
 };
 
 /// What an operator asks for.
@@ -33,6 +35,8 @@ struct member_change {
   enum class kind : uint8_t { add, remove, replace } what = kind::add;
   uint64_t node = 0;
   std::string address; ///< With `add`.
+
+  friend bool operator==(const member_change&, const member_change&) = default;
 };
 
 /// One step towards the voters that are wanted; at most one server changes.
@@ -65,10 +69,20 @@ wanted_voters(const std::vector<storage::raft_server>& now,
 member_step next_member_step(const shard_status& now,
                              const std::vector<storage::raft_server>& wanted);
 
+/// Whether the node votes in every shard, and each has committed that.
+bool votes_everywhere(uint64_t node, const std::vector<shard_status>& shards);
+
+/// Whether the node has a server in any shard.
+bool has_a_server(uint64_t node, const std::vector<shard_status>& shards);
+
 /// Whether another node may take the lead of the shard over: one of its voters
 /// that is there and does not stop. Where its servers are not known: any node.
 bool has_heir(const shard_status& shard, const std::vector<node_view>& nodes,
               uint64_t self);
+
+/// Whether the node may be handed a lead without need. Its disk, and most of
+/// the connected ones, must be fast, because the shard pauses for the election.
+bool is_quickly_elected(uint64_t node, const std::vector<node_view>& nodes);
 
 /// The node that shall lead a shard, so that leaders are spread evenly. 0: no
 /// voters.

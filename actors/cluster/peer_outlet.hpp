@@ -32,6 +32,16 @@ public:
   virtual bool is_leaving([[maybe_unused]] uint64_t node) const {
     return false;
   }
+
+  /// Tells the others how long this node waits for its disk, if that is long.
+  /// They forget it after a few seconds.
+  virtual void announce_disk([[maybe_unused]] int64_t delay_ms) {}
+
+  /// Returns how long the node waits for its disk. It tells only if that is
+  /// long; otherwise, and for an older node, this is 0.
+  virtual int64_t disk_delay_ms([[maybe_unused]] uint64_t node) const {
+    return 0;
+  }
 };
 
 /// First byte of each message between nodes. Values are on the wire.
@@ -40,6 +50,7 @@ enum class peer_message : uint8_t {
   call = 2,
   answer = 3,
   leaving = 4, ///< The sender stops: it is no heir any more.
+  disk = 5,    ///< How long the sender waits for its slow disk.
 };
 
 } // namespace eventd::actors

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <memory>
@@ -94,6 +95,22 @@ public:
   belonging place() const { return place_.load(std::memory_order_acquire); }
   void set_place(belonging x) { place_.store(x, std::memory_order_release); }
 
+  /// The other nodes act on this entry of shard 0, which this node cannot store
+  /// now. It may have revoked rights, so the node passes no request on until
+  /// `note_objects` reaches it.
+  void fall_behind(raft_index x) {
+    objects_needed_ = std::max(objects_needed_.load(), x.value);
+  }
+  void note_objects(raft_index applied) { objects_applied_ = applied.value; }
+  bool is_behind() const { return objects_applied_ < objects_needed_; }
+
+  /// Returns why this node serves no shard at all, or an empty text.
+  std::string_view why_unavailable() const {
+    return is_behind() ? "this node has missed changes of objects while its "
+                         "disk was stalled; use another node"
+                       : why_outside(place());
+  }
+
   /// A shard without a leader, or whose channels are not open yet; none: all
   /// requests can be served.
   std::optional<shard_id> unserved() const {
@@ -112,6 +129,8 @@ private:
   std::unique_ptr<std::atomic<uint64_t>[]> served_;
   std::unique_ptr<std::atomic<uint64_t>[]> terms_;
   std::unique_ptr<std::atomic<int64_t>[]> leases_;
+  std::atomic<uint64_t> objects_needed_{0};
+  std::atomic<uint64_t> objects_applied_{0};
   std::atomic<belonging> place_{belonging::member};
 };
 

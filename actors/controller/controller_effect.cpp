@@ -115,6 +115,14 @@ controller_state::await_runners(raft_index version, const std::string& uid) {
 }
 
 caf::result<raft_index> controller_state::await_rights(raft_index version) {
+  auto steady_ms = core.self->clock().now().time_since_epoch()
+                   / std::chrono::milliseconds{1};
+  // A stalled disk must not hold up the changes of the whole cluster.
+  if (core.wiring.stats && core.wiring.stats->disk.is_stalled(steady_ms)
+      && led_.empty()) {
+    core.wiring.map->fall_behind(version);
+    return version;
+  }
   auto promise = core.self->make_response_promise<raft_index>();
   core.self
     ->request(core.wiring.shards[0], caf::infinite, atom::await_v, version)

@@ -119,7 +119,10 @@ private:
     if (to.node == 0)
       to.node = wiring_.map->owner(to.shard);
     auto is_here = to.node == wiring_.map->self();
-    if (to.node != 0 && !is_here) {
+    if (wiring_.map->is_behind()) {
+      failure why{ec::not_leader, std::string{wiring_.map->why_unavailable()}};
+      answer(*what, caf::make_message(to_caf(why)), host);
+    } else if (to.node != 0 && !is_here) {
       auto message = caf::make_message(atom::call_v, std::move(to),
                                        what->move_content_to_message());
       wiring_.link->enqueue(what->sender, what->mid, std::move(message), host);

@@ -11,12 +11,16 @@ result<void> log_writer_state::flush() {
   if (promises.empty())
     return {};
   auto started = steady_us();
+  stats->disk.begin_write(started / 1'000);
   if (auto done = database->write(*batch, needs_sync); !done)
     return done;
   if (needs_sync) {
     stats->fsyncs.fetch_add(1, std::memory_order_relaxed);
-    stats->fsync_duration.record(static_cast<uint64_t>(steady_us() - started));
+    auto ended = steady_us();
+    stats->fsync_duration.record(static_cast<uint64_t>(ended - started));
+    stats->disk.note_sync(started / 1'000, ended / 1'000);
   }
+  stats->disk.end_write();
   stats->log_bytes.fetch_add(batch->bytes(), std::memory_order_relaxed);
   batch->clear();
   needs_sync = false;

@@ -50,7 +50,10 @@ int64_t reclaimer_state::now_ms() const {
 }
 
 bool reclaimer_state::is_full() {
-  return wiring_.reserve && wiring_.reserve->low(now_ms());
+  if (!wiring_.reserve)
+    return false;
+  wiring_.reserve->free_now();
+  return wiring_.reserve->low();
 }
 
 bool reclaimer_state::want(shard_id shard) {

@@ -45,6 +45,7 @@ void replica_state::init(pointer self, replica_wiring wiring) {
   note_ = std::move(wiring.note);
   tell_applied_ = std::move(wiring.applied);
   election_ms_ = wiring.election_ms;
+  heartbeat_ms_ = wiring.heartbeat_ms;
   lease_ = read_lease{election_ms_};
   started_ms_ = now_ms();
   copied_to_ = wiring.recovered->copied_to;
@@ -85,7 +86,7 @@ result<void> replica_state::admit(std::string_view payload) {
   // Commands may use the reserve: trims and cursors free what is short.
   if (!storage::holds_events(payload))
     return {};
-  if (reserve_ && reserve_->low(now_ms()))
+  if (reserve_ && reserve_->low())
     return failure{ec::no_space, "the disk is nearly full"};
   auto header = storage::decode_events_header(payload);
   if (!header)

@@ -21,6 +21,7 @@
 #include "actors/cluster/shard_map.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
+#include "actors/replica/disk_trial.hpp"
 #include "actors/replica/read_lease.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/model/limits.hpp"
@@ -53,6 +54,7 @@ struct replica_wiring {
   /// Told how far it has applied, before anybody hears of it. May be empty.
   std::function<void(raft_index)> applied = {};
   int64_t election_ms = 400; ///< The driver's, and that of all other servers.
+  int64_t heartbeat_ms = 80; ///< The driver's.
 };
 
 /// Drives one Raft group: proposals in, jobs to the LOG WRITER, committed
@@ -186,6 +188,7 @@ private:
   /// Carries out what a step of the driver asks for.
   void take(storage::raft_driver::jobs jobs);
   void drop_from(raft_index first);
+  void abandon(entry& x);
   // -- to other servers
   void send_messages();
   void send(storage::raft_message message);
@@ -218,6 +221,13 @@ private:
   bool is_handing_over() const {
     return heir_ != 0 || driver_->is_handing_over();
   }
+  // -- time, and a disk that takes too much of it
+  int64_t deadline_ms() const;
+  int64_t majority_delay_ms() const;
+  bool is_stalled() const { return stats_->disk.is_stalled(now_ms()); }
+  bool can_hand_over() const;
+  void leave_stalled_disk();
+  raft_index stored_by_others() const;
   // -- copying what the log has no more
   void look_for_offer();
   void continue_copy();
@@ -241,7 +251,7 @@ private:
   void meter(const storage::channel_row& x) const {
     stats_->storage.set(x.id, x.namespace_name, x.bytes_end - x.bytes_below);
   }
-  bool is_disk_full() const { return reserve_ && reserve_->low(now_ms()); }
+  bool is_disk_full() const { return reserve_ && reserve_->low(); }
   const std::vector<storage::raft_server>& servers() const;
   raft_index held_back(raft_index target) const;
   void write(storage::raft_driver::jobs jobs);
@@ -332,6 +342,8 @@ private:
   contact contact_;            ///< The leader's newest append that was taken.
   read_lease lease_;
   int64_t election_ms_ = 400;
+  int64_t heartbeat_ms_ = 80;
+  disk_trial trial_;
   int64_t started_ms_ = 0;
   std::vector<promotion> promotions_; ///< At most one a server.
   mutable std::vector<storage::raft_server> servers_;

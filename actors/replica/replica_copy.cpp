@@ -88,7 +88,7 @@ void replica_state::continue_copy() {
   if (x.next <= copy_end()) {
     // What is left of the disk is for what lets the shard go on, as the state
     // and the snapshot do: with them what is deleted goes.
-    auto is_full = reserve_ && reserve_->spent(now_ms());
+    auto is_full = reserve_ && reserve_->spent();
     if (is_full && !std::exchange(x.is_held_up, true))
       note_copy("waits for free disk space before it copies more");
     x.is_held_up = is_full;

@@ -1,10 +1,9 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// What a replica does for Raft: jobs, time, and who leads.
+// What a replica does for Raft: jobs, and who leads.
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 
 #include "actors/replica/replica.hpp"
@@ -14,17 +13,12 @@
 
 namespace eventd::actors {
 
-using std::chrono::milliseconds;
 using storage::raft_role;
 
 namespace {
 
 /// A full follower answers messages with events no more often.
 constexpr int64_t full_follower_answer_ms = 100;
-
-/// Between two probes of the followers. Connections that come about together
-/// ask for one each.
-constexpr int64_t probe_interval_ms = 10;
 
 } // namespace
 
@@ -56,15 +50,19 @@ void replica_state::drop_from(raft_index first) {
                                     + std::to_string(shard_.value)
                                     + ", which is committed"});
   while (below_ + entries_.size() >= first) {
-    auto& x = entries_.back();
-    if (x.promise) {
-      inflight_bytes_ -= x.record.payload->size();
-      x.promise->deliver(
-        to_caf(failure{ec::timeout, "another node leads the shard now; the "
-                                    "outcome is unknown"}));
-    }
+    abandon(entries_.back());
     entries_.pop_back();
   }
+}
+
+void replica_state::abandon(entry& x) {
+  if (!x.promise)
+    return;
+  inflight_bytes_ -= x.record.payload->size();
+  x.promise->deliver(
+    to_caf(failure{ec::timeout, "another node leads the shard now; the "
+                                "outcome is unknown"}));
+  x.promise.reset();
 }
 
 void replica_state::write(storage::raft_driver::jobs jobs) {
@@ -91,7 +89,7 @@ void replica_state::receive(storage::raft_packet packet) {
   // To or from another life of a data directory.
   if (failed_ || packet.to != server_ || packet.shard != shard_)
     return;
-  if (reserve_ && reserve_->spent(now_ms()) && !cut_events(packet.message))
+  if (reserve_ && reserve_->spent() && !cut_events(packet.message))
     return;
   if (is_too_early(packet.message))
     return;
@@ -172,60 +170,6 @@ bool replica_state::cut_events(storage::raft_message& x) {
   return true;
 }
 
-void replica_state::tick() {
-  if (std::exchange(pump_waits_, false) && !failed_)
-    pump();
-  hand_over_when_equal();
-  // Timers that were armed before one was brought forward come late.
-  if (failed_ || now_ms() < timer_ms_)
-    return;
-  timer_ms_ = 0;
-  if (now_ms() >= driver_->deadline_ms()) {
-    // A leader's asks all followers, as a probe does.
-    probe_again_ms_ = now_ms() + probe_interval_ms;
-    storage::raft_driver::jobs jobs;
-    if (auto done = driver_->tick(now_ms(), jobs); !done)
-      return fail(done.error());
-    take(std::move(jobs));
-    check_role();
-    advance();
-    check_promotions();
-    go_on();
-    pass_on_without_lease();
-  }
-  arm_timer();
-}
-
-/// Else what is lost shows at the next heartbeat only. Of two probes in less
-/// time than an answer takes, the second would make libraft take the follower
-/// for silent, and wait for it.
-void replica_state::probe() {
-  if (failed_ || probe_waits_ || driver_->role() != raft_role::leader)
-    return;
-  if (auto wait_ms = probe_again_ms_ - now_ms(); wait_ms > 0) {
-    probe_waits_ = true;
-    self_->delayed_send(self_, milliseconds(wait_ms), atom::probe_v,
-                        atom::tick_v);
-    return;
-  }
-  probe_again_ms_ = now_ms() + probe_interval_ms;
-  storage::raft_driver::jobs jobs;
-  if (auto done = driver_->probe(now_ms(), jobs); !done)
-    return fail(done.error());
-  take(std::move(jobs));
-  check_role();
-  advance();
-  arm_timer();
-}
-
-void replica_state::arm_timer() {
-  auto due = std::max(driver_->deadline_ms(), now_ms() + 1);
-  if (timer_ms_ != 0 && timer_ms_ <= due)
-    return;
-  timer_ms_ = due;
-  self_->delayed_send(self_, milliseconds(due - now_ms()), atom::tick_v);
-}
-
 /// What waited for a hand-over that came to nothing.
 void replica_state::go_on() {
   std::erase_if(awaited_, [this](awaited_index& x) {
@@ -271,6 +215,7 @@ void replica_state::step_down() {
   barrier_ = {};
   ready_ = false;
   expected_.clear();
+  trial_ = {};
   auto why
     = to_caf(failure{ec::not_leader, "another node leads the shard now"});
   for (auto& x : std::exchange(queue_, {}))

@@ -235,8 +235,12 @@ bool replica_state::may_lead(uint64_t server) const {
   if (outlet_ == nullptr)
     return true;
   auto node = storage::node_of(server);
-  return !outlet_->is_leaving(node)
-         && (server == server_ || outlet_->connected(node));
+  if (outlet_->is_leaving(node))
+    return false;
+  if (server == server_)
+    return !is_stalled();
+  return outlet_->connected(node)
+         && outlet_->disk_delay_ms(node) < disk_health::stall_ms;
 }
 
 /// The voter that has most of the log; 0: there is none that may lead.
@@ -254,7 +258,7 @@ uint64_t replica_state::best_heir(bool unasked) const {
 raft_index replica_state::transfer(uint64_t server) {
   if (server == 0)
     server = best_heir();
-  if (server == 0 || !may_lead(server) || !ready_ || is_handing_over()
+  if (server == 0 || !may_lead(server) || !can_hand_over() || is_handing_over()
       || resting_ != 0)
     return driver_->last();
   // Else what the subscribers have already is delivered again by the heir.
@@ -274,7 +278,7 @@ raft_index replica_state::transfer(uint64_t server) {
 }
 
 void replica_state::begin_hand_over(uint64_t server) {
-  if (!may_lead(server) || !ready_ || is_handing_over())
+  if (!may_lead(server) || !can_hand_over() || is_handing_over())
     return;
   heir_ = server;
   heir_deadline_ms_ = now_ms() + limits::hand_over_ms;
@@ -288,7 +292,7 @@ void replica_state::begin_hand_over(uint64_t server) {
 void replica_state::hand_over_when_equal() {
   if (heir_ == 0)
     return;
-  if (!ready_ || now_ms() >= heir_deadline_ms_) {
+  if (!can_hand_over() || now_ms() >= heir_deadline_ms_) {
     heir_ = 0;
     return go_on();
   }

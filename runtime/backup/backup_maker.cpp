@@ -106,7 +106,7 @@ result<std::string> backup_maker::begin(bool without_majority) {
   auto about = describe(without_majority);
   if (!about)
     return about;
-  had_room_ = !wiring_.reserve->low(steady_us() / 1'000);
+  had_room_ = !wiring_.reserve->low();
   std::string out;
   writer_ = {};
   writer_.add(out, backup_frame::about, *about);
@@ -297,7 +297,7 @@ result<std::string> backup_maker::next() {
   if (is_closed_)
     return backup_stopped();
   // The checkpoint keeps files that retention wants to remove.
-  if (had_room_ && wiring_.reserve->low(steady_us() / 1'000))
+  if (had_room_ && wiring_.reserve->low())
     return failure{ec::no_space, "the disk has become full"};
   std::string out;
   if (files_.empty())

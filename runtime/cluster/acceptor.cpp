@@ -212,7 +212,9 @@ task<bool> link_acceptor::greet(const connection_ptr& x,
   auto theirs = decode_hello(bytes);
   if (theirs) {
     node = theirs->node;
-    auto version = admit(own, *theirs);
+    auto version = co_await admit(own, *theirs);
+    if (x->stream->is_closed())
+      co_return false;
     if (version)
       answer.accepted = std::move(own);
     else
@@ -245,16 +247,18 @@ task<bool> link_acceptor::greet(const connection_ptr& x,
   co_return welcome && !failed;
 }
 
-result<uint32_t> link_acceptor::admit(const hello& own, const hello& theirs) {
+task<result<uint32_t>> link_acceptor::admit(const hello& own,
+                                            const hello& theirs) {
   if (theirs.node == context_.options.node)
-    return failure{ec::conflict, "node " + std::to_string(theirs.node)
-                                   + " is the node that was dialed"};
+    co_return failure{ec::conflict, "node " + std::to_string(theirs.node)
+                                      + " is the node that was dialed"};
   auto version = agree_on_version(own, theirs);
   if (!version)
-    return version;
-  if (auto admitted = context_.options.on.admit(theirs, *version); !admitted)
-    return admitted.error();
-  return version;
+    co_return version;
+  auto admitted = co_await context_.admit(theirs, *version);
+  if (!admitted)
+    co_return admitted.error();
+  co_return version;
 }
 
 void link_acceptor::report_end(const connection& x,

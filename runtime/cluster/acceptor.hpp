@@ -53,7 +53,7 @@ private:
   task<> read(const connection_ptr& x);
   task<bool> take(const connection_ptr& x, std::string_view bytes);
   task<bool> greet(const connection_ptr& x, std::string_view bytes);
-  result<uint32_t> admit(const hello& own, const hello& theirs);
+  task<result<uint32_t>> admit(const hello& own, const hello& theirs);
   void report_end(const connection& x, const boost::system::error_code& why);
 
   link_context& context_;

@@ -73,6 +73,8 @@ public:
   bool connected(uint64_t node) const override;
   bool is_leaving(uint64_t node) const override;
   uint32_t version(uint64_t node) const override;
+  int64_t disk_delay_ms(uint64_t node) const override;
+  void announce_disk(int64_t delay_ms) override;
 
   /// Tells the others that this node stops, so that none hands it a lead.
   void leave();
@@ -102,7 +104,17 @@ private:
     std::string of_us; ///< By the other one.
   };
 
+  struct disk_notice {
+    int64_t delay_ms = 0;
+    std::chrono::steady_clock::time_point until;
+  };
+
   transport_options options();
+  static std::shared_ptr<const std::string> notice(actors::peer_message kind,
+                                                   uint64_t value = 0);
+  void note_disk(uint64_t node, int64_t delay_ms);
+  int64_t noted_delay_ms(uint64_t node) const;
+  void broadcast(const std::shared_ptr<const std::string>& message);
   void disconnect(uint64_t node);
   void hear(uint64_t node, bool begins);
   void fail_calls(uint64_t node);
@@ -144,6 +156,7 @@ private:
   std::map<uint64_t, std::string> known_;
   std::map<uint64_t, uint64_t> members_; ///< Of them, by node: its server.
   std::map<uint64_t, guest> guests_;
+  std::map<uint64_t, disk_notice> disks_; ///< By node, also of this one.
   std::vector<actors::shard_actor> replicas_;
   actors::link_holder link_;
   std::atomic<bool> stale_{false};

@@ -13,6 +13,7 @@
 
 #include "runtime/cluster/cluster.hpp"
 #include "runtime/config/node_address.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/raft/message_codec.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/raft/server_id.hpp"
@@ -28,13 +29,6 @@ constexpr auto lines_window = std::chrono::minutes(1);
 constexpr auto guest_time = std::chrono::seconds(60);
 /// Past it: further ones are not dialed.
 constexpr size_t guests_max = 64;
-
-/// Older nodes take it for an answer to a call that nobody made: its number 0,
-/// and an empty message.
-std::shared_ptr<const std::string> leaving_message() {
-  auto kind = static_cast<char>(actors::peer_message::leaving);
-  return std::make_shared<const std::string>(std::string{kind, 0, 0});
-}
 
 } // namespace
 
@@ -56,6 +50,9 @@ void cluster::receive(uint64_t node, const hello& theirs,
     leaving_[node] = theirs.boot_id;
     return;
   }
+  if (kind == actors::peer_message::disk && body.size() > 1)
+    return note_disk(node, static_cast<uint32_t>(
+                             storage::byte_reader{body.substr(1)}.varint()));
   if (kind != actors::peer_message::raft) {
     actors::link_holder link;
     {
@@ -110,7 +107,7 @@ void cluster::connect(uint64_t node, const hello& theirs, uint32_t version) {
     leaves = leaves_;
   }
   if (leaves)
-    send(node, leaving_message());
+    send(node, notice(actors::peer_message::leaving));
   probe();
 }
 
@@ -166,36 +163,6 @@ void cluster::tell(uint64_t node, const std::string& line) {
   else if (told.count == lines_max)
     spdlog::info(
       "{}; the connection is unstable, so it is not logged for a minute", line);
-}
-
-// -- who stops
-// -----------------------------------------------------------------
-
-void cluster::leave() {
-  std::map<uint64_t, uint32_t> others;
-  {
-    std::lock_guard guard{mutex_};
-    leaves_ = true;
-    others = connected_;
-  }
-  for (const auto& [node, version] : others)
-    send(node, leaving_message());
-}
-
-bool cluster::is_leaving(uint64_t node) const {
-  std::lock_guard guard{mutex_};
-  return has_left(node);
-}
-
-/// @pre `mutex_` is held
-bool cluster::has_left(uint64_t node) const {
-  if (node == settings_.node_id)
-    return leaves_;
-  auto said = leaving_.find(node);
-  auto seen = seen_.find(node);
-  // Since then it may have been started again.
-  return said != leaving_.end() && seen != seen_.end()
-         && said->second == seen->second.boot_id;
 }
 
 // -- who is there
@@ -310,6 +277,8 @@ std::vector<actors::node_view> cluster::nodes() const {
     x.member = members_.contains(node)
                || (known_.contains(node) && seen_.contains(node));
     x.leaving = has_left(node);
+    x.disk = actors::disk_health::state_of(noted_delay_ms(node),
+                                           settings_.election_ms);
     add_what_is_seen(x);
     xs.push_back(std::move(x));
   }

@@ -251,7 +251,9 @@ task<bool> dialer::greet(connection& x) {
   }
   std::string answer;
   bool answered = co_await read_answer(x, answer);
-  co_return answered&& take_answer(x, own, answer);
+  if (!answered)
+    co_return false;
+  co_return co_await take_answer(x, own, answer);
 }
 
 task<bool> dialer::read_answer(connection& x, std::string& into) {
@@ -276,8 +278,8 @@ task<bool> dialer::read_answer(connection& x, std::string& into) {
   }
 }
 
-bool dialer::take_answer(connection& x, const hello& own,
-                         const std::string& bytes) {
+task<bool> dialer::take_answer(connection& x, const hello& own,
+                               const std::string& bytes) {
   auto refuse = [&](const std::string& why) {
     x.fail(trouble::refused, why);
     context_.options.on.refused(peer_.node, why);
@@ -286,20 +288,21 @@ bool dialer::take_answer(connection& x, const hello& own,
   auto answer = decode_hello_answer(bytes);
   if (!answer) {
     x.fail(trouble::bytes, answer.error().detail);
-    return false;
+    co_return false;
   }
   if (!answer->accepted)
-    return refuse(std::string{refused_us_text} + answer->refusal);
+    co_return refuse(std::string{refused_us_text} + answer->refusal);
   x.theirs = std::move(*answer->accepted);
   if (x.theirs.node != peer_.node)
-    return refuse("the node there is " + std::to_string(x.theirs.node));
+    co_return refuse("the node there is " + std::to_string(x.theirs.node));
   auto version = agree_on_version(own, x.theirs);
   if (!version)
-    return refuse(version.error().detail);
-  if (auto fine = context_.options.on.admit(x.theirs, *version); !fine)
-    return refuse(fine.error().detail);
+    co_return refuse(version.error().detail);
+  auto fine = co_await context_.admit(x.theirs, *version);
+  if (!fine)
+    co_return refuse(fine.error().detail);
   x.version = *version;
-  return true;
+  co_return true;
 }
 
 task<> dialer::write(connection& x) {
@@ -310,7 +313,8 @@ task<> dialer::write(connection& x) {
   while (!x.stream->is_closed()) {
     batch.clear();
     // At the head of what is written, so that its answer does not wait for it.
-    if (auto now = clock::now(); now >= next_ping) {
+    // It goes a little early if that saves a write of its own.
+    if (auto now = clock::now(); now >= next_ping - heartbeat / 4) {
       batch.add_control(frame_ping);
       next_ping = now + heartbeat;
     }

@@ -89,7 +89,8 @@ private:
   task<> write(connection& x);
   task<> read_pongs(std::shared_ptr<dialer> self, connection_ptr x);
   task<bool> read_answer(connection& x, std::string& into);
-  bool take_answer(connection& x, const hello& own, const std::string& bytes);
+  task<bool> take_answer(connection& x, const hello& own,
+                         const std::string& bytes);
   void report_end(connection& x);
 
   link_context& context_;

@@ -8,7 +8,9 @@
 #include <memory>
 #include <string>
 
+#include <boost/asio/post.hpp>
 #include <boost/asio/ssl/context.hpp>
+#include <boost/asio/thread_pool.hpp>
 
 #include "runtime/cluster/transport.hpp"
 #include "runtime/cluster/trouble_log.hpp"
@@ -28,6 +30,18 @@ struct link_context {
       options.on.warn(line);
   }
 
+  /// Calls `on.admit` on another thread, because it may wait for the disk.
+  task<result<void>> admit(const hello& theirs, uint32_t version) {
+    result<void> answer;
+    steady_timer done{io, steady_timer::time_point::max()};
+    net::post(admissions, [&] {
+      answer = options.on.admit(theirs, version);
+      net::post(io, [&] { done.cancel(); });
+    });
+    co_await done.async_wait(no_throw);
+    co_return answer;
+  }
+
   std::chrono::milliseconds timeout() const {
     return std::chrono::milliseconds{options.timeout_ms};
   }
@@ -36,6 +50,7 @@ struct link_context {
   net::io_context io{1}; ///< One thread runs it.
   std::shared_ptr<net::ssl::context> tls;
   trouble_log troubles;
+  net::thread_pool admissions{1}; ///< Has at most one job for each connection.
 };
 
 } // namespace eventd::runtime

@@ -31,17 +31,17 @@ struct transport_options {
   uint16_t port = 0; ///< 0: any that is free.
   uint64_t node = 0; ///< Own id.
   std::string tls_cert, tls_key, tls_ca; ///< PEM files; all empty: no TLS.
-  int64_t heartbeat_ms = 100;            ///< Between two pings.
+  int64_t heartbeat_ms = 200;            ///< Between two pings.
   int64_t timeout_ms = 1'000; ///< Silence after which a connection is dropped.
   size_t queue_bytes_max = limits::link_queue_bytes_max; ///< Per peer.
 
-  /// All are called on the transport's thread and must not block, throw or
-  /// call `stop`. None is called after `stop`.
+  /// All but `admit` are called on the transport's thread, and must not block.
+  /// None may throw or call `stop`, and none is called after `stop`.
   struct callbacks {
     /// What to say of ourselves now. Its versions are the ones we speak.
     std::function<hello()> own;
     /// Whether to talk with it. Both sides ask; the detail of a failure is
-    /// told to the other side.
+    /// told to the other side. It has a thread of its own, and may block.
     std::function<result<void>(const hello& theirs, uint32_t version)> admit;
     /// Our outgoing connection to it can be used.
     std::function<void(uint64_t node, const hello& theirs, uint32_t version)>

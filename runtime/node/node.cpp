@@ -330,9 +330,14 @@ result<void> node::is_ready() const {
 }
 
 result<void> node::has_its_shards() const {
-  if (auto why = actors::why_outside(map_->place()); !why.empty())
+  if (auto now_ms = steady_us() / 1'000; stats_->disk.is_stalled(now_ms))
+    return failure{ec::timeout,
+                   "the disk is stalled: a write has taken "
+                     + std::to_string(stats_->disk.delay_ms(now_ms) / 1'000)
+                     + " s"};
+  if (auto why = map_->why_unavailable(); !why.empty())
     return failure{ec::not_leader, std::string{why}};
-  if (reserve_->low(steady_us() / 1'000))
+  if (reserve_->low())
     return failure{ec::no_space, reserve_->describe()};
   if (auto shard = map_->unserved())
     return failure{ec::not_leader, "shard " + std::to_string(shard->value)

@@ -22,6 +22,7 @@
 #include "runtime/config/config.hpp"
 #include "runtime/engine/engine_hub.hpp"
 #include "runtime/host/host_thread.hpp"
+#include "runtime/node/disk_probe.hpp"
 #include "runtime/node/gateway.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/database.hpp"
@@ -93,6 +94,7 @@ private:
   void spawn_services();
   void spawn_controller();
   void spawn_membership();
+  void report_disk();
   void serve();
   void hand_over();
   void end_threads();
@@ -105,6 +107,8 @@ private:
   std::shared_ptr<actors::node_stats> stats_;
   std::shared_ptr<storage::tail_cache> tail_;
   std::shared_ptr<storage::disk_reserve> reserve_;
+  std::unique_ptr<disk_probe> disk_probe_;
+  bool was_stalled_ = false; ///< Only for `report_disk`.
   std::unique_ptr<storage::database> database_;
   std::unique_ptr<cluster> cluster_; ///< Null: the node is alone.
   uint64_t server_ = 1;              ///< Raft server id.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <utility>
 
 #include <caf/actor_cast.hpp>
 #include <caf/exit_reason.hpp>
@@ -79,6 +80,8 @@ void node::watch(const Handle& whom, const char* name) {
 
 /// Those that write and read the database, and those that see to its damages.
 void node::spawn_disk_actors() {
+  disk_probe_
+    = std::make_unique<disk_probe>(settings_.data_dir, *reserve_, stats_->disk);
   if (cluster_)
     link_ = actors::link_holder{*system_,
                                 {locals_, cluster_.get(),
@@ -120,6 +123,22 @@ void node::spawn_disk_actors() {
                                                stats_, mender_, log_writer_);
 }
 
+/// Tells the log and the other nodes how the disk is doing.
+void node::report_disk() {
+  auto now_ms = steady_us() / 1'000;
+  if (cluster_)
+    cluster_->announce_disk(stats_->disk.delay_ms(now_ms));
+  auto is_stalled = stats_->disk.is_stalled(now_ms);
+  if (std::exchange(was_stalled_, is_stalled) == is_stalled)
+    return;
+  if (is_stalled)
+    spdlog::error("the disk is stalled: a write to {} has taken {} s; the node "
+                  "is not ready until the disk recovers",
+                  settings_.data_dir, stats_->disk.delay_ms(now_ms) / 1'000);
+  else
+    spdlog::warn("the disk has recovered");
+}
+
 void node::spawn_shards() {
   log_time newest;
   for (const auto& shard : recovered_)
@@ -144,6 +163,7 @@ void node::spawn_shards() {
     if (cluster_) {
       wiring.start_distance = settings_.cluster->raft_log_entries;
       wiring.election_ms = settings_.cluster->election_ms;
+      wiring.heartbeat_ms = settings_.cluster->heartbeat_ms;
     }
     wiring.link = link_ ? link_.handle() : caf::actor{};
     shards_.push_back(system_->spawn(actors::replica, std::move(wiring)));
@@ -246,7 +266,8 @@ void node::spawn_controller() {
   wiring.parse_yaml = first_document;
   wiring.note = [](const std::string& line) { spdlog::info("{}", line); };
   wiring.warn = [](const std::string& line) { spdlog::warn("{}", line); };
-  wiring.every_second = [link = link_, watch = clock_watch{}]() mutable {
+  wiring.every_second = [this, link = link_, watch = clock_watch{}]() mutable {
+    report_disk();
     if (link)
       link->sweep();
     warn_of_clock(watch.went_back(wall_ms(), steady_us() / 1'000));

@@ -12,6 +12,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "runtime/net/clock.hpp"
 #include "runtime/observe/metrics_page.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/raft/server_id.hpp"
@@ -128,6 +129,10 @@ void health(metrics_page& out, const metrics_input& x) {
     out.one("eventd_disk_size_bytes", "gauge", "Size of that file system.",
             x.disk->size_bytes);
   }
+  out.family("eventd_disk_delay_seconds", "gauge",
+             "Time of the last sync, or of a write that is under way.");
+  out.sample("eventd_disk_delay_seconds", "",
+             std::to_string(x.stats.disk.delay_ms(steady_us() / 1'000) / 1e3));
   out.one("eventd_disk_reserve_bytes", "gauge",
           "The node refuses events while less than this is free.",
           limits::disk_reserve_bytes);

@@ -24,25 +24,14 @@ uint64_t disk_reserve::free_bytes(const std::string& path) {
 
 disk_reserve::disk_reserve(std::string path, uint64_t bytes,
                            free_bytes_function free)
-  : path_(std::move(path)), bytes_(bytes), free_(std::move(free)) {}
+  : path_(std::move(path)), bytes_(bytes), free_(std::move(free)),
+    free_bytes_(free_(path_)) {}
 
-uint64_t disk_reserve::look(int64_t now_ms) {
-  auto due = next_check_ms_.load(std::memory_order_relaxed);
-  if (now_ms >= due
-      && next_check_ms_.compare_exchange_strong(due, now_ms + check_every_ms))
-    free_bytes_.store(free_(path_), std::memory_order_relaxed);
-  return free_bytes_.load(std::memory_order_relaxed);
+bool disk_reserve::spent() const {
+  return free_bytes_ < bytes_ - std::min(bytes_, limits::disk_in_flight_bytes);
 }
 
-bool disk_reserve::low(int64_t now_ms) {
-  return look(now_ms) < bytes_;
-}
-
-bool disk_reserve::spent(int64_t now_ms) {
-  return look(now_ms) < bytes_ - std::min(bytes_, limits::disk_in_flight_bytes);
-}
-
-bool disk_reserve::has_plenty() const {
+bool disk_reserve::has_plenty() {
   return free_now() >= bytes_ + limits::disk_in_flight_bytes;
 }
 

@@ -16,7 +16,7 @@ std::string in_mib(uint64_t bytes);
 
 /// Says when so little of the disk is free that publishing must stop, so that
 /// what is needed to go on (flushes, a compaction, cursors, trims) still fits.
-/// Threads: any. Blocking: one `statvfs` every 200 ms at most.
+/// Threads: any. Blocking: the constructor, `free_now` and `has_plenty`.
 class disk_reserve {
 public:
   /// Free bytes of the file system a path lies on; tests bring their own.
@@ -29,19 +29,19 @@ public:
   disk_reserve(std::string path, uint64_t bytes,
                free_bytes_function free = free_bytes);
 
-  /// True while less than the reserve is free, as of at most 200 ms ago.
-  bool low(int64_t now_ms);
+  /// True if less than the reserve was free at the last `free_now`.
+  bool low() const { return free_bytes_ < bytes_; }
 
   /// The same for the reserve without `limits::disk_in_flight_bytes`: what
   /// others sent before they knew is not to be taken any more either.
-  bool spent(int64_t now_ms);
+  bool spent() const;
 
-  /// What is free at this moment. Asks the file system each time.
-  uint64_t free_now() const { return free_(path_); }
+  /// Asks the file system what is free, and remembers the answer.
+  uint64_t free_now() { return free_bytes_ = free_(path_); }
 
   /// So much more than the reserve is free that the disk is not low again at
   /// once.
-  bool has_plenty() const;
+  bool has_plenty();
 
   /// How much is free, how much is needed, and what is done about it: "the disk
   /// is full: 90 MiB free, 136 MiB needed; giving space back, 12 MiB so far".
@@ -52,15 +52,10 @@ public:
   void set_progress(std::string text);
 
 private:
-  uint64_t look(int64_t now_ms);
-
-  static constexpr int64_t check_every_ms = 200;
-
   const std::string path_;
   const uint64_t bytes_;
   const free_bytes_function free_;
-  std::atomic<int64_t> next_check_ms_{INT64_MIN};
-  std::atomic<uint64_t> free_bytes_{UINT64_MAX};
+  std::atomic<uint64_t> free_bytes_;
   mutable std::mutex mutex_;
   std::string progress_; ///< Guarded by `mutex_`.
 };

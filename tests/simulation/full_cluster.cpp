@@ -39,6 +39,10 @@ public:
   bool connected(uint64_t node) const override {
     return owner_.between(from_, node - 1).is_up;
   }
+  int64_t disk_delay_ms(uint64_t node) const override {
+    const auto& x = owner_.nodes_[node - 1];
+    return x && owner_.tells_of_disks ? x->disk_delay_ms() : 0;
+  }
 
 private:
   full_cluster& owner_;
@@ -103,12 +107,26 @@ void full_cluster::settle() {
         || std::exchange(is_writing_[i], true))
       continue;
     auto takes_us = 100 + roll(roll(200) == 0 ? 300'000 : 4'000);
-    at(now_us_ + static_cast<int64_t>(takes_us), [this, i] {
-      is_writing_[i] = false;
-      if (nodes_[i])
-        nodes_[i]->write();
-    });
+    nodes_[i]->begin_write();
+    at(now_us_ + static_cast<int64_t>(takes_us),
+       [this, i, began_ms = now_ms()] { end_write(i, began_ms); });
   }
+}
+
+void full_cluster::end_write(size_t i, int64_t began_ms) {
+  // The node may have crashed since the write began.
+  auto is_wanted = nodes_[i] && nodes_[i]->is_writing();
+  if (is_wanted && now_ms() < began_ms + disk_delays_ms_[i])
+    return after(50, [this, i, began_ms] { end_write(i, began_ms); });
+  is_writing_[i] = false;
+  if (is_wanted)
+    nodes_[i]->end_write();
+}
+
+void full_cluster::set_disk_delay(size_t i, int64_t ms) {
+  tell("a write of node " + std::to_string(i + 1) + " takes "
+       + std::to_string(ms) + " ms");
+  disk_delays_ms_[i] = ms;
 }
 
 void full_cluster::tell(const std::string& line) {

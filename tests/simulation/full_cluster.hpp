@@ -35,6 +35,7 @@ public:
   /// Handles a node's requests to the dispatcher and to HOST.
   std::function<void(size_t node, const caf::message&, answer_with)> serve;
   std::function<void(const std::string&)> trace; ///< May be empty.
+  bool tells_of_disks = true;                    ///< Older nodes do not.
   size_t snapshots = 0; ///< How often a node has caught up by one.
 
   // -- chance and time
@@ -64,6 +65,13 @@ public:
   /// Cuts or repairs the link between two nodes.
   void set_cut(size_t i, size_t j, bool is_cut);
   void transfer(uint32_t shard, size_t to);
+  /// Each write takes at least this long, also one that is under way.
+  void set_disk_delay(size_t i, int64_t ms);
+  static constexpr int64_t for_ever_ms = INT32_MAX;
+  /// Returns the term in which the node leads the shard, or 0.
+  uint64_t lead_term(size_t i, uint32_t shard) const {
+    return nodes_[i] ? nodes_[i]->lead_term(shard).value : 0;
+  }
 
   // -- requests. Each is answered once: with `ec::timeout` if nothing comes.
 
@@ -106,6 +114,7 @@ private:
   bool send(size_t from, size_t to, std::shared_ptr<const std::string> x);
   void at(int64_t at_us, std::function<void()> what);
   void settle();
+  void end_write(size_t i, int64_t began_ms);
   void ask(size_t i, const std::function<caf::actor(full_node&)>& whom,
            caf::message what, int64_t patience_ms,
            then_with<caf::message> then);
@@ -120,6 +129,7 @@ private:
   std::array<connection, full_nodes * full_nodes> connections_;
   std::vector<std::unique_ptr<outlet>> outlets_;
   std::array<bool, full_nodes> is_writing_{};
+  std::array<int64_t, full_nodes> disk_delays_ms_{};
   std::map<uint64_t, question> questions_;
   uint64_t tickets_ = 0;
   std::string broken_;

@@ -60,8 +60,16 @@ private:
     cluster.after(ms, [this, i, j] { cluster.set_cut(i, j, false); });
   }
 
+  void hang(size_t i) {
+    cluster.set_disk_delay(i, full_cluster::for_ever_ms);
+    cluster.after(cluster.roll_ms(1'000, 12'000),
+                  [this, i] { cluster.set_disk_delay(i, 0); });
+  }
+
   void disturb() {
     auto i = cluster.any_node();
+    if (cluster.roll(10) == 0)
+      return hang(i);
     auto what = cluster.roll(10);
     auto ms = cluster.roll_ms(100, 3'500);
     if (what == 0)

@@ -64,6 +64,9 @@ public:
   bool connected(uint64_t node) const override {
     return !is_dead_ && peers_.connected(node);
   }
+  int64_t disk_delay_ms(uint64_t node) const override {
+    return is_dead_ ? 0 : peers_.disk_delay_ms(node);
+  }
 
 private:
   peer_outlet& peers_;
@@ -170,9 +173,11 @@ void full_node::spawn_port() {
 
 void full_node::spawn_shards() {
   auto& system = world_.system;
-  writer_ = system.spawn(
-    log_writer,
-    log_writer_wiring{database_.get(), stats_, [this] { return steady_us(); }});
+  // Writes take their time at the gate, so the writer's own figures are unused.
+  writer_ = system.spawn(log_writer,
+                         log_writer_wiring{database_.get(),
+                                           std::make_shared<node_stats>(),
+                                           [this] { return steady_us(); }});
   gate_->holds = true;
   slow_disk_ = system.spawn(run_write_gate, gate_, writer_);
   reclaimer_ = system.spawn(
@@ -247,6 +252,7 @@ void full_node::spawn_controller() {
   wiring.supervisor = supervisor_;
   wiring.directory = directory_;
   wiring.map = map_;
+  wiring.stats = stats_;
   wiring.forwarding = forwarding_;
   wiring.outlets.host = caf::actor_cast<host_actor>(port_);
   wiring.outlets.dispatcher = wiring.groups = group_proxy_;
@@ -294,7 +300,8 @@ std::optional<int64_t> full_node::next_timer_us() {
 
 void full_node::run_at(int64_t now_us) {
   world_.sched.advance_time(
-    std::chrono::microseconds(origin_us_ + now_us - steady_us()));
+    std::chrono::microseconds(origin_us_ + now_us)
+    - world_.sched.clock().current_time.time_since_epoch());
   world_.run();
 }
 
@@ -329,7 +336,20 @@ void full_node::connected() {
     caf::anon_send(x, atom::probe_v);
 }
 
-void full_node::write() {
+bool full_node::has_writes() {
+  return !gate_->waiting.empty()
+         || stats_->disk.needs_probe(steady_us() / 1'000);
+}
+
+void full_node::begin_write() {
+  write_began_ms_ = steady_us() / 1'000;
+  stats_->disk.begin_write(*write_began_ms_);
+}
+
+void full_node::end_write() {
+  stats_->disk.note_sync(*write_began_ms_, steady_us() / 1'000);
+  stats_->disk.end_write();
+  write_began_ms_.reset();
   caf::anon_send(slow_disk_, atom::flush_v);
 }
 

@@ -61,8 +61,17 @@ public:
   void connected();
   void disconnected(uint64_t node) { link_->lost(node); }
 
-  bool has_writes() const { return !gate_->waiting.empty(); }
-  void write();
+  /// An idle node probes its disk, which counts as a write here.
+  bool has_writes();
+  void begin_write();
+  void end_write();
+  int64_t disk_delay_ms() { return stats_->disk.delay_ms(steady_us() / 1'000); }
+  bool is_writing() const { return write_began_ms_.has_value(); }
+
+  /// Returns the term in which it leads the shard, or 0.
+  raft_term lead_term(uint32_t shard) const {
+    return map_->lead_term(shard_id{shard});
+  }
 
   /// Asks the replica to hand its shard to another node, if it leads.
   void transfer(uint32_t shard, uint64_t to);
@@ -91,6 +100,7 @@ private:
   bool is_dead_ = false;
   uint64_t tickets_ = 0;
   uint64_t uids_ = 0;
+  std::optional<int64_t> write_began_ms_;
   std::unique_ptr<actors::peer_outlet> outlet_;
   std::unique_ptr<storage::database> database_;
   actor_fixture world_;

@@ -65,7 +65,7 @@ void replica_node::start(unsigned seed) {
   wiring.rules = &rules_;
   wiring.tail = std::make_shared<storage::tail_cache>(tail_bytes);
   wiring.stats = std::make_shared<node_stats>();
-  wiring.reserve = std::make_shared<storage::disk_reserve>(
+  wiring.reserve = reserve_ = std::make_shared<storage::disk_reserve>(
     "", limits::disk_reserve_bytes,
     [this](const std::string&) { return free_bytes_; });
   wiring.server = server_;

@@ -65,7 +65,11 @@ public:
   /// It was meant to end.
   void forget_complaint() { complaint_->clear(); }
   /// What of its disk is free. Unit: bytes.
-  void set_free(uint64_t bytes) { free_bytes_ = bytes; }
+  void set_free(uint64_t bytes) {
+    free_bytes_ = bytes;
+    if (reserve_)
+      reserve_->free_now();
+  }
   /// Takes a message of another node.
   void receive(const std::string& message, uint64_t from = 0);
   void receive(const storage::raft_packet& packet);
@@ -93,6 +97,7 @@ private:
   storage::reclaim_rules rules_{1};
   uint64_t life_ = 0;
   uint64_t free_bytes_ = UINT64_MAX;
+  std::shared_ptr<storage::disk_reserve> reserve_;
   std::shared_ptr<actors::shard_map> map_;
   std::shared_ptr<std::string> complaint_ = std::make_shared<std::string>();
   actors::log_writer_actor writer_;

@@ -165,7 +165,7 @@ TEST_CASE("a node that has no version in common is refused, and both sides say "
   auto n = nodes.add_place();
   nodes.how(n).program = "eventd_next_only";
   nodes.start(n);
-  const std::string why = "node 4 speaks protocol versions 5 to 5 and node ";
+  const std::string why = "node 4 speaks protocol versions 6 to 6 and node ";
   for (size_t other = 1; other < n; ++other) {
     auto text = why + std::to_string(other) + " speaks 1 to 4";
     INFO(text << "\n" << nodes.last_words());

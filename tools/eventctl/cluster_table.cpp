@@ -21,6 +21,8 @@ std::string state_of(const json::value& node) {
   // Older nodes do not tell.
   if (find_at(node, {"member"}) != nullptr && !is_true(node, "member"))
     return "outside";
+  if (text_at(node, {"disk"}) == "stalled")
+    return "disk-stalled";
   if (is_true(node, "self"))
     return "self";
   return is_true(node, "connected") ? "connected" : "away";

@@ -211,7 +211,7 @@ TEST_CASE_METHOD(node_fixture,
   auto in_memory = open("events", {}, true);
   publish(orders, {"a"});
   free_bytes = 499;
-  advance(1'000);
+  reserve->free_now();
   CHECK(append(orders, {"b"}).code() == ec::no_space);
   CHECK(publish(in_memory, {"b"}).stored == 1);
   CHECK(ids(orders) == std::vector<std::string>{"a"});
@@ -221,7 +221,7 @@ TEST_CASE_METHOD(node_fixture,
       .code()
     == ec::none);
   free_bytes = 500;
-  advance(1'000);
+  reserve->free_now();
   CHECK(publish(orders, {"b"}).first == log_offset{1});
 }
 

@@ -136,6 +136,7 @@ TEST_CASE_METHOD(full_disk_world,
   free = 0;
   auto before = disk();
   trim(orders);
+  advance(6'000);
   CHECK(disk() == before);
   // The smallest step is that for the commands of the other shard.
   CHECK(reserve->describe().find("giving space back waits for 32 MiB")

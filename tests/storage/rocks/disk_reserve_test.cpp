@@ -13,9 +13,10 @@ TEST_CASE("the disk is low below the reserve and not at it",
           "[storage][disk_reserve]") {
   uint64_t free = 100;
   disk_reserve reserve{"/", 100, [&](const std::string&) { return free; }};
-  CHECK_FALSE(reserve.low(0));
+  CHECK_FALSE(reserve.low());
   free = 99;
-  CHECK(reserve.low(1'000));
+  reserve.free_now();
+  CHECK(reserve.low());
 }
 
 TEST_CASE("what is in flight still fits when the disk is low",
@@ -25,14 +26,16 @@ TEST_CASE("what is in flight still fits when the disk is low",
   disk_reserve reserve{"/", in_flight + 100,
                        [&](const std::string&) { return free; }};
   free = in_flight + 99;
-  CHECK(reserve.low(0));
-  CHECK_FALSE(reserve.spent(0));
+  reserve.free_now();
+  CHECK(reserve.low());
+  CHECK_FALSE(reserve.spent());
   free = 99;
-  CHECK(reserve.low(1'000));
-  CHECK(reserve.spent(1'000));
+  reserve.free_now();
+  CHECK(reserve.low());
+  CHECK(reserve.spent());
 }
 
-TEST_CASE("the disk is looked at again after 200 ms, not before",
+TEST_CASE("asking whether the disk is low does not call the file system",
           "[storage][disk_reserve]") {
   uint64_t free = 0;
   int looks = 0;
@@ -40,18 +43,19 @@ TEST_CASE("the disk is looked at again after 200 ms, not before",
                          ++looks;
                          return free;
                        }};
-  CHECK(reserve.low(0));
+  CHECK(reserve.low());
   free = 1;
-  CHECK(reserve.low(199));
+  CHECK(reserve.low());
   CHECK(looks == 1);
-  CHECK_FALSE(reserve.low(200));
+  CHECK(reserve.free_now() == 1);
+  CHECK_FALSE(reserve.low());
   CHECK(looks == 2);
 }
 
 TEST_CASE("a path that does not exist is never low",
           "[storage][disk_reserve]") {
   disk_reserve reserve{"/nonexistent/path", 1};
-  CHECK_FALSE(reserve.low(0));
+  CHECK_FALSE(reserve.low());
 }
 
 TEST_CASE("a full disk says what is free, what is needed and what is done",
@@ -59,7 +63,7 @@ TEST_CASE("a full disk says what is free, what is needed and what is done",
   disk_reserve reserve{"/", uint64_t{136} << 20, [](const std::string&) {
                          return (uint64_t{91} << 20) - 1;
                        }};
-  REQUIRE(reserve.low(0));
+  REQUIRE(reserve.low());
   CHECK(reserve.describe()
         == "the disk is full: 90 MiB free, 136 MiB needed; lower the retention "
            "of channels, or delete some");

@@ -1,0 +1,91 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// How a node tells the others that they should not make it a leader: it stops,
+// or its disk is slow.
+
+#include <chrono>
+#include <string>
+
+#include "runtime/cluster/cluster.hpp"
+#include "storage/model/bytes.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// A notice is repeated every second, and two in a row may come late.
+constexpr std::chrono::seconds disk_notice_life{3};
+
+} // namespace
+
+/// Older nodes take it for the answer to call 0, which nobody has made.
+std::shared_ptr<const std::string> cluster::notice(actors::peer_message kind,
+                                                   uint64_t value) {
+  std::string made{static_cast<char>(kind), 0};
+  storage::put_varint(made, value);
+  return std::make_shared<const std::string>(made);
+}
+
+void cluster::broadcast(const std::shared_ptr<const std::string>& message) {
+  std::unique_lock held{mutex_};
+  auto others = connected_;
+  held.unlock();
+  for (const auto& [node, version] : others)
+    send(node, message);
+}
+
+void cluster::leave() {
+  {
+    std::lock_guard guard{mutex_};
+    leaves_ = true;
+  }
+  broadcast(notice(actors::peer_message::leaving));
+}
+
+bool cluster::is_leaving(uint64_t node) const {
+  std::lock_guard guard{mutex_};
+  return has_left(node);
+}
+
+/// @pre `mutex_` is held
+bool cluster::has_left(uint64_t node) const {
+  if (node == settings_.node_id)
+    return leaves_;
+  auto said = leaving_.find(node);
+  auto seen = seen_.find(node);
+  // Since then it may have been started again.
+  return said != leaving_.end() && seen != seen_.end()
+         && said->second == seen->second.boot_id;
+}
+
+void cluster::announce_disk(int64_t delay_ms) {
+  if (actors::disk_health::state_of(delay_ms, settings_.election_ms)
+      == actors::disk_state::ok)
+    return;
+  note_disk(settings_.node_id, delay_ms);
+  broadcast(
+    notice(actors::peer_message::disk, static_cast<uint64_t>(delay_ms)));
+}
+
+void cluster::note_disk(uint64_t node, int64_t delay_ms) {
+  std::lock_guard guard{mutex_};
+  disks_[node]
+    = {delay_ms, std::chrono::steady_clock::now() + disk_notice_life};
+}
+
+int64_t cluster::disk_delay_ms(uint64_t node) const {
+  std::lock_guard guard{mutex_};
+  return noted_delay_ms(node);
+}
+
+/// @pre `mutex_` is held
+int64_t cluster::noted_delay_ms(uint64_t node) const {
+  auto found = disks_.find(node);
+  if (found == disks_.end()
+      || found->second.until <= std::chrono::steady_clock::now())
+    return 0;
+  return found->second.delay_ms;
+}
+
+} // namespace eventd::runtime
