@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
 #include <utility>
 
 #include <caf/message.hpp>
@@ -43,15 +42,11 @@ bool leads(const shard_status& x) {
 
 /// Whether all shards have the same servers.
 bool are_alike(const std::vector<shard_status>& shards) {
-  auto ids = [](const shard_status& x) {
-    std::set<uint64_t> made;
-    for (const auto& server : x.servers)
-      made.insert(server.server);
-    return made;
-  };
-  auto first = ids(shards[0]);
-  return std::all_of(shards.begin(), shards.end(),
-                     [&](const shard_status& x) { return ids(x) == first; });
+  return std::ranges::all_of(shards, [&](const shard_status& x) {
+    return std::ranges::is_permutation(x.servers, shards[0].servers, {},
+                                       &server_status::server,
+                                       &server_status::server);
+  });
 }
 
 } // namespace
@@ -98,7 +93,7 @@ void membership_state::ask_replica(
 }
 
 void membership_state::look(
-  std::function<void(std::vector<shard_status>)> then) {
+  sources whom, std::function<void(std::vector<shard_status>)> then) {
   struct all {
     std::vector<shard_status> found;
     size_t open = 0;
@@ -116,7 +111,7 @@ void membership_state::look(
     auto shard = shard_id{i};
     auto owner = wiring_.map->owner(shard);
     auto self = wiring_.map->self();
-    if (owner == 0 || owner == self) {
+    if (whom == sources::own_replicas || owner == 0 || owner == self) {
       ask_replica(shard, self, take);
       continue;
     }
@@ -143,9 +138,10 @@ void membership_state::call(shard_id shard,
 
 caf::result<std::string> membership_state::status() {
   auto promise = self_->make_response_promise<std::string>();
-  look([this, promise](std::vector<shard_status> shards) mutable {
-    promise.deliver(render(shards));
-  });
+  look(sources::leaders,
+       [this, promise](std::vector<shard_status> shards) mutable {
+         promise.deliver(render(shards));
+       });
   return promise;
 }
 
@@ -163,27 +159,55 @@ void membership_state::tick() {
   if (looking_)
     return;
   looking_ = true;
-  look([this](std::vector<shard_status> shards) {
+  look(sources::own_replicas, [this](std::vector<shard_status> shards) {
+    if (!is_settled(shards))
+      return look(sources::leaders,
+                  [this](auto said) { act(std::move(said)); });
+    lost_ticks_ = 0;
     looking_ = false;
-    learn(shards);
-    look_for_removal(shards);
-    balance(shards);
-    if (wiring_.map->is_own(shard_id{0}))
-      coordinate(shards);
-    else if (asked_)
-      hand_on();
+    shards_ = std::move(shards);
+    learn(shards_[0]);
+    balance(shards_);
   });
 }
 
-void membership_state::learn(const std::vector<shard_status>& shards) {
+/// Whether this node is a member, and each shard has a leader and the voters
+/// that it should have. Then the leaders could tell it nothing new: any change
+/// reaches its own replicas, or leaves them without a leader.
+bool membership_state::is_settled(
+  const std::vector<shard_status>& shards) const {
+  auto is_led
+    = [this](const auto& x) { return wiring_.map->owner(x.shard) != 0; };
+  auto is_in = [](const standing& x) { return x.out_since_ms == 0; };
+  if (asked_ || place_ != belonging::member
+      || !std::ranges::all_of(shards, is_led)
+      || !std::ranges::all_of(standings_, is_in) || !are_alike(shards)
+      || !votes_everywhere(wiring_.map->self(), shards))
+    return false;
+  auto now = servers_of(shards[0]);
+  return wanted_voters(now, wiring_.nodes(), {}) == now
+         && std::ranges::all_of(shards, [](const shard_status& x) {
+              return std::ranges::all_of(x.servers, is_voter);
+            });
+}
+
+void membership_state::act(std::vector<shard_status> shards) {
+  looking_ = false;
+  shards_ = std::move(shards);
+  learn(shards_[0]);
+  look_for_removal(shards_);
+  balance(shards_);
+  if (wiring_.map->is_own(shard_id{0}))
+    coordinate(shards_);
+  else if (asked_)
+    hand_on();
+}
+
+void membership_state::learn(const shard_status& first) {
   // Nobody answered in time.
-  if (shards[0].servers.empty())
+  if (first.servers.empty())
     return;
-  servers_ = servers_of(shards[0]);
-  placed_.clear();
-  for (const auto& x : shards)
-    for (const auto& server : x.servers)
-      placed_.insert(storage::node_of(server.server));
+  servers_ = servers_of(first);
   auto known = servers_;
   if (asked_ && asked_->what.what == member_change::kind::add)
     known.push_back(
@@ -250,13 +274,6 @@ void membership_state::set_place(belonging x) {
     wiring_.place(x);
 }
 
-bool membership_state::may_lead(uint64_t node) const {
-  auto views = wiring_.nodes();
-  return std::any_of(views.begin(), views.end(), [node](const node_view& x) {
-    return x.node == node && x.connected && !x.leaving;
-  });
-}
-
 void membership_state::balance(const std::vector<shard_status>& shards) {
   // Whoever leads shard 0 carries out what is asked: it stays where it is.
   // And who is not in all shards yet does not know who leads them.
@@ -272,7 +289,7 @@ void membership_state::balance(const std::vector<shard_status>& shards) {
     auto better = preferred_leader(x.shard, x.servers);
     if (better == 0 || better == wiring_.map->self() || changing_
         || now - since < settled_ms || now - balanced_ms_ < balance_every_ms
-        || !may_lead(better))
+        || !is_quickly_elected(better, wiring_.nodes()))
       continue;
     for (const auto& server : x.servers) {
       if (storage::node_of(server.server) != better || !is_voter(server)
@@ -309,8 +326,10 @@ void membership_state::coordinate(const std::vector<shard_status>& shards) {
 }
 
 /// A node that is not in all shards can not coordinate: one that is can.
+/// On a slow disk, a shard has no leader because its election takes long.
 void membership_state::pass_on() {
-  if (++lost_ticks_ < lost_ticks_max)
+  if (!is_quickly_elected(wiring_.map->self(), wiring_.nodes())
+      || ++lost_ticks_ < lost_ticks_max)
     return;
   lost_ticks_ = 0;
   self_

@@ -9,7 +9,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -91,13 +90,16 @@ private:
   void ask_coordinator(uint64_t owner, const member_change& x,
                        int64_t patience_ms,
                        std::function<void(result<std::string>)> then);
-  void ask_again(const member_change& x,
-                 caf::typed_response_promise<std::string> promise);
+  void take_on(asked_change x);
   void refuse_if_too_old(const std::vector<node_view>& nodes);
   void hand_on();
-  /// Calls `then` with what the leader of each shard says, or where it does
-  /// not answer with what our own replica says.
-  void look(std::function<void(std::vector<shard_status>)> then);
+  void answer_when_done(asked_change x);
+  /// Whom `look` asks. Our own replica stands in for a leader that is silent.
+  enum class sources : uint8_t { own_replicas, leaders };
+  /// Calls `then` with the status of each shard.
+  void look(sources whom, std::function<void(std::vector<shard_status>)> then);
+  bool is_settled(const std::vector<shard_status>& shards) const;
+  void act(std::vector<shard_status> shards);
   /// Sends a request to the replica of a shard on this or another node.
   template <class T, class... Ts>
   void ask(shard_id shard, uint64_t node, std::chrono::milliseconds patience,
@@ -113,11 +115,10 @@ private:
   /// An answer to a change without its `changed`.
   static std::string without_changed(const std::string& answer);
 
-  void learn(const std::vector<shard_status>& shards);
+  void learn(const shard_status& first);
   void look_for_removal(const std::vector<shard_status>& shards);
   void judge(shard_id shard, const shard_status& said);
   void set_place(belonging x);
-  bool may_lead(uint64_t node) const;
   void balance(const std::vector<shard_status>& shards);
   void coordinate(const std::vector<shard_status>& shards);
   void carry_out(const shard_status& shard, const member_step& step);
@@ -129,14 +130,12 @@ private:
   bool is_member(uint64_t node) const;
   /// It takes back the add that is asked for, which has not ended.
   bool cancels(const member_change& x) const;
-  /// It is what is asked for.
-  bool repeats(const member_change& x) const;
 
   pointer self_ = nullptr;
   membership_wiring wiring_;
   std::optional<asked_change> asked_;
   std::vector<storage::raft_server> servers_; ///< Of shard 0, as last seen.
-  std::set<uint64_t> placed_; ///< Nodes with a server in any shard, as above.
+  std::vector<shard_status> shards_;          ///< As last seen.
   bool looking_ = false;
   bool changing_ = false;           ///< A step is on its way.
   std::vector<standing> standings_; ///< By shard.

@@ -78,11 +78,6 @@ bool membership_state::cancels(const member_change& x) const {
          && asked_->what.node == x.node;
 }
 
-bool membership_state::repeats(const member_change& x) const {
-  return asked_ && x.what == member_change::kind::remove
-         && asked_->what.what == x.what && asked_->what.node == x.node;
-}
-
 /// What is wrong with it for sure: nobody could tell from the silence of a node
 /// that is waited for.
 result<void> membership_state::admit_address(const member_change& x) const {
@@ -100,19 +95,14 @@ result<void> membership_state::admit_address(const member_change& x) const {
 result<void> membership_state::admit(const member_change& x) const {
   if (servers_.empty())
     return failure{ec::not_leader, "this node has not heard of shard 0 yet"};
-  auto votes
-    = std::any_of(servers_.begin(), servers_.end(), [&](const auto& y) {
-        return storage::node_of(y.id) == x.node
-               && y.role == storage::raft_server_role::voter;
-      });
   auto label = node_label(x.node);
-  if (x.what == member_change::kind::add && votes)
+  if (x.what == member_change::kind::add && votes_everywhere(x.node, shards_))
     return failure{ec::already_exists, label + " is already in the cluster"};
   if (x.what == member_change::kind::add)
     return admit_address(x);
   auto removes = x.what == member_change::kind::remove;
   // It may be out of shard 0 and not of the others yet.
-  if (removes ? !placed_.contains(x.node) : !is_member(x.node))
+  if (removes ? !has_a_server(x.node, shards_) : !is_member(x.node))
     return cancels(x)
              ? result<void>{}
              : failure{ec::not_found, label + " is not in the cluster"};
@@ -167,14 +157,14 @@ caf::result<std::string> membership_state::change(const std::string& verb,
                     [this, x, promise](result<std::string> done) mutable {
                       if (done)
                         promise.deliver(std::move(*done));
-                      else if (done.error() == ec::unreachable && !asked_)
-                        ask_again(x, promise);
+                      else if (done.error() == ec::unreachable)
+                        take_on({x, {promise}, now_ms() + change_patience_ms});
                       else
                         promise.deliver(to_caf(done.error()));
                     });
     return promise;
   }
-  if (repeats(x) && asked_->promises.size() < askers_max) {
+  if (asked_ && asked_->what == x && asked_->promises.size() < askers_max) {
     asked_->promises.push_back(self_->make_response_promise<std::string>());
     return asked_->promises.back();
   }
@@ -206,12 +196,18 @@ void membership_state::ask_coordinator(
           [then](const caf::error& why) { then(from_caf(why)); });
 }
 
-/// Whoever was asked died: its successor may know nothing of it, and to do it
-/// twice does no harm.
-void membership_state::ask_again(
-  const member_change& x, caf::typed_response_promise<std::string> promise) {
-  asked_ = asked_change{x, {std::move(promise)}, now_ms() + change_patience_ms};
-  asked_->handed_on = true;
+/// Takes a change back that another node has not finished. Its successor may
+/// know nothing of it, and to do it twice does no harm. The same change may
+/// have come back to this node on another way, too.
+void membership_state::take_on(asked_change x) {
+  x.handed_on = true;
+  if (!asked_)
+    asked_ = std::move(x);
+  else if (asked_->what == x.what && asked_->promises.size() < askers_max)
+    asked_->promises.insert(asked_->promises.end(), x.promises.begin(),
+                            x.promises.end());
+  else
+    x.answer(busy_with(asked_->what));
 }
 
 /// This node leads shard 0 no more: whoever does now goes on. It can not tell
@@ -222,30 +218,39 @@ void membership_state::hand_on() {
     return;
   auto x = std::move(*asked_);
   asked_.reset();
-  x.handed_on = true;
   auto left_ms = std::max<int64_t>(x.deadline_ms - now_ms(), 1);
-  ask_coordinator(
-    owner, x.what, left_ms, [this, x](result<std::string> done) mutable {
-      if (done) {
-        x.answer(without_changed(*done));
-      } else if (!asked_
-                 && (done.error() == ec::not_leader
-                     || done.error() == ec::unreachable)) {
-        // It moved once more, or can not be reached.
-        asked_ = std::move(x);
-      } else if ((x.what.what == member_change::kind::add
-                  && done.error() == ec::already_exists)
-                 || (x.what.what == member_change::kind::remove
-                     && done.error() == ec::not_found)) {
-        // It was done before.
-        self_->request(membership_actor{self_}, caf::infinite, atom::status_v)
-          .then(
-            [x](const std::string& now) mutable { x.answer(now); },
-            [x](const caf::error& why) mutable { x.answer(from_caf(why)); });
-      } else {
-        x.answer(done.error());
-      }
-    });
+  ask_coordinator(owner, x.what, left_ms,
+                  [this, x](result<std::string> done) mutable {
+                    if (done) {
+                      x.answer(without_changed(*done));
+                    } else if (done.error() == ec::not_leader
+                               || done.error() == ec::unreachable) {
+                      // It moved once more, or cannot be reached.
+                      take_on(std::move(x));
+                    } else if ((x.what.what == member_change::kind::add
+                                && done.error() == ec::already_exists)
+                               || (x.what.what == member_change::kind::remove
+                                   && done.error() == ec::not_found)) {
+                      answer_when_done(std::move(x));
+                    } else {
+                      x.answer(done.error());
+                    }
+                  });
+}
+
+/// The new coordinator has found nothing to do. But it may have looked only at
+/// shard 0, or may be a new node that does not know the other shards yet.
+void membership_state::answer_when_done(asked_change x) {
+  look(sources::leaders,
+       [this, x](const std::vector<shard_status>& shards) mutable {
+         auto node = x.what.node;
+         if (x.what.what == member_change::kind::add
+               ? votes_everywhere(node, shards)
+               : node == wiring_.map->self() || !has_a_server(node, shards))
+           x.answer(render(shards));
+         else
+           take_on(std::move(x));
+       });
 }
 
 /// All shards are as they shall be.

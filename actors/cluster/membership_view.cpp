@@ -27,6 +27,12 @@ const char* role_name(uint8_t role) {
   return "unknown";
 }
 
+const char* disk_state_name(disk_state x) {
+  if (x == disk_state::ok)
+    return "ok";
+  return x == disk_state::stalled ? "stalled" : "slow";
+}
+
 /// Whether its servers are not yet, or no longer, those that stay: a change is
 /// not committed, a copy does not vote, or a node has two.
 bool is_changing(const shard_status& x) {
@@ -41,14 +47,7 @@ bool is_changing(const shard_status& x) {
 /// In any shard: a node that is being removed holds what it still has. Where
 /// shard 0's servers are not known everybody passes for a member.
 bool is_in(const std::vector<shard_status>& shards, uint64_t node) {
-  auto is_its = [node](const server_status& x) {
-    return storage::node_of(x.server) == node;
-  };
-  return shards[0].servers.empty()
-         || std::any_of(
-           shards.begin(), shards.end(), [&](const shard_status& x) {
-             return std::any_of(x.servers.begin(), x.servers.end(), is_its);
-           });
+  return shards[0].servers.empty() || has_a_server(node, shards);
 }
 
 json::array replicas_of(const shard_status& x) {
@@ -66,6 +65,29 @@ json::array replicas_of(const shard_status& x) {
   return made;
 }
 
+json::object shard_row(uint32_t shard, const shard_status& x,
+                       const std::vector<node_view>& nodes) {
+  // A node that came back with a new directory is not the server it was.
+  auto all_work = std::ranges::all_of(x.servers, [&](const server_status& y) {
+    return std::ranges::any_of(nodes, [&](const node_view& node) {
+      return node.server == y.server && node.connected
+             && node.disk != disk_state::stalled;
+    });
+  });
+  auto leader = storage::node_of(x.leader);
+  return {
+    {"shard", shard},
+    {"leader", leader},
+    {"term", x.term.value},
+    {"commit", x.commit.value},
+    {"health", leader == 0      ? "no leader"
+               : !all_work      ? "degraded"
+               : is_changing(x) ? "changing"
+                                : "ok"},
+    {"replicas", replicas_of(x)},
+  };
+}
+
 } // namespace
 
 std::string membership_state::without_changed(const std::string& answer) {
@@ -80,11 +102,6 @@ std::string membership_state::without_changed(const std::string& answer) {
 std::string membership_state::render(const std::vector<shard_status>& shards,
                                      std::optional<bool> changed) const {
   auto views = wiring_.nodes();
-  // A node that came back with a new directory is not the server it was.
-  auto connected = [&](uint64_t server) {
-    return std::ranges::any_of(
-      views, [&](const auto& x) { return x.server == server && x.connected; });
-  };
   json::array nodes;
   for (const auto& x : views) {
     uint64_t leads = 0;
@@ -102,31 +119,17 @@ std::string membership_state::render(const std::vector<shard_status>& shards,
       {"version", x.version},
       {"protocol", x.protocol},
       {"leads", leads},
+      {"disk", disk_state_name(x.disk)},
     });
-    // Each node tells it of itself only.
+    if (x.disk == disk_state::stalled)
+      nodes.back().get_object()["waitsFor"] = "the disk is stalled";
     if (x.node == wiring_.map->self() && wiring_.waits_for)
       if (auto why = wiring_.waits_for(); !why.empty())
         nodes.back().get_object()["waitsFor"] = why;
   }
   json::array rows;
-  for (uint32_t i = 0; i < shards.size(); ++i) {
-    const auto& x = shards[i];
-    auto leader = storage::node_of(x.leader);
-    auto away = std::any_of(
-      x.servers.begin(), x.servers.end(),
-      [&](const server_status& y) { return !connected(y.server); });
-    rows.push_back(json::object{
-      {"shard", i},
-      {"leader", leader},
-      {"term", x.term.value},
-      {"commit", x.commit.value},
-      {"health", leader == 0      ? "no leader"
-                 : away           ? "degraded"
-                 : is_changing(x) ? "changing"
-                                  : "ok"},
-      {"replicas", replicas_of(x)},
-    });
-  }
+  for (uint32_t i = 0; i < shards.size(); ++i)
+    rows.push_back(shard_row(i, shards[i], views));
   json::object made{
     {"clusterId", wiring_.cluster_id},
     {"self", wiring_.map->self()},

@@ -67,4 +67,36 @@ TEST_CASE("disks that hang stop neither /livez nor heartbeats",
   CHECK(last.get() == 202);
 }
 
+TEST_CASE("a node whose disk hangs says so, and the others take its events",
+          "[system][cluster][disk]") {
+  using namespace std::chrono_literals;
+  const std::string channel = "test/a";
+  cluster nodes{3, {"--shards", "2"}, {}, "eventd_faulty"};
+  nodes.create_channel(channel);
+  auto sick = nodes.leader_of_channel(channel);
+  auto sound = nodes.other_than({sick});
+  nodes.fault(sick, "delay-syncs 600000");
+  REQUIRE(eventually([&] {
+    return nodes.log_of(sick).find("600000: done") != std::string::npos;
+  }));
+  CHECK(nodes.send(binary_event(channel, "1")).status == 202);
+  CHECK(eventually([&] {
+    auto view = nodes.view(sound);
+    auto row = "/nodes/" + std::to_string(sick - 1);
+    return view && text_at(*view, row + "/disk") == "stalled"
+           && text_at(*view, row + "/leads") == "0"
+           && text_at(*view, "/shards/0/health") == "degraded";
+  }));
+  tools::http_client client{*tools::parse_url(nodes.url(sick)),
+                            {5s, 30s, nullptr}};
+  auto ready = client.send({"GET", "/readyz", {}, {}});
+  REQUIRE(ready.has_value());
+  CHECK(ready->status == 503);
+  CHECK(ready->body.find("the disk is stalled") != std::string::npos);
+  nodes.fault(sick, "delay-syncs 0");
+  nodes.wait_ready(sick);
+  nodes.wait_healthy();
+  CHECK(nodes.read_all(channel).size() == 1);
+}
+
 } // namespace eventd::tests

@@ -270,3 +270,20 @@ TEST_CASE_METHOD(membership_world,
   REQUIRE(second.code() == ec::none);
   CHECK(second.value() == cluster->answer);
 }
+
+TEST_CASE_METHOD(
+  membership_world,
+  "an add that is handed on ends only when the node votes everywhere",
+  "[actors][membership]") {
+  auto added = change("add", 4, address_of(4));
+  cluster->shards[0].servers.push_back(voter(4, address_of(4)));
+  cluster->lead(0, 2);
+  // This is what an older coordinator says.
+  cluster->link_works = false;
+  cluster->link_trouble = ec::already_exists;
+  advance(3'000);
+  CHECK_FALSE(added.answered());
+  cluster->shards[1].servers.push_back(voter(4, address_of(4)));
+  advance(400);
+  CHECK(added.code() == ec::none);
+}

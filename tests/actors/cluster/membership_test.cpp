@@ -300,3 +300,23 @@ TEST_CASE_METHOD(membership_world,
   advance(5'000);
   CHECK(cluster->steps.empty());
 }
+
+TEST_CASE_METHOD(membership_world, "a settled cluster asks no other node",
+                 "[actors][membership]") {
+  advance(10'000);
+  CHECK(cluster->calls.empty());
+  cluster->shards[1].changing = true;
+  advance(200);
+  CHECK_FALSE(cluster->calls.empty());
+}
+
+TEST_CASE_METHOD(membership_world, "a node with a slow disk gets no lead back",
+                 "[actors][membership]") {
+  cluster->lead(1, 1);
+  cluster->nodes[1].disk = actors::disk_state::slow;
+  advance(10'000);
+  CHECK(cluster->steps.empty());
+  cluster->nodes[1].disk = actors::disk_state::ok;
+  advance(1'000);
+  CHECK(cluster->steps == std::vector<std::string>{"transfer 1: 2"});
+}
