@@ -9,7 +9,6 @@
 
 #include <caf/message.hpp>
 
-#include "storage/raft/driver.hpp"
 #include "storage/raft/server_id.hpp"
 
 namespace eventd::actors {
@@ -31,14 +30,6 @@ constexpr int64_t balance_every_ms = 500;
 constexpr int64_t settled_ms = 2'000;
 /// A server that lacks more does not get the lead.
 constexpr uint64_t balance_lag_max = 1'000;
-/// A node that knows no leader asks the others so often whether it belongs.
-constexpr int64_t removal_every_ms = 1'000;
-/// It believes them when they have said the same for so long.
-constexpr int64_t removal_sure_ms = 3'000;
-
-bool leads(const shard_status& x) {
-  return x.ready && x.role == static_cast<uint8_t>(storage::raft_role::leader);
-}
 
 /// Whether all shards have the same servers.
 bool are_alike(const std::vector<shard_status>& shards) {
@@ -158,17 +149,27 @@ void membership_state::tick() {
   }
   if (looking_)
     return;
+  auto changes = wiring_.map->changes();
+  if (idle_at_ == changes && !asked_ && has_wanted_voters(shards_[0]))
+    return learn(shards_[0]);
+  idle_at_.reset();
   looking_ = true;
-  look(sources::own_replicas, [this](std::vector<shard_status> shards) {
-    if (!is_settled(shards))
-      return look(sources::leaders,
-                  [this](auto said) { act(std::move(said)); });
-    lost_ticks_ = 0;
-    looking_ = false;
-    shards_ = std::move(shards);
-    learn(shards_[0]);
-    balance(shards_);
-  });
+  look(
+    sources::own_replicas, [this, changes](std::vector<shard_status> shards) {
+      if (!is_settled(shards))
+        return look(sources::leaders,
+                    [this](auto said) { act(std::move(said)); });
+      lost_ticks_ = 0;
+      looking_ = false;
+      shards_ = std::move(shards);
+      learn(shards_[0]);
+      balance(shards_);
+      if (std::ranges::none_of(shards_, [&map = *wiring_.map](const auto& x) {
+            return map.is_own(x.shard)
+                   && preferred_leader(x.shard, x.servers) != map.self();
+          }))
+        idle_at_ = changes;
+    });
 }
 
 /// Whether this node is a member, and each shard has a leader and the voters
@@ -184,11 +185,15 @@ bool membership_state::is_settled(
       || !std::ranges::all_of(standings_, is_in) || !are_alike(shards)
       || !votes_everywhere(wiring_.map->self(), shards))
     return false;
-  auto now = servers_of(shards[0]);
-  return wanted_voters(now, wiring_.nodes(), {}) == now
+  return has_wanted_voters(shards[0])
          && std::ranges::all_of(shards, [](const shard_status& x) {
               return std::ranges::all_of(x.servers, is_voter);
             });
+}
+
+bool membership_state::has_wanted_voters(const shard_status& first) const {
+  auto now = servers_of(first);
+  return wanted_voters(now, wiring_.nodes(), {}) == now;
 }
 
 void membership_state::act(std::vector<shard_status> shards) {
@@ -215,63 +220,6 @@ void membership_state::learn(const shard_status& first) {
   for (auto& x : known)
     x.address = dialed_address(x);
   wiring_.know(known);
-}
-
-/// Who is removed hears nothing of it, because nobody sends it anything more:
-/// it knows no leader, and asks the others. One that never belonged, and waits
-/// to be taken in, has no servers yet.
-void membership_state::look_for_removal(
-  const std::vector<shard_status>& shards) {
-  for (uint32_t i = 0; i < shards.size(); ++i) {
-    auto& term = standings_[i].term;
-    term = std::max(term, shards[i].term);
-    judge(shard_id{i}, shards[i]);
-  }
-  auto now = now_ms();
-  auto belonged = std::any_of(shards.begin(), shards.end(),
-                              [](const auto& x) { return !x.servers.empty(); });
-  auto silent = std::any_of(shards.begin(), shards.end(), [](const auto& x) {
-    return x.role == static_cast<uint8_t>(storage::raft_role::unavailable);
-  });
-  if (place_ != belonging::removed && (belonged || !silent))
-    set_place(belonged ? belonging::member : belonging::awaited);
-  if (place_ != belonging::member || !belonged
-      || now - asked_others_ms_ < removal_every_ms)
-    return;
-  asked_others_ms_ = now;
-  for (const auto& x : wiring_.nodes())
-    for (uint32_t i = 0; i < shards.size(); ++i)
-      if (x.connected && x.node != wiring_.map->self() && !leads(shards[i]))
-        ask_replica(shard_id{i}, x.node, [this, i](result<shard_status> said) {
-          if (said)
-            judge(shard_id{i}, *said);
-        });
-}
-
-/// Only who leads a shard, and has committed its servers, knows them for sure;
-/// and one that was deposed may not know that yet. A node is out where it is in
-/// no shard: while it is taken in, or out, it is in some.
-void membership_state::judge(shard_id shard, const shard_status& said) {
-  auto& own = standings_[shard.value];
-  if (!leads(said) || said.changing || said.term < own.term)
-    return;
-  own.term = said.term;
-  auto belongs
-    = std::any_of(said.servers.begin(), said.servers.end(),
-                  [&](const auto& x) { return x.server == wiring_.server; });
-  auto now = now_ms();
-  if (belongs || own.out_since_ms == 0)
-    own.out_since_ms = belongs ? 0 : now;
-  own.is_out = !belongs && now >= own.out_since_ms + removal_sure_ms;
-  auto removed = std::all_of(standings_.begin(), standings_.end(),
-                             [](const standing& x) { return x.is_out; });
-  if (removed != (place_ == belonging::removed))
-    set_place(removed ? belonging::removed : belonging::member);
-}
-
-void membership_state::set_place(belonging x) {
-  if (std::exchange(place_, x) != x)
-    wiring_.place(x);
 }
 
 void membership_state::balance(const std::vector<shard_status>& shards) {

@@ -99,6 +99,7 @@ private:
   /// Calls `then` with the status of each shard.
   void look(sources whom, std::function<void(std::vector<shard_status>)> then);
   bool is_settled(const std::vector<shard_status>& shards) const;
+  bool has_wanted_voters(const shard_status& first) const;
   void act(std::vector<shard_status> shards);
   /// Sends a request to the replica of a shard on this or another node.
   template <class T, class... Ts>
@@ -137,6 +138,8 @@ private:
   std::vector<storage::raft_server> servers_; ///< Of shard 0, as last seen.
   std::vector<shard_status> shards_;          ///< As last seen.
   bool looking_ = false;
+  /// `shard_map::changes` at the last look, if that found nothing to do.
+  std::optional<uint64_t> idle_at_;
   bool changing_ = false;           ///< A step is on its way.
   std::vector<standing> standings_; ///< By shard.
   belonging place_ = belonging::member;

@@ -60,7 +60,12 @@ public:
 
   void set(shard_id x, uint64_t node) {
     owners_[x.value].store(node, std::memory_order_release);
+    note_change();
   }
+
+  /// Grows whenever a shard gets another leader or other servers.
+  uint64_t changes() const { return changes_; }
+  void note_change() { ++changes_; }
 
   /// CATALOG has carried out that this node leads the shard now: where it is
   /// this one, all of the shard's channels are being opened.
@@ -129,6 +134,7 @@ private:
   std::unique_ptr<std::atomic<uint64_t>[]> served_;
   std::unique_ptr<std::atomic<uint64_t>[]> terms_;
   std::unique_ptr<std::atomic<int64_t>[]> leases_;
+  std::atomic<uint64_t> changes_{0};
   std::atomic<uint64_t> objects_needed_{0};
   std::atomic<uint64_t> objects_applied_{0};
   std::atomic<belonging> place_{belonging::member};

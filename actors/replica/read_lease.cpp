@@ -38,6 +38,7 @@ int64_t read_lease::end_us(const std::vector<storage::raft_server>& servers,
   if (!heirs_.empty())
     return 0;
   std::vector<int64_t> others;
+  others.reserve(servers.size());
   bool votes = false;
   for (const auto& x : servers) {
     if (x.role != storage::raft_server_role::voter)

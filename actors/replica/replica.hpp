@@ -322,6 +322,7 @@ private:
   peer_outlet* outlet_ = nullptr;
   std::shared_ptr<shard_map> map_;
   std::optional<uint64_t> told_owner_;        ///< What the watchers know.
+  raft_index told_servers_at_;                ///< What `map_` knows.
   std::vector<shard_watcher_actor> watchers_; ///< A handful.
   std::vector<index_promise> confirms_;       ///< For the next barrier.
   raft_index confirming_;                     ///< The last such barrier.

@@ -239,6 +239,9 @@ void replica_state::step_down() {
 void replica_state::publish() {
   if (!map_)
     return;
+  if (auto at = driver_->configuration_index();
+      std::exchange(told_servers_at_, at) != at)
+    map_->note_change();
   uint64_t owner = 0;
   if (driver_->role() == raft_role::leader)
     owner = ready_ && !stopping_ ? map_->self() : 0;

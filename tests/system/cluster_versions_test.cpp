@@ -167,7 +167,7 @@ TEST_CASE("a node that has no version in common is refused, and both sides say "
   nodes.start(n);
   const std::string why = "node 4 speaks protocol versions 6 to 6 and node ";
   for (size_t other = 1; other < n; ++other) {
-    auto text = why + std::to_string(other) + " speaks 1 to 4";
+    auto text = why + std::to_string(other) + " speaks 1 to 5";
     INFO(text << "\n" << nodes.last_words());
     CHECK(
       eventually([&] { return lines_with(nodes.log_of(other), {text}) == 1; }));

@@ -306,6 +306,7 @@ TEST_CASE_METHOD(membership_world, "a settled cluster asks no other node",
   advance(10'000);
   CHECK(cluster->calls.empty());
   cluster->shards[1].changing = true;
+  cluster->map->note_change();
   advance(200);
   CHECK_FALSE(cluster->calls.empty());
 }
