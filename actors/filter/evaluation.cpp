@@ -177,6 +177,8 @@ value evaluation::read_data(const data_path& path) {
              : fail(error_kind::cast);
   thread_local simdjson::dom::parser json;
   if (!is_json_) {
+    if (charges_parsing && !spend(data.size() / 8))
+      return {};
     if (json.capacity() > kept_data_bytes_max
         && data.size() <= kept_data_bytes_max)
       json = simdjson::dom::parser{};

@@ -93,6 +93,7 @@ public:
 
   error_kind error = error_kind::none;
   size_t steps_left;
+  bool charges_parsing = false;    ///< Whether parsing the data takes steps.
   const node* last_read = nullptr; ///< The last attribute or data that it read.
 
 private:

@@ -71,6 +71,31 @@ requirements required_by(const cesql::node& x) {
   return made;
 }
 
+filter_verdict verdict_after(const cesql::evaluation& run, bool is_match) {
+  if (run.error != cesql::error_kind::none)
+    return filter_verdict::error;
+  return is_match ? filter_verdict::match : filter_verdict::no_match;
+}
+
+std::string problem_after(const cesql::evaluation& run) {
+  switch (run.error) {
+  case cesql::error_kind::none:
+    return "";
+  case cesql::error_kind::math:
+    return "a calculation divides by zero, or its result is too large";
+  case cesql::error_kind::cast:
+    return "a value does not have the type that the filter needs";
+  case cesql::error_kind::missing_attribute:
+    return "the event has no "
+           + (run.last_read ? cesql::print(*run.last_read) : "such attribute");
+  case cesql::error_kind::function_evaluation:
+    return "a function got an argument that is out of range";
+  case cesql::error_kind::generic:
+    break;
+  }
+  return "the filter needs too many steps or too much text";
+}
+
 } // namespace
 
 result<event_filter> event_filter::parse(std::string_view text) {
@@ -106,31 +131,29 @@ result<event_filter> event_filter::both(const event_filter& a,
 filter_verdict event_filter::evaluate(const event_view& event) const {
   cesql::evaluation run{event};
   bool is_match = takes_all() || run.boolean(compiled_->root);
-  if (run.error != cesql::error_kind::none)
-    return filter_verdict::error;
-  return is_match ? filter_verdict::match : filter_verdict::no_match;
+  return verdict_after(run, is_match);
 }
 
-std::string event_filter::problem_with(const event_view& event) const {
+std::optional<filter_verdict>
+event_filter::evaluate_within(const event_view& event, size_t& steps) const {
+  // An operator takes time even if it reads no text.
+  steps -= std::min(steps, compiled_->text.size() / 4);
   cesql::evaluation run{event};
-  if (!takes_all())
-    run.boolean(compiled_->root);
-  switch (run.error) {
-  case cesql::error_kind::none:
-    return "";
-  case cesql::error_kind::math:
-    return "a calculation divides by zero, or its result is too large";
-  case cesql::error_kind::cast:
-    return "a value does not have the type that the filter needs";
-  case cesql::error_kind::missing_attribute:
-    return "the event has no "
-           + (run.last_read ? cesql::print(*run.last_read) : "such attribute");
-  case cesql::error_kind::function_evaluation:
-    return "a function got an argument that is out of range";
-  case cesql::error_kind::generic:
-    break;
-  }
-  return "the filter needs too many steps or too much text";
+  auto given = run.steps_left = std::min(run.steps_left, steps);
+  run.charges_parsing = true;
+  bool is_match = run.boolean(compiled_->root);
+  steps -= given - run.steps_left;
+  if (run.steps_left == 0)
+    return {};
+  return verdict_after(run, is_match);
+}
+
+std::pair<filter_verdict, std::string>
+event_filter::explain(const event_view& event) const {
+  cesql::evaluation run{event};
+  auto verdict
+    = verdict_after(run, takes_all() || run.boolean(compiled_->root));
+  return {verdict, problem_after(run)};
 }
 
 std::string_view event_filter::text() const {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "storage/model/error.hpp"
@@ -51,8 +52,18 @@ public:
 
   filter_verdict evaluate(const event_view& event) const;
 
+  /// The same, but it takes its work from `steps`, and returns nothing if they
+  /// do not suffice. @pre `!takes_all()`
+  std::optional<filter_verdict> evaluate_within(const event_view& event,
+                                                size_t& steps) const;
+
   /// Returns why the verdict for this event is an error, or else "".
-  std::string problem_with(const event_view& event) const;
+  std::string problem_with(const event_view& event) const {
+    return explain(event).second;
+  }
+
+  /// Returns the verdict and the problem from one evaluation.
+  std::pair<filter_verdict, std::string> explain(const event_view& event) const;
 
   bool matches(const event_view& event) const {
     return takes_all() || evaluate(event) == filter_verdict::match;

@@ -65,6 +65,10 @@ struct subscription_wiring {
   std::function<int64_t()> wall_ms = [] { return int64_t{0}; };
   /// Returns false only for a URL that leads to no channel. May be empty.
   std::function<bool(std::string_view)> may_be_channel;
+  /// Runs long work on another thread, or returns false if too much waits. If
+  /// it is empty, the subscription does the work itself.
+  std::function<bool(size_t steps, size_t bytes, std::function<void()>)>
+    compute;
 };
 
 /// Follows one channel for one subscriber: carries out what `delivery_window`
@@ -149,6 +153,7 @@ struct subscription_state {
   void await_end(bool wants_events);
   void change_filter(bool was_paused);
   void on_read(const read_result& read, const delivery_window::read_plan& plan);
+  void run_filter(filter_job job);
   void on_read_failed(const caf::error& why, log_offset from);
   void note_damage(log_offset offset, log_offset from);
   void clear_damage();

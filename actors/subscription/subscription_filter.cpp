@@ -58,6 +58,7 @@ bool subscription_filter::configure(
   if (filter && filter_ ? *filter == *filter_ : filter == filter_)
     return false;
   filter_ = std::move(filter);
+  paced_ = paced_filter{filter_ ? *filter_ : event_filter{}};
   interest_ = filter_ ? interest_of(*filter_) : nullptr;
   mark_ = mark_of(filter_.get());
   missed_ = 0;
@@ -87,27 +88,29 @@ void subscription_filter::count_unread(log_offset end) {
   counted_end_ = end;
 }
 
-bool subscription_filter::matches(const event_view& event, log_offset offset) {
-  auto verdict = filter_->evaluate(event);
+void subscription_filter::count(filter_verdict verdict, const event_view& event,
+                                log_offset offset) {
   count_unread(offset);
   if (offset >= counted_end_) {
     counted_end_ = offset + 1;
     if (verdict == filter_verdict::error) {
       ++errors_;
-      last_error_ = "offset " + std::to_string(offset.value) + ": "
-                    + filter_->problem_with(event);
+      last_error_ = paced_.problem(event, offset);
     } else {
       ++(verdict == filter_verdict::match ? passed_ : rejected_);
     }
   }
-  return verdict == filter_verdict::match;
 }
 
-void subscription_filter::take(const delivery_window::read_plan& plan,
-                               const read_result& read, delivery_window& window,
-                               event_buffer& buffer) {
-  if (!filter_)
-    return take_every_event(plan.from, read, window, buffer);
+std::optional<filter_job>
+subscription_filter::take(const delivery_window::read_plan& plan,
+                          const read_result& read, delivery_window& window,
+                          event_buffer& buffer) {
+  if (!filter_) {
+    take_every_event(plan.from, read, window, buffer);
+    return std::nullopt;
+  }
+  paced_.begin_turn();
   counted_end_ = std::max(counted_end_, plan.from);
   auto unwanted_from = plan.from;
   uint32_t taken = 0;
@@ -117,7 +120,14 @@ void subscription_filter::take(const delivery_window::read_plan& plan,
     for (size_t i = 0; i < batch.size(); ++i) {
       auto event = batch[i];
       auto offset = batch.first_offset + i;
-      if (!matches(event, offset)) {
+      auto verdict = paced_.verdict(event, offset);
+      if (!verdict) {
+        count_unread(offset);
+        window.pass(unwanted_from, offset);
+        return paced_.job_for(read.batches, offset);
+      }
+      count(*verdict, event, offset);
+      if (*verdict != filter_verdict::match) {
         ++missed_;
         continue;
       }
@@ -126,11 +136,12 @@ void subscription_filter::take(const delivery_window::read_plan& plan,
       unwanted_from = offset + 1;
       bytes += event.record().size();
       if (++taken >= plan.events_max || bytes >= limits::read_ahead_bytes_max)
-        return;
+        return std::nullopt;
     }
   }
   count_unread(read.next);
   window.pass(unwanted_from, read.next);
+  return std::nullopt;
 }
 
 } // namespace eventd::actors

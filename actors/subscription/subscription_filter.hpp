@@ -5,7 +5,10 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
+#include <utility>
 
+#include "actors/filter/paced_filter.hpp"
 #include "actors/protocol/messages.hpp"
 #include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/event_buffer.hpp"
@@ -33,8 +36,13 @@ public:
 
   /// Gives the window and the buffer as many matching events as the plan asks
   /// for, and moves the window past the others.
-  void take(const delivery_window::read_plan& plan, const read_result& read,
-            delivery_window& window, event_buffer& buffer);
+  /// @returns a job if it has stopped at an event that takes long. After
+  ///   `learn`, the next read gets past that event
+  std::optional<filter_job> take(const delivery_window::read_plan& plan,
+                                 const read_result& read,
+                                 delivery_window& window, event_buffer& buffer);
+
+  void learn(filter_findings found) { paced_.learn(std::move(found)); }
 
   /// Returns `mark_of` its filter.
   uint64_t mark() const { return mark_; }
@@ -42,7 +50,10 @@ public:
   uint64_t errors() const { return errors_; }
 
   /// Makes it count events that it has seen before, as after a seek.
-  void count_again() { counted_end_ = {}; }
+  void count_again() {
+    counted_end_ = {};
+    paced_.forget();
+  }
 
   /// Sets the fields of the status that are about the filter.
   void add_figures(subscription_status& x) const;
@@ -52,10 +63,12 @@ public:
   bool has_holes = false;
 
 private:
-  bool matches(const event_view& event, log_offset offset);
+  void count(filter_verdict verdict, const event_view& event,
+             log_offset offset);
   void count_unread(log_offset end);
 
   std::shared_ptr<const event_filter> filter_;
+  paced_filter paced_;
   std::shared_ptr<const event_interest> interest_;
   uint32_t missed_ = 0; ///< Events of the last read that did not match.
   uint64_t mark_ = 0;

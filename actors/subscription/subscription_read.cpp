@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/engine/driver_call.hpp"
 #include "actors/protocol/error.hpp"
 
 namespace eventd::actors {
@@ -161,9 +162,29 @@ void subscription_state::on_read(const read_result& read,
   else if (damaged_offset && *damaged_offset < from)
     damage_look_ms = now_ms() + damaged_ms; // That event's retry will tell.
   auto errors = filter.errors();
-  filter.take(plan, read, window, buffer);
+  if (auto job = filter.take(plan, read, window, buffer))
+    run_filter(std::move(*job));
   if (filter.errors() != errors)
     watch.on_filter_error(now_ms());
+}
+
+/// It reads nothing until the job has ended, but deliveries go on.
+void subscription_state::run_filter(filter_job job) {
+  if (!wiring.compute)
+    return filter.learn(job.run());
+  reading = true;
+  auto done = answer_in<filter_findings>(
+    *self, [this, turn = read_turn](result<filter_findings> found) {
+      reading = false;
+      if (!found)
+        read_backoff.not_before_ms = now_ms() + filter_retry_ms;
+      else if (turn == read_turn)
+        filter.learn(std::move(*found));
+      pump();
+    });
+  if (!wiring.compute(job.steps(), job.bytes(),
+                      [job, done] { done(job.run()); }))
+    done(failure{ec::overloaded});
 }
 
 void subscription_state::on_read_failed(const caf::error& why,

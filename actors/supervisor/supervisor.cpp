@@ -102,6 +102,7 @@ void supervisor_state::start(subscription_child& x) {
   wiring.warn = wiring_.warn;
   wiring.wall_ms = wiring_.wall_ms;
   wiring.may_be_channel = wiring_.may_be_channel;
+  wiring.compute = wiring_.compute;
   x.actor = self_->spawn(subscription, std::move(wiring), x.spec);
   self_->monitor(x.actor);
   uids_[x.actor.address()] = x.spec.uid;

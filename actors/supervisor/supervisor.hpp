@@ -55,6 +55,8 @@ struct supervisor_wiring {
   std::function<void(const std::string& line)> warn;
   std::shared_ptr<engine> engines; ///< Needed only for logs in engines.
   std::function<bool(std::string_view)> may_be_channel; ///< For subscriptions.
+  /// As `subscription_wiring::compute`.
+  std::function<bool(size_t, size_t, std::function<void()>)> compute;
 };
 
 /// Starts channels and subscriptions and starts them again when they die.

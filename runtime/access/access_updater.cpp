@@ -3,6 +3,8 @@
 
 #include "runtime/access/access_updater.hpp"
 
+#include <chrono>
+
 #include <boost/json/serialize.hpp>
 #include <spdlog/spdlog.h>
 
@@ -23,6 +25,9 @@ constexpr std::array policy_kinds{&actors::role_kind,
                                   &actors::cluster_role_binding_kind,
                                   &actors::service_account_kind,
                                   &actors::secret_kind};
+
+/// If the key files take longer, the log says so.
+constexpr std::chrono::seconds key_files_patience{5};
 
 constexpr uint64_t policy_wait_ms = 60'000;
 constexpr int64_t policy_retry_ms = 100;
@@ -71,6 +76,12 @@ access_updater::access_updater(bus& on, access::authority& node,
     files_(node_, settings_.data_dir + "/access", settings_.host,
            settings_.public_url) {}
 
+access_updater::~access_updater() {
+  for (auto patience = key_files_patience; !reader_.flush(patience);
+       patience *= 2)
+    spdlog::warn("the stop waits for the disk with the keys and tokens");
+}
+
 result<void> access_updater::open() {
   const auto& oidc = node_.options.config.oidc;
   if (auto ok = access::check_issuers(oidc); !ok)
@@ -85,6 +96,7 @@ result<void> access_updater::open() {
 
 void access_updater::start(uint16_t port) {
   files_.serve_at(port);
+  report(files_.refresh(), file_problem_);
   spawn(bus_.context(), follow_files());
   if (node_.options.config.checks_callers)
     spawn(bus_.context(), follow_objects());
@@ -103,8 +115,14 @@ void access_updater::report(const result<void>& x, std::string& last) {
 }
 
 task<> access_updater::follow_files() {
+  auto hung = false;
   while (!bus_.shared().draining) {
-    report(files_.refresh(), file_problem_);
+    if (reader_.backlog_bytes() == 0)
+      reader_.add([this] { report(files_.refresh(), file_problem_); });
+    auto hangs = reader_.busy_for() > key_files_patience;
+    if (!std::exchange(hung, hangs) && hangs)
+      spdlog::warn("the disk with the keys and tokens does not answer; the "
+                   "node goes on with those that it has read");
     issuers_->pass_second();
     if (node_.now().rights)
       spawn(bus_.context(), publish_key());

@@ -11,6 +11,7 @@
 #include "actors/protocol/objects.hpp"
 #include "runtime/access/issuer_keys.hpp"
 #include "runtime/access/key_files.hpp"
+#include "runtime/schedule/file_thread.hpp"
 
 namespace eventd::actors {
 class local_tokens;
@@ -36,11 +37,15 @@ public:
   access_updater(bus& on, access::authority& node, byte_budget& answers,
                  options settings);
 
+  /// Waits until no file is being read.
+  ~access_updater();
+
   /// Reads the key files, and creates those that are missing. It blocks.
   /// @errors `ec::invalid_config`
   result<void> open();
 
-  /// Call it when the node serves. Threads: any.
+  /// Call it when the node serves. It blocks while it writes the
+  /// administrator's files. Threads: any.
   void start(uint16_t port);
   void close() { issuers_->close(); }
 
@@ -72,6 +77,7 @@ private:
   bool is_publishing_ = false;
   std::string file_problem_;
   std::string key_problem_;
+  file_thread reader_; ///< After `start`, only it uses `files_`.
 };
 
 } // namespace eventd::runtime

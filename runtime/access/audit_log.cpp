@@ -7,6 +7,7 @@
 
 #include <spdlog/logger.h>
 #include <spdlog/sinks/rotating_file_sink.h>
+#include <spdlog/spdlog.h>
 
 #include "actors/text/token.hpp"
 #include "runtime/cloudevents/json_writer.hpp"
@@ -34,8 +35,10 @@ std::shared_ptr<spdlog::logger> open_audit_file(const std::string& path) {
 }
 
 /// @returns the id of the line
-std::string write_entry(spdlog::logger& to, const audit_entry& x,
-                        int64_t now_ms, uint64_t skipped) {
+std::string write_entry(file_thread& writer,
+                        const std::shared_ptr<spdlog::logger>& to,
+                        const audit_entry& x, int64_t now_ms,
+                        uint64_t skipped) {
   auto id = actors::new_token().substr(0, 12);
   std::string line;
   cloudevents::json_object_writer out{line};
@@ -62,7 +65,8 @@ std::string write_entry(spdlog::logger& to, const audit_entry& x,
   if (skipped != 0)
     out.number("skipped", skipped);
   out.close();
-  to.info("{}", line);
+  if (!writer.add([to, line] { to->info("{}", line); }, line.size()))
+    spdlog::error("the audit log takes no more, and lacks this: {}", line);
   return id;
 }
 
@@ -85,20 +89,23 @@ result<void> audit_log::open(const std::string& folder) {
 
 void audit_log::changed(const audit_entry& x, int64_t now_ms) {
   if (changes_)
-    write_entry(*changes_, x, now_ms, 0);
+    write_entry(writer_, changes_, x, now_ms, 0);
 }
 
 std::string audit_log::refused(const audit_entry& x, int64_t now_ms,
                                double steady_s) {
   ++n_refused_;
   std::lock_guard guard{mutex_};
-  if (!refusals_ || lines_.is_spent(steady_s, refusal_burst_s)) {
+  // Refusals alone must not fill the backlog so far that changes are refused.
+  if (!refusals_ || writer_.backlog_bytes() > file_backlog_bytes_max / 4
+      || lines_.is_spent(steady_s, refusal_burst_s)) {
     ++skipped_;
     return {};
   }
   lines_.spend(steady_s, 1, refusal_lines_per_s);
   return "; see entry "
-         + write_entry(*refusals_, x, now_ms, std::exchange(skipped_, 0))
+         + write_entry(writer_, refusals_, x, now_ms,
+                       std::exchange(skipped_, 0))
          + " of the audit log";
 }
 

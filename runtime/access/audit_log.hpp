@@ -12,6 +12,7 @@
 
 #include "runtime/access/identity.hpp"
 #include "runtime/access/rate_limit.hpp"
+#include "runtime/schedule/file_thread.hpp"
 
 namespace eventd::runtime::access {
 
@@ -28,7 +29,7 @@ struct audit_entry {
 
 /// Records who changed what, and which requests were refused. It writes nothing
 /// before `open`.
-/// Threads: any. Blocking: while it writes a line.
+/// Threads: any. Blocking: only `open`.
 class audit_log {
 public:
   /// @errors `ec::invalid_config`
@@ -43,7 +44,18 @@ public:
 
   uint64_t refusals() const { return n_refused_; }
 
+  /// Whether so many lines wait that no further change should begin.
+  bool is_behind() const {
+    return writer_.backlog_bytes() > file_backlog_bytes_max / 2;
+  }
+
+  bool is_open() const { return changes_ != nullptr; }
+
+  /// The thread that writes the lines, in their order.
+  file_thread& writer() { return writer_; }
+
 private:
+  file_thread writer_;
   std::shared_ptr<spdlog::logger> changes_;
   std::shared_ptr<spdlog::logger> refusals_;
   std::atomic<uint64_t> n_refused_{0};

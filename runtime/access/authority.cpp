@@ -30,6 +30,7 @@ access_snapshot authority::now() const {
 }
 
 void authority::change_trust(const std::function<void(trust&)>& change) {
+  std::lock_guard alone{trust_change_};
   auto next = std::make_shared<trust>(*now().trusted);
   change(*next);
   std::lock_guard guard{mutex_};

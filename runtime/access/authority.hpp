@@ -40,7 +40,6 @@ public:
   uint64_t version() const { return version_; }
   access_snapshot now() const;
 
-  /// Only one thread at a time may call these two.
   void change_trust(const std::function<void(trust&)>& change);
   void set_policy(policy_parts parts);
 
@@ -63,8 +62,7 @@ public:
   }
   failure refuse_target(audit_entry x, const http_url& url);
 
-  /// Checks that objects of a namespace may do what a delivery needs. It
-  /// writes nothing, so an actor may call it.
+  /// Checks that objects of a namespace may do what a delivery needs.
   /// @errors `ec::forbidden`; `ec::overloaded`: the roles are not loaded yet
   result<void> check_delivery(std::string_view namespace_name,
                               const action& what);
@@ -77,6 +75,7 @@ public:
   rate_limit rates;
 
 private:
+  std::mutex trust_change_; ///< Held for the whole of `change_trust`.
   mutable std::mutex mutex_;
   access_snapshot now_;
   token_table verified_;      ///< Verified with `now_.trusted`.

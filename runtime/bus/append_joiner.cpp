@@ -24,6 +24,15 @@ namespace {
 /// so that the search for a group stays short.
 constexpr size_t joined_channels_max = 64;
 
+/// Small publishes of sessions get in while large bodies fill their room. They
+/// leave half of the rest to small HTTP requests.
+size_t room_for_publish(size_t bytes) {
+  return bytes > limits::small_body_bytes_max
+           ? limits::large_bodies_bytes_max
+           : (limits::large_bodies_bytes_max + limits::node_inflight_bytes_max)
+               / 2;
+}
+
 } // namespace
 
 /// Requests that go to their channel in one message.
@@ -62,7 +71,7 @@ void append_joiner::append(std::string_view key,
     spawn(bus_.context(), answer_soon(alone(), std::move(x)));
   };
   auto& shared = bus_.shared();
-  if (bytes > 0 && !shared.bodies.take(bytes, limits::large_bodies_bytes_max)) {
+  if (bytes > 0 && !shared.bodies.take(bytes, room_for_publish(bytes))) {
     bytes = 0;
     return answer_alone(
       failure{ec::overloaded, "the node holds too many bytes"});

@@ -10,6 +10,7 @@
 #include "actors/protocol/partition.hpp"
 #include "runtime/bus/group_client.hpp"
 #include "runtime/bus/problem.hpp"
+#include "runtime/net/offload.hpp"
 
 namespace eventd::runtime {
 
@@ -53,6 +54,23 @@ void bus::on_deliver(actors::delivery_request request,
                      delivery_promise promise) {
   if (deliver_)
     deliver_(std::move(request), std::move(promise));
+}
+
+// -- long work ----------------------------------------------------------------
+
+task<> bus::compute(size_t steps, std::function<void()> work) {
+  auto is_done = false;
+  if (steps > actors::filter_turn_steps)
+    is_done = co_await run_on(*shared_.pool, steps, 0, work);
+  if (!is_done)
+    work();
+}
+
+task<bool> bus::run_filter(actors::paced_filter& filter,
+                           const actors::read_result& read, log_offset from) {
+  auto job = filter.job_for(read.batches, from);
+  std::function<void()> work = [&] { filter.learn(job.run()); };
+  co_return co_await run_on(*shared_.pool, job.steps(), job.bytes(), work);
 }
 
 // -- channels -----------------------------------------------------------------

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "actors/filter/paced_filter.hpp"
 #include "actors/protocol/objects.hpp"
 #include "actors/protocol/workloads.hpp"
 #include "runtime/bus/append_joiner.hpp"
@@ -87,6 +88,18 @@ public:
   /// Returns how often `pass_second` was called.
   uint64_t now_s() const { return now_s_; }
   int64_t now_ms() const { return shared_.mono_us() / 1'000; }
+
+  // -- long work --------------------------------------------------------------
+
+  /// Runs `work`, on another thread unless it has few `steps`. It may use the
+  /// variables of the caller, but nothing that other requests change.
+  task<> compute(size_t steps, std::function<void()> work);
+
+  /// Lets the filter learn the verdicts of the events from `from` on.
+  /// @returns false if too many events wait for that. Then drop them, and read
+  ///   them again after `actors::filter_retry_ms`
+  task<bool> run_filter(actors::paced_filter& filter,
+                        const actors::read_result& read, log_offset from);
 
   // -- for its owner ----------------------------------------------------------
 

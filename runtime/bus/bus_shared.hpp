@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <functional>
@@ -15,9 +16,11 @@
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
+#include "runtime/config/cores.hpp"
 #include "runtime/net/byte_budget.hpp"
 #include "runtime/net/fair_budget.hpp"
 #include "runtime/observe/metrics.hpp"
+#include "runtime/schedule/compute_pool.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::limits {
@@ -71,6 +74,10 @@ struct bus_shared {
   const cloudevents::parse_limits event_bounds;
   bus_wiring wiring; ///< Set once, before `serving`.
   publish_stats publishes;
+  /// It has at least two threads, so that one long job holds up no other. Stop
+  /// it before the context of a bus is destroyed.
+  const std::shared_ptr<compute_pool> pool
+    = std::make_shared<compute_pool>(std::max<size_t>(2, usable_cores() / 2));
   /// The bodies of all requests that the node is working on.
   byte_budget bodies{limits::node_inflight_bytes_max};
   fair_budget workload_requests{limits::workload_requests_bytes_max};

@@ -30,9 +30,11 @@ constexpr size_t encodings_max = 4;
 feed_page::feed_page(actors::read_result read,
                      std::optional<uint32_t> partition)
   : read_(std::move(read)), partition_(partition) {
-  for (size_t batch = 0; batch < read_.batches.size(); ++batch)
+  for (size_t batch = 0; batch < read_.batches.size(); ++batch) {
+    bytes_ += read_.batches[batch].records().size();
     for (size_t i = 0; i < read_.batches[batch].size(); ++i)
       items_.push_back({batch, i, {}, {}});
+  }
 }
 
 event_view feed_page::event(size_t i) const {
@@ -96,6 +98,7 @@ task<> channel_feed::run(feed_place at) {
   auto due = std::move(waiting_.extract(at).mapped());
   // Those who stay go on together, so that they share the next read, too.
   readers staying;
+  auto has_large_event = page && (*page)->bytes() > 2 * page_bytes_max;
   for (size_t served = 1; !due.empty(); ++served) {
     auto& x = due.front();
     due.pop_front();
@@ -105,7 +108,7 @@ task<> channel_feed::run(feed_place at) {
       x.last = page;
       x.wake->notify();
     }
-    if (served % readers_per_turn == 0)
+    if (has_large_event || served % readers_per_turn == 0)
       co_await net::post(bus_.context(), use_task);
   }
   if (staying.empty())

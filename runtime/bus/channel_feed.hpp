@@ -26,6 +26,8 @@ class feed_page {
 public:
   feed_page(actors::read_result read, std::optional<uint32_t> partition);
 
+  const actors::read_result& read() const { return read_; }
+  size_t bytes() const { return bytes_; }
   size_t size() const { return items_.size(); }
   event_view event(size_t i) const;
   log_offset offset(size_t i) const;
@@ -58,6 +60,7 @@ private:
   actors::read_result read_;
   std::optional<uint32_t> partition_;
   std::vector<item> items_;
+  size_t bytes_ = 0;
 };
 
 /// The position of a live reader.

@@ -54,6 +54,7 @@ task<result<void>> channel_follower::open(position from,
                                                     : "";
   if (gap_.empty() && *next > status.end)
     co_return beyond_the_end(*next, status.end);
+  filter_.forget();
   at_ = {log->key, status.info.epoch, gap_.empty() ? *next : status.earliest,
          log->partition};
   co_return result<void>{};
@@ -88,6 +89,8 @@ task<result<void>> channel_follower::run_until_failure(downstream& to) {
       co_await wake_.wait();
     } else if (!to.has_room()) {
       co_await to.wait_for_room();
+    } else if (std::exchange(lacks_verdict_, false)) {
+      co_await wake_.wait_ms(actors::filter_retry_ms);
     } else if (auto page = co_await bus_.feed().follow(at_, wake_, on_page);
                !page) {
       co_return page.error();
@@ -108,7 +111,13 @@ bool channel_follower::take(downstream& to, feed_page& page) {
 }
 
 task<> channel_follower::send_rest(downstream& to, feed_page& page) {
-  while (goes_on(to) && at_.next < page.next() && to.has_room()) {
+  while (goes_on(to) && at_.next < page.next()) {
+    if (lacks_verdict_) {
+      auto has_run = co_await bus_.run_filter(filter_, page.read(), at_.next);
+      lacks_verdict_ = !has_run;
+    }
+    if (lacks_verdict_ || !to.has_room())
+      co_return;
     if (credit_ == 0)
       co_await wake_.wait_ms(page_kept_ms);
     if (credit_ == 0)
@@ -117,8 +126,10 @@ task<> channel_follower::send_rest(downstream& to, feed_page& page) {
   }
 }
 
-/// Sends the events from `at_` on. Returns false if credit or room ran out.
+/// Sends the events from `at_` on. Returns false if it lacks credit, room or a
+/// verdict.
 bool channel_follower::send(downstream& to, feed_page& page) {
+  filter_.begin_turn();
   auto is_idle = page.next() <= at_.next;
   for (size_t i = 0; i < page.size() && !has_ended_ && page.offset(i) < stop_;
        ++i) {
@@ -127,7 +138,12 @@ bool channel_follower::send(downstream& to, feed_page& page) {
     if (credit_ == 0 || !to.has_room())
       return false;
     at_.next = page.offset(i);
-    has_skipped_ = !filter_.matches(page.event(i));
+    auto verdict = filter_.verdict(page.event(i), at_.next);
+    if (!verdict) {
+      lacks_verdict_ = true;
+      return false;
+    }
+    has_skipped_ = *verdict != actors::filter_verdict::match;
     if (!has_skipped_) {
       --credit_;
       on_event(page, i);

@@ -5,6 +5,7 @@
 
 #include <functional>
 
+#include "actors/filter/paced_filter.hpp"
 #include "runtime/bus/channel_feed.hpp"
 #include "runtime/bus/downstream.hpp"
 #include "runtime/bus/read_query.hpp"
@@ -69,11 +70,12 @@ private:
   bus& bus_;
   feed_place at_;
   log_offset stop_{~uint64_t{0}};
-  const actors::event_filter filter_;
+  actors::paced_filter filter_;
   uint64_t credit_;
   wakeup wake_;
   std::string_view gap_;
-  uint64_t told_s_ = 0; ///< When `on_skipped` may be called again.
+  uint64_t told_s_ = 0;        ///< When `on_skipped` may be called again.
+  bool lacks_verdict_ = false; ///< The next event needs a `filter_job`.
   bool has_skipped_ = false;
   bool has_ended_ = false;
 };

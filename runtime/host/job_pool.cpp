@@ -7,6 +7,8 @@
 #include <system_error>
 #include <utility>
 
+#include <pthread.h>
+
 namespace eventd::runtime {
 
 namespace {
@@ -56,6 +58,7 @@ bool job_pool::find_thread() {
 }
 
 void job_pool::serve(std::list<worker>::iterator self) {
+  ::pthread_setname_np(::pthread_self(), "eventd.jobs");
   auto is_wanted = [this, self] {
     return is_closed_ || std::ranges::find(idle_, &*self) == idle_.end();
   };

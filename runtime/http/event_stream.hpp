@@ -33,12 +33,15 @@ public:
   /// Sends `text`.
   task<> send() {
     is_due_ = false;
-    auto piece = std::exchange(text, {});
     // A filter may skip events for hours, and then no write would ever fail.
-    if (is_open_ && piece.empty())
+    if (is_open_ && text.empty()) {
       is_open_ = !session_.has_client_left();
-    else if (is_open_)
-      is_open_ = co_await session_.write(piece);
+    } else if (is_open_) {
+      auto writing = session_.write(std::exchange(text, {}));
+      is_open_ = co_await std::move(writing);
+    } else {
+      text.clear();
+    }
   }
 
   /// Sends what is left, and ends the answer. @param trailer whole lines

@@ -134,7 +134,12 @@ void http_session::close_if_late() {
     return other->pass_second();
   auto now_s = worker_.now_s();
   if ((deadline_s_ != 0 && now_s >= deadline_s_) || pace_.is_slow(now_s))
+    return close();
+  if (slow_from_s_ != 0 && now_s >= slow_from_s_ && holds_scarce_room()) {
+    worker_.note_slow_client(caller_->address());
+    give_back_room(); // At once, so that no more clients go than needed.
     close();
+  }
 }
 
 void http_session::close_if_idle() {
@@ -183,8 +188,14 @@ task<> http_session::run() {
 }
 
 void http_session::end_request() {
-  is_admitted_ = is_change_ = is_dry_run_ = false;
+  is_admitted_ = is_change_ = is_dry_run_ = awaits_audit_ = false;
+  give_back_room();
+}
+
+void http_session::give_back_room() {
   worker_.shared().bodies.give_back(std::exchange(reserved_bytes_, 0));
+  if (answer_bytes_ > 0)
+    hold_answer(0);
 }
 
 /// Returns room behind the unread bytes, at most one step. It frees the memory

@@ -111,8 +111,12 @@ public:
 
   // -- for the handlers: the answer -------------------------------------------
 
-  // None of these keeps an argument, except for `write`. So a handler that is
-  // not a coroutine can return their task.
+  // None of these keeps an argument. So a handler can return their task, or
+  // free a large text before it waits.
+
+  /// Counts an answer that has grown to this size. Returns false if memory is
+  /// so scarce that it should end here.
+  bool may_extend_answer(size_t bytes);
 
   /// Starts the answer's head; add fields with `add_header`.
   std::string& begin(unsigned status);
@@ -189,6 +193,11 @@ private:
   void check_again();
   task<bool> receive();
   task<> send();
+  task<> send_when_audited();
+  task<bool> send_piece();
+  bool hold_answer(size_t bytes);
+  bool holds_scarce_room() const;
+  void give_back_room();
   task<result<void>> continue_if_asked();
   task<result<std::string_view>> read_known_length(size_t bytes_max);
   task<result<std::string_view>> read_chunked(size_t bytes_max);
@@ -230,6 +239,9 @@ private:
   body_pace pace_;
   uint64_t deadline_s_ = 0;   ///< 0: none.
   size_t reserved_bytes_ = 0; ///< Taken from the node's budget.
+  size_t answer_bytes_ = 0;   ///< Taken from `unsent_answers`.
+  /// From then on, the transfer that is under way is slow. 0: none.
+  uint64_t slow_from_s_ = 0;
   size_t header_bytes_ = 0;
   unsigned status_ = 0;
   char last_byte_ = 0;
@@ -242,6 +254,7 @@ private:
   bool is_admitted_ = false; ///< `caller_` has identified this request.
   bool is_change_ = false;   ///< The audit log waits for its status.
   bool is_dry_run_ = false;
+  bool awaits_audit_ = false; ///< Its line may not be written yet.
 };
 
 } // namespace eventd::runtime

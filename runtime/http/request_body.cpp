@@ -97,6 +97,16 @@ result<void> http_session::reserve(size_t bytes, size_t body_bytes) {
   return {};
 }
 
+bool http_session::holds_scarce_room() const {
+  constexpr size_t spare_bytes_min = size_t{8} << 20;
+  const auto& node = worker_.shared();
+  auto spare = std::max(spare_bytes_min, bounds().body_bytes_max);
+  return (reserved_bytes_ > 0
+          && node.bodies.used() + spare > limits::large_bodies_bytes_max)
+         || (answer_bytes_ > 0
+             && node.unsent_answers.used() > unsent_answers_bytes_max / 2);
+}
+
 task<result<void>> http_session::continue_if_asked() {
   if (!framing_.expects_continue || begin_ < end_)
     co_return result<void>{};
@@ -133,12 +143,14 @@ task<result<std::string_view>> http_session::read_body(size_t bytes_max) {
   if (has_whole_body())
     co_return take_body(bytes_max);
   pace_.begin(worker_.now_s());
+  slow_from_s_ = worker_.now_s() + slow_client_s + 1;
   result<std::string_view> body;
   if (framing_.kind == body_framing::length)
     body = co_await read_known_length(bytes_max);
   else
     body = co_await read_chunked(bytes_max);
   pace_.end();
+  slow_from_s_ = 0;
   co_return body;
 }
 

@@ -132,6 +132,10 @@ result<void> http_session::authorize() {
   const auto& below = action_.subresource;
   is_change_ = ok && below != "events" && below != "members" && below != "calls"
                && !is_for_service() && method() != "GET" && method() != "HEAD";
+  if (is_change_ && worker_.shared().authority.audit.is_behind()) {
+    is_change_ = false;
+    return failure{ec::overloaded, "the disk of the audit log is too slow"};
+  }
   return ok;
 }
 

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include <cerrno>
+#include <chrono>
+#include <functional>
 #include <utility>
 
 #include <netinet/in.h>
@@ -17,6 +19,7 @@
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/page_guard.hpp"
 #include "runtime/http/worker.hpp"
+#include "runtime/net/offload.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/net/status.hpp"
 #include "storage/model/ascii.hpp"
@@ -25,6 +28,9 @@
 namespace eventd::runtime {
 
 namespace {
+
+/// How long the answer to a change waits for its line in the audit log.
+constexpr std::chrono::seconds audit_patience{1};
 
 task<> send_nothing() {
   co_return;
@@ -40,8 +46,10 @@ std::string& http_session::begin(unsigned status) {
     lingers_ = true;
   }
   status_ = status;
-  if (std::exchange(is_change_, false))
+  if (std::exchange(is_change_, false)) {
     caller_->note_change(action_, status, is_dry_run_ ? "dry run" : "");
+    awaits_audit_ = worker_.shared().authority.audit.is_open();
+  }
   output_.clear();
   begin_response(output_, status, worker_.date());
   if (framing_.from_browser && !is_for_service())
@@ -56,11 +64,51 @@ void http_session::skip_small_body() {
   body_done_ = true;
 }
 
+/// Sets what its answer counts in the node's budget. Returns false if there is
+/// no room for that.
+bool http_session::hold_answer(size_t bytes) {
+  auto& budget = worker_.shared().unsent_answers;
+  if (bytes <= small_answer_bytes_max)
+    bytes = 0;
+  if (bytes < answer_bytes_)
+    budget.give_back(answer_bytes_ - bytes);
+  else if (bytes > answer_bytes_ && !budget.take(bytes - answer_bytes_))
+    return false;
+  answer_bytes_ = bytes;
+  return true;
+}
+
+bool http_session::may_extend_answer(size_t bytes) {
+  return bytes <= small_answer_bytes_max
+         || (hold_answer(bytes)
+             && worker_.shared().unsent_answers.used() < full_pages_bytes_max);
+}
+
+task<> http_session::send_when_audited() {
+  std::function<void()> nothing = [] {};
+  co_await run_on(worker_.shared().authority.audit.writer(), audit_patience,
+                  nothing);
+  co_await send();
+}
+
+task<bool> http_session::send_piece() {
+  if (output_.empty())
+    co_return true;
+  co_await send();
+  hold_answer(0);
+  co_return !is_broken_;
+}
+
 task<> http_session::send() {
+  if (output_.size() > small_answer_bytes_max && !hold_answer(output_.size())) {
+    worker_.note_slow_client(caller_->address());
+    close();
+  }
+  slow_from_s_ = worker_.now_s() + slow_client_s + 1;
   set_deadline(bounds().idle_timeout_s);
   auto writing = net::async_write(*socket_, net::buffer(output_), frameless);
   auto [failed, n] = co_await std::move(writing);
-  deadline_s_ = 0;
+  deadline_s_ = slow_from_s_ = 0;
   output_.clear();
   if (output_.capacity() > limits::read_chunk_bytes_max)
     output_.shrink_to_fit();
@@ -80,11 +128,19 @@ std::string http_session::base_url() const {
 }
 
 task<> http_session::finish(std::string_view body) {
+  // Other methods may have had an effect, which an error would deny.
+  if (body.size() > small_answer_bytes_max && status_ == 200
+      && method() == "GET" && !hold_answer(body.size()))
+    return fail({ec::overloaded,
+                 "too many large answers wait for clients that read slowly"},
+                503);
   if (keep_alive_ && !speaks_chunked())
     output_ += "Connection: keep-alive\r\n"; // HTTP/1.0 closes by default.
   // A 304 has the length of the body, but not its bytes.
   end_response(output_, body, keep_alive_,
                method() == "HEAD" || status_ == 304);
+  if (awaits_audit_)
+    return send_when_audited();
   return send();
 }
 
@@ -115,14 +171,11 @@ task<bool> http_session::begin_stream() {
 }
 
 task<bool> http_session::write(std::string_view bytes) {
-  if (bytes.empty())
-    co_return true;
   if (speaks_chunked())
     append_chunk(output_, bytes);
   else
     output_ += bytes;
-  co_await send();
-  co_return !is_broken_;
+  return send_piece();
 }
 
 task<> http_session::end_stream(std::string_view trailer) {

@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,7 @@
 #include "runtime/config/web_config.hpp"
 #include "runtime/delivery/dispatcher.hpp"
 #include "runtime/http/connection_counter.hpp"
+#include "runtime/http/sampled.hpp"
 #include "runtime/http/service_hosts.hpp"
 #include "runtime/net/byte_budget.hpp"
 #include "runtime/observe/metrics.hpp"
@@ -63,6 +65,18 @@ inline constexpr uint64_t refusal_silence_s = 60;
 /// are being read or written, and open calls.
 inline constexpr size_t session_bytes_max = size_t{256} << 20;
 
+/// What HTTP answers of more than `small_answer_bytes_max` may hold until their
+/// clients have read them. Beyond it, a further one is refused. Beyond
+/// `full_pages_bytes_max`, reads already get short pages.
+inline constexpr size_t unsent_answers_bytes_max = size_t{256} << 20;
+inline constexpr size_t full_pages_bytes_max = size_t{32} << 20;
+inline constexpr size_t small_answer_bytes_max = size_t{64} << 10;
+
+/// While the room for bodies, answers or WebSockets is scarce, a client that
+/// has held some of it for this long loses its connection. Otherwise a few slow
+/// clients could lock all others out.
+inline constexpr uint64_t slow_client_s = 5;
+
 /// What the I/O threads of one gateway share, beyond what their buses share.
 /// Each member is atomic, or is written before the first connection comes.
 struct gateway_shared : bus_shared {
@@ -103,10 +117,14 @@ struct gateway_shared : bus_shared {
   std::vector<std::string> own_urls;
   connection_counter clients;
   request_stats requests; ///< All but publishes.
+  sampled<process_figures> process{read_process_figures};
+  sampled<std::optional<disk_figures>> disk{
+    std::bind_front(read_disk_figures, options.data_dir)};
   std::atomic<size_t> connections{0};
   std::atomic<size_t> container_connections{0}; ///< Among `connections`.
   delivery_load deliveries;
   byte_budget answers{limits::answers_bytes_max}; ///< Being read.
+  byte_budget unsent_answers{unsent_answers_bytes_max};
   byte_budget session_bytes{session_bytes_max};
   std::atomic<size_t> websockets{0};
   std::atomic<bool> was_ready{false};

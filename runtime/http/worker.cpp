@@ -8,6 +8,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/post.hpp>
+#include <spdlog/spdlog.h>
 
 #include "runtime/http/http_session.hpp"
 #include "runtime/schedule/io_loop.hpp"
@@ -80,6 +81,15 @@ void io_worker::adopt(tcp_socket socket, connection_ticket ticket,
                                                 std::move(ticket), from);
   sessions_.insert(session.get());
   session->start();
+}
+
+void io_worker::note_slow_client(std::string_view address) {
+  if (now_s() < silent_until_s_)
+    return;
+  silent_until_s_ = now_s() + refusal_silence_s;
+  spdlog::warn("clients that send or read slowly hold too much memory, so the "
+               "node closes connections, such as one of {}",
+               address);
 }
 
 void io_worker::drain() {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <unordered_set>
 #include <vector>
 
@@ -50,6 +51,9 @@ public:
   void adopt(tcp_socket socket, connection_ticket ticket, listener_kind from);
   void leave(http_session* x) { sessions_.erase(x); }
 
+  /// Logs that a client loses its connection, at most once a minute.
+  void note_slow_client(std::string_view address);
+
   /// Closes idle connections and ends long waits; the rest finishes.
   void drain();
 
@@ -64,6 +68,7 @@ private:
   std::unordered_set<http_session*> sessions_;
   std::vector<io_worker*> peers_;
   std::string date_;
+  uint64_t silent_until_s_ = 0;
   // Destroyed before the above: frames of coroutines end with the context.
   net::io_context context_{1};
   net::executor_work_guard<io_executor> work_;

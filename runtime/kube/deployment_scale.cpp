@@ -70,9 +70,9 @@ task<result<std::string>> read_scale(http_session& session) {
 
 task<result<std::string>> change_scale(http_session& session) {
   auto body = co_await session.read_body(limits::manifest_bytes_max);
-  auto change
-    = body ? change_of(session.request(), session.header("content-type"), *body)
-           : body.error();
+  if (!body)
+    co_return body.error();
+  auto change = co_await parse_change(session, *body);
   if (auto ok = change ? scale_as_patch(*change) : change.error(); !ok)
     co_return ok.error();
   if (change->dry_run)

@@ -1,10 +1,13 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "runtime/api/discovery_answer.hpp"
+#include "runtime/bus/bus.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/kube/routes.hpp"
 #include "runtime/net/response.hpp"
@@ -13,7 +16,14 @@
 namespace eventd::runtime {
 
 task<> handle_discovery(http_session& session) {
-  auto found = discovery_answer(session.target(), session.header("accept"));
+  // The first request for a page of OpenAPI builds it.
+  constexpr size_t openapi_steps = size_t{1} << 20;
+  size_t steps = session.target().starts_with("/openapi") ? openapi_steps : 0;
+  std::optional<static_answer> found;
+  std::function<void()> find = [&] {
+    found = discovery_answer(session.target(), session.header("accept"));
+  };
+  co_await session.bus().compute(steps, find);
   if (!found)
     co_return co_await handle_no_object(session);
   auto is_known = session.header("if-none-match").find(found->etag)
@@ -24,7 +34,9 @@ task<> handle_discovery(http_session& session) {
   add_header(out, "Vary", "Accept");
   if (!found->cache_control.empty())
     add_header(out, "Cache-Control", found->cache_control);
-  co_await session.finish(found->body); // Not sent with a 304.
+  auto sending = session.finish(found->body); // Not sent with a 304.
+  found.reset();
+  co_await std::move(sending);
 }
 
 } // namespace eventd::runtime

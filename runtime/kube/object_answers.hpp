@@ -22,6 +22,10 @@ table_view view_of(http_session& session, const read_options& options,
 /// Returns the key that signs tokens, as soon as the other nodes can know it.
 task<result<access::token_key>> await_signing_key(http_session& session);
 
+/// Parses the body of a change, as `change_of` does.
+task<result<actors::object_request>> parse_change(http_session& session,
+                                                  std::string_view body);
+
 /// Asks the STORE for the change, if the caller's rights allow its result.
 task<result<actors::object_response>>
 change_if_allowed(http_session& session, actors::object_request change);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "actors/object/document.hpp"
 #include "runtime/api/shown.hpp"
 #include "runtime/kube/object_answers.hpp"
+#include "runtime/net/offload.hpp"
 #include "runtime/net/response.hpp"
 #include "storage/model/ascii.hpp"
 
@@ -21,6 +23,11 @@ namespace eventd::runtime {
 namespace {
 
 namespace json = boost::json;
+
+/// The work for one byte of a manifest and of an answer, in the steps of
+/// `bus::compute`.
+constexpr size_t manifest_steps_per_byte = 16;
+constexpr size_t answer_steps_per_byte = 4;
 
 json::object removed(const api_request& request, const json::object& object) {
   json::object details{{"name", actors::string_at(object, "metadata.name")},
@@ -35,9 +42,8 @@ json::object removed(const api_request& request, const json::object& object) {
 }
 
 /// Returns the object as the client sees it.
-json::object answered(http_session& session,
+json::object answered(const api_request& request, std::string_view base_url,
                       const actors::object_response& answer) {
-  const auto& request = session.request();
   actors::stored_object x;
   x.kind = request.kind;
   if (auto object = actors::parse_document(answer.body))
@@ -45,7 +51,7 @@ json::object answered(http_session& session,
                         actors::string_at(*object, "metadata.name"));
   x.text = std::make_shared<const std::string>(answer.body);
   x.version = answer.version;
-  auto object = shown(x, session.base_url(), nullptr, request.version);
+  auto object = shown(x, base_url, nullptr, request.version);
   // A patch that removes the last finalizer is still answered with the object.
   auto is_removal = answer.gone && request.verb == request_verb::remove;
   return is_removal ? removed(request, object) : object;
@@ -77,7 +83,9 @@ task<> remove_all(http_session& session, actors::object_request change) {
     query_of(session.request(), *options));
   if (!found)
     co_return co_await session.fail(found.error());
+  turn_meter turn;
   for (const auto& x : found->objects) {
+    co_await turn.count(x->document().size());
     if (!options->select.matches(*x))
       continue;
     change.namespace_name = x->namespace_name();
@@ -107,14 +115,27 @@ std::string quoted(const std::string& text) {
 
 } // namespace
 
+task<result<actors::object_request>> parse_change(http_session& session,
+                                                  std::string_view body) {
+  // With aliases, a short text in YAML can stand for a large document.
+  auto may_grow = body.find('&') != body.npos && body.find('*') != body.npos;
+  auto steps = manifest_steps_per_byte * body.size()
+               + (may_grow ? limits::manifest_bytes_max : 0);
+  result<actors::object_request> made;
+  std::function<void()> parse = [&] {
+    made = change_of(session.request(), session.header("content-type"), body);
+  };
+  co_await session.bus().compute(steps, parse);
+  co_return made;
+}
+
 task<> answer_change(http_session& session) {
   auto& worker = session.worker();
   auto body = co_await session.read_body(std::min(
     limits::manifest_bytes_max, worker.shared().options.bounds.body_bytes_max));
   if (!body)
     co_return co_await session.fail_as_node(body.error());
-  auto change
-    = change_of(session.request(), session.header("content-type"), *body);
+  auto change = co_await parse_change(session, *body);
   if (!change)
     co_return co_await session.fail(change.error());
   if (change->dry_run)
@@ -122,16 +143,25 @@ task<> answer_change(http_session& session) {
   if (session.request().verb == request_verb::remove_all)
     co_return co_await remove_all(session, std::move(*change));
   auto answer = co_await change_if_allowed(session, *change);
-  if (change->name.empty())
-    if (auto named
-        = actors::parse_document(answer ? answer->body : change->body))
-      session.name_object(
-        std::string{actors::string_at(*named, "metadata.name")});
+  const auto& document = answer ? answer->body : change->body;
+  auto base_url = session.base_url();
+  std::string name;
+  std::string text;
+  std::function<void()> describe = [&] {
+    if (change->name.empty())
+      if (auto named = actors::parse_document(document))
+        name = actors::string_at(*named, "metadata.name");
+    if (answer && !change->dry_run)
+      note_change(session.request(), *answer);
+    if (answer)
+      text = json::serialize(answered(session.request(), base_url, *answer));
+  };
+  co_await session.bus().compute(answer_steps_per_byte * document.size(),
+                                 describe);
+  if (!name.empty())
+    session.name_object(std::move(name));
   if (!answer)
     co_return co_await session.fail(answer.error());
-  if (!change->dry_run)
-    note_change(session.request(), *answer);
-  auto text = json::serialize(answered(session, *answer));
   auto& out = session.begin(answer->created ? 201 : 200);
   for (const auto& warning : answer->warnings)
     add_header(out, "Warning", quoted(warning));

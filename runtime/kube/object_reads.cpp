@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include <boost/asio/post.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/workloads/pod.hpp"
@@ -16,6 +15,7 @@
 #include "runtime/api/shown.hpp"
 #include "runtime/kube/object_answers.hpp"
 #include "runtime/kube/routes.hpp"
+#include "runtime/net/offload.hpp"
 #include "runtime/net/response.hpp"
 
 /// Reads single objects and lists.
@@ -27,7 +27,7 @@ namespace {
 /// so the other clients of the thread need not wait long.
 constexpr size_t piece_bytes = size_t{64} << 10;
 
-/// A selector reads this many objects at a time, for the same reason.
+/// A page with a selector asks for at least this many objects.
 constexpr size_t selected_at_once = 256;
 
 /// A list gets its live figures for this many objects at a time, so that a slow
@@ -56,11 +56,6 @@ struct list_page {
   uint64_t remaining = 0; ///< 0 if it is not known.
 };
 
-/// Lets the other handlers of this thread run.
-task<> yield_thread() {
-  co_await net::post(co_await net::this_coro::executor, use_task);
-}
-
 /// Keeps the objects that the client selects. The selector has to parse each,
 /// so `refused` remembers the others for the next call.
 task<> keep_selected(std::vector<actors::object_ptr>& all,
@@ -72,13 +67,13 @@ task<> keep_selected(std::vector<actors::object_ptr>& all,
   if (options.select.selects_all())
     co_return;
   size_t kept = 0;
+  turn_meter turn;
   for (size_t i = 0; i < all.size(); ++i) {
     if (options.select.matches(*all[i]))
       all[kept++] = all[i];
     else
       refused.insert(all[i]);
-    if (i % selected_at_once == selected_at_once - 1)
-      co_await yield_thread();
+    co_await turn.count(all[i]->document().size());
   }
   all.resize(kept);
 }
@@ -174,6 +169,7 @@ task<> write_list(http_session& session, const api_request& request,
   add_header(out, "Content-Type",
              options.is_table ? table_media_type : "application/json");
   bool streams = false;
+  turn_meter turn;
   actors::object_list part;
   for (size_t i = 0; i < found.objects.size(); ++i) {
     if (i % figures_at_once == 0) {
@@ -189,14 +185,14 @@ task<> write_list(http_session& session, const api_request& request,
       text += boost::json::serialize(
         shown(*x, base, view.figures, request.version));
     }
+    co_await turn.count(x->document().size());
     if (text.size() < piece_bytes)
       continue;
     if (!std::exchange(streams, true) && !co_await session.begin_stream())
       co_return;
-    if (!co_await session.write(text))
+    auto writing = session.write(std::exchange(text, {}));
+    if (!co_await std::move(writing))
       co_return;
-    text.clear();
-    co_await yield_thread();
   }
   if (options.is_table)
     end_table(text);

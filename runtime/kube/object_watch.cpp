@@ -12,6 +12,7 @@
 #include "runtime/bus/object_follower.hpp"
 #include "runtime/http/error_status.hpp"
 #include "runtime/kube/object_answers.hpp"
+#include "runtime/net/offload.hpp"
 #include "runtime/net/response.hpp"
 
 /// Watches. A slow client holds up nobody. It costs the changes of one answer
@@ -68,13 +69,17 @@ private:
   /// Sends the next piece, or waits for more.
   /// @returns false when the watch has ended
   task<bool> step() {
-    while (at_ < changes_.size() && text_.size() < watch_piece_bytes)
-      take(std::exchange(changes_[at_++], {}));
+    while (at_ < changes_.size() && text_.size() < watch_piece_bytes) {
+      auto x = std::exchange(changes_[at_++], {});
+      auto bytes = (x.after ? x.after : x.before)->document().size();
+      take(x);
+      co_await turn_.count(bytes);
+    }
     auto is_told = at_ == changes_.size();
     if (is_told && std::exchange(owes_bookmark_, false))
       bookmark(true);
-    auto text = std::exchange(text_, {});
-    if (!co_await session_.write(text))
+    auto writing = session_.write(std::exchange(text_, {}));
+    if (!co_await std::move(writing))
       co_return false;
     if (!is_told)
       co_return true;
@@ -168,6 +173,7 @@ private:
   std::string base_;
   std::chrono::steady_clock::time_point end_;
   table_view view_;
+  turn_meter turn_;
   std::string text_;
   object_follower::changes changes_; ///< Those that are being sent.
   size_t at_ = 0;                    ///< The next one of them.

@@ -40,7 +40,7 @@ struct client_answer {
 /// keeps connections for each target. It never follows a redirect, and never
 /// decodes a content encoding. An https server must show a certificate for its
 /// host. There is one TLS handshake for each connection.
-/// Threads: the I/O thread. Blocking: as `resolver` and `tls_session`.
+/// Threads: the I/O thread. Blocking: never.
 class client {
 public:
   /// @param answers limits the bodies of all answers, except for the first

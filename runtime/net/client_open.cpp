@@ -18,6 +18,7 @@
 #include "runtime/net/client.hpp"
 #include "runtime/net/connection.hpp"
 #include "runtime/net/request_head.hpp"
+#include "runtime/net/system_trust.hpp"
 
 namespace eventd::runtime {
 
@@ -78,6 +79,11 @@ task<result<void>> client::open(connection& x, const http_url& url,
     co_return done;
   if (to.is_by_proxy)
     done = co_await ask_proxy(x, url);
+  if (done)
+    done = co_await trust_system(to.tls);
+  if (done && !x.socket.is_open())
+    done = x.broken("no handshake with " + url.host,
+                    net::error::operation_aborted);
   if (!done)
     co_return done;
   x.tls = std::make_unique<tls_session>(x.socket, to.tls, url.host);

@@ -7,17 +7,22 @@
 #include <array>
 #include <cstring>
 #include <functional>
+#include <thread>
 #include <utility>
 
 #include <ares.h>
+#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/ip/address_v4.hpp>
 #include <boost/asio/ip/address_v6.hpp>
 #include <boost/asio/posix/basic_stream_descriptor.hpp>
+#include <boost/asio/post.hpp>
 #include <netinet/in.h>
+#include <pthread.h>
 #include <sys/socket.h>
 #include <sys/time.h>
 
 #include "runtime/net/deadline.hpp"
+#include "runtime/net/offload.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::runtime {
@@ -48,6 +53,21 @@ resolver::addresses addresses_of(const ares_addrinfo* found) {
     }
   }
   return out;
+}
+
+/// Returns the context on which c-ares runs. It is never destroyed, because its
+/// thread may hang in a file.
+net::io_context& names_context() {
+  static auto* const context = [] {
+    auto* made = new net::io_context{1};
+    std::thread{[made] {
+      ::pthread_setname_np(::pthread_self(), "eventd.names");
+      auto work = net::make_work_guard(*made);
+      made->run();
+    }}.detach();
+    return made;
+  }();
+  return *context;
 }
 
 } // namespace
@@ -205,6 +225,20 @@ private:
   std::unordered_map<ares_socket_t, std::shared_ptr<watched>> sockets_;
 };
 
+/// Threads: that of `names_context`.
+struct resolver::session_list {
+  session& fresh(const std::string& servers) {
+    std::erase_if(
+      all, [](const auto& old) { return !old->is_fresh() && old->is_idle(); });
+    if (all.empty() || !all.back()->is_fresh())
+      all.push_back(std::make_unique<session>(names_context(), servers));
+    return *all.back();
+  }
+
+  /// The newest is last. Older ones stay until their lookups have ended.
+  std::vector<std::unique_ptr<session>> all;
+};
+
 resolver::resolver(net::io_context& context, std::string servers)
   : context_(context), servers_(std::move(servers)) {}
 
@@ -214,27 +248,40 @@ resolver::~resolver() {
 
 void resolver::close() {
   closed_ = true;
-  sessions_.clear();
+  while (!lookups_.empty())
+    finish(lookups_.begin()->first,
+           failure{ec::unreachable, "the resolver is closed"});
+  if (sessions_)
+    net::post(names_context(), [x = std::move(sessions_)] { x->all.clear(); });
+}
+
+void resolver::finish(const std::string& host, result<addresses> found) {
+  auto x = std::move(lookups_.extract(host).mapped());
+  x->done = true;
+  x->found = std::move(found);
+  for (const auto& waiter : x->waiters)
+    waiter->cancel();
 }
 
 std::shared_ptr<resolver::lookup> resolver::start(const std::string& host) {
   auto& x = lookups_[host];
   if (x)
     return x;
-  auto made = x = std::make_shared<lookup>();
-  std::erase_if(sessions_, [](const auto& old) {
-    return !old->is_fresh() && old->is_idle();
+  x = std::make_shared<lookup>();
+  if (!sessions_)
+    sessions_ = std::make_shared<session_list>();
+  auto then = [this, host, post = poster_to(context_),
+               weak = std::weak_ptr{x}](const result<addresses>& found) {
+    post([this, host, weak, found] {
+      // The resolver lives as long as one of its lookups is open.
+      if (auto open = weak.lock(); open && !open->done)
+        finish(host, found);
+    });
+  };
+  net::post(names_context(), [all = sessions_, servers = servers_, host, then] {
+    all->fresh(servers).ask(host, then);
   });
-  if (sessions_.empty() || !sessions_.back()->is_fresh())
-    sessions_.push_back(std::make_unique<session>(context_, servers_));
-  sessions_.back()->ask(host, [this, host, made](result<addresses> found) {
-    lookups_.erase(host);
-    made->done = true;
-    made->found = std::move(found);
-    for (const auto& waiter : made->waiters)
-      waiter->cancel();
-  });
-  return made;
+  return x;
 }
 
 task<result<resolver::addresses>> resolver::find(std::string host,

@@ -29,7 +29,8 @@ inline constexpr size_t lookups_max = 1'024;
 /// Finds the addresses of host names, as /etc/hosts, /etc/resolv.conf and
 /// /etc/nsswitch.conf say. A lookup never waits for another. Callers who ask
 /// for the same name at the same time share one lookup, but nothing is cached.
-/// Threads: the I/O thread. Blocking: only to read those files.
+/// Threads: the I/O thread. Blocking: never, because c-ares runs on another
+/// thread, which all resolvers share.
 class resolver {
 public:
   using clock = std::chrono::steady_clock;
@@ -57,16 +58,18 @@ public:
 
 private:
   class session;
+  struct session_list;
   struct lookup;
 
   std::shared_ptr<lookup> start(const std::string& host);
+
+  void finish(const std::string& host, result<addresses> found);
 
   net::io_context& context_;
   const std::string servers_;
   bool closed_ = false;
   std::unordered_map<std::string, std::shared_ptr<lookup>> lookups_;
-  /// The newest is last. Older ones stay until their lookups have ended.
-  std::vector<std::unique_ptr<session>> sessions_;
+  std::shared_ptr<session_list> sessions_; ///< Null until the first lookup.
 };
 
 } // namespace eventd::runtime

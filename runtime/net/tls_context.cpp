@@ -88,7 +88,8 @@ std::string key_of(const actors::http_trust& x) {
 
 } // namespace
 
-result<tls_context> make_tls_context(const actors::http_trust& trust) {
+result<tls_context> make_tls_context(const actors::http_trust& trust,
+                                     bool may_block) {
   tls_context out;
   out.made = new_context(TLS_client_method());
   auto* raw = out.made.get();
@@ -109,8 +110,10 @@ result<tls_context> make_tls_context(const actors::http_trust& trust) {
   if (out.has_own_ca)
     if (auto done = add_authorities(raw, trust.ca); !done)
       return done.error();
-  if ((!out.has_own_ca || trust.also_system)
-      && SSL_CTX_set_default_verify_paths(raw) != 1)
+  auto wants_system = !out.has_own_ca || trust.also_system;
+  if (wants_system && !may_block)
+    out.system_version = std::make_shared<std::atomic<uint64_t>>(0);
+  else if (wants_system && SSL_CTX_set_default_verify_paths(raw) != 1)
     return unusable("the certificates of the system cannot be used");
   ERR_clear_error();
   return out;
@@ -146,7 +149,7 @@ tls_contexts::find(const actors::http_trust* trust) {
     found->second.used_at = ++n_asked_;
     return found->second.context;
   }
-  auto made = make_tls_context(trust ? *trust : actors::http_trust{});
+  auto made = make_tls_context(trust ? *trust : actors::http_trust{}, false);
   if (!made)
     return made.error();
   if (known_.size() >= tls_contexts_max)

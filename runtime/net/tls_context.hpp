@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -23,13 +24,19 @@ struct tls_context {
   uint64_t id = 0;         ///< Unique in its `tls_contexts`.
   bool has_own_ca = false; ///< `http_trust::ca` was set.
   bool is_unchecked = false;
+  /// Which certificates `trust_system` has added; 0 is none. It is null if the
+  /// context wants none from there.
+  std::shared_ptr<std::atomic<uint64_t>> system_version = {};
 };
 
 /// Makes a client's context for TLS 1.2 or 1.3. It accepts servers whose
 /// certificate is signed by an authority in `trust`.
-/// Threads: any. Blocking: it may read the certificates of the system.
+/// Threads: any.
+/// @param may_block whether this call and the handshakes may read the
+///   certificates of the system. If not, the context needs `trust_system`
 /// @errors `ec::unreachable`, naming the PEM text that cannot be used
-result<tls_context> make_tls_context(const actors::http_trust& trust);
+result<tls_context> make_tls_context(const actors::http_trust& trust,
+                                     bool may_block = true);
 
 /// The same for a server, from texts in PEM form.
 /// @param client_ca if null, clients are not asked for a certificate. Otherwise
@@ -39,12 +46,12 @@ result<std::shared_ptr<SSL_CTX>>
 make_server_context(const std::string& chain, const std::string& key,
                     const std::string* client_ca);
 
-/// How many contexts one client keeps. Each may take up to 2 MiB where the
-/// system has its certificates in one file. Beyond it, the least recently used
-/// one is dropped, and made again when it is needed.
+/// How many contexts one client keeps. Beyond it, the least recently used one
+/// is dropped, and made again when it is needed.
 inline constexpr size_t tls_contexts_max = 256;
 
-/// Caches the contexts of one client, because making one is slow.
+/// Caches the contexts of one client, because making one is slow. They need
+/// `trust_system`.
 /// Threads: one at a time.
 class tls_contexts {
 public:

@@ -27,8 +27,7 @@ struct tls_wire {
 /// One side of TLS over a socket that somebody else owns. It needs no buffers
 /// while it is idle. One read and one write may run at the same time, and
 /// closing the socket ends both with an error.
-/// Threads: the I/O thread. Blocking: only when OpenSSL reads certificates from
-/// the system's directory.
+/// Threads: the I/O thread. Blocking: only if its context may block.
 class tls_session {
 public:
   using error_code = boost::system::error_code;

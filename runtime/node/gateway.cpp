@@ -4,11 +4,15 @@
 #include "runtime/node/gateway.hpp"
 
 #include <algorithm>
+#include <ctime>
 #include <future>
 #include <utility>
 
 #include <boost/asio/post.hpp>
+#include <openssl/crypto.h>
+#include <pthread.h>
 
+#include "actors/filter/characters.hpp"
 #include "actors/protocol/group_target.hpp"
 #include "runtime/access/access_updater.hpp"
 #include "runtime/http/listener.hpp"
@@ -25,10 +29,6 @@ namespace {
 /// What is cut ends at once; only a name lookup may hang longer.
 constexpr std::chrono::milliseconds quiet_patience{1'000};
 
-/// Refused deliveries that wait for their line in the audit log. More are tried
-/// again later, and refused then.
-constexpr size_t audits_waiting_max = 1'000;
-
 /// A member handles an event as it does a call, so both need the same right.
 access::action delivering_to(std::string_view key) {
   if (auto to = actors::group_target_of(key))
@@ -40,6 +40,14 @@ access::action delivering_to(const actors::served_host& x) {
   return {"create", x.group, "services", "proxy", x.namespace_name, x.name};
 }
 
+/// Libraries read these files when they first need them, which would be on an
+/// I/O thread.
+void preload_system_files() {
+  ::tzset();
+  OPENSSL_init_crypto(OPENSSL_INIT_LOAD_CONFIG, nullptr);
+  actors::cesql::change_case("a", true);
+}
+
 } // namespace
 
 gateway::gateway(gateway_options options)
@@ -48,6 +56,7 @@ gateway::gateway(gateway_options options)
 result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
                                                 gateway_options options) {
   EVENTD_ASSERT(options.stats && options.wall_ms && options.mono_us);
+  preload_system_files();
   auto n_workers = std::max(options.io_threads, 1U);
   std::unique_ptr<gateway> self{new gateway(std::move(options))};
   if (auto ok = self->open_checks(); !ok)
@@ -80,7 +89,10 @@ result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
   for (auto* worker : peers)
     worker->set_peers(peers);
   for (auto* worker : peers)
-    self->threads_.emplace_back([worker] { worker->run(); });
+    self->threads_.emplace_back([worker] {
+      ::pthread_setname_np(::pthread_self(), "eventd.io");
+      worker->run();
+    });
   return self;
 }
 
@@ -135,11 +147,11 @@ void gateway::hold(const std::string& why) {
 
 void gateway::serve(bus_wiring wiring) {
   shared_.wiring = std::move(wiring);
+  if (updater_)
+    updater_->start(port());
   shared_.serving = true;
   for (auto& worker : workers_)
     worker->bus().start();
-  if (updater_)
-    updater_->start(port());
   listen();
 }
 
@@ -159,29 +171,7 @@ actors::dispatcher_actor gateway::dispatcher() const {
   return workers_[0]->bus().asks().dispatcher();
 }
 
-/// @tparam Copy owns the texts that `to` refers to
-template <class Copy, class Target>
-result<void> gateway::check_delivery(std::string_view namespace_name,
-                                     const Target& to) {
-  auto& node = shared_.authority;
-  if (!node.options.config.checks_callers)
-    return {};
-  auto allowed = node.check_delivery(namespace_name, delivering_to(to));
-  if (allowed || allowed.error() != ec::forbidden)
-    return allowed;
-  // The audit log writes a file, which the calling actor must not do.
-  if (audits_waiting_ >= audits_waiting_max)
-    return failure{ec::overloaded, "the audit log is too slow"};
-  ++audits_waiting_;
-  net::post(workers_[0]->context(),
-            [this, from = std::string{namespace_name}, copy = Copy{to}] {
-              shared_.authority.refused_delivery(from, delivering_to(copy));
-              --audits_waiting_;
-            });
-  return allowed;
-}
-
-template <class Copy, class Target>
+template <class Target>
 std::function<result<void>(std::string_view, const Target&)>
 gateway::delivery_check() {
   return [this, life = lifetime_](std::string_view namespace_name,
@@ -189,7 +179,12 @@ gateway::delivery_check() {
     std::shared_lock guard{life->mutex};
     if (life->has_ended)
       return node_stops();
-    auto allowed = check_delivery<Copy>(namespace_name, to);
+    auto& node = shared_.authority;
+    result<void> allowed;
+    if (node.options.config.checks_callers)
+      allowed = node.check_delivery(namespace_name, delivering_to(to));
+    if (!allowed && allowed.error() == ec::forbidden)
+      node.refused_delivery(namespace_name, delivering_to(to));
     if (allowed && !shared_.serving)
       return failure{ec::overloaded, "the node does not know its channels yet"};
     return allowed;
@@ -199,12 +194,12 @@ gateway::delivery_check() {
 actors::channel_sender_wiring
 gateway::sender_wiring(actors::directory_actor directory) {
   return {std::move(directory), dispatcher(), shared_.own_urls,
-          delivery_check<std::string, std::string_view>()};
+          delivery_check<std::string_view>()};
 }
 
 std::function<result<void>(std::string_view, const actors::served_host&)>
 gateway::service_check() {
-  return delivery_check<actors::served_host, actors::served_host>();
+  return delivery_check<actors::served_host>();
 }
 
 std::function<std::string(const std::string&, const std::string&, bool)>
@@ -281,6 +276,7 @@ void gateway::stop() {
   for (auto& thread : threads_)
     thread.join();
   threads_.clear();
+  shared_.pool->stop(); // Its jobs use what belongs to the workers.
 }
 
 } // namespace eventd::runtime

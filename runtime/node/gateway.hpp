@@ -69,6 +69,9 @@ public:
   std::function<std::string(const std::string&, const std::string&, bool)>
   sink_urls(const std::string& own_url) const;
 
+  /// Runs long work, also for actors. It refuses all after `stop`.
+  std::shared_ptr<compute_pool> pool() const { return shared_.pool; }
+
   /// The port that was bound.
   uint16_t port() const;
   /// The one for plain HTTP; the same if there is no TLS.
@@ -101,10 +104,7 @@ private:
 
   result<void> open_checks();
   result<void> bind(const std::string& host, uint16_t port, listener_kind kind);
-  template <class Copy, class Target>
-  result<void> check_delivery(std::string_view namespace_name,
-                              const Target& to);
-  template <class Copy, class Target>
+  template <class Target>
   std::function<result<void>(std::string_view, const Target&)> delivery_check();
   void listen();
   void stop_listening();
@@ -124,7 +124,6 @@ private:
   std::unique_ptr<access_updater> updater_;
 
   std::vector<std::thread> threads_;
-  std::atomic<size_t> audits_waiting_{0};
   bool listens_ = false;
 };
 

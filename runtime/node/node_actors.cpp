@@ -28,6 +28,7 @@
 #include "runtime/cloudevents/cloudevents.hpp"
 #include "runtime/net/clock.hpp"
 #include "runtime/node/node.hpp"
+#include "runtime/schedule/compute_pool.hpp"
 #include "runtime/schedule/scheduler.hpp"
 #include "runtime/text/yaml.hpp"
 
@@ -189,6 +190,7 @@ void node::spawn_services() {
   wiring.readers = readers_;
   wiring.directory = directory_;
   wiring.dispatcher = wiring.groups = group_proxy_;
+  wiring.compute = std::bind_front(&compute_pool::add, gateway_->pool());
   wiring.may_be_channel = [own = sending.own_urls](std::string_view url) {
     return actors::may_be_channel(url, own);
   };

@@ -4,15 +4,20 @@
 #include "runtime/observe/log.hpp"
 
 #include <array>
+#include <atomic>
+#include <cerrno>
 #include <chrono>
 #include <memory>
 #include <optional>
+#include <thread>
 
-#include <spdlog/formatter.h>
-#include <spdlog/sinks/stdout_sinks.h>
+#include <poll.h>
+#include <spdlog/sinks/sink.h>
 #include <spdlog/spdlog.h>
+#include <unistd.h>
 
 #include "runtime/cloudevents/json_writer.hpp"
+#include "runtime/schedule/file_thread.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::runtime {
@@ -40,26 +45,53 @@ std::string_view name_of_level(spdlog::level::level_enum level) {
   return "error"; // "critical" is not used apart.
 }
 
-class line_formatter final : public spdlog::formatter {
-public:
-  explicit line_formatter(log_format format) : format_(format) {}
+/// It takes no lock of the C library, for which the exit would wait.
+void write_to_stderr(std::string_view text) {
+  while (!text.empty()) {
+    auto n = ::write(STDERR_FILENO, text.data(), text.size());
+    if (n > 0)
+      text.remove_prefix(static_cast<size_t>(n));
+    else if (pollfd room{STDERR_FILENO, POLLOUT, 0}; errno == EAGAIN)
+      ::poll(&room, 1, -1);
+    else if (errno != EINTR)
+      return;
+  }
+}
 
-  void format(const spdlog::details::log_msg& what,
-              spdlog::memory_buf_t& out) override {
+/// Standard error may be a file that hangs, or a pipe that nobody reads.
+class line_sink final : public spdlog::sinks::sink {
+public:
+  explicit line_sink(log_format format) : format_(format) {}
+
+  void log(const spdlog::details::log_msg& what) override {
     auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(
                 what.time.time_since_epoch())
                 .count();
-    auto line = log_line(format_, ms, name_of_level(what.level),
+    auto text = log_line(format_, ms, name_of_level(what.level),
                          {what.payload.data(), what.payload.size()});
-    out.append(line.data(), line.data() + line.size());
+    auto dropped = dropped_.exchange(0);
+    if (dropped > 0)
+      text.insert(
+        0,
+        log_line(
+          format_, ms, "warn",
+          std::to_string(dropped)
+            + " lines are missing here, because standard error took no more"));
+    if (!writer_.add([text] { write_to_stderr(text); }, text.size()))
+      dropped_ += dropped + 1;
+    if (std::this_thread::get_id() == owner_)
+      flush();
   }
 
-  std::unique_ptr<spdlog::formatter> clone() const override {
-    return std::make_unique<line_formatter>(format_);
-  }
+  void flush() override { writer_.flush(); }
+  void set_pattern(const std::string&) override {}
+  void set_formatter(std::unique_ptr<spdlog::formatter>) override {}
 
 private:
-  log_format format_;
+  const log_format format_;
+  const std::thread::id owner_ = std::this_thread::get_id();
+  std::atomic<uint64_t> dropped_{0};
+  file_thread writer_;
 };
 
 } // namespace
@@ -92,11 +124,9 @@ result<void> set_up_log(const log_options& options) {
                    "not \""
                      + options.level + "\"",
                    "log-level"};
-  auto sink = std::make_shared<spdlog::sinks::stderr_sink_mt>();
+  auto sink = std::make_shared<line_sink>(options.format);
   auto logger = std::make_shared<spdlog::logger>("eventd", sink);
-  logger->set_formatter(std::make_unique<line_formatter>(options.format));
   logger->set_level(*level);
-  logger->flush_on(spdlog::level::trace);
   spdlog::set_default_logger(std::move(logger));
   return {};
 }

@@ -25,7 +25,8 @@ struct log_options {
 
 /// Makes spdlog's default logger write one line a message on standard error,
 /// whatever a message holds: control characters are escaped. Call once, before
-/// other threads log. Blocking: each line is written before the call returns.
+/// other threads log. Only the calling thread waits for its lines, so they keep
+/// their order with what else it prints.
 /// @errors `ec::invalid_config` for a level that is none
 result<void> set_up_log(const log_options& options);
 

@@ -11,6 +11,7 @@
 #include "actors/text/token.hpp"
 #include "runtime/cloudevents/json_writer.hpp"
 #include "runtime/http/worker.hpp"
+#include "runtime/net/offload.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/rancher/project.hpp"
 #include "runtime/rancher/resources.hpp"
@@ -207,10 +208,13 @@ page list_handlers(http_session& session, const project& in) {
   if (!found)
     co_return found.error();
   json::array all;
-  for (const auto& object : found->objects)
+  turn_meter turn;
+  for (const auto& object : found->objects) {
+    co_await turn.count(object->document().size());
     if (auto x = handler_in(object->document(), in.url);
         x && is_listed(*x, in.query))
       all.push_back(std::move(*x));
+  }
   co_return json::serialize(collection_of("externalHandler", std::move(all)));
 }
 

@@ -16,6 +16,7 @@
 #include "runtime/bus/object_follower.hpp"
 #include "runtime/bus/session_member.hpp"
 #include "runtime/http/worker.hpp"
+#include "runtime/net/offload.hpp"
 #include "runtime/rancher/project.hpp"
 #include "runtime/rancher/resources.hpp"
 #include "runtime/rancher/routes.hpp"
@@ -267,6 +268,7 @@ task<result<void>> subscriber::open_changes(std::string version) {
 }
 
 task<> subscriber::tell_changes() {
+  turn_meter turn;
   while (socket_->is_open()) {
     auto found = co_await objects_->next(change_wait_ms);
     if (!found)
@@ -277,6 +279,7 @@ task<> subscriber::tell_changes() {
       if (caller_->may({"watch", object.kind->group, object.kind->plural, "",
                         object.namespace_name(), object.name()}))
         send(change_event(x, base_url_));
+      co_await turn.count(object.document().size());
     }
   }
 }

@@ -12,6 +12,7 @@
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
+#include "runtime/net/wakeup.hpp"
 #include "runtime/rest/routes.hpp"
 
 /// Streams a backup. Other threads read the disk, one piece at a time.
@@ -105,8 +106,11 @@ task<> handle_backup(http_session& session) {
   };
   std::string place = "the checkpoint";
   auto ended = co_await threads.run(place, end);
-  if (!ended && ended.error() == ec::overloaded)
-    end();
+  while (!ended && ended.error() == ec::overloaded
+         && !session.worker().shared().draining) {
+    co_await sleep_ms(limits::stream_retry_ms);
+    ended = co_await threads.run(place, end);
+  }
   if (sent)
     co_await session.end_stream();
   else if (session.status() == 0)

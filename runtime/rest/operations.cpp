@@ -91,11 +91,14 @@ task<> handle_metrics(http_session& session) {
       input.cluster = shared.wiring.figures();
   }
   input.node = shared.options.node_id;
-  input.disk = read_disk_figures(shared.options.data_dir);
+  co_await shared.disk.refresh();
+  input.disk = shared.disk.last();
+  input.is_complete = input.is_complete && !shared.disk.hangs();
   input.certificates = shared.options.cluster_certificates;
   if (auto trusted = shared.authority.now().trusted)
     add_expiry(input.certificates, trusted->tls.get(), "server", "client-ca");
-  input.process = read_process_figures();
+  co_await shared.process.refresh();
+  input.process = shared.process.last();
   input.wall_ms = shared.options.wall_ms();
   input.connections = shared.connections;
   input.refusals = shared.authority.audit.refusals();

@@ -39,7 +39,8 @@ public:
 private:
   task<result<void>> resolve();
   task<result<bool>> next_piece();
-  void take(const event_batch& batch);
+  task<bool> take_all(const actors::read_result& read);
+  bool take(const event_batch& batch);
   task<result<void>> fill_page();
   task<result<bool>> wait_for_more(int64_t wait_ms);
   task<> answer_page();
@@ -55,6 +56,7 @@ private:
   bus& bus_;
   const read_format format_;
   const read_query query_;
+  actors::paced_filter filter_{query_.filter};
   std::string channel_; ///< As `found_log::key`.
   std::optional<uint32_t> partition_;
   incarnation epoch_;
@@ -64,9 +66,10 @@ private:
   log_offset stop_{~uint64_t{0}};
   uint64_t left_ = ~uint64_t{0}; ///< Events that may still be answered.
   std::string text_;
-  log_offset told_;    ///< An EventSource would resume here.
-  bool known_ = false; ///< Where the channel stands.
-  bool resumes_;       ///< An EventSource that told the last id it has.
+  log_offset told_;        ///< An EventSource would resume here.
+  bool is_costly_ = false; ///< The filter has needed a job.
+  bool known_ = false;     ///< Where the channel stands.
+  bool resumes_;           ///< An EventSource that told the last id it has.
 };
 
 task<result<void>> read_job::resolve() {
@@ -140,8 +143,12 @@ task<result<bool>> read_job::next_piece() {
     co_return failure{ec::epoch_mismatch, "the channel was created again",
                       "epoch"};
   auto moved = page->next > next_;
-  for (const auto& batch : page->batches)
-    take(batch);
+  auto is_taken = co_await take_all(*page);
+  if (!is_taken) {
+    page->batches.clear();
+    co_await sleep_ms(actors::filter_retry_ms);
+    co_return true;
+  }
   if (left_ > 0) // What remains of the piece are holes.
     next_ = std::max(next_, std::min(page->next, stop_));
   earliest_ = page->earliest;
@@ -149,23 +156,42 @@ task<result<bool>> read_job::next_piece() {
   co_return moved;
 }
 
-void read_job::take(const event_batch& batch) {
+/// Returns false if the filter needs a job, and there is no room for one.
+task<bool> read_job::take_all(const actors::read_result& read) {
+  filter_.begin_turn();
+  for (const auto& batch : read.batches) {
+    while (!take(batch)) {
+      is_costly_ = true;
+      auto has_run = co_await bus_.run_filter(filter_, read, next_);
+      if (!has_run)
+        co_return false;
+    }
+  }
+  co_return true;
+}
+
+/// Returns false if it has stopped at an event that needs a job.
+bool read_job::take(const event_batch& batch) {
   if (query_.filter.takes_all() && batch.end_offset() <= stop_
       && batch.size() <= left_) {
     append_events(text_, format_, batch, epoch_, partition_);
     left_ -= batch.size();
     told_ = next_ = batch.end_offset();
-    return;
+    return true;
   }
-  for (size_t i = 0;
+  for (size_t i = std::max(next_, batch.first_offset) - batch.first_offset;
        i < batch.size() && left_ > 0 && batch.first_offset + i < stop_; ++i) {
+    auto verdict = filter_.verdict(batch[i], batch.first_offset + i);
+    if (!verdict)
+      return false;
     next_ = batch.first_offset + (i + 1);
-    if (!query_.filter.matches(batch[i]))
+    if (*verdict != actors::filter_verdict::match)
       continue;
     append_events(text_, format_, batch.slice(i, i + 1), epoch_, partition_);
     --left_;
     told_ = next_;
   }
+  return true;
 }
 
 /// Tells an EventSource where to resume, without giving it an event.
@@ -186,7 +212,8 @@ task<result<void>> read_job::fill_page() {
         break;
       co_return more.error();
     }
-    if (!*more)
+    if (!*more || !session_.may_extend_answer(text_.size())
+        || (is_costly_ && session_.has_client_left()))
       break;
     any = true;
   }
@@ -226,7 +253,7 @@ task<> read_job::answer_page() {
   add_header(out, "Content-Type", media_type(format_));
   add_headers(out);
   add_header(out, "Eventd-Next-Offset", next_.value);
-  co_await session_.finish(text_);
+  return session_.finish(std::exchange(text_, {}));
 }
 
 task<> read_job::run() {
@@ -276,14 +303,15 @@ task<> read_job::stream_lines() {
   result<bool> more = true;
   std::string trailer;
   while (more && *more) {
-    auto text = std::exchange(text_, {});
-    if (!co_await session_.write(text))
+    auto is_empty = text_.empty();
+    auto writing = session_.write(std::exchange(text_, {}));
+    if (!co_await std::move(writing))
       co_return;
     trailer.clear();
     add_header(trailer, "Eventd-Next-Offset", next_.value);
     // A filter may skip events for hours, and an engine may give none. Then no
     // write would ever fail.
-    if (text.empty() && (partition_ || !query_.filter.takes_all())
+    if (is_empty && (partition_ || !query_.filter.takes_all())
         && session_.has_client_left())
       co_return;
     more = co_await next_piece();

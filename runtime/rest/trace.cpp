@@ -212,7 +212,14 @@ private:
                                  at.event.first_offset.value};
     what.epoch = at.epoch.value;
     what.filter_mark = actors::mark_of(filter);
-    what.matches = !filter || filter->matches(at.event[0]);
+    std::pair outcome{actors::filter_verdict::match, std::string{}};
+    if (filter) {
+      auto steps = actors::filter_job{*filter, {at.event}, {}}.steps();
+      std::function<void()> work
+        = [&] { outcome = filter->explain(at.event[0]); };
+      co_await session_.bus().compute(steps, work);
+    }
+    what.matches = outcome.first == actors::filter_verdict::match;
     auto attempt = [&] { return inquire(session_.bus(), x.key, what); };
     auto question = waits_for_owners_
                       ? find_owner<actors::inquiry_answer>(attempt)
@@ -220,9 +227,9 @@ private:
     x.answer = co_await std::move(question);
     if (!x.answer && can_be_found_later(x.answer.error()))
       waits_for_owners_ = false;
-    if (x.answer && x.answer->state == event_state::filtered && filter)
-      if (auto why = filter->problem_with(at.event[0]); !why.empty())
-        x.answer->detail = "the filter has failed: " + why;
+    if (x.answer && x.answer->state == event_state::filtered
+        && !outcome.second.empty())
+      x.answer->detail = "the filter has failed: " + outcome.second;
   }
 
   task<boost::json::object> fate_in(const traced_follower& x, origin& from) {

@@ -48,7 +48,7 @@ class open_websocket final
 public:
   open_websocket(http_session& session, int window_bits, uint64_t ping_s)
     : websocket(window_bits), worker_(session.worker()),
-      socket_(session.socket()),
+      socket_(session.socket()), caller_(session.caller()),
       reader_(worker_.shared().options.bounds.body_bytes_max, window_bits > 0),
       room_(worker_.context()), ping_s_(ping_s), began_s_(worker_.now_s()),
       alive_s_(began_s_) {
@@ -146,6 +146,7 @@ public:
   // -- as `upgraded_connection` -----------------------------------------------
 
   void pass_second() override {
+    cut_if_slow();
     auto silent_s = worker_.now_s() - alive_s_;
     // A slow reader gets more time, because the close frame with the reason
     // comes after its whole backlog.
@@ -233,6 +234,16 @@ private:
       on_heard();
   }
 
+  void cut_if_slow() {
+    auto& budget = worker_.shared().session_bytes;
+    if (charged_ == 0 || ++charged_for_s_ <= slow_client_s
+        || budget.used() <= session_bytes_max / 4 * 3)
+      return;
+    worker_.note_slow_client(caller_->address());
+    budget.give_back(std::exchange(charged_, 0));
+    cut();
+  }
+
   /// Updates its share of the node's budget. Returns false if there is not
   /// enough.
   bool charge() {
@@ -241,8 +252,11 @@ private:
     auto& budget = worker_.shared().session_bytes;
     if (due > charged_ && !budget.take(due - charged_))
       return false;
-    if (due < charged_)
+    if (due < charged_) {
       budget.give_back(charged_ - due);
+      if (due == 0)
+        charged_for_s_ = 0;
+    }
     charged_ = due;
     return true;
   }
@@ -301,6 +315,7 @@ private:
 
   io_worker& worker_;
   const std::shared_ptr<server_socket> socket_;
+  const std::shared_ptr<access::caller> caller_;
   message_reader reader_;
   size_t turn_messages_ = 0;
   size_t turn_bytes_ = 0;
@@ -308,6 +323,7 @@ private:
   std::string writing_; ///< Is being written, from `written_` on.
   size_t written_ = 0;
   size_t charged_ = 0;
+  uint64_t charged_for_s_ = 0; ///< Since `charged_` was last 0.
   int64_t next_ping_us_ = 0;
   wakeup room_;
   const uint64_t ping_s_;

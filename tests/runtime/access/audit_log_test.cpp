@@ -4,6 +4,7 @@
 #include "runtime/access/audit_log.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <string>
 
 #include <catch2/catch_test_macros.hpp>
@@ -21,10 +22,12 @@ TEST_CASE("a flood of refusals is counted, but not all logged", "[access]") {
   audit_entry x{.user = long_name, .reason = "two\nlines"};
   int64_t written = 0;
   while (written < 10'000 && !log.refused(x, 0, 0).empty())
-    ++written;
+    if (++written % 1'000 == 0)
+      log.writer().flush(std::chrono::minutes{1});
   CHECK(written < 10'000);
   CHECK(log.refused(x, 0, 1).starts_with("; see entry "));
   CHECK(log.refusals() == static_cast<uint64_t>(written) + 2);
+  REQUIRE(log.writer().flush(std::chrono::minutes{1}));
   std::string text;
   REQUIRE(!read_whole_file(dir / "refusals.log", text));
   CHECK(std::ranges::count(text, '\n') == written + 1);

@@ -59,6 +59,7 @@ bus_fixture::bus_fixture() {
 }
 
 bus_fixture::~bus_fixture() {
+  shared.pool->stop();
   bus.close();
   context.poll();
   end(channel);

@@ -39,8 +39,10 @@ TEST_CASE_METHOD(bus_fixture, "a publish is counted if its channel exists",
 TEST_CASE_METHOD(bus_fixture, "a node that holds too many bytes refuses JSON",
                  "[bus]") {
   REQUIRE(shared.bodies.take(limits::large_bodies_bytes_max));
+  CHECK(publish("small"));
+  REQUIRE(shared.bodies.take(size_t{8} << 20));
   CHECK(publish("a").error() == ec::overloaded);
-  shared.bodies.give_back(limits::large_bodies_bytes_max);
+  shared.bodies.give_back(shared.bodies.used());
   CHECK(publish("a"));
   CHECK(shared.bodies.used() == 0);
 }
