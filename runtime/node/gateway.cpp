@@ -14,6 +14,7 @@
 
 #include "actors/filter/characters.hpp"
 #include "actors/protocol/group_target.hpp"
+#include "actors/source/ping/zone_clock.hpp"
 #include "runtime/access/access_updater.hpp"
 #include "runtime/http/listener.hpp"
 #include "runtime/http/page_guard.hpp"
@@ -46,6 +47,7 @@ void preload_system_files() {
   ::tzset();
   OPENSSL_init_crypto(OPENSSL_INIT_LOAD_CONFIG, nullptr);
   actors::cesql::change_case("a", true);
+  actors::zone_clock::load_all();
 }
 
 } // namespace

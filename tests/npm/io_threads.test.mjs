@@ -119,7 +119,7 @@ test('only the log is written on a shared thread', async (t) => {
   await inTime(delivered, 'the delivery');
 
   await at.create('PingSource', 'p',
-    { spec: { schedule: '0 0 1 1 *', timezone: 'UTC', sink: { uri: sink.url } } });
+    { spec: { schedule: '0 0 1 1 *', timezone: 'Europe/Berlin', sink: { uri: sink.url } } });
   const token = 'a'.repeat(32);
   has(await at.as(token).whoami(), { status: 401 });
   replaceFile(tokens, `${token},ann\n`);

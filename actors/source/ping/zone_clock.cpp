@@ -7,6 +7,7 @@
 #include <chrono>
 #include <exception>
 #include <string>
+#include <vector>
 
 #include <date/tz.h>
 
@@ -16,17 +17,40 @@ namespace eventd::actors {
 
 namespace {
 
+/// Reads the rules of the system's zones on its first call.
+const std::vector<const date::time_zone*>& readable_zones() {
+  static const auto all = [] {
+    std::vector<const date::time_zone*> found;
+    try {
+      for (const auto& x : date::get_tzdb().zones)
+        found.push_back(&x);
+    } catch (const std::exception&) {
+      return found; // There are none.
+    }
+    std::erase_if(found, [](const auto* x) {
+      try {
+        x->get_info(date::sys_seconds{});
+        return false;
+      } catch (const std::exception&) {
+        return true;
+      }
+    });
+    return found;
+  }();
+  return all;
+}
+
 /// Returns advice for a misspelt name such as "europe/berlin" or "New York".
 std::string hint_for(std::string_view name) {
   auto is_same = [](char x, char y) {
     return ascii::lower(x) == ascii::lower(y) || (x == '_' && y == ' ');
   };
-  for (const auto& x : date::get_tzdb().zones) {
-    std::string_view whole{x.name()};
+  for (const auto* x : readable_zones()) {
+    std::string_view whole{x->name()};
     auto city = whole.substr(whole.rfind('/') + 1);
     if (std::ranges::equal(whole, name, is_same)
         || std::ranges::equal(city, name, is_same))
-      return "did you mean " + x.name() + '?';
+      return "did you mean " + x->name() + '?';
   }
   return "use a name of the IANA database, such as Europe/Berlin or UTC";
 }
@@ -36,23 +60,21 @@ std::string hint_for(std::string_view name) {
 result<zone_clock> zone_clock::find(std::string_view name) {
   if (name == "UTC")
     return zone_clock{};
-  std::string hint = "this machine knows only UTC; install tzdata";
-  try {
-    const auto& zones = date::get_tzdb().zones;
-    auto found = std::ranges::find(zones, name, &date::time_zone::name);
-    if (found != zones.end()) {
-      zone_clock made;
-      made.rules_ = &*found;
-      made.at(0); // Reads the rules now, so that only this function can fail.
-      return made;
-    }
-    if (!zones.empty())
-      hint = hint_for(name);
-  } catch (const std::exception&) {
-    // There are no zones, or this one cannot be read.
+  const auto& zones = readable_zones();
+  if (auto found = std::ranges::find(zones, name, &date::time_zone::name);
+      found != zones.end()) {
+    zone_clock made;
+    made.rules_ = *found;
+    return made;
   }
+  auto hint = zones.empty() ? "this machine knows only UTC; install tzdata"
+                            : hint_for(name);
   return failure{ec::not_found,
                  "'" + std::string{name} + "' is not a time zone; " + hint};
+}
+
+void zone_clock::load_all() {
+  readable_zones();
 }
 
 zone_period zone_clock::at(int64_t utc_s) const {

@@ -27,9 +27,12 @@ public:
   zone_clock() = default; ///< UTC.
 
   /// Finds a zone by its IANA name, such as "Europe/Berlin". "UTC" needs no
-  /// rules. Blocks while it reads a zone for the first time.
+  /// rules. Blocks unless `load_all` was called.
   /// @errors `ec::not_found`: the detail says what to write instead
   static result<zone_clock> find(std::string_view name);
+
+  /// Reads the rules of all zones, so that `find` no longer blocks.
+  static void load_all();
 
   zone_period at(int64_t utc_s) const;
 
