@@ -14,6 +14,7 @@
 #include <spdlog/spdlog.h>
 
 #include "runtime/backup/restore.hpp"
+#include "runtime/backup/salvage.hpp"
 #include "runtime/config/config.hpp"
 #include "runtime/config/cores.hpp"
 #include "runtime/config/systemd.hpp"
@@ -47,6 +48,20 @@ void warn_of_sandbox(const config& settings) {
     if (auto advice = sandbox::of_this_process().advice_for_path(path);
         !advice.empty())
       spdlog::warn("{} is not the directory that others see{}", path, advice);
+}
+
+/// eventd makes its directories private, but leaves one that exists as it is.
+void warn_of_open_directory(const std::string& path) {
+  using std::filesystem::perms;
+  std::error_code ignored;
+  auto status = std::filesystem::status(path, ignored);
+  if (is_directory(status)
+      && (status.permissions() & (perms::group_exec | perms::others_exec))
+           != perms::none)
+    spdlog::warn(
+      "other users of this machine may be able to read the events and Secrets "
+      "in the data directory; to keep them out, run: chmod 700 {}",
+      path);
 }
 
 /// A backup has the keys of a node, but not the flags that secured it.
@@ -91,17 +106,27 @@ bool took_while_waiting(const sigset_t& signals) {
   return took(signals);
 }
 
-/// Fills the data directory from a backup, if there is one.
+/// Fills the data directory from a backup, or salvages it, if asked to.
 eventd::result<void> prepare_data(const command_line& asked,
                                   const sigset_t& signals) {
-  if (asked.restore.empty())
-    return refuse_partial_restore(asked.settings.data_dir);
-  notify("STATUS=restoring a backup");
-  raise_file_limit(); // The database opens all its files at once.
-  return restore(asked.restore, asked.settings.data_dir, [&signals] {
+  const auto& path = asked.settings.data_dir;
+  auto interrupted = [&signals] {
     timespec no_wait{};
     return sigtimedwait(&signals, nullptr, &no_wait) > 0;
-  });
+  };
+  warn_of_open_directory(path);
+  if (asked.salvage || !asked.restore.empty())
+    raise_file_limit();
+  if (!asked.restore.empty()) {
+    notify("STATUS=restoring a backup");
+    return restore(asked.restore, path, interrupted);
+  }
+  if (auto done = refuse_partial_restore(path); !done)
+    return done;
+  if (!asked.salvage)
+    return refuse_partial_salvage(path);
+  notify("STATUS=salvaging the data");
+  return salvage(path, interrupted);
 }
 
 /// In a cluster the others may not be there yet; requests wait for them.
@@ -152,7 +177,8 @@ int main(int argc, char** argv) {
   if (!node && node.error() == eventd::ec::shutting_down)
     return 0;
   if (!node)
-    return refuse(node.error());
+    return refuse(settings.cluster ? node.error()
+                                   : advise_salvage(node.error()));
   if (settings.insecure)
     spdlog::warn("--insecure: anyone who reaches {} may publish, read and "
                  "change everything",

@@ -16,6 +16,7 @@
 
 #include "actors/object/document.hpp"
 #include "actors/protocol/error.hpp"
+#include "runtime/backup/renewal.hpp"
 #include "runtime/config/directories.hpp"
 #include "runtime/net/clock.hpp"
 #include "storage/log/records.hpp"
@@ -229,11 +230,7 @@ result<void> backup_maker::save_cursors() {
   uint64_t size = 0;
   for (uint32_t i = 0; i < wiring_.shards.size(); ++i) {
     auto save = [&](const storage::put_cursors::row& x) {
-      std::string bytes;
-      storage::put_varint(bytes, i);
-      storage::put_string(bytes, x.subscription_uid);
-      storage::put_varint(bytes, x.channel.value);
-      storage::put_string(bytes, x.cursor);
+      auto bytes = saved_cursor(i, x);
       out << bytes;
       size += bytes.size();
     };

@@ -250,6 +250,15 @@ private:
 
 } // namespace
 
+std::string saved_cursor(uint32_t shard, const storage::put_cursors::row& x) {
+  std::string bytes;
+  storage::put_varint(bytes, shard);
+  storage::put_string(bytes, x.subscription_uid);
+  storage::put_varint(bytes, x.channel.value);
+  storage::put_string(bytes, x.cursor);
+  return bytes;
+}
+
 result<void> renew(storage::database& db, std::string_view cursors,
                    uint64_t now_ms, uint32_t random) {
   return renewal{db, now_ms}.run(cursors, random);

@@ -4,12 +4,17 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 #include "storage/model/error.hpp"
 #include "storage/rocks/database.hpp"
+#include "storage/state/command.hpp"
 
 namespace eventd::runtime {
+
+/// Returns a row as it stands in the file `cursors` of a backup.
+std::string saved_cursor(uint32_t shard, const storage::put_cursors::row& x);
 
 /// Makes the database of a backup that of a new node which is alone. The old
 /// node has gone on after the backup, so this one must not give out its numbers

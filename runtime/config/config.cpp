@@ -109,7 +109,7 @@ result<void> read_file(CLI::App& app, const std::string& path) {
       auto where = path + ":" + std::to_string(mark.line + 1) + ":"
                    + std::to_string(mark.column + 1);
       auto* option = key == "config" || key == "help" || key == "version"
-                         || key == "restore"
+                         || key == "restore" || key == "salvage"
                        ? nullptr
                        : app.get_option_no_throw("--" + key);
       if (option == nullptr)
@@ -238,13 +238,22 @@ void add_actions(CLI::App& app, command_line& x, bool& version) {
                 "Fill an empty --data-dir from this backup first; only a flag")
     ->check(
       [](const std::string& y) { return y.empty() ? "needs a file" : ""; });
+  app
+    .add_flag(
+      "--salvage", x.salvage,
+      "If --data-dir is damaged, go on with what is readable; only a flag")
+    ->excludes("--restore");
   app.add_flag("--version", version, "Print versions and exit");
   app.footer("Every option is also an environment variable, EVENTD_DATA_DIR "
              "for --data-dir,\nand a key of the YAML file, data-dir. A flag "
              "beats the environment, which beats\nthe file.");
 }
 
-result<command_line> check_restore(command_line x) {
+result<command_line> check_actions(command_line x) {
+  if (x.salvage && x.settings.cluster)
+    return bad_option("salvage",
+                      "is only for a single node; without it, a damaged member "
+                      "of a cluster gets its data from the others");
   if (!x.restore.empty() && x.settings.cluster
       && x.settings.cluster->node_id != 1)
     return bad_option("restore", "a restored node is node 1; start the others "
@@ -311,7 +320,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   if (!checked)
     return checked.error();
   x.settings.cluster = std::move(*checked);
-  return check_restore(std::move(x));
+  return check_actions(std::move(x));
 }
 
 namespace {

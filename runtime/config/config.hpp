@@ -37,6 +37,7 @@ struct config {
   source_config sources;
   actors::engine_flags engines; ///< The same on all nodes. Never log it.
   uint32_t io_threads = 1;
+  uint32_t open_tables_max = 0; ///< From the limit of open files.
   // From `listen` and `plain_listen`:
   std::string host;
   uint16_t port = 0;
@@ -49,7 +50,8 @@ struct config {
 struct command_line {
   config settings;
   std::optional<std::string> print; ///< `--help`, `--version`: print and end.
-  std::string restore; ///< The backup that fills the data directory first.
+  std::string restore;  ///< The backup that fills the data directory first.
+  bool salvage = false; ///< Rebuild the data directory first, if it is damaged.
 };
 
 /// Reads flags, environment and file, and checks them together. A variable

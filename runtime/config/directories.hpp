@@ -16,10 +16,11 @@ namespace eventd::runtime {
 std::error_code sync_directory(const std::filesystem::path& path);
 
 /// Creates a directory and its missing parents, and syncs the parent of each.
+/// Only their owner may enter the new parents.
 /// @param rights for the last directory if it is new; the umask also applies
 std::error_code make_directories(const std::filesystem::path& path,
                                  std::filesystem::perms rights
-                                 = std::filesystem::perms::all);
+                                 = std::filesystem::perms::owner_all);
 
 /// Reads all bytes of a file, which may also be a pipe.
 std::error_code read_whole_file(const std::filesystem::path& path,

@@ -25,7 +25,24 @@ uint64_t other_files(uint64_t files, size_t connections) {
   return files > connections ? files - connections : 0;
 }
 
+/// Subscribers leave so many files to the database, a backup and other nodes.
+constexpr uint64_t own_files_min = 160;
+
+/// More open table files would cost memory, and hardly save time.
+constexpr uint64_t open_tables_min = 32;
+constexpr uint64_t open_tables_max = 256;
+
+uint64_t subscriber_files(uint64_t files, size_t connections) {
+  auto others = other_files(files, connections);
+  return others - std::min(others, std::max(others / 4, own_files_min));
+}
+
 } // namespace
+
+uint32_t open_tables_for(uint64_t files, size_t connections) {
+  return static_cast<uint32_t>(std::clamp(other_files(files, connections) / 16,
+                                          open_tables_min, open_tables_max));
+}
 
 uint64_t raise_file_limit() {
   rlimit now{};
@@ -49,14 +66,14 @@ uint64_t raise_file_limit() {
 }
 
 size_t deliveries_for(uint64_t files, size_t connections, size_t io_threads) {
-  return std::clamp<uint64_t>(other_files(files, connections) / 2
+  return std::clamp<uint64_t>(subscriber_files(files, connections) * 2 / 3
                                 / std::max<size_t>(io_threads, 1),
                               1, limits::deliveries_max);
 }
 
 size_t idle_connections_for(uint64_t files, size_t connections,
                             size_t io_threads) {
-  return std::min<uint64_t>(other_files(files, connections) / 4
+  return std::min<uint64_t>(subscriber_files(files, connections) / 3
                               / std::max<size_t>(io_threads, 1),
                             limits::idle_connections_max);
 }

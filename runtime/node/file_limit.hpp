@@ -23,10 +23,14 @@ uint64_t raise_file_limit();
 ///   `limits::other_files_min`
 result<size_t> connections_for(uint64_t files, size_t asked);
 
+/// How many table files the database keeps open: a sixteenth of what
+/// `connections_for` leaves, from 32 to 256.
+uint32_t open_tables_for(uint64_t files, size_t connections);
+
 /// Attempts of deliveries that each I/O thread may have on the wire, with a
 /// file each: together half of what `connections_for` leaves, so that silent
 /// subscribers leave the database its files; `limits::deliveries_max` at most,
-/// 1 at least.
+/// 1 at least. With few files it is less, so that 160 remain.
 size_t deliveries_for(uint64_t files, size_t connections, size_t io_threads);
 
 /// Idle connections to subscribers that each I/O thread may keep: together a

@@ -147,6 +147,7 @@ node::start(const config& settings, const std::function<bool()>& interrupted) {
   bounds.idle_connections_max
     = idle_connections_for(files, *connections, settings.io_threads);
   std::unique_ptr<node> self{new node(settings)};
+  self->settings_.open_tables_max = open_tables_for(files, *connections);
   if (auto done = self->find_kubernetes(); !done)
     return done.error();
   self->system_ = std::make_unique<caf::actor_system>(self->caf_config_);
@@ -237,6 +238,7 @@ result<void> node::open_storage() {
   options.path = settings_.data_dir;
   options.shards = settings_.shards.value_or(limits::shards_default);
   options.has_copies = settings_.cluster.has_value();
+  options.open_tables_max = settings_.open_tables_max;
   options.warn = [](const std::string& why) { spdlog::warn("{}", why); };
   auto opened = storage::database::open(options);
   if (!opened)

@@ -6,77 +6,82 @@
 #include <map>
 #include <optional>
 
-#include <rocksdb/env.h>
-
 #include "storage/log/clock_steps.hpp"
 #include "storage/log/records.hpp"
 #include "storage/model/words.hpp"
 #include "storage/raft/rows.hpp"
 #include "storage/read/channel_reader.hpp"
 #include "storage/rocks/database.hpp"
-#include "storage/rocks/failure_of.hpp"
+#include "storage/rocks/on_disk.hpp"
+#include "storage/state/rescue.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
 
 namespace {
 
-/// RocksDB takes the lock only when it opens for writing.
-class directory_lock {
-public:
-  directory_lock() = default;
-  directory_lock(directory_lock&& x) noexcept
-    : lock_(std::exchange(x.lock_, nullptr)) {}
-  directory_lock& operator=(directory_lock&&) = delete;
-  ~directory_lock() {
-    if (lock_ != nullptr)
-      rocksdb::Env::Default()->UnlockFile(lock_);
+/// Refuses a channel whose events are in an engine. Its row is empty.
+result<void> refuse_engine(const std::map<std::string, resource_row>& objects,
+                           const channel_row& channel) {
+  for (const auto& [key, row] : objects) {
+    auto engine = own_status_of(*row.document, "engine");
+    auto is_kafka = engine == R"("kafka")";
+    if ((is_kafka || engine == R"("jetstream")")
+        && parse_number(own_status_of(*row.document, "id")) == channel.id.value)
+      return failure{
+        ec::invalid_request,
+        "the events of " + channel.namespace_name + "/" + channel.name
+          + " are in " + (is_kafka ? "Kafka" : "NATS JetStream")
+          + ", not in the data directory: start the node, and read "
+            "them with --server"};
   }
+  return {};
+}
 
-  result<void> take(const std::string& path) {
-    auto s = rocksdb::Env::Default()->LockFile(path + "/LOCK", &lock_);
-    if (!s.ok())
-      return failure{ec::data_dir_in_use,
-                     path + " is in use by another process: " + s.ToString()};
-    return {};
+/// Reads a channel from the remains of a database.
+struct rescue_reader {
+  explicit rescue_reader(remains x) : files(std::move(x)) {}
+
+  remains files;
+  shard_id shard;
+  rescued_channel channel;
+  std::optional<remains::walk> log;
+  event_batch batch;  ///< Where `log` stands.
+  log_offset reached; ///< `log` has passed the events below.
+
+  /// Returns the first readable events from here on, or none.
+  result<event_batch> read(log_offset from) {
+    if (!log || from < reached) {
+      log.emplace(files, shard);
+      batch = {};
+    }
+    reached = from;
+    while (batch.empty() || batch.end_offset() <= from) {
+      raft_index index;
+      auto record = std::make_shared<std::string>();
+      auto found = log->next(index, *record);
+      if (!found)
+        return found.error();
+      if (!*found)
+        return event_batch{};
+      if (auto x = events_header_of(*record);
+          !x || x->channel != channel.row.id)
+        continue;
+      auto opened = open_events(record, record_header_bytes);
+      if (!opened)
+        return opened;
+      batch = std::move(*opened);
+    }
+    return batch.slice(std::max(from, batch.first_offset) - batch.first_offset,
+                       batch.size());
   }
-
-private:
-  rocksdb::FileLock* lock_ = nullptr;
 };
-
-/// Returns the member `status.eventd` of a stored object, without its braces.
-/// Storage has no JSON parser. The text is compact, and that member is flat.
-std::string_view own_status_in(std::string_view document) {
-  constexpr std::string_view head = R"("eventd":{)";
-  auto at = document.rfind(head);
-  if (at == std::string_view::npos)
-    return {};
-  document.remove_prefix(at + head.size());
-  return document.substr(0, document.find('}'));
-}
-
-/// Notes the channels whose events are in an engine. Their rows are empty.
-void note_engines(const shard_state& state,
-                  std::map<uint64_t, std::string_view>& engines) {
-  constexpr std::string_view id_head = R"("id":)";
-  for (const auto& [key, row] : state.resources()) {
-    auto status = own_status_in(*row.document);
-    auto at = status.find(id_head);
-    if (at == std::string_view::npos)
-      continue;
-    auto rest = status.substr(at + id_head.size());
-    auto id = parse_number(rest.substr(0, rest.find(',')));
-    if (id && status.find(R"("engine":"kafka")") != std::string_view::npos)
-      engines[*id] = "Kafka";
-    if (id && status.find(R"("engine":"jetstream")") != std::string_view::npos)
-      engines[*id] = "NATS JetStream";
-  }
-}
 
 } // namespace
 
 struct offline_reader::impl {
+  std::string path;
+  std::string label; ///< "namespace/name".
   directory_lock lock;
   std::unique_ptr<database> db;
   channel_row row;                 ///< With what is not applied, too.
@@ -84,17 +89,21 @@ struct offline_reader::impl {
   std::vector<event_batch> beyond; ///< Not applied when the node stopped.
   std::optional<channel_reader> reader;
   clock_steps steps;
-  std::map<uint64_t, std::string_view> engines; ///< By the id of a channel.
+  std::map<std::string, resource_row> objects;
+  std::unique_ptr<rescue_reader> rescued; ///< Once it has met damage.
+  std::string damage;                     ///< What it met first.
 
-  result<bool> find(shard_id shard, const std::string& namespace_name,
-                    const std::string& name);
+  bool is_wanted(const channel_row& x) const {
+    return x.namespace_name + '/' + x.name == label;
+  }
+  result<bool> find(shard_id shard);
+  result<void> open_database();
+  result<void> rescue(const failure& why);
 };
 
 /// Looks for the channel in one shard; applies, in memory, what the node had
 /// persisted and not yet applied.
-result<bool> offline_reader::impl::find(shard_id shard,
-                                        const std::string& namespace_name,
-                                        const std::string& name) {
+result<bool> offline_reader::impl::find(shard_id shard) {
   auto state = shard_state::load(*db, shard);
   if (!state)
     return state.error();
@@ -114,18 +123,13 @@ result<bool> offline_reader::impl::find(shard_id shard,
         !done)
       return done.error();
   // Shard 0 has the objects, and is looked at first.
-  note_engines(*state, engines);
+  if (shard.value == 0)
+    objects = state->resources();
   for (const auto& [id, x] : state->channels())
-    if (x.namespace_name == namespace_name && x.name == name)
+    if (is_wanted(x))
       row = x;
   if (row.name.empty())
     return false;
-  if (auto engine = engines.find(row.id.value); engine != engines.end())
-    return failure{ec::invalid_request,
-                   "the events of " + namespace_name + "/" + name + " are in "
-                     + std::string{engine->second}
-                     + ", not in the data directory: start the node, and read "
-                       "them with --server"};
   // Without them a time may mean an event that is too old, and none is missed.
   if (auto kept
       = clock_steps::decode(state->cursor_of(clock_steps::row_of(row.id)));
@@ -145,6 +149,62 @@ result<bool> offline_reader::impl::find(shard_id shard,
   return true;
 }
 
+result<void> offline_reader::impl::open_database() {
+  auto opened = database::open({path, 1, true, {}});
+  if (!opened)
+    return opened.error();
+  db = std::move(*opened);
+  for (shard_id i; i.value < db->shards(); ++i) {
+    auto found = find(i);
+    if (!found)
+      return found.error();
+    if (!*found)
+      continue;
+    reader.emplace(*db, i, row.id, label);
+    return refuse_engine(objects, row);
+  }
+  return failure{ec::not_found, path + " has no channel " + label};
+}
+
+/// Goes on without RocksDB if `why` is damage, and returns `why` otherwise.
+result<void> offline_reader::impl::rescue(const failure& why) {
+  if (!tells_of_damage(why))
+    return why;
+  auto files = remains::open(path);
+  if (!files)
+    return files.error();
+  auto x = std::make_unique<rescue_reader>(std::move(*files));
+  auto home = rescue_shard(x->files, {}, nullptr);
+  if (!home)
+    return home.error();
+  std::string nameless;
+  for (shard_id i; i.value < x->files.shards(); ++i) {
+    auto shard = i.value == 0 ? home : rescue_shard(x->files, i, &*home);
+    if (!shard)
+      return shard.error();
+    for (const auto& [id, channel] : shard->channels) {
+      if (channel.row.namespace_name == salvaged_namespace)
+        nameless += ' ' + channel.row.namespace_name + '/' + channel.row.name;
+      // A deleted channel of this name may be back, with a lower id.
+      if (is_wanted(channel.row) && id > x->channel.row.id) {
+        x->shard = i;
+        x->channel = channel;
+      }
+    }
+  }
+  if (x->channel.row.name.empty())
+    return failure{
+      why.code, why.detail + "; what is readable has no channel " + label
+                  + (nameless.empty() ? "" : "; these have lost their names:")
+                  + nameless};
+  if (!reader)
+    row = x->channel.row;
+  x->channel.row = row;
+  rescued = std::move(x);
+  damage = why.detail;
+  return refuse_engine(home->resources, row);
+}
+
 offline_reader::offline_reader(std::unique_ptr<impl> x) : impl_(std::move(x)) {}
 offline_reader::~offline_reader() = default;
 
@@ -152,29 +212,18 @@ result<std::unique_ptr<offline_reader>>
 offline_reader::open(const std::string& path, const std::string& namespace_name,
                      const std::string& name) {
   auto x = std::make_unique<impl>();
-  if (rocksdb::Env::Default()->FileExists(path + "/CURRENT").IsNotFound())
+  if (!has_database_files(path))
     return failure{ec::not_found, path + " holds no eventd database"};
   if (auto done = x->lock.take(path); !done)
     return done.error();
-  database::options options;
-  options.path = path;
-  options.read_only = true;
-  auto db = database::open(options);
-  if (!db)
-    return db.error();
-  x->db = std::move(*db);
-  for (uint32_t i = 0; i < x->db->shards(); ++i) {
-    auto found = x->find(shard_id{i}, namespace_name, name);
-    if (!found)
-      return found.error();
-    if (!*found)
-      continue;
-    x->reader.emplace(*x->db, shard_id{i}, x->row.id,
-                      namespace_name + "/" + name);
-    return std::unique_ptr<offline_reader>{new offline_reader(std::move(x))};
-  }
-  return failure{ec::not_found,
-                 path + " has no channel " + namespace_name + "/" + name};
+  x->path = path;
+  x->label = namespace_name + '/' + name;
+  auto done = x->open_database();
+  if (!done)
+    done = x->rescue(done.error());
+  if (!done)
+    return done.error();
+  return std::unique_ptr<offline_reader>{new offline_reader(std::move(x))};
 }
 
 incarnation offline_reader::epoch() const {
@@ -196,11 +245,28 @@ offline_reader::read(log_offset from, uint32_t events_max, uint64_t bytes_max) {
   if (from > end())
     return failure{ec::offset_out_of_range,
                    "the offset is beyond the end of the channel", end().value};
-  if (from < impl_->applied_end) {
-    if (auto done = impl_->reader->read(from, impl_->applied_end, events_max,
-                                        bytes_max, out);
-        !done)
+  if (!impl_->rescued && from < impl_->applied_end) {
+    auto done = impl_->reader->read(from, impl_->applied_end, events_max,
+                                    bytes_max, out);
+    if (done)
+      return out;
+    if (done = impl_->rescue(done.error()); !done)
       return done.error();
+  }
+  if (impl_->rescued) {
+    for (uint64_t bytes = 0;
+         events_max > 0 && (out.empty() || bytes < bytes_max);) {
+      auto batch = impl_->rescued->read(from);
+      if (!batch)
+        return batch.error();
+      if (batch->empty())
+        break;
+      const auto& part = out.emplace_back(
+        batch->slice(0, std::min<size_t>(batch->size(), events_max)));
+      bytes += part.records().size();
+      events_max -= static_cast<uint32_t>(part.size());
+      from = part.end_offset();
+    }
     return out;
   }
   for (const auto& batch : impl_->beyond) {
@@ -217,17 +283,43 @@ offline_reader::read(log_offset from, uint32_t events_max, uint64_t bytes_max) {
 result<log_offset> offline_reader::locate(log_time when) {
   auto among = impl_->steps.around(when);
   auto upto = std::min(among.end, end());
-  if (among.first < impl_->applied_end) {
+  if (!impl_->rescued && among.first < impl_->applied_end) {
     auto high = std::min(upto, impl_->applied_end);
     auto at = impl_->reader->locate(when, among.first, high);
-    if (!at || *at < high)
+    if (at && *at < high)
       return at;
+    if (auto done = at ? result<void>{} : impl_->rescue(at.error()); !done)
+      return done.error();
+  }
+  for (auto at = std::max(among.first, earliest()); impl_->rescued;) {
+    auto batch = impl_->rescued->read(at);
+    if (!batch)
+      return batch.error();
+    // Lost events before this batch may belong to the time, too.
+    if (batch->empty() || batch->stored_at >= when)
+      return std::min(at, upto);
+    at = batch->end_offset();
   }
   for (const auto& batch : impl_->beyond)
     if (batch.first_offset >= among.first && batch.first_offset < upto
         && batch.stored_at >= when)
       return batch.first_offset;
   return upto;
+}
+
+std::vector<std::string> offline_reader::losses(log_offset first,
+                                                log_offset end) const {
+  if (!impl_->rescued)
+    return {};
+  const auto& findings = impl_->rescued->files.findings();
+  std::vector<std::string> out{impl_->damage};
+  out.insert(out.end(), findings.begin(), findings.end());
+  if (auto lost = impl_->rescued->channel.lost(first, end); !lost.empty())
+    out.push_back("cannot read " + lost + " of " + impl_->label);
+  if (!impl_->reader && end >= this->end())
+    out.push_back("if " + impl_->label + " had events from offset "
+                  + std::to_string(this->end().value) + " on, they are lost");
+  return out;
 }
 
 } // namespace eventd::storage

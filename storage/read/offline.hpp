@@ -17,6 +17,7 @@ namespace eventd::storage {
 /// Reads one channel of a stopped node from its files, changing nothing. Holds
 /// the directory's lock, so that no node starts meanwhile. In a group of one
 /// voter all that is persisted is committed, applied or not.
+/// If files are damaged, it reads what is left of them, and skips the rest.
 /// Threads: one. Blocking: all calls.
 class offline_reader {
 public:
@@ -34,14 +35,17 @@ public:
   log_offset end() const;
 
   /// Events from `from` on, at most this many events and bytes, but one event
-  /// at least; empty at the end.
-  /// @errors `ec::offset_trimmed`, `ec::offset_out_of_range`,
-  ///   `ec::corrupt_record` with the damaged offset
+  /// at least; empty at the end. They begin later if `from` is lost.
+  /// @errors `ec::offset_trimmed`, `ec::offset_out_of_range`, `ec::io_error`
   result<std::vector<event_batch>> read(log_offset from, uint32_t events_max,
                                         uint64_t bytes_max);
 
   /// First offset stored at or after a wall time; the end if none.
   result<log_offset> locate(log_time when);
+
+  /// Sentences about the damage that it has met, and about the events in this
+  /// range that are lost by it.
+  std::vector<std::string> losses(log_offset first, log_offset end) const;
 
 private:
   struct impl;

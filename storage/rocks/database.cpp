@@ -17,6 +17,7 @@
 #include "storage/rocks/on_disk.hpp"
 #include "storage/rocks/options.hpp"
 #include "storage/rocks/set_aside.hpp"
+#include "storage/rocks/wal_segment.hpp"
 
 namespace eventd::storage {
 
@@ -122,13 +123,14 @@ void database::impl::start_spares(const options& settings) {
     logs->spares().rest();
     flush(handles);
   };
+  x.on_tick = [this] { mark->sync(); };
   logs->spares().start(std::move(x));
 }
 
 result<std::unique_ptr<database>> database::open(const options& x) {
-  auto db_options = database_options();
-  auto logs = std::make_shared<wal_file_system>(
-    x.file_system ? x.file_system : rocksdb::FileSystem::Default());
+  auto db_options = database_options(x.open_tables_max);
+  auto logs = std::make_shared<wal_file_system>(x.file_system ? x.file_system
+                                                              : real_disk());
   auto env = rocksdb::NewCompositeEnv(logs);
   db_options.env = env.get();
   std::shared_ptr<table_damage> damage;
@@ -136,7 +138,7 @@ result<std::unique_ptr<database>> database::open(const options& x) {
     damage = std::make_shared<table_damage>(*db_options.env);
     db_options.listeners.push_back(damage);
   }
-  auto known = shards_on_disk(db_options, x.path, x.read_only);
+  auto known = shards_on_disk(db_options, x.path, x.read_only, x.warn);
   if (!known)
     return known.error();
   auto on_disk = known->value_or(0);
@@ -163,10 +165,14 @@ result<std::unique_ptr<database>> database::open(const options& x) {
   (*opened)->logs = std::move(logs);
   (*opened)->env = std::move(env);
   (*opened)->damage = std::move(damage);
-  if (x.has_copies)
-    if (auto done = (*opened)->check_mark(x.path); !done)
-      return done.error();
-  if (!x.read_only && !x.file_system)
+  (*opened)->has_copies = x.has_copies;
+  if (auto done = (*opened)->check_mark(x.path); !done)
+    return done.error();
+  if (auto done = check_table_ends(*(*opened)->db); !done)
+    return done.error();
+  if (!x.read_only)
+    (*opened)->mark = std::make_unique<synced_mark>(x.path, x.warn);
+  if (!x.read_only && (!x.file_system || x.forces_spares))
     (*opened)->start_spares(x);
   return std::unique_ptr<database>{new database(std::move(*opened))};
 }
@@ -186,13 +192,15 @@ result<void> database::write(write_batch& batch, bool sync) {
              + static_cast<uint64_t>(batch.impl_->rows.Count());
   pad_to_frame(batch.impl_->rows);
   auto s = impl_->db->Write(options, &batch.impl_->rows);
-  if (s.ok() && sync && impl_->mark)
-    impl_->mark->note(end);
+  if (s.ok() && sync)
+    impl_->mark->note(end, impl_->logs->synced_place());
   if (s.ok())
     return {};
   auto why = failure_of(s, impl_->db->GetName());
   // It would fail at each start, too.
-  if (impl_->mark && s.IsCorruption())
+  if (!impl_->has_copies && s.IsCorruption())
+    why.detail += "; start with --salvage to keep what is readable";
+  if (impl_->has_copies && s.IsCorruption())
     if (auto done = mark_damaged(impl_->db->GetName(), why.detail); !done)
       why.detail += "; " + done.error().detail;
   return why;

@@ -108,9 +108,14 @@ public:
     /// Other nodes have the data, too: where the database is damaged for good,
     /// the directory is marked (set_aside.hpp).
     bool has_copies = false;
-    /// Hears of a problem that loses nothing, but makes writes slower.
+    /// Hears of a problem that does not keep the database from working.
     /// Threads: any.
     std::function<void(const std::string&)> warn = {};
+    /// So many table files stay open, each with its index in memory. Others are
+    /// opened when they are read.
+    uint32_t open_tables_max = 32;
+    /// Uses spare logs on `file_system` too, which must wrap `real_disk`.
+    bool forces_spares = false;
   };
 
   /// Opens or creates. A damaged write-ahead log, manifest or index block is

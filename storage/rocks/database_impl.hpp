@@ -3,7 +3,9 @@
 
 #pragma once
 
+#include <map>
 #include <memory>
+#include <mutex>
 #include <set>
 #include <string>
 #include <utility>
@@ -36,11 +38,9 @@ struct database::impl {
                                             const database::options& x,
                                             uint32_t n_shards);
 
-  /// Checks that everything that was ever synced is still there, and starts to
-  /// record each sync.
-  result<void> check_mark(const std::string& path) {
-    mark = std::make_unique<synced_mark>(path);
-    auto wanted = mark->read();
+  /// Checks that everything that was ever synced is still there.
+  result<void> check_mark(const std::string& path) const {
+    auto wanted = read_synced_mark(path).sequence;
     auto found = db->GetLatestSequenceNumber();
     if (found < wanted)
       return failure{ec::corrupt_store, path + ": the write-ahead log ends at "
@@ -111,7 +111,11 @@ struct database::impl {
   std::unique_ptr<rocksdb::DB> db;
   std::shared_ptr<table_damage> damage; ///< Null if the database is read-only.
   std::set<std::string> spared;      ///< Families that are no longer compacted.
-  std::unique_ptr<synced_mark> mark; ///< Null if no other node has copies.
+  std::unique_ptr<synced_mark> mark; ///< Null if the database is read-only.
+  bool has_copies = false;
+  std::mutex notes_mutex;
+  /// The encoded `log_contents` of table files, by shard and file number.
+  std::map<uint32_t, std::map<uint64_t, std::string>> notes;
 };
 
 } // namespace eventd::storage

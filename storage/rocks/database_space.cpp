@@ -4,12 +4,32 @@
 // The parts of `database` that free disk space.
 
 #include <rocksdb/convenience.h>
+#include <rocksdb/sst_file_reader.h>
 
 #include "storage/codec/key.hpp"
 #include "storage/rocks/database_impl.hpp"
 #include "storage/rocks/failure_of.hpp"
 
 namespace eventd::storage {
+
+namespace {
+
+/// The memory for the `log_contents` of all table files: enough for 100 000
+/// files with a few channels each. Those of further files are read each time.
+constexpr size_t kept_notes_bytes_max = size_t{16} << 20;
+constexpr size_t note_overhead_bytes = 96;
+
+/// Returns nothing if the file has gone, or cannot be read. Its contents then
+/// count as unknown.
+std::string read_contents_note(const std::string& path) {
+  rocksdb::SstFileReader table{rocksdb::Options{}};
+  if (!table.Open(path).ok())
+    return {};
+  auto notes = table.GetTableProperties()->user_collected_properties;
+  return std::move(notes[log_contents_name]);
+}
+
+} // namespace
 
 result<void> database::compact(family where, std::string_view first,
                                std::string_view end) {
@@ -68,11 +88,10 @@ std::vector<log_file> database::log_files(shard_id shard) const {
   auto* handle = impl_->handle_of(log_family(shard));
   rocksdb::ColumnFamilyMetaData family;
   impl_->db->GetColumnFamilyMetaData(handle, &family);
-  // This reads from memory, because all files are open. If it fails, or a file
-  // has gone meanwhile, the file counts as having unknown contents.
-  rocksdb::TablePropertiesCollection properties;
-  impl_->db->GetPropertiesOfAllTables(handle, &properties)
-    .PermitUncheckedError();
+  std::lock_guard guard{impl_->notes_mutex};
+  auto& kept = impl_->notes[shard.value];
+  auto known = std::exchange(kept, {});
+  size_t kept_bytes = 0;
   std::vector<log_file> files;
   for (const auto& level : family.levels)
     for (const auto& file : level.files) {
@@ -81,13 +100,13 @@ std::vector<log_file> database::log_files(shard_id shard) const {
       x.last = index_of_log_key(file.largestkey);
       x.level = level.level;
       x.bytes = file.size;
-      std::optional<log_contents> contents;
-      if (auto found = properties.find(file.db_path + file.name);
-          found != properties.end()) {
-        const auto& notes = found->second->user_collected_properties;
-        if (auto note = notes.find(log_contents_name); note != notes.end())
-          contents = log_contents::decode(note->second);
-      }
+      auto note = std::move(known[file.file_number]);
+      if (note.empty())
+        note = read_contents_note(file.db_path + file.name);
+      auto contents = log_contents::decode(note);
+      kept_bytes += note.size() + note_overhead_bytes;
+      if (kept_bytes <= kept_notes_bytes_max / impl_->shards)
+        kept.emplace(file.file_number, std::move(note));
       impl_->rules.judge(shard, contents ? &*contents : nullptr, x);
       files.push_back(x);
     }

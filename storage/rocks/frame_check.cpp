@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <memory>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <rocksdb/file_system.h>
@@ -140,6 +141,39 @@ result<void> check_wal(rocksdb::FileSystem& files, const std::string& path,
 }
 
 } // namespace
+
+bool each_record(std::string_view bytes,
+                 const std::function<void(const std::string&)>& take) {
+  enum : uint8_t { whole = 1, first = 2, last = 4 };
+  std::string record;
+  auto is_open = false;
+  auto is_sound = true;
+  for (size_t skipped = 0; bytes.size() >= header_bytes;) {
+    byte_reader in{bytes};
+    auto crc = in.fixed<uint32_t>();
+    auto length = in.fixed<uint16_t>();
+    auto type = in.fixed<uint8_t>();
+    auto data = in.take(length);
+    if (!in.ok() || type == 0 || type > type_max
+        || masked(crc32c(bytes.substr(type_position, 1 + length))) != crc) {
+      bytes.remove_prefix(1);
+      ++skipped;
+      continue;
+    }
+    // Fewer bytes only fill a block.
+    if (std::exchange(skipped, 0) >= header_bytes)
+      is_open = is_sound = false;
+    bytes = in.rest();
+    if (type == whole || type == first) {
+      record.clear();
+      is_open = true;
+    }
+    record += data;
+    if ((type == whole || type == last) && std::exchange(is_open, false))
+      take(record);
+  }
+  return is_sound;
+}
 
 result<void> check_frames(rocksdb::FileSystem& files, const std::string& dir,
                           const std::map<std::string, uint64_t>& sizes) {

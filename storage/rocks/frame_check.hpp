@@ -4,8 +4,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
+#include <string_view>
 
 #include "storage/model/error.hpp"
 
@@ -30,5 +32,11 @@ namespace eventd::storage {
 /// @errors `ec::corrupt_store` naming file and position, `ec::io_error`
 result<void> check_frames(rocksdb::FileSystem& files, const std::string& dir,
                           const std::map<std::string, uint64_t>& sizes = {});
+
+/// Calls `take` with each intact record of a MANIFEST, or of the payloads of a
+/// write-ahead log. It goes on after damage. Returns false if it has found
+/// damage before the last record.
+bool each_record(std::string_view bytes,
+                 const std::function<void(const std::string&)>& take);
 
 } // namespace eventd::storage

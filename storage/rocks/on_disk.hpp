@@ -4,27 +4,59 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
 #include "storage/model/error.hpp"
 
 namespace rocksdb {
+class DB;
+class FileLock;
 struct DBOptions;
-}
+} // namespace rocksdb
 
 namespace eventd::storage {
+
+/// Keeps nodes out of a directory. RocksDB takes this lock only when it opens a
+/// database for writing.
+class directory_lock {
+public:
+  directory_lock() = default;
+  directory_lock(const directory_lock&) = delete;
+  directory_lock& operator=(const directory_lock&) = delete;
+  ~directory_lock();
+
+  /// @errors `ec::data_dir_in_use`, `ec::io_error`
+  result<void> take(const std::string& path);
+
+private:
+  rocksdb::FileLock* lock_ = nullptr;
+};
+
+/// Whether the directory has a database, or what is left of one.
+bool has_database_files(const std::string& path);
+
+/// Whether an error says that files are damaged, or that the disk cannot read
+/// them.
+bool tells_of_damage(const failure& why);
+
+/// Opens each table file once, which checks its footer and its index.
+/// @errors `ec::corrupt_store` naming the file, `ec::io_error`
+result<void> check_table_ends(rocksdb::DB& db);
 
 /// Looks at what lies at `path` before it is opened: whose it is, whether its
 /// logs are whole, and how many shards it has. None: nothing is there. 0: a
 /// database whose making was cut short before it had a shard.
 /// With `read_only` the caller holds the directory's lock itself.
+/// `warn` hears of damage that costs nothing.
 /// Threads: any. Blocking: reads the files.
 /// @errors `ec::corrupt_store` naming the file, `ec::data_dir_in_use`,
 ///   `ec::io_error`, `ec::invalid_config`: it is not eventd's
 result<std::optional<uint32_t>>
 shards_on_disk(const rocksdb::DBOptions& options, const std::string& path,
-               bool read_only);
+               bool read_only,
+               const std::function<void(const std::string&)>& warn = {});
 
 /// Adds to the reason why a database did not open the table files that do not
 /// open either; RocksDB blames the MANIFEST for some of their damages.

@@ -68,7 +68,7 @@ rocksdb::ColumnFamilyOptions log_options(rocksdb::ColumnFamilyOptions x) {
   return x;
 }
 
-rocksdb::DBOptions database_options() {
+rocksdb::DBOptions database_options(uint32_t open_tables_max) {
   rocksdb::DBOptions x;
   x.create_if_missing = true;
   x.create_missing_column_families = true;
@@ -82,7 +82,10 @@ rocksdb::DBOptions database_options() {
   x.writable_file_max_buffer_size = file_buffer_bytes;
   x.bytes_per_sync = table_step_bytes;
   x.max_background_jobs = 2;
-  x.max_open_files = -1; // Index blocks are read, and checked, at start.
+  // RocksDB keeps ten for other files, and rounds up in each part of its cache.
+  x.max_open_files = static_cast<int>(open_tables_max) + 10;
+  x.table_cache_numshardbits = 1;
+  x.max_file_opening_threads = 1; // It opens only a few at the start.
   x.keep_log_file_num = 4;
   x.max_log_file_size = size_t{4} << 20;
   x.info_log_level = rocksdb::InfoLogLevel::WARN_LEVEL;

@@ -3,6 +3,8 @@
 
 #pragma once
 
+#include <cstdint>
+
 #include <rocksdb/options.h>
 
 namespace eventd::storage {
@@ -15,6 +17,6 @@ rocksdb::ColumnFamilyOptions family_options();
 rocksdb::ColumnFamilyOptions log_options(rocksdb::ColumnFamilyOptions x);
 
 /// Returns the options for the database as a whole.
-rocksdb::DBOptions database_options();
+rocksdb::DBOptions database_options(uint32_t open_tables_max);
 
 } // namespace eventd::storage

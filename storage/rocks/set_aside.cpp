@@ -139,7 +139,8 @@ result<std::string> set_aside(const std::string& path, const std::string& why) {
     return failure_of(s, path);
   auto partial = fs::path{path} / partial_name;
   std::error_code code;
-  fs::create_directory(partial, code);
+  if (fs::create_directory(partial, code))
+    fs::permissions(partial, fs::perms::owner_all, code);
   result<void> done;
   if (code)
     done = failed(partial.string(), code);

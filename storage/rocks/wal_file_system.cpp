@@ -7,8 +7,6 @@
 #include <atomic>
 #include <utility>
 
-#include "storage/rocks/wal_segment.hpp"
-
 namespace eventd::storage {
 
 using rocksdb::FileOptions;
@@ -128,8 +126,14 @@ public:
   IOStatus Sync(const IOOptions& options, IODebugContext* debug) override {
     auto written = written_.load();
     auto s = seen(file_->Sync(options, debug));
-    if (!has_failed_)
-      synced_ = written;
+    if (has_failed_)
+      return s;
+    synced_ = written;
+    auto place = uint64_t{number_} << 32U | written;
+    auto known = owner_.synced_place_.load();
+    while (known < place
+           && !owner_.synced_place_.compare_exchange_weak(known, place)) {
+    }
     return s;
   }
 
@@ -206,13 +210,9 @@ IOStatus wal_file_system::NewWritableFile(
     return s;
   std::unique_ptr<rocksdb::FSWritableFile> file;
   auto prepared_bytes = spares_.take(path);
-  if (prepared_bytes > 0) {
-    auto segment = std::make_unique<wal_segment>();
-    s = segment->open(path);
-    file = std::move(segment);
-  } else {
-    s = target()->NewWritableFile(path, options, &file, debug);
-  }
+  s = prepared_bytes > 0
+        ? target()->ReuseWritableFile(path, path, options, &file, debug)
+        : target()->NewWritableFile(path, options, &file, debug);
   if (s.ok())
     *out = std::make_unique<writer>(*this, number, prepared_bytes,
                                     std::move(file));
@@ -276,7 +276,9 @@ IOStatus wal_file_system::find_end(const std::string& path,
       return IOStatus::OK();
     }
   }
-  auto s = scan_wal(*target(), path, end);
+  auto s = scan_wal(*target(), path, end, UINT64_MAX,
+                    number == acknowledged_.first ? acknowledged_.second
+                                                  : UINT64_MAX);
   if (end)
     note(number, {*end, 0, false});
   return s;

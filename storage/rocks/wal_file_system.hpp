@@ -3,12 +3,14 @@
 
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include <rocksdb/file_system.h>
 
@@ -27,12 +29,21 @@ public:
 
   const char* Name() const override { return "eventd.wal_file_system"; }
 
-  /// They bypass the file system below, so start them only on the real one.
   wal_spares& spares() { return spares_; }
 
   /// Returns how many bytes at the beginning of the file hold its log. These
   /// never change. Returns none if the file is not a log in frames.
   std::optional<uint64_t> stored_bytes(const std::string& path) const;
+
+  /// Returns the newest synced log in the upper half, and the number of its
+  /// synced frames in the lower.
+  uint64_t synced_place() const { return synced_place_; }
+
+  /// Lets this log end at damage that comes after so many frames.
+  /// @pre nothing has been read yet
+  void set_acknowledged(uint32_t log, uint64_t frames) {
+    acknowledged_ = {log, frames};
+  }
 
   /// Returns the size on the disk of all logs in frames, without the spares.
   uint64_t log_bytes() const;
@@ -83,7 +94,9 @@ private:
   std::map<uint32_t, log_state> logs_; ///< Guarded by `mutex_`.
   std::mutex newest_mutex_;
   writer* newest_ = nullptr; ///< While it is open. Guarded by `newest_mutex_`.
-  wal_spares spares_;
+  std::atomic<uint64_t> synced_place_ = 0;
+  std::pair<uint32_t, uint64_t> acknowledged_;
+  wal_spares spares_{target_};
 };
 
 } // namespace eventd::storage

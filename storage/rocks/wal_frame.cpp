@@ -49,10 +49,39 @@ uint32_t wal_checksum(std::string_view frame, uint32_t position) {
   return crc32c(frame.substr(wal_field::length), position);
 }
 
+/// Whether a damaged sector was a blank frame, or one of an older log. The
+/// checksum proves it, if it is that of a blank frame or one byte repairs it.
+bool was_unused(std::string_view sector, uint32_t log, uint32_t position) {
+  std::string frame(wal_frame_bytes, '\0');
+  put_wal_frame(frame.data(), {0, position, 0}, "");
+  if (wal_load<uint32_t>(frame, 0) == wal_load<uint32_t>(sector, 0))
+    return true;
+  frame = sector;
+  auto is_unused = [&] {
+    return frame[wal_field::tag] == wal_tag
+           && wal_load<uint32_t>(frame, wal_field::log) < log
+           && wal_load<uint32_t>(frame, 0) == wal_checksum(frame, position);
+  };
+  for (size_t at = 0; at < frame.size(); ++at) {
+    // No byte of the payload can repair the header.
+    if (at == wal_field::payload
+        && wal_load<uint32_t>(frame, wal_field::log) >= log)
+      return false;
+    for (int byte = 0; byte <= UINT8_MAX; ++byte) {
+      frame[at] = static_cast<char>(byte);
+      if (is_unused())
+        return true;
+    }
+    frame[at] = sector[at];
+  }
+  return false;
+}
+
 /// Looks at the sectors of a file in their order.
 class wal_judge {
 public:
-  explicit wal_judge(uint32_t log) : log_(log) {}
+  wal_judge(uint32_t log, uint64_t acknowledged)
+    : log_(log), acknowledged_(acknowledged) {}
 
   /// Returns false if this sector shows that the log is damaged at its `end`.
   bool accepts(std::string_view sector) {
@@ -67,8 +96,14 @@ public:
         end.bytes += wal_payload(sector).size();
         return true;
       }
-      part_ = is_frame ? part::old_frames : part::zeros;
-      return is_frame || is_blank(sector);
+      if (is_frame || end.frames >= acknowledged_
+          || (!is_blank(sector) && was_unused(sector, log_, position_ - 1))) {
+        part_ = part::old_frames;
+        end.ends_at_damage = !is_frame && !is_blank(sector);
+        return true;
+      }
+      part_ = part::zeros;
+      return is_blank(sector);
     case part::old_frames:
       // The disk may have stored the sectors of the last writes in any order.
       return !is_ours
@@ -90,6 +125,7 @@ private:
   /// may reach the disk before its new blocks do.
   enum class part : uint8_t { log, old_frames, zeros } part_ = part::log;
   uint32_t log_;
+  uint64_t acknowledged_;
   uint32_t position_ = 0;
 };
 
@@ -123,14 +159,32 @@ std::string_view wal_payload(std::string_view frame) {
                       wal_load<uint16_t>(frame, wal_field::length));
 }
 
+std::string claimed_payloads(std::string_view file, uint32_t log) {
+  std::string out;
+  auto has_frames = false;
+  for (size_t at = 0; at + wal_frame_bytes <= file.size();
+       at += wal_frame_bytes) {
+    auto frame = file.substr(at, wal_frame_bytes);
+    auto position = static_cast<uint32_t>(at / wal_frame_bytes);
+    has_frames
+      = has_frames
+        || wal_load<uint32_t>(frame, 0) == wal_checksum(frame, position);
+    if (wal_load<uint32_t>(frame, wal_field::log) == log)
+      out += wal_payload(frame);
+  }
+  if (!has_frames)
+    out = file;
+  return out;
+}
+
 rocksdb::IOStatus scan_wal(rocksdb::FileSystem& files, const std::string& path,
-                           std::optional<wal_extent>& found,
-                           uint64_t bytes_max) {
+                           std::optional<wal_extent>& found, uint64_t bytes_max,
+                           uint64_t acknowledged) {
   found.reset();
   std::unique_ptr<rocksdb::FSSequentialFile> file;
   if (auto s = files.NewSequentialFile(path, {}, &file, nullptr); !s.ok())
     return s;
-  wal_judge judge{wal_number(path)};
+  wal_judge judge{wal_number(path), acknowledged};
   std::vector<char> scratch(wal_scan_bytes);
   for (uint64_t at = 0;; at += wal_scan_bytes) {
     rocksdb::Slice piece;

@@ -30,6 +30,8 @@ struct wal_place {
 struct wal_extent {
   uint64_t frames = 0;
   uint64_t bytes = 0; ///< Of the payloads.
+  /// The next frame is damaged, but held nothing that was acknowledged.
+  bool ends_at_damage = false;
 };
 
 /// Returns 12 for ".../000012.log", and 0 for a file that is not a log.
@@ -42,12 +44,18 @@ std::string_view put_wal_frame(char* out, wal_place place,
 /// Returns the payload of a whole frame, without checking it.
 std::string_view wal_payload(std::string_view frame);
 
+/// Returns the payloads of all sectors that claim to be frames of this log,
+/// without checking them. A file in RocksDB's own format is returned as it is.
+std::string claimed_payloads(std::string_view file, uint32_t log);
+
 /// Finds the end of the log in the first `bytes_max` bytes of a file. `found`
 /// stays empty if the file has RocksDB's own format, as in older versions.
 /// Fails with a corruption if a loss of power cannot explain what it finds.
 /// Blocking: reads the file.
+/// @param acknowledged no frame after so many held anything acknowledged
 rocksdb::IOStatus scan_wal(rocksdb::FileSystem& files, const std::string& path,
                            std::optional<wal_extent>& found,
-                           uint64_t bytes_max = UINT64_MAX);
+                           uint64_t bytes_max = UINT64_MAX,
+                           uint64_t acknowledged = UINT64_MAX);
 
 } // namespace eventd::storage

@@ -23,7 +23,31 @@ namespace {
 /// would. Their bytes are the same, so it does not matter which copy survives.
 constexpr size_t segment_block_bytes = 4'096;
 
+class segment_file_system : public rocksdb::FileSystemWrapper {
+public:
+  using FileSystemWrapper::FileSystemWrapper;
+
+  const char* Name() const override { return "eventd.segment_file_system"; }
+
+  rocksdb::IOStatus
+  ReuseWritableFile(const std::string& path, const std::string& old_path,
+                    const rocksdb::FileOptions&,
+                    std::unique_ptr<rocksdb::FSWritableFile>* out,
+                    rocksdb::IODebugContext*) override {
+    if (path != old_path)
+      return rocksdb::IOStatus::NotSupported("a segment keeps its name");
+    auto segment = std::make_unique<wal_segment>();
+    auto s = segment->open(path);
+    *out = std::move(segment);
+    return s;
+  }
+};
+
 } // namespace
+
+std::shared_ptr<rocksdb::FileSystem> real_disk() {
+  return std::make_shared<segment_file_system>(rocksdb::FileSystem::Default());
+}
 
 wal_segment::~wal_segment() {
   if (file_ >= 0)
@@ -32,7 +56,7 @@ wal_segment::~wal_segment() {
 
 rocksdb::IOStatus wal_segment::open(const std::string& path) {
   path_ = path;
-  file_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+  file_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
   if (file_ < 0)
     return failed("opening");
   // If the file system refuses this, the writes go through the page cache.

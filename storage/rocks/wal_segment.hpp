@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
@@ -54,5 +55,9 @@ private:
   std::string block_;        ///< The frames that it has.
   std::vector<char> buffer_;
 };
+
+/// Returns the machine's file system, whose `ReuseWritableFile` opens a
+/// segment. Both names in that call must be the same.
+std::shared_ptr<rocksdb::FileSystem> real_disk();
 
 } // namespace eventd::storage

@@ -9,10 +9,8 @@
 #include <vector>
 
 #include <rocksdb/file_system.h>
-#include <sys/stat.h>
 
 #include "storage/rocks/wal_frame.hpp"
-#include "storage/rocks/wal_segment.hpp"
 
 namespace eventd::storage {
 
@@ -32,22 +30,20 @@ constexpr std::chrono::microseconds spare_piece_pause{500};
 
 constexpr std::chrono::seconds idle_look_interval{1};
 
-rocksdb::FileSystem& real_files() {
-  return *rocksdb::FileSystem::Default();
-}
-
 /// Syncs what the log had not, and frees its pages in the cache.
-rocksdb::IOStatus settle_old_log(const std::string& path) {
+rocksdb::IOStatus settle_old_log(rocksdb::FileSystem& files,
+                                 const std::string& path) {
   std::unique_ptr<rocksdb::FSWritableFile> file;
-  auto s = real_files().ReopenWritableFile(path, {}, &file, nullptr);
+  auto s = files.ReopenWritableFile(path, {}, &file, nullptr);
   if (s.ok())
     s = file->Sync({}, nullptr);
   return s.ok() ? file->InvalidateCache(0, 0) : s;
 }
 
-rocksdb::IOStatus sync_spare_names(const std::string& folder) {
+rocksdb::IOStatus sync_spare_names(rocksdb::FileSystem& files,
+                                   const std::string& folder) {
   std::unique_ptr<rocksdb::FSDirectory> names;
-  auto s = real_files().NewDirectory(folder, {}, &names, nullptr);
+  auto s = files.NewDirectory(folder, {}, &names, nullptr);
   return s.ok() ? names->Fsync({}, nullptr) : s;
 }
 
@@ -56,7 +52,7 @@ rocksdb::IOStatus sync_spare_names(const std::string& folder) {
 void wal_spares::start(wiring x) {
   wiring_ = std::move(x);
   std::vector<std::string> names;
-  if (auto s = real_files().GetChildren(wiring_.folder, {}, &names, nullptr);
+  if (auto s = files_->GetChildren(wiring_.folder, {}, &names, nullptr);
       !s.ok())
     return wiring_.warn(s);
   for (const auto& name : names)
@@ -85,7 +81,7 @@ uint64_t wal_spares::take(const std::string& path) {
     return 0;
   auto spare = spares_.extract(std::prev(spares_.end()));
   lock.unlock();
-  auto s = real_files().RenameFile(spare.mapped(), path, {}, nullptr);
+  auto s = files_->RenameFile(spare.mapped(), path, {}, nullptr);
   if (s.ok())
     return spare.key();
   wiring_.warn(s);
@@ -94,21 +90,21 @@ uint64_t wal_spares::take(const std::string& path) {
 }
 
 bool wal_spares::keep(const std::string& path, uint64_t log_bytes) {
-  struct stat about {};
-  if (::stat(path.c_str(), &about) != 0)
+  uint64_t size = 0;
+  uint64_t links = 0;
+  if (!is_running() || !files_->GetFileSize(path, {}, &size, nullptr).ok()
+      || !files_->NumFileLinks(path, {}, &links, nullptr).ok())
     return false;
-  auto size = static_cast<uint64_t>(about.st_size);
-  if (!has_room(log_bytes + size) || about.st_nlink != 1
-      || size < first_spare_bytes)
+  if (!has_room(log_bytes + size) || links != 1 || size < first_spare_bytes)
     return false;
   auto spare = new_path();
-  if (auto s = real_files().RenameFile(path, spare, {}, nullptr); !s.ok()) {
+  if (auto s = files_->RenameFile(path, spare, {}, nullptr); !s.ok()) {
     wiring_.warn(s);
     return false;
   }
   // After a loss of power, the old name must not return with new frames.
-  auto s = sync_spare_names(wiring_.folder);
-  add(spare, size, s.ok() ? settle_old_log(spare) : s);
+  auto s = sync_spare_names(*files_, wiring_.folder);
+  add(spare, size, s.ok() ? settle_old_log(*files_, spare) : s);
   return true;
 }
 
@@ -141,13 +137,15 @@ uint64_t wal_spares::bytes() const {
 
 void wal_spares::run() {
   std::unique_lock lock{mutex_};
-  for (;;) {
-    changed_.wait_for(lock, idle_look_interval,
-                      [this] { return !is_running_ || wants_spare_; });
+  for (auto tick = std::chrono::steady_clock::now();;) {
+    changed_.wait_until(lock, tick + idle_look_interval,
+                        [this] { return !is_running_ || wants_spare_; });
     if (!is_running_)
       return;
     if (!wants_spare_) {
       lock.unlock();
+      wiring_.on_tick();
+      tick = std::chrono::steady_clock::now();
       if (++quiet_looks_ == 2)
         wiring_.on_idle();
       lock.lock();
@@ -180,8 +178,8 @@ void wal_spares::prepare(uint64_t log_bytes) {
 /// Writes blank frames and not zeros, so that zeros in a segment are damage.
 rocksdb::IOStatus wal_spares::fill(const std::string& path,
                                    uint64_t size) const {
-  wal_segment file;
-  auto s = file.open(path);
+  std::unique_ptr<rocksdb::FSWritableFile> file;
+  auto s = files_->ReuseWritableFile(path, path, {}, &file, nullptr);
   std::string piece(spare_piece_bytes, '\0');
   wal_place place;
   // After the stop, `add` removes the unfinished file.
@@ -191,10 +189,10 @@ rocksdb::IOStatus wal_spares::fill(const std::string& path,
       put_wal_frame(&piece[at], place, "");
       ++place.position;
     }
-    s = file.Append(piece, {}, nullptr);
+    s = file->Append(piece, {}, nullptr);
     std::this_thread::sleep_for(spare_piece_pause);
   }
-  return s.ok() ? file.Sync({}, nullptr) : s;
+  return s.ok() ? file->Sync({}, nullptr) : s;
 }
 
 /// Also removes the spares if the disk has little room.
@@ -229,7 +227,7 @@ void wal_spares::add(const std::string& path, uint64_t size,
 }
 
 void wal_spares::remove(const std::string& path) const {
-  auto s = real_files().DeleteFile(path, {}, nullptr);
+  auto s = files_->DeleteFile(path, {}, nullptr);
   if (!s.ok() && !s.IsPathNotFound())
     wiring_.warn(s);
 }

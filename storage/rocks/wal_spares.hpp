@@ -12,6 +12,7 @@
 #include <mutex>
 #include <string>
 #include <thread>
+#include <utility>
 
 #include <rocksdb/env.h>
 #include <rocksdb/io_status.h>
@@ -42,9 +43,12 @@ public:
     disk_reserve::free_bytes_function free_bytes = disk_reserve::free_bytes;
     /// Hears once that nothing has been written for one or two seconds.
     std::function<void()> on_idle = [] {};
+    /// Is called about once a second.
+    std::function<void()> on_tick = [] {};
   };
 
-  wal_spares() = default;
+  explicit wal_spares(std::shared_ptr<rocksdb::FileSystem> files)
+    : files_(std::move(files)) {}
   wal_spares(const wal_spares&) = delete;
   wal_spares& operator=(const wal_spares&) = delete;
   ~wal_spares() { stop(); }
@@ -92,6 +96,7 @@ private:
   void remove_all();
   bool is_running() const;
 
+  const std::shared_ptr<rocksdb::FileSystem> files_;
   wiring wiring_; ///< Constant while it runs.
   std::thread thread_;
   bool has_prepared_ = false;             ///< Only for the thread.

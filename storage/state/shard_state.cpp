@@ -19,6 +19,8 @@ failure damaged(std::string text) {
   return {ec::corrupt_record, std::move(text)};
 }
 
+} // namespace
+
 std::string channel_body(const channel_row& x) {
   std::string body;
   put_varint(body, x.id.value);
@@ -32,8 +34,6 @@ std::string channel_body(const channel_row& x) {
   put_varint(body, x.stored_at.value);
   return body;
 }
-
-} // namespace
 
 // -- applying
 // -------------------------------------------------------------------

@@ -40,6 +40,9 @@ struct channel_row {
 /// @errors `ec::corrupt_record`
 result<channel_row> decode_channel(std::string_view row);
 
+/// Returns the body of such a row.
+std::string channel_body(const channel_row& x);
+
 struct resource_row {
   std::shared_ptr<const std::string> document; ///< Shared with all readers.
   raft_index index; ///< Of the entry that wrote it: its resourceVersion.

@@ -41,6 +41,8 @@ std::string class_of(const std::string& path) {
     return {};
   if (name.ends_with(".log"))
     return "wal";
+  if (name.starts_with("SPARE-"))
+    return "spare";
   if (name.ends_with(".sst"))
     return "table";
   return name.starts_with("MANIFEST-") ? "manifest" : "other";
@@ -275,6 +277,23 @@ IOStatus fault_file_system::NewWritableFile(
     return s;
   std::unique_ptr<rocksdb::FSWritableFile> file;
   s = FileSystemWrapper::NewWritableFile(name, options, &file, debug);
+  if (s.ok())
+    *out = std::make_unique<writable_file>(std::move(file), *this, kind);
+  return s;
+}
+
+IOStatus fault_file_system::ReuseWritableFile(
+  const std::string& name, const std::string& old_name,
+  const FileOptions& options, std::unique_ptr<rocksdb::FSWritableFile>* out,
+  IODebugContext* debug) {
+  auto kind = class_of(name);
+  pass(kind + "/create");
+  IOStatus s;
+  if (refuses(s))
+    return s;
+  std::unique_ptr<rocksdb::FSWritableFile> file;
+  s = FileSystemWrapper::ReuseWritableFile(name, old_name, options, &file,
+                                           debug);
   if (s.ok())
     *out = std::make_unique<writable_file>(std::move(file), *this, kind);
   return s;

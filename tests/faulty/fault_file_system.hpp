@@ -25,6 +25,7 @@ namespace eventd::tests {
 /// "KIND/synced" after that and before anyone hears of it; and for files
 /// "table/create", "table/sync", "table/synced", the same of "wal", "manifest"
 /// and "other", "file/rename", "file/delete", "folder/sync", "folder/synced".
+/// A spare has the points of "spare" until it becomes a log.
 /// Threads: any. Blocking: all calls.
 class fault_file_system : public rocksdb::FileSystemWrapper {
 public:
@@ -56,6 +57,11 @@ public:
   NewWritableFile(const std::string& name, const rocksdb::FileOptions& options,
                   std::unique_ptr<rocksdb::FSWritableFile>* out,
                   rocksdb::IODebugContext* debug) override;
+  rocksdb::IOStatus
+  ReuseWritableFile(const std::string& name, const std::string& old_name,
+                    const rocksdb::FileOptions& options,
+                    std::unique_ptr<rocksdb::FSWritableFile>* out,
+                    rocksdb::IODebugContext* debug) override;
   rocksdb::IOStatus NewDirectory(const std::string& name,
                                  const rocksdb::IOOptions& options,
                                  std::unique_ptr<rocksdb::FSDirectory>* out,

@@ -77,6 +77,7 @@ opened open_faulty(const database::options& x) asm(
 opened open_faulty(const database::options& x) {
   auto faulty = x;
   faulty.file_system = make_disk(x.path);
+  faulty.forces_spares = true;
   return open_truly(faulty);
 }
 

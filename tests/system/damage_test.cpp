@@ -74,6 +74,7 @@ void check_refused_file(const finished& x, const std::string& file) {
   INFO(x.err);
   CHECK(x.code == 2);
   CHECK(x.out.empty());
+  CHECK(x.err.find("--salvage") != std::string::npos);
   CHECK(x.err.find(file) != std::string::npos);
 }
 

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "storage/model/error.hpp"
 #include "tools/replay/options.hpp"
@@ -34,6 +35,9 @@ public:
   /// Next events as NDJSON, whole lines, each with `eventdoffset` and
   /// `eventdtime`; empty is the end. The view holds until the next call.
   virtual result<std::string_view> next_page() = 0;
+
+  /// Sentences about damage, and what it has to skip.
+  virtual std::vector<std::string> losses() const { return {}; }
 };
 
 /// Reads over HTTP; a broken connection is opened again where it broke.

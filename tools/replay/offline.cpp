@@ -34,7 +34,7 @@ public:
     auto end = to.empty() ? result<log_offset>{channel_->end()} : place_of(to);
     if (!end)
       return end.error();
-    next_ = *first;
+    first_ = next_ = *first;
     end_ = std::min(*end, channel_->end());
     if (next_ < channel_->start())
       return failure{ec::offset_trimmed,
@@ -61,6 +61,12 @@ public:
     return page_;
   }
 
+  std::vector<std::string> losses() const override {
+    if (ahead_.valid())
+      ahead_.wait();
+    return channel_->losses(first_, end_);
+  }
+
 private:
   /// @param page what an earlier page took, to be used again
   result<std::string> make_page(std::string page) {
@@ -71,6 +77,8 @@ private:
                                  limits::read_bytes_max, batches);
       if (!read)
         return read.error();
+      if (batches.empty() && !channel_->losses(next_, end_).empty())
+        break;
       if (batches.empty() || batches.back().end_offset() <= next_)
         return failure{ec::internal, "nothing is stored at offset "
                                        + std::to_string(next_.value)};
@@ -112,6 +120,7 @@ private:
 
   std::unique_ptr<stopped_channel> channel_;
   actors::event_filter filter_;
+  log_offset first_;
   log_offset next_;
   log_offset end_;
   std::string page_;

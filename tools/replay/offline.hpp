@@ -28,11 +28,16 @@ public:
   virtual result<log_offset> locate(log_time when) = 0;
 
   /// Appends batches from `from` on, below `end`, one event at least.
-  /// @errors `ec::corrupt_record` with the damaged offset
+  /// It skips events that are lost, and appends nothing if all are.
   virtual result<void> read(log_offset from, log_offset end,
                             uint32_t events_max, uint64_t bytes_max,
                             std::vector<event_batch>& out)
     = 0;
+
+  /// Sentences about damage, and about the lost events in this range.
+  virtual std::vector<std::string> losses(log_offset, log_offset) const {
+    return {};
+  }
 };
 
 /// Opens a channel of a data directory, read-only, with its lock taken.

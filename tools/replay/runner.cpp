@@ -327,6 +327,9 @@ private:
         && !options_.filter.takes_all())
       std::cerr << "an event also does not match if it lacks something that "
                    "the filter names, or a cast fails\n";
+    auto losses = source_->losses();
+    for (const auto& x : losses)
+      std::cerr << "damage: " << x << '\n';
     if (!outcome) {
       std::cerr << "stopped before the end: "
                 << tools::one_line(outcome.error()) << '\n'
@@ -340,7 +343,8 @@ private:
     // Nothing is left to resume; a token would make the next run do nothing.
     if (!options_.resume.empty())
       std::remove(options_.resume.c_str());
-    return all.duplicates > 0 ? exit_code::partial : exit_code::ok;
+    return all.duplicates > 0 || !losses.empty() ? exit_code::partial
+                                                 : exit_code::ok;
   }
 
   /// The first event that is not settled.

@@ -33,8 +33,15 @@ public:
     if (!batches)
       return batches.error();
     for (auto& x : *batches)
-      out.push_back(std::move(x));
+      if (x.first_offset < end)
+        out.push_back(
+          x.slice(0, std::min(x.end_offset(), end) - x.first_offset));
     return {};
+  }
+
+  std::vector<std::string> losses(log_offset first,
+                                  log_offset end) const override {
+    return reader_->losses(first, end);
   }
 
 private:

@@ -55,3 +55,17 @@ TEST_CASE_METHOD(reader_fixture,
   REQUIRE(first);
   CHECK(refusal("data", "c2") == ec::data_dir_in_use);
 }
+
+TEST_CASE_METHOD(reader_fixture,
+                 "a read of a stopped node skips lost events, and names them",
+                 "[storage][offline]") {
+  overwrite(index_of(30), std::nullopt);
+  node.reset();
+  auto files = offline_reader::open(dir / "data", "tests", "c1").value();
+  CHECK(files->losses({}, files->end()).empty());
+  CHECK(files->read(log_offset{33}, 1, 1).value().at(0)[0].id() == "40");
+  CHECK(files->read(log_offset{29}, 1, 1).value().at(0)[0].id() == "29");
+  CHECK(*files->locate(log_time{1'005'000}) == log_offset{50});
+  CHECK(files->losses({}, files->end()).back()
+        == "cannot read offsets 30 to 39 of tests/c1");
+}

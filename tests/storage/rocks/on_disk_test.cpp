@@ -8,8 +8,11 @@
 #include <catch2/catch_test_macros.hpp>
 #include <rocksdb/db.h>
 
+#include "storage/codec/key.hpp"
+#include "storage/rocks/reclaim_plan.hpp"
 #include "storage/state/recover.hpp"
 #include "tests/fixtures/crash_file_system.hpp"
+#include "tests/fixtures/damage.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
@@ -114,5 +117,34 @@ TEST_CASE("a power cut at any step of making a database harms nothing",
       options.shard = shard_id{i};
       REQUIRE(recover(**again, options, 1'000));
     }
+  }
+}
+
+TEST_CASE("only a few table files stay open, but a start checks them all",
+          "[storage][on_disk]") {
+  auto dir = tests::temp_dir::in_memory();
+  auto open_files
+    = [] { return std::distance(fs::directory_iterator{"/proc/self/fd"}, {}); };
+  auto db = try_open(dir.path(), 1).value();
+  auto before = open_files();
+  for (raft_index i{1}; i.value <= 120; ++i) {
+    write_batch batch{*db};
+    batch.put(log_family({}), log_key(i), "x");
+    REQUIRE(db->write(batch, false));
+    REQUIRE(db->flush());
+  }
+  for (raft_index i{1}; i.value <= 120; ++i)
+    REQUIRE(db->get(log_family({}), log_key(i)).value() == "x");
+  REQUIRE(db->log_files({}).size() > 100);
+  CHECK(open_files() - before < 45);
+  db.reset();
+  auto table = tests::files_like(dir.path(), "", ".sst").at(60);
+  tests::flip_bit(table, fs::file_size(table) - 1);
+  for (int round = 0; round < 2; ++round) {
+    auto refused = try_open(dir.path(), 1);
+    REQUIRE_FALSE(refused);
+    CHECK(refused.error() == ec::corrupt_store);
+    CHECK(refused.error().detail.find(table.stem()) != std::string::npos);
+    fs::remove(table);
   }
 }

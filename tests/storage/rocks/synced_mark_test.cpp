@@ -6,7 +6,10 @@
 #include <filesystem>
 
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
 
+#include "storage/codec/crc32c.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/rocks/database.hpp"
 #include "tests/fixtures/damage.hpp"
 #include "tests/fixtures/print.hpp"
@@ -19,66 +22,101 @@ namespace fs = std::filesystem;
 
 namespace {
 
-void put(database& db, const std::string& key, bool sync) {
-  write_batch batch{db};
-  batch.put(state_family, key, std::string(1'000, 'x'));
-  REQUIRE(db.write(batch, sync));
-}
+/// A database with two synced writes, and one more that is not synced.
+struct marked_database {
+  tests::temp_dir dir = tests::temp_dir::in_memory();
+  std::unique_ptr<database> db = open().value();
+  fs::path log = tests::files_like(dir.path(), "", ".log").back();
+  uintmax_t synced = 0;
+
+  marked_database() {
+    put(idx_family, true);
+    put(state_family, true);
+    synced = fs::file_size(log);
+    put(state_family, false);
+  }
+
+  void put(family where, bool sync) const {
+    write_batch batch{*db};
+    batch.put(where, "key", std::string(1'000, 'x'));
+    REQUIRE(db->write(batch, sync));
+  }
+
+  result<std::unique_ptr<database>> open() const {
+    return database::open({dir.path(), 1, false, {}});
+  }
+};
 
 } // namespace
 
 TEST_CASE("a mark is read as it was noted, and not where it is damaged",
           "[storage][synced_mark]") {
   tests::temp_dir dir;
-  {
-    synced_mark mark{dir.path()};
-    CHECK(mark.read() == 0);
-    mark.note(7);
-    mark.note(uint64_t{1} << 40);
-    CHECK(mark.read() == uint64_t{1} << 40);
-  }
-  CHECK(synced_mark{dir.path()}.read() == uint64_t{1} << 40);
-  for (size_t i = 0; i < 12; ++i) {
+  auto read = [&] { return read_synced_mark(dir.path()); };
+  synced_mark mark{dir.path(), {}};
+  CHECK(read().sequence == 0);
+  mark.note(9, (uint64_t{5} << 32) + 3);
+  mark.note(7, 1);
+  CHECK(read().is_exact);
+  CHECK(read().log == 5);
+  CHECK(read().frames == 3);
+  auto bytes = tests::bytes_of(dir / "SYNCED");
+  CHECK(bytes.substr(16, 12)
+        == std::string_view("\3\0\0\0\5\0\0\0\0\0\0\0", 12));
+  for (size_t i = 0; i < bytes.size(); ++i) {
     tests::flip_bit(dir / "SYNCED", i);
-    CHECK(synced_mark{dir.path()}.read() == 0);
+    CHECK(read().sequence == (i < 12 ? 0U : 9U));
+    CHECK(read().frames == 0);
     tests::flip_bit(dir / "SYNCED", i);
   }
-  fs::resize_file(dir / "SYNCED", 11);
-  CHECK(synced_mark{dir.path()}.read() == 0);
+  std::string older; // What an older version writes over it.
+  put_fixed(older, uint64_t{20});
+  put_fixed(older, crc32c(older));
+  std::ofstream{dir / "SYNCED", std::ios::in} << older;
+  CHECK(read().sequence == 20);
+  CHECK_FALSE(read().is_exact);
 }
 
-TEST_CASE("a write-ahead log that was cut behind a sync is refused where other "
-          "nodes have the data",
-          "[storage][synced_mark]") {
-  tests::temp_dir dir;
-  auto path = dir / "data";
-  auto has_copies = true;
-  auto open = [&] { return database::open({path, 1, false, {}, has_copies}); };
-  uintmax_t synced = 0;
-  fs::path log;
-  {
-    auto db = open();
-    REQUIRE(db);
-    for (auto* key : {"a", "b"})
-      put(**db, key, true);
-    log = tests::files_like(path, "", ".log").back();
-    synced = fs::file_size(log);
-    put(**db, "c", false);
+TEST_CASE_METHOD(marked_database,
+                 "a log that lacks a synced write is refused until it is back",
+                 "[storage][synced_mark]") {
+  // Then the MANIFEST knows later changes than the mark does.
+  auto is_closed = GENERATE(false, true);
+  if (is_closed)
+    REQUIRE(db->flush(state_family));
+  db.reset();
+  auto good = tests::bytes_of(log);
+  auto is_refused = [&] {
+    auto x = open();
+    return !x && x.error() == ec::corrupt_store;
+  };
+  for (auto size : {synced - 512, good.size(), size_t{0}, good.size()}) {
+    fs::resize_file(log, size);
+    CHECK(is_refused());
   }
-  // What was not synced may be torn off, as a loss of power does.
-  auto lives = fs::file_size(log);
-  REQUIRE(lives > synced);
-  fs::copy(path, dir / "copy", fs::copy_options::recursive);
-  fs::resize_file(log, synced + 10);
+  fs::remove(log);
+  CHECK(is_refused());
+  std::ofstream{log} << (is_closed ? good : good.substr(0, synced + 10));
   CHECK(open());
-  fs::remove_all(path);
-  fs::copy(dir / "copy", path, fs::copy_options::recursive);
-  fs::resize_file(log, synced - 10);
-  auto refused = open();
-  REQUIRE_FALSE(refused);
-  CHECK(refused.error() == ec::corrupt_store);
-  CHECK(refused.error().detail.find("synced") != std::string::npos);
-  // A node that is alone has nothing better.
-  has_copies = false;
+}
+
+TEST_CASE_METHOD(marked_database, "a log may go once the tables have it all",
+                 "[storage][synced_mark]") {
+  REQUIRE(db->flush());
+  db.reset();
+  for (const auto& x : tests::files_like(dir.path(), "", ".log"))
+    fs::remove(x);
   CHECK(open());
+}
+
+TEST_CASE_METHOD(marked_database,
+                 "damage after the last sync passes only if the mark is exact",
+                 "[storage][synced_mark]") {
+  db.reset();
+  auto is_exact = GENERATE(false, true);
+  auto is_after = GENERATE(false, true);
+  tests::flip_bit(log, is_after ? synced + 100 : synced - 100);
+  if (!is_exact)
+    fs::resize_file(dir / "SYNCED", 12);
+  CHECK(open().has_value() == (is_exact && is_after));
 }

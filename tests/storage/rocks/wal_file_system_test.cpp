@@ -13,6 +13,8 @@
 #include <catch2/generators/catch_generators.hpp>
 
 #include "storage/rocks/database.hpp"
+#include "storage/rocks/wal_segment.hpp"
+#include "tests/fixtures/crash_file_system.hpp"
 #include "tests/fixtures/damage.hpp"
 #include "tests/fixtures/print.hpp"
 #include "tests/fixtures/temp_dir.hpp"
@@ -82,7 +84,7 @@ struct written_log {
 
   tests::temp_dir dir = tests::temp_dir::in_memory();
   std::string path = dir / "9.log";
-  wal_file_system logs{rocksdb::FileSystem::Default()};
+  wal_file_system logs{real_disk()};
   std::unique_ptr<rocksdb::FSWritableFile> file;
   std::string text; ///< All that was written.
 };
@@ -232,4 +234,58 @@ TEST_CASE("a closed log that has lost its last frame is refused",
   auto refused = open();
   REQUIRE_FALSE(refused);
   CHECK(refused.error() == ec::corrupt_store);
+}
+
+TEST_CASE("a damaged frame after the end of a log is no reason to refuse it",
+          "[storage][wal_file_system]") {
+  written_log log{GENERATE(log_kind::prepared, log_kind::reused)};
+  // With the block full, the next frame is as the spare had it.
+  while (log.stored() % 4'096 != 0)
+    log.write(1, true);
+  for (size_t byte : {0, 4, 6, 8, 11, 16, 511}) {
+    CAPTURE(byte);
+    auto bad = log.head();
+    tests::flip(bad[log.stored() + byte]);
+    CHECK(log.read(bad) == log.text);
+  }
+}
+
+TEST_CASE("a power cut in a prepared or reused log loses no synced write",
+          "[storage][wal_file_system]") {
+  auto dir = tests::temp_dir::in_memory();
+  if (fs::space(dir.path()).available < 2 * wal_spares::free_bytes_min)
+    SKIP("NOT RUN: too little room for spares in " << dir.path());
+  auto disk = std::make_shared<tests::crash_file_system>(dir / "attic");
+  database::options options{dir / "data", 1, false, disk};
+  options.forces_spares = true;
+  auto db = std::move(database::open(options).value());
+  auto is_in_spare = [&] {
+    auto log = tests::files_like(options.path, "", ".log").back();
+    std::error_code gone;
+    return fs::file_size(log, gone) % (4 << 20) == 0
+           && fs::file_size(log, gone) > 0;
+  };
+  auto rows = 0;
+  for (int round = 0; round < 3; ++round) {
+    do
+      put_small_row(*db, rows++);
+    while (!is_in_spare() && rows < 1'000'000);
+    REQUIRE(is_in_spare());
+    put_small_row(*db, rows++);
+    write_batch torn{*db};
+    torn.put(state_family, "torn", std::string(3'000, 'x'));
+    REQUIRE(db->write(torn, false));
+    for (uint64_t kept : {0, 512, 2'048}) {
+      disk->power_cut(options.path, dir / "image", kept);
+      auto again = database::open({dir / "image", 1, false, {}});
+      REQUIRE(again);
+      for (auto i : {0, rows / 2, rows - 1})
+        CHECK((*again)->get(state_family, std::to_string(i)).value() == "x");
+    }
+    // The first makes a spare of this log, and the second takes it.
+    for (int i = 0; i < 2; ++i) {
+      put_small_row(*db, rows++);
+      REQUIRE(db->flush());
+    }
+  }
 }

@@ -10,6 +10,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "storage/rocks/wal_segment.hpp"
 #include "tests/fixtures/damage.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
@@ -44,7 +45,7 @@ struct spares_fixture {
   std::atomic<uint64_t> free = wal_spares::free_bytes_min;
   std::promise<void> switched;
   std::promise<rocksdb::Status> warned;
-  wal_spares spares;
+  wal_spares spares{real_disk()};
 };
 
 } // namespace

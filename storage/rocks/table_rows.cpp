@@ -1,0 +1,113 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "storage/rocks/table_rows.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+#include <rocksdb/table.h>
+
+#include "storage/codec/entry.hpp"
+#include "storage/model/bytes.hpp"
+
+namespace rocksdb {
+
+/// From table/format.h, which RocksDB does not install.
+// NOLINTNEXTLINE(readability-identifier-naming)
+uint32_t ComputeBuiltinChecksum(ChecksumType type, const char* data,
+                                size_t size);
+
+} // namespace rocksdb
+
+namespace eventd::storage {
+
+namespace {
+
+struct found_block {
+  std::vector<table_row> rows;
+  size_t bytes = 0; ///< With its trailer. 0 if it is malformed after `rows`.
+  bool has_its_checksum = false;
+};
+
+/// The layout is in block_seal.cpp. The first position after the rows is 0, and
+/// no row begins with four zeros.
+found_block block_at(std::string_view bytes) {
+  constexpr size_t rows_a_position = 16;
+  constexpr size_t tail_bytes = sizeof(uint64_t);
+  constexpr size_t key_bytes_max = 4'096;
+  found_block x;
+  byte_reader in{bytes};
+  std::string key;
+  while (byte_reader{in}.fixed<uint32_t>() != 0) {
+    auto shared = in.varint();
+    auto other = in.varint();
+    auto value_bytes = in.varint();
+    if (shared > key.size() || other > key_bytes_max)
+      return x;
+    key.resize(shared);
+    key += in.take(other);
+    auto value = in.take(value_bytes);
+    if (!in.ok() || key.size() <= tail_bytes)
+      return x;
+    byte_reader parts{key};
+    std::string name{parts.take(key.size() - tail_bytes)};
+    auto tail = parts.fixed<uint64_t>();
+    if (static_cast<uint8_t>(tail) != (value.empty() ? 0 : 1)
+        || (!x.rows.empty() && name < x.rows.back().key))
+      return x;
+    x.rows.push_back({std::move(name), tail >> 8U, value});
+  }
+  auto positions = (x.rows.size() + rows_a_position - 1) / rows_a_position;
+  in.take(positions * sizeof(uint32_t));
+  auto is_formed = positions > 0 && in.fixed<uint32_t>() == positions;
+  in.take(1); // The compression.
+  auto checked = bytes.size() - in.rest().size();
+  auto stored = in.fixed<uint32_t>();
+  if (!is_formed || !in.ok())
+    return x;
+  x.bytes = checked + sizeof(stored);
+  x.has_its_checksum = std::ranges::any_of(
+    std::array{rocksdb::kXXH3, rocksdb::kCRC32c}, [&](auto type) {
+      return stored
+             == rocksdb::ComputeBuiltinChecksum(type, bytes.data(), checked);
+    });
+  return x;
+}
+
+} // namespace
+
+size_t each_table_row(std::string_view bytes, bool is_log,
+                      const std::function<void(const table_row&)>& take) {
+  auto is_damaged = [is_log](const table_row& x) {
+    return !x.value.empty()
+           && (is_log ? !decode_record(x.value) : !open_row(x.value));
+  };
+  size_t sound_bytes = 0;
+  for (auto is_searching = false; !bytes.empty();) {
+    auto x = block_at(bytes);
+    if (is_searching && !x.has_its_checksum) {
+      bytes.remove_prefix(std::min(bytes.find('\0', 1), bytes.size()));
+      continue;
+    }
+    // Keys have no checksum of their own. In a damaged block, we believe them
+    // only if a damaged value explains it.
+    auto first_bad = std::ranges::find_if(x.rows, is_damaged);
+    if (first_bad == x.rows.end() && x.has_its_checksum)
+      sound_bytes += x.bytes;
+    else if (first_bad == x.rows.end())
+      x.rows.clear();
+    else if (x.bytes == 0)
+      x.rows.erase(first_bad, x.rows.end());
+    else
+      std::erase_if(x.rows, is_damaged);
+    std::ranges::for_each(x.rows, take);
+    is_searching = x.bytes == 0;
+    bytes.remove_prefix(x.bytes);
+  }
+  return sound_bytes;
+}
+
+} // namespace eventd::storage
