@@ -162,9 +162,12 @@ result<void> check_table_ends(rocksdb::DB& db) {
   auto check = [&](size_t first) -> result<void> {
     for (auto i = first; i < tables.size(); i += threads) {
       auto path = tables[i].db_path + tables[i].name;
+      rocksdb::SstFileReader table{options};
+      auto s = table.Open(path);
+      if (s.ok() && !table.GetTableProperties())
+        s = rocksdb::Status::Corruption("its properties cannot be read");
       // A compaction may have removed it meanwhile.
-      if (auto s = rocksdb::SstFileReader{options}.Open(path);
-          !s.ok() && !s.IsPathNotFound())
+      if (!s.ok() && !s.IsPathNotFound())
         return failure{s.IsIOError() ? ec::io_error : ec::corrupt_store,
                        path + ": " + s.ToString()};
     }

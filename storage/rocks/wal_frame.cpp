@@ -49,6 +49,16 @@ uint32_t wal_checksum(std::string_view frame, uint32_t position) {
   return crc32c(frame.substr(wal_field::length), position);
 }
 
+bool is_only_zeros(std::string_view sector) {
+  return sector.find_first_not_of('\0') == std::string_view::npos;
+}
+
+/// A file of zeros counts as one in frames, so that its size shows no log.
+bool begins_with_frames(std::string_view file) {
+  return file.size() > wal_field::tag
+         && (file[wal_field::tag] == wal_tag || is_only_zeros(file));
+}
+
 /// Whether a damaged sector was a blank frame, or one of an older log. The
 /// checksum proves it, if it is that of a blank frame or one byte repairs it.
 bool was_unused(std::string_view sector, uint32_t log, uint32_t position) {
@@ -97,19 +107,20 @@ public:
         return true;
       }
       if (is_frame || end.frames >= acknowledged_
-          || (!is_blank(sector) && was_unused(sector, log_, position_ - 1))) {
+          || (!is_only_zeros(sector)
+              && was_unused(sector, log_, position_ - 1))) {
         part_ = part::old_frames;
-        end.ends_at_damage = !is_frame && !is_blank(sector);
+        end.ends_at_damage = !is_frame && !is_only_zeros(sector);
         return true;
       }
       part_ = part::zeros;
-      return is_blank(sector);
+      return is_only_zeros(sector);
     case part::old_frames:
       // The disk may have stored the sectors of the last writes in any order.
       return !is_ours
              || wal_load<uint32_t>(sector, wal_field::synced) <= end.frames;
     case part::zeros:
-      return is_blank(sector);
+      return is_only_zeros(sector);
     }
     return false;
   }
@@ -117,10 +128,6 @@ public:
   wal_extent end;
 
 private:
-  static bool is_blank(std::string_view sector) {
-    return sector.find_first_not_of('\0') == std::string_view::npos;
-  }
-
   /// A file that was growing can end in zeros, also inside a write: its size
   /// may reach the disk before its new blocks do.
   enum class part : uint8_t { log, old_frames, zeros } part_ = part::log;
@@ -192,8 +199,7 @@ rocksdb::IOStatus scan_wal(rocksdb::FileSystem& files, const std::string& path,
                             {}, &piece, scratch.data(), nullptr);
         !s.ok())
       return s;
-    if (at == 0
-        && (piece.size() <= wal_field::tag || piece[wal_field::tag] != wal_tag))
+    if (at == 0 && !begins_with_frames(piece.ToStringView()))
       return rocksdb::IOStatus::OK();
     for (auto rest = piece.ToStringView(); rest.size() >= wal_frame_bytes;
          rest.remove_prefix(wal_frame_bytes))
