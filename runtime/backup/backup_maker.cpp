@@ -234,7 +234,8 @@ result<void> backup_maker::save_cursors() {
       out << bytes;
       size += bytes.size();
     };
-    if (auto ok = storage::each_cursor(*wiring_.database, shard_id{i}, save);
+    if (auto ok
+        = storage::each_cursor(*wiring_.database, shard_id{i}, save, true);
         !ok)
       return ok;
   }

@@ -25,7 +25,7 @@ constexpr uint64_t lone_server = 1;
 result<void> remove_keys(const database& db, family where,
                          std::string_view first, std::string_view prefix,
                          std::vector<row_change>& rows) {
-  auto walk = db.walk(where, true);
+  auto walk = db.walk(where);
   for (walk.seek(first); walk.valid() && walk.key().starts_with(prefix);
        walk.next())
     rows.push_back(
@@ -44,9 +44,10 @@ result<void> write_changes(database& db, std::vector<row_change> rows) {
 } // namespace
 
 result<void> each_cursor(const database& db, shard_id shard,
-                         const std::function<void(put_cursors::row)>& take) {
+                         const std::function<void(put_cursors::row)>& take,
+                         bool is_in_use) {
   auto prefix = state_key(state_row::cursor, shard);
-  auto walk = db.walk(state_family, true);
+  auto walk = db.walk(state_family, is_in_use);
   for (walk.seek(prefix); walk.valid() && walk.key().starts_with(prefix);
        walk.next()) {
     auto body = open_row(walk.value());

@@ -15,11 +15,12 @@
 /// Nothing else may use the copy meanwhile. Blocking: all calls.
 namespace eventd::storage {
 
-/// Calls `take` with each cursor row of a shard, all as of one moment. This
-/// also works while the node runs.
+/// Calls `take` with each cursor row of a shard.
+/// @param is_in_use others write, so it takes a snapshot to see one moment
 /// @errors `ec::corrupt_record`, `ec::corrupt_store`
 result<void> each_cursor(const database& db, shard_id shard,
-                         const std::function<void(put_cursors::row)>& take);
+                         const std::function<void(put_cursors::row)>& take,
+                         bool is_in_use = false);
 
 /// A shard whose only server is 1, and whose state is changed without a log.
 class lone_shard {
