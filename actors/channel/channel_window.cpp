@@ -162,7 +162,8 @@ void channel_state::limit_window(int64_t idle_ms) {
       || next_ != end_ || window_.oldest() < start_)
     return;
   auto event_bytes = (bytes_end_ - bytes_below_) / (end_ - start_);
-  if (is_short || event_bytes * window_.size() <= idle_window_read_bytes_max)
+  if ((is_short && idle_ms >= crowded_window_idle_ms)
+      || event_bytes * window_.size() <= idle_window_read_bytes_max)
     reset_window(window_.oldest());
 }
 

@@ -188,6 +188,18 @@ bool is_quickly_elected(uint64_t node, const std::vector<node_view>& nodes) {
               > std::ranges::count_if(nodes, &node_view::connected);
 }
 
+bool needs_stalled_disk(const std::vector<node_view>& nodes) {
+  auto count = [&](bool is_stalled) {
+    return std::ranges::count_if(nodes, [&](const node_view& x) {
+      return x.member && x.connected
+             && (x.disk == disk_state::stalled) == is_stalled;
+    });
+  };
+  return count(true) > 0
+         && 2 * count(false)
+              <= std::ranges::count_if(nodes, &node_view::member);
+}
+
 uint64_t preferred_leader(shard_id shard,
                           const std::vector<server_status>& servers) {
   std::vector<uint64_t> nodes;

@@ -84,6 +84,9 @@ bool has_heir(const shard_status& shard, const std::vector<node_view>& nodes,
 /// the connected ones, must be fast, because the shard pauses for the election.
 bool is_quickly_elected(uint64_t node, const std::vector<node_view>& nodes);
 
+/// Whether each majority of the connected members has a stalled disk.
+bool needs_stalled_disk(const std::vector<node_view>& nodes);
+
 /// The node that shall lead a shard, so that leaders are spread evenly. 0: no
 /// voters.
 uint64_t preferred_leader(shard_id shard,

@@ -96,7 +96,13 @@ result<void> membership_state::admit(const member_change& x) const {
   if (servers_.empty())
     return failure{ec::not_leader, "this node has not heard of shard 0 yet"};
   auto label = node_label(x.node);
-  if (x.what == member_change::kind::add && votes_everywhere(x.node, shards_))
+  auto votes_elsewhere = std::ranges::any_of(servers_, [&](const auto& y) {
+    return storage::node_of(y.id) == x.node
+           && y.role == storage::raft_server_role::voter
+           && dialed_address(y) != x.address;
+  });
+  if (x.what == member_change::kind::add
+      && (votes_elsewhere || votes_everywhere(x.node, shards_)))
     return failure{ec::already_exists, label + " is already in the cluster"};
   if (x.what == member_change::kind::add)
     return admit_address(x);

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <random>
 #include <utility>
 
 #include "actors/replica/raft_timer.hpp"
@@ -37,11 +38,16 @@ int64_t replica_state::deadline_ms() const {
   if (driver_->role() == raft_role::leader)
     return heartbeat_time_ms(due, heartbeat_ms_);
   auto delay_ms = stats_->disk.delay_ms(now_ms());
-  if (driver_->leader() == 0 && outlet_ != nullptr)
+  if (!driver_->is_electing() && delay_ms < disk_health::stall_ms)
+    return due;
+  if (outlet_ != nullptr)
     delay_ms = std::max(delay_ms, majority_delay_ms());
   if (disk_health::state_of(delay_ms, election_ms_) == disk_state::ok)
     return due;
-  return due + syncs_per_election * delay_ms;
+  // libraft's random part is too short to keep two candidates apart now.
+  std::minstd_rand dice(server_ * (driver_->term().value + 1));
+  return due
+         + (syncs_per_election + static_cast<int64_t>(dice() % 3)) * delay_ms;
 }
 
 /// Returns the delay of the slowest disk in the fastest majority that this node
@@ -126,7 +132,7 @@ void replica_state::arm_timer() {
 // -- a stalled disk -----------------------------------------------------------
 
 void replica_state::leave_stalled_disk() {
-  if (!is_stalled() || is_alone()) {
+  if (!is_stalled() || outlet_ == nullptr) {
     trial_ = {};
     return;
   }
@@ -151,14 +157,22 @@ void replica_state::leave_stalled_disk() {
 }
 
 /// Returns the newest entry that a majority of the voters has without this one.
+/// If fewer are connected, those decide. The rest may be well: a node that has
+/// restarted cannot connect until this one has stored its hello.
 raft_index replica_state::stored_by_others() const {
   std::vector<raft_index> stored;
-  for (const auto& x : servers())
-    if (x.role == storage::raft_server_role::voter)
-      stored.push_back(x.id == server_ ? raft_index{}
-                                       : driver_->match_of(x.id));
+  size_t voters = 0;
+  for (const auto& x : servers()) {
+    if (x.role != storage::raft_server_role::voter)
+      continue;
+    ++voters;
+    if (x.id != server_ && outlet_->connected(storage::node_of(x.id)))
+      stored.push_back(driver_->match_of(x.id));
+  }
+  if (stored.empty())
+    return {};
   std::sort(stored.begin(), stored.end(), std::greater<>{});
-  return stored.at(stored.size() / 2);
+  return stored[std::min(voters / 2, stored.size() - 1)];
 }
 
 /// A leader whose disk stalled just after its election never becomes ready.

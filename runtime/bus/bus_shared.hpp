@@ -62,6 +62,8 @@ struct bus_wiring {
   std::function<cluster_figures()> figures;
   /// Returns why the node cannot serve, if it cannot.
   std::function<result<void>()> ready;
+  /// Whether it has confirmed changes of objects that it has not applied.
+  std::function<bool()> is_behind = [] { return false; };
   std::string version; ///< "0.1.0"
 };
 

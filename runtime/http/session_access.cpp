@@ -58,7 +58,14 @@ result<void> http_session::identify() {
   action_ = action_of_request();
   if (!caller_->is_checked())
     return {};
-  return caller_->identify(access::read_credentials(fields(), query));
+  auto known = caller_->identify(access::read_credentials(fields(), query));
+  const auto& shared = worker_.shared();
+  if (known && shared.serving && shared.wiring.is_behind()
+      && !caller_->who().is_master())
+    return failure{
+      ec::not_leader,
+      "the node does not know the current roles, because its disk was stalled"};
+  return known;
 }
 
 /// Returns true if a browser's request may go on to its handler. Otherwise it

@@ -339,6 +339,9 @@ result<void> node::has_its_shards() const {
                      + " s"};
   if (auto why = map_->why_unavailable(); !why.empty())
     return failure{ec::not_leader, std::string{why}};
+  if (cluster_ && actors::needs_stalled_disk(cluster_->nodes()))
+    return failure{ec::timeout,
+                   "the disks of too many other nodes are stalled"};
   if (reserve_->low())
     return failure{ec::no_space, reserve_->describe()};
   if (auto shard = map_->unserved())
@@ -366,6 +369,7 @@ void node::serve() {
     backup_wiring{settings_.data_dir, database_.get(), system_.get(), shards_,
                   link_ ? link_.handle() : caf::actor{}, map_, reserve_});
   wiring.ready = [this] { return is_ready(); };
+  wiring.is_behind = [map = map_] { return map->is_behind(); };
   wiring.version = EVENTD_VERSION;
   gateway_->serve(std::move(wiring));
 }

@@ -12,6 +12,7 @@
 #include <caf/scoped_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/channel/channel.hpp"
 #include "actors/cluster/forwarder.hpp"
 #include "actors/cluster/membership.hpp"
 #include "actors/controller/controller.hpp"
@@ -50,6 +51,14 @@ void warn_of_clock(int64_t back_ms) {
     spdlog::warn("the machine's clock went back by {} s: new events have its "
                  "time, older ones keep theirs",
                  back_ms / 1'000);
+}
+
+/// Warns at most once a minute if it is called every second.
+void warn_of_dedup_memory(const actors::node_stats& stats, uint64_t second) {
+  if (second % 60 == 0 && stats.dedup_bytes > limits::dedup_bytes_max / 10 * 9)
+    spdlog::warn("the dedup windows are at their limit of {}, which slows "
+                 "publishing down; shorten the windows of busy channels",
+                 storage::in_mib(limits::dedup_bytes_max));
 }
 
 /// Returns the first document of a text in YAML or JSON, or null.
@@ -268,7 +277,9 @@ void node::spawn_controller() {
   wiring.parse_yaml = first_document;
   wiring.note = [](const std::string& line) { spdlog::info("{}", line); };
   wiring.warn = [](const std::string& line) { spdlog::warn("{}", line); };
-  wiring.every_second = [this, link = link_, watch = clock_watch{}]() mutable {
+  wiring.every_second = [this, link = link_, watch = clock_watch{},
+                         second = uint64_t{0}]() mutable {
+    warn_of_dedup_memory(*stats_, ++second);
     report_disk();
     if (link)
       link->sweep();

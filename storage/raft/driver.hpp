@@ -116,6 +116,10 @@ public:
   /// Between `transfer` and its end: `submit` refuses.
   bool is_handing_over() const;
 
+  /// Whether it has voted, or may have, and waits for a leader. A pre-vote
+  /// does not count, because it needs no disk.
+  bool is_electing() const;
+
   raft_role role() const;
   raft_term term() const;
   raft_index last() const { return last_; }

@@ -320,6 +320,10 @@ bool raft_driver::is_handing_over() const {
   return role() == raft_role::leader && shim_transferee(raft_.get()) != 0;
 }
 
+bool raft_driver::is_electing() const {
+  return leader() == 0 && !shim_in_pre_vote(raft_.get());
+}
+
 uint64_t raft_driver::leader() const {
   return shim_leader(raft_.get());
 }

@@ -261,6 +261,11 @@ uint64_t shim_transferee(const shim_raft *r) {
   return raft_state(writable(r)) == RAFT_LEADER ? raft_transferee(&r->raft) : 0;
 }
 
+bool shim_in_pre_vote(const shim_raft *r) {
+  return raft_state(writable(r)) == RAFT_CANDIDATE
+         && r->raft.candidate_state.in_pre_vote;
+}
+
 uint64_t shim_match(const shim_raft *r, uint64_t id) {
   raft_index index = 0;
   if (raft_state(writable(r)) != RAFT_LEADER

@@ -141,6 +141,7 @@ uint64_t shim_match(const shim_raft *r, uint64_t id);
 /* Whether this server is a voter in its own newest configuration. */
 bool shim_votes(const shim_raft *r);
 
+bool shim_in_pre_vote(const shim_raft *r);
 uint64_t shim_term(const shim_raft *r);
 uint64_t shim_voted_for(const shim_raft *r);
 uint64_t shim_commit_index(const shim_raft *r);

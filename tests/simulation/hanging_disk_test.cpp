@@ -130,6 +130,18 @@ TEST_CASE("a leader whose disk hangs just after its election hands over",
   CHECK(x.publisher.flows_within(1'000));
 }
 
+TEST_CASE(
+  "a leader whose disk hangs hands over although it reaches only one node",
+  "[simulation][full]") {
+  disk_scene x{GENERATE(1U, 2U)};
+  auto sick = x.first_leader();
+  x.cluster.set_disk_delay(sick, full_cluster::for_ever_ms);
+  x.cluster.set_cut(sick, (sick + 1) % full_nodes, true);
+  x.cluster.run_for(9'000);
+  CHECK(x.first_leader() != sick);
+  CHECK(x.publisher.flows_within(1'000));
+}
+
 TEST_CASE("leaders stay where they are if all disks are slow",
           "[simulation][full]") {
   disk_scene x{1};
@@ -151,6 +163,6 @@ TEST_CASE(
                            GENERATE(0, 800));
   x.cluster.run_for(3'000);
   x.cluster.crash(x.first_leader());
-  x.cluster.run_for(25'000);
+  x.cluster.run_for(8'000);
   CHECK(x.publisher.flows_within(10'000));
 }

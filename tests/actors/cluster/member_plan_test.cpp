@@ -320,3 +320,14 @@ TEST_CASE("an heir is another voter that is there and does not stop",
   CHECK(has_heir({}, {seen(1), seen(3)}, 1));
   CHECK_FALSE(has_heir({}, {seen(1), away(3)}, 1));
 }
+
+TEST_CASE("a stalled disk matters only if the majority needs it",
+          "[actors][member_plan]") {
+  std::vector<node_view> nodes(3);
+  for (auto& x : nodes)
+    x.member = x.connected = true;
+  nodes[0].disk = disk_state::stalled;
+  CHECK_FALSE(needs_stalled_disk(nodes));
+  nodes[1].connected = false;
+  CHECK(needs_stalled_disk(nodes));
+}
