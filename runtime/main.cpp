@@ -55,9 +55,11 @@ void warn_of_open_directory(const std::string& path) {
   using std::filesystem::perms;
   std::error_code ignored;
   auto status = std::filesystem::status(path, ignored);
-  if (is_directory(status)
-      && (status.permissions() & (perms::group_exec | perms::others_exec))
-           != perms::none)
+  // The set-group-ID bit shares it on purpose, as Kubernetes' fsGroup does.
+  auto unwanted = (status.permissions() & perms::set_gid) != perms::none
+                    ? perms::others_exec
+                    : perms::others_exec | perms::group_exec;
+  if (is_directory(status) && (status.permissions() & unwanted) != perms::none)
     spdlog::warn(
       "other users of this machine may be able to read the events and Secrets "
       "in the data directory; to keep them out, run: chmod 700 {}",

@@ -49,7 +49,26 @@ result<void> salvage_outcome(const fs::path& path, const std::error_code& why) {
   return {};
 }
 
-/// Reads all that a start reads, and then every table file.
+/// Sound files may lack events, if an earlier start has not noticed damage.
+result<void> check_all_events(const std::string& dir,
+                              const std::function<bool()>& interrupted) {
+  auto files = storage::remains::open(dir, interrupted);
+  if (!files)
+    return files.error();
+  for (shard_id i; i.value < files->shards(); ++i) {
+    auto shard = storage::rescue_shard(*files, i, nullptr);
+    if (!shard)
+      return shard.error();
+    for (const auto& [id, x] : shard->channels)
+      if (auto lost = x.lost(x.row.start, x.row.end); !lost.empty())
+        return failure{ec::corrupt_store, "the channel " + x.row.namespace_name
+                                            + '/' + x.row.name + " lacks "
+                                            + lost};
+  }
+  return {};
+}
+
+/// Reads all that a start reads, every table file, and every channel.
 result<void> check_all_files(const std::string& dir,
                              const std::function<bool()>& interrupted) {
   auto db = storage::database::open({dir, 1, true, {}});
@@ -74,7 +93,7 @@ result<void> check_all_files(const std::string& dir,
     if (auto ok = storage::recover(**db, options, 0); !ok)
       return ok.error();
   }
-  return {};
+  return check_all_events(dir, interrupted);
 }
 
 /// Returns false if the identity is lost.

@@ -82,7 +82,7 @@ public:
   explicit salvage_reconciler(std::vector<storage::rescued_shard>& shards)
     : shards_(shards), objects_(shards.front().resources) {}
 
-  void run(bool is_state_damaged) {
+  void run() {
     for (const auto& [key, row] : objects_)
       if (auto document = actors::parse_document(*row.document))
         note_object(key, *document);
@@ -103,7 +103,7 @@ public:
                        channel.runs.size() > 1
                          ? "; the later events move down to close the gap"
                          : "");
-        if (is_state_damaged && !channel.runs.empty())
+        if (!channel.runs.empty())
           rewind_subscribers(channel.row, shards_[i]);
       }
     for (auto& shard : shards_)
@@ -210,7 +210,7 @@ void reconcile_rescued(std::vector<storage::rescued_shard>& shards,
   if (is_state_damaged)
     spdlog::warn("salvage: objects of any age may be missing or outdated; "
                  "apply your manifests again");
-  salvage_reconciler{shards}.run(is_state_damaged);
+  salvage_reconciler{shards}.run();
 }
 
 } // namespace eventd::runtime

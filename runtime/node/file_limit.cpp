@@ -26,7 +26,7 @@ uint64_t other_files(uint64_t files, size_t connections) {
 }
 
 /// Subscribers leave so many files to the database, a backup and other nodes.
-constexpr uint64_t own_files_min = 160;
+constexpr uint64_t own_files_min = 96;
 
 /// More open table files would cost memory, and hardly save time.
 constexpr uint64_t open_tables_min = 32;
@@ -35,6 +35,11 @@ constexpr uint64_t open_tables_max = 256;
 uint64_t subscriber_files(uint64_t files, size_t connections) {
   auto others = other_files(files, connections);
   return others - std::min(others, std::max(others / 4, own_files_min));
+}
+
+uint64_t delivery_files(uint64_t files, size_t connections) {
+  return std::min(other_files(files, connections) / 2,
+                  subscriber_files(files, connections));
 }
 
 } // namespace
@@ -66,16 +71,17 @@ uint64_t raise_file_limit() {
 }
 
 size_t deliveries_for(uint64_t files, size_t connections, size_t io_threads) {
-  return std::clamp<uint64_t>(subscriber_files(files, connections) * 2 / 3
+  return std::clamp<uint64_t>(delivery_files(files, connections)
                                 / std::max<size_t>(io_threads, 1),
                               1, limits::deliveries_max);
 }
 
 size_t idle_connections_for(uint64_t files, size_t connections,
                             size_t io_threads) {
-  return std::min<uint64_t>(subscriber_files(files, connections) / 3
-                              / std::max<size_t>(io_threads, 1),
-                            limits::idle_connections_max);
+  return std::min<uint64_t>(
+    (subscriber_files(files, connections) - delivery_files(files, connections))
+      / std::max<size_t>(io_threads, 1),
+    limits::idle_connections_max);
 }
 
 result<size_t> connections_for(uint64_t files, size_t asked) {

@@ -170,8 +170,10 @@ result<std::unique_ptr<database>> database::open(const options& x) {
     return done.error();
   if (auto done = check_table_ends(*(*opened)->db); !done)
     return done.error();
-  if (!x.read_only)
+  if (!x.read_only) {
     (*opened)->mark = std::make_unique<synced_mark>(x.path, x.warn);
+    (*opened)->logs->note_manifest_in(*(*opened)->mark);
+  }
   if (!x.read_only && (!x.file_system || x.forces_spares))
     (*opened)->start_spares(x);
   return std::unique_ptr<database>{new database(std::move(*opened))};

@@ -23,7 +23,7 @@ constexpr size_t note_overhead_bytes = 96;
 /// count as unknown.
 std::string read_contents_note(const std::string& path) {
   rocksdb::SstFileReader table{rocksdb::Options{}};
-  if (!table.Open(path).ok())
+  if (!table.Open(path).ok() || !table.GetTableProperties())
     return {};
   auto notes = table.GetTableProperties()->user_collected_properties;
   return std::move(notes[log_contents_name]);

@@ -26,6 +26,8 @@ result<void> check_table(const std::string& path) {
   rocksdb::SstFileReader table{rocksdb::Options{}};
   if (auto s = table.Open(path); !s.ok())
     return failure_of(s, path);
+  if (!table.GetTableProperties())
+    return failure{ec::corrupt_store, path + ": its properties cannot be read"};
   auto is_log
     = table.GetTableProperties()->column_family_name.starts_with("log-");
   rocksdb::ReadOptions options;

@@ -6,11 +6,15 @@
 #include <algorithm>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <rocksdb/env.h>
 
+#include "storage/codec/crc32c.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/model/words.hpp"
 #include "storage/rocks/frame_check.hpp"
+#include "storage/rocks/synced_mark.hpp"
 
 namespace eventd::storage {
 
@@ -104,15 +108,37 @@ manifest read_manifest(const std::string& dir) {
   manifest out;
   std::string name;
   std::string bytes;
-  if (!rocksdb::ReadFileToString(env, dir + "/CURRENT", &name).ok())
-    return out;
-  auto path = dir + '/' + name.substr(0, name.find('\n'));
-  auto is_sound = rocksdb::ReadFileToString(env, path, &bytes).ok();
+  auto synced = read_synced_manifest(dir);
+  auto is_sound = rocksdb::ReadFileToString(env, dir + "/CURRENT", &name).ok();
+  name = name.substr(0, name.find('\n'));
+  if (manifest_number(name) == 0 || !env->FileExists(dir + '/' + name).ok()) {
+    std::vector<std::string> names;
+    if (!env->GetChildren(dir, &names).ok() || names.empty())
+      return out;
+    name = *std::ranges::max_element(names, {}, manifest_number);
+    if (manifest_number(name) == 0)
+      return out;
+    is_sound = false;
+  }
+  out.path = dir + '/' + name;
+  is_sound = rocksdb::ReadFileToString(env, out.path, &bytes).ok() && is_sound;
+  out.is_cut
+    = synced.number == manifest_number(name)
+      && synced.crc != crc32c(std::string_view{bytes}.substr(0, synced.bytes));
   auto is_whole = each_record(bytes, [&](const std::string& record) {
     is_sound = apply_edit(byte_reader{record}, out) && is_sound;
   });
-  out.is_sound = is_sound && is_whole && !out.first_logs.empty();
+  out.is_sound = is_sound && is_whole && !out.is_cut && !out.first_logs.empty();
   return out;
+}
+
+uint32_t manifest_number(const std::string& path) {
+  constexpr std::string_view prefix = "MANIFEST-";
+  auto name = std::string_view{path}.substr(path.rfind('/') + 1);
+  if (!name.starts_with(prefix))
+    return 0;
+  return static_cast<uint32_t>(
+    parse_number(name.substr(prefix.size())).value_or(0));
 }
 
 std::string numbered_file(const std::string& dir, uint64_t number,

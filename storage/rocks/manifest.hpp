@@ -30,10 +30,16 @@ struct manifest {
   std::map<uint32_t, uint64_t> first_logs;
   uint64_t last_sequence = 0;
   bool is_sound = false; ///< Otherwise the above may lack something.
+  bool is_cut = false;   ///< It lacks something that `SYNCED` says was synced.
+  std::string path;
 };
 
-/// Returns as much as can be read of the MANIFEST in use. Blocks.
+/// Returns as much as can be read of the MANIFEST in use, or of the newest one
+/// if CURRENT does not tell. Blocks.
 manifest read_manifest(const std::string& dir);
+
+/// Returns 12 for "DIR/MANIFEST-000012", and 0 for other kinds of files.
+uint32_t manifest_number(const std::string& path);
 
 /// Returns "DIR/000012.sst" for 12 and ".sst".
 std::string numbered_file(const std::string& dir, uint64_t number,

@@ -41,8 +41,8 @@ result<void> refuse_lost_current(rocksdb::Env& env, const std::string& path) {
   return {};
 }
 
-/// Checks the logs, and compares them with the file `SYNCED`. This must come
-/// before RocksDB opens the database, because that removes the logs.
+/// Checks the logs and the MANIFEST against the file `SYNCED`. This must come
+/// before RocksDB opens the database, because that removes logs and tables.
 result<void> check_synced(wal_file_system& logs, const std::string& path,
                           const std::function<void(const std::string&)>& warn) {
   std::vector<std::string> names;
@@ -57,12 +57,15 @@ result<void> check_synced(wal_file_system& logs, const std::string& path,
     logs.set_acknowledged(mark.log, mark.frames);
   if (auto done = check_frames(logs, path); !done)
     return done;
+  auto known = read_manifest(path);
+  if (known.is_cut)
+    return failure{ec::corrupt_store,
+                   known.path + ": has lost its end, which was synced"};
   auto file = numbered_file(path, mark.log, ".log");
   auto found = logs.stored_bytes(file).value_or(0);
   if (auto wanted = uint64_t{mark.frames} * wal_frame_bytes; found < wanted)
     // It is not needed any more if the tables have its changes.
-    if (auto x = read_manifest(path);
-        x.is_sound && x.last_sequence < mark.sequence)
+    if (known.is_sound && known.last_sequence < mark.sequence)
       return failure{
         ec::corrupt_store,
         file
@@ -77,7 +80,7 @@ result<void> check_synced(wal_file_system& logs, const std::string& path,
     warn(file + ": damaged at byte "
          + std::to_string(end->frames * wal_frame_bytes)
          + ", where nothing acknowledged was stored; check the disk");
-  if (warn && newest == 0 && !read_manifest(path).tables.empty())
+  if (warn && newest == 0 && !known.tables.empty())
     warn(path
          + " has no write-ahead log: something has deleted a file *.log. "
            "That loses events unless the node has stopped in order");

@@ -20,7 +20,7 @@ namespace eventd::storage {
 
 namespace {
 
-/// The file. Older versions read and write only the first two fields.
+/// Begins the file. Older versions read and write only the first two fields.
 struct stored_mark {
   uint64_t sequence = 0;
   uint32_t short_crc = 0;
@@ -40,6 +40,17 @@ struct stored_mark {
 };
 static_assert(std::endian::native == std::endian::little);
 static_assert(sizeof(stored_mark) == 32);
+
+/// Follows the `stored_mark`.
+struct stored_manifest_mark {
+  synced_manifest part;
+  uint32_t crc = 0;
+
+  uint32_t crc_of_part() const {
+    return crc32c({reinterpret_cast<const char*>(&part), sizeof(part)});
+  }
+};
+static_assert(sizeof(stored_manifest_mark) == 16);
 
 /// Returns a number that changes when the machine starts, or 0.
 uint32_t boot_of_machine() {
@@ -61,6 +72,13 @@ synced_point read_synced_mark(const std::string& path) {
   return {x.sequence, static_cast<uint32_t>(x.place >> 32U),
           static_cast<uint32_t>(x.place),
           x.boot != 0 && x.boot == boot_of_machine()};
+}
+
+synced_manifest read_synced_manifest(const std::string& path) {
+  stored_manifest_mark x;
+  std::ifstream file{path + "/SYNCED", std::ios::binary};
+  file.seekg(sizeof(stored_mark)).read(reinterpret_cast<char*>(&x), sizeof(x));
+  return x.crc == x.crc_of_part() ? x.part : synced_manifest{};
 }
 
 synced_mark::synced_mark(const std::string& path,
@@ -94,6 +112,16 @@ void synced_mark::note(uint64_t sequence, uint64_t place) {
   // The previous note must not pass for exact.
   if (::ftruncate(file_, offsetof(stored_mark, boot)) != 0)
     ::unlink(path_.c_str());
+}
+
+void synced_mark::note(const synced_manifest& part) {
+  stored_manifest_mark x{part};
+  x.crc = x.crc_of_part();
+  if (::pwrite(file_, &x, sizeof(x), sizeof(stored_mark))
+      == static_cast<ssize_t>(sizeof(x)))
+    has_changed_ = true;
+  else
+    report();
 }
 
 void synced_mark::sync() {

@@ -23,6 +23,16 @@ struct synced_point {
 /// Returns what the file `SYNCED` in this directory says. Blocks.
 synced_point read_synced_mark(const std::string& path);
 
+/// The part of a MANIFEST that was synced. All is 0 if that is not known.
+struct synced_manifest {
+  uint32_t number = 0;
+  uint32_t bytes = 0; ///< RocksDB begins a new one after 1 GiB.
+  uint32_t crc = 0;   ///< Of those bytes.
+};
+
+/// Returns what `SYNCED` in this directory says of the MANIFEST. Blocks.
+synced_manifest read_synced_manifest(const std::string& path);
+
 /// Writes the file `SYNCED`, which tells a write-ahead log that was cut from
 /// one that a loss of power has torn. No write waits for the file to reach the
 /// disk. So after a loss of power it may say too little, but never too much.
@@ -40,6 +50,10 @@ public:
   /// of that sync.
   /// @param place the log in the upper half, and its frames in the lower
   void note(uint64_t sequence, uint64_t place);
+
+  /// @pre CURRENT names this MANIFEST on the disk. Until then, a start after a
+  ///   crash could give its number to another one.
+  void note(const synced_manifest& part);
 
   /// Syncs the file if it has changed.
   void sync();

@@ -7,6 +7,9 @@
 #include <atomic>
 #include <utility>
 
+#include "storage/codec/crc32c.hpp"
+#include "storage/rocks/manifest.hpp"
+
 namespace eventd::storage {
 
 using rocksdb::FileOptions;
@@ -182,6 +185,50 @@ private:
   std::atomic<bool> has_failed_ = false;
 };
 
+/// Notes each sync before RocksDB deletes the files that it makes obsolete.
+class wal_file_system::manifest_writer
+  : public rocksdb::FSWritableFileOwnerWrapper {
+public:
+  manifest_writer(wal_file_system& owner, uint32_t number,
+                  std::unique_ptr<rocksdb::FSWritableFile> file)
+    : FSWritableFileOwnerWrapper(std::move(file)),
+      owner_(owner), written_{number} {}
+
+  IOStatus Append(const rocksdb::Slice& data, const IOOptions& options,
+                  IODebugContext* debug) override {
+    auto s = target()->Append(data, options, debug);
+    has_failed_ |= !s.ok();
+    written_.bytes += static_cast<uint32_t>(data.size());
+    written_.crc = crc32c(data.ToStringView(), written_.crc);
+    return s;
+  }
+  using FSWritableFileOwnerWrapper::Append;
+
+  IOStatus Sync(const IOOptions& options, IODebugContext* debug) override {
+    auto s = target()->Sync(options, debug);
+    has_failed_ |= !s.ok();
+    if (has_failed_)
+      return s;
+    std::lock_guard guard{owner_.manifest_mutex_};
+    // CURRENT names a MANIFEST only after its first sync.
+    if (owner_.mark_ != nullptr && owner_.manifest_.number == written_.number)
+      owner_.mark_->note(written_);
+    owner_.manifest_ = written_;
+    return s;
+  }
+
+private:
+  wal_file_system& owner_;
+  synced_manifest written_;
+  bool has_failed_ = false;
+};
+
+void wal_file_system::note_manifest_in(synced_mark& mark) {
+  std::lock_guard guard{manifest_mutex_};
+  mark_ = &mark;
+  mark.note(manifest_);
+}
+
 std::optional<uint64_t>
 wal_file_system::stored_bytes(const std::string& path) const {
   std::lock_guard guard{mutex_};
@@ -203,8 +250,12 @@ IOStatus wal_file_system::NewWritableFile(
   const std::string& path, const FileOptions& options,
   std::unique_ptr<rocksdb::FSWritableFile>* out, IODebugContext* debug) {
   auto number = wal_number(path);
-  if (number == 0)
-    return target()->NewWritableFile(path, options, out, debug);
+  if (number == 0) {
+    auto made = target()->NewWritableFile(path, options, out, debug);
+    if (auto n = manifest_number(path); made.ok() && n != 0)
+      *out = std::make_unique<manifest_writer>(*this, n, std::move(*out));
+    return made;
+  }
   auto s = sync_newest(options.io_options, debug);
   if (!s.ok())
     return s;

@@ -14,6 +14,7 @@
 
 #include <rocksdb/file_system.h>
 
+#include "storage/rocks/synced_mark.hpp"
 #include "storage/rocks/wal_frame.hpp"
 #include "storage/rocks/wal_spares.hpp"
 
@@ -38,6 +39,10 @@ public:
   /// Returns the newest synced log in the upper half, and the number of its
   /// synced frames in the lower.
   uint64_t synced_place() const { return synced_place_; }
+
+  /// Notes how far the MANIFEST is synced, now and after each further sync.
+  /// @pre the database is open, and is closed before `mark` ends
+  void note_manifest_in(synced_mark& mark);
 
   /// Lets this log end at damage that comes after so many frames.
   /// @pre nothing has been read yet
@@ -79,6 +84,7 @@ public:
 
 private:
   class writer;
+  class manifest_writer;
 
   struct log_state {
     wal_extent end;
@@ -96,6 +102,9 @@ private:
   writer* newest_ = nullptr; ///< While it is open. Guarded by `newest_mutex_`.
   std::atomic<uint64_t> synced_place_ = 0;
   std::pair<uint32_t, uint64_t> acknowledged_;
+  std::mutex manifest_mutex_; ///< Guards the next two.
+  synced_manifest manifest_;
+  synced_mark* mark_ = nullptr;
   wal_spares spares_{target_};
 };
 

@@ -6,6 +6,7 @@
 #include <catch2/catch_test_macros.hpp>
 #include <catch2/generators/catch_generators.hpp>
 
+#include "storage/codec/key.hpp"
 #include "storage/state/identity.hpp"
 #include "tests/fixtures/damage.hpp"
 #include "tests/system/node.hpp"
@@ -97,6 +98,10 @@ TEST_CASE_METHOD(
   SECTION("a missing MANIFEST") {
     fs::remove(files_like(data_dir(), "MANIFEST", "").back());
   }
+  SECTION("a cut MANIFEST") {
+    auto file = files_like(data_dir(), "MANIFEST", "").back();
+    fs::resize_file(file, fs::file_size(file) - 100);
+  }
   auto damaged_log = bytes_of(log);
   CHECK(refuses("--salvage"));
   auto saved = run("replay", {"--data-dir", data_dir().string(), "--channel",
@@ -177,6 +182,8 @@ TEST_CASE_METHOD(
   "a new data directory is private, and an open one gets a warning",
   "[system][salvage]") {
   CHECK(fs::status(data_dir()).permissions() == fs::perms::owner_all);
+  fs::permissions(data_dir(), fs::perms::group_all | fs::perms::set_gid,
+                  fs::perm_options::add);
   for (auto is_open : {false, true}) {
     if (is_open)
       fs::permissions(data_dir(), fs::perms::others_exec,
@@ -185,6 +192,28 @@ TEST_CASE_METHOD(
     CHECK(has_logged("chmod 700") == is_open);
     kill();
   }
+}
+
+TEST_CASE_METHOD(salvaged_node,
+                 "a salvage notices that sound files lack an event",
+                 "[system][salvage]") {
+  start();
+  REQUIRE(stop() == 0);
+  {
+    auto db
+      = storage::database::open({data_dir().string(), 1, false, {}}).value();
+    auto where = storage::log_family(shard_id{0});
+    storage::write_batch batch{*db};
+    for (uint64_t i = 1; i < 100; ++i) {
+      auto key = storage::log_key(raft_index{i});
+      if (db->get(where, key).value().value_or("").find("<<2>>")
+          != std::string::npos)
+        batch.remove(where, key);
+    }
+    REQUIRE(db->write(batch, true).has_value());
+  }
+  start();
+  CHECK(ids() == "013456789");
 }
 
 } // namespace eventd::tests

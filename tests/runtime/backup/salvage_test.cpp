@@ -4,6 +4,7 @@
 #include "runtime/backup/salvage.hpp"
 
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
 
 #include "actors/subscription/cursor.hpp"
 #include "storage/state/rescue.hpp"
@@ -34,7 +35,7 @@ TEST_CASE("after a salvage, cursors point to the same events as before",
       R"({"metadata":{"namespace":"shop","uid":"lost"},)"
       R"("spec":{"channel":{"name":"orders"}}})");
 
-  runtime::reconcile_rescued(shards, true);
+  runtime::reconcile_rescued(shards, GENERATE(false, true));
   x = actors::decode_cursor(shard.cursors["kept"].cursor).value();
   CHECK(x.low.value == 12);
   REQUIRE(x.waiting.size() == 1);

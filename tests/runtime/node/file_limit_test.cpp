@@ -60,8 +60,8 @@ TEST_CASE("connections that are asked for leave files for all else, or are "
 TEST_CASE("deliveries take half of the other files, idle connections to "
           "subscribers a quarter, but both leave the node its own",
           "[runtime][file_limit]") {
-  CHECK(deliveries_for(1'024, 768, 1) == 64);
-  CHECK(deliveries_for(1'024, 768, 4) == 16);
+  CHECK(deliveries_for(1'024, 768, 1) == 128);
+  CHECK(deliveries_for(1'024, 768, 4) == 32);
   CHECK(deliveries_for(4'096, 3'072, 1) == 512);
   CHECK(open_tables_for(1'024, 768) == 32);
   CHECK(open_tables_for(65'536, 16'384) == 256);

@@ -36,6 +36,11 @@ TEST_CASE("the MANIFEST tells which tables are in use, or that it is damaged",
   CHECK(table.second.family == idx_family_id);
   CHECK(table.second.first_key + table.second.last_key == "am");
 
+  std::filesystem::rename(dir / "CURRENT", dir / "away");
+  CHECK_FALSE(read_manifest(dir.path()).is_sound);
+  CHECK(read_manifest(dir.path()).tables.size() == 1);
+  std::filesystem::rename(dir / "away", dir / "CURRENT");
+
   tests::flip_bit(tests::files_like(dir.path(), "MANIFEST", "").back(), 10);
   x = read_manifest(dir.path());
   CHECK_FALSE(x.is_sound);

@@ -49,7 +49,7 @@ TEST_CASE("the remains have the newest intact version of each entry",
   std::filesystem::remove(tests::tables_of(dir.path(), "log-0").at(0));
   CHECK(letters(2) == "bce");
   std::filesystem::remove(dir / "CURRENT");
-  CHECK(letters(1) == "bce");
+  CHECK(letters(2) == "bce"); // The MANIFEST still names the lost table.
   CHECK(remains::open(dir.path(), [] { return true; }).error()
         == ec::shutting_down);
 }

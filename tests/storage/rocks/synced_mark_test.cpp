@@ -120,3 +120,23 @@ TEST_CASE_METHOD(marked_database,
     fs::resize_file(dir / "SYNCED", 12);
   CHECK(open().has_value() == (is_exact && is_after));
 }
+
+TEST_CASE_METHOD(
+  marked_database,
+  "a MANIFEST that has lost its end is refused, and costs no table",
+  "[storage][synced_mark]") {
+  REQUIRE(db->flush());
+  db.reset();
+  if (GENERATE(false, true)) // Then a start has written all of it.
+    REQUIRE(open());
+  auto file = tests::files_like(dir.path(), "MANIFEST", "").back();
+  auto tables = tests::files_like(dir.path(), "", ".sst");
+  auto good = tests::bytes_of(file);
+  for (auto size = good.size(); size-- > 0;) {
+    fs::resize_file(file, size);
+    REQUIRE_FALSE(open());
+  }
+  CHECK(tests::files_like(dir.path(), "", ".sst") == tables);
+  std::ofstream{file} << good << "cut";
+  CHECK(open());
+}
