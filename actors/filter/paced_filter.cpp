@@ -39,7 +39,7 @@ filter_findings filter_job::run() const {
         continue;
       auto [verdict, why] = filter.explain(batch[i]);
       made.verdicts.emplace_back(at, verdict);
-      if (verdict == filter_verdict::error && made.problem.empty())
+      if (verdict == filter_verdict::error)
         made.problem = filter_problem_at(at, why);
     }
   }

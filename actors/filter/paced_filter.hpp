@@ -25,7 +25,7 @@ inline constexpr int64_t filter_retry_ms = 250;
 /// What a `filter_job` has found.
 struct filter_findings {
   std::vector<std::pair<log_offset, filter_verdict>> verdicts; ///< By offset.
-  std::string problem; ///< Of the first error, with its offset.
+  std::string problem; ///< Of the last error, with its offset.
 };
 
 /// Evaluates a filter for the events from `from` on. Any thread may run it.
@@ -62,7 +62,7 @@ public:
     return filter_.evaluate_within(event, steps_);
   }
 
-  /// Returns "offset N: why" for this error, or for an earlier one of its job.
+  /// Returns "offset N: why" for this error, or for the last one of its job.
   /// @pre the verdict was an error
   std::string problem(const event_view& event, log_offset at) const;
 

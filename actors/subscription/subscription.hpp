@@ -153,7 +153,9 @@ struct subscription_state {
   void await_end(bool wants_events);
   void change_filter(bool was_paused);
   void on_read(const read_result& read, const delivery_window::read_plan& plan);
-  void run_filter(filter_job job);
+  void take_read(const read_result& read,
+                 const delivery_window::read_plan& plan);
+  void run_filter(filter_job job, const read_result& read);
   void on_read_failed(const caf::error& why, log_offset from);
   void note_damage(log_offset offset, log_offset from);
   void clear_damage();

@@ -117,7 +117,9 @@ subscription_filter::take(const delivery_window::read_plan& plan,
   uint64_t bytes = 0;
   missed_ = 0;
   for (const auto& batch : read.batches) {
-    for (size_t i = 0; i < batch.size(); ++i) {
+    for (size_t i
+         = std::max(plan.from, batch.first_offset) - batch.first_offset;
+         i < batch.size(); ++i) {
       auto event = batch[i];
       auto offset = batch.first_offset + i;
       auto verdict = paced_.verdict(event, offset);

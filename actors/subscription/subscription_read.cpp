@@ -161,25 +161,38 @@ void subscription_state::on_read(const read_result& read,
     clear_damage();
   else if (damaged_offset && *damaged_offset < from)
     damage_look_ms = now_ms() + damaged_ms; // That event's retry will tell.
+  take_read(read, plan);
+}
+
+void subscription_state::take_read(const read_result& read,
+                                   const delivery_window::read_plan& plan) {
   auto errors = filter.errors();
   if (auto job = filter.take(plan, read, window, buffer))
-    run_filter(std::move(*job));
+    run_filter(std::move(*job), read);
   if (filter.errors() != errors)
     watch.on_filter_error(now_ms());
 }
 
 /// It reads nothing until the job has ended, but deliveries go on.
-void subscription_state::run_filter(filter_job job) {
+/// Then it goes on with the same events, which the log may have lost by then.
+void subscription_state::run_filter(filter_job job, const read_result& read) {
+  auto go_on = [this, read, from = job.from](filter_findings found) {
+    filter.learn(std::move(found));
+    report_is_due = true;
+    auto plan = window.wants_more();
+    if (plan && plan->from >= from && plan->from < read.next)
+      take_read(read, *plan);
+  };
   if (!wiring.compute)
-    return filter.learn(job.run());
+    return go_on(job.run());
   reading = true;
   auto done = answer_in<filter_findings>(
-    *self, [this, turn = read_turn](result<filter_findings> found) {
+    *self, [this, go_on, turn = read_turn](result<filter_findings> found) {
       reading = false;
       if (!found)
         read_backoff.not_before_ms = now_ms() + filter_retry_ms;
       else if (turn == read_turn)
-        filter.learn(std::move(*found));
+        go_on(std::move(*found));
       pump();
     });
   if (!wiring.compute(job.steps(), job.bytes(),

@@ -3,7 +3,10 @@
 
 #include "runtime/access/audit_log.hpp"
 
+#include <chrono>
 #include <filesystem>
+#include <set>
+#include <utility>
 
 #include <spdlog/logger.h>
 #include <spdlog/sinks/rotating_file_sink.h>
@@ -24,6 +27,7 @@ constexpr size_t older_audit_files = 4;
 constexpr size_t audit_text_bytes_max = 512;
 constexpr uint64_t refusal_lines_per_s = 100;
 constexpr double refusal_burst_s = 50;
+constexpr std::chrono::seconds audit_stall{3};
 
 std::shared_ptr<spdlog::logger> open_audit_file(const std::string& path) {
   auto made = std::make_shared<spdlog::logger>(
@@ -34,12 +38,12 @@ std::shared_ptr<spdlog::logger> open_audit_file(const std::string& path) {
   return made;
 }
 
-/// @returns the id of the line
-std::string write_entry(file_thread& writer,
-                        const std::shared_ptr<spdlog::logger>& to,
-                        const audit_entry& x, int64_t now_ms,
-                        uint64_t skipped) {
-  auto id = actors::new_token().substr(0, 12);
+std::string new_audit_id() {
+  return actors::new_token().substr(0, 12);
+}
+
+std::string audit_line(const std::string& id, const audit_entry& x,
+                       int64_t now_ms, uint64_t skipped) {
   std::string line;
   cloudevents::json_object_writer out{line};
   auto add = [&](std::string_view name, std::string_view text) {
@@ -65,12 +69,53 @@ std::string write_entry(file_thread& writer,
   if (skipped != 0)
     out.number("skipped", skipped);
   out.close();
-  if (!writer.add([to, line] { to->info("{}", line); }, line.size()))
-    spdlog::error("the audit log takes no more, and lacks this: {}", line);
-  return id;
+  return line;
 }
 
 } // namespace
+
+struct audit_log::waiting_lines {
+  std::mutex mutex;
+  std::set<std::string> all; ///< Each begins with its time and its id.
+};
+
+audit_log::audit_log() : waiting_(std::make_shared<waiting_lines>()) {}
+
+audit_log::~audit_log() {
+  if (!writer_.flush())
+    report_unwritten();
+}
+
+void audit_log::write(const std::shared_ptr<spdlog::logger>& to,
+                      const std::string& line) {
+  std::unique_lock held{waiting_->mutex};
+  waiting_->all.insert(line);
+  held.unlock();
+  auto job = [to, line, waiting = waiting_] {
+    to->info("{}", line);
+    std::lock_guard guard{waiting->mutex};
+    waiting->all.erase(line);
+  };
+  if (!writer_.add(std::move(job), line.size()))
+    report_unwritten();
+}
+
+void audit_log::report_unwritten() {
+  std::unique_lock held{waiting_->mutex};
+  auto lines = std::exchange(waiting_->all, {});
+  held.unlock();
+  for (const auto& line : lines)
+    spdlog::error("the audit log is behind, and may lack this: {}", line);
+}
+
+bool audit_log::is_behind() {
+  auto behind = writer_.backlog_bytes() > file_backlog_bytes_max / 2
+                || writer_.busy_for() >= audit_stall;
+  if (!was_behind_.exchange(behind) && behind)
+    spdlog::warn(
+      "the disk of the audit log is too slow, so the node refuses changes");
+  return behind;
+}
 
 result<void> audit_log::open(const std::string& folder) {
   if (auto why = make_directories(folder, std::filesystem::perms::owner_all))
@@ -89,7 +134,7 @@ result<void> audit_log::open(const std::string& folder) {
 
 void audit_log::changed(const audit_entry& x, int64_t now_ms) {
   if (changes_)
-    write_entry(writer_, changes_, x, now_ms, 0);
+    write(changes_, audit_line(new_audit_id(), x, now_ms, 0));
 }
 
 std::string audit_log::refused(const audit_entry& x, int64_t now_ms,
@@ -103,10 +148,9 @@ std::string audit_log::refused(const audit_entry& x, int64_t now_ms,
     return {};
   }
   lines_.spend(steady_s, 1, refusal_lines_per_s);
-  return "; see entry "
-         + write_entry(writer_, refusals_, x, now_ms,
-                       std::exchange(skipped_, 0))
-         + " of the audit log";
+  auto id = new_audit_id();
+  write(refusals_, audit_line(id, x, now_ms, std::exchange(skipped_, 0)));
+  return "; see entry " + id + " of the audit log";
 }
 
 } // namespace eventd::runtime::access

@@ -29,9 +29,14 @@ struct audit_entry {
 
 /// Records who changed what, and which requests were refused. It writes nothing
 /// before `open`.
-/// Threads: any. Blocking: only `open`.
+/// Threads: any. Blocking: only `open` and the destructor.
 class audit_log {
 public:
+  audit_log();
+  ~audit_log();
+  audit_log(const audit_log&) = delete;
+  audit_log& operator=(const audit_log&) = delete;
+
   /// @errors `ec::invalid_config`
   result<void> open(const std::string& folder);
 
@@ -44,10 +49,12 @@ public:
 
   uint64_t refusals() const { return n_refused_; }
 
-  /// Whether so many lines wait that no further change should begin.
-  bool is_behind() const {
-    return writer_.backlog_bytes() > file_backlog_bytes_max / 2;
-  }
+  /// Whether the disk is so slow that no further change should begin. It warns
+  /// when that starts.
+  bool is_behind();
+
+  /// Copies the lines that still wait to the main log, each only once.
+  void report_unwritten();
 
   bool is_open() const { return changes_ != nullptr; }
 
@@ -55,6 +62,13 @@ public:
   file_thread& writer() { return writer_; }
 
 private:
+  struct waiting_lines;
+
+  void write(const std::shared_ptr<spdlog::logger>& to,
+             const std::string& line);
+
+  const std::shared_ptr<waiting_lines> waiting_;
+  std::atomic<bool> was_behind_{false};
   file_thread writer_;
   std::shared_ptr<spdlog::logger> changes_;
   std::shared_ptr<spdlog::logger> refusals_;

@@ -106,6 +106,10 @@ public:
   /// has waited calls it before it hands anything out.
   result<void> check_caller_again();
 
+  /// Call it before a change. The answer then waits for the audit log.
+  /// @errors `ec::overloaded`: that log is behind
+  result<void> admit_change();
+
   /// Tells the audit log that the request changes nothing.
   void mark_dry_run() { is_dry_run_ = true; }
 

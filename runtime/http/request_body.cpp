@@ -101,9 +101,10 @@ bool http_session::holds_scarce_room() const {
   constexpr size_t spare_bytes_min = size_t{8} << 20;
   const auto& node = worker_.shared();
   auto spare = std::max(spare_bytes_min, bounds().body_bytes_max);
-  return (reserved_bytes_ > 0
+  return (reserved_bytes_ > limits::small_body_bytes_max
+          && node.bodies.was_short_lately()
           && node.bodies.used() + spare > limits::large_bodies_bytes_max)
-         || (answer_bytes_ > 0
+         || (answer_bytes_ > 0 && node.unsent_answers.was_short_lately()
              && node.unsent_answers.used() > unsent_answers_bytes_max / 2);
 }
 
@@ -162,8 +163,10 @@ http_session::read_known_length(size_t bytes_max) {
   auto here = end_ - begin_;
   // A length alone takes no memory: only what came in makes room for more. But
   // where there is none for the whole, it is said before the body comes.
-  if (worker_.shared().bodies.used() + size > room_for(size))
+  if (worker_.shared().bodies.used() + size > room_for(size)) {
+    worker_.shared().bodies.note_shortage();
     co_return no_room();
+  }
   if (auto ok = co_await continue_if_asked(); !ok)
     co_return ok.error();
   if (auto ok = reserve(here, size); !ok)

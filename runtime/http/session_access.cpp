@@ -139,9 +139,9 @@ result<void> http_session::authorize() {
   const auto& below = action_.subresource;
   is_change_ = ok && below != "events" && below != "members" && below != "calls"
                && !is_for_service() && method() != "GET" && method() != "HEAD";
-  if (is_change_ && worker_.shared().authority.audit.is_behind()) {
-    is_change_ = false;
-    return failure{ec::overloaded, "the disk of the audit log is too slow"};
+  if (is_change_) {
+    ok = admit_change();
+    is_change_ = ok.has_value();
   }
   return ok;
 }

@@ -46,10 +46,8 @@ std::string& http_session::begin(unsigned status) {
     lingers_ = true;
   }
   status_ = status;
-  if (std::exchange(is_change_, false)) {
+  if (std::exchange(is_change_, false))
     caller_->note_change(action_, status, is_dry_run_ ? "dry run" : "");
-    awaits_audit_ = worker_.shared().authority.audit.is_open();
-  }
   output_.clear();
   begin_response(output_, status, worker_.date());
   if (framing_.from_browser && !is_for_service())
@@ -79,15 +77,30 @@ bool http_session::hold_answer(size_t bytes) {
 }
 
 bool http_session::may_extend_answer(size_t bytes) {
-  return bytes <= small_answer_bytes_max
-         || (hold_answer(bytes)
-             && worker_.shared().unsent_answers.used() < full_pages_bytes_max);
+  auto& budget = worker_.shared().unsent_answers;
+  if (bytes <= small_answer_bytes_max
+      || (hold_answer(bytes) && budget.used() < full_pages_bytes_max))
+    return true;
+  budget.note_shortage();
+  return false;
+}
+
+result<void> http_session::admit_change() {
+  auto& audit = worker_.shared().authority.audit;
+  if (audit.is_behind())
+    return failure{ec::overloaded, "the disk of the audit log is too slow"};
+  awaits_audit_ = audit.is_open();
+  return {};
 }
 
 task<> http_session::send_when_audited() {
-  std::function<void()> nothing = [] {};
-  co_await run_on(worker_.shared().authority.audit.writer(), audit_patience,
-                  nothing);
+  if (awaits_audit_) {
+    auto& audit = worker_.shared().authority.audit;
+    std::function<void()> nothing = [] {};
+    auto is_written = co_await run_on(audit.writer(), audit_patience, nothing);
+    if (!is_written)
+      audit.report_unwritten();
+  }
   co_await send();
 }
 
@@ -148,7 +161,7 @@ task<> http_session::finish_without_body() {
   if (!keep_alive_ || !speaks_chunked())
     add_header(output_, "Connection", keep_alive_ ? "keep-alive" : "close");
   output_ += "\r\n";
-  return send();
+  return awaits_audit_ ? send_when_audited() : send();
 }
 
 task<> http_session::answer_uncached(std::string_view type,
@@ -166,7 +179,7 @@ task<bool> http_session::begin_stream() {
   if (!keep_alive_)
     output_ += "Connection: close\r\n";
   output_ += "\r\n";
-  co_await send();
+  co_await send_when_audited();
   co_return !is_broken_;
 }
 

@@ -29,6 +29,11 @@ namespace json = boost::json;
 constexpr size_t manifest_steps_per_byte = 16;
 constexpr size_t answer_steps_per_byte = 4;
 
+std::string name_in_manifest(std::string_view text) {
+  auto object = actors::parse_document(text);
+  return object ? std::string{actors::string_at(*object, "metadata.name")} : "";
+}
+
 json::object removed(const api_request& request, const json::object& object) {
   json::object details{{"name", actors::string_at(object, "metadata.name")},
                        {"group", request.group},
@@ -142,27 +147,30 @@ task<> answer_change(http_session& session) {
     session.mark_dry_run();
   if (session.request().verb == request_verb::remove_all)
     co_return co_await remove_all(session, std::move(*change));
+  auto name = change->name;
+  std::function<void()> find_name
+    = [&] { name = name_in_manifest(change->body); };
+  if (name.empty())
+    co_await session.bus().compute(answer_steps_per_byte * change->body.size(),
+                                   find_name);
   auto answer = co_await change_if_allowed(session, *change);
-  const auto& document = answer ? answer->body : change->body;
-  auto base_url = session.base_url();
-  std::string name;
-  std::string text;
-  std::function<void()> describe = [&] {
-    if (change->name.empty())
-      if (auto named = actors::parse_document(document))
-        name = actors::string_at(*named, "metadata.name");
-    if (answer && !change->dry_run)
-      note_change(session.request(), *answer);
-    if (answer)
-      text = json::serialize(answered(session.request(), base_url, *answer));
-  };
-  co_await session.bus().compute(answer_steps_per_byte * document.size(),
-                                 describe);
-  if (!name.empty())
+  // Nothing may wait from here to `begin`, which makes the audit line.
+  if (answer && name.empty())
+    name = name_in_manifest(answer->body); // It was generated.
+  if (change->name.empty() && !name.empty())
     session.name_object(std::move(name));
   if (!answer)
     co_return co_await session.fail(answer.error());
   auto& out = session.begin(answer->created ? 201 : 200);
+  auto base_url = session.base_url();
+  std::string text;
+  std::function<void()> describe = [&] {
+    if (!change->dry_run)
+      note_change(session.request(), *answer);
+    text = json::serialize(answered(session.request(), base_url, *answer));
+  };
+  co_await session.bus().compute(answer_steps_per_byte * answer->body.size(),
+                                 describe);
   for (const auto& warning : answer->warnings)
     add_header(out, "Warning", quoted(warning));
   add_header(out, "Content-Type", "application/json");

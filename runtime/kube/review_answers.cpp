@@ -113,6 +113,8 @@ task<result<json::object>> token_status(http_session& session,
   auto what = token_action(session.request().path);
   if (auto ok = caller.check(what); !ok)
     co_return ok.error();
+  if (auto ok = session.admit_change(); !ok)
+    co_return ok.error();
   actors::object_query query{&actors::service_account_kind,
                              std::string{what.namespace_name},
                              std::string{what.name}};

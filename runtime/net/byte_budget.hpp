@@ -4,6 +4,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <utility>
 
@@ -20,6 +21,7 @@ public:
     if (used_.fetch_add(bytes) + bytes <= upto || bytes == 0)
       return true;
     used_ -= bytes;
+    note_shortage();
     return false;
   }
   bool take(size_t bytes) { return take(bytes, bytes_max_); }
@@ -28,7 +30,15 @@ public:
   size_t used() const { return used_; }
   size_t bytes_max() const { return bytes_max_; }
 
+  /// Notes that somebody was refused, or got less, for lack of room.
+  void note_shortage() { short_until_ = clock::now() + shortage_memory; }
+  bool was_short_lately() const { return clock::now() < short_until_.load(); }
+
 private:
+  using clock = std::chrono::steady_clock;
+  static constexpr std::chrono::seconds shortage_memory{10};
+
+  std::atomic<clock::time_point> short_until_{clock::time_point{}};
   const size_t bytes_max_;
   std::atomic<size_t> used_{0};
 };

@@ -80,7 +80,7 @@ task<result<void>> client::open(connection& x, const http_url& url,
   if (to.is_by_proxy)
     done = co_await ask_proxy(x, url);
   if (done)
-    done = co_await trust_system(to.tls);
+    done = co_await trust_system(to.tls, end);
   if (done && !x.socket.is_open())
     done = x.broken("no handshake with " + url.host,
                     net::error::operation_aborted);

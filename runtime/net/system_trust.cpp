@@ -3,13 +3,17 @@
 
 #include "runtime/net/system_trust.hpp"
 
+#include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <cstdint>
 #include <cstdlib>
 #include <filesystem>
 #include <functional>
+#include <mutex>
 #include <sstream>
 #include <string>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -17,6 +21,7 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
+#include <spdlog/spdlog.h>
 
 #include "runtime/net/offload.hpp"
 
@@ -35,15 +40,23 @@ class system_certificates {
 public:
   void add_to(const tls_context& context) {
     refresh();
-    if (*context.system_version == version_)
+    auto& to = *context.system;
+    if (to.version == version_)
       return;
-    auto* to = SSL_CTX_get_cert_store(context.made.get());
-    auto* all = X509_STORE_get0_objects(store_.get());
-    for (int i = 0; i < sk_X509_OBJECT_num(all); ++i)
-      if (auto* x = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(all, i)))
-        X509_STORE_add_cert(to, x);
+    std::shared_ptr<X509_STORE> made{X509_STORE_new(), X509_STORE_free};
+    for (auto* from :
+         {SSL_CTX_get_cert_store(context.made.get()), store_.get()}) {
+      X509_STORE_lock(from);
+      auto* all = X509_STORE_get0_objects(from);
+      for (int i = 0; i < sk_X509_OBJECT_num(all); ++i)
+        if (auto* x = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(all, i)))
+          X509_STORE_add_cert(made.get(), x);
+      X509_STORE_unlock(from);
+    }
     ERR_clear_error();
-    *context.system_version = version_;
+    std::lock_guard guard{to.mutex};
+    to.current.swap(made);
+    to.version = version_;
   }
 
   file_thread reader;
@@ -70,14 +83,34 @@ private:
 
   void refresh() {
     auto now = places();
-    if (now == read_)
+    auto time = std::chrono::steady_clock::now();
+    if (now == read_ && (problem_.empty() || time < retry_at_))
       return;
     read_ = std::move(now);
+    retry_at_ = time + std::chrono::seconds{1};
+    auto before = std::exchange(problem_, {});
     ++version_;
     store_.reset(X509_STORE_new(), X509_STORE_free);
-    X509_STORE_load_file(store_.get(), read_[0].first.c_str());
+    load_file(read_[0].first);
     for (size_t i = 1; i < read_.size(); ++i)
       load_folder(read_[i].first);
+    if (before.empty() && !problem_.empty())
+      spdlog::warn("cannot read the system's certificates in {}; later "
+                   "connections try again",
+                   problem_);
+  }
+
+  /// Only these errors may pass without a change of the files.
+  void note_error(const std::string& path, int code) {
+    if (code == EMFILE || code == ENFILE || code == EIO || code == ENOMEM
+        || code == ESTALE || code == ETIMEDOUT)
+      problem_ = path + ": " + std::generic_category().message(code);
+  }
+
+  void load_file(const std::string& path) {
+    errno = 0; // OpenSSL takes a failed read for the end of the file.
+    X509_STORE_load_file(store_.get(), path.c_str());
+    note_error(path, errno);
   }
 
   /// Like OpenSSL, it trusts only the files that are named after a hash.
@@ -88,10 +121,13 @@ private:
     for (std::filesystem::directory_iterator x{folder, failed};
          !failed && x != std::filesystem::end(x); x.increment(failed))
       if (::fnmatch(hashed, x->path().filename().c_str(), 0) == 0)
-        X509_STORE_load_file(store_.get(), x->path().c_str());
+        load_file(x->path());
+    note_error(folder, failed.value());
   }
 
   stamps read_;
+  std::string problem_;
+  std::chrono::steady_clock::time_point retry_at_;
   uint64_t version_ = 0;
   std::shared_ptr<X509_STORE> store_;
 };
@@ -108,15 +144,18 @@ system_certificates& shared_certificates() {
 
 } // namespace
 
-task<result<void>> trust_system(std::shared_ptr<const tls_context> context) {
-  if (!context->system_version)
+task<result<void>> trust_system(std::shared_ptr<const tls_context> context,
+                                std::chrono::steady_clock::time_point end) {
+  if (!context->system)
     co_return result<void>{};
   std::function<void()> add
     = [context] { shared_certificates().add_to(*context); };
-  auto patience = *context->system_version == 0 ? first_trust_patience
+  auto patience = context->system->version == 0 ? first_trust_patience
                                                 : later_trust_patience;
-  co_await run_on(shared_certificates().reader, patience, add);
-  if (*context->system_version == 0)
+  auto wait = std::min<file_thread::duration>(
+    patience, end - std::chrono::steady_clock::now());
+  co_await run_on(shared_certificates().reader, wait, add);
+  if (context->system->version == 0)
     co_return failure{
       ec::timeout, "the disk with the system's certificates does not answer"};
   co_return result<void>{};

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <memory>
 
 #include "runtime/net/net.hpp"
@@ -14,7 +15,8 @@ namespace eventd::runtime {
 /// before each handshake. OpenSSL would read them during the handshake, on the
 /// I/O thread. This reads the same files on another thread, and again when they
 /// have changed.
-/// @errors `ec::timeout`: the files have never answered
-task<result<void>> trust_system(std::shared_ptr<const tls_context> context);
+/// @errors `ec::timeout`: the files have never answered, also not by `end`
+task<result<void>> trust_system(std::shared_ptr<const tls_context> context,
+                                std::chrono::steady_clock::time_point end);
 
 } // namespace eventd::runtime

@@ -112,7 +112,7 @@ result<tls_context> make_tls_context(const actors::http_trust& trust,
       return done.error();
   auto wants_system = !out.has_own_ca || trust.also_system;
   if (wants_system && !may_block)
-    out.system_version = std::make_shared<std::atomic<uint64_t>>(0);
+    out.system = std::make_shared<system_store>();
   else if (wants_system && SSL_CTX_set_default_verify_paths(raw) != 1)
     return unusable("the certificates of the system cannot be used");
   ERR_clear_error();

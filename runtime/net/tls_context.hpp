@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <unordered_map>
 
@@ -17,6 +18,14 @@
 
 namespace eventd::runtime {
 
+/// A context's own authorities with those of the system. OpenSSL cannot remove
+/// one from a store, so `trust_system` replaces the store.
+struct system_store {
+  std::atomic<uint64_t> version{0}; ///< 0: there is none yet.
+  std::mutex mutex;                 ///< Guards `current`.
+  std::shared_ptr<X509_STORE> current;
+};
+
 /// The settings that connections to https servers share if they trust the same
 /// certificates.
 struct tls_context {
@@ -24,9 +33,8 @@ struct tls_context {
   uint64_t id = 0;         ///< Unique in its `tls_contexts`.
   bool has_own_ca = false; ///< `http_trust::ca` was set.
   bool is_unchecked = false;
-  /// Which certificates `trust_system` has added; 0 is none. It is null if the
-  /// context wants none from there.
-  std::shared_ptr<std::atomic<uint64_t>> system_version = {};
+  /// It is null if the context needs no `trust_system`.
+  std::shared_ptr<system_store> system = {};
 };
 
 /// Makes a client's context for TLS 1.2 or 1.3. It accepts servers whose

@@ -213,6 +213,10 @@ tls_session::tls_session(tcp_socket& socket,
     SSL_set_tlsext_host_name(x, name.c_str());
   if (context_->is_unchecked)
     return;
+  if (const auto& system = context_->system) {
+    std::lock_guard guard{system->mutex};
+    SSL_set1_verify_cert_store(x, system->current.get());
+  }
   SSL_set_verify(x, SSL_VERIFY_PEER, &tls_session::on_certificate);
   SSL_set_hostflags(x, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
   auto done = no_address ? SSL_set1_host(x, name.c_str()) : expect(x, address);

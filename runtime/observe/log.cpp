@@ -77,7 +77,8 @@ public:
           format_, ms, "warn",
           std::to_string(dropped)
             + " lines are missing here, because standard error took no more"));
-    if (!writer_.add([text] { write_to_stderr(text); }, text.size()))
+    if (!writer_.add([text] { write_to_stderr(text); }, text.size(),
+                     what.level == spdlog::level::critical))
       dropped_ += dropped + 1;
     if (std::this_thread::get_id() == owner_)
       flush();

@@ -162,6 +162,8 @@ result<std::string> handler_text(std::string_view subscription,
 
 page change_handler(http_session& session, const project& in,
                     std::string_view group, const json::object& patch) {
+  if (auto ok = session.admit_change(); !ok)
+    co_return ok.error();
   auto request = request_for(actors::subscription_kind, in.name, patch);
   request.verb = actors::object_verb::patch;
   request.patch = actors::patch_kind::merge;
@@ -188,6 +190,8 @@ page create_handler(http_session& session, const project& in) {
   for (const auto* verb : {"create", "patch"})
     if (auto ok = session.caller()->check(on_handler(verb, in, name)); !ok)
       co_return ok.error();
+  if (auto ok = session.admit_change(); !ok)
+    co_return ok.error();
   if (auto ok = co_await create_objects(session.bus(), in.name, x->group); !ok)
     co_return ok.error();
   co_return co_await change_handler(session, in, x->group, x->patch);

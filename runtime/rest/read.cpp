@@ -144,11 +144,8 @@ task<result<bool>> read_job::next_piece() {
                       "epoch"};
   auto moved = page->next > next_;
   auto is_taken = co_await take_all(*page);
-  if (!is_taken) {
-    page->batches.clear();
-    co_await sleep_ms(actors::filter_retry_ms);
-    co_return true;
-  }
+  if (!is_taken)
+    co_return failure{ec::overloaded, "too many costly filters wait"};
   if (left_ > 0) // What remains of the piece are holes.
     next_ = std::max(next_, std::min(page->next, stop_));
   earliest_ = page->earliest;
@@ -315,6 +312,10 @@ task<> read_job::stream_lines() {
         && session_.has_client_left())
       co_return;
     more = co_await next_piece();
+    if (!more && more.error() == ec::overloaded) {
+      co_await sleep_ms(actors::filter_retry_ms);
+      more = true;
+    }
     if (more && !*more && !is_full() && query_.wait_ms > 0)
       more = co_await wait_for_more(query_.wait_ms);
   }

@@ -3,6 +3,7 @@
 
 #include "runtime/schedule/file_thread.hpp"
 
+#include <algorithm>
 #include <condition_variable>
 #include <csignal>
 #include <cstdint>
@@ -72,16 +73,19 @@ file_thread::~file_thread() {
     state_->thread.join();
 }
 
-bool file_thread::add(std::function<void()> job, size_t bytes) {
+bool file_thread::add(std::function<void()> job, size_t bytes, bool is_urgent) {
+  constexpr size_t long_backlog_bytes = size_t{16} << 10;
   constexpr size_t entry_bytes = 128;
   bytes += entry_bytes;
   auto& x = *state_;
   std::lock_guard guard{x.mutex};
-  if (x.bytes + bytes > file_backlog_bytes_max)
+  if (!is_urgent && x.bytes + bytes > file_backlog_bytes_max)
     return false;
   if (!x.thread.joinable())
     x.thread = std::thread{[own = state_] { own->serve(); }};
-  x.jobs.emplace_back(std::move(job), bytes);
+  auto overtakes = is_urgent && x.bytes > long_backlog_bytes;
+  x.jobs.emplace(overtakes ? x.jobs.begin() : x.jobs.end(), std::move(job),
+                 bytes);
   x.bytes += bytes;
   ++x.added;
   x.changed.notify_all();
@@ -91,10 +95,12 @@ bool file_thread::add(std::function<void()> job, size_t bytes) {
 bool file_thread::flush(duration patience) {
   auto& x = *state_;
   std::unique_lock held{x.mutex};
+  auto start = state::clock::now();
   for (auto wanted = x.added; x.ended < wanted;) {
-    if (x.busy_for() >= patience)
+    auto spent = std::max(x.busy_for(), state::clock::now() - start);
+    if (spent >= patience)
       return false;
-    x.changed.wait_for(held, patience - x.busy_for());
+    x.changed.wait_for(held, patience - spent);
   }
   return true;
 }

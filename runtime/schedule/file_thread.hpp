@@ -27,11 +27,12 @@ public:
   file_thread& operator=(const file_thread&) = delete;
 
   /// @param bytes what the job keeps in memory
+  /// @param is_urgent it is never refused, and overtakes a long backlog
   /// @returns false if too much waits
-  bool add(std::function<void()> job, size_t bytes = 0);
+  bool add(std::function<void()> job, size_t bytes = 0, bool is_urgent = false);
 
-  /// Waits for the jobs that were added so far. Returns false as soon as one of
-  /// them has taken `patience`.
+  /// Waits for the jobs that were added so far. Returns false after `patience`,
+  /// or as soon as one of them has taken that long.
   bool flush(duration patience = std::chrono::seconds{2});
 
   /// Returns how long the current job has run, or 0 if there is none.

@@ -103,7 +103,7 @@ test('only the log is written on a shared thread', async (t) => {
 
   const sink = await startSink(t);
   const secure = createServer(authority.issue('/CN=sink', { usage: 'serverAuth' }),
-    (_, response) => response.end()).listen(0, '127.0.0.1');
+    (_, response) => response.setHeader('connection', 'close').end()).listen(0, '127.0.0.1');
   t.after(() => secure.close());
   await once(secure, 'listening');
   const [refused, delivered] = ['tlsClientError', 'request'].map((x) => once(secure, x));
@@ -117,6 +117,10 @@ test('only the log is written on a shared thread', async (t) => {
   const hash = execFileSync('openssl', ['x509', '-hash', '-noout', '-in', authority.certFile]);
   replaceFile(join(certificates, `${String(hash).trim()}.0`), authority.cert);
   await inTime(delivered, 'the delivery');
+  const refusedAgain = once(secure, 'tlsClientError');
+  replaceFile(join(certificates, `${String(hash).trim()}.0`), '');
+  await at.publish([event(2)]);
+  await inTime(refusedAgain, 'the refusal of a removed authority');
 
   await at.create('PingSource', 'p',
     { spec: { schedule: '0 0 1 1 *', timezone: 'Europe/Berlin', sink: { uri: sink.url } } });
@@ -166,6 +170,9 @@ test('probes and metrics answer while every call on the data directory hangs', a
   has(await at.as().whoami(), { status: 401 });
   await at.get('/healthz');
   has(await at.http('GET', '/readyz'), { status: (x) => x === 200 || x === 503 });
+  const token = () => at.http('POST', '/api/v1/namespaces/npm/serviceaccounts/none/token', {});
+  await until(token, { status: 429 });
+  await until(() => at.node.log, /audit log is behind.*selfsubjectreviews/);
   tracer.kill('SIGKILL');
   await change;
   await at.audited({ path: /selfsubjectreviews/ });

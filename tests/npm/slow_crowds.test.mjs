@@ -5,6 +5,7 @@
 
 import { connect } from 'node:net';
 import test from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 import { launch } from './fixture.mjs';
 import { range, until } from './inbox.mjs';
@@ -18,7 +19,7 @@ const crowd = (at, n, bytes) => range(n).map(() => {
   return socket;
 });
 
-test('slow crowds', { concurrency: 3 }, async (all) => {
+test('slow crowds', { concurrency: 4 }, async (all) => {
   const it = (claim, flags, body) => all.test(claim, async (t) => {
     const at = new Scene(t, await launch(t, ['--log-level', 'warn', ...flags]));
     await at.createChannel('c', { durability: 'memory' });
@@ -29,12 +30,24 @@ test('slow crowds', { concurrency: 3 }, async (all) => {
   await Promise.all([
     it('slow senders make way for others', [], async (at, someAreClosed) => {
       const head = 'POST /npm/c HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000\r\n\r\n';
-      const sockets = crowd(at, 50, head + 'x'.repeat(880_000));
+      const sockets = crowd(at, 60, head + 'x'.repeat(880_000));
       const drip = setInterval(() => sockets.forEach((x) => x.write('x'.repeat(1000))), 500);
       at.t.after(() => clearInterval(drip));
       await someAreClosed();
       await until(() => at.http('POST', '/npm/c', event(1, { data: 'x'.repeat(1_000_000) }),
         { 'content-type': 'application/cloudevents+json' }), { status: 202 });
+    }),
+
+    it('slow senders stay while nobody lacks room', large, async (at) => {
+      const head = 'POST /npm/c HTTP/1.1\r\nHost: localhost\r\nContent-Length: 14000000\r\n\r\n';
+      const sockets = crowd(at, 3, head + 'x'.repeat(13_840_000));
+      const answered = new Set();
+      sockets.forEach((x) => x.on('data', () => answered.add(x)).resume());
+      for (const piece of range(16).map(() => 'x'.repeat(10_000))) {
+        await sleep(500);
+        sockets.forEach((x) => x.write(piece));
+      }
+      await until(() => answered.size, 3);
     }),
 
     it('unread answers shorten pages, and make way for others', large, async (at, someAreClosed) => {

@@ -32,6 +32,14 @@ TEST_CASE("a costly verdict needs a job, and is the same as without one",
   }
 }
 
+TEST_CASE("a job tells its last error", "[filter]") {
+  auto first = tests::one_event("1");
+  auto last = first;
+  last.first_offset = log_offset{1};
+  paced_filter paced{event_filter::parse("1 / (LENGTH(id) - 1) = 1").value()};
+  CHECK(paced.job_for({first, last}, {}).run().problem.starts_with("offset 1"));
+}
+
 TEST_CASE("many cheap verdicts use a turn up, too", "[filter]") {
   auto event = tests::one_event("1");
   paced_filter paced{event_filter::parse("1 = 2 OR 2 = 3").value()};

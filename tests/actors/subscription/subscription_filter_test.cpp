@@ -6,9 +6,29 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/filter/filter.hpp"
+#include "tests/actors/subscription/subscription_world.hpp"
 #include "tests/fixtures/test_events.hpp"
 
 namespace eventd::actors {
+
+TEST_CASE("events that are trimmed during a filter's job are still delivered",
+          "[subscription]") {
+  tests::subscription_world world;
+  world.compute = [&world](size_t, size_t, const auto& job) {
+    world.channel->earliest = world.channel->end();
+    job();
+    return true;
+  };
+  world.channel->publish_one("z");
+  world.channel->publish_one(std::string(900'000, 'a') + 'z');
+  auto spec = tests::a_spec();
+  spec.filter = std::make_shared<event_filter>(
+    *event_filter::parse("UPPER(data) LIKE '%Z%'"));
+  world.start(spec);
+  world.advance(10);
+  CHECK(world.channel->earliest == log_offset{2});
+  CHECK(world.dispatcher->offsets() == tests::up_to(2));
+}
 
 TEST_CASE("a cursor passes unwanted events, but no open one",
           "[subscription]") {

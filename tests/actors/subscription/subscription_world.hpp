@@ -57,6 +57,7 @@ public:
     wiring.dispatcher = dispatcher_handle;
     wiring.supervisor = supervisor_handle;
     wiring.stats = stats;
+    wiring.compute = compute;
     wiring.seed = 42;
     wiring.may_be_channel
       = [](std::string_view url) { return url == "http://channel/"; };
@@ -112,6 +113,7 @@ public:
   std::shared_ptr<node_stats> stats = std::make_shared<node_stats>();
   std::vector<std::pair<int64_t, subscription_status>> reports;
   std::vector<std::string> warnings;
+  decltype(subscription_wiring::compute) compute;
   subscription_actor subscriber;
 
 private:

@@ -4,12 +4,27 @@
 #include "runtime/schedule/file_thread.hpp"
 
 #include <chrono>
+#include <future>
 #include <latch>
 #include <string>
 
 #include <catch2/catch_test_macros.hpp>
 
 namespace eventd::runtime {
+
+TEST_CASE("an urgent file job overtakes a full backlog", "[schedule]") {
+  std::promise<void> gate;
+  int others = 0;
+  int before_urgent = -1;
+  file_thread thread;
+  thread.add([opened = gate.get_future().share()] { opened.wait(); });
+  while (thread.add([&] { ++others; }, 4'096)) {
+  }
+  CHECK(thread.add([&] { before_urgent = others; }, 4'096, true));
+  gate.set_value();
+  REQUIRE(thread.flush(std::chrono::minutes{1}));
+  CHECK(before_urgent == 0);
+}
 
 TEST_CASE("a bounded backlog waits behind a job that hangs, in order",
           "[schedule]") {
