@@ -9,6 +9,7 @@
 
 #include <caf/message.hpp>
 
+#include "storage/raft/driver.hpp"
 #include "storage/raft/server_id.hpp"
 
 namespace eventd::actors {
@@ -209,8 +210,10 @@ void membership_state::act(std::vector<shard_status> shards) {
 }
 
 void membership_state::learn(const shard_status& first) {
-  // Nobody answered in time.
-  if (first.servers.empty())
+  // Nobody answered in time. An empty node goes on: it must dial those that
+  // have dialed it, because one of them may lead.
+  if (first.servers.empty()
+      && first.role == static_cast<uint8_t>(storage::raft_role::unavailable))
     return;
   servers_ = servers_of(first);
   auto known = servers_;

@@ -106,7 +106,14 @@ public:
   void fall_behind(raft_index x) {
     objects_needed_ = std::max(objects_needed_.load(), x.value);
   }
-  void note_objects(raft_index applied) { objects_applied_ = applied.value; }
+  void note_objects(raft_index applied, bool is_catching_up) {
+    objects_applied_ = applied.value;
+    is_catching_up_ = is_catching_up;
+  }
+  /// Whether it lacks what shard 0 has stored while it was down or stalled.
+  bool is_catching_up() const {
+    return is_catching_up_ && !is_own(shard_id{0});
+  }
   bool is_behind() const { return objects_applied_ < objects_needed_; }
 
   /// Returns why this node serves no shard at all, or an empty text.
@@ -137,6 +144,7 @@ private:
   std::atomic<uint64_t> changes_{0};
   std::atomic<uint64_t> objects_needed_{0};
   std::atomic<uint64_t> objects_applied_{0};
+  std::atomic<bool> is_catching_up_{false};
   std::atomic<belonging> place_{belonging::member};
 };
 

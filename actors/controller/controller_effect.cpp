@@ -21,6 +21,12 @@ namespace {
 /// How long a subscription may take to start, or the node to read new rights.
 constexpr std::chrono::milliseconds uptake_patience{3'000};
 
+bool is_disk_stalled(const controller_core& core) {
+  auto now_ms = core.self->clock().now().time_since_epoch()
+                / std::chrono::milliseconds{1};
+  return core.wiring.stats && core.wiring.stats->disk.is_stalled(now_ms);
+}
+
 } // namespace
 
 // -- taking a shard over ------------------------------------------------------
@@ -115,11 +121,8 @@ controller_state::await_runners(raft_index version, const std::string& uid) {
 }
 
 caf::result<raft_index> controller_state::await_rights(raft_index version) {
-  auto steady_ms = core.self->clock().now().time_since_epoch()
-                   / std::chrono::milliseconds{1};
   // A stalled disk must not hold up the changes of the whole cluster.
-  if (core.wiring.stats && core.wiring.stats->disk.is_stalled(steady_ms)
-      && led_.empty()) {
+  if (is_disk_stalled(core) && led_.empty()) {
     core.wiring.map->fall_behind(version);
     return version;
   }
@@ -134,7 +137,12 @@ caf::result<raft_index> controller_state::await_rights(raft_index version) {
         else
           promise.deliver(version);
       },
-      [promise](const caf::error& why) mutable { promise.deliver(why); });
+      [this, promise, version](const caf::error& why) mutable {
+        // The disk may have begun to hang with this very change.
+        if (is_disk_stalled(core))
+          core.wiring.map->fall_behind(version);
+        promise.deliver(why);
+      });
   return promise;
 }
 

@@ -47,7 +47,7 @@ void replica_state::init(pointer self, replica_wiring wiring) {
   election_ms_ = wiring.election_ms;
   heartbeat_ms_ = wiring.heartbeat_ms;
   lease_ = read_lease{election_ms_};
-  started_ms_ = now_ms();
+  started_ms_ = kept_up_ms_ = now_ms();
   copied_to_ = wiring.recovered->copied_to;
   below_ = std::min(std::max(state_.applied(), driver_->start().index),
                     driver_->last());

@@ -226,7 +226,9 @@ private:
   int64_t majority_delay_ms() const;
   bool is_stalled() const { return stats_->disk.is_stalled(now_ms()); }
   bool can_hand_over() const;
-  void leave_stalled_disk();
+  bool is_far_slower();
+  void leave_slow_disk();
+  void tell_progress();
   raft_index stored_by_others() const;
   // -- copying what the log has no more
   void look_for_offer();
@@ -345,6 +347,9 @@ private:
   int64_t election_ms_ = 400;
   int64_t heartbeat_ms_ = 80;
   disk_trial trial_;
+  int64_t kept_up_ms_ = 0; ///< When the disk was last about as fast as others.
+  /// What a leader had committed at the start, or at the end of a stall.
+  std::optional<raft_index> catch_up_to_;
   int64_t started_ms_ = 0;
   std::vector<promotion> promotions_; ///< At most one a server.
   mutable std::vector<storage::raft_server> servers_;

@@ -101,11 +101,15 @@ void replica_state::receive(storage::raft_packet packet) {
   }
   storage::raft_driver::jobs jobs;
   auto kind = packet.message.kind;
+  auto committed = packet.message.commit;
   contact heard{packet.from, packet.message.term, packet.stamp_us};
   if (auto done = driver_->receive(std::move(packet.message), now_ms(), jobs);
       !done)
     return fail(done.error());
   note_contact(kind, heard);
+  if (!catch_up_to_ && kind == storage::raft_message_kind::append)
+    catch_up_to_ = committed;
+  tell_progress();
   take(std::move(jobs));
   check_role();
   advance();

@@ -29,6 +29,9 @@ constexpr int64_t probe_interval_ms = 10;
 /// wait for a sync that is under way.
 constexpr int64_t syncs_per_election = 4;
 
+/// Syncs that keep taking this long are worth a change of leader.
+constexpr int64_t very_slow_ms = 1'000;
+
 } // namespace
 
 /// On slow disks, an election gets the time that its syncs need. Otherwise the
@@ -88,9 +91,8 @@ void replica_state::tick() {
     pass_on_without_lease();
   }
   go_on();
-  leave_stalled_disk();
-  if (map_ && shard_ == shard_id{0})
-    map_->note_objects(state_.applied());
+  leave_slow_disk();
+  tell_progress();
   arm_timer();
 }
 
@@ -131,8 +133,30 @@ void replica_state::arm_timer() {
 
 // -- a stalled disk -----------------------------------------------------------
 
-void replica_state::leave_stalled_disk() {
-  if (!is_stalled() || outlet_ == nullptr) {
+/// A node that lacks objects cannot serve, even if it knows all leaders.
+void replica_state::tell_progress() {
+  if (shard_ != shard_id{0} || !map_ || outlet_ == nullptr)
+    return;
+  if (is_stalled())
+    catch_up_to_.reset();
+  else if (ready_)
+    catch_up_to_ = state_.applied();
+  map_->note_objects(state_.applied(),
+                     !catch_up_to_ || state_.applied() < *catch_up_to_);
+}
+
+/// Whether this disk has been very slow for a while, and most others have not.
+bool replica_state::is_far_slower() {
+  auto now = now_ms();
+  auto delay_ms = stats_->disk.delay_ms(now);
+  if (delay_ms < std::max(very_slow_ms, election_ms_)
+      || delay_ms < disk_trial::advantage_min * majority_delay_ms())
+    kept_up_ms_ = now;
+  return now - kept_up_ms_ >= disk_health::stall_ms;
+}
+
+void replica_state::leave_slow_disk() {
+  if (outlet_ == nullptr || !(is_far_slower() || is_stalled())) {
     trial_ = {};
     return;
   }
@@ -143,15 +167,17 @@ void replica_state::leave_stalled_disk() {
   }
   if (is_handing_over() || resting_ != 0 || best_heir() == 0)
     return;
-  auto step = trial_.next(driver_->last(), stored_by_others(),
-                          stats_->disk.delay_ms(now_ms()), now_ms());
+  auto step
+    = trial_.next(driver_->last(), driver_->visible(), stored_by_others(),
+                  stats_->disk.delay_ms(now_ms()), now_ms());
   if (step == disk_trial::step::propose)
     propose_plain(storage::entry_type::barrier, {}, {});
   if (step != disk_trial::step::hand_over)
     return;
   if (note_)
     note_("shard " + std::to_string(shard_.value)
-          + ": giving up the lead, because the disk is stalled");
+          + ": giving up the lead, because the disk is "
+          + (is_stalled() ? "stalled" : "slow"));
   outlet_->announce_disk(stats_->disk.delay_ms(now_ms()));
   transfer(best_heir(true));
 }

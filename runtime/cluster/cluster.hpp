@@ -17,6 +17,7 @@
 #include "actors/cluster/peer_outlet.hpp"
 #include "actors/link/link.hpp"
 #include "actors/protocol/interfaces.hpp"
+#include "runtime/cluster/disk_record.hpp"
 #include "runtime/cluster/transport.hpp"
 #include "runtime/config/cluster_config.hpp"
 #include "storage/rocks/database.hpp"
@@ -104,16 +105,10 @@ private:
     std::string of_us; ///< By the other one.
   };
 
-  struct disk_notice {
-    int64_t delay_ms = 0;
-    std::chrono::steady_clock::time_point until;
-  };
-
   transport_options options();
   static std::shared_ptr<const std::string> notice(actors::peer_message kind,
                                                    uint64_t value = 0);
   void note_disk(uint64_t node, int64_t delay_ms);
-  int64_t noted_delay_ms(uint64_t node) const;
   void broadcast(const std::shared_ptr<const std::string>& message);
   void disconnect(uint64_t node);
   void hear(uint64_t node, bool begins);
@@ -156,7 +151,7 @@ private:
   std::map<uint64_t, std::string> known_;
   std::map<uint64_t, uint64_t> members_; ///< Of them, by node: its server.
   std::map<uint64_t, guest> guests_;
-  std::map<uint64_t, disk_notice> disks_; ///< By node, also of this one.
+  std::map<uint64_t, disk_record> disks_; ///< By node, also of this one.
   std::vector<actors::shard_actor> replicas_;
   actors::link_holder link_;
   std::atomic<bool> stale_{false};

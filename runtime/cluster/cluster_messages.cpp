@@ -13,6 +13,7 @@
 
 #include "runtime/cluster/cluster.hpp"
 #include "runtime/config/node_address.hpp"
+#include "runtime/net/clock.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/raft/message_codec.hpp"
 #include "storage/raft/rows.hpp"
@@ -277,8 +278,8 @@ std::vector<actors::node_view> cluster::nodes() const {
     x.member = members_.contains(node)
                || (known_.contains(node) && seen_.contains(node));
     x.leaving = has_left(node);
-    x.disk = actors::disk_health::state_of(noted_delay_ms(node),
-                                           settings_.election_ms);
+    if (auto disk = disks_.find(node); disk != disks_.end())
+      x.disk = disk->second.state(steady_us() / 1'000, settings_.election_ms);
     add_what_is_seen(x);
     xs.push_back(std::move(x));
   }

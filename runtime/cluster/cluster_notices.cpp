@@ -4,20 +4,13 @@
 // How a node tells the others that they should not make it a leader: it stops,
 // or its disk is slow.
 
-#include <chrono>
 #include <string>
 
 #include "runtime/cluster/cluster.hpp"
+#include "runtime/net/clock.hpp"
 #include "storage/model/bytes.hpp"
 
 namespace eventd::runtime {
-
-namespace {
-
-/// A notice is repeated every second, and two in a row may come late.
-constexpr std::chrono::seconds disk_notice_life{3};
-
-} // namespace
 
 /// Older nodes take it for the answer to call 0, which nobody has made.
 std::shared_ptr<const std::string> cluster::notice(actors::peer_message kind,
@@ -70,22 +63,14 @@ void cluster::announce_disk(int64_t delay_ms) {
 
 void cluster::note_disk(uint64_t node, int64_t delay_ms) {
   std::lock_guard guard{mutex_};
-  disks_[node]
-    = {delay_ms, std::chrono::steady_clock::now() + disk_notice_life};
+  disks_[node].note(delay_ms, steady_us() / 1'000);
 }
 
 int64_t cluster::disk_delay_ms(uint64_t node) const {
   std::lock_guard guard{mutex_};
-  return noted_delay_ms(node);
-}
-
-/// @pre `mutex_` is held
-int64_t cluster::noted_delay_ms(uint64_t node) const {
   auto found = disks_.find(node);
-  if (found == disks_.end()
-      || found->second.until <= std::chrono::steady_clock::now())
-    return 0;
-  return found->second.delay_ms;
+  return found == disks_.end() ? 0
+                               : found->second.delay_ms(steady_us() / 1'000);
 }
 
 } // namespace eventd::runtime

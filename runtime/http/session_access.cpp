@@ -61,10 +61,11 @@ result<void> http_session::identify() {
   auto known = caller_->identify(access::read_credentials(fields(), query));
   const auto& shared = worker_.shared();
   if (known && shared.serving && shared.wiring.is_behind()
-      && !caller_->who().is_master())
-    return failure{
-      ec::not_leader,
-      "the node does not know the current roles, because its disk was stalled"};
+      && !caller_->who().is_master()
+      && (request().path != "/metrics" || is_for_service()))
+    return failure{ec::not_leader,
+                   "a stalled disk has kept this node from learning the "
+                   "current roles; use another node"};
   return known;
 }
 

@@ -333,20 +333,24 @@ result<void> node::is_ready() const {
 
 result<void> node::has_its_shards() const {
   if (auto now_ms = steady_us() / 1'000; stats_->disk.is_stalled(now_ms))
-    return failure{ec::timeout,
+    return failure{ec::io_error,
                    "the disk is stalled: a write has taken "
                      + std::to_string(stats_->disk.delay_ms(now_ms) / 1'000)
                      + " s"};
   if (auto why = map_->why_unavailable(); !why.empty())
     return failure{ec::not_leader, std::string{why}};
   if (cluster_ && actors::needs_stalled_disk(cluster_->nodes()))
-    return failure{ec::timeout,
-                   "the disks of too many other nodes are stalled"};
+    return failure{ec::io_error, "too many other nodes are away or have a "
+                                 "stalled disk; eventctl cluster names them"};
   if (reserve_->low())
     return failure{ec::no_space, reserve_->describe()};
   if (auto shard = map_->unserved())
     return failure{ec::not_leader, "shard " + std::to_string(shard->value)
                                      + " has no leader that serves"};
+  if (map_->is_catching_up())
+    return failure{
+      ec::not_leader,
+      "this node is catching up with shard 0, which has the objects"};
   return {};
 }
 

@@ -14,6 +14,7 @@
 
 #include "actors/cluster/member_plan.hpp"
 #include "runtime/backup/backup_maker.hpp"
+#include "runtime/net/clock.hpp"
 #include "runtime/node/node.hpp"
 
 namespace eventd::runtime {
@@ -39,6 +40,13 @@ result<void> tell_now(caf::scoped_actor& self, const Handle& whom,
     .receive([&] { answer = {}; },
              [&](const caf::error& why) { answer = from_caf(why); });
   return answer;
+}
+
+/// An orderly stop would wait for the disk. To end without it is as safe as a
+/// crash.
+void end_if_stalled(const actors::disk_health& disk) {
+  if (disk.is_stalled(steady_us() / 1'000))
+    stop_hard("the orderly stop", {ec::io_error, "the disk is stalled"});
 }
 
 } // namespace
@@ -93,6 +101,7 @@ void node::stop() {
   }
   // The others may have given some shards back in the meantime.
   hand_over();
+  end_if_stalled(stats_->disk);
   {
     caf::scoped_actor self{*system_};
     // Sources need their sinks and the shards to store their positions.
@@ -111,11 +120,13 @@ void node::stop() {
           !done)
         spdlog::warn("the supervisor did not stop in time: {}",
                      done.error().detail);
-    for (const auto& shard : shards_)
+    for (const auto& shard : shards_) {
+      end_if_stalled(stats_->disk);
       if (auto done
           = tell_now(self, shard, stop_patience, actors::atom::stop_v);
           !done && done.error() == ec::timeout)
         spdlog::warn("a shard did not stop in time: {}", done.error().detail);
+    }
   }
   end_threads();
 }

@@ -83,6 +83,9 @@ result<void> admit_backup(http_session& session) {
   const auto& maker = session.worker().shared().wiring.backups;
   if (!maker)
     return failure{ec::not_found, "this node has no data directory"};
+  if (const auto& node = session.worker().shared().options;
+      node.stats->disk.is_stalled(node.mono_us() / 1'000))
+    return failure{ec::io_error, "the disk is stalled; ask another node"};
   if (!maker->claim())
     return failure{ec::conflict, "this node is making a backup already"};
   return {};

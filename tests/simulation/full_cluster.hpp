@@ -60,6 +60,7 @@ public:
   // -- faults
 
   bool is_alive(size_t i) const { return nodes_[i] != nullptr; }
+  const actors::shard_map& map_of(size_t i) const { return nodes_[i]->map(); }
   void start(size_t i);
   void crash(size_t i);
   /// Cuts or repairs the link between two nodes.

@@ -68,6 +68,7 @@ public:
   int64_t disk_delay_ms() { return stats_->disk.delay_ms(steady_us() / 1'000); }
   bool is_writing() const { return write_began_ms_.has_value(); }
 
+  const actors::shard_map& map() const { return *map_; }
   /// Returns the term in which it leads the shard, or 0.
   raft_term lead_term(uint32_t shard) const {
     return map_->lead_term(shard_id{shard});

@@ -142,12 +142,41 @@ TEST_CASE(
   CHECK(x.publisher.flows_within(1'000));
 }
 
+TEST_CASE("a stalled node that misses a change serves nobody until it has it",
+          "[simulation][full]") {
+  disk_scene x{1};
+  auto sick = (x.first_leader() + 1) % full_nodes;
+  x.cluster.set_disk_delay(sick, full_cluster::for_ever_ms);
+  x.cluster.run_for(GENERATE(0, 9'000));
+  CHECK_FALSE(x.cluster.map_of(sick).is_behind());
+  x.publisher.can_change_everywhere();
+  x.cluster.run_for(10'000);
+  CHECK(x.cluster.map_of(sick).is_behind());
+  CHECK(x.cluster.map_of(sick).is_catching_up());
+  x.cluster.set_disk_delay(sick, 0);
+  x.cluster.run_for(5'000);
+  CHECK_FALSE(x.cluster.map_of(sick).is_catching_up());
+  CHECK_FALSE(x.cluster.map_of(sick).is_behind());
+}
+
+TEST_CASE("a leader leaves a disk that stays far slower than the others",
+          "[simulation][full]") {
+  disk_scene x{1};
+  auto sick = x.first_leader();
+  auto slow_ms = GENERATE(2'000, 10'000);
+  x.cluster.set_disk_delay(sick, 2'000);
+  x.cluster.run_for(slow_ms);
+  x.cluster.set_disk_delay(sick, 0);
+  CHECK(x.publisher.flows_within(5'000));
+  CHECK((x.first_leader() == sick) == (slow_ms == 2'000));
+}
+
 TEST_CASE("leaders stay where they are if all disks are slow",
           "[simulation][full]") {
   disk_scene x{1};
   x.cluster.tells_of_disks = GENERATE(true, false);
   auto before = x.leads();
-  x.delay_all(GENERATE(700, 6'000, 15'000, 1'000'000));
+  x.delay_all(GENERATE(700, 2'000, 6'000, 15'000, 1'000'000));
   x.cluster.run_for(60'000);
   x.delay_all(0);
   CHECK(x.publisher.flows_within(3'000));

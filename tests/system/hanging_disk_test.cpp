@@ -99,4 +99,24 @@ TEST_CASE("a node whose disk hangs says so, and the others take its events",
   CHECK(nodes.read_all(channel).size() == 1);
 }
 
+TEST_CASE("a node whose disk hangs refuses a backup, and ends on SIGTERM",
+          "[system][disk]") {
+  using namespace std::chrono_literals;
+  cluster nodes{
+    1, {}, [](cluster& x) { x.how(1).alone = true; }, "eventd_faulty"};
+  auto logs = [&](const char* text) {
+    return eventually(
+      [&] { return nodes.log_of(1).find(text) != std::string::npos; });
+  };
+  nodes.create_channel("test/a");
+  nodes.fault(1, "delay-syncs 600000");
+  REQUIRE(logs("600000: done"));
+  tools::http_client client{*tools::parse_url(nodes.url(1)), {5s, 1s, nullptr}};
+  CHECK_FALSE(client.send(binary_event("test/a", "1")).has_value());
+  REQUIRE(logs("the disk is stalled"));
+  auto backup = nodes.eventctl(1, {"backup", nodes.file("backup").string()});
+  CHECK(backup.err.find("the disk is stalled") != std::string::npos);
+  CHECK(nodes.stop(1) == 3);
+}
+
 } // namespace eventd::tests

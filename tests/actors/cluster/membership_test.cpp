@@ -321,3 +321,13 @@ TEST_CASE_METHOD(membership_world, "a node with a slow disk gets no lead back",
   advance(1'000);
   CHECK(cluster->steps == std::vector<std::string>{"transfer 1: 2"});
 }
+
+TEST_CASE_METHOD(membership_world,
+                 "an empty node still lets its guests be dialed",
+                 "[actors][membership]") {
+  REQUIRE_FALSE(cluster->known.empty());
+  cluster->shards[0].servers.clear();
+  cluster->lead(0, 0);
+  advance(200);
+  CHECK(cluster->known.empty());
+}
