@@ -342,6 +342,7 @@ bool full_node::has_writes() {
 }
 
 void full_node::begin_write() {
+  gate_->flush_jobs_max = gate_->waiting.size();
   write_began_ms_ = steady_us() / 1'000;
   stats_->disk.begin_write(*write_began_ms_);
 }

@@ -176,7 +176,9 @@ TEST_CASE("leaders stay where they are if all disks are slow",
   disk_scene x{1};
   x.cluster.tells_of_disks = GENERATE(true, false);
   auto before = x.leads();
-  x.delay_all(GENERATE(700, 2'000, 6'000, 15'000, 1'000'000));
+  auto delay_ms = GENERATE(700, 2'000, 6'000, 15'000, 1'000'000);
+  CAPTURE(delay_ms, x.cluster.tells_of_disks);
+  x.delay_all(delay_ms);
   x.cluster.run_for(60'000);
   x.delay_all(0);
   CHECK(x.publisher.flows_within(3'000));
