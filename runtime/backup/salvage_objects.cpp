@@ -103,6 +103,10 @@ public:
                        channel.runs.size() > 1
                          ? "; the later events move down to close the gap"
                          : "");
+        if (!channel.row.in_memory && !in_engines_.contains(id))
+          spdlog::info("salvage: if the channel {} had events from offset {} "
+                       "on, they are gone",
+                       label(channel.row), channel.row.end.value);
         if (!channel.runs.empty())
           rewind_subscribers(channel.row, shards_[i]);
       }
