@@ -273,6 +273,10 @@ void write_batch::remove(family where, std::string_view key) {
 
 void write_batch::remove_range(family where, std::string_view first,
                                std::string_view end) {
+  // An empty range would take a sequence number that no table keeps. After a
+  // flush, the database would then seem to end before the mark in `SYNCED`.
+  if (first == end)
+    return;
   impl_->rows.DeleteRange(impl_->owner.impl_->handle_of(where), slice(first),
                           slice(end));
 }

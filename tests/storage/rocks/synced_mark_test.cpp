@@ -140,3 +140,20 @@ TEST_CASE_METHOD(
   std::ofstream{file} << good << "cut";
   CHECK(open());
 }
+
+TEST_CASE_METHOD(marked_database,
+                 "a last change without an effect is not taken for a loss",
+                 "[storage][synced_mark]") {
+  {
+    write_batch batch{*db};
+    if (const auto* end = GENERATE("", "a", "b"); *end != 0)
+      batch.remove_range(idx_family, "a", end);
+    else
+      batch.remove(idx_family, "a");
+    REQUIRE(db->write(batch, true));
+  }
+  db.reset();
+  // The first start moves the log into tables.
+  CHECK(open().has_value());
+  CHECK(open().has_value());
+}
