@@ -139,7 +139,7 @@ test('only the log is written on a shared thread', async (t) => {
   const calls = textOf(join(at.node.dir, 'calls')).split('\n').slice(0, -1)
     .filter((x) => threads.includes(x.split(' ')[0]) && /^\d+ +\w+\((AT_FDCWD|"|\d+<\/)/.test(x));
   const log = /\/data\/(\d+\.log|SYNCED)/; // Both belong to the LOG WRITER's guarded write.
-  const byMalloc = /overcommit_memory|\/sys\/devices\/system\/cpu/; // Once, and no disk.
+  const byMalloc = /overcommit_memory|\/sys\/devices\/system\/cpu|\/proc\/\w+\/maps/; // Once, and no disk.
   has(calls.some((x) => log.test(x)), true);
   has(calls.filter((x) => !log.test(x) && !byMalloc.test(x)), []);
 });

@@ -30,10 +30,14 @@ test('slow crowds', { concurrency: 4 }, async (all) => {
   await Promise.all([
     it('slow senders make way for others', [], async (at, someAreClosed) => {
       const head = 'POST /npm/c HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000\r\n\r\n';
-      const sockets = crowd(at, 60, head + 'x'.repeat(880_000));
+      const start = head + 'x'.repeat(880_000);
+      const sockets = crowd(at, 40, start);
+      // Of a crowd that arrives at once, the node may refuse so many that room is left.
+      const more = setInterval(() => sockets.push(...crowd(at, 1, start)), 150);
       const drip = setInterval(() => sockets.forEach((x) => x.write('x'.repeat(1000))), 500);
-      at.t.after(() => clearInterval(drip));
+      at.t.after(() => [more, drip].forEach(clearInterval));
       await someAreClosed();
+      clearInterval(more);
       await until(() => at.http('POST', '/npm/c', event(1, { data: 'x'.repeat(1_000_000) }),
         { 'content-type': 'application/cloudevents+json' }), { status: 202 });
     }),
