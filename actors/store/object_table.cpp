@@ -318,8 +318,8 @@ const log_part* object_table::find_log(std::string_view namespace_name,
 std::span<const table_row* const>
 object_table::rows(std::string_view prefix) const {
   auto head = [&](auto* x) { return key_of_row(x).substr(0, prefix.size()); };
-  auto found = std::ranges::equal_range(sorted_, prefix, {}, head);
-  return {found.begin(), found.end()};
+  return {std::ranges::lower_bound(sorted_, prefix, {}, head),
+          std::ranges::upper_bound(sorted_, prefix, {}, head)};
 }
 
 object_list object_table::page(const object_query& what) const {
