@@ -141,6 +141,10 @@ test('only the log is written on a shared thread', async (t) => {
   const log = /\/data\/(\d+\.log|SYNCED)/; // Both belong to the LOG WRITER's guarded write.
   const byMalloc = /overcommit_memory|\/sys\/devices\/system\/cpu|\/proc\/\w+\/maps/; // Once, and no disk.
   has(calls.some((x) => log.test(x)), true);
+  if (textOf(`/proc/${threads[0]}/maps`).includes('/libtsan.')) {
+    t.skip('NOT RUN: ThreadSanitizer reads symbols from files on any thread');
+    return;
+  }
   has(calls.filter((x) => !log.test(x) && !byMalloc.test(x)), []);
 });
 
