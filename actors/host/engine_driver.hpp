@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "actors/host/engine_plan.hpp"
+#include "actors/host/inbox_page.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
 
@@ -111,25 +112,16 @@ public:
                            engine_handler<std::optional<log_offset>> then);
 };
 
-/// The events that a source has to send before it asks for more.
-struct inbox_page {
-  event_batch events; ///< At most 1 000.
-  /// One for each event. Events with the same number have an order.
-  std::vector<uint64_t> streams;
-  /// Why a message was dropped, or not acknowledged. It is mostly empty.
-  std::string warning;
-};
-
 /// Takes messages from an engine that remembers which ones were acknowledged.
 /// The others come again after the inbox is destroyed.
 class engine_inbox {
 public:
   virtual ~engine_inbox() = default;
 
-  /// Acknowledges the page before, and gets the next one. The first call
-  /// returns as soon as no later message can be missed. The others wait up to a
-  /// few seconds. A page may be empty. Only one call may be open, and none may
-  /// follow a failure.
+  /// Gets the next page. If the one before had no `receipts`, it acknowledges
+  /// that. The first call returns as soon as no later message can be missed.
+  /// The others wait up to a few seconds. A page may be empty. Only one call
+  /// may be open, and none may follow a failure.
   virtual void next(engine_handler<inbox_page> then) = 0;
 };
 

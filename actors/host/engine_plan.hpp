@@ -6,6 +6,7 @@
 #include <compare>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -96,6 +97,10 @@ struct inbox_plan {
   /// The `source` of the event for a message that is no CloudEvent. Kafka adds
   /// "#" and the topic.
   std::string source;
+  /// RabbitMQ: the most messages that may wait for their receipts.
+  uint16_t prefetch = 1;
+  /// What earlier inboxes of this source have seen or made on these servers.
+  std::set<std::string> known = {};
 };
 
 } // namespace eventd::actors

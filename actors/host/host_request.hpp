@@ -65,11 +65,11 @@ struct next_piece {
   int64_t timeout_ms = 30'000;
 };
 
-/// Acknowledges the page that the lane got last, and asks for the next one.
-/// HOST answers with an `inbox_page`. The `field` of a failure is the reason.
+/// Asks for the next messages of a topic or queue. HOST answers with an
+/// `inbox_page`. The `field` of a failure is the reason.
 struct pull_inbox {
-  /// With another pointer than last time, HOST starts over and acknowledges
-  /// nothing. So each run of a lane needs a copy of its own.
+  /// With another pointer than last time, HOST opens a new inbox. So each run
+  /// of a lane needs a copy of its own.
   std::shared_ptr<const inbox_plan> plan;
 };
 

@@ -41,6 +41,12 @@ struct source_event {
   event_batch original = {};
   /// A URL gets the events of one stream one after another.
   std::optional<uint64_t> stream = {};
+  /// If not 0, it tells this occurrence from others to which the origin has
+  /// given the same id. It must be the same when the occurrence comes again.
+  uint64_t digest = 0;
+  /// If set, SOURCE tells the lane what has become of the event: see `settle`.
+  std::optional<uint64_t> ticket = {};
+  bool is_new = false; ///< The origin says that it has not sent it before.
 };
 
 /// The position of a source, as a few short named values that the source
@@ -66,6 +72,10 @@ struct emit_events {
   std::vector<source_event> events; ///< At most `emitted_events_max`.
   /// The marks that change with these events. An empty value removes a mark.
   source_marks marks;
+  /// SOURCE calls `next` at once, and sends each event on its own. The sink
+  /// must not be a log, there must be no marks, and the lane must keep to
+  /// `limits::source_deliveries_max` events that are not settled.
+  bool are_independent = false;
 };
 
 /// The lane cannot continue. SOURCE shows the reason in its conditions, and
@@ -111,6 +121,17 @@ public:
   /// failure, and later restarts the lane from its marks.
   virtual bool recover(const failure&, int64_t /*now_ms*/) { return false; }
 
+  /// Called as soon as the sink or its dead letter sink has an event with this
+  /// ticket, or SOURCE has given it up. Returns whether the origin may still
+  /// send it again. SOURCE then tries to recognise it.
+  virtual bool settle(uint64_t /*ticket*/, bool /*has_arrived*/) {
+    return true;
+  }
+
+  /// Whether the origin no longer waits for this event, and will send it again.
+  /// SOURCE then drops it unsettled, unless it has begun to deliver it.
+  virtual bool is_taken_back(uint64_t /*ticket*/) const { return false; }
+
   /// Whether the lane is in contact with its origin. A source is Ready when all
   /// its lanes are. SOURCE calls this when a step is complete.
   virtual bool is_at_work() const { return true; }
@@ -131,8 +152,8 @@ protected:
   /// Reports that the lane has skipped or lost something, but continues. The
   /// source stays Ready. `status.eventd` counts this in `warnings`, and shows
   /// the sentence as `lastError`.
-  void warn(std::string sentence) {
-    ++warnings_.count;
+  void warn(std::string sentence, uint64_t count = 1) {
+    warnings_.count += count;
     warnings_.newest = std::move(sentence);
   }
 
@@ -233,6 +254,7 @@ struct source_context {
   const local_tokens* tokens = nullptr; ///< Null if `own_url` needs no token.
   /// Whether eventd runs a subject of this SinkBinding. May be empty.
   std::function<bool(const json::object& binding)> runs_subject = {};
+  bool sink_is_log = false; ///< It takes many events at once.
 };
 
 } // namespace eventd::actors

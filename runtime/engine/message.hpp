@@ -73,6 +73,9 @@ struct message_view {
   std::string_view id = {};
   uint32_t partition = 0;
   uint64_t offset = 0;
+  /// If not 0, it tells the message from others that get the same id.
+  uint64_t digest = 0;
+  std::string_view content_encoding = {}; ///< Of a message of RabbitMQ.
 };
 
 /// Collects messages as events. Each becomes exactly one: a message that is no
@@ -88,8 +91,9 @@ public:
   size_t size() const { return count_; }
   size_t bytes() const { return records_.size(); }
 
-  /// Both empty the builder.
+  /// These empty the builder.
   event_batch take_events();
+  void move_to(actors::inbox_page& page) { page.events = take_events(); }
   actors::engine_page take_page(log_offset next);
 
 private:

@@ -86,7 +86,7 @@ private:
     made.original = page_.events.slice(i, i + 1);
     keep_header_trace(event, made);
     if (order_->is_ordered)
-      made.stream = i < page_.streams.size() ? page_.streams[i] : 0;
+      made.stream = i < page_.messages.size() ? page_.messages[i].stream : 0;
     else if (order_->parallelism > 0)
       made.stream = i % order_->parallelism;
     return made;

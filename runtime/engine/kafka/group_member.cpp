@@ -319,8 +319,8 @@ result<void> group_member::take(rd_kafka_event_t* event) {
     return {};
   std::string topic = rd_kafka_topic_name(record->rkt);
   add_record(events_, *record, plan_.source + '#' + topic, headers_);
-  page_.streams.push_back(
-    actors::lineage_hash(static_cast<uint64_t>(record->partition), {topic}));
+  page_.messages.emplace_back().stream
+    = actors::lineage_hash(static_cast<uint64_t>(record->partition), {topic});
   uncommitted_[{std::move(topic), record->partition}] = record->offset + 1;
   return {};
 }
@@ -353,7 +353,7 @@ result<void> group_member::take_error(rd_kafka_event_t* event) {
 /// An assignment begins at the committed offsets, so these records come again.
 void group_member::drop_page() {
   events_.take_events();
-  page_.streams.clear();
+  page_.messages.clear();
   uncommitted_.clear();
 }
 

@@ -98,8 +98,7 @@ private:
       messages_max_ = std::clamp<size_t>(
         events.size() * limits::engine_page_bytes / events.bytes(), 1,
         std::min(2 * messages_max_, pull_messages_max));
-    page.streams.resize(events.size());
-    page.events = events.take_events();
+    events.move_to(page);
   }
 
   const std::string path_;

@@ -180,9 +180,8 @@ private:
       held_bytes_ -= held_bytes_of(x);
       given_tag_ = x.tag;
     }
-    std::vector<uint64_t> streams(page.size());
-    return {page.take_events(), std::move(streams),
-            std::exchange(warning_, {})};
+    return {.events = page.take_events(),
+            .warning = std::exchange(warning_, {})};
   }
 
   const actors::inbox_plan plan_;
