@@ -5,8 +5,10 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -132,12 +134,21 @@ struct topic_check {
   /// Finds out whose the topic is. If it has the mark, it gets the settings of
   /// the plan. Without this or `must_own`, the check has to be cheap.
   bool applies_settings = false;
+  /// The settings of retention that a user has changed in the object, by the
+  /// engine's names: "retention.ms", or "max_age", "max_bytes", "max_msgs" and
+  /// "max_msgs_per_subject". No other may be set so that the topic keeps less.
+  std::set<std::string> may_shorten = {};
 };
 
 struct topic_state {
   uint32_t partitions = 1;
   /// Whether it has the mark. None if the check has not looked.
   std::optional<bool> is_own;
+  /// The topic can be read, but would refuse an event. Each check tells this.
+  std::optional<failure> refusal = {};
+  /// The settings with which an own topic keeps more than its plan says, and
+  /// their values in the engine. None if the check has not looked.
+  std::optional<std::map<std::string, std::string>> keeps_more = {};
 };
 
 /// A driver, or all of them together.

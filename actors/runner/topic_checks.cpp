@@ -135,6 +135,8 @@ void topic_table::begin_check(const std::string& key) {
         if (before.partitions != y->partitions
             || before.is_own != done.state->is_own)
           done.ready = {engine_ready};
+        if (y->refusal)
+          return end_check(key, *y->refusal);
         probe(key, [this, key, uid](const result<void>& outcome) {
           if (checks_.contains(key) && checks_.at(key).uid == uid)
             end_check(key, outcome);
