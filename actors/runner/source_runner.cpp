@@ -237,6 +237,7 @@ void source_runner::order(child& x, const resource_kind& kind,
   auto log = sink.ok() ? choose_log(x, manifest->sink, sink.uri, made) : "";
   mix(mark, sink.uri + sink.reason + made.engine_log + log);
   auto context = context_for(sink.uri, log, core.wiring.outlets);
+  context.sink_is_log = !made.channel.empty() || !made.engine_log.empty();
   context.find = [&](const reference& to) { return look_up(x, to, mark); };
   context.runs_subject = [&](const json::object& binding) {
     auto is_run = runs_subject(binding);

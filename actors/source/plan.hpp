@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "actors/host/host_request.hpp"
+#include "actors/host/inbox_receipts.hpp"
 #include "actors/kind/delivery.hpp"
 #include "actors/kind/destination.hpp"
 #include "storage/model/error.hpp"
@@ -122,8 +123,9 @@ public:
   virtual bool recover(const failure&, int64_t /*now_ms*/) { return false; }
 
   /// Called as soon as the sink or its dead letter sink has an event with this
-  /// ticket, or SOURCE has given it up. Returns whether the origin may still
-  /// send it again. SOURCE then tries to recognise it.
+  /// ticket, or SOURCE has given it up. Returns true if the lane tells its
+  /// origin only after the whole step. A source that stops before that then
+  /// recognises the event when it comes again.
   virtual bool settle(uint64_t /*ticket*/, bool /*has_arrived*/) {
     return true;
   }
@@ -131,6 +133,13 @@ public:
   /// Whether the origin no longer waits for this event, and will send it again.
   /// SOURCE then drops it unsettled, unless it has begun to deliver it.
   virtual bool is_taken_back(uint64_t /*ticket*/) const { return false; }
+
+  /// Returns the settled events of which the lane has failed to tell its
+  /// origin. When they come again, SOURCE settles them without a delivery.
+  /// @param is_ending no further event will be settled
+  virtual std::vector<inbox_receipt> take_unconfirmed(bool /*is_ending*/) {
+    return {};
+  }
 
   /// Whether the lane is in contact with its origin. A source is Ready when all
   /// its lanes are. SOURCE calls this when a step is complete.

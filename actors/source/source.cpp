@@ -61,7 +61,13 @@ void source_state::stop() {
     return;
   stop_due_ms_ = now() + limits::source_stop_ms;
   wake_at(*stop_due_ms_);
-  end_lanes();
+  for (auto& x : lanes_) {
+    // A lane that payloads refer to stays, to settle what is on its way.
+    if (x.lane.use_count() > 1)
+      x.serial = ++last_serial_;
+    else
+      end_lane(x);
+  }
   // A source that stops does not retry what has failed.
   if (!is_busy_ || send_due_ms_ || (keep_due_ms_ && when_kept_))
     return finish();
@@ -73,9 +79,14 @@ void source_state::stop() {
   }
 }
 
-/// Stores the position and quits. Nothing may be on its way to the sink.
+/// Stores the position and quits. Only independent events may be on their way.
 void source_state::finish() {
-  is_busy_ = true;
+  is_busy_ = is_finishing_ = true;
+  std::erase_if(independent_,
+                [](const payload& x) { return x.in_flight == 0; });
+  if (!independent_.empty())
+    return;
+  end_lanes();
   drop_lane_payloads();
   if (has_unkept_position())
     keep_then([this] { quit(); });
@@ -129,13 +140,19 @@ void source_state::begin_lanes() {
 }
 
 void source_state::end_lanes() {
-  for (auto& x : lanes_) {
-    x.serial = ++last_serial_;
-    x.lane = nullptr;
-    x.due_ms.reset();
-    if (wiring_.host)
-      self_->send(wiring_.host, atom::stop_v, x.name);
-  }
+  for (auto& x : lanes_)
+    end_lane(x);
+}
+
+void source_state::end_lane(lane_run& x) {
+  if (!x.lane)
+    return;
+  remember_unconfirmed(*x.lane, true);
+  x.serial = ++last_serial_;
+  x.lane = nullptr;
+  x.due_ms.reset();
+  if (wiring_.host)
+    self_->send(wiring_.host, atom::stop_v, x.name);
 }
 
 /// Carries out the next step of the lane.
@@ -158,14 +175,18 @@ void source_state::go_on(size_t i) {
     clear_problem(x);
     sleep(x, until->at_ms);
   } else if (auto* emitted = std::get_if<emit_events>(&step)) {
-    payload made;
-    made.lane = i;
-    made.events = std::move(emitted->events);
-    made.marks = std::move(emitted->marks);
-    send(std::move(made));
+    emit(i, std::move(*emitted));
   } else {
     ask(i, std::get<host_request>(std::move(step)));
   }
+}
+
+/// The lane continues at the next tick, to avoid recursion.
+void source_state::resume(lane_run& x) {
+  note_work(x);
+  x.sleeps_until_ms = 0;
+  x.due_ms = now();
+  wake_at(now());
 }
 
 /// After one failure, the problem is cleared as soon as the lane works. After
@@ -243,6 +264,11 @@ void source_state::fail(size_t i, give_up why) {
 
 void source_state::begin_again(size_t i) {
   auto& x = lanes_[i];
+  if (!independent_.empty()) { // A new lane would get these events again.
+    x.due_ms = now() + first_pause_ms;
+    return;
+  }
+  remember_unconfirmed(*x.lane, true);
   x.begins_again = false;
   x.begun_ms = now();
   auto fresh = order_.plan->begin(position_.marks(), wall_ms());
@@ -319,6 +345,7 @@ void source_state::tick() {
   }
   if (keep_due_ms_ && *keep_due_ms_ <= time)
     keep_position();
+  retry_independent();
   for (size_t i = 0; i < lanes_.size(); ++i)
     if (lanes_[i].due_ms && *lanes_[i].due_ms <= time) {
       if (lanes_[i].sleeps_until_ms > wall_ms())

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <list>
 #include <map>
 #include <memory>
 #include <optional>
@@ -110,7 +111,7 @@ public:
 
 private:
   struct lane_run {
-    std::unique_ptr<source_lane> lane;
+    std::shared_ptr<source_lane> lane;
     std::string name; ///< Identifies the lane to HOST.
     /// Changes with each restart, so that answers to an earlier run are
     /// ignored.
@@ -134,7 +135,8 @@ private:
 
   /// Events on their way to the sink.
   struct payload {
-    std::optional<size_t> lane; ///< None for a webhook.
+    std::optional<size_t> lane;           ///< None for a webhook.
+    std::shared_ptr<source_lane> settler; ///< The lane, if there are tickets.
     std::vector<source_event> events;
     source_marks marks;
     caf::typed_response_promise<hook_answer> promise;
@@ -151,6 +153,10 @@ private:
     std::vector<uint64_t> done; ///< Hashes of the events that have arrived.
     std::string why;            ///< Why the last delivery has failed.
     int64_t pause_ms = 0;       ///< The pause that the sink has asked for.
+    // These are for a member of `independent_`.
+    bool is_independent = false;
+    uint32_t failures = 0;
+    std::optional<int64_t> due_ms; ///< When it is retried.
   };
 
   // -- its position: source_place.cpp
@@ -175,7 +181,10 @@ private:
   // -- the lanes
   void begin_lanes();
   void end_lanes();
+  void end_lane(lane_run& x);
   void go_on(size_t i);
+  void resume(lane_run& x);
+  void emit(size_t i, emit_events step);
   void ask(size_t i, host_request what);
   void note_work(lane_run& x);
   void clear_problem(lane_run& x);
@@ -188,20 +197,32 @@ private:
   void take_turn();
   void pack(payload& x);
   void append();
-  void append_to_engine(const event_batch& events,
-                        const std::function<void(const result<void>&)>& then);
+  void append_to_engine(
+    const event_batch& events,
+    const std::function<void(const result<append_result>&)>& then);
   void append_whole();
-  void deliver();
-  void attempt(size_t i);
-  void delivered(size_t i, const delivery_outcome& outcome,
-                 bool was_sent = true);
-  void not_delivered(size_t i, const delivery_outcome& outcome, bool was_sent);
-  void end_delivery();
+  void stored(uint32_t duplicates);
+  static void settle(payload& x, const source_event& event, bool has_arrived);
+  void remember_unconfirmed(source_lane& lane, bool is_ending);
+  void drop_repeats(payload& x);
   void sent(bool must_keep);
   void close_payload();
   void drop_lane_payloads();
   bool follows_policy() const;
   void retry(const std::string& why, int64_t least_ms);
+
+  // -- sending one by one: source_deliver.cpp
+  void deliver(payload& x);
+  void deliver_independently(payload all);
+  void retry_independent();
+  void attempt(payload& x, size_t i);
+  void delivered(payload& x, size_t i, const delivery_outcome& outcome,
+                 bool was_sent = true);
+  void not_delivered(payload& x, size_t i, const delivery_outcome& outcome,
+                     bool was_sent);
+  void end_delivery(payload& x);
+  void end_independent(payload& x);
+  uint32_t& failures_of(payload& x);
 
   // -- its status: source_reports.cpp
   void log(const std::string& sentence) const;
@@ -249,16 +270,20 @@ private:
   /// The first is being sent. Each lane adds at most one, and webhooks are
   /// limited by `limits::hooks_waiting_max`.
   std::deque<payload> payloads_;
+  /// Single events that do not wait for each other. See `emit_events`.
+  std::list<payload> independent_;
   bool is_busy_ = false;       ///< See `take_turn`.
   uint32_t send_failures_ = 0; ///< In a row.
   uint64_t refusals_ = 0;      ///< Events in a row that the sink has refused.
   std::optional<int64_t> send_due_ms_;
   std::optional<int64_t> stop_due_ms_; ///< Set once the source is stopping.
+  bool is_finishing_ = false;          ///< `finish` waits for `independent_`.
 
   std::set<int64_t> ticks_; ///< When timers fire.
   uint64_t events_ = 0;
   uint64_t refused_ = 0; ///< Events that the sink will never take.
   uint64_t dead_letters_ = 0;
+  uint64_t duplicates_ = 0; ///< Events that were dropped as repeats.
   uint64_t failures_ = 0;
   uint64_t warnings_ = 0;
   int64_t log_due_ms_ = 0;    ///< No warning goes to the log before this time.

@@ -198,7 +198,7 @@ void source_state::use_position(const sink_place& sink) {
   if (!payloads_.empty() && !order_.channel.empty())
     payloads_.front().batch = {};
   if (was_stored) {
-    events_ += payloads_.front().events.size();
+    stored(0);
     close_payload();
   } else if (begins) {
     end_lanes();

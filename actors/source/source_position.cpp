@@ -146,6 +146,20 @@ void source_position::forget(const std::vector<uint64_t>& events) {
   });
 }
 
+bool source_position::forget_one(uint64_t event) {
+  auto found = std::ranges::find(delivered_, event);
+  if (found == delivered_.end())
+    return false;
+  delivered_.erase(found);
+  needs_whole_ = true;
+  return true;
+}
+
+void source_position::forget_all() {
+  needs_whole_ = needs_whole_ || remembers_any();
+  delivered_.clear();
+}
+
 source_position::write source_position::next_write(bool allows_changes) {
   if (allows_changes && !needs_whole_ && is_large()
       && changes_bytes_ < whole_bytes_)

@@ -72,7 +72,11 @@ public:
   // So a source that stops halfway remembers the hashes of delivered events.
   void remember(const std::vector<uint64_t>& events);
   bool remembers(uint64_t event) const;
+  bool remembers_any() const { return !delivered_.empty(); }
   void forget(const std::vector<uint64_t>& events);
+  /// Forgets one event with this hash. Returns whether there was one.
+  bool forget_one(uint64_t event);
+  void forget_all();
 
   struct write {
     bool is_whole = true;

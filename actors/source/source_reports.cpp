@@ -134,6 +134,8 @@ json::object source_state::figures() const {
     made["refused"] = refused_;
   if (dead_letters_ > 0)
     made["deadLettered"] = dead_letters_;
+  if (duplicates_ > 0)
+    made["duplicates"] = duplicates_;
   if (warnings_ > 0)
     made["warnings"] = warnings_;
   if (last_event_ms_ > 0)

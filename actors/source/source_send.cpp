@@ -14,11 +14,8 @@
 #include "actors/channel/source_claims.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
-#include "actors/protocol/group_target.hpp"
-#include "actors/protocol/http_status.hpp"
 #include "actors/source/event_text.hpp"
 #include "actors/source/source.hpp"
-#include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/retry_policy.hpp"
 #include "storage/model/assert.hpp"
 
@@ -26,22 +23,35 @@ namespace eventd::actors {
 
 namespace {
 
-delivery_outcome outcome_of_append(const result<void>& x) {
-  delivery_outcome made;
-  made.status = x ? 202
-                : is_refusal(x.error().code)
-                  ? static_cast<int32_t>(http_status(x.error().code))
-                  : 503;
-  if (!x)
-    made.error = made.body = x.error().detail;
-  return made;
-}
-
-uint64_t hash_of_event(const source_event& x) {
+uint64_t hash_of_id(const source_event& x) {
   return stable_hash(x.source + '\0' + x.id);
 }
 
+uint64_t hash_of_event(const source_event& x) {
+  return x.digest != 0 ? x.digest : hash_of_id(x);
+}
+
+/// Returns what the position remembers of an event with a ticket.
+uint64_t hash_of_receipt(uint64_t event, bool has_arrived) {
+  return has_arrived ? event : ~event;
+}
+
 } // namespace
+
+void source_state::emit(size_t i, emit_events step) {
+  payload made;
+  made.lane = i;
+  made.events = std::move(step.events);
+  made.marks = std::move(step.marks);
+  if (!made.events.empty() && made.events.front().ticket) {
+    made.settler = lanes_[i].lane;
+    drop_repeats(made);
+  }
+  if (!step.are_independent)
+    return send(std::move(made));
+  deliver_independently(std::move(made));
+  resume(lanes_[i]);
+}
 
 void source_state::send(payload x) {
   EVENTD_ASSERT(x.events.size() <= emitted_events_max);
@@ -77,13 +87,13 @@ void source_state::take_turn() {
   else if (!order_.engine_log.empty() && !x.is_too_large)
     append_whole();
   else if (order_.channel.empty())
-    deliver();
+    deliver(x);
   else
     append();
 }
 
 void source_state::pack(payload& x) {
-  if (x.lane)
+  if (x.lane && !x.settler)
     std::erase_if(x.events, [&](const source_event& event) {
       auto hash = hash_of_event(event);
       auto is_done = position_.remembers(hash);
@@ -106,10 +116,10 @@ void source_state::pack(payload& x) {
 // -- to a channel -------------------------------------------------------------
 
 void source_state::append() {
-  auto stored = [this](const append_result& x) {
+  auto appended = [this](const append_result& x) {
     if (x.stored > 0)
       position_.reach(x.first + x.stored);
-    events_ += payloads_.front().events.size();
+    stored(x.duplicates);
     // The channel may have dropped the event that has the position.
     sent(x.duplicates > 0);
   };
@@ -128,10 +138,10 @@ void source_state::append() {
     self_
       ->request(caf::actor_cast<source_sink_actor>(channel_), caf::infinite,
                 atom::append_v, order_.uid, token_, batch)
-      .then(stored, failed);
+      .then(appended, failed);
   else
     self_->request(channel_, caf::infinite, atom::append_v, batch)
-      .then(stored, failed);
+      .then(appended, failed);
 }
 
 // -- to a log in an engine ----------------------------------------------------
@@ -139,7 +149,7 @@ void source_state::append() {
 /// Looks the log up each time, because it may have been replaced.
 void source_state::append_to_engine(
   const event_batch& events,
-  const std::function<void(const result<void>&)>& then) {
+  const std::function<void(const result<append_result>&)>& then) {
   auto failed = [then](const caf::error& why) { then(from_caf(why)); };
   self_
     ->request(wiring_.directory, caf::infinite, atom::lookup_v,
@@ -147,16 +157,16 @@ void source_state::append_to_engine(
     .then(
       [this, events, then, failed](const channel_actor& found) {
         self_->request(found, caf::infinite, atom::append_v, events)
-          .then([then](const append_result&) { then({}); }, failed);
+          .then([then](const append_result& x) { then(x); }, failed);
       },
       failed);
 }
 
 void source_state::append_whole() {
-  append_to_engine(payloads_.front().batch, [this](const result<void>& answer) {
+  append_to_engine(payloads_.front().batch, [this](const auto& answer) {
     auto& x = payloads_.front();
     if (answer) {
-      events_ += x.events.size();
+      stored(answer->duplicates);
       refusals_ = 0;
       sent(false);
     } else if (is_refusal(answer.error().code)) {
@@ -168,154 +178,63 @@ void source_state::append_whole() {
   });
 }
 
-// -- one by one ---------------------------------------------------------------
+// -- what the origin is told --------------------------------------------------
 
-void source_state::deliver() {
+/// Called when a log has taken the first payload.
+void source_state::stored(uint32_t duplicates) {
   auto& x = payloads_.front();
-  auto most = x.is_too_large ? size_t{1} : limits::source_deliveries_max;
-  for (auto next = x.open.begin();
-       next != x.open.end() && x.in_flight < most;) {
-    auto i = *next;
-    if (const auto& stream = x.events[i].stream) {
-      if (std::ranges::find(x.busy, *stream) != x.busy.end()) {
-        ++next;
-        continue;
-      }
-      x.busy.push_back(*stream);
-    }
-    next = x.open.erase(next);
-    ++x.in_flight;
-    attempt(i);
-  }
+  events_ += x.events.size();
+  duplicates_ += duplicates;
+  if (!x.settler)
+    return;
+  for (const auto& event : x.events)
+    settle(x, event, true);
+  // The origin now removes them, and only their producer knows if that is
+  // right.
+  warn({duplicates, "the sink has dropped a message as a duplicate of an "
+                    "earlier one with the same id"});
 }
 
-void source_state::attempt(size_t i) {
-  const auto& x = payloads_.front();
-  delivery_request request;
-  request.event = x.batch.slice(i, i + 1);
-  if (auto found = x.failed.find(i); found != x.failed.end())
-    request.error = found->second.error;
-  if (x.is_too_large && !request.error)
-    return append_to_engine(request.event, [this, i](const result<void>& y) {
-      delivered(i, outcome_of_append(y));
-    });
-  request.namespace_name = order_.namespace_name;
-  request.timeout_ms = order_.delivery.policy.timeout_ms;
-  request.format = order_.delivery.policy.format;
-  if (const auto& to = order_.delivery.dead_letter; to && request.error) {
-    request.target = order_.dead_letter_uri;
-    request.ca = std::make_shared<const std::string>(to->ca_certs);
-    request.leg = delivery_leg::dead_letter;
-  } else {
-    request.target = order_.sink_uri;
-    request.ca = order_.ca;
-    // The source ignores the body of the answer.
-    request.leg = delivery_leg::reply;
-    for (const auto& header : request.event[0].headers())
-      request.headers.emplace_back(header.name, header.value);
-  }
-  self_->request(wiring_.dispatcher, caf::infinite, atom::deliver_v, request)
-    .then([this, i](const delivery_outcome& y) { delivered(i, y); },
-          [this, i](const caf::error& why) {
-            // A member that joins should not wait for a backoff, and a Service
-            // that is starting or busy has not failed.
-            if (group_target_of(order_.sink_uri) || why == ec::no_responders)
-              send_failures_ = 0;
-            delivery_outcome none;
-            none.error = from_caf(why).detail;
-            delivered(i, none, false);
-          });
+void source_state::settle(payload& x, const source_event& event,
+                          bool has_arrived) {
+  if (!event.ticket)
+    x.done.push_back(hash_of_event(event));
+  else if (x.settler->settle(*event.ticket, has_arrived))
+    x.done.push_back(hash_of_receipt(hash_of_event(event), has_arrived));
 }
 
-void source_state::delivered(size_t i, const delivery_outcome& outcome,
-                             bool was_sent) {
-  auto& x = payloads_.front();
-  --x.in_flight;
-  const auto& stream = x.events[i].stream;
-  if (stream)
-    std::erase(x.busy, *stream);
-  if (classify(outcome.status) == verdict::delivered) {
-    auto failed = x.failed.find(i);
-    ++(failed != x.failed.end() && failed->second.error ? dead_letters_
-                                                        : events_);
-    refusals_ = 0;
-    x.done.push_back(hash_of_event(x.events[i]));
-    // Such a payload takes long, so its failures must not add up.
-    if (stream || follows_policy()) {
-      send_failures_ = 0;
-      report_soon();
-    }
-  } else {
-    not_delivered(i, outcome, was_sent);
-  }
-  // After a failure the others would most likely fail, too.
-  if (!x.again.empty() || (stop_due_ms_ && x.lane)) {
-    x.again.insert(x.again.end(), x.open.begin(), x.open.end());
-    x.open.clear();
-  }
-  if (x.open.empty() && x.in_flight == 0)
-    end_delivery();
-  else
-    deliver();
+void source_state::remember_unconfirmed(source_lane& lane, bool is_ending) {
+  std::vector<uint64_t> hashes;
+  for (const auto& x : lane.take_unconfirmed(is_ending))
+    hashes.push_back(hash_of_receipt(x.message.digest, x.has_arrived));
+  position_.remember(hashes);
 }
 
-/// Whether `spec.delivery` decides about retries. A log is retried forever.
-bool source_state::follows_policy() const {
-  return order_.delivery.any && order_.channel.empty()
-         && order_.engine_log.empty();
+/// Settles the events that come again although the source was done with them.
+/// Different messages can be alike in everything, so each hash counts once.
+void source_state::drop_repeats(payload& x) {
+  remember_unconfirmed(*x.settler, false);
+  if (!position_.remembers_any())
+    return;
+  duplicates_ += std::erase_if(x.events, [&](const source_event& event) {
+    // Repeats come first, so another consumer has got those that are left.
+    if (event.is_new)
+      position_.forget_all();
+    auto hash = hash_of_event(event);
+    // Versions up to 0.3.0 remembered only ids.
+    auto has_arrived
+      = position_.forget_one(hash) || position_.forget_one(hash_of_id(event));
+    if (!has_arrived && !position_.forget_one(hash_of_receipt(hash, false)))
+      return false;
+    settle(x, event, has_arrived);
+    return true;
+  });
+  if (position_.needs_whole() && !must_find_)
+    keep_soon();
+  report_soon();
 }
 
-void source_state::not_delivered(size_t i, const delivery_outcome& outcome,
-                                 bool was_sent) {
-  auto& x = payloads_.front();
-  auto& event = x.failed[i];
-  auto has_sink = !order_.dead_letter_uri.empty();
-  auto move = last_resort(has_sink);
-  if (!was_sent) // This node is busy, which must not use up the retries.
-    move = {next_move::kind::retry, default_delay_ms(send_failures_ + 1)};
-  else if (event.error || follows_policy())
-    move = after_failure(
-      order_.delivery.policy, has_sink,
-      {event.error ? delivery_leg::dead_letter : delivery_leg::subscriber,
-       ++event.attempts, outcome.status, outcome.retry_after_ms});
-  else if (classify(outcome.status) == verdict::retriable)
-    move = {next_move::kind::retry,
-            asked_pause_ms({}, outcome.status, outcome.retry_after_ms)};
-  switch (move.what) {
-  case next_move::kind::retry:
-    x.again.push_back(i);
-    x.why = event.error ? "its dead letter sink fails, too: " + outcome.error
-                        : outcome.error;
-    x.pause_ms = std::max(x.pause_ms, move.delay_ms);
-    break;
-  case next_move::kind::dead_letter:
-    event = {0, make_error_extensions(order_.sink_uri, outcome)};
-    x.open.push_front(i);
-    note_failure("an event goes to the dead letter sink: " + outcome.error);
-    break;
-  case next_move::kind::give_up:
-    // Otherwise it would block all later events.
-    ++refused_;
-    ++refusals_;
-    x.done.push_back(hash_of_event(x.events[i]));
-    sink_problem_ = "the sink refused an event: " + outcome.error;
-    note_failure(sink_problem_);
-    if (x.is_too_large) // A webhook must not hear that it is stored.
-      x.answer = {outcome.status, sink_problem_, {}};
-  }
-}
-
-void source_state::end_delivery() {
-  auto& x = payloads_.front();
-  if (x.again.empty())
-    return sent(false);
-  std::ranges::sort(x.again);
-  x.open.assign(x.again.begin(), x.again.end());
-  x.again.clear();
-  retry(x.why, std::exchange(x.pause_ms, 0));
-}
-
-// -- both ---------------------------------------------------------------------
+// -- all sinks ----------------------------------------------------------------
 
 /// Called when the sink has the events of the first payload. If nothing else
 /// has stored its marks, `must_keep` makes the source wait until they are
@@ -350,11 +269,7 @@ void source_state::close_payload() {
   if (!x.lane) {
     x.promise.deliver(std::move(x.answer));
   } else if (auto& run = lanes_[*x.lane]; run.lane) {
-    // The lane continues at the next tick, to avoid recursion.
-    note_work(run);
-    run.sleeps_until_ms = 0;
-    run.due_ms = now();
-    wake_at(now());
+    resume(run);
   }
   report_soon();
 }

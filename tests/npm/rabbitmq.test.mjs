@@ -84,6 +84,40 @@ it('a message is acknowledged only after the sink has its event', async (shared,
   await until(() => client.checkQueue(name), { consumerCount: 0, messageCount: 1 });
 });
 
+const says = (pattern) => (x) => pattern.test(JSON.stringify(x));
+
+it('a source gets every key of a topic exchange, also after that was made again', async (at, client, name) => {
+  await client.assertExchange(name, 'topic');
+  const sink = await at.sink();
+  await at.make('RabbitmqSource', 's', sourceSpec(name, sink.to));
+  client.publish(name, 'order.placed', Buffer.from('x'), { messageId: 'before' });
+  await sink.next({ id: 'before' });
+  await client.deleteExchange(name);
+  await at.reaches('RabbitmqSource', 's', { Deployed: 'Unreadable' });
+  await client.assertExchange(name, 'topic');
+  await at.reaches('RabbitmqSource', 's');
+  client.publish(name, 'refund', Buffer.from('x'), { messageId: 'after' });
+  await sink.next({ id: 'after' });
+});
+
+for (const type of ['direct', 'topic']) {
+  it(`a queue keeps the keys that its owner has bound on a ${type} exchange, with a warning`, async (at, client, name) => {
+    await client.assertExchange(name, type);
+    await client.assertQueue(name);
+    await client.bindQueue(name, name, 'wanted');
+    await at.createChannel();
+    await at.make('RabbitmqSource', 's', sourceSpec(name, { ref: channelRef('c') }), says(RegExp(`has the type ${type}`)));
+    for (const key of ['other', 'wanted'])
+      client.publish(name, key, Buffer.from('x'), { messageId: key });
+    await at.holds('c', [{ id: 'wanted' }]);
+  });
+}
+
+it('a source on a stream is not ready', async (at, client, name) => {
+  await client.assertQueue(name, { arguments: { 'x-queue-type': 'stream' } });
+  await at.make('RabbitmqSource', 's', sourceSpec(name, (await at.sink()).to), { Deployed: 'NotSupported' });
+});
+
 it('a sink answers 202 only for what has reached a queue', async (at, client, name) => {
   await client.assertExchange(name, 'direct');
   await at.make('RabbitmqSink', 'k', sinkSpec(name),

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "actors/source/event_text.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/limits.hpp"
 
@@ -28,23 +29,83 @@ void keep_header_trace(const event_view& event, source_event& made) {
   }
 }
 
-/// Pulls a page, emits it, and pulls again. SOURCE asks for the next step only
-/// when the sink has the events, so a pull never acknowledges too early.
+/// Pulls a page, emits it, and pulls again. Its marks are what the driver wants
+/// to know at its next start, each with the servers that it is true of.
 class inbox_lane final : public source_lane {
 public:
-  explicit inbox_lane(std::shared_ptr<const inbox_order> order)
-    : order_(std::move(order)),
-      inbox_(std::make_shared<const inbox_plan>(order_->inbox)) {}
+  inbox_lane(std::shared_ptr<const inbox_order> order, source_marks marks)
+    : order_(std::move(order)), marks_(std::move(marks)) {
+    auto plan = order_->inbox;
+    for (const auto& [name, servers] : marks_)
+      if (servers == plan.access.servers)
+        plan.known.insert(name);
+    inbox_ = std::make_shared<const inbox_plan>(std::move(plan));
+  }
 
   source_step next(int64_t) override {
-    if (problem_)
-      return *problem_;
-    if (emitted_ == page_.events.size()) {
-      page_ = {};
-      emitted_ = 0;
-      return host_request{pull_inbox{inbox_}};
-    }
+    if (auto news = changed_marks(); !news.empty())
+      return emit_events{{}, std::move(news)};
+    if (page_.problem)
+      return give_up{page_.problem->field, page_.problem->detail};
+    if (emitted_ < page_.events.size())
+      return emit();
+    page_.events = {};
+    emitted_ = 0;
+    return host_request{pull_inbox{inbox_}};
+  }
+
+  void take(host_answer answer) override {
+    page_ = std::get<inbox_page>(std::move(answer));
+    if (!page_.problem && !std::exchange(is_at_work_, true))
+      for (const auto& sentence : order_->warnings)
+        warn(sentence);
+    if (page_.warnings > 0)
+      warn(page_.warning, page_.warnings);
+  }
+
+  bool recover(const failure& why, int64_t) override {
+    if (!why.field.empty())
+      page_.problem = why;
+    return page_.problem.has_value();
+  }
+
+  bool settle(uint64_t ticket, bool has_arrived) override {
+    page_.receipts->settle(ticket, has_arrived);
+    return false;
+  }
+
+  bool is_taken_back(uint64_t ticket) const override {
+    return page_.receipts->is_recalled(ticket);
+  }
+
+  std::vector<inbox_receipt> take_unconfirmed(bool is_ending) override {
+    if (!page_.receipts)
+      return {};
+    return page_.receipts->take_unconfirmed(is_ending);
+  }
+
+  bool is_at_work() const override { return is_at_work_; }
+  std::string obstacle() const override { return page_.obstacle; }
+
+private:
+  source_marks changed_marks() {
+    auto known = std::exchange(page_.known, {});
+    if (!known)
+      return {};
+    source_marks news;
+    for (const auto& x : marks_)
+      if (!known->contains(x.first))
+        news[x.first] = "";
+    for (const auto& name : *known)
+      if (mark_value(marks_, name) != inbox_->access.servers)
+        news[name] = inbox_->access.servers;
+    update(marks_, news);
+    return news;
+  }
+
+  emit_events emit() {
     emit_events made;
+    made.are_independent = order_->are_independent;
     size_t bytes = 0;
     auto end = std::min(page_.events.size(), emitted_ + emitted_events_max);
     for (; emitted_ < end; ++emitted_) {
@@ -52,51 +113,37 @@ public:
       bytes += event.record().size();
       if (bytes > emitted_bytes_max && !made.events.empty())
         break;
-      if (event.data().size() <= limits::body_bytes_max)
+      if (event.data().size() <= limits::body_bytes_max) {
         made.events.push_back(event_at(emitted_));
-      else
-        warn("the event '" + std::string{event.id()}
-             + "' was skipped, because it has more than "
-             + std::to_string(limits::body_bytes_max >> 20) + " MiB");
+        continue;
+      }
+      settle(page_.messages[emitted_].ticket, false);
+      warn("the event '" + std::string{event.id()}
+           + "' was skipped, because it has more than "
+           + std::to_string(limits::body_bytes_max >> 20) + " MiB");
     }
     return made;
   }
 
-  void take(host_answer answer) override {
-    if (!std::exchange(is_at_work_, true))
-      for (const auto& sentence : order_->warnings)
-        warn(sentence);
-    page_ = std::get<inbox_page>(std::move(answer));
-    if (!page_.warning.empty())
-      warn(page_.warning);
-  }
-
-  bool recover(const failure& why, int64_t) override {
-    if (!why.field.empty())
-      problem_ = give_up{why.field, why.detail};
-    return problem_.has_value();
-  }
-
-  bool is_at_work() const override { return is_at_work_; }
-
-private:
   source_event event_at(size_t i) const {
     auto event = page_.events[i];
+    const auto& message = page_.messages[i];
     source_event made{std::string{event.id()}, std::string{event.source()}, {}};
     made.original = page_.events.slice(i, i + 1);
     keep_header_trace(event, made);
     if (order_->is_ordered)
-      made.stream = i < page_.messages.size() ? page_.messages[i].stream : 0;
-    else if (order_->parallelism > 0)
-      made.stream = i % order_->parallelism;
+      made.stream = message.stream;
+    made.digest = message.digest;
+    made.ticket = message.ticket;
+    made.is_new = message.is_new;
     return made;
   }
 
   std::shared_ptr<const inbox_order> order_;
+  source_marks marks_;
   std::shared_ptr<const inbox_plan> inbox_; ///< See `pull_inbox`.
   inbox_page page_;
   size_t emitted_ = 0; ///< How many events of the page SOURCE has got.
-  std::optional<give_up> problem_;
   bool is_at_work_ = false;
 };
 
@@ -105,11 +152,11 @@ public:
   explicit inbox_source_plan(inbox_order order)
     : order_(std::make_shared<const inbox_order>(std::move(order))) {}
 
-  std::vector<std::unique_ptr<source_lane>> begin(const source_marks&,
+  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
                                                   int64_t) const override {
     std::vector<std::unique_ptr<source_lane>> lanes;
     if (!order_->is_paused)
-      lanes.push_back(std::make_unique<inbox_lane>(order_));
+      lanes.push_back(std::make_unique<inbox_lane>(order_, marks));
     return lanes;
   }
 

@@ -14,15 +14,15 @@
 #include "actors/source/plan.hpp"
 
 /// What KafkaSource and RabbitmqSource share. The engine remembers which
-/// messages were acknowledged, so these sources have no marks.
+/// messages were acknowledged.
 namespace eventd::actors {
 
 struct inbox_order {
   inbox_plan inbox;
   /// A URL gets the events of each stream of the engine in their order.
   bool is_ordered = true;
-  /// Without an order: the most events on their way to a URL. 0 leaves it open.
-  uint64_t parallelism = 0;
+  /// `inbox_plan::prefetch` alone limits the events on their way to the sink.
+  bool are_independent = false;
   bool is_paused = false;
   delivery_fields delivery;
   std::vector<std::string> warnings; ///< About settings that have no effect.

@@ -1,6 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -13,6 +14,9 @@ namespace eventd::actors {
 namespace {
 
 namespace rabbitmq_source_parts {
+
+/// How many messages a source takes at once if its sink is a log.
+constexpr uint16_t log_prefetch = 256;
 
 constexpr auto config_fields = std::to_array<field>({
   {"queueName", &schemas::text, "The queue to read.", 0, true},
@@ -77,13 +81,11 @@ result<inbox_order> read_rabbitmq_source(const json::object& document) {
   auto parallelism = config.integer("parallelism").value_or(1);
   if (parallelism < 1 || parallelism > 1'000)
     config.refuse("parallelism", "must be 1 to 1000");
-  made.is_ordered = parallelism == 1;
   if (parallelism > 16)
     made.warnings.emplace_back(
       "spec.rabbitmqResourcesConfig.parallelism has no "
       "effect above 16");
-  else if (parallelism < 16)
-    made.parallelism = static_cast<uint64_t>(parallelism);
+  inbox.prefetch = static_cast<uint16_t>(std::min<int64_t>(parallelism, 16));
   made.delivery = read_delivery(spec.object("delivery"),
                                 string_at(document, "metadata.namespace"));
   made.attributes.emplace_back("dev.knative.rabbitmq.event", inbox.source);
@@ -104,6 +106,11 @@ plan_rabbitmq_source(const json::object& document, const source_context& in) {
   if (!access)
     return access.error();
   order->inbox.access = std::move(*access);
+  // RabbitMQ limits how long a consumer holds a message, and how often it gives
+  // one back. So the source holds only what its sink is working on.
+  order->are_independent = !in.sink_is_log;
+  if (in.sink_is_log)
+    order->inbox.prefetch = rabbitmq_source_parts::log_prefetch;
   return plan_inbox(std::move(*order));
 }
 

@@ -97,8 +97,8 @@ void discard(rd_kafka_queue_t* queue) {
       rd_kafka_event_destroy(event);
 }
 
-void add_record(page_builder& page, const rd_kafka_message_t& record,
-                std::string_view source, std::vector<field>& headers) {
+message_view view_of(const rd_kafka_message_t& record, std::string_view source,
+                     std::vector<field>& headers) {
   auto view = [](const void* bytes, size_t size) {
     return bytes ? std::string_view{static_cast<const char*>(bytes), size} : "";
   };
@@ -110,14 +110,14 @@ void add_record(page_builder& page, const rd_kafka_message_t& record,
   if (!rd_kafka_message_headers(&record, &all))
     while (!rd_kafka_header_get_all(all, headers.size(), &name, &value, &size))
       headers.push_back({name, view(value, size)});
-  page.add({.headers = headers,
-            .body = view(record.payload, record.len),
-            .key = view(record.key, record.key_len),
-            .time_ms = std::max<int64_t>(
-              rd_kafka_message_timestamp(&record, nullptr), 0),
-            .source = source,
-            .partition = static_cast<uint32_t>(record.partition),
-            .offset = static_cast<uint64_t>(record.offset)});
+  return {.headers = headers,
+          .body = view(record.payload, record.len),
+          .key = view(record.key, record.key_len),
+          .time_ms
+          = std::max<int64_t>(rd_kafka_message_timestamp(&record, nullptr), 0),
+          .source = source,
+          .partition = static_cast<uint32_t>(record.partition),
+          .offset = static_cast<uint64_t>(record.offset)};
 }
 
 failure closed() {

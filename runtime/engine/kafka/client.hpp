@@ -53,9 +53,9 @@ rd_kafka_resp_err_t first_error(const rd_kafka_topic_partition_list_t& list);
 /// if the topic is deleted.
 void discard(rd_kafka_queue_t* queue);
 
-/// Adds a record to a page. `headers` is only there to save allocations.
-void add_record(page_builder& page, const rd_kafka_message_t& record,
-                std::string_view source, std::vector<field>& headers);
+/// Returns a view that points into all three arguments.
+message_view view_of(const rd_kafka_message_t& record, std::string_view source,
+                     std::vector<field>& headers);
 
 /// The failure of the calls that are open when their object is destroyed.
 failure closed();

@@ -17,6 +17,10 @@ constexpr milliseconds pull_wait{2'000};
 constexpr milliseconds join_wait{60'000};
 /// If the broker is away, it drops us when our session ends.
 constexpr milliseconds leave_wait{2'000};
+/// How often the member commits while the source works on a page.
+constexpr milliseconds commit_pause{100};
+/// How long a rebalance waits for the deliveries that have begun.
+constexpr milliseconds revoke_wait{30'000};
 
 settings member_settings(const std::string& group) {
   return {
@@ -35,9 +39,12 @@ settings member_settings(const std::string& group) {
   };
 }
 
-std::span<rd_kafka_topic_partition_t>
-items_of(rd_kafka_topic_partition_list_t& list) {
-  return {list.elems, static_cast<size_t>(list.cnt)};
+/// A new topic uses the same offsets, but its records have other times.
+uint64_t digest_of_record(uint64_t stream, const message_view& x) {
+  auto made = actors::lineage_hash(stream + x.offset, {x.key, x.body});
+  for (const auto& [name, value] : x.headers)
+    made = actors::lineage_hash(made, {name, value});
+  return actors::lineage_hash(made + static_cast<uint64_t>(x.time_ms), {});
 }
 
 } // namespace
@@ -62,25 +69,46 @@ void group_member::close() {
   changed_.notify_one();
 }
 
+/// Returns whether `next` or `close` was called.
+bool group_member::await_call(milliseconds wait) {
+  std::unique_lock lock{mutex_};
+  return changed_.wait_for(lock, wait, [this] { return then_ || is_closed_; });
+}
+
 void group_member::serve() {
+  result<void> state;
   for (;;) {
+    while (!await_call(commit_pause)) {
+      if (!state || !queue_)
+        continue;
+      state = commit();
+      if (state)
+        state = follow_group(0);
+      // The records of a deleted topic do not come again.
+      if (!state && state.error() != ec::not_found)
+        receipts_->recall();
+      if (!state)
+        leave();
+    }
+    if (state)
+      state = commit();
+    write_off();
+    if (state)
+      state = is_closed_ ? closed() : pull();
     std::unique_lock lock{mutex_};
-    changed_.wait(lock, [this] { return then_ || is_closed_; });
     auto then = std::exchange(then_, {});
     lock.unlock();
     if (!then)
       break;
-    then(is_closed_ ? closed() : pull());
+    events_.move_to(page_);
+    page_.receipts = receipts_;
+    receipts_->expect(page_.messages);
+    if (!state)
+      page_.problem = state.error();
+    then(std::exchange(page_, {}));
   }
   leave();
   has_left_ = true;
-}
-
-failure group_member::explain(rd_kafka_resp_err_t code) {
-  auto why
-    = brokers_.explain(code, "the consumer group \"" + plan_.group + '"');
-  return why == ec::not_found ? brokers_.explain(code, "one of the topics")
-                              : why;
 }
 
 // -- the group ----------------------------------------------------------------
@@ -101,9 +129,20 @@ result<void> group_member::join() {
     if (!rd_kafka_topic_partition_list_find(topics.get(), x.c_str(), -1))
       rd_kafka_topic_partition_list_add(topics.get(), x.c_str(), -1);
   if (auto code = rd_kafka_subscribe(client_->get(), topics.get()))
-    return explain(code);
+    return offsets_.explain(code);
   queue_.reset(rd_kafka_queue_get_consumer(client_->get()));
-  return {};
+  records_.reset(rd_kafka_queue_new(client_->get()));
+  auto give_up = clock::now() + join_wait;
+  for (is_assigned_ = false; done && !is_assigned_;) {
+    auto end = clock::now() + pull_wait;
+    while (done && !is_assigned_ && clock::now() < end)
+      done = is_closed_ ? closed() : follow_group(100);
+    if (done && !is_assigned_)
+      done = clock::now() < give_up
+               ? check_topics()
+               : offsets_.explain(RD_KAFKA_RESP_ERR__TIMED_OUT);
+  }
+  return done;
 }
 
 void group_member::leave() {
@@ -118,82 +157,49 @@ void group_member::leave() {
         rd_kafka_assign(handle, nullptr);
     }
   }
-  for (const auto& x : partition_queues_)
+  for (const auto& x : partition_queues_) {
+    rd_kafka_queue_forward(x.second.get(), nullptr);
     discard(x.second.get());
+  }
   partition_queues_.clear();
   // What is left here refers to the partitions, and the client would never end.
-  discard(queue_.get());
-  queue_.reset();
+  error_.reset();
+  for (auto* x : {&records_, &queue_}) {
+    discard(x->get());
+    x->reset();
+  }
   client_.reset();
 }
 
-/// librdkafka would wait in silence for a broker that is away.
-result<void> group_member::check_topics() {
-  for (const auto& x : plan_.names) {
-    if (is_closed_)
-      return closed();
-    if (auto found = client_->leaders(x); !found)
-      return found.error();
-  }
-  return brokers_.check_guard();
+/// Handles the next event of the group. This call also tells librdkafka that
+/// the member is alive.
+result<void> group_member::follow_group(int wait_ms) {
+  owned<rd_kafka_event_t> x{rd_kafka_queue_poll(queue_.get(), wait_ms)};
+  auto type = rd_kafka_event_type(x.get());
+  if (type == RD_KAFKA_EVENT_ERROR)
+    return take_error(std::move(x));
+  // A partition has lost its queue. After a restart, the record comes again.
+  if (type == RD_KAFKA_EVENT_FETCH)
+    return offsets_.explain(RD_KAFKA_RESP_ERR__ASSIGNMENT_LOST);
+  if (type != RD_KAFKA_EVENT_REBALANCE)
+    return {};
+  auto is_new
+    = rd_kafka_event_error(x.get()) == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
+  auto done
+    = is_new ? assign(rd_kafka_event_topic_partition_list(x.get())) : revoke();
+  // The library waits for an answer, also after a failure.
+  if (!is_new || !done)
+    rd_kafka_assign(client_->get(), nullptr);
+  return done;
 }
 
-/// Returns where each partition of the topic continues, and notes in
-/// `uncommitted_` what the group does not know yet. That includes the
-/// partitions of other members: they must not take a new group for an old one.
-result<group_member::offset_map>
-group_member::find_starts(const std::string& topic,
-                          const topic_partition& lost) {
-  auto leaders = client_->leaders(topic);
-  if (!leaders)
-    return leaders.error();
-  auto count = static_cast<int32_t>(leaders->size());
-  auto ask = [&](offset_list& list, auto* call, int64_t question) {
-    list.reset(rd_kafka_topic_partition_list_new(count));
-    for (int32_t i = 0; i < count; ++i)
-      rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), i)->offset
-        = question;
-    auto code
-      = call(client_->get(), list.get(), int{limits::engine_patience_ms});
-    return code ? code : first_error(*list);
-  };
-  offset_list stored;
-  if (auto code = ask(stored, rd_kafka_committed, RD_KAFKA_OFFSET_INVALID))
-    return explain(code);
-  auto is_at_end = !plan_.from_earliest;
-  for (const auto& x : items_of(*stored))
-    is_at_end = is_at_end && x.offset < 0;
-  offset_list edges;
-  if (auto code
-      = ask(edges, rd_kafka_offsets_for_times,
-            is_at_end ? RD_KAFKA_OFFSET_END : RD_KAFKA_OFFSET_BEGINNING))
-    return brokers_.explain(code, the_topic(topic));
-  offset_map made;
-  for (const auto& x : items_of(*stored))
-    made[{topic, x.partition}] = x.offset;
-  for (const auto& edge : items_of(*edges)) {
-    topic_partition key{topic, edge.partition};
-    auto& offset = made[key];
-    if (offset >= edge.offset && key != lost)
-      continue;
-    if (offset >= 0)
-      page_.warning = "the partition " + std::to_string(edge.partition) + " of "
-                      + the_topic(topic) + " no longer has the offset "
-                      + std::to_string(offset) + ", so the source goes on at "
-                      + std::to_string(edge.offset);
-    offset = uncommitted_[key] = edge.offset;
-  }
-  return made;
-}
-
-/// @param lost a partition whose offset the broker has refused
-result<void> group_member::assign(rd_kafka_topic_partition_list_t* partitions,
-                                  const topic_partition& lost) {
+result<void> group_member::assign(rd_kafka_topic_partition_list_t* partitions) {
   offset_map starts;
+  offset_map uncommitted;
   for (auto& x : items_of(*partitions)) {
     topic_partition key{x.topic, x.partition};
     if (!starts.contains(key)) {
-      auto found = find_starts(key.first, lost);
+      auto found = offsets_.find_starts(*client_, key.first, uncommitted);
       if (!found)
         return found.error();
       starts.merge(*found);
@@ -202,159 +208,139 @@ result<void> group_member::assign(rd_kafka_topic_partition_list_t* partitions,
     x.offset
       = start == starts.end() ? RD_KAFKA_OFFSET_BEGINNING : start->second;
   }
-  if (auto done = commit(); !done)
-    return done;
-  if (auto code = rd_kafka_assign(client_->get(), partitions))
-    return explain(code);
+  auto is_stored = offsets_.commit(*client_, uncommitted);
+  if (!is_stored)
+    return is_stored.error();
   for (const auto& x : items_of(*partitions))
     if (auto* queue
-        = rd_kafka_queue_get_partition(client_->get(), x.topic, x.partition))
+        = rd_kafka_queue_get_partition(client_->get(), x.topic, x.partition)) {
       partition_queues_[{x.topic, x.partition}].reset(queue);
+      rd_kafka_queue_forward(queue, records_.get());
+    }
+  if (auto code = rd_kafka_assign(client_->get(), partitions))
+    return offsets_.explain(code);
   // If the commit has failed, another assignment follows.
-  is_assigned_ = is_assigned_ || uncommitted_.empty();
+  is_assigned_ = is_assigned_ || *is_stored;
   return {};
 }
 
-/// Keeps the offsets for the next attempt if the group is rebalancing.
+/// Commits what the sink has, before the partitions go to other members.
+result<void> group_member::revoke() {
+  error_.reset();
+  if (auto done = offsets_.verify(*client_); !done)
+    return done;
+  if (receipts_->recall())
+    await_call(revoke_wait);
+  auto done = commit();
+  write_off();
+  return done;
+}
+
+/// If the group is rebalancing, the receipts stay for the next attempt.
 result<void> group_member::commit() {
-  if (uncommitted_.empty())
+  auto due = receipts_->due();
+  if (due.empty())
     return {};
-  offset_list list{rd_kafka_topic_partition_list_new(1)};
-  for (const auto& [key, offset] : uncommitted_)
-    rd_kafka_topic_partition_list_add(list.get(), key.first.c_str(), key.second)
-      ->offset
-      = offset;
-  owned<rd_kafka_queue_t> queue{rd_kafka_queue_new(client_->get())};
-  auto code = rd_kafka_commit_queue(client_->get(), list.get(), queue.get(),
-                                    nullptr, nullptr);
-  if (code)
-    return explain(code);
-  owned<rd_kafka_event_t> answer{
-    rd_kafka_queue_poll(queue.get(), int{limits::engine_patience_ms})};
-  if (!answer)
-    return explain(RD_KAFKA_RESP_ERR__TIMED_OUT);
-  code = rd_kafka_event_error(answer.get());
-  if (auto* each = rd_kafka_event_topic_partition_list(answer.get());
-      each && !code)
-    code = first_error(*each);
-  switch (code) {
-  case RD_KAFKA_RESP_ERR_NO_ERROR:
-    uncommitted_.clear();
-    return {};
-  case RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS:
-  case RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION:
-  case RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID:
-  case RD_KAFKA_RESP_ERR__ASSIGNMENT_LOST:
-    if (is_assigned_)
-      page_.warning = "the consumer group has changed before eventd could "
-                      "commit, so some records may come again";
-    return {};
-  default:
-    return explain(code);
-  }
+  offset_map offsets;
+  for (const auto& x : due)
+    offsets[streams_.at(x.message.stream)]
+      = record_offsets_.at(x.message.ticket - first_ticket_) + 1;
+  // The offsets of a deleted topic would skip the records of a new one.
+  if (auto done = offsets_.verify(*client_); !done)
+    return done;
+  auto is_stored = offsets_.commit(*client_, offsets);
+  if (!is_stored)
+    return is_stored.error();
+  if (*is_stored)
+    receipts_->confirm(due);
+  return {};
+}
+
+/// Ends the work on a page. The next assignment brings what is not committed.
+void group_member::write_off() {
+  if (!receipts_->due().empty())
+    page_.warn("eventd could not commit some records, so another member of "
+               "the consumer group may get them again");
+  receipts_->write_off();
+  first_ticket_ += record_offsets_.size();
+  record_offsets_.clear();
 }
 
 // -- pages --------------------------------------------------------------------
 
-result<actors::inbox_page> group_member::pull() {
-  auto done = queue_ ? commit() : join();
-  auto give_up = clock::now() + join_wait;
-  while (done && !is_assigned_) {
-    auto end = clock::now() + pull_wait;
-    while (done && !is_assigned_ && clock::now() < end)
-      done = poll(100);
-    if (done && !is_assigned_)
-      done = clock::now() < give_up ? check_topics()
-                                    : explain(RD_KAFKA_RESP_ERR__TIMED_OUT);
-    if (done && is_assigned_)
-      return std::exchange(page_, {});
+result<void> group_member::pull() {
+  for (auto end = clock::now() + pull_wait; clock::now() < end;) {
+    if (std::exchange(must_join_, false)) {
+      leave();
+      return join();
+    }
+    if (is_closed_)
+      return closed();
+    auto done = error_ ? take_error(std::move(error_)) : follow_group(0);
+    if (!done)
+      return done;
+    if (!must_join_)
+      read_records();
+    // They may be from the middle of a new topic.
+    if (events_.size() > 0)
+      return offsets_.verify(*client_);
   }
-  auto end = clock::now() + pull_wait;
-  while (done && events_.size() == 0 && clock::now() < end)
-    done = poll(100);
-  if (done && events_.size() == 0)
-    done = check_topics();
-  if (!done)
-    return done.error();
-  page_.events = events_.take_events();
-  return std::exchange(page_, {});
+  auto done = check_topics();
+  return done ? offsets_.verify(*client_) : done;
 }
 
-/// Waits for something to arrive, and takes what is there, up to a full page.
-result<void> group_member::poll(int wait_ms) {
-  if (is_closed_)
-    return closed();
-  while (events_.size() < pull_events_max
-         && events_.bytes() < limits::engine_page_bytes) {
-    owned<rd_kafka_event_t> x{
-      rd_kafka_queue_poll(queue_.get(), std::exchange(wait_ms, 0))};
-    if (!x)
+/// Waits a moment for a record, and takes what is there, up to a full page.
+void group_member::read_records() {
+  for (auto wait_ms = 100; events_.size() < pull_events_max
+                           && events_.bytes() < limits::engine_page_bytes;
+       wait_ms = 0) {
+    owned<rd_kafka_event_t> x{rd_kafka_queue_poll(records_.get(), wait_ms)};
+    if (!x || rd_kafka_event_type(x.get()) == RD_KAFKA_EVENT_ERROR) {
+      error_ = std::move(x);
       break;
-    auto was_assigned = is_assigned_;
-    if (auto done = take(x.get()); !done || !was_assigned)
-      return done;
+    }
+    const auto* record = rd_kafka_event_message_next(x.get());
+    if (!record)
+      continue;
+    std::string topic = rd_kafka_topic_name(record->rkt);
+    auto source = plan_.source + '#' + topic;
+    auto message = view_of(*record, source, headers_);
+    auto stream = actors::lineage_hash(message.partition, {topic});
+    message.digest = digest_of_record(stream, message);
+    events_.add(message);
+    page_.messages.push_back(
+      {first_ticket_ + record_offsets_.size(), stream, message.digest});
+    record_offsets_.push_back(record->offset);
+    streams_.try_emplace(stream, std::move(topic), record->partition);
   }
   client_->wake();
-  return {};
 }
 
-result<void> group_member::take(rd_kafka_event_t* event) {
-  auto type = rd_kafka_event_type(event);
-  if (type == RD_KAFKA_EVENT_ERROR)
-    return take_error(event);
-  if (type == RD_KAFKA_EVENT_REBALANCE) {
-    drop_page();
-    result<void> done;
-    if (rd_kafka_event_error(event) == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS) {
-      done = assign(rd_kafka_event_topic_partition_list(event));
-      if (done)
-        return done;
-    }
-    // The library waits for an answer, also after a failure.
-    rd_kafka_assign(client_->get(), nullptr);
-    return done;
-  }
-  const auto* record = rd_kafka_event_message_next(event);
-  if (!record || !is_assigned_)
-    return {};
-  std::string topic = rd_kafka_topic_name(record->rkt);
-  add_record(events_, *record, plan_.source + '#' + topic, headers_);
-  page_.messages.emplace_back().stream
-    = actors::lineage_hash(static_cast<uint64_t>(record->partition), {topic});
-  uncommitted_[{std::move(topic), record->partition}] = record->offset + 1;
-  return {};
-}
-
-result<void> group_member::take_error(rd_kafka_event_t* event) {
-  auto code = rd_kafka_event_error(event);
-  // The member joins again by itself, and the next commit brings the warning.
+result<void> group_member::take_error(owned<rd_kafka_event_t> event) {
+  auto code = rd_kafka_event_error(event.get());
+  // The process has stood still. The member joins again by itself.
   if (code == RD_KAFKA_RESP_ERR__MAX_POLL_EXCEEDED)
     return {};
   topic_partition key;
-  if (auto* x = rd_kafka_event_topic_partition(event)) {
+  if (auto* x = rd_kafka_event_topic_partition(event.get())) {
     key = {x->topic, x->partition};
     rd_kafka_topic_partition_destroy(x);
   }
   if (code != RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET) {
     if (auto found = check_topics(); !found)
       return found;
-    return key.first.empty() ? explain(code)
+    return key.first.empty() ? offsets_.explain(code)
                              : brokers_.explain(code, the_topic(key.first));
   }
+  offset_map moved;
+  if (auto found = offsets_.find_starts(*client_, key.first, moved, key.second);
+      !found)
+    return found.error();
+  if (auto stored = offsets_.commit(*client_, moved); !stored)
+    return stored.error();
   // The partition has stopped, and only a new assignment starts it again.
-  rd_kafka_topic_partition_list_t* current = nullptr;
-  if (auto error = rd_kafka_assignment(client_->get(), &current))
-    return explain(error);
-  offset_list partitions{current};
-  drop_page();
-  return assign(partitions.get(), key);
-}
-
-/// An assignment begins at the committed offsets, so these records come again.
-void group_member::drop_page() {
-  events_.take_events();
-  page_.messages.clear();
-  uncommitted_.clear();
+  must_join_ = true;
+  return {};
 }
 
 } // namespace eventd::runtime::engine::kafka

@@ -5,14 +5,15 @@
 
 #include <condition_variable>
 
-#include "runtime/engine/kafka/client.hpp"
+#include "actors/host/inbox_receipts.hpp"
+#include "runtime/engine/kafka/group_offsets.hpp"
 
 namespace eventd::runtime::engine::kafka {
 
 /// The consumer behind an inbox. It has a client and a thread of its own.
 ///
-/// It lets the group rebalance only while `next` is open. So a page is
-/// committed before its partitions move to another member.
+/// Records wait in a queue of their own. So while a slow sink works on a page,
+/// the member goes on committing, and answering its group.
 ///
 /// Threads: any. Only the destructor blocks, and only until `has_left`.
 class group_member {
@@ -29,24 +30,21 @@ public:
   bool has_left() const { return has_left_; }
 
 private:
-  using topic_partition = std::pair<std::string, int32_t>;
-  using offset_map = std::map<topic_partition, int64_t>;
-
   void serve();
+  bool await_call(milliseconds wait);
   result<void> join();
   void leave();
-  result<void> check_topics();
-  result<actors::inbox_page> pull();
-  result<void> poll(int wait_ms);
-  result<void> take(rd_kafka_event_t* event);
-  result<void> take_error(rd_kafka_event_t* event);
-  result<void> assign(rd_kafka_topic_partition_list_t* partitions,
-                      const topic_partition& lost = {});
-  result<offset_map> find_starts(const std::string& topic,
-                                 const topic_partition& lost);
+  result<void> follow_group(int wait_ms);
+  result<void> assign(rd_kafka_topic_partition_list_t* partitions);
+  result<void> revoke();
   result<void> commit();
-  void drop_page();
-  failure explain(rd_kafka_resp_err_t code);
+  result<void> pull();
+  void read_records();
+  result<void> take_error(owned<rd_kafka_event_t> event);
+  void write_off();
+  result<void> check_topics() {
+    return offsets_.check_topics(*client_, is_closed_);
+  }
 
   cluster& brokers_;
   const actors::inbox_plan plan_;
@@ -59,12 +57,21 @@ private:
 
   // Only the thread uses these.
   std::unique_ptr<client> client_;
-  owned<rd_kafka_queue_t> queue_;
+  owned<rd_kafka_queue_t> queue_; ///< Has the events of the group.
+  owned<rd_kafka_queue_t> records_;
   std::map<topic_partition, owned<rd_kafka_queue_t>> partition_queues_;
+  owned<rd_kafka_event_t>
+    error_; ///< It has come after the last page's records.
+  bool must_join_ = true;
   bool is_assigned_ = false; ///< The first assignment is complete.
-  offset_map uncommitted_;
-  page_builder events_{actors::engine_kind::kafka, false};
   actors::inbox_page page_;
+  group_offsets offsets_{brokers_, plan_, page_};
+  const std::shared_ptr<actors::inbox_receipts> receipts_
+    = std::make_shared<actors::inbox_receipts>(true);
+  uint64_t first_ticket_ = 0;
+  std::vector<int64_t> record_offsets_; ///< From `first_ticket_` on.
+  std::map<uint64_t, topic_partition> streams_;
+  page_builder events_{actors::engine_kind::kafka, false};
   std::vector<field> headers_;
 
   std::thread thread_;

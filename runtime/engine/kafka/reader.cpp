@@ -230,7 +230,7 @@ rd_kafka_resp_err_t reader::take(stream& x, const rd_kafka_message_t& record,
     if (is_tail_)
       return RD_KAFKA_RESP_ERR_NO_ERROR;
   } else if (!record.err && at >= x.next) {
-    add_record(page_, record, y.log->plan.source, headers_);
+    page_.add(view_of(record, y.log->plan.source, headers_));
     x.next = at + 1;
   }
   return record.err;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <span>
 
 #include <boost/json/serialize.hpp>
@@ -13,6 +14,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "actors/channel/lineage.hpp"
 #include "actors/text/utf8.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -82,10 +84,21 @@ boost::json::value header_json(const amqp_field_value_t& field, int depth) {
 }
 
 void take_properties(const amqp_basic_properties_t& x, incoming& out) {
-  if ((x._flags & AMQP_BASIC_MESSAGE_ID_FLAG) != 0)
-    out.id = text_of(x.message_id);
-  if ((x._flags & AMQP_BASIC_CONTENT_TYPE_FLAG) != 0)
-    out.content_type = text_of(x.content_type);
+  auto text = [&x](amqp_flags_t flag, const amqp_bytes_t& value) {
+    return (x._flags & flag) != 0 ? text_of(value) : std::string_view{};
+  };
+  out.id = text(AMQP_BASIC_MESSAGE_ID_FLAG, x.message_id);
+  out.content_type = text(AMQP_BASIC_CONTENT_TYPE_FLAG, x.content_type);
+  out.content_encoding
+    = text(AMQP_BASIC_CONTENT_ENCODING_FLAG, x.content_encoding);
+  out.rest_hash = actors::lineage_hash(
+    out.rest_hash
+      + ((x._flags & AMQP_BASIC_TIMESTAMP_FLAG) != 0 ? x.timestamp : 0),
+    {text(AMQP_BASIC_CORRELATION_ID_FLAG, x.correlation_id),
+     text(AMQP_BASIC_REPLY_TO_FLAG, x.reply_to),
+     text(AMQP_BASIC_TYPE_FLAG, x.type),
+     text(AMQP_BASIC_USER_ID_FLAG, x.user_id),
+     text(AMQP_BASIC_APP_ID_FLAG, x.app_id)});
   if ((x._flags & AMQP_BASIC_TIMESTAMP_FLAG) != 0)
     out.time_ms = timestamp_ms(x.timestamp);
   if ((x._flags & AMQP_BASIC_HEADERS_FLAG) == 0)
@@ -235,6 +248,28 @@ size_t connection::frame_bytes() const {
   return static_cast<size_t>(amqp_get_frame_max(state_));
 }
 
+bool connection::is_at_least(unsigned major, unsigned minor) const {
+  amqp_field_value_t table{AMQP_FIELD_KIND_TABLE, {}};
+  table.value.table = *amqp_get_server_properties(state_);
+  auto all = header_json(table, 0).as_object();
+  const auto* text = all["version"].if_string();
+  std::pair<unsigned, unsigned> version;
+  if (text) {
+    const auto* dot
+      = std::from_chars(text->begin(), text->end(), version.first).ptr;
+    if (dot != text->end())
+      std::from_chars(dot + 1, text->end(), version.second);
+  }
+  return all["product"] == "RabbitMQ" && version >= std::pair{major, minor};
+}
+
+result<void> connection::send_heartbeat() {
+  amqp_frame_t frame{};
+  frame.frame_type = AMQP_FRAME_HEARTBEAT;
+  begin_write();
+  return end_write(amqp_send_frame(state_, &frame));
+}
+
 // -- reading ------------------------------------------------------------------
 
 void connection::wait(int other, int timeout_ms) const {
@@ -306,7 +341,11 @@ result<void> connection::take_method(const amqp_method_t& x) {
   partial_.method = x.id;
   missing_ = amqp_method_has_content(x.id) != 0 ? 1 : 0;
   if (x.id == AMQP_BASIC_DELIVER_METHOD) {
-    partial_.tag = static_cast<amqp_basic_deliver_t*>(x.decoded)->delivery_tag;
+    const auto* said = static_cast<amqp_basic_deliver_t*>(x.decoded);
+    partial_.tag = said->delivery_tag;
+    partial_.is_redelivered = said->redelivered != 0;
+    partial_.rest_hash = actors::lineage_hash(
+      0, {text_of(said->exchange), text_of(said->routing_key)});
   } else if (x.id == AMQP_BASIC_ACK_METHOD) {
     const auto* said = static_cast<amqp_basic_ack_t*>(x.decoded);
     partial_.tag = said->delivery_tag;

@@ -50,9 +50,13 @@ struct incoming {
   amqp_method_number_t method = 0; ///< 0 if nothing has come.
   uint64_t tag = 0;
   bool is_multiple = false;
+  bool is_redelivered = false;
+  /// Of the routing key and the properties that are not listed here.
+  uint64_t rest_hash = 0;
   std::vector<std::pair<std::string, std::string>> headers;
   std::string id;
   std::string content_type;
+  std::string content_encoding;
   int64_t time_ms = 0;
   uint64_t body_bytes = 0;
   std::string body; ///< Empty if it is beyond `body_bytes_max`.
@@ -89,6 +93,10 @@ public:
                        std::string_view body);
   result<void> close_channel();
   size_t frame_bytes() const;
+  /// Whether the server is RabbitMQ, in this version or a newer one.
+  bool is_at_least(unsigned major, unsigned minor) const;
+  /// Keeps the connection open while nobody calls `read`.
+  result<void> send_heartbeat();
 
   /// Returns what has come, without waiting. It also sends heartbeats, so call
   /// it every second.

@@ -4,7 +4,10 @@
 #include <algorithm>
 #include <deque>
 
+#include "actors/channel/lineage.hpp"
+#include "actors/host/inbox_receipts.hpp"
 #include "runtime/engine/message.hpp"
+#include "runtime/engine/rabbitmq/queue_setup.hpp"
 #include "runtime/engine/rabbitmq/worker.hpp"
 #include "runtime/net/clock.hpp"
 
@@ -12,10 +15,8 @@ namespace eventd::runtime::engine::rabbitmq {
 
 namespace {
 
-/// How many messages the server sends ahead. It cannot limit their bytes. So if
-/// they exceed `read_ahead_bytes_max`, we give the rest back and ask for fewer.
-constexpr uint16_t prefetch_max = 256;
-constexpr uint16_t prefetch_min = 16;
+/// The server limits only the number of messages that it sends ahead. Beyond
+/// this many bytes, the rest waits in the connection.
 constexpr size_t read_ahead_bytes_max = size_t{16} << 20;
 
 /// How long `next` waits for a message.
@@ -28,13 +29,23 @@ size_t held_bytes_of(const incoming& x) {
   return bytes;
 }
 
+/// A quorum queue counts deliveries in headers, and may sort them as it does
+/// so.
+uint64_t digest_of_message(const incoming& x) {
+  auto sum = x.rest_hash;
+  for (const auto& [name, value] : x.headers)
+    if (name != "x-delivery-count" && name != "x-acquired-count")
+      sum += actors::lineage_hash(0, {name, value});
+  return actors::lineage_hash(sum, {x.id, x.content_type, x.body});
+}
+
 class queue_consumer final : public consumer {
 public:
-  queue_consumer(const actors::inbox_plan& plan,
-                 const actors::engine_access& access,
+  queue_consumer(actors::inbox_plan plan, const actors::engine_access& access,
                  const driver_wiring& wiring)
-    : consumer(access, wiring), plan_(plan),
-      queue_(plan.names.empty() ? "" : plan.names[0]) {}
+    : consumer(access, wiring), plan_(std::move(plan)) {
+    setup_.emplace(plan_, access, wiring);
+  }
 
   void next(actors::engine_handler<actors::inbox_page> then) override {
     std::unique_lock lock{mutex_};
@@ -44,155 +55,169 @@ public:
   }
 
   void run() override {
-    auto state = declare();
+    auto state = setup_->begin(page_);
     if (state)
       state = consume();
-    while (!is_stopped_) {
-      if (state)
-        state = step();
-      if (state)
-        continue;
-      // Closing the connection lets other consumers have the messages.
-      link_.close();
-      held_.clear();
-      fail(state.error());
-      sleep(false);
-    }
+    while (state && !is_stopped_)
+      state = step();
+    // The answer to this shows that the server has read the last receipts.
+    if (state && confirm())
+      (void)link_.close_channel();
+    receipts_->write_off();
+    // Closing the connection lets other consumers have the messages.
     link_.close();
+    setup_.reset();
+    held_.clear();
+    for (; !is_stopped_; sleep(false))
+      fail(state.error());
     fail(unreachable("the connection to RabbitMQ was closed"));
   }
 
 private:
-  /// As Knative does: a headers exchange, and a binding that takes everything.
-  result<void> declare() {
-    auto done = check_names({queue_, plan_.group});
-    if (done && queue_.empty())
-      return failure{ec::invalid_config, "the queue has no name",
-                     "ConfigInvalid"};
-    if (!done || !plan_.may_create)
-      return done;
-    done = declare_queue(link_, queue_, true);
-    if (!done || plan_.group.empty())
-      return done;
-    done = declare_exchange(link_, plan_.group, true);
-    auto match = text_entry("x-match", "all");
-    amqp_queue_bind_t binding{0, bytes_of(queue_), bytes_of(plan_.group), {},
-                              0, {1, &match}};
-    return done ? link_.call(AMQP_QUEUE_BIND_METHOD, &binding) : done;
-  }
-
   result<void> consume() {
-    amqp_basic_qos_t limit{0, prefetch_, 0};
+    amqp_basic_qos_t limit{0, plan_.prefetch, 0};
     amqp_basic_consume_t wish{};
-    wish.queue = bytes_of(queue_);
+    wish.queue = bytes_of(setup_->queue);
     auto done = link_.open();
     if (done)
       done = link_.call(AMQP_BASIC_QOS_METHOD, &limit);
     return done ? link_.call(AMQP_BASIC_CONSUME_METHOD, &wish) : done;
   }
 
-  /// Returns true if there is a new call of `next`.
-  bool take_call() {
+  /// Returns whether a call of `next` is open.
+  bool has_call() {
     std::lock_guard lock{mutex_};
-    if (!asked_)
-      return false;
-    then_ = std::exchange(asked_, {});
-    return true;
+    if (asked_) {
+      then_ = std::exchange(asked_, {});
+      // The first call does not wait.
+      if (std::exchange(has_begun_, true))
+        page_due_ = clock::now() + empty_page_wait;
+    }
+    return then_ != nullptr;
+  }
+
+  void answer() {
+    page_.receipts = receipts_;
+    std::exchange(then_, {})(std::exchange(page_, {}));
   }
 
   void fail(const failure& why) {
-    take_call();
-    if (then_)
-      std::exchange(then_, {})(why);
+    page_.problem = why;
+    if (has_call())
+      answer();
   }
+
+  bool is_full() const { return held_bytes_ >= read_ahead_bytes_max; }
 
   result<void> step() {
-    if (take_call())
-      if (auto done = acknowledge(); !done)
-        return done;
-    auto got = link_.read();
-    if (!got)
-      return got.error();
-    if (got->method == AMQP_BASIC_CANCEL_METHOD)
-      return failure{ec::not_found,
-                     "RabbitMQ has cancelled the consumer; the queue '" + queue_
-                       + "' may have been deleted",
-                     "TopicNotFound"};
-    if (got->method == AMQP_BASIC_DELIVER_METHOD)
-      return hold(std::move(*got));
-    if (then_ && (!held_.empty() || clock::now() >= page_due_))
-      std::exchange(then_, {})(take_page());
-    else if (got->method == 0)
-      sleep(false);
-    return {};
-  }
-
-  result<void> acknowledge() {
-    // The first call does not wait.
-    if (std::exchange(has_begun_, true))
-      page_due_ = clock::now() + empty_page_wait;
-    result<void> done;
-    amqp_basic_ack_t all{std::exchange(given_tag_, 0), /*multiple=*/1};
-    if (all.delivery_tag != 0)
-      done = link_.send(AMQP_BASIC_ACK_METHOD, &all);
-    if (!done || !has_skipped_ || !held_.empty())
+    setup_->watch(page_);
+    auto done = is_full() ? link_.send_heartbeat() : read();
+    if (done)
+      done = confirm();
+    if (!done)
       return done;
-    // Closing the channel puts the skipped messages back, in their order.
-    has_skipped_ = false;
-    prefetch_ = std::max<uint16_t>(prefetch_ / 4, prefetch_min);
-    done = link_.close_channel();
-    return done ? consume() : done;
-  }
-
-  result<void> hold(incoming x) {
-    if (x.body_bytes > body_bytes_max) {
-      warning_ = "a message of more than 16 MiB was rejected; RabbitMQ drops "
-                 "it, unless the queue has a dead letter exchange";
-      amqp_basic_reject_t rejection{x.tag, /*requeue=*/0};
-      return link_.send(AMQP_BASIC_REJECT_METHOD, &rejection);
-    }
-    has_skipped_ = has_skipped_ || held_bytes_ >= read_ahead_bytes_max;
-    if (!has_skipped_) {
-      held_bytes_ += held_bytes_of(x);
-      held_.push_back(std::move(x));
+    if (has_call() && (!held_.empty() || clock::now() >= page_due_)) {
+      fill_page();
+      answer();
+    } else if (is_full()) {
+      sleep_without_input();
+    } else {
+      sleep(false);
     }
     return {};
   }
 
-  actors::inbox_page take_page() {
-    page_builder page{actors::engine_kind::rabbitmq, false};
+  /// Takes what has come. The prefetch ends the loop.
+  result<void> read() {
+    while (!is_full()) {
+      auto got = link_.read();
+      if (!got)
+        return got.error();
+      if (got->method == 0)
+        break;
+      if (got->method == AMQP_BASIC_CANCEL_METHOD)
+        return failure{ec::not_found,
+                       "RabbitMQ has cancelled the consumer; the queue '"
+                         + setup_->queue + "' may have been deleted",
+                       "TopicNotFound"};
+      if (got->method == AMQP_BASIC_DELIVER_METHOD) {
+        held_bytes_ += held_bytes_of(*got);
+        held_.push_back(std::move(*got));
+      }
+    }
+    return {};
+  }
+
+  /// Acknowledges what has arrived, and rejects what was given up.
+  result<void> confirm() {
+    auto due = receipts_->due();
+    if (due.empty())
+      return {};
+    confirmed_ += due.size();
+    auto last = due.back().message.ticket;
+    last_confirmed_ = std::max(last_confirmed_, last);
+    // Tags count from 1. If no earlier one is open, one frame says it all.
+    auto is_all
+      = last == last_confirmed_ && last == confirmed_
+        && std::ranges::all_of(due, &actors::inbox_receipt::has_arrived);
+    for (const auto& x : std::span{due}.last(is_all ? 1 : due.size())) {
+      amqp_basic_ack_t ack{x.message.ticket, /*multiple=*/is_all ? 1 : 0};
+      amqp_basic_reject_t rejection{x.message.ticket, /*requeue=*/0};
+      auto done = x.has_arrived
+                    ? link_.send(AMQP_BASIC_ACK_METHOD, &ack)
+                    : link_.send(AMQP_BASIC_REJECT_METHOD, &rejection);
+      if (!done)
+        return done;
+    }
+    receipts_->confirm(due);
+    return {};
+  }
+
+  void fill_page() {
     std::vector<field> headers;
-    for (; !held_.empty() && page.size() < prefetch_max
-           && page.bytes() < limits::engine_page_bytes;
+    for (; !held_.empty() && events_.bytes() < limits::engine_page_bytes;
          held_.pop_front()) {
       auto& x = held_.front();
+      held_bytes_ -= held_bytes_of(x);
+      actors::inbox_message message{x.tag, 0, digest_of_message(x),
+                                    !x.is_redelivered};
+      receipts_->expect({&message, 1});
+      if (x.body_bytes > body_bytes_max) {
+        page_.warn("a message of more than 16 MiB was rejected; RabbitMQ drops "
+                   "it, unless the queue has a dead letter exchange");
+        receipts_->settle(x.tag, false);
+        continue;
+      }
       headers.clear();
       for (const auto& header : x.headers)
         headers.push_back({header.first, header.second});
       if (x.id.empty())
         x.id = new_uuid();
-      page.add({.headers = headers,
-                .body = x.body,
-                .content_type = x.content_type,
-                .time_ms = x.time_ms,
-                .source = plan_.source,
-                .id = x.id});
-      held_bytes_ -= held_bytes_of(x);
-      given_tag_ = x.tag;
+      events_.add({.headers = headers,
+                   .body = x.body,
+                   .content_type = x.content_type,
+                   .time_ms = x.time_ms,
+                   .source = plan_.source,
+                   .id = x.id,
+                   .digest = message.digest,
+                   .content_encoding = x.content_encoding});
+      page_.messages.push_back(message);
     }
-    return {.events = page.take_events(),
-            .warning = std::exchange(warning_, {})};
+    events_.move_to(page_);
   }
 
   const actors::inbox_plan plan_;
-  const std::string queue_;
-  uint16_t prefetch_ = prefetch_max;
+  std::optional<queue_setup>
+    setup_; ///< Its destructor blocks, so `run` ends it.
 
   std::deque<incoming> held_;
   size_t held_bytes_ = 0;
-  bool has_skipped_ = false;
-  uint64_t given_tag_ = 0; ///< Ends the page that is not acknowledged.
-  std::string warning_;
+  page_builder events_{actors::engine_kind::rabbitmq, false};
+  actors::inbox_page page_;
+  const std::shared_ptr<actors::inbox_receipts> receipts_
+    = std::make_shared<actors::inbox_receipts>(false, [this] { wake(); });
+  uint64_t confirmed_ = 0;      ///< How many messages the server was told of.
+  uint64_t last_confirmed_ = 0; ///< The highest of their tags.
 
   actors::engine_handler<actors::inbox_page> then_;
   bool has_begun_ = false;

@@ -3,6 +3,7 @@
 
 #include "runtime/engine/rabbitmq/worker.hpp"
 
+#include <poll.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
@@ -51,6 +52,13 @@ void worker::wake() const {
 
 void worker::sleep(bool has_deadlines) {
   link_.wait(bell_, has_deadlines ? 100 : 1'000);
+  eventfd_t rings = 0;
+  eventfd_read(bell_, &rings);
+}
+
+void worker::sleep_without_input() const {
+  pollfd bell{bell_, POLLIN, 0};
+  poll(&bell, 1, 1'000);
   eventfd_t rings = 0;
   eventfd_read(bell_, &rings);
 }

@@ -32,6 +32,8 @@ protected:
   void wake() const;
   /// Waits for input or for `wake`, but not too long for heartbeats.
   void sleep(bool has_deadlines);
+  /// The same, but input does not end it.
+  void sleep_without_input() const;
 
   connection link_;
   std::atomic<bool> is_stopped_ = false;

@@ -11,18 +11,50 @@ namespace eventd::tests::source_fakes {
 
 namespace {
 
-/// The first letter of each id is its stream.
-inbox_page page_of(const strings& ids, size_t bytes = 0) {
-  inbox_page made;
-  std::vector<source_event> events;
-  for (const auto& id : ids) {
-    events.push_back(
-      {id, "/test", "test", {}, data_kind::binary, std::string(bytes, 'x')});
-    made.streams.push_back(static_cast<uint8_t>(id[0]));
+/// Plays the driver.
+class inbox_fixture : public source_fixture {
+public:
+  /// The first letter of each id is its stream.
+  inbox_page page_of(const strings& names, size_t bytes = 0) {
+    inbox_page made;
+    std::vector<source_event> events;
+    for (const auto& id : names) {
+      events.push_back(
+        {id, "/test", "test", {}, data_kind::binary, std::string(bytes, 'x')});
+      made.messages.push_back({handed_.size(), static_cast<uint8_t>(id[0]),
+                               std::hash<std::string>{}(id)});
+      handed_.push_back(id);
+    }
+    made.events = to_batch(events, {}, {});
+    made.receipts = receipts;
+    receipts->expect(made.messages);
+    return made;
   }
-  made.events = to_batch(events, {}, {});
-  return made;
-}
+
+  /// Returns the ids of which the engine can be told; "-" means given up.
+  strings due() const {
+    strings made;
+    for (const auto& x : receipts->due())
+      made.push_back((x.has_arrived ? "" : "-") + handed_[x.message.ticket]);
+    return made;
+  }
+
+  void use_url() {
+    order.channel.clear();
+    order.sink_uri = "http://sink/";
+  }
+
+  void pass_seconds(int count) {
+    for (int i = 0; i < 10 * count; ++i)
+      advance(100);
+  }
+
+  std::shared_ptr<inbox_receipts> receipts
+    = std::make_shared<inbox_receipts>(false);
+
+private:
+  strings handed_;
+};
 
 strings sent_ids(const source_world& world) {
   strings made;
@@ -91,7 +123,8 @@ TEST_CASE("an event from an inbox keeps its version, its types and its trace",
   writer.data("[1]");
   auto lane = std::move(plan_inbox({})->begin({}, 0).at(0));
   CHECK_FALSE(lane->is_at_work());
-  lane->take(inbox_page{event_batch::open(bytes, 0, 1).value(), {0}, {}});
+  lane->take(
+    inbox_page{event_batch::open(bytes, 0, 1).value(), {inbox_message{}}});
   CHECK(lane->is_at_work());
   auto batch = to_batch(std::get<emit_events>(lane->next(0)).events, {}, {});
   CHECK(batch[0].version() == spec_version::v0_3);
@@ -103,16 +136,17 @@ TEST_CASE("an event from an inbox keeps its version, its types and its trace",
   CHECK(attributes[4].name == "traceparent");
 }
 
-TEST_CASE_METHOD(source_fixture,
-                 "a page is acknowledged only when all of it is stored",
+TEST_CASE_METHOD(inbox_fixture, "a message is settled only when it is stored",
                  "[source][inbox]") {
   world->pages = {page_of({"a1", "a2", "a3"}, 400'000)};
   world->refusals = {ec::overloaded};
   auto x = start(plan_inbox({}));
   CHECK(world->pulls == 1);
+  CHECK(due().empty());
   for (int i = 0; i < 10; ++i)
     advance(100);
   CHECK(ids() == strings{"a1", "a2", "a3"});
+  CHECK(due() == ids());
   CHECK(world->stored.size() == 2);
   CHECK(world->pulls == 2);
   advance(1'000);
@@ -120,11 +154,10 @@ TEST_CASE_METHOD(source_fixture,
   end(x);
 }
 
-TEST_CASE_METHOD(source_fixture,
+TEST_CASE_METHOD(inbox_fixture,
                  "an event does not overtake a failed one of its stream",
                  "[source][inbox]") {
-  order.channel.clear();
-  order.sink_uri = "http://sink/";
+  use_url();
   world->pages = {page_of({"a1", "a2", "b1"})};
   world->statuses = {503};
   auto x = start(plan_inbox({}));
@@ -133,11 +166,10 @@ TEST_CASE_METHOD(source_fixture,
   end(x);
 }
 
-TEST_CASE_METHOD(source_fixture,
+TEST_CASE_METHOD(inbox_fixture,
                  "after its retries, an event goes to the dead letter sink",
                  "[source][inbox]") {
-  order.channel.clear();
-  order.sink_uri = "http://sink/";
+  use_url();
   order.delivery.any = true;
   order.delivery.dead_letter.emplace();
   order.delivery.policy.retry = 1;
@@ -148,6 +180,7 @@ TEST_CASE_METHOD(source_fixture,
   auto x = start(plan_inbox({}));
   advance(100);
   REQUIRE(sent_ids(*world) == strings{"a1", "a1", "a1", "a1", "a2"});
+  CHECK(due() == strings{"a1", "a2"});
   CHECK(world->sent[3].target == "http://dead/");
   CHECK(world->sent[3].error.value_or(error_extensions{}).code == 500);
   CHECK(world->sent[4].target == "http://sink/");
@@ -157,7 +190,7 @@ TEST_CASE_METHOD(source_fixture,
   end(x);
 }
 
-TEST_CASE_METHOD(source_fixture,
+TEST_CASE_METHOD(inbox_fixture,
                  "a log in an engine gets no position, and loses only the "
                  "event that is too large",
                  "[source][inbox]") {
@@ -168,10 +201,114 @@ TEST_CASE_METHOD(source_fixture,
   for (int i = 0; i < 20; ++i)
     advance(100);
   CHECK(ids() == strings{"b1", "c1", "a2", "b2"});
+  CHECK(due() == strings{"-a1", "b1", "c1", "a2", "b2"});
   REQUIRE(world->stored.size() == 3);
   CHECK_FALSE(position_in(world->stored[2][1], order.uid).has_value());
   CHECK(number_at(world->report.figures, "refused") == 1);
   end(x);
+}
+
+TEST_CASE_METHOD(inbox_fixture,
+                 "the engine hears of each message while a later one waits",
+                 "[source][inbox]") {
+  use_url();
+  world->pages = {page_of({"a1", "a2", "a3", "a4"})};
+  world->statuses = {202, 400, 503, 503, 503};
+  auto x = start(plan_inbox({}));
+  CHECK(due() == strings{"a1", "-a2"});
+  end(x);
+}
+
+TEST_CASE_METHOD(
+  inbox_fixture,
+  "what the engine takes back reaches the sink once, and keeps its verdict",
+  "[source][inbox]") {
+  use_url();
+  world->pages = {page_of({"a1", "a2", "a3"})};
+  world->statuses = {202, 503, 503, 400};
+  auto x = start(plan_inbox({}));
+  std::exchange(receipts, std::make_shared<inbox_receipts>(false))->write_off();
+  for (int i = 0; i < 100 && world->pulls < 2; ++i)
+    advance(100);
+  REQUIRE(sent_ids(*world) == strings{"a1", "a2", "a2", "a2"});
+  world->sent.clear();
+  world->pages = {page_of({"a1", "a2", "a3", "a1"})};
+  SECTION("a second message with the same content is no repeat") {
+    pass_seconds(3);
+    CHECK(sent_ids(*world) == strings{"a3", "a1"});
+    CHECK(due() == strings{"a1", "-a2", "a3", "a1"});
+    CHECK(number_at(world->report.figures, "duplicates") == 2);
+  }
+  SECTION("nor is one that the engine sends for the first time") {
+    world->pages[0].messages[0].is_new = true;
+    pass_seconds(3);
+    CHECK(sent_ids(*world) == strings{"a1", "a2", "a3", "a1"});
+  }
+  end(x);
+}
+
+TEST_CASE_METHOD(inbox_fixture,
+                 "a position does not pass a failed event, and a restart "
+                 "remembers those after it",
+                 "[source][inbox]") {
+  use_url();
+  inbox_order unordered;
+  unordered.is_ordered = false;
+  receipts = std::make_shared<inbox_receipts>(true);
+  world->pages = {page_of({"a1", "a2", "a3", "b1"})};
+  world->statuses = {202, 503, 202, 202, 503, 503};
+  caf::anon_send(start(plan_inbox(unordered)), atom::stop_v);
+  run();
+  CHECK(due() == strings{"a1", "b1"});
+
+  world->sent.clear();
+  world->statuses.clear();
+  receipts = std::make_shared<inbox_receipts>(true);
+  world->pages = {page_of({"a2", "a3"})};
+  auto x = start(plan_inbox(unordered));
+  CHECK(sent_ids(*world) == strings{"a2"});
+  CHECK(due() == strings{"a2", "a3"});
+  end(x);
+}
+
+TEST_CASE_METHOD(
+  inbox_fixture,
+  "an independent event that fails holds up no other, but a new inbox",
+  "[source][inbox]") {
+  use_url();
+  order.delivery.any = true;
+  order.delivery.policy.retry = 1;
+  order.delivery.policy.backoff_delay_ms = 5'000;
+  inbox_order parallel;
+  parallel.are_independent = true;
+  world->pages = {page_of({"a1", "a2"}), page_of({"a3"})};
+  world->statuses = {503};
+  auto x = start(plan_inbox(parallel));
+  pass_seconds(2);
+  CHECK(due() == strings{"a2", "a3"});
+  CHECK(world->pulls == 3); // The third has failed.
+  pass_seconds(12);
+  CHECK(sent_ids(*world) == strings{"a1", "a2", "a3", "a1"});
+  CHECK(world->pulls > 3);
+  end(x);
+}
+
+TEST_CASE("what an inbox has seen reaches the next one on the same servers",
+          "[source][inbox]") {
+  inbox_order order;
+  order.inbox.access.servers = "here";
+  auto lane = std::move(
+    plan_inbox(order)->begin({{"old", "here"}, {"far", "there"}}, 0).at(0));
+  auto pull = std::get<pull_inbox>(std::get<host_request>(lane->next(0)));
+  CHECK(pull.plan->known == std::set<std::string>{"old"});
+  inbox_page page;
+  page.known = std::set<std::string>{"old", "new"};
+  page.problem = failure{ec::not_found, "no topic", "TopicNotFound"};
+  lane->take(page);
+  CHECK_FALSE(lane->is_at_work());
+  CHECK(std::get<emit_events>(lane->next(0)).marks
+        == source_marks{{"far", ""}, {"new", "here"}});
+  CHECK(std::get<give_up>(lane->next(0)).reason == "TopicNotFound");
 }
 
 } // namespace eventd::tests::source_fakes

@@ -1,0 +1,159 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/engine/rabbitmq/queue_setup.hpp"
+
+#include "runtime/engine/rabbitmq/worker.hpp"
+
+namespace eventd::runtime::engine::rabbitmq {
+
+namespace {
+
+constexpr std::chrono::seconds binding_pause{2};
+
+/// Returns the type of an exchange from the refusal to declare it as "headers".
+std::string exchange_type_in(const failure& why) {
+  if (why.offset != unsigned{AMQP_PRECONDITION_FAILED})
+    return {};
+  // The server compares the type first.
+  if (why.detail.find("inequivalent arg 'type'") == std::string::npos)
+    return "headers";
+  for (std::string type : {"direct", "fanout", "topic"})
+    if (why.detail.ends_with("current is '" + type + "'"))
+      return type;
+  return {};
+}
+
+} // namespace
+
+queue_setup::queue_setup(const actors::inbox_plan& plan,
+                         const actors::engine_access& access,
+                         const driver_wiring& wiring)
+  : queue(plan.names.empty() ? "" : plan.names[0]), plan_(plan),
+    link_(access, wiring) {}
+
+result<void> queue_setup::call(amqp_method_number_t method, void* arguments) {
+  auto done = link_.open();
+  return done ? link_.call(method, arguments) : done;
+}
+
+result<void> queue_setup::begin(actors::inbox_page& news) {
+  if (queue.empty())
+    return failure{ec::invalid_config, "the queue has no name",
+                   "ConfigInvalid"};
+  auto done = check_names({queue, plan_.group});
+  if (done && plan_.may_create)
+    done = create_queue(news);
+  if (done)
+    done = refuse_stream();
+  if (!done || !plan_.may_create) {
+    link_.close();
+    return done;
+  }
+  done = declare_exchange(link_, plan_.group, true);
+  if (done)
+    done = inspect_exchange(news);
+  return done ? bind() : done;
+}
+
+void queue_setup::watch(actors::inbox_page& news) {
+  if (plan_.may_create && clock::now() >= watch_due_) {
+    result<void> done;
+    if (!obstacle_.empty()) {
+      // An exchange of another type is not ours to create.
+      done = declare_exchange(link_, plan_.group, exchange_type_ == "headers");
+      if (done)
+        done = inspect_exchange(news);
+    }
+    if (done)
+      done = bind();
+    auto before = std::exchange(obstacle_, {});
+    if (!done)
+      obstacle_ = "the queue cannot be bound to the exchange '" + plan_.group
+                  + "', so it may miss messages: " + done.error().detail;
+    if (!done && before.empty())
+      news.warn(obstacle_);
+    watch_due_ = clock::now() + binding_pause;
+  }
+  news.obstacle = obstacle_;
+}
+
+result<void> queue_setup::create_queue(actors::inbox_page& news) {
+  auto mark = "created " + queue + " in " + plan_.access.space;
+  is_own_ = plan_.known.contains(mark);
+  auto done = declare_queue(link_, queue, false);
+  if (done || done.error() != ec::not_found)
+    return done;
+  done = declare_queue(link_, queue, true);
+  if (!done)
+    return done;
+  if (std::exchange(is_own_, true))
+    news.warn(
+      "the queue '" + queue
+      + "' was gone and has been created again; messages may be missing");
+  news.known = std::set{mark};
+  return {};
+}
+
+/// A stream keeps no position for a consumer, so it would skip all that comes
+/// while the source is away. AMQP cannot ask for the type of a queue, but only
+/// a stream accepts this consumer.
+result<void> queue_setup::refuse_stream() {
+  amqp_basic_qos_t limit{0, 1, 0};
+  auto done = call(AMQP_BASIC_QOS_METHOD, &limit);
+  if (!done || !link_.is_at_least(3, 10))
+    return done;
+  auto offset = text_entry("x-stream-offset", "next");
+  amqp_basic_consume_t wish{};
+  wish.queue = bytes_of(queue);
+  wish.arguments = {1, &offset};
+  done = link_.call(AMQP_BASIC_CONSUME_METHOD, &wish);
+  if (done)
+    return failure{ec::invalid_config,
+                   "the queue '" + queue
+                     + "' is a stream, which a RabbitmqSource cannot read; "
+                       "use a classic or a quorum queue",
+                   "NotSupported"};
+  if (done.error().offset == unsigned{AMQP_PRECONDITION_FAILED})
+    return {};
+  return done;
+}
+
+/// Finds out the type, and warns if the binding will not take every message.
+result<void> queue_setup::inspect_exchange(actors::inbox_page& news) {
+  amqp_exchange_declare_t x{};
+  x.exchange = bytes_of(plan_.group);
+  x.type = bytes_of("headers");
+  x.durable = 1;
+  auto done = call(AMQP_EXCHANGE_DECLARE_METHOD, &x);
+  if (!link_.is_connected())
+    return done;
+  exchange_type_ = done ? "headers" : exchange_type_in(done.error());
+  auto exchange = "the exchange '" + plan_.group + "'";
+  const auto* advice = "; bind the queue with the keys that you need, and set "
+                       "predeclared to true";
+  if (exchange_type_.empty())
+    news.warn("eventd cannot tell whether its binding takes every message of "
+              + exchange + advice);
+  else if (exchange_type_ == "direct"
+           || (exchange_type_ == "topic" && !is_own_))
+    news.warn(exchange + " has the type " + exchange_type_
+              + ", and the binding that eventd adds takes only messages "
+                "without a routing key"
+              + advice);
+  return {};
+}
+
+/// The empty key is Knative's. "#" takes all messages of a topic exchange,
+/// which would flood a queue that somebody else has made and bound.
+result<void> queue_setup::bind() {
+  auto match = text_entry("x-match", "all");
+  amqp_queue_bind_t binding{0, bytes_of(queue), bytes_of(plan_.group), {},
+                            0, {1, &match}};
+  auto done = call(AMQP_QUEUE_BIND_METHOD, &binding);
+  // It does no harm to other types, and the type can change behind our back.
+  binding.routing_key = bytes_of("#");
+  return done && is_own_ ? call(AMQP_QUEUE_BIND_METHOD, &binding) : done;
+}
+
+} // namespace eventd::runtime::engine::rabbitmq

@@ -1,0 +1,45 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <string>
+
+#include "runtime/engine/rabbitmq/connection.hpp"
+
+namespace eventd::runtime::engine::rabbitmq {
+
+/// Makes sure that the queue of a source exists, can be read, and gets the
+/// messages of its exchange. It has a connection of its own, because the server
+/// closes a channel on which it refuses something.
+/// Threads: one. Blocking: up to `patience` for each call to the server.
+class queue_setup {
+public:
+  /// All three must outlive it.
+  queue_setup(const actors::inbox_plan& plan,
+              const actors::engine_access& access, const driver_wiring& wiring);
+
+  /// Creates what is missing, if the plan allows that.
+  result<void> begin(actors::inbox_page& news);
+  /// Binds the queue again from time to time: a binding ends with its exchange,
+  /// and RabbitMQ does not tell the consumers.
+  void watch(actors::inbox_page& news);
+
+  const std::string queue;
+
+private:
+  result<void> call(amqp_method_number_t method, void* arguments);
+  result<void> create_queue(actors::inbox_page& news);
+  result<void> refuse_stream();
+  result<void> inspect_exchange(actors::inbox_page& news);
+  result<void> bind();
+
+  const actors::inbox_plan& plan_;
+  connection link_;
+  bool is_own_ = false;       ///< This source has created the queue.
+  std::string exchange_type_; ///< Empty if the server does not tell.
+  std::string obstacle_;
+  clock::time_point watch_due_;
+};
+
+} // namespace eventd::runtime::engine::rabbitmq
