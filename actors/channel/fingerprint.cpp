@@ -51,8 +51,8 @@ sip_words draw_sip_secret() {
   return x;
 }
 
-/// Adds the path of an event that did not come from a publisher. A node of an
-/// older version writes only the round, and only in a Broker.
+/// Adds the path and the digest of an event that did not come from a publisher.
+/// A node of an older version writes only the round, and only in a Broker.
 void add_lineage(std::string& key, const event_view& event) {
   auto round = event.find_header(rounds_header);
   auto way = event.find_header(lineage_header);

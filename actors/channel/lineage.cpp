@@ -31,7 +31,12 @@ std::string lineage::text() const {
     out.append(begin, std::to_chars(begin, begin + digits.size(), x, 16).ptr);
     out += ' ';
   };
-  for (auto x : {path, origin, repliers, replies})
+  put(path);
+  if (digest != 0) {
+    out.back() = '.';
+    put(digest);
+  }
+  for (auto x : {origin, repliers, replies})
     put(x);
   for (auto x : visits)
     put(x);
@@ -47,11 +52,36 @@ lineage lineage::parse(std::string_view text) {
     return x;
   };
   lineage made;
-  for (auto* x : {&made.path, &made.origin, &made.repliers, &made.replies})
+  auto first = take_word(text);
+  const auto* end = first.data() + first.size();
+  const auto* dot = std::from_chars(first.data(), end, made.path, 16).ptr;
+  if (dot != end)
+    std::from_chars(dot + 1, end, made.digest, 16);
+  for (auto* x : {&made.origin, &made.repliers, &made.replies})
     *x = take();
   while (!text.empty())
     made.visits.push_back(take());
   return made;
+}
+
+void add_digest(uint64_t digest, std::vector<attribute_view>& headers,
+                std::string& memory) {
+  if (digest == 0)
+    return;
+  lineage made;
+  // Only an older node uses this origin; see `lineage_after`.
+  made.digest = made.origin = digest;
+  memory = made.text();
+  std::erase_if(headers,
+                [](const auto& x) { return x.name == lineage_header; });
+  if (std::ranges::count(headers, hops_header, &attribute_view::name) == 0)
+    headers.push_back({hops_header, "0", attribute_type::header, {}});
+  headers.push_back({lineage_header, memory, attribute_type::header, {}});
+}
+
+lineage lineage_of(const event_view& event) {
+  auto stored = event.find_header(lineage_header);
+  return stored ? lineage::parse(stored->value) : lineage{};
 }
 
 std::string event_cause::text() const {

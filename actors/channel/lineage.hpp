@@ -9,13 +9,15 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/model/event.hpp"
+
 /// When a subscription puts an event into a channel, eventd stores these
 /// headers with it, to detect duplicates and to end loops. Publishers cannot
 /// set them, and subscribers do not see them.
 namespace eventd::actors {
 
 /// Counts the channels that an event has entered since it was published, or
-/// since it was a reply. Each event that comes from a subscription has it.
+/// since it was a reply. Each event with a lineage has it.
 inline constexpr std::string_view hops_header = "eventd-hops";
 
 /// Counts how often eventd has put an event, or those that it is a reply to,
@@ -50,13 +52,26 @@ struct lineage {
   /// The `visit_mark` of each channel that the event was in since the last
   /// reply. `hops_header` bounds their number.
   std::vector<uint64_t> visits;
+  /// If not 0, it tells the message that the event was made of from others with
+  /// the same id.
+  uint64_t digest = 0;
 
-  /// Returns the fields in their order, in hexadecimal, joined by spaces.
+  /// Returns the fields in their order, in hexadecimal, joined by spaces. But a
+  /// digest follows the path and a dot, because all versions of eventd compare
+  /// the first word to find duplicates.
   std::string text() const;
 
   /// The reverse of `text`. Fields that cannot be read are 0.
   static lineage parse(std::string_view text);
 };
+
+/// Gives a new event the headers of a lineage with this digest, unless it is 0.
+/// They point into `memory`.
+void add_digest(uint64_t digest, std::vector<attribute_view>& headers,
+                std::string& memory);
+
+/// Returns the lineage of a stored event. It is empty for a published one.
+lineage lineage_of(const event_view& event);
 
 /// The event that a subscription has answered, passed on or sent to its dead
 /// letter sink, and so caused another one.

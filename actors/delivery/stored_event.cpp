@@ -21,13 +21,15 @@ namespace eventd::actors {
 namespace {
 
 /// Returns the headers that a reply was given, or else those of the publisher.
-/// The lineage and the cause are always those from the subscription.
+/// The lineage and the cause are those from the subscription. The dead letter
+/// of a source has none, and keeps its own lineage.
 header_list headers_to_store(const delivery_request& request) {
   if (request.leg == delivery_leg::reply)
     return request.headers;
   header_list out;
   for (const auto& x : request.event[0].headers())
-    if (x.name != lineage_header && x.name != cause_header)
+    if (x.name == lineage_header ? header_value(request.headers, x.name).empty()
+                                 : x.name != cause_header)
       out.emplace_back(x.name, x.value);
   out.insert(out.end(), request.headers.begin(), request.headers.end());
   return out;

@@ -5,6 +5,7 @@
 
 #include <memory>
 
+#include "actors/channel/lineage.hpp"
 #include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
@@ -34,7 +35,10 @@ void write(std::string& out, const source_event& x,
     std::erase_if(all, [&](const auto& y) { return y.name == own.first; });
     add(own.first, own.second);
   }
-  if (!is_new)
+  std::string memory;
+  if (is_new)
+    add_digest(x.digest, all, memory);
+  else
     for (const auto& header : old.headers())
       all.push_back(header);
   if (!position.empty())

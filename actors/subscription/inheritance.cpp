@@ -82,10 +82,8 @@ header_list::value_type lineage_after(const subscription_spec& spec,
                                       const event_view& event) {
   auto here = visit_mark(spec.namespace_name, whole_name(spec.channel),
                          event.find("knativeerrordest").has_value());
-  lineage made;
-  if (auto stored = event.find_header(lineage_header))
-    made = lineage::parse(stored->value);
-  else
+  auto made = lineage_of(event);
+  if (made.path == 0) // This is its first subscription.
     made.origin
       = lineage_hash(here + channel.epoch.value + (channel.id.value >> 32U), {})
         + offset.value;
@@ -108,8 +106,8 @@ header_list headers_for_reply(const event_view& event) {
 }
 
 void reply_marker::mark(std::string_view subscription_uid,
-                        const header_list& inherited,
-                        delivery_outcome& outcome) {
+                        const header_list& inherited, delivery_outcome& outcome,
+                        const event_batch& answered) {
   auto& headers = outcome.headers;
   auto has_trace = has_header(headers, "traceparent")
                    || !trace_of(outcome.reply[0]).parent.empty();
@@ -128,6 +126,10 @@ void reply_marker::mark(std::string_view subscription_uid,
     ++made.replies;
     made.repliers |= own;
     made.visits.clear();
+    // A subscriber that chooses its own ids also decides what is a repeat.
+    if (made.digest != 0 && !answered.empty()
+        && outcome.reply[0].id().find(answered[0].id()) == std::string::npos)
+      made.digest = 0;
     headers.back().second = made.text();
   }
 }

@@ -51,9 +51,11 @@ public:
   /// its own. After `rounds_max` returns, the lineage is one that channels
   /// refuse.
   /// @param inherited `lineage_after` and `headers_for_reply` of the event
+  /// @param answered the event. A reply whose id contains its id keeps its
+  /// digest.
   /// @pre `outcome.reply` holds one event
   void mark(std::string_view subscription_uid, const header_list& inherited,
-            delivery_outcome& outcome);
+            delivery_outcome& outcome, const event_batch& answered = {});
 
 private:
   uint32_t count_return(uint64_t origin);

@@ -312,7 +312,7 @@ void subscription_state::on_answer(uint64_t attempt_id,
   wiring.stats->delivery_duration.record(
     static_cast<uint64_t>(std::max<int64_t>(ended_us - sent.began_us, 0)));
   if (!sent.inherited.empty() && !outcome.reply.empty())
-    replies.mark(whole_name(spec.uid), sent.inherited, outcome);
+    replies.mark(whole_name(spec.uid), sent.inherited, outcome, sent.event);
   if (has_hint(outcome.headers, hint::broken))
     window.suspect(sent.step, false);
   auto has_failed

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/channel/lineage.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/named_fields.hpp"
 #include "actors/workload/workload_actor.hpp"
@@ -68,8 +69,8 @@ void workload_actor::deliver(delivery_request& x) {
   auto event = x.event[0];
   workload_core::request asked;
   if (core_.order().shape == workload_shape::job) {
-    asked.identity
-      = std::string{event.source()} + ' ' + std::string{event.id()};
+    asked.identity = std::string{event.source()} + ' ' + std::string{event.id()}
+                     + ' ' + std::to_string(lineage_of(event).digest);
     asked.event = wiring_.event_json(event);
   }
   auto bytes = event.record().size();

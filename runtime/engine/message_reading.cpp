@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/channel/fingerprint.hpp"
+#include "actors/channel/lineage.hpp"
 #include "actors/text/utf8.hpp"
 #include "runtime/cloudevents/header_codec.hpp"
 #include "runtime/cloudevents/validate.hpp"
@@ -81,6 +83,16 @@ cloudevents::extra_attributes kafka_attributes(const message_view& x) {
     made.emplace_back(std::move(word), as_text(value));
   }
   return made;
+}
+
+/// A topic that is created again repeats its offsets, and so our ids. Every
+/// reader must get the same result, in whichever order it sees the headers.
+uint64_t digest_in_channel(const message_view& x) {
+  auto rest = actors::lineage_hash(x.offset, {x.key});
+  for (const auto& [name, value] : x.headers)
+    rest += actors::lineage_hash(0, {name, value});
+  return actors::sip_hash({static_cast<uint64_t>(x.time_ms), rest}, x.body)[0]
+         | 1U;
 }
 
 } // namespace
@@ -254,6 +266,10 @@ void page_builder::add_foreign(const message_view& x,
     all.emplace_back("datacontenttype", content_type);
   if (kind_ == engine_kind::kafka)
     std::ranges::move(kafka_attributes(x), std::back_inserter(all));
+  std::string memory;
+  actors::add_digest(is_channel_ ? digest_in_channel(x) : x.digest, headers_,
+                     memory);
+  draft_.set_headers(headers_);
   draft_.begin(spec_version::v1_0);
   for (const auto& [name, value] : all)
     if (!value.empty())

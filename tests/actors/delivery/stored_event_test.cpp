@@ -5,7 +5,10 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/channel/fingerprint.hpp"
 #include "actors/channel/lineage.hpp"
+#include "actors/source/event_text.hpp"
+#include "actors/subscription/inheritance.hpp"
 #include "tests/fixtures/test_events.hpp"
 
 namespace eventd::actors {
@@ -28,6 +31,42 @@ TEST_CASE("a dead letter is stored with its newest reason", "[delivery]") {
     CHECK(event.id() == "e1");
     CHECK(event.data() == "data");
   }
+}
+
+TEST_CASE("a digest tells two messages with one id apart on all their ways",
+          "[delivery]") {
+  auto stored_after = [](std::string_view way, uint64_t digest) {
+    source_event made{"e1", "/queue", "plain"};
+    made.digest = digest;
+    delivery_request request;
+    request.event = to_batch({&made, 1}, {}, "");
+    if (way == "source")
+      return fingerprint_of(request.event[0]);
+    if (way.starts_with("dead letter")) {
+      request.leg = delivery_leg::dead_letter;
+      request.error = error_extensions{"http://sub/", 400, ""};
+    }
+    if (way != "dead letter of a source")
+      request.headers = {lineage_after({}, {}, {}, request.event[0])};
+    if (way.starts_with("reply ")) {
+      delivery_outcome answer;
+      answer.reply = tests::one_event(std::string{way.substr(6)});
+      reply_marker{}.mark("uid", request.headers, answer, request.event);
+      request.leg = delivery_leg::reply;
+      request.event = answer.reply;
+      request.headers = answer.headers;
+    }
+    return fingerprint_of(event_to_store(request, "a/brokers/b").value()[0]);
+  };
+  for (const auto* way :
+       {"source", "subscription", "dead letter", "dead letter of a source",
+        "reply e1", "reply e1-done"}) {
+    CAPTURE(way);
+    CHECK(stored_after(way, 1) == stored_after(way, 1));
+    CHECK(stored_after(way, 1) != stored_after(way, 2));
+  }
+  CHECK(stored_after("reply own", 1) == stored_after("reply own", 2));
+  CHECK(lineage{1, 2, 3, 4, {5}, 0xab}.text() == "1.ab 2 3 4 5");
 }
 
 TEST_CASE("a chain of replies has an end", "[delivery]") {

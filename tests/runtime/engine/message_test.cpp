@@ -88,8 +88,9 @@ TEST_CASE("other clients of an engine cannot set the position of a source",
                              {"eventd-hops", "3"},
                              {"knative-a", "1\r\nb: 2"}};
   auto in_channel = event_of_message(engine_kind::kafka, headers, "");
-  REQUIRE(in_channel[0].headers().size() == 1);
-  CHECK(in_channel[0].headers()[0].name == "eventd-hops");
+  REQUIRE(in_channel[0].headers().size() == 2);
+  CHECK(in_channel[0].find_header("eventd-hops").value().value == "3");
+  CHECK(in_channel[0].find_header("eventd-lineage"));
   CHECK(event_of_message(engine_kind::kafka, headers, "", false)[0]
           .headers()
           .empty());
