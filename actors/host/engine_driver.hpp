@@ -79,6 +79,9 @@ struct engine_page {
   /// events at the offsets between them.
   std::vector<event_batch> batches;
   log_offset next;
+  /// The messages of which something was dropped or changed.
+  std::vector<log_offset> flawed = {};
+  std::string warning = {}; ///< About the last of them.
 };
 
 /// One partition of a topic. A sink has only `append`.
