@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
 
 import {
   byKey, engineThreads, keyed, ofClass, refTo, unavailable, withEngine,
@@ -72,6 +73,30 @@ it('a KafkaSource commits nothing that its sink has not taken', async (at, kafka
   status = 204;
   await until(() => kafka.position(at.topic, at.namespace), 1);
 });
+
+it('a KafkaSource that has waited for its topic begins at the start', async (at, kafka) => {
+  await at.createChannel();
+  await at.make('KafkaSource', 's', source(at, { sink: { ref: channelRef('c') } }), { Deployed: 'TopicNotFound' });
+  has(await at.patch('KafkaSource', 's', { spec: { consumers: 0 } }), { status: 200 });
+  await kafka.create(at.topic);
+  await kafka.write(at.topic, ['first']);
+  has(await at.patch('KafkaSource', 's', { spec: { consumers: 1 } }), { status: 200 });
+  await at.holds('c', [{ id: 'partition:0/offset:0' }]);
+}, realKafkaOnly);
+
+it('a second member gets its partitions in the middle of a page, without repeats', async (at, kafka) => {
+  await kafka.create(at.topic, 2);
+  const all = keyed(600);
+  await kafka.write(at.topic, all.map((x) => `${x.partitionkey}|${JSON.stringify(x)}`));
+  const second = await at.sink();
+  const first = await at.sink(() => second.all().length > 0 ? 204 : setTimeout(200, 204));
+  await at.create('KafkaSource', 'a', source(at, { initialOffset: 'earliest', sink: first.to }));
+  await first.next();
+  await at.create('KafkaSource', 'b', source(at, { sink: second.to }));
+  const got = () => [...first.all(), ...second.all()].map((x) => x.id);
+  await until(() => new Set(got()).size, all.length);
+  has([got().length, second.all().length > 0], [all.length, true]);
+}, realKafkaOnly);
 
 it('deleted KafkaSources leave no thread behind', async (shared, kafka) => {
   const at = await shared.alone([]);
