@@ -28,7 +28,12 @@ log_time partition_log::now() const {
 
 void partition_log::take(write x) {
   auto bytes = x.events.records().size();
-  if (down_) {
+  if (x.events.empty() && refusal_) {
+    x.answer.deliver(
+      to_caf(failure{ec::unreachable, refusal_->detail, refusal_->field}));
+  } else if (x.events.empty()) {
+    x.answer.deliver(encode(x.report));
+  } else if (down_) {
     // Publishers need not wait for an engine that is known to be away.
     refuse(x.answer, *down_);
     if (!is_looking_)

@@ -27,7 +27,8 @@ constexpr int64_t partition_save_ms = 10'000;
 /// gone back counts only if it stays there for this long.
 constexpr int64_t short_end_ms = 2'000;
 
-/// The name of the cursor that holds "EPOCH IDENTITY END".
+/// The name of the cursor that holds "EPOCH IDENTITY END", and for Kafka also
+/// "MISSING" and the landmark's "OFFSET TIME".
 std::string epoch_row(channel_id id) {
   return "partition " + std::to_string(id.value);
 }
@@ -149,7 +150,12 @@ void partition_log::read_row() {
         info_.epoch.value
           = parse_number(take_word(rest)).value_or(info_.epoch.value);
         identity_ = parse_number(take_word(rest)).value_or(0);
-        saved_end_ = end_ = log_offset{parse_number(rest).value_or(0)};
+        saved_end_ = end_
+          = log_offset{parse_number(take_word(rest)).value_or(0)};
+        was_missing_ = take_word(rest) == "1";
+        auto offset = parse_number(take_word(rest));
+        if (auto time = parse_number(take_word(rest)); offset && time)
+          landmark_ = {log_offset{*offset}, log_time{*time}};
         has_row_ = true;
         ask_bounds();
       },
@@ -159,20 +165,15 @@ void partition_log::read_row() {
 void partition_log::ask_bounds() {
   lookers_ = std::exchange(next_lookers_, {});
   log_->bounds(later<log_bounds>([this, seen = end_](result<log_bounds> x) {
-    if (!x)
+    if (!x) {
       short_ms_.reset();
-    auto outcome = x ? take_bounds(*x, seen) : x.error();
-    if (outcome || outcome.error() != ec::epoch_mismatch)
-      return end_look(outcome);
-    info_.epoch.value = std::max(info_.epoch.value + 1,
-                                 static_cast<uint64_t>(wiring_.wall_ms()));
-    identity_ = x->identity;
-    end_ = x->end;
-    // Nobody may see the new epoch before it is stored.
-    has_bounds_ = false;
-    down_ = failure{ec::not_leader, outcome.error().detail};
-    save_row(
-      [this, outcome](const result<void>&) { end(to_caf(outcome.error())); });
+      if (x.error() == ec::not_found)
+        note_missing();
+      return end_look(x.error());
+    }
+    if (auto verdict = check_bounds(*x, seen); !verdict)
+      return take_bounds(*x, verdict);
+    recognize(*x, [this, x](const result<void>& y) { take_bounds(*x, y); });
   }));
 }
 
@@ -181,6 +182,8 @@ void partition_log::end_look(const result<void>& outcome) {
   down_.reset();
   if (!outcome) {
     down_ = outcome.error();
+    recognized_end_.reset();
+    recognize_ms_ = 0;
     // They would wait as long again, for the same answer.
     for (auto& x : std::exchange(next_lookers_, {}))
       all.push_back(std::move(x));
@@ -194,37 +197,63 @@ void partition_log::end_look(const result<void>& outcome) {
 
 /// @param seen the end as it was known when the engine was asked
 /// @errors `ec::epoch_mismatch` if the topic was replaced
-result<void> partition_log::take_bounds(const log_bounds& x, log_offset seen) {
-  failure replaced{ec::epoch_mismatch, "its topic was replaced, or has lost "
-                                       "events at its end"};
+result<void> partition_log::check_bounds(const log_bounds& x, log_offset seen) {
   if (is_replaced_ || (identity_ != 0 && x.identity != identity_))
-    return replaced;
+    return replaced();
   if (x.end < seen) {
     short_ms_ = short_ms_.value_or(steady_ms());
     if (x.end.value == 0 || steady_ms() >= *short_ms_ + short_end_ms)
-      return replaced;
+      return replaced();
     return failure{ec::not_leader, "the end of the topic has gone back"};
   }
   short_ms_.reset();
+  return {};
+}
+
+void partition_log::take_bounds(const log_bounds& x,
+                                const result<void>& verdict) {
+  if (!verdict && verdict.error() != ec::epoch_mismatch)
+    return end_look(verdict);
+  if (!verdict) {
+    info_.epoch.value = std::max(info_.epoch.value + 1,
+                                 static_cast<uint64_t>(wiring_.wall_ms()));
+    identity_ = x.identity;
+    end_ = x.end;
+    landmark_.reset();
+    was_missing_ = false;
+    // Nobody may see the new epoch before it is stored.
+    has_bounds_ = false;
+    down_ = failure{ec::not_leader, verdict.error().detail};
+    return save_row(
+      [this, verdict](const result<void>&) { end(to_caf(verdict.error())); });
+  }
+  refusal_ = x.refusal;
   has_news_ = has_news_ || !has_bounds_ || start_ != x.start;
   has_bounds_ = true;
   advance(x.end);
   start_ = std::min(x.start, end_);
   auto is_new = std::exchange(identity_, x.identity) != x.identity;
-  if (is_new || (end_ != saved_end_ && steady_ms() >= save_ms_))
+  if (std::exchange(was_missing_, false) || is_new
+      || (end_ != saved_end_ && steady_ms() >= save_ms_))
     save_row([](const result<void>&) {}); // The next look repeats it.
   if (has_news_)
     tick_soon();
-  return {};
+  end_look({});
 }
 
 void partition_log::save_row(const look_handler& then) {
   save_ms_ = steady_ms() + partition_save_ms;
   auto text = std::to_string(info_.epoch.value) + ' '
               + std::to_string(identity_) + ' ' + std::to_string(end_.value);
-  request(
-    caf::actor_cast<caf::actor>(wiring_.replica), caf::infinite, atom::commit_v,
-    cursor_commit{epoch_row(info_.id), whole_id(info_.id), text, !has_bounds_})
+  if (was_missing_ || landmark_)
+    text += was_missing_ ? " 1" : " 0";
+  if (landmark_)
+    text += ' ' + std::to_string(landmark_->offset.value) + ' '
+            + std::to_string(landmark_->time.value);
+  request(caf::actor_cast<caf::actor>(wiring_.replica), caf::infinite,
+          atom::commit_v,
+          cursor_commit{epoch_row(info_.id), whole_id(info_.id), text,
+                        !has_bounds_ || was_missing_})
     .then(
       [this, then, end = end_] {
         saved_end_ = end;

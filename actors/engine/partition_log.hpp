@@ -49,7 +49,8 @@ struct partition_wiring {
 /// answers `read`, `locate`, `await`, `status` and `configure` as a CHANNEL
 /// does, and also:
 ///
-/// - `write` with an `event_batch`: an encoded `append_report`;
+/// - `write` with an `event_batch`: an encoded `append_report`. Without events,
+///   it fails if the engine has lately refused some;
 /// - `locate` with the name of a consumer group: its offset, or else
 ///   `ec::not_found` with the start.
 ///
@@ -98,6 +99,12 @@ private:
     uint64_t bytes = 0;
   };
 
+  /// A record by which we recognize the topic.
+  struct landmark {
+    log_offset offset;
+    log_time time;
+  };
+
   // -- bounds, epoch and life: partition_log.cpp
   void configure(const channel_settings& settings);
   void look(look_handler then);
@@ -105,7 +112,8 @@ private:
   void read_row();
   void ask_bounds();
   void end_look(const result<void>& outcome);
-  result<void> take_bounds(const log_bounds& x, log_offset seen);
+  result<void> check_bounds(const log_bounds& x, log_offset seen);
+  void take_bounds(const log_bounds& x, const result<void>& verdict);
   void save_row(const look_handler& then);
   void advance(log_offset end);
   channel_status standing() const;
@@ -113,6 +121,14 @@ private:
   void tick();
   void end(const caf::error& why) override;
   static void refuse(promise& answer, failure why);
+
+  // -- recognizing a topic without an identity: partition_landmark.cpp
+  bool needs_landmark() const;
+  void note_missing();
+  void note_page(const engine_page& page);
+  void recognize(const log_bounds& x, const look_handler& then);
+  result<void> check_landmark(const engine_page& page) const;
+  static failure replaced();
 
   // -- appending: partition_append.cpp
   void take(write x);
@@ -153,6 +169,13 @@ private:
   bool is_looking_ = false;
   std::vector<look_handler> lookers_; ///< They wait for the open look.
   std::vector<look_handler> next_lookers_;
+
+  std::optional<landmark> landmark_;
+  std::optional<landmark> newest_; ///< Of the records that were read.
+  bool was_missing_ = false;       ///< And it has not been recognized since.
+  std::optional<log_offset> recognized_end_; ///< The end at the last check.
+  int64_t recognize_ms_ = 0;       ///< The next one is not due before.
+  std::optional<failure> refusal_; ///< As of the last look.
 
   dedup_window window_;
   /// The window may lack the events from this offset on.

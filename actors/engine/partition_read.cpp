@@ -72,6 +72,12 @@ void partition_log::loaded(log_offset from, bool is_tail,
                            result<engine_page> page) {
   auto all = std::move(loading_.extract(from).mapped());
   readers_ -= all.size();
+  if (page && (was_missing_ || short_ms_ || !has_bounds_)) {
+    // It may come from another topic, which the next look finds out.
+    if (page->next > from && !is_looking_)
+      look([](const result<void>&) {});
+    page = engine_page{{}, from};
+  }
   if (is_tail) {
     is_following_ = false;
     tail_ = page ? std::optional{page->next} : std::nullopt;
@@ -80,6 +86,7 @@ void partition_log::loaded(log_offset from, bool is_tail,
   auto is_outside = !page && page.error() == ec::offset_out_of_range;
   if (has_moved) {
     advance(page->next);
+    note_page(*page);
     pages_.add(from, std::move(*page), steady_ms());
   } else if (is_outside && all.empty()) {
     look([](const result<void>&) {});

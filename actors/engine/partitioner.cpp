@@ -103,15 +103,21 @@ private:
       if (--*open == 0 && answer->pending())
         std::exchange(*answer, {}).deliver(true);
     };
-    for (const auto& x : wiring_.partitions)
-      request(x, caf::infinite, atom::status_v)
-        .then([done](const channel_status&) { done(); },
-              [answer, done](const caf::error& why) {
-                // The other errors are those of eventd's own cluster.
-                if (from_caf(why) == ec::unreachable && answer->pending())
-                  std::exchange(*answer, {}).deliver(why);
-                done();
-              });
+    auto fail = [answer, done](const caf::error& why) {
+      // The other errors are those of eventd's own cluster.
+      if (from_caf(why) == ec::unreachable && answer->pending())
+        std::exchange(*answer, {}).deliver(why);
+      done();
+    };
+    for (const auto& x : wiring_.partitions) {
+      auto try_write = [this, x, done, fail](const channel_status&) {
+        if (wiring_.topic) // A bridge writes past its log.
+          return done();
+        request(x, caf::infinite, atom::write_v, event_batch{})
+          .then([done](const std::string&) { done(); }, fail);
+      };
+      request(x, caf::infinite, atom::status_v).then(try_write, fail);
+    }
     done();
   }
 

@@ -50,6 +50,11 @@ constexpr bool is_refusal(ec code) {
   return code == ec::payload_too_large || code == ec::invalid_event;
 }
 
+/// Reasons that only an attempt to write can disprove, so eventd goes on
+/// trying.
+inline constexpr const char* too_few_replicas = "NotEnoughReplicas";
+inline constexpr const char* write_refused = "WriteRefused";
+
 /// What has become of one event.
 struct event_outcome {
   /// `ec::none` if the engine has acknowledged it. `ec::timeout` if the engine
@@ -71,6 +76,8 @@ struct log_bounds {
   log_offset end;
   /// Differs after the topic was replaced. 0 if the engine cannot tell.
   uint64_t identity = 0;
+  /// Why the engine has lately refused the events of this node, if it has.
+  std::optional<failure> refusal = {};
 };
 
 /// All events from the offset that was asked for up to `next`.
@@ -152,6 +159,7 @@ struct topic_state {
   /// The settings with which an own topic keeps more than its plan says, and
   /// their values in the engine. None if the check has not looked.
   std::optional<std::map<std::string, std::string>> keeps_more = {};
+  std::string warning = {}; ///< Which events it would refuse, if only some.
 };
 
 /// A driver, or all of them together.

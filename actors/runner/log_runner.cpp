@@ -123,7 +123,9 @@ void log_runner::route(std::string_view namespace_name,
     if (log->opened)
       now.partitions = log->partitions(core.replicas.size());
     // A partition knows best whether it can reach its engine.
-    if (!log->opened || !log->engine->has_offsets())
+    if (!log->opened
+        || !(log->engine->has_offsets()
+             || topics_.needs_attempt(log->engine->key)))
       now.problem = log->engine->problem;
   }
   auto found = routes_.find(whole);

@@ -93,6 +93,7 @@ result<void> log_runner::give_log(json::object& document, json::object own) {
                               string_at(document, "metadata.name"))
                      .value;
   }
+  own.erase("appliedRetention"); // That of another object.
   // A log that another object is opening has the topic that it has named.
   auto is_trusted = is_true_at(document, by_administrator)
                     && (is_new || is_true_at(own, "opened")
@@ -162,11 +163,13 @@ bool log_runner::advance(const table_row& row, const json::object& document,
   own["opened"] = true;
   if (row.log->engine) {
     auto state = topics_.state_of(key);
-    if (!state)
+    if (!state && !row.log->opened)
       return false;
-    own["partitions"] = state->partitions;
-    if (state->is_own && !row.log->opened)
+    if (state)
+      own["partitions"] = state->partitions;
+    if (state && state->is_own && !row.log->opened)
       own["adopted"] = is_true_at(own, "adopted") || !*state->is_own;
+    topics_.record_retention(key, own);
   }
   if (own == object_at(document, "status.eventd"))
     return false;

@@ -155,7 +155,8 @@ subscription_runner::status(const status_frame& in,
   if (log && log->opened && log->engine) {
     auto first = number_at(in.old_status, "eventd.firstPartitions");
     made["eventd"].emplace_object()["firstPartitions"]
-      = first > 0 ? first : log->engine->partitions;
+      = first > 0 && first < log->engine->partitions ? first
+                                                     : log->engine->partitions;
   }
   return made;
 }

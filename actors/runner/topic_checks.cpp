@@ -33,6 +33,19 @@ failure explained(failure why, const topic_plan& plan) {
   return why;
 }
 
+void add_warnings(const topic_state& x, std::vector<std::string>& all) {
+  if (!x.warning.empty())
+    all.push_back(x.warning);
+  if (!x.keeps_more || x.keeps_more->empty())
+    return;
+  std::string text = "the topic keeps more than this object asks for, with ";
+  for (const auto& [name, value] : *x.keeps_more)
+    text.append(name).append("=").append(value).append(", ");
+  all.push_back(
+    text
+    + "and eventd shortens retention only when you change it in the object");
+}
+
 } // namespace
 
 void topic_table::poll() {
@@ -111,37 +124,34 @@ void topic_table::begin_check(const std::string& key) {
   if (std::exchange(now.is_open, true))
     return;
   auto is_new = !is_open_as_another(*row->log);
+  auto applied = now.applied_retention.value_or(x.applied_retention);
+  auto is_setter = sets_topic(key, *row->log);
   topic_check how{is_new && !x.may_adopt,
-                  now.applied != x.plan && sets_topic(key, *row->log)};
-  auto take
-    = [this, key, how, uid = x.uid, plan = x.plan](result<topic_state> y) {
-        auto found = checks_.find(key);
-        if (found == checks_.end() || found->second.uid != uid)
-          return;
-        auto& done = found->second;
-        if (std::exchange(done.plan, plan) != plan)
-          done.ready = {engine_ready};
-        if (y && y->partitions > partitions_max)
-          y = failure{ec::invalid_resource,
-                      topic_title(*plan) + " has more than "
-                        + std::to_string(partitions_max) + " partitions",
-                      "TopicRefused"};
-        if (!y)
-          return end_check(key, explained(y.error(), *plan));
-        auto before = done.state.value_or(topic_state{0, {}});
-        if (how.applies_settings)
-          done.applied = plan;
-        done.state = {y->partitions, y->is_own ? y->is_own : before.is_own};
-        if (before.partitions != y->partitions
-            || before.is_own != done.state->is_own)
-          done.ready = {engine_ready};
-        if (y->refusal)
-          return end_check(key, *y->refusal);
-        probe(key, [this, key, uid](const result<void>& outcome) {
-          if (checks_.contains(key) && checks_.at(key).uid == uid)
-            end_check(key, outcome);
-        });
-      };
+                  is_setter
+                    && (now.applied != x.plan || applied != x.retention)};
+  for (const auto& limit : x.retention)
+    if (applied[limit.key()] != limit.value())
+      how.may_shorten.emplace(limit.key());
+  auto take = [this, key, how, is_setter, uid = x.uid, plan = x.plan,
+               retention = x.retention](result<topic_state> y) {
+    auto found = checks_.find(key);
+    if (found == checks_.end() || found->second.uid != uid)
+      return;
+    auto& done = found->second;
+    if (std::exchange(done.plan, plan) != plan)
+      done.ready = {engine_ready};
+    if (y && how.applies_settings)
+      done.applied = plan;
+    if (y && !is_setter)
+      y->keeps_more.emplace();
+    // A change stays due while eventd may not read the mark of its own topic.
+    auto is_settled
+      = !is_setter || (y && (y->is_own != false || !plan->may_create));
+    if (is_settled
+        && std::exchange(done.applied_retention, retention) != retention)
+      done.ready = {engine_ready};
+    take_state(key, std::move(y));
+  };
   auto then = answer_in<topic_state>(*core_.self,
                                      core_.in_term<result<topic_state>>(take));
   if (is_new && !x.plan->is_sink && is_taken(key))
@@ -152,14 +162,47 @@ void topic_table::begin_check(const std::string& key) {
     core_.wiring.engines->ensure(*x.plan, how, then);
 }
 
+void topic_table::take_state(const std::string& key,
+                             result<topic_state> found) {
+  auto& x = checks_.at(key);
+  if (found && found->partitions > partitions_max)
+    found = failure{ec::invalid_resource,
+                    topic_title(*x.plan) + " has more than "
+                      + std::to_string(partitions_max) + " partitions",
+                    "TopicRefused"};
+  if (found) {
+    auto before = x.state.value_or(topic_state{0, {}});
+    if (!found->is_own)
+      found->is_own = before.is_own;
+    if (!found->keeps_more)
+      found->keeps_more = before.keeps_more;
+    if (before.partitions != found->partitions || before.is_own != found->is_own
+        || before.keeps_more != found->keeps_more
+        || before.warning != found->warning
+        || before.refusal.has_value() != found->refusal.has_value())
+      x.ready = {engine_ready};
+    x.state = *found;
+  }
+  auto why = found ? found->refusal : explained(found.error(), *x.plan);
+  if (!why)
+    return probe(key, [this, key, uid = x.uid](const result<void>& outcome) {
+      if (checks_.contains(key) && checks_.at(key).uid == uid)
+        end_check(key, outcome);
+    });
+  // The partitions have to see it, too: they remember a missing topic.
+  if (found || *why == ec::not_found)
+    probe(key, [](const result<void>&) {});
+  end_check(key, *why);
+}
+
 /// Asks the partitions, because their nodes may not reach what this one does.
 void topic_table::probe(const std::string& key, const done_handler& then) {
   const auto* row = core_.table.find_live(key);
   auto route = row && row->log && row->log->opened ? route_of(*row->log)
                                                    : channel_actor{};
   // News of the topic itself must not wait for a partition that is gone.
-  if (!route
-      || checks_.at(key).state->partitions != row->log->engine->partitions)
+  const auto& state = checks_.at(key).state;
+  if (!route || (state && state->partitions != row->log->engine->partitions))
     return then({});
   core_.self
     ->request(caf::actor_cast<caf::actor>(route), caf::infinite, atom::probe_v)
@@ -196,11 +239,29 @@ std::optional<topic_state> topic_table::state_of(const std::string& key) const {
   return x == checks_.end() ? std::nullopt : x->second.state;
 }
 
+void topic_table::record_retention(const std::string& key,
+                                   json::object& own) const {
+  auto x = topics_.find(key);
+  auto last = checks_.find(key);
+  if (x == topics_.end() || !x->second.plan || is_true_at(own, "adopted"))
+    return;
+  if (auto kind = x->second.plan->access.kind;
+      kind != engine_kind::kafka && kind != engine_kind::jetstream)
+    return;
+  const auto& stored = x->second.applied_retention;
+  own["appliedRetention"]
+    = last != checks_.end() && last->second.uid == x->second.uid
+        ? last->second.applied_retention.value_or(stored)
+        : stored;
+}
+
 void topic_table::describe(const std::string& key, const json::object& document,
                            channel_facts& facts) const {
   auto uid = string_at(document, "metadata.uid");
   if (auto x = topics_.find(key); x != topics_.end() && x->second.uid == uid)
     facts.warnings = x->second.warnings;
+  if (auto state = state_of(key); state && checks_.at(key).uid == uid)
+    add_warnings(*state, facts.warnings);
   if (auto x = checks_.find(key);
       x != checks_.end() && x->second.uid == uid
       && x->second.ready.status != condition_status::unknown) {

@@ -72,6 +72,14 @@ void topic_table::read(const std::string& key) {
   if (plan.partitions_min > 1 && bound->partitions > plan.partitions_min)
     x.warnings.push_back("the topic has " + std::to_string(bound->partitions)
                          + " partitions, and Kafka cannot remove any");
+  if (order)
+    x.retention = std::move(order->retention);
+  x.applied_retention = stored.contains("appliedRetention")
+                          ? object_at(stored, "appliedRetention")
+                          : x.retention;
+  auto reason = string_at(
+    stored_condition(object_at(*document, "status"), engine_ready), "reason");
+  x.needs_attempt = reason == too_few_replicas || reason == write_refused;
   x.may_adopt = plan.access.is_guarded || is_trusted(*document);
   x.has_settings = manifest->engine == bound->kind;
   auto is_same

@@ -38,6 +38,12 @@ public:
     return topics_.at(key).plan;
   }
 
+  /// Whether only an attempt can show that the topic takes events again.
+  /// @pre as above
+  bool needs_attempt(const std::string& key) const {
+    return topics_.at(key).needs_attempt;
+  }
+
   // -- on the leader of shard 0: topic_checks.cpp
 
   /// Returns the members of `status.eventd` that give the object its engine.
@@ -53,6 +59,10 @@ public:
 
   /// Returns what the last check has found, if it has succeeded.
   std::optional<topic_state> state_of(const std::string& key) const;
+
+  /// Updates `appliedRetention` in the object's `status.eventd`. Only a limit
+  /// that differs from it may shorten the topic's retention.
+  void record_retention(const std::string& key, json::object& own) const;
 
   /// Adds the conditions about the engine.
   void describe(const std::string& key, const json::object& document,
@@ -74,6 +84,9 @@ private:
     std::vector<std::string> warnings;
     bool may_adopt = false;
     bool has_settings = false; ///< Its settings are those of the topic.
+    bool needs_attempt = false;
+    json::object retention;         ///< See `topic_order`.
+    json::object applied_retention; ///< As stored, or else `retention`.
   };
 
   struct check {
@@ -85,7 +98,8 @@ private:
     bool is_open = false;
     bool has_failed = false; ///< The log of the node says so.
     uint64_t due_tick = 0;
-    std::optional<uint64_t> removal_tick = {}; ///< Of the first try.
+    std::optional<uint64_t> removal_tick = {};          ///< Of the first try.
+    std::optional<json::object> applied_retention = {}; ///< In this term.
   };
 
   result<topic_order> order_of(const json::object& document, engine_kind engine,
@@ -93,6 +107,7 @@ private:
   bool is_trusted(const json::object& document) const;
   bool sets_topic(const std::string& key, const log_part& log) const;
   void begin_check(const std::string& key);
+  void take_state(const std::string& key, result<topic_state> found);
   void probe(const std::string& key, const done_handler& then);
   void end_check(const std::string& key, const result<void>& outcome);
   bool is_taken(const std::string& key) const;

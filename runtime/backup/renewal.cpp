@@ -148,6 +148,8 @@ private:
     }
     if (!engine.empty())
       own["restored"] = true;
+    // A change that was waiting at the time of the backup may be outdated.
+    own.erase("appliedRetention");
     // It was being created or deleted, and its shards are not equally far.
     auto rows = std::clamp<uint64_t>(actors::number_at(own, "partitions"), 1,
                                      shards_.size());

@@ -111,7 +111,40 @@ void administer(rd_kafka_t* client, const words& x) {
     check(rd_kafka_topic_result_error(*results));
 }
 
-/// create TOPIC PARTITIONS, down, up, delay MS, refuse CODE TIMES
+/// settings TOPIC [NAME VALUE]...
+/// Replaces all settings of the topic, or returns them if none is given.
+std::string settings(rd_kafka_t* client, const words& x) {
+  owned<rd_kafka_queue_t> queue{rd_kafka_queue_new(client),
+                                rd_kafka_queue_destroy};
+  auto* topic
+    = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, x.at(1).c_str());
+  for (size_t i = 2; i + 1 < x.size(); i += 2)
+    rd_kafka_ConfigResource_set_config(topic, x[i].c_str(), x[i + 1].c_str());
+  auto* call = x.size() > 2 ? rd_kafka_AlterConfigs : rd_kafka_DescribeConfigs;
+  call(client, &topic, 1, nullptr, queue.get());
+  rd_kafka_ConfigResource_destroy(topic);
+  owned<rd_kafka_event_t> event{rd_kafka_queue_poll(queue.get(), patience_ms),
+                                rd_kafka_event_destroy};
+  check(event ? rd_kafka_event_error(event.get())
+              : RD_KAFKA_RESP_ERR__TIMED_OUT);
+  size_t n = 0;
+  const auto* found
+    = x.size() > 2
+        ? *rd_kafka_AlterConfigs_result_resources(event.get(), &n)
+        : *rd_kafka_DescribeConfigs_result_resources(event.get(), &n);
+  check(rd_kafka_ConfigResource_error(found));
+  const auto** all = rd_kafka_ConfigResource_configs(found, &n);
+  std::ostringstream out;
+  for (size_t i = 0; i < n; ++i)
+    if (rd_kafka_ConfigEntry_source(all[i])
+        == RD_KAFKA_CONFIG_SOURCE_DYNAMIC_TOPIC_CONFIG)
+      out << rd_kafka_ConfigEntry_name(all[i]) << '='
+          << rd_kafka_ConfigEntry_value(all[i]) << '&';
+  return out.str();
+}
+
+/// create TOPIC PARTITIONS, down, up, delay MS, refuse CODE TIMES,
+/// fail TOPIC CODE
 void control(rd_kafka_mock_cluster_t* mock, const words& x) {
   constexpr int32_t broker = 1;
   constexpr int16_t produce_request = 0;
@@ -124,6 +157,10 @@ void control(rd_kafka_mock_cluster_t* mock, const words& x) {
     check(rd_kafka_mock_broker_set_up(mock, broker));
   } else if (x[0] == "delay") {
     check(rd_kafka_mock_broker_set_rtt(mock, broker, std::stoi(x.at(1))));
+  } else if (x[0] == "fail") {
+    rd_kafka_mock_topic_set_error(
+      mock, x.at(1).c_str(),
+      static_cast<rd_kafka_resp_err_t>(std::stoi(x.at(2))));
   } else if (x[0] == "refuse") {
     std::vector codes(std::stoul(x.at(2)),
                       static_cast<rd_kafka_resp_err_t>(std::stoi(x.at(1))));
@@ -187,6 +224,8 @@ void serve(std::string servers) {
       std::string answer;
       if (x.at(0) == "position")
         answer = position(servers, x);
+      else if (x[0] == "settings")
+        answer = settings(client.get(), x);
       else if (x[0] == "transact")
         transact(servers, x);
       else if (mock)

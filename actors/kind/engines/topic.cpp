@@ -125,6 +125,30 @@ void read_rabbitmq_exchange(topic_draft& draft) {
     draft.ignore_annotation(key, "an exchange keeps no events");
 }
 
+void note_retention(topic_draft& draft) {
+  const auto& plan = draft.made.plan;
+  auto& made = draft.made.retention;
+  auto note = [&](const char* name, const std::string& limit, auto value) {
+    if (draft.has_annotation("eventd.dev/retention-" + limit))
+      made[name] = std::to_string(value);
+  };
+  if (plan.access.kind == engine_kind::kafka) {
+    note("retention.ms", "age", plan.retention_age_ms);
+    note("retention.bytes", "bytes", plan.retention_bytes);
+    if (draft.option("retentionDuration"))
+      made["retention.ms"] = std::to_string(plan.retention_age_ms);
+  } else if (plan.access.kind == engine_kind::jetstream) {
+    note("max_age", "age",
+         static_cast<uint64_t>(plan.retention_age_ms) * 1'000'000);
+    note("max_bytes", "bytes", plan.retention_bytes);
+    note("max_msgs", "events", plan.retention_events);
+    for (const auto* name :
+         {"max_age", "max_bytes", "max_msgs", "max_msgs_per_subject"})
+      if (auto x = plan.options.find(name); x != plan.options.end())
+        made[name] = x->second;
+  }
+}
+
 /// Reads what does not depend on the engine.
 void read_common(topic_draft& draft, const resource_kind& kind) {
   auto& plan = draft.made.plan;
@@ -188,6 +212,7 @@ result<topic_order> read_topic(engine_kind engine, const json::object& document,
     return failure{ec::not_found, missing};
   if (!missing.empty())
     plan.problem = missing;
+  engines::note_retention(draft);
   draft.made.origin = in.origin.value_or(draft.made.origin);
   auto topic = string_at(document, "status.eventd.topic");
   plan.source = "/apis/v1/namespaces/" + draft.namespace_name + '/'

@@ -48,6 +48,9 @@ struct topic_order {
   std::string origin;
   /// Sentences about settings that have no effect.
   std::vector<std::string> warnings;
+  /// The limits of retention that the object itself names, as in
+  /// `topic_check::may_shorten`. Defaults and ConfigMaps do not count.
+  json::object retention = {};
 };
 
 /// Returns what the object asks of this engine. An object that only shares its

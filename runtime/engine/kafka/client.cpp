@@ -317,8 +317,9 @@ result<owned<rd_kafka_topic_t>> client::topic(const std::string& name) {
   return made;
 }
 
-result<std::vector<int32_t>> client::leaders(const std::string& name,
-                                             milliseconds wait) {
+result<std::vector<int32_t>>
+client::leaders(const std::string& name, milliseconds wait,
+                std::vector<replica_count>* replicas) {
   auto handle = topic(name);
   if (!handle)
     return handle.error();
@@ -336,11 +337,19 @@ result<std::vector<int32_t>> client::leaders(const std::string& name,
   brokers_.note_success();
   auto code = answer->topic_cnt == 1 ? answer->topics->err
                                      : RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC;
+  // A broker that is starting knows neither brokers nor topics.
+  if (answer->broker_cnt == 0)
+    code = RD_KAFKA_RESP_ERR_BROKER_NOT_AVAILABLE;
   std::vector<int32_t> made(code ? 0 : answer->topics->partition_cnt, -1);
+  if (replicas)
+    replicas->assign(made.size(), {});
   for (size_t i = 0; i < made.size(); ++i)
     if (const auto& x = answer->topics->partitions[i];
-        static_cast<size_t>(x.id) < made.size())
+        static_cast<size_t>(x.id) < made.size()) {
       made[x.id] = x.leader;
+      if (replicas)
+        (*replicas)[x.id] = {x.replica_cnt, x.isr_cnt};
+    }
   rd_kafka_metadata_destroy(answer);
   if (made.empty())
     return brokers_.explain(

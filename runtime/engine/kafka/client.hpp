@@ -16,6 +16,7 @@
 #include <librdkafka/rdkafka.h>
 
 #include "runtime/engine/driver.hpp"
+#include "runtime/engine/kafka/topic_rules.hpp"
 #include "runtime/engine/message.hpp"
 
 /// What all parts of the driver for Kafka need of librdkafka.
@@ -43,7 +44,6 @@ template <class T>
 using owned = std::unique_ptr<T, deleter>;
 
 using offset_list = owned<rd_kafka_topic_partition_list_t>;
-using settings = std::map<std::string, std::string>;
 
 /// Returns the error of the first partition that has one.
 rd_kafka_resp_err_t first_error(const rd_kafka_topic_partition_list_t& list);
@@ -118,8 +118,9 @@ public:
 
   /// Asks for the leader of each partition. It is -1 where there is none.
   /// @errors with `ec::not_found` if the topic does not exist
-  result<std::vector<int32_t>> leaders(const std::string& name,
-                                       milliseconds wait = patience);
+  result<std::vector<int32_t>>
+  leaders(const std::string& name, milliseconds wait = patience,
+          std::vector<replica_count>* replicas = nullptr);
 
   /// Lets the handle learn about new partitions now, and not in a few seconds.
   void refresh(rd_kafka_topic_t* topic, int wait_ms);

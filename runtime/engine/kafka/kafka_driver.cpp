@@ -41,7 +41,7 @@ struct kafka_parts {
 
   std::shared_ptr<cluster> brokers;
   topic_admin admin{*brokers};
-  producer writer{*brokers};
+  producer writer{*brokers, admin};
   reader tail{*brokers, true};
   reader behind{*brokers, false};
   std::mutex mutex;

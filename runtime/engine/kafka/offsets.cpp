@@ -40,7 +40,8 @@ result<int64_t> topic_admin::offset_at(const std::string& topic,
     if (!found && found.error() != ec::unreachable)
       return found.error();
     if (clock::now() >= end || brokers_.is_closing)
-      return brokers_.explain(code, the_topic(topic));
+      return lacks_leader(topic, partition)
+        .value_or(brokers_.explain(code, the_topic(topic)));
     std::this_thread::sleep_for(milliseconds{100});
   }
 }
@@ -56,7 +57,8 @@ result<actors::log_bounds> topic_admin::bounds(const std::string& topic,
                             the_topic(topic));
   return actors::log_bounds{
     log_offset{static_cast<uint64_t>(std::min(*start, *end))},
-    log_offset{static_cast<uint64_t>(*end)}};
+    log_offset{static_cast<uint64_t>(*end)}, 0,
+    refusals.find(topic, partition)};
 }
 
 result<log_offset> topic_admin::locate(const std::string& topic,

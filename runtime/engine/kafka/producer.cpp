@@ -25,6 +25,9 @@ settings producer_settings(size_t batch_bytes) {
     {"linger.ms", "10"}, // Only under load: see `hurry`.
     {"batch.size", std::to_string(batch_bytes)},
     {"message.timeout.ms", std::to_string(patience.count())},
+    // A record that runs out of retries has Kafka's error. One that runs out of
+    // time does not. The search for a new leader does not count as a retry.
+    {"retries", "3"},
     // eventd's largest event fits, also in base64. The broker decides.
     {"message.max.bytes", "33554432"},
     // `engine_queue_bytes_max` is the limit that counts.
@@ -51,6 +54,7 @@ void retire(std::unique_ptr<client>& x) {
 struct producer::slot {
   call* owner = nullptr;
   size_t index = 0;
+  int32_t partition = RD_KAFKA_PARTITION_UA;
 };
 
 /// One append. It deletes itself when its last part is settled.
@@ -137,7 +141,9 @@ result<client*> producer::client_for(log_target& to) {
     return x.get();
   x = std::make_unique<client>(brokers_, RD_KAFKA_PRODUCER,
                                producer_settings(batch_bytes));
-  x->on_reports = [this](rd_kafka_event_t* batch) { take_reports(batch); };
+  x->on_reports = [this, via = x.get()](rd_kafka_event_t* batch) {
+    take_reports(*via, batch);
+  };
   auto started = x->start([](rd_kafka_conf_t* conf) {
     rd_kafka_topic_conf_set_partitioner_cb(
       rd_kafka_conf_get_default_topic_conf(conf),
@@ -168,13 +174,13 @@ result<bool> producer::send(call& x) {
   message_writer writer{x.to->plan};
   auto code = RD_KAFKA_RESP_ERR_NO_ERROR;
   for (size_t i = 0; i < x.slots.size(); ++i) {
-    x.slots[i] = {&x, i};
+    x.slots[i] = {&x, i, x.to->partition};
     // After any other error, a later event must not get ahead of this one.
     if (!code || code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE)
       code = produce(**via, topic->get(), x.slots[i], writer);
     if (!code)
       continue;
-    fail(x.slots[i],
+    fail(**via, x.slots[i],
          code == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE ? ec::payload_too_large
                                                       : ec::unreachable,
          code);
@@ -217,7 +223,7 @@ rd_kafka_resp_err_t producer::produce(client& via, rd_kafka_topic_t* topic,
   return code;
 }
 
-void producer::take_reports(rd_kafka_event_t* batch) {
+void producer::take_reports(client& via, rd_kafka_event_t* batch) {
   std::vector<const rd_kafka_message_t*> records;
   records.reserve(rd_kafka_event_message_count(batch));
   size_t bytes = 0;
@@ -232,45 +238,56 @@ void producer::take_reports(rd_kafka_event_t* batch) {
     auto& to = *x.owner->to;
     auto& outcome = x.owner->report.events[x.index];
     outcome.partition = static_cast<uint32_t>(std::max(record->partition, 0));
+    if (record->partition >= 0)
+      x.partition = record->partition;
+    if (!record->err && record == records.front())
+      admin_.refusals.forget(to.plan.name, x.partition);
     auto is_too_large
       = record->err == RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE
         || record->err == RD_KAFKA_RESP_ERR_RECORD_LIST_TOO_LARGE;
     if (is_too_large && records.size() > 1) {
       // We cannot tell which one it was. The next attempt will show it.
       to.refused_bytes = std::min<size_t>(to.batch_bytes, bytes);
-      fail(x, ec::unreachable, record->err);
+      fail(via, x, ec::unreachable, record->err);
     } else if (is_too_large) {
-      fail(x, ec::payload_too_large, record->err);
+      fail(via, x, ec::payload_too_large, record->err);
     } else if (!record->key
                && (record->err == RD_KAFKA_RESP_ERR_INVALID_MSG
                    || record->err == RD_KAFKA_RESP_ERR_INVALID_RECORD)) {
-      fail(x, ec::invalid_event, record->err);
+      fail(via, x, ec::invalid_event, record->err);
     } else if (record->err) {
       auto is_lost
         = rd_kafka_message_status(record) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED;
-      fail(x, is_lost ? ec::unreachable : ec::timeout, record->err);
+      fail(via, x, is_lost ? ec::unreachable : ec::timeout, record->err);
     } else if (record->offset >= 0) {
       outcome.offset = log_offset{static_cast<uint64_t>(record->offset)};
     } else if (!to.plan.is_sink) {
       // Kafka has recognized a retry, but has not said where the original is.
-      fail(x, ec::timeout, RD_KAFKA_RESP_ERR_DUPLICATE_SEQUENCE_NUMBER);
+      fail(via, x, ec::timeout, RD_KAFKA_RESP_ERR_DUPLICATE_SEQUENCE_NUMBER);
     }
     settle(x.owner);
   }
 }
 
-void producer::fail(slot& x, ec code, rd_kafka_resp_err_t why) {
+void producer::fail(client& via, slot& x, ec code, rd_kafka_resp_err_t why) {
   auto& report = x.owner->report;
   report.events[x.index].code = code;
   if (x.owner->has_problem.exchange(true))
     return;
-  auto subject = the_topic(x.owner->to->plan.name);
+  const auto& topic = x.owner->to->plan.name;
+  auto subject = the_topic(topic);
+  // After a fatal error, the records only say that they were purged.
+  auto fatal = rd_kafka_fatal_error(via.get(), nullptr, 0);
+  admin_.refusals.note(topic, x.partition, fatal ? fatal : why);
+  auto cause = admin_.lacks_leader(topic, x.partition);
+  if (!cause)
+    cause = admin_.refusals.find(topic, x.partition);
   report.problem = code == ec::invalid_event
                      ? "Kafka refuses the event; if " + subject
                          + " is compacted, each event needs a partitionkey"
                    : code == ec::payload_too_large
                      ? "the event is too large for " + subject + " in Kafka"
-                     : brokers_.explain(why, subject).detail;
+                     : cause.value_or(brokers_.explain(why, subject)).detail;
 }
 
 void producer::settle(call* x) {

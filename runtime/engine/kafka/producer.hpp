@@ -3,7 +3,7 @@
 
 #pragma once
 
-#include "runtime/engine/kafka/client.hpp"
+#include "runtime/engine/kafka/topics.hpp"
 #include "runtime/host/job_pool.hpp"
 
 namespace eventd::runtime::engine::kafka {
@@ -27,7 +27,8 @@ struct log_target {
 /// Appends for all logs of a driver. Threads: any. Only the destructor blocks.
 class producer {
 public:
-  explicit producer(cluster& brokers) : brokers_(brokers) {}
+  producer(cluster& brokers, topic_admin& admin)
+    : brokers_(brokers), admin_(admin) {}
   ~producer();
   producer(const producer&) = delete;
   producer& operator=(const producer&) = delete;
@@ -47,11 +48,12 @@ private:
   result<bool> send(call& x);
   rd_kafka_resp_err_t produce(client& via, rd_kafka_topic_t* topic, slot& x,
                               message_writer& writer);
-  void take_reports(rd_kafka_event_t* batch);
-  void fail(slot& x, ec code, rd_kafka_resp_err_t why);
+  void take_reports(client& via, rd_kafka_event_t* batch);
+  void fail(client& via, slot& x, ec code, rd_kafka_resp_err_t why);
   void settle(call* x);
 
   cluster& brokers_;
+  topic_admin& admin_;
   std::atomic<size_t> queued_bytes_ = 0;
   std::atomic<size_t> unsent_ = 0; ///< Appends that wait for the sender.
   /// By their largest batch. There is only one, unless a topic has a low limit.

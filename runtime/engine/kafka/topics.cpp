@@ -17,6 +17,9 @@ namespace {
 /// default, and up to an hour more with the mark.
 constexpr const char* mark_setting = "delete.retention.ms";
 
+/// How long the routine checks rely on the settings that they have read.
+constexpr milliseconds settings_life{5'000};
+
 std::string mark_of(const actors::topic_plan& plan) {
   return std::to_string(86'400'001
                         + actors::lineage_hash(0, {plan.owner}) % 3'600'000);
@@ -31,10 +34,13 @@ settings wanted_settings(const actors::topic_plan& plan) {
   };
   limit("retention.ms", static_cast<uint64_t>(plan.retention_age_ms));
   limit("retention.bytes", plan.retention_bytes);
-  if (!plan.is_sink)
-    made.emplace("message.timestamp.type", "LogAppendTime");
   made[mark_setting] = mark_of(plan);
   return made;
+}
+
+std::string the_partition(const std::string& topic, int32_t partition) {
+  return "the partition " + std::to_string(partition) + " of "
+         + the_topic(topic);
 }
 
 struct admin_error {
@@ -82,8 +88,9 @@ topic_admin::topic_admin(cluster& brokers)
 
 // -- topics -------------------------------------------------------------------
 
-result<actors::topic_state> topic_admin::ensure(const actors::topic_plan& plan,
-                                                actors::topic_check how) {
+result<actors::topic_state>
+topic_admin::ensure(const actors::topic_plan& plan,
+                    const actors::topic_check& how) {
   actors::topic_state made;
   auto found = leaders(plan.name);
   if (!found && found.error() == ec::not_found && plan.may_create) {
@@ -110,17 +117,45 @@ result<actors::topic_state> topic_admin::ensure(const actors::topic_plan& plan,
   }
   if (!found)
     return found.error();
-  if (auto x = std::ranges::find(*found, -1); x != found->end())
-    return failure{ec::unreachable,
-                   "the partition " + std::to_string(x - found->begin())
-                     + " of " + the_topic(plan.name)
-                     + " has no leader in Kafka",
-                   "Unreachable"};
   // The brokers may have named addresses that the guard refuses.
   if (auto allowed = brokers_.check_guard(); !allowed)
     return allowed.error();
   made.partitions = static_cast<uint32_t>(found->size());
+  if (auto old = recall(plan.name);
+      clock::now() >= old.settings_end && std::ranges::count(*found, -1) == 0) {
+    auto now = describe(plan.name, *found);
+    remember(plan.name, now ? now->all : old.all);
+  }
+  assess(plan, made);
   return made;
+}
+
+/// Adds what the topic would do with an event.
+void topic_admin::assess(const actors::topic_plan& plan,
+                         actors::topic_state& made) {
+  auto known = recall(plan.name);
+  auto wanted = wanted_settings(plan);
+  made.keeps_more = known.all[mark_setting] == mark_of(plan)
+                      ? keep_retention(wanted, known.all, {})
+                      : settings{};
+  if (is_compacted(known.all))
+    made.warning = "the topic is compacted, so Kafka refuses events without a "
+                   "partitionkey";
+  for (int32_t i = 0; i < std::ssize(known.replicas) && !made.refusal; ++i) {
+    auto x = known.replicas[i];
+    auto needed = replicas_needed(known.all, x);
+    made.refusal = lacks_leader(plan.name, i);
+    if (!made.refusal && x.in_sync < needed)
+      made.refusal
+        = {ec::unreachable,
+           the_partition(plan.name, i) + " has " + std::to_string(x.in_sync)
+             + " of " + std::to_string(x.all)
+             + " replicas in sync, but min.insync.replicas is "
+             + std::to_string(needed),
+           actors::too_few_replicas};
+  }
+  if (!made.refusal)
+    made.refusal = refusals.find(plan.name, RD_KAFKA_PARTITION_UA);
 }
 
 result<bool> topic_admin::remove(const actors::topic_plan& plan) {
@@ -138,16 +173,17 @@ result<bool> topic_admin::remove(const actors::topic_plan& plan) {
   if (auto done = verdict(answer.get(), plan.name); !done)
     return done.error();
   std::lock_guard lock{mutex_};
-  leaders_.erase(plan.name);
+  known_.erase(plan.name);
   return true;
 }
 
 result<bool> topic_admin::check_mark(const actors::topic_plan& plan,
-                                     actors::topic_check how,
+                                     const actors::topic_check& how,
                                      const std::vector<int32_t>& leaders) {
   auto found = describe(plan.name, leaders);
   if (!found)
     return found.error();
+  remember(plan.name, found->all);
   auto is_own = found->own[mark_setting] == mark_of(plan);
   if (!is_own && how.must_own)
     return failure{ec::already_exists,
@@ -157,12 +193,15 @@ result<bool> topic_admin::check_mark(const actors::topic_plan& plan,
   if (!is_own || !how.applies_settings)
     return is_own;
   auto wanted = wanted_settings(plan);
+  keep_retention(wanted, found->all, how.may_shorten);
   if (std::ranges::includes(found->all, wanted))
     return true;
   // Kafka resets the settings that the request leaves out.
   wanted.merge(found->own);
   if (auto done = alter(plan.name, wanted); !done)
     return done.error();
+  wanted.merge(found->all);
+  remember(plan.name, std::move(wanted));
   return true;
 }
 
@@ -170,13 +209,27 @@ result<std::vector<int32_t>> topic_admin::leaders(const std::string& topic,
                                                   milliseconds wait) {
   if (auto started = client_.start(); !started)
     return started.error();
-  auto found = client_.leaders(topic, wait);
+  std::vector<replica_count> replicas;
+  auto found = client_.leaders(topic, wait, &replicas);
   std::lock_guard lock{mutex_};
-  if (found)
-    leaders_[topic] = *found;
-  else if (found.error() == ec::not_found)
-    leaders_.erase(topic);
+  if (found) {
+    known_[topic].leaders = *found;
+    known_[topic].replicas = std::move(replicas);
+  } else if (found.error() == ec::not_found) {
+    known_.erase(topic);
+  }
   return found;
+}
+
+void topic_admin::remember(const std::string& topic, settings all) {
+  std::lock_guard lock{mutex_};
+  known_[topic].all = std::move(all);
+  known_[topic].settings_end = clock::now() + settings_life;
+}
+
+topic_admin::known_topic topic_admin::recall(const std::string& topic) {
+  std::lock_guard lock{mutex_};
+  return known_[topic];
 }
 
 result<size_t> topic_admin::batch_limit(const std::string& topic) {
@@ -189,10 +242,24 @@ result<size_t> topic_admin::batch_limit(const std::string& topic) {
 
 int32_t topic_admin::last_leader(const std::string& topic, int32_t partition) {
   std::lock_guard lock{mutex_};
-  auto x = leaders_.find(topic);
+  auto x = known_.find(topic);
   auto index = static_cast<size_t>(partition);
-  return x != leaders_.end() && index < x->second.size() ? x->second[index]
-                                                         : -1;
+  return x != known_.end() && index < x->second.leaders.size()
+           ? x->second.leaders[index]
+           : -1;
+}
+
+std::optional<failure> topic_admin::lacks_leader(const std::string& topic,
+                                                 int32_t partition) {
+  std::lock_guard lock{mutex_};
+  auto x = known_.find(topic);
+  auto index = static_cast<size_t>(partition);
+  if (x == known_.end() || index >= x->second.leaders.size()
+      || x->second.leaders[index] >= 0)
+    return {};
+  return failure{ec::unreachable,
+                 the_partition(topic, partition) + " has no leader in Kafka",
+                 "Unreachable"};
 }
 
 result<std::vector<int32_t>>
@@ -247,6 +314,8 @@ result<void> topic_admin::create(const actors::topic_plan& plan) {
   // eventd's default limit of 1 MiB fits, with headers or in base64. We set it
   // only once, so that an operator can raise it.
   all.emplace("max.message.bytes", "2097152");
+  if (!plan.is_sink)
+    all.emplace("message.timestamp.type", "LogAppendTime");
   for (const auto& [name, value] : all)
     rd_kafka_NewTopic_set_config(x, name.c_str(), value.c_str());
   auto answer = ask([&](auto* options, auto* queue) {

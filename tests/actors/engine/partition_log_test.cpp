@@ -32,6 +32,8 @@ struct fake_topic final : engine, engine_log {
     void bounds(engine_handler<log_bounds> then) override {
       if (topic.is_away)
         return then(failure{ec::unreachable, "it is away", "Unreachable"});
+      if (topic.is_missing)
+        return then(failure{ec::not_found, "it is missing", "TopicNotFound"});
       then(log_bounds{{}, log_offset{topic.end}});
     }
     fake_topic& topic;
@@ -66,6 +68,7 @@ struct fake_topic final : engine, engine_log {
   std::vector<event_batch> stored;
   uint64_t end = 0;
   bool is_away = false;
+  bool is_missing = false;
 };
 
 caf::behavior keep_one_row(caf::event_based_actor*, std::string* row) {
@@ -203,6 +206,40 @@ TEST_CASE_METHOD(partition_fixture,
   CHECK(outcome_of(next).code == ec::none);
   start();
   CHECK(status().value().info.epoch != incarnation{7});
+}
+
+TEST_CASE("a partition recognizes its topic by the time of a record",
+          "[engine]") {
+  enum record { same, other, gone };
+  struct change {
+    bool is_seen_missing;
+    record found;
+    bool is_new;
+  };
+  for (auto restarts : {false, true})
+    for (auto x : {change{true, same, false}, change{true, other, true},
+                   change{true, gone, true}, change{false, same, false},
+                   change{false, other, true}, change{false, gone, false}}) {
+      CAPTURE(restarts, x.is_seen_missing, x.found);
+      partition_fixture at;
+      at.store("a");
+      at.status();
+      at.topic->is_missing = x.is_seen_missing;
+      at.status();
+      at.topic->is_missing = false;
+      at.topic->end = 5;
+      if (x.found == other)
+        ++at.topic->stored.at(0).stored_at.value;
+      else if (x.found == gone)
+        at.topic->stored.clear();
+      if (restarts)
+        at.start();
+      else if (!x.is_seen_missing)
+        at.advance(10'000);
+      CHECK((at.status().code() != ec::none) == x.is_new);
+      at.start();
+      CHECK((at.status().value().info.epoch != incarnation{7}) == x.is_new);
+    }
 }
 
 TEST_CASE_METHOD(partition_fixture, "a read of a partition moves over holes",
