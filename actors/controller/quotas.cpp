@@ -191,6 +191,8 @@ void quota_follower::read(const std::string& space) {
 void quota_follower::tick() {
   auto is_due = ++seconds_ % quota_status_s == 0 && core_.leader;
   object_stats::counts made{core_.table.kind_counts(), {}};
+  for (const auto& [key, x] : core_.table.engines())
+    made.engines.push_back(x);
   for (const auto& [space, quotas] : limits_)
     for (const auto& [name, limits] : quotas) {
       auto whole = std::string{space}.append("/").append(name);

@@ -16,6 +16,7 @@
 #include "actors/delivery/stored_event.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/http_status.hpp"
+#include "actors/protocol/partition.hpp"
 #include "actors/protocol/storage_meter.hpp"
 #include "storage/model/limits.hpp"
 
@@ -274,7 +275,8 @@ private:
                           ? caf::make_error(caf::sec::request_receiver_down)
                           : error);
     // These do not count as attempts, so the event is never given up for them.
-    if (why == ec::shutting_down || is_over_quota(why))
+    if (why == ec::shutting_down || is_over_quota(why)
+        || why.field == awaits_engine)
       return finish(x, why);
     if (why == ec::not_found && x->second.asks_directory)
       why = no_such_channel(x->second.to->channel->key);

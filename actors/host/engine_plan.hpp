@@ -101,6 +101,8 @@ struct inbox_plan {
   uint16_t prefetch = 1;
   /// What earlier inboxes of this source have seen or made on these servers.
   std::set<std::string> known = {};
+  /// RabbitMQ: the type of a new queue. If empty, the server chooses.
+  std::string queue_type = {};
 };
 
 } // namespace eventd::actors

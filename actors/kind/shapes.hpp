@@ -19,6 +19,10 @@ inline constexpr auto reference_fields = std::to_array<field>({
    "Namespace of the object. It defaults to that of the referring object. Only "
    "a destination and the config of a Broker can name another one.",
    2},
+  {"group", &schemas::text,
+   "Stored, but has no effect: apiVersion names the group."},
+  {"address", &schemas::text,
+   "Stored, but has no effect: each object has one address."},
 });
 inline constexpr schema reference{value_type::object, reference_fields};
 
@@ -56,6 +60,8 @@ inline constexpr auto delivery_fields = std::to_array<field>({
   {"backoffDelay", &schemas::duration,
    "The base from which the pauses between attempts are computed, such as "
    "PT0.5S."},
+  {"backoffMax", &schemas::duration,
+   "Stored, but has no effect: eventd has its own limit for the pauses."},
   {"timeout", &schemas::duration,
    "How long one attempt may take. The default is PT30S."},
   {"retryAfterMax", &schemas::duration,

@@ -64,12 +64,22 @@ struct quota_use {
   uint64_t used = 0;
 };
 
+/// The condition `EngineReady` of a channel, a Broker or a sink.
+struct engine_health {
+  std::string_view engine; ///< "kafka"
+  std::string_view kind;
+  std::string name;   ///< "namespace/name"
+  std::string reason; ///< Empty while it works.
+  std::string message = {};
+};
+
 /// What CONTROLLER counts once a second. Threads: any.
 class object_stats {
 public:
   struct counts {
     std::vector<kind_count> kinds;
     std::vector<quota_use> quotas;
+    std::vector<engine_health> engines = {};
   };
 
   void set(counts x) {

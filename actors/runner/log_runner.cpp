@@ -11,6 +11,7 @@
 
 #include "actors/engine/partitioner.hpp"
 #include "actors/kind/core/core.hpp"
+#include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
 
 namespace eventd::actors {
@@ -19,6 +20,17 @@ namespace {
 
 std::string route_name(const channel_info& x) {
   return x.namespace_name + '/' + x.name;
+}
+
+/// Returns why an object of this name has no log yet, or an empty text.
+std::string cause_of_waiting(const object_table& table,
+                             std::string_view namespace_name,
+                             const std::string& name) {
+  for (const auto& key : keys_of(kind_role::log, namespace_name, name))
+    if (auto x = table.engines().find(key); x != table.engines().end())
+      return x->second.message.empty() ? "it is getting its engine"
+                                       : x->second.message;
+  return {};
 }
 
 } // namespace
@@ -127,7 +139,10 @@ void log_runner::route(std::string_view namespace_name,
         || !(log->engine->has_offsets()
              || topics_.needs_attempt(log->engine->key)))
       now.problem = log->engine->problem;
+  } else if (!log) {
+    now.problem = cause_of_waiting(core.table, namespace_name, name);
   }
+  auto has_route = now.plan || !now.problem.empty();
   auto found = routes_.find(whole);
   if (found != routes_.end()) {
     const auto& old = found->second;
@@ -139,30 +154,31 @@ void log_runner::route(std::string_view namespace_name,
       if (old.id != now.id || i >= now.partitions.size())
         shut(old.partitions[i]);
     routes_.erase(found);
-    if (!now.plan)
+    if (!has_route)
       core.self->send(core.wiring.directory, atom::shut_v, whole);
   }
-  if (!log || !now.plan)
+  if (!has_route)
     return;
-  now.partitioner = make_partitioner(*log, now);
+  now.partitioner = make_partitioner(log, now);
   core.self->send(core.wiring.directory, atom::place_v, whole, now.partitioner);
   routes_[whole] = std::move(now);
 }
 
-channel_actor log_runner::make_partitioner(const log_part& log,
+channel_actor log_runner::make_partitioner(const log_part* log,
                                            const engine_route& x) {
   partitioner_wiring made;
   made.engines = core.wiring.engines;
-  if (!log.engine->has_offsets())
+  if (log && !log->engine->has_offsets())
     made.topic = x.plan;
   if (!x.problem.empty())
-    made.refusal = {ec::unreachable, x.problem};
+    made.refusal = {ec::unreachable, x.problem, x.is_open ? "" : awaits_engine};
   else if (!x.is_open) // The gateway tries again for a while.
-    made.refusal = {ec::not_leader, "the topic is being prepared"};
+    made.refusal
+      = {ec::not_leader, "the topic is being prepared", awaits_engine};
   for (const auto& info : x.partitions) {
     call_address to{0,          call_target::channel,
                     info.shard, info.id.value,
-                    {},         log.settings.dedup_window_ms > 0};
+                    {},         log && log->settings.dedup_window_ms > 0};
     made.partitions.push_back(
       core.self->spawn(forwarder, core.wiring.forwarding, std::move(to)));
     core.self->send(core.wiring.directory, atom::place_v, route_name(info),

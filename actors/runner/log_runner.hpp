@@ -44,7 +44,8 @@ public:
   report_reader<channel_status, atom::chans> reader;
 
 private:
-  /// What this node has told DIRECTORY about a log in an engine.
+  /// What this node has told DIRECTORY about a log in an engine. An object
+  /// that waits for its engine has no log yet, and only a `problem`.
   struct engine_route {
     channel_id id;
     std::vector<channel_info> partitions;
@@ -59,7 +60,7 @@ private:
   void open(const log_part& log);
   void shut(const channel_info& x);
   void route(std::string_view namespace_name, const std::string& name);
-  channel_actor make_partitioner(const log_part& log, const engine_route& x);
+  channel_actor make_partitioner(const log_part* log, const engine_route& x);
   void config_changed(const std::string& key);
 
   result<const table_row*> twin_of(const resource_kind& kind,

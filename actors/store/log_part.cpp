@@ -78,4 +78,24 @@ std::unique_ptr<const log_part> log_of(const stored_object& x,
   return made;
 }
 
+std::optional<engine_health> health_of(const stored_object& x,
+                                       const json::object& document,
+                                       const log_part* log) {
+  if (!x.kind || x.kind->role != kind_role::log || (log && !log->engine))
+    return {};
+  auto manifest = x.kind->read_log(document);
+  if (!manifest || (!log && !needs_engine(*manifest, document)))
+    return {};
+  const auto& ready
+    = stored_condition(object_at(document, "status"), engine_ready);
+  engine_health made{
+    word_of(log ? log->engine->kind : manifest->engine), x.kind->name,
+    std::string{x.namespace_name()} + '/' + std::string{x.name()},
+    std::string{string_at(ready, "reason")},
+    std::string{string_at(ready, "message")}};
+  if (ready.empty())
+    made.reason = "Checking";
+  return made;
+}
+
 } // namespace eventd::actors

@@ -4,11 +4,13 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "actors/kind/kind.hpp"
 #include "actors/object/stored_object.hpp"
+#include "actors/protocol/stats.hpp"
 
 /// What `status.eventd` of a log's object says. Pure.
 namespace eventd::actors {
@@ -43,6 +45,12 @@ struct log_part {
 /// Returns null if the object has no log, or cannot be read.
 std::unique_ptr<const log_part> log_of(const stored_object& x,
                                        const json::object& document);
+
+/// Returns nothing unless the object has an engine, or waits for one.
+/// @param log what `log_of` returns for it
+std::optional<engine_health> health_of(const stored_object& x,
+                                       const json::object& document,
+                                       const log_part* log);
 
 /// Whether the object has no log without its engine. A Broker has none if its
 /// engine was configured when it was created, but not correctly.

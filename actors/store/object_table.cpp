@@ -142,7 +142,10 @@ table_row object_table::put(const std::string& key,
   row.object = x;
   auto targets = targets_of(x->kind, *parsed);
   row.follows = std::move(targets.log);
+  auto health = health_of(*x, *parsed, row.log.get());
   auto before = set(key, std::move(row), version);
+  if (health && !is_deleting(*parsed))
+    engines_[key] = std::move(*health);
   for (auto& target : targets.keys)
     users_.emplace(std::move(target), key);
   for (auto& uid : owners_of(*parsed))
@@ -189,6 +192,7 @@ table_row object_table::remove(const std::string& key, uint64_t version) {
 }
 
 void object_table::leave(const stored_object& x) {
+  engines_.erase(x.key);
   auto document = parse_document(x.document());
   if (!document)
     return;
@@ -279,11 +283,6 @@ std::vector<table_row> object_table::end_reload() {
 const table_row* object_table::find(std::string_view key) const {
   auto i = rows_.find(key);
   return i == rows_.end() ? nullptr : &i->second;
-}
-
-const table_row* object_table::find_live(std::string_view key) const {
-  const auto* x = find(key);
-  return x && !x->deleting ? x : nullptr;
 }
 
 const table_row* object_table::find_live(const reference& to) const {

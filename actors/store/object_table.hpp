@@ -72,7 +72,10 @@ public:
 
   const table_row* find(std::string_view key) const;
   /// Like `find`, but returns null if the object is being deleted.
-  const table_row* find_live(std::string_view key) const;
+  const table_row* find_live(std::string_view key) const {
+    const auto* x = find(key);
+    return x && !x->deleting ? x : nullptr;
+  }
   /// Returns the live object that a reference names, or null. A Channel also
   /// stands for the kind of channel that its template names.
   const table_row* find_live(const reference& to) const;
@@ -112,6 +115,10 @@ public:
   size_t count(const resource_kind* kind, std::string_view space) const;
   /// Returns the numbers of each kind that has had objects.
   std::vector<kind_count> kind_counts() const;
+  /// Returns the live objects that have an engine or wait for one, by key.
+  const std::map<std::string, engine_health>& engines() const {
+    return engines_;
+  }
   /// Whether there is any object in this namespace.
   bool is_used(std::string_view space) const {
     return spaces_used_.contains(space);
@@ -139,6 +146,7 @@ private:
   index owned_;
   std::map<std::string, size_t, std::less<>> spaces_used_;
   std::map<const resource_kind*, kind_count> kinds_;
+  std::map<std::string, engine_health> engines_;
   std::deque<object_change> changes_;
   size_t changes_bytes_ = 0;
   uint64_t forgotten_ = 0; ///< Changes up to this version are forgotten.

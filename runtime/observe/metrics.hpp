@@ -25,7 +25,8 @@ namespace eventd::runtime {
 /// "other". Released versions have named as many subscriptions and sources.
 inline constexpr size_t metric_subscriptions_max = 1'000;
 inline constexpr size_t metric_sources_max = 1'000;
-inline constexpr size_t metric_quotas_max = 150; ///< Each limit is one.
+inline constexpr size_t metric_engines_max = 250; ///< Each object is one.
+inline constexpr size_t metric_quotas_max = 150;  ///< Each limit is one.
 
 inline constexpr std::string_view metrics_media_type
   = "text/plain; version=0.0.4; charset=utf-8";

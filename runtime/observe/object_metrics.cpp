@@ -212,6 +212,36 @@ size_t source_metrics(metrics_page& out,
   return rows.left_out();
 }
 
+size_t engine_metrics(metrics_page& out,
+                      const std::vector<actors::engine_health>& all) {
+  auto is_up = [](const auto& x) { return x.reason.empty(); };
+  // Each engine that fails is named, however many objects of another one fail.
+  std::map<std::string_view, const actors::engine_health*> first_down;
+  for (const auto& x : all)
+    if (!is_up(x))
+      first_down.emplace(x.engine, &x);
+  auto rank = [&](const auto& x) {
+    return is_up(x) ? 0 : first_down.at(x.engine) == &x ? 2 : 1;
+  };
+  auto labels = [](const auto& x) {
+    return text_label("engine", x.engine) + ',' + text_label("kind", x.kind)
+           + ',' + text_label("name", x.name);
+  };
+  metric_rows rows{out,
+                   all,
+                   metric_engines_max,
+                   rank,
+                   labels,
+                   text_label("engine", other_label) + ','
+                     + rest_labels("kind", "name")};
+  rows.write("eventd_engine_up",
+             "1 while the engine works for this channel, Broker or sink.",
+             is_up);
+  rows.write_label("eventd_engine_down_reason", "Why it does not.", "reason",
+                   [](const auto& x) { return x.reason; });
+  return rows.left_out();
+}
+
 size_t quota_metrics(metrics_page& out,
                      const std::vector<actors::quota_use>& all) {
   // In tenths of the limit. A limit of 0 only forbids a kind.
@@ -255,6 +285,7 @@ void write_object_metrics(metrics_page& out, const metrics_input& x) {
     {"channels", channel_metrics(out, x.channels)},
     {"subscriptions", subscription_metrics(out, x.subscriptions, x.wall_ms)},
     {"sources", source_metrics(out, x.sources)},
+    {"engines", engine_metrics(out, objects.engines)},
     {"quotas", quota_metrics(out, objects.quotas)}};
   out.family("eventd_metrics_left_out", "gauge",
              "How many have no series of their own, and are summed as other.");

@@ -38,7 +38,7 @@ it('without servers, a KafkaChannel waits, and a Broker stays in the local log',
     Ready: (x) => x !== true, EngineReady: 'EngineNotConfigured',
     why: { EngineReady: /--kafka-servers|kafka-channel-config/ },
   });
-  has(await at.offer(events(1)), { status: (x) => x === 404 || x === 503 });
+  has(await at.offer(events(1)), unavailable);
   const fallback = { Ready: true, EngineSettings: 'EngineNotConfigured', eventd: { engine: 'eventd' } };
   await at.make('Broker', 'b', { metadata: ofClass('Kafka') }, fallback);
   await at.make('Channel', 'old', { spec: at.template() }, fallback);

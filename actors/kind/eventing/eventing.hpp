@@ -17,6 +17,7 @@ std::optional<destination> read_old_subscriber(strict_reader fields,
 inline constexpr std::string_view broker_aliases[]{"v1beta1", "v1alpha1"};
 
 extern const resource_kind broker_kind;
+extern const resource_kind rabbitmq_broker_config_kind;
 extern const resource_kind trigger_kind;
 extern const resource_kind old_channel_kind;
 extern const resource_kind old_subscription_kind;

@@ -185,13 +185,16 @@ TEST_CASE("a page has a bound on its series, and names those in trouble",
     input.sources.emplace_back().name = name;
     input.sources.back().standing = actors::source_standing::running;
     objects.quotas.push_back({name, "secrets", 10, 1});
+    objects.engines.push_back({"kafka", "Broker", name, "Unreachable"});
   }
   input.subscriptions.back().failures_in_row = 1;
   input.sources.back().standing = actors::source_standing::failing;
   objects.quotas.back().used = 9;
+  objects.engines.back().engine = "jetstream";
   stats.objects.set(objects);
   auto page = render_metrics(input);
-  CHECK(std::ranges::count(page, '\n') < 19'000);
+  CHECK(std::ranges::count(page, '\n') < 19'500);
+  CHECK(line(page, "eventd_engine_up{engine=\"jetstream\"").ends_with(" 0"));
   CHECK(line(page, "eventd_subscription_failures_in_row{subscription=\"/1999\"")
           .ends_with(" 1"));
   CHECK(line(page, "eventd_source_up{source=\"1999\"").ends_with(" 0"));

@@ -164,6 +164,19 @@ groups:
       summary: >-
         Retention has removed events before {{ $labels.subscription }} delivered
         them. Raise the retention, or repair the subscriber.
+  # One alert for each engine, because its objects usually fail together.
+  - alert: EventdEngineDown
+    expr: min by (job, engine) (eventd_engine_up{engine!="other"}) == 0
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: >-
+        {{ $own := printf "{job=%q,engine=%q}" $labels.job $labels.engine -}}
+        Channels, Brokers or sinks cannot use {{ $labels.engine }}
+        {{- with query (printf "eventd_engine_down_reason%s" $own) }}
+        {{- with sortByLabel "name" . | first }}, such as the
+        {{ .Labels.kind }} {{ .Labels.name }}: {{ .Labels.reason }}{{ end }}{{ end }}.
+        Their condition EngineReady says more.
   - alert: EventdSourceDown
     expr: min by (job, source, kind) (eventd_source_up) == 0
     for: 5m

@@ -244,6 +244,23 @@ tests:
           retention, or repair the subscriber.
 - interval: 1m
   input_series:
+  - {series: 'eventd_engine_up{job="eventd",instance="a",engine="kafka",kind="Broker",name="shop/bad"}', values: 0x40}
+  - {series: 'eventd_engine_up{job="eventd",instance="b",engine="kafka",kind="Broker",name="shop/bad"}', values: 0x40}
+  - {series: 'eventd_engine_up{job="eventd",instance="a",engine="kafka",kind="Broker",name="shop/good"}', values: 1x40}
+  - {series: 'eventd_engine_up{job="eventd",instance="a",engine="jetstream",kind="Broker",name="shop/brief"}', values: 1x29 0 1x9}
+  - {series: 'eventd_engine_up{job="eventd",instance="a",engine="other",kind="other",name="other"}', values: 0x40}
+  - {series: 'eventd_engine_down_reason{job="eventd",instance="a",engine="kafka",kind="Broker",name="shop/bad",reason="Unreachable"}', values: 1x40}
+  alert_rule_test:
+  - alertname: EventdEngineDown
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: critical, job: eventd, engine: kafka}
+      exp_annotations:
+        summary: >-
+          Channels, Brokers or sinks cannot use kafka, such as the Broker
+          shop/bad: Unreachable. Their condition EngineReady says more.
+- interval: 1m
+  input_series:
   - {series: 'eventd_source_up{job="eventd",instance="a",source="shop/bad",kind="PingSource"}', values: 0x40}
   - {series: 'eventd_source_up{job="eventd",instance="a",source="shop/good",kind="PingSource"}', values: 1x40}
   alert_rule_test:
