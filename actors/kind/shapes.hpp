@@ -61,7 +61,7 @@ inline constexpr auto delivery_fields = std::to_array<field>({
    "The base from which the pauses between attempts are computed, such as "
    "PT0.5S."},
   {"backoffMax", &schemas::duration,
-   "Stored, but has no effect: eventd has its own limit for the pauses."},
+   "Stored, but has no effect: the pauses go on growing."},
   {"timeout", &schemas::duration,
    "How long one attempt may take. The default is PT30S."},
   {"retryAfterMax", &schemas::duration,

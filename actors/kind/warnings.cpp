@@ -7,7 +7,9 @@
 #include <string_view>
 
 #include "actors/filter/expression.hpp"
+#include "actors/kind/sink.hpp"
 #include "actors/text/utf8.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
@@ -38,6 +40,8 @@ constexpr auto idle_keys = std::to_array<idle_key>({
   {"eventing.knative.dev/scope", no_pods},
   {"rabbitmq.eventing.knative.dev/cpu-", no_pods},
   {"rabbitmq.eventing.knative.dev/memory-", no_pods},
+  {"rabbitmq.eventing.knative.dev/prefetchCount",
+   "use eventd.dev/max-in-flight"},
   {"autoscaling.eventing.knative.dev/", no_pods},
   {"keda.autoscaling.knative.dev/", no_pods},
   {"queue.sidecar.serving.knative.dev/", "eventd needs no sidecar"},
@@ -92,6 +96,46 @@ struct warning_finder {
                           + "] has no effect: " + std::string{why});
   }
 
+  /// These annotations have an effect, but not on every kind.
+  void look_at_annotations(const resource_kind& kind,
+                           const json::object& document) {
+    auto delivers = kind.read_subscription
+                    || (kind.has_log() && !kind.name.ends_with("Sink"));
+    if (!delivers && !kind.read_log && !kind.read_source)
+      return;
+    const auto& all = object_at(document, "metadata.annotations");
+    for (const auto& x : all) {
+      std::string_view key = x.key();
+      auto note = [&](std::string_view why) {
+        found.push_back("metadata.annotations[" + std::string{key}
+                        + "] has no effect" + std::string{why});
+      };
+      if (key.starts_with("autoscaling.knative.dev/"))
+        note(": eventd scales only Services");
+      else if (!delivers
+               && (key == kafka_order_key || key == rabbitmq_parallelism_key))
+        note(" on a source or a sink");
+      else if (key == rabbitmq_parallelism_key
+               && parse_number(annotation_of(document, key)) > 1U
+               && !all.contains("eventd.dev/max-in-flight"))
+        note(" but to turn the order off: to limit the requests, set "
+             "eventd.dev/max-in-flight on the Trigger");
+    }
+  }
+
+  void look_at_source(const json::object& document) {
+    auto read = read_sink(document);
+    auto to = read ? read->sink.ref : std::nullopt;
+    if (!to || !to->is_channel()
+        || to->namespace_name != string_at(document, "metadata.namespace"))
+      return;
+    if (find_path(document, "spec.delivery.retry")
+        || find_path(document, "spec.delivery.backoffDelay"))
+      found.push_back(
+        "the retries in spec.delivery have no effect: eventd tries until the "
+        + to->kind + " takes the event");
+  }
+
   void look_at_condition(std::string_view text, const std::string& path) {
     bool is_mixed = false;
     if (auto read = cesql::parse(text, &is_mixed); read && is_mixed)
@@ -132,6 +176,9 @@ std::vector<std::string> warnings_of(const resource_kind& kind,
   if (kind.read_subscription)
     finder.look_at_condition(annotation_of(document, "eventd.dev/filter"),
                              "metadata.annotations[eventd.dev/filter]");
+  if (kind.read_source)
+    finder.look_at_source(document);
+  finder.look_at_annotations(kind, document);
   finder.look_at_keys(document, "metadata.annotations");
   finder.look_at_keys(document, "metadata.labels");
   finder.look_at_fields(*kind.fields, document, "");

@@ -38,7 +38,8 @@ bool is_qualified(std::string_view x) {
 
 bool is_of_knative(std::string_view finalizer) {
   auto domain = finalizer.substr(0, finalizer.find('/'));
-  return domain == "knative.dev" || domain.ends_with(".knative.dev");
+  return domain == "knative.dev" || domain == "kafka.eventing"
+         || domain.ends_with(".knative.dev");
 }
 
 /// Key of a label or annotation: "name" or "sub.domain/name".

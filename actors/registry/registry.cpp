@@ -48,6 +48,7 @@ constexpr auto table = std::to_array<const resource_kind*>({
   &old_subscription_kind,
   &provisioner_kind,
   &kafka_sink_kind,
+  &rabbitmq_broker_config_kind,
   &sequence_kind,
   &parallel_kind,
   &job_sink_kind,

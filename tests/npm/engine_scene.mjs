@@ -19,6 +19,7 @@ export const ownPrefix = `e${randomBytes(4).toString('hex')}`;
 const apis = {
   NatsJetStreamChannel: 'messaging.knative.dev/v1alpha1',
   KafkaSink: 'eventing.knative.dev/v1alpha1',
+  RabbitmqBrokerConfig: 'eventing.knative.dev/v1alpha1',
   RabbitmqSource: 'sources.knative.dev/v1alpha1',
   RabbitmqSink: 'eventd.dev/v1',
 };

@@ -46,12 +46,12 @@ it('each protocol tells its client to try again', async (at) => {
   const why = refusal(/--kafka-servers/);
   await until(() => at.read(), why);
   has(await at.read({ partition: 1 }), why);
-  has(await at.read({}, { accept: 'text/event-stream' }), why);
+  has(await at.read({}, { accept: 'text/event-stream' }), { status: 200, body: /^retry:/ });
   has(await at.http('GET', 'channels/c/trace?id=1'), why);
   const session = await at.subscribe();
   has(session.first, { status: 503 });
   has(await session.ask({ op: 'publish', channel: at.channel, event: event(1) }), { status: 503 });
-  has(await (await at.connect('channels/c/events')).next({ op: 'closed' }), { code: 1013 });
+  has(await at.connect('channels/c/events').catch(String), /503/);
 });
 
 it('a local log can take the name, and give it back', async (at) => {
@@ -83,7 +83,7 @@ it('Subscriptions and sources wait without using up their retries', async (share
     { spec: { topics: [topic], bootstrapServers, initialOffset: 'earliest', sink: { uri }, delivery } });
   for (const [name, subscriber] of [['uri', { uri }], ['ref', { ref: refTo('KafkaChannel', 'c') }]]) {
     await at.create('Subscription', name, { spec: { channel: channelRef('in'), subscriber, delivery } },
-      { filter: `id = '${name}'` });
+      { start: 'earliest', filter: `id = '${name}'` });
     await at.publish([event(name)], 'in');
   }
   await at.figures({ lastError: /--kafka-servers/ }, 'uri');

@@ -78,6 +78,7 @@ test('Prometheus has data for the dashboard, and sees a lost majority', needsPro
   const query = async (text) => (await ask('query', { query: text })).result;
   await admin.createChannel();
   await admin.createChannel('copy');
+  await admin.create('KafkaChannel', 'waits');
   await subscribe(admin, 'copies', admin.url('/npm/copy'));
   await subscribe(admin, 'fails', admin.url('/npm/missing'));
   await subscribe(admin, 'unready', admin.url('/npm/copy'), 'missing');
@@ -104,7 +105,8 @@ test('Prometheus has data for the dashboard, and sees a lost majority', needsPro
   }
   const becomes = (name, pattern) => until(() => query(alerts.find((x) => x.name === name).query), pattern);
   await becomes('EventdSubscriptionFailing', [{ metric: { subscription: 'npm/fails' } }]);
-  await becomes('EventdObjectsNotReady', [{ metric: { kind: 'Subscription' } }]);
+  await becomes('EventdObjectsNotReady', (all) => all.some((x) => x.metric.kind === 'Subscription'));
+  await becomes('EventdEngineDown', [{ metric: { engine: 'kafka' } }]);
   await becomes('EventdQuotaNearlyUsed', [{ metric: { quota: 'npm/q' } }]);
   for (const name of ['EventdDown', 'EventdNoLeader', 'EventdNotReady', 'EventdPeerUnreachable'])
     await becomes(name, []);

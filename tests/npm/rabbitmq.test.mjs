@@ -55,6 +55,15 @@ it('a source makes its queue, and reads plain messages and CloudEvents', async (
   ]);
 });
 
+it('a source makes a queue of the type that it names', async (at, client, name) => {
+  await at.createChannel();
+  await at.make('RabbitmqSource', 's', sourceSpec(name, { ref: channelRef('c') },
+    { rabbitmqResourcesConfig: { exchangeName: name, queueName: name, queueType: 'quorum' } }));
+  await client.assertQueue(name, { arguments: { 'x-queue-type': 'quorum' } });
+  client.publish(name, '', Buffer.from('x'), { messageId: 'a' });
+  await at.holds('c', [{ id: 'a' }]);
+});
+
 it('a message is acknowledged only after the sink has its event', async (shared, client, name) => {
   const at = await shared.alone([]);
   await at.create('Secret', 'rabbit', { data: (await shared.get(at.pathOf('Secret', 'rabbit'))).data });

@@ -36,10 +36,11 @@ constexpr auto columns = std::to_array<column>({
 constexpr auto of_knative = std::to_array<std::string_view>(
   {"config-autoscaler", "config-br-default-channel", "config-defaults",
    "config-deployment", "config-domain", "config-features", "config-gc",
-   "config-imc-event-dispatcher", "config-kafka-features",
-   "config-kreference-mapping", "config-leader-election", "config-logging",
-   "config-network", "config-observability", "config-ping-defaults",
-   "config-sugar", "config-tracing"});
+   "config-imc-event-dispatcher", "config-kreference-mapping",
+   "config-leader-election", "config-logging", "config-network",
+   "config-observability", "config-ping-defaults", "config-sugar",
+   "config-tracing", "config-namespaced-broker-resources",
+   "kafka-config-logging"});
 
 } // namespace config_map_parts
 
@@ -53,11 +54,36 @@ bool is_entry_name(std::string_view x) {
             });
 }
 
+std::vector<std::string> warn_of_kafka_features(const json::object& document) {
+  std::vector<std::string> made;
+  for (const auto& x : object_at(document, "data")) {
+    std::string key{x.key()};
+    std::ranges::replace(key, '-', '.');
+    if (key != "brokers.topic.template" && key != "channels.topic.template"
+        && key != "_example" && x.value() != "disabled")
+      made.push_back(
+        std::string{x.key()}
+        + " has no effect: eventd reads only the templates for topics");
+  }
+  return made;
+}
+
 std::vector<std::string> warn_of_config_map(const json::object& document) {
   auto space = string_at(document, "metadata.namespace");
   auto name = string_at(document, "metadata.name");
-  if ((space != "knative-eventing" && space != "knative-serving")
-      || std::ranges::count(config_map_parts::of_knative, name) == 0)
+  if (space == "knative-eventing" && name == "config-kafka-features")
+    return warn_of_kafka_features(document);
+  // A Broker may name any ConfigMap that has servers or defaults for topics.
+  auto is_for_kafka
+    = name.starts_with("config-kafka")
+      && std::ranges::none_of(object_at(document, "data"), [](const auto& x) {
+           return x.key().starts_with("bootstrap")
+                  || x.key().starts_with("default.topic.");
+         });
+  if ((space != "knative-eventing" && space != "knative-serving"
+       && space != "knative-sources")
+      || (std::ranges::count(config_map_parts::of_knative, name) == 0
+          && !is_for_kafka))
     return {};
   return {"this ConfigMap has no effect: eventd does not read "
           + std::string{name}};

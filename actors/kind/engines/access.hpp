@@ -58,6 +58,11 @@ inline constexpr auto rabbitmq_reference_fields = std::to_array<field>({
 inline constexpr schema rabbitmq_reference{value_type::object,
                                            rabbitmq_reference_fields};
 
+inline constexpr auto queue_types
+  = std::to_array<std::string_view>({"classic", "quorum"});
+inline constexpr schema queue_type{
+  value_type::text, {}, nullptr, {}, queue_types};
+
 } // namespace shapes
 
 } // namespace eventd::actors

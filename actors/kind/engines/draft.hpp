@@ -57,6 +57,10 @@ struct topic_draft {
 std::string read_kafka_topic(topic_draft& draft);
 std::string read_nats_stream(topic_draft& draft);
 
+/// Reads the login from a Secret, unless its name is empty.
+void log_in_to_kafka(topic_draft& draft, std::string_view space,
+                     std::string_view name);
+
 /// Whether it has 1 to `size_max` characters, each a letter, a digit or one of
 /// `marks`.
 bool is_made_of(std::string_view text, std::string_view marks, size_t size_max);

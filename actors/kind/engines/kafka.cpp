@@ -9,7 +9,6 @@
 #include "actors/kind/engines/draft.hpp"
 #include "actors/object/duration.hpp"
 #include "actors/protocol/partition.hpp"
-#include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors::engines {
@@ -48,58 +47,6 @@ result<std::string> checked_servers(const entry_map& map) {
                          "bootstrap.servers in " + map.title);
 }
 
-result<void> read_login(const entry_map& secret, engine_access& made) {
-  auto protocol = ascii::upper(secret.word({"protocol"}));
-  auto user = secret.word({"user", "username"});
-  // Older Secrets name no protocol.
-  bool has_sasl = protocol.empty()
-                    ? !secret.word({"user", "username", "password"}).empty()
-                    : protocol.starts_with("SASL_");
-  made.has_tls = protocol.empty()
-                   ? ascii::iequals(secret.word({"tls.enabled"}), "true")
-                       || !secret.word({"ca.crt", "user.crt"}).empty()
-                   : protocol.ends_with("SSL");
-  if (protocol.empty() && !has_sasl && !made.has_tls
-      && secret.word({"tls.enabled"}).empty())
-    return secret.lacks("protocol");
-  if (!protocol.empty() && protocol != "PLAINTEXT" && protocol != "SSL"
-      && protocol != "SASL_PLAINTEXT" && protocol != "SASL_SSL")
-    return invalid_config(
-      "protocol in " + secret.title
-      + " must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL");
-  if (made.has_tls)
-    made.ca = secret.first_of({"ca.crt"});
-  if (made.has_tls && !ascii::iequals(secret.word({"user.skip"}), "true")) {
-    made.certificate = secret.first_of({"user.crt"});
-    made.key = secret.first_of({"user.key"});
-    if (made.certificate.empty() != made.key.empty())
-      return secret.lacks(made.key.empty() ? "user.key" : "user.crt");
-  }
-  if (!has_sasl)
-    return {};
-  auto mechanism = read_sasl_mechanism(
-    secret.word({"sasl.mechanism", "saslType", "sasltype"}));
-  if (!mechanism)
-    return invalid_config("sasl.mechanism in " + secret.title + ": "
-                          + mechanism.error().detail);
-  made.mechanism = *mechanism;
-  made.user = user;
-  made.password = secret.first_of({"password"});
-  if (user.empty() || made.password.empty())
-    return secret.lacks(user.empty() ? "user" : "password");
-  return {};
-}
-
-void log_in(topic_draft& draft, std::string_view space, std::string_view name) {
-  if (name.empty())
-    return;
-  auto secret = find_secret(space, name, draft.in.find);
-  if (!secret)
-    draft.refuse(secret.error().detail);
-  else if (auto ok = read_login(*secret, draft.made.plan.access); !ok)
-    draft.refuse(ok.error().detail);
-}
-
 void log_in(topic_draft& draft, const entry_map& map) {
   auto name = map.word({"auth.secret.ref.name"});
   auto space = map.word({"auth.secret.ref.namespace"});
@@ -108,7 +55,7 @@ void log_in(topic_draft& draft, const entry_map& map) {
   if (space != map.namespace_name && !is_of_operator(map))
     return draft.refuse("auth.secret.ref.namespace in " + map.title
                         + " must be '" + map.namespace_name + "'");
-  log_in(draft, space, name);
+  log_in_to_kafka(draft, space, name);
 }
 
 /// Returns the ConfigMaps that may speak for the object, the first one first.
@@ -215,6 +162,21 @@ void read_topic_defaults(topic_draft& draft, const entry_map& map,
   }
 }
 
+void warn_of_keys(topic_draft& draft, const entry_map& map) {
+  constexpr auto known = std::to_array<std::string_view>(
+    {"_example", "auth.secret.ref.name", "auth.secret.ref.namespace",
+     "bootstrap.servers", "bootstrapServers", "bootstrap_servers"});
+  for (const auto& [key, value] : map.values) {
+    auto is_default = key == "default.topic.partitions"
+                      || key == "default.topic.replication.factor"
+                      || key.starts_with("default.topic.config.");
+    if (is_default ? !draft.is_broker : std::ranges::count(known, key) == 0)
+      draft.warn(
+        key + " in " + map.title + " has no effect: "
+        + (is_default ? "it is for Brokers" : "eventd does not read it"));
+  }
+}
+
 /// Reads the servers, the login and a Broker's defaults from the ConfigMaps.
 std::string read_maps(topic_draft& draft) {
   auto maps = find_maps(draft);
@@ -238,13 +200,14 @@ std::string read_maps(topic_draft& draft) {
            + (draft.is_broker ? "broker-config" : "channel-config")
            + (plan.problem.empty() ? "" : "; " + plan.problem);
   }
-  if (!draft.is_broker)
-    return {};
   // Those behind the chosen one describe other servers.
   auto count
     = chosen ? static_cast<size_t>(chosen - maps.data()) + 1 : maps.size();
   while (count-- > 0) {
     const auto& map = maps[count];
+    warn_of_keys(draft, map);
+    if (!draft.is_broker)
+      continue;
     bool is_trusted = is_of_operator(map) || &map == chosen;
     read_topic_defaults(draft, map, is_trusted);
     if (!is_trusted
@@ -357,7 +320,8 @@ void read_kafka_sink(topic_draft& draft) {
     = draft.option("numPartitions") || draft.option("replicationFactor");
   plan.access.servers = draft.take(checked_servers(
     array_at(spec, "bootstrapServers"), "spec.bootstrapServers"));
-  log_in(draft, draft.namespace_name, string_at(spec, "auth.secret.ref.name"));
+  log_in_to_kafka(draft, draft.namespace_name,
+                  string_at(spec, "auth.secret.ref.name"));
 }
 
 } // namespace

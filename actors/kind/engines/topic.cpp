@@ -174,6 +174,9 @@ void read_common(topic_draft& draft, const resource_kind& kind) {
     draft.ignore_annotation("eventd.dev/durability",
                             "the events are in "
                               + std::string{title_of(plan.access.kind)});
+  if (plan.access.kind != engine_kind::kafka || plan.is_sink)
+    draft.ignore_annotation("kafka.eventing.knative.dev/external.topic",
+                            "it is for Brokers and channels in Kafka");
   if (plan.access.kind != engine_kind::kafka)
     draft.ignore_annotation("eventd.dev/partitions",
                             "only Kafka has partitions");

@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/check.hpp"
+#include "actors/kind/engines/access.hpp"
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/shapes.hpp"
@@ -39,6 +40,24 @@ constexpr auto condition_names = std::to_array<resource_kind::renamed>({
   {"BackingChannelReady", "TriggerChannelReady"},
   {"BackingChannelReady", "FilterReady"},
 });
+
+constexpr auto rabbitmq_spec_fields = std::to_array<field>({
+  {"rabbitmqClusterReference", &schemas::open_object, "Where RabbitMQ is."},
+  {"queueType", &shapes::queue_type, "The type of the queues."},
+  {"vhost", &schemas::text, "The virtual host."},
+});
+constexpr schema rabbitmq_spec{value_type::object, rabbitmq_spec_fields};
+constexpr auto rabbitmq_fields = std::to_array<field>({
+  {"spec", &rabbitmq_spec,
+   "Stored, but has no effect: a Broker of the class RabbitMQBroker keeps its "
+   "events in eventd's own log."},
+});
+constexpr schema rabbitmq{value_type::object, rabbitmq_fields};
+constexpr auto rabbitmq_names
+  = std::to_array<std::string_view>({"rmqbrokerconfig"});
+constexpr auto rabbitmq_columns
+  = std::to_array<column>({name_column, age_column});
+constexpr uint32_t rabbitmq_protocol = 5;
 
 } // namespace broker_parts
 
@@ -83,6 +102,21 @@ const resource_kind broker_kind{
   .read_log = read_channel,
   .condition_names = broker_parts::condition_names,
   .address = log_address,
+};
+
+const resource_kind rabbitmq_broker_config_kind{
+  .group = "eventing.knative.dev",
+  .version = "v1alpha1",
+  .name = "RabbitmqBrokerConfig",
+  .plural = "rabbitmqbrokerconfigs",
+  .singular = "rabbitmqbrokerconfig",
+  .about
+  = "The settings of Knative's RabbitMQ Broker. eventd only stores them.",
+  .short_names = broker_parts::rabbitmq_names,
+  .categories = shapes::eventing_categories,
+  .since = broker_parts::rabbitmq_protocol,
+  .fields = &broker_parts::rabbitmq,
+  .columns = broker_parts::rabbitmq_columns,
 };
 
 } // namespace eventd::actors

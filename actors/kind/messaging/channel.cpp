@@ -190,6 +190,11 @@ std::vector<std::string> warn_of_backend(const json::object& document) {
   if (auto name = annotation_of(document, class_key);
       is_own && !name.empty() && name != "MTChannelBasedBroker")
     note("the class " + name);
+  if (annotation_of(document, class_key) == "RabbitMQBroker"
+      && !knative_ordering(document))
+    made.push_back("unlike in Knative, its Triggers keep no order by default: "
+                   "for that, set the annotation "
+                   + std::string{rabbitmq_parallelism_key} + " to 1");
   if (is_own && !object_at(document, "spec.config").empty())
     note("spec.config");
   if (const auto* key = "kafka.eventing.knative.dev/external.topic";

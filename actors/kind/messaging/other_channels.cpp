@@ -74,6 +74,13 @@ result<channel_manifest> read_kafka_channel(const json::object& document) {
   return read_engine_log(document, engine_kind::kafka);
 }
 
+/// Knative's Go types write an empty retentionDuration if it is not set.
+void complete_kafka_channel(json::object& given) {
+  drop_exported(given);
+  if (const auto* x = find_path(given, "spec.retentionDuration"); x && *x == "")
+    given["spec"].get_object().erase("retentionDuration");
+}
+
 result<channel_manifest> read_nats_channel(const json::object& document) {
   return read_engine_log(document, engine_kind::jetstream);
 }
@@ -118,7 +125,7 @@ const resource_kind kafka_channel_kind{
   .role = kind_role::log,
   .rank = 3,
   .admit = admit_log,
-  .complete = drop_exported,
+  .complete = complete_kafka_channel,
   .read_log = read_kafka_channel,
   .address = log_address,
 };

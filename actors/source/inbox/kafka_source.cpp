@@ -31,6 +31,8 @@ constexpr auto secret_fields = std::to_array<field>({
 });
 constexpr schema secret{value_type::object, secret_fields};
 
+constexpr std::string_view no_oauth
+  = "Stored, but has no effect: eventd does not support OAUTHBEARER.";
 constexpr auto sasl_fields = std::to_array<field>({
   {"enable", &schemas::boolean, "Whether to log in with SASL."},
   {"user", &secret, "The name of the user."},
@@ -38,6 +40,9 @@ constexpr auto sasl_fields = std::to_array<field>({
   {"type", &secret,
    "The mechanism: PLAIN, which is the default, SCRAM-SHA-256 or "
    "SCRAM-SHA-512."},
+  {"tokenProvider", &secret, no_oauth},
+  {"roleARN", &secret, no_oauth},
+  {"awsRegion", &secret, no_oauth},
 });
 constexpr schema sasl{value_type::object, sasl_fields};
 constexpr auto tls_fields = std::to_array<field>({
@@ -115,6 +120,7 @@ void check_source_net(const json::object& document, strict_reader net) {
   auto tls = net.object("tls");
   for (const auto* key : {"user", "password"})
     if (is_true_at(document, "spec.net.sasl.enable")
+        && !sasl.object("tokenProvider").has("secretKeyRef")
         && !sasl.object(key).has("secretKeyRef"))
       sasl.refuse(key, "needs a secretKeyRef, because SASL is enabled");
   if (is_true_at(document, "spec.net.tls.enable")
@@ -213,7 +219,18 @@ plan_kafka_source(const json::object& document, const source_context& in) {
 
 std::vector<std::string> warn_of_kafka_source(const json::object& document) {
   auto order = read_kafka_source(document);
-  return order ? order->warnings : std::vector<std::string>{};
+  if (!order)
+    return {};
+  auto made = std::move(order->warnings);
+  for (const auto* path : {"spec.net.sasl", "spec.net.tls"}) {
+    const auto& part = object_at(document, path);
+    if (!is_true_at(part, "enable")
+        && std::ranges::any_of(part, [](const auto& x) {
+             return x.value().is_object() && !x.value().get_object().empty();
+           }))
+      made.push_back(std::string{path} + " has no effect: enable is not true");
+  }
+  return made;
 }
 
 } // namespace

@@ -20,6 +20,9 @@ constexpr uint16_t log_prefetch = 256;
 
 constexpr auto config_fields = std::to_array<field>({
   {"queueName", &schemas::text, "The queue to read.", 0, true},
+  {"queueType", &shapes::queue_type,
+   "The type of the queue, if eventd creates it: classic or quorum. By "
+   "default, the server chooses."},
   {"exchangeName", &schemas::text,
    "The exchange that eventd creates, and binds the queue to. It is required "
    "unless predeclared is true."},
@@ -47,6 +50,7 @@ constexpr schema spec{value_type::object, spec_fields};
 constexpr auto fields = shapes::spec_and_status(
   spec, "Which messages come in, and where they go.", shapes::inbox_status);
 constexpr schema whole{value_type::object, fields};
+constexpr auto short_names = std::to_array<std::string_view>({"rmqsource"});
 
 } // namespace rabbitmq_source_parts
 
@@ -72,6 +76,7 @@ result<inbox_order> read_rabbitmq_source(const json::object& document) {
   if (queue.empty())
     config.refuse("queueName", "is required: say which queue to read");
   inbox.names = {queue};
+  inbox.queue_type = config.string("queueType").value_or("");
   inbox.may_create
     = !is_true_at(document, "spec.rabbitmqResourcesConfig.predeclared");
   inbox.group = read_amqp_name(config, "exchangeName");
@@ -116,7 +121,21 @@ plan_rabbitmq_source(const json::object& document, const source_context& in) {
 
 std::vector<std::string> warn_of_rabbitmq_source(const json::object& document) {
   auto order = read_rabbitmq_source(document);
-  return order ? order->warnings : std::vector<std::string>{};
+  if (!order)
+    return {};
+  auto made = std::move(order->warnings);
+  auto ignore = [&](const std::string& path, const char* why) {
+    if (!string_at(document, path).empty())
+      made.push_back(path + " has no effect: " + why);
+  };
+  for (const auto* key : {"exchangeName", "queueType"})
+    if (!order->inbox.may_create)
+      ignore(path_to("spec.rabbitmqResourcesConfig", key),
+             "with predeclared, eventd creates and binds nothing");
+  const std::string cluster = "spec.rabbitmqClusterReference";
+  if (!string_at(document, cluster + ".connectionSecret.name").empty())
+    ignore(cluster + ".name", "connectionSecret wins");
+  return made;
 }
 
 } // namespace
@@ -128,6 +147,7 @@ const resource_kind rabbitmq_source_kind{
   .plural = "rabbitmqsources",
   .singular = "rabbitmqsource",
   .about = "Sends an event for each message of a queue of RabbitMQ.",
+  .short_names = rabbitmq_source_parts::short_names,
   .categories = shapes::source_categories,
   .since = engines_protocol,
   .fields = &rabbitmq_source_parts::whole,

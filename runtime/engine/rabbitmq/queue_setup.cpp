@@ -84,7 +84,7 @@ result<void> queue_setup::create_queue(actors::inbox_page& news) {
   auto done = declare_queue(link_, queue, false);
   if (done || done.error() != ec::not_found)
     return done;
-  done = declare_queue(link_, queue, true);
+  done = declare_queue(link_, queue, true, plan_.queue_type);
   if (!done)
     return done;
   if (std::exchange(is_own_, true))

@@ -64,8 +64,11 @@ void worker::sleep_without_input() const {
 }
 
 result<void> declare_queue(connection& link, std::string_view name,
-                           bool may_create) {
+                           bool may_create, std::string_view type) {
   amqp_queue_declare_t x{};
+  auto entry = text_entry("x-queue-type", type);
+  if (!type.empty())
+    x.arguments = {1, &entry};
   x.queue = bytes_of(name);
   x.durable = 1;
   return look_or_declare(link, AMQP_QUEUE_DECLARE_METHOD, &x, x.passive,

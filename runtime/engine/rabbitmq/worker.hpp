@@ -65,7 +65,7 @@ std::shared_ptr<consumer> make_consumer(const actors::inbox_plan& plan,
 
 /// These fail with `ec::not_found` if there is none and they may not create it.
 result<void> declare_queue(connection& link, std::string_view name,
-                           bool may_create);
+                           bool may_create, std::string_view type = {});
 result<void> declare_exchange(connection& link, std::string_view name,
                               bool may_create);
 
