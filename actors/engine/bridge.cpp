@@ -4,6 +4,7 @@
 #include "actors/engine/bridge.hpp"
 
 #include <chrono>
+#include <optional>
 #include <utility>
 
 #include "actors/engine/driver_call.hpp"
@@ -24,35 +25,57 @@ public:
     monitor(wiring_.channel);
     set_down_handler([this](caf::down_msg& x) { end(x.reason); });
     go_on();
-    return {[this](atom::tick) { go_on(); }};
+    return {[this](atom::tick) { go_on(); },
+            [this](atom::status) { return status(); }};
   }
 
 private:
+  caf::result<channel_status> status() {
+    // A single failure is common, and the next attempt mostly succeeds.
+    auto why = failures_ > 1 ? problem_ : std::string{};
+    if (storing_ms_ && steady_ms() > *storing_ms_ + limits::engine_patience_ms)
+      why = "eventd's log does not answer";
+    if (why.empty())
+      return channel_status{};
+    return to_caf(failure{ec::unreachable,
+                          "events do not come back from the topic: " + why,
+                          "BridgeStuck"});
+  }
+
   void go_on() {
     if (!events_.empty())
       return store();
     const auto& topic = *wiring_.topic;
     if (!topic.problem.empty())
       return; // The conditions show it, and a new plan brings a new BRIDGE.
-    if (!inbox_)
+    auto is_first = !inbox_; // Its first page proves nothing.
+    if (is_first)
       inbox_ = wiring_.engines->open(inbox_plan{
         topic.access, {topic.subject}, {}, false, false, topic.source});
-    inbox_->next(later<inbox_page>([this](result<inbox_page> x) {
+    inbox_->next(later<inbox_page>([this, is_first](result<inbox_page> x) {
       if (!x) {
         inbox_ = nullptr;
         return pause(x.error().detail);
       }
-      tell(x->warning);
+      if (!x->obstacle.empty())
+        return pause(x->obstacle);
+      if (!is_first) {
+        failures_ = 0;
+        tell(x->warning);
+      }
       events_ = std::move(x->events);
       go_on();
     }));
   }
 
   void store() {
+    storing_ms_ = steady_ms();
     request(wiring_.channel, caf::infinite, atom::append_v, events_)
       .then(
         [this](const append_result&) {
           events_ = {};
+          storing_ms_.reset();
+          failures_ = 0;
           go_on();
         },
         [this](const caf::error& why) { pause(from_caf(why).detail); });
@@ -61,19 +84,23 @@ private:
   void pause(const std::string& why) {
     if (has_ended)
       return;
+    storing_ms_.reset();
+    ++failures_;
     tell(why);
     delayed_send(this, std::chrono::seconds(1), atom::tick_v);
   }
 
   void tell(const std::string& problem) {
-    if (std::exchange(told_, problem) != problem && !problem.empty())
+    if (std::exchange(problem_, problem) != problem && !problem.empty())
       wiring_.warn("topic " + wiring_.topic->name + ": " + problem);
   }
 
   const bridge_wiring wiring_;
   std::unique_ptr<engine_inbox> inbox_;
-  event_batch events_; ///< Pulled, and not stored yet.
-  std::string told_;
+  event_batch events_;                ///< Pulled, and not stored yet.
+  std::optional<int64_t> storing_ms_; ///< When the open append began.
+  uint64_t failures_ = 0;             ///< In a row.
+  std::string problem_;
 };
 
 } // namespace

@@ -11,8 +11,14 @@
 
 #include "actors/host/engine_driver.hpp"
 #include "actors/protocol/interfaces.hpp"
+#include "actors/protocol/partition.hpp"
 
 namespace eventd::actors {
+
+/// Other nodes call the BRIDGE of a channel by this id, which no partition has.
+constexpr channel_id bridge_id(channel_id whole) {
+  return partition_id(whole, partitions_max);
+}
 
 struct bridge_wiring {
   std::shared_ptr<engine> engines;
@@ -23,6 +29,7 @@ struct bridge_wiring {
 
 /// BRIDGE brings the events of a topic without offsets into a CHANNEL. It
 /// acknowledges them when they are stored, and ends with the CHANNEL.
+/// It answers `status`, and fails with `ec::unreachable` while it is stuck.
 /// Thread: scheduler. Blocking: never.
 caf::actor spawn_bridge(caf::actor_system& system, bridge_wiring wiring);
 

@@ -98,7 +98,9 @@ private:
   void probe() {
     auto answer
       = std::make_shared<caf::response_promise>(make_response_promise());
-    auto open = std::make_shared<size_t>(wiring_.partitions.size() + 1);
+    auto asked
+      = wiring_.bridge ? std::vector{wiring_.bridge} : wiring_.partitions;
+    auto open = std::make_shared<size_t>(asked.size() + 1);
     auto done = [answer, open] {
       if (--*open == 0 && answer->pending())
         std::exchange(*answer, {}).deliver(true);
@@ -109,7 +111,7 @@ private:
         std::exchange(*answer, {}).deliver(why);
       done();
     };
-    for (const auto& x : wiring_.partitions) {
+    for (const auto& x : asked) {
       auto try_write = [this, x, done, fail](const channel_status&) {
         if (wiring_.topic) // A bridge writes past its log.
           return done();

@@ -23,6 +23,7 @@ struct partitioner_wiring {
   std::shared_ptr<engine> engines;
   /// Why it takes no events now, if it does not.
   std::optional<failure> refusal;
+  caf::actor bridge = {}; ///< A FORWARDER to the BRIDGE, if there is one.
 };
 
 /// PARTITIONER stands for a whole channel in an engine, on each node. It splits
@@ -32,7 +33,7 @@ struct partitioner_wiring {
 ///
 /// It passes `read`, `locate`, `await` and `status` to the only partition, or
 /// else fails with `needs_partition`. It answers `probe` with true when no
-/// partition has trouble with its engine.
+/// partition or BRIDGE has trouble with its engine.
 /// Thread: scheduler. Blocking: never.
 channel_actor spawn_partitioner(caf::actor_system& system,
                                 partitioner_wiring wiring);

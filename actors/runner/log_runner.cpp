@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/engine/bridge.hpp"
 #include "actors/engine/partitioner.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/protocol/partition.hpp"
@@ -183,6 +184,14 @@ channel_actor log_runner::make_partitioner(const log_part* log,
       core.self->spawn(forwarder, core.wiring.forwarding, std::move(to)));
     core.self->send(core.wiring.directory, atom::place_v, route_name(info),
                     caf::actor_cast<channel_actor>(made.partitions.back()));
+    if (made.topic)
+      made.bridge = core.self->spawn(forwarder, core.wiring.forwarding,
+                                     call_address{0,
+                                                  call_target::channel,
+                                                  info.shard,
+                                                  bridge_id(info.id).value,
+                                                  {},
+                                                  false});
   }
   return spawn_partitioner(core.self->system(), std::move(made));
 }

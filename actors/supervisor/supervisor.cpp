@@ -9,6 +9,7 @@
 #include <caf/exit_reason.hpp>
 #include <caf/system_messages.hpp>
 
+#include "actors/engine/bridge.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/subscription/subscription.hpp"
@@ -64,6 +65,8 @@ void supervisor_state::start(channel_child& x) {
 void supervisor_state::leave(const channel_child& x) {
   if (wiring_.locals)
     wiring_.locals->erase_channel(x.info.id);
+  if (wiring_.locals && x.bridge)
+    wiring_.locals->erase_channel(bridge_id(x.info.id));
   channel_reports_.erase(report_key(x.info));
   if (x.actor)
     channel_ids_.erase(x.actor.address());

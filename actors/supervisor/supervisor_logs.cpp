@@ -38,6 +38,8 @@ void supervisor_state::start_bridge(channel_child& x) {
   if (x.settings.topic && x.info.id == whole_id(x.info.id))
     x.bridge = spawn_bridge(self_->system(), {wiring_.engines, x.settings.topic,
                                               x.actor, wiring_.warn});
+  if (x.bridge && wiring_.locals)
+    wiring_.locals->set_channel(bridge_id(x.info.id), x.bridge);
 }
 
 } // namespace eventd::actors

@@ -9,7 +9,7 @@ import test from 'node:test';
 import { EngineScene, ids, idsOf } from './engine_scene.mjs';
 import { launch } from './fixture.mjs';
 import { has, until } from './inbox.mjs';
-import { needsEmulator, startEmulator } from './pubsub_server.mjs';
+import { needsEmulator, startEmulator, startProxy } from './pubsub_server.mjs';
 import { event, events } from './scene.mjs';
 
 const base64 = (text) => Buffer.from(text).toString('base64');
@@ -51,14 +51,25 @@ test('eventd and other clients share the topic, until the channel is deleted', n
   await until(() => call('GET', 'subscriptions'), { body: { subscriptions: [{ name: /\/other$/ }] } });
 });
 
-test('a subscription that was deleted is reported, and created again', needsEmulator, async (t) => {
-  const { url, call } = await startEmulator(t);
-  const [at] = await createChannel(t, ['--pubsub-project', 'shop', '--pubsub-url', url]);
-  const { subscriptions } = (await call('GET', 'subscriptions')).body;
-  const { name } = subscriptions.find((x) => /knative/.test(x.topic));
-  has(await call('DELETE', `subscriptions/${name.split('/').pop()}`), { status: 200 });
-  await at.reaches('Channel', 'c', { EngineReady: 'SubscriptionLost' });
+test('a bridge says what it has lost, and why it is stuck', needsEmulator, async (t) => {
+  const google = await startEmulator(t);
+  const proxy = await startProxy(t, google);
+  const [at, { eventd }] = await createChannel(t, ['--pubsub-project', 'shop', '--pubsub-url', proxy.url]);
+  for (const path of [`subscriptions/${eventd.subject}`, `topics/${eventd.topic}`]) {
+    has(await google.call('DELETE', path), { status: 200 });
+    await at.reaches('Channel', 'c', { EngineReady: 'SubscriptionLost' });
+    await at.reaches('Channel', 'c');
+  }
+  proxy.change = (action, answer) => action === 'pull' && Object.assign(answer, { status: 403 });
+  await at.reaches('Channel', 'c', { EngineReady: 'BridgeStuck', why: { EngineReady: /lacks a right/ } });
+
+  // A new topic can give a message the id of an old one.
+  proxy.change = (_, { body }) => body.receivedMessages?.forEach((x) => x.message.messageId = '7');
   await at.reaches('Channel', 'c');
+  for (const stored of [[7], [7, 7]]) {
+    await google.call('POST', `topics/${eventd.topic}:publish`, { messages: [{ data: base64('plain') }] });
+    await at.lists(stored);
+  }
   await at.insist(events(1));
-  await at.lists([0]);
+  await at.lists([7, 7, 0]);
 });

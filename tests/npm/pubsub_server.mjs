@@ -9,6 +9,7 @@ import { existsSync } from 'node:fs';
 
 import { freePort } from './fixture.mjs';
 import { has, until } from './inbox.mjs';
+import { startApi } from './source_tools.mjs';
 
 const emulator = '/usr/lib/google-cloud-sdk/platform/pubsub-emulator/bin/'
   + 'cloud-pubsub-emulator';
@@ -41,4 +42,32 @@ export async function startEmulator(t) {
   await until(() => call('GET', 'topics').catch((why) => why), { status: 200 });
   has(await call('PUT', 'topics/orders'), { status: 200 });
   return { url, call };
+}
+
+/**
+ * Starts a proxy for one client of the emulator, which itself does not tell what
+ * is acknowledged, and holds a pull for 90 s even if its client has gone.
+ * A test can set `change(action, answer)`, which may edit each answer.
+ */
+export async function startProxy(t, { call }) {
+  const held = new Map(); // The id of the message for each open ack id.
+  const proxy = await startApi(t, async ({ method, path, text }) => {
+    const [, target, action] = /shop\/([^:]*):?(.*)/.exec(path);
+    const body = text ? JSON.parse(text) : undefined;
+    if (action === 'pull')
+      body.returnImmediately = true;
+    ++proxy.open;
+    const answer = await call(method, action ? `${target}:${action}` : target, body)
+      .catch(() => ({ status: 503, body: {} })); // The emulator has ended.
+    --proxy.open;
+    for (const { ackId, message } of answer.body.receivedMessages ?? [])
+      held.set(ackId, message.messageId);
+    for (const ackId of action === 'acknowledge' ? body.ackIds : []) {
+      proxy.acknowledged.add(held.get(ackId));
+      held.delete(ackId);
+    }
+    proxy.change?.(action, answer);
+    return answer;
+  });
+  return Object.assign(proxy, { open: 0, held, acknowledged: new Set() });
 }

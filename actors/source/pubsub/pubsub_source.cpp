@@ -142,6 +142,7 @@ plan_pubsub(const json::object& document, const source_context& in) {
       return key.error();
     spec->order.key = std::move(*key);
   }
+  spec->order.sink_is_log = in.sink_is_log;
   return std::make_shared<const pubsub_plan>(std::move(spec->order));
 }
 

@@ -15,17 +15,15 @@ namespace eventd::actors {
 
 namespace {
 
-/// How long Pub/Sub waits before it sends a message again. The lane drops
-/// messages that it has held for `held_ms_max`, because they come again.
-constexpr int64_t acknowledge_s = 60;
-constexpr int64_t held_ms_max = 50'000;
-
 /// Pub/Sub keeps a pull open while there is no message.
 constexpr int64_t pull_timeout_ms = 180'000;
 
 /// The pause between empty pulls, if the server answers them at once.
 constexpr int64_t first_pull_pause_ms = 500;
 constexpr int64_t pull_pause_ms_max = 10'000;
+
+/// The least time for a pull whose messages were all given back.
+constexpr int64_t refused_pull_pause_ms = 100;
 
 /// A pull that fails after this long was waiting for messages, and was cut.
 constexpr int64_t cut_pull_ms = 1'000;
@@ -43,7 +41,8 @@ constexpr int64_t token_reserve_ms = 60'000;
 
 pull_lane::pull_lane(std::shared_ptr<const pull_order> order,
                      const source_marks& marks)
-  : order_(std::move(order)), answer_(pull_reader()), sent_(marks) {}
+  : order_(std::move(order)), had_messages_(!marks.empty()),
+    answer_(pull_reader()), held_(marks, order_->sink_is_log) {}
 
 source_step pull_lane::next(int64_t now_ms) {
   now_ms_ = now_ms;
@@ -66,18 +65,11 @@ source_step pull_lane::next(int64_t now_ms) {
   if (must_inspect_
       || (is_drained_ && now_ms >= inspected_ms_ + inspect_pause_ms))
     return ask(question::inspect, "GET", order_->subscription);
-  if (!stored_.empty())
-    return ask(question::acknowledge, "POST",
-               order_->subscription + ":acknowledge",
-               json::serialize(json::object{
-                 {"ackIds", json::array(stored_.begin(), stored_.end())}}));
-  if (!held_ms_)
-    held_ms_ = now_ms;
-  if (!held_.empty() && now_ms > *held_ms_ + held_ms_max) {
-    held_.clear();
-    redelivered_ms_ = *held_ms_ + acknowledge_s * 1'000;
-  }
-  return held_.empty() ? pull() : emit();
+  if (auto receipt = held_.receipt(now_ms))
+    return tell(*receipt);
+  if (auto events = held_.emit(now_ms))
+    return std::move(*events);
+  return pull();
 }
 
 void pull_lane::take(host_answer answer) {
@@ -92,9 +84,8 @@ void pull_lane::take(host_answer answer) {
   case question::unsubscribe:
     has_subscription_ = false;
     return is_success(reply) || reply.status == 404 ? void() : refuse(reply);
-  case question::acknowledge: // 400 means too late. The messages come again.
-    stored_.clear();
-    sent_.end_acknowledgement(is_success(reply));
+  case question::receipt: // 400 means too late. The messages come again.
+    held_.end_receipt(is_success(reply));
     return is_success(reply) || reply.status == 400 ? void() : refuse(reply);
   case question::pull:
     return take_pull(reply);
@@ -105,6 +96,21 @@ bool pull_lane::recover(const failure& why, int64_t now_ms) {
   now_ms_ = now_ms;
   return asked_ == question::pull && answer_.bytes() == 0
          && (why == ec::unreachable || why == ec::timeout) && take_cut();
+}
+
+bool pull_lane::settle(uint64_t ticket, bool has_arrived) {
+  return held_.settle(ticket, has_arrived);
+}
+
+std::vector<inbox_receipt> pull_lane::take_unconfirmed(bool is_ending) {
+  return is_ending ? held_.unmarked() : std::vector<inbox_receipt>{};
+}
+
+std::string pull_lane::obstacle() const {
+  return is_orphan_ && has_subscription_
+           ? "the topic " + order_->topic
+               + " was deleted; the source first takes what is left of it"
+           : "";
 }
 
 bool pull_lane::is_at_work() const {
@@ -140,33 +146,28 @@ http_call pull_lane::ask(question what, std::string method,
 
 source_step pull_lane::pull() {
   is_drained_ = false;
+  if (held_.was_in_vain()) // The same messages may come again at once.
+    pause_ms_ = refused_pull_pause_ms;
   if (now_ms_ < pulled_ms_ + pause_ms_)
     return sleep_until{pulled_ms_ + pause_ms_};
   pulled_ms_ = now_ms_;
-  auto call
-    = ask(question::pull, "POST", order_->subscription + ":pull",
-          json::serialize(json::object{{"maxMessages", messages_max_}}));
+  pull_size_ = held_.pull_size(now_ms_);
+  auto call = ask(question::pull, "POST", order_->subscription + ":pull",
+                  json::serialize(json::object{{"maxMessages", pull_size_}}));
   call.is_stream = true; // The answer can be larger than those of other calls.
   call.timeout_ms = pull_timeout_ms;
   return call;
 }
 
-emit_events pull_lane::emit() {
-  emit_events made;
-  size_t bytes = 0;
-  sent_.forget_old(now_ms_);
-  while (!held_.empty() && made.events.size() < emitted_events_max) {
-    auto& next = held_.front();
-    bytes += next.event.data.size();
-    if (bytes > emitted_bytes_max && !made.events.empty())
-      break;
-    sent_.add(next, now_ms_);
-    made.events.push_back(std::move(next.event));
-    stored_.push_back(std::move(next.ack_id));
-    held_.pop_front();
-  }
-  made.marks = sent_.marks();
-  return made;
+http_call pull_lane::tell(const pull_receipt& x) {
+  json::object body{
+    {"ackIds", json::array(x.ack_ids.begin(), x.ack_ids.end())}};
+  if (x.deadline_s)
+    body["ackDeadlineSeconds"] = *x.deadline_s;
+  return ask(question::receipt, "POST",
+             order_->subscription
+               + (x.deadline_s ? ":modifyAckDeadline" : ":acknowledge"),
+             json::serialize(body));
 }
 
 void pull_lane::take_pull(http_reply& reply) {
@@ -179,41 +180,43 @@ void pull_lane::take_pull(http_reply& reply) {
     // 504 means that a proxy, or Pub/Sub itself, has timed out a quiet pull.
     if (!has_more_ && (reply_.status != 504 || !take_cut()))
       refuse(reply_);
-  } else if (messages_max_ > 1
-             && answer_.bytes() + piece.size() > pulled_bytes_max) {
-    // The next call ends this one, and the messages come again one by one.
+  } else if (auto bytes = answer_.bytes() + piece.size();
+             pull_size_ > 1 && bytes > pulled_bytes_max) {
+    // The next call ends this one. The unread messages come again.
     has_more_ = false;
-    answer_ = pull_reader();
-    messages_max_ = 1;
-    pause_ms_ = first_pull_pause_ms;
     redelivered_ms_ = now_ms_ + acknowledge_s * 1'000;
+    warn("an answer of Pub/Sub was too large, so some of its messages come "
+         "only after their deadline");
+    take_messages(std::exchange(answer_, pull_reader()), bytes);
   } else {
     answer_.add(piece);
-    if (!has_more_)
-      take_messages(std::exchange(answer_, pull_reader()));
+    if (has_more_)
+      return;
+    if (auto frame = answer_.frame(); !frame && answer_.bytes() > 0)
+      refusal_ = {"InvalidAnswer", "the answer of Pub/Sub cannot be read: "
+                                     + frame.error().detail};
+    else
+      take_messages(std::exchange(answer_, pull_reader()), bytes);
   }
 }
 
-void pull_lane::take_messages(const json_items& answer) {
-  if (auto frame = answer.frame(); !frame && answer.bytes() > 0) {
-    refusal_ = {"InvalidAnswer", "the answer of Pub/Sub cannot be read: "
-                                   + frame.error().detail};
-    return;
-  }
+void pull_lane::take_messages(const json_items& answer, size_t bytes) {
+  std::vector<pulled_message> all;
+  auto has_work = false;
   for (const auto& item : answer.items()) {
-    auto x = read_message(item, order_->source);
+    const auto& x = all.emplace_back(read_message(item, order_->source));
+    has_work = has_work || !x.ack_id.empty();
     if (!x.problem.empty())
       warn(x.problem);
-    if (x.problem.empty() && !sent_.comes_again(x))
-      held_.push_back(std::move(x));
-    else if (!x.ack_id.empty())
-      stored_.push_back(std::move(x.ack_id));
+    else if (x.attempt > held_messages::attempts_max)
+      warn("the dead letter policy does not work, so the message " + x.event.id
+           + " is acknowledged even if the sink refuses it");
   }
-  held_ms_.reset();
-  if (held_.empty() && stored_.empty())
-    return end_empty_pull(true);
-  pause_ms_ = 0;
-  messages_max_ = std::min(2 * messages_max_, pulled_messages_max);
+  held_.take(std::move(all), bytes);
+  if (has_work)
+    pause_ms_ = 0;
+  else
+    end_empty_pull(true);
 }
 
 /// Returns true if the pull was only cut while it waited. If Pub/Sub is down,
@@ -240,7 +243,7 @@ void pull_lane::take_subscribed(const http_reply& reply) {
   auto exists = reply.status == 409;
   if (!exists && !is_success(reply))
     return refuse(reply);
-  if (!exists && !is_orphan_ && !sent_.empty())
+  if (!exists && !is_orphan_ && had_messages_)
     warn("the subscription " + order_->subscription
          + " was gone and has been created again; messages may be missing");
   has_subscription_ = true;
@@ -248,6 +251,8 @@ void pull_lane::take_subscribed(const http_reply& reply) {
   // Messages that an earlier lane has not acknowledged come again by then.
   if (exists)
     redelivered_ms_ = now_ms_ + acknowledge_s * 1'000;
+  else
+    held_.set_deadline(acknowledge_s);
   inspected_ms_ = now_ms_;
   is_orphan_ = false;
   is_drained_ = false;
@@ -267,6 +272,8 @@ void pull_lane::take_subscription(const http_reply& reply) {
   if (!is_success(reply))
     return refuse(reply);
   auto found = parse_document(reply.body);
+  if (found)
+    held_.set_deadline(number_at(*found, "ackDeadlineSeconds"));
   if (found && string_at(*found, "topic") == "_deleted-topic_"
       && !std::exchange(is_orphan_, true))
     warn("the topic " + order_->topic

@@ -4,23 +4,17 @@
 #pragma once
 
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "actors/source/plan.hpp"
 #include "actors/source/pubsub/google_key.hpp"
-#include "actors/source/pubsub/pulled_message.hpp"
-#include "actors/source/pubsub/sent_messages.hpp"
+#include "actors/source/pubsub/held_messages.hpp"
 
 /// Takes messages from a subscription of Google Cloud Pub/Sub.
 /// https://cloud.google.com/pubsub/docs/reference/rest
 namespace eventd::actors {
-
-/// The most messages of one pull.
-inline constexpr size_t pulled_messages_max = 100;
 
 struct pull_order {
   std::string api;               ///< "https://pubsub.googleapis.com"
@@ -28,6 +22,7 @@ struct pull_order {
   std::string subscription;      ///< "projects/shop/subscriptions/eventd-1"
   std::string source;            ///< The `source` of the events.
   std::optional<google_key> key; ///< None for an emulator without accounts.
+  bool sink_is_log = false;
 };
 
 /// Returns the call that deletes the subscription.
@@ -35,7 +30,8 @@ http_call remove_subscription(const pull_order& order, int64_t now_ms);
 
 /// Creates the subscription if there is none, then pulls. The lane acknowledges
 /// a message when its event is stored. Otherwise the message comes again, with
-/// the same id.
+/// the same id. One that is refused or skipped is given back if the
+/// subscription has a dead letter policy, and acknowledged if not.
 ///
 /// A subscription outlives its topic, and never gets a message of a new topic
 /// with the same name. Its pulls are just empty. So the lane checks the
@@ -47,7 +43,10 @@ public:
   source_step next(int64_t now_ms) override;
   void take(host_answer answer) override;
   bool recover(const failure& why, int64_t now_ms) override;
+  bool settle(uint64_t ticket, bool has_arrived) override;
+  std::vector<inbox_receipt> take_unconfirmed(bool is_ending) override;
   bool is_at_work() const override;
+  std::string obstacle() const override;
 
 private:
   enum class question : uint8_t {
@@ -56,15 +55,15 @@ private:
     inspect,
     unsubscribe,
     pull,
-    acknowledge,
+    receipt,
   };
 
   http_call ask(question what, std::string method, const std::string& path,
                 std::string body = {});
   source_step pull();
-  emit_events emit();
+  http_call tell(const pull_receipt& x);
   void take_pull(http_reply& reply);
-  void take_messages(const json_items& answer);
+  void take_messages(const json_items& answer, size_t bytes);
   bool take_cut();
   void end_empty_pull(bool is_drained);
   void take_token(const http_reply& reply);
@@ -79,6 +78,7 @@ private:
   std::string token_;
   int64_t token_ends_ms_ = 0;
 
+  bool had_messages_; ///< An earlier lane has left marks.
   bool has_subscription_ = false;
   bool must_inspect_ = false;
   int64_t inspected_ms_ = 0;   ///< When the lane last checked the subscription.
@@ -91,15 +91,11 @@ private:
   http_reply reply_;
   json_items answer_;     ///< The pieces of the pull's answer so far.
   bool has_more_ = false; ///< There are further pieces.
-  /// How many messages the next pull asks for.
-  size_t messages_max_ = pulled_messages_max;
+  size_t pull_size_ = 0;  ///< How many messages the last pull asked for.
   int64_t pulled_ms_ = 0; ///< When the last pull began.
   int64_t pause_ms_ = 0;  ///< The least time between two pulls.
 
-  std::deque<pulled_message> held_; ///< Pulled, and not emitted yet.
-  std::optional<int64_t> held_ms_;  ///< When `held_` was filled.
-  std::vector<std::string> stored_; ///< The ack ids to acknowledge.
-  sent_messages sent_;
+  held_messages held_;
 };
 
 } // namespace eventd::actors

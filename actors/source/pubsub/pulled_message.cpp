@@ -7,6 +7,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/object/metadata.hpp"
 #include "actors/text/parsing.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -21,7 +22,7 @@ json::value or_null(const json::object& x, std::string_view name) {
 }
 
 constexpr auto pulled_keys = std::to_array<std::string_view>(
-  {"receivedMessages", "ackId", "message", "messageId"});
+  {"receivedMessages", "ackId", "message", "messageId", "deliveryAttempt"});
 
 /// The longest id or type that an event takes from a message.
 constexpr size_t message_word_bytes_max = 256;
@@ -49,6 +50,10 @@ source_event event_of(const json::object& message, const std::string& source) {
 
 } // namespace
 
+uint64_t pubsub_digest(std::string_view id, int64_t published_ms) {
+  return stable_hash(std::string{id} + ' ' + std::to_string(published_ms));
+}
+
 json_items pull_reader() {
   return {3, pulled_keys, pulled_bytes_max};
 }
@@ -58,6 +63,7 @@ pulled_message read_message(const json_item& item, const std::string& source) {
   std::string id{string_at(message, "messageId")};
   pulled_message made;
   made.ack_id = string_at(item.value, "ackId");
+  made.attempt = number_at(item.value, "deliveryAttempt");
   if (!is_printable_word(id, message_word_bytes_max)) {
     made.problem
       = "a message was skipped: "
@@ -68,6 +74,7 @@ pulled_message read_message(const json_item& item, const std::string& source) {
     made.event = event_of(message, source);
     made.published_ms
       = parse_rfc3339(string_at(message, "publishTime")).value_or(0);
+    made.event.digest = pubsub_digest(id, made.published_ms);
   }
   return made;
 }

@@ -25,7 +25,12 @@ struct pulled_message {
   source_event event;
   int64_t published_ms = 0; ///< 0 if unknown.
   std::string problem = {}; ///< If not empty, why it has no event.
+  /// Counts from 1 if the subscription has a dead letter policy. Otherwise 0.
+  uint64_t attempt = 0;
 };
+
+/// Tells a message from one that has the same id in a later topic.
+uint64_t pubsub_digest(std::string_view id, int64_t published_ms);
 
 /// Returns a reader for the answer of `subscriptions.pull`.
 json_items pull_reader();

@@ -15,25 +15,42 @@ namespace {
 
 /// The ids, with spaces between them.
 constexpr std::string_view messages_mark = "messages";
+/// When the newest was published.
 constexpr std::string_view published_mark = "published";
+/// How many ms before that each was published. An older eventd writes none.
+constexpr std::string_view ages_mark = "ages";
+
+int64_t marked_ms(std::string_view text) {
+  return static_cast<int64_t>(parse_number(text).value_or(0));
+}
 
 } // namespace
 
 sent_messages::sent_messages(const source_marks& marks) {
+  auto newest_ms = marked_ms(mark_value(marks, published_mark));
+  auto ages = mark_value(marks, ages_mark);
   for (auto ids = mark_value(marks, messages_mark); !ids.empty();)
-    all_.push_back({std::string{take_word(ids)}});
-  published_ms_ = static_cast<int64_t>(
-    parse_number(mark_value(marks, published_mark)).value_or(0));
+    all_.push_back(
+      {std::string{take_word(ids)}, newest_ms - marked_ms(take_word(ages))});
 }
 
 source_marks sent_messages::marks() const {
-  std::string ids;
+  int64_t newest_ms = 0;
   for (const auto& x : all_)
-    ids.append(ids.empty() ? "" : " ").append(x.id);
+    newest_ms = std::max(newest_ms, x.published_ms);
+  std::string ids;
+  std::string ages;
+  for (const auto& x : all_) {
+    const auto* space = ids.empty() ? "" : " ";
+    ids.append(space).append(x.id);
+    ages.append(space).append(std::to_string(newest_ms - x.published_ms));
+  }
   source_marks made;
   made.emplace(messages_mark, std::move(ids));
-  if (published_ms_ > 0)
-    made.emplace(published_mark, std::to_string(published_ms_));
+  if (newest_ms > 0) {
+    made.emplace(published_mark, std::to_string(newest_ms));
+    made.emplace(ages_mark, std::move(ages));
+  }
   return made;
 }
 
@@ -42,25 +59,28 @@ bool sent_messages::comes_again(const pulled_message& x) {
   if (found == all_.end())
     return false;
   // Ids are unique only within a topic, so a new topic can use them again.
-  if (published_ms_ > 0 && x.published_ms > published_ms_) {
-    all_.clear();
+  if (found->published_ms > 0 && x.published_ms > found->published_ms) {
+    all_.erase(found);
     return false;
   }
   found->state = phase::acknowledging;
   return true;
 }
 
-void sent_messages::add(const pulled_message& x, int64_t now_ms) {
+void sent_messages::add(const pulled_message& x) {
   if (all_.size() >= count_max)
     all_.pop_front();
-  all_.push_back({x.event.id, phase::acknowledging, now_ms});
-  published_ms_ = std::max(published_ms_, x.published_ms);
+  all_.push_back({x.event.id, x.published_ms, phase::acknowledging});
 }
 
-void sent_messages::end_acknowledgement(bool has_arrived) {
+void sent_messages::remove(const std::string& id) {
+  std::erase_if(all_, [&](const message& x) { return x.id == id; });
+}
+
+void sent_messages::end_acknowledgement(bool is_certain) {
   for (auto& x : all_)
     if (x.state == phase::acknowledging)
-      x.state = has_arrived ? phase::acknowledged : phase::unacknowledged;
+      x.state = is_certain ? phase::acknowledged : phase::unacknowledged;
 }
 
 void sent_messages::forget_old(int64_t now_ms) {

@@ -33,8 +33,10 @@ public:
   bool comes_again(const pulled_message& x);
   /// Records a message whose event is being stored. The next acknowledgement
   /// covers it.
-  void add(const pulled_message& x, int64_t now_ms);
-  void end_acknowledgement(bool has_arrived);
+  void add(const pulled_message& x);
+  void remove(const std::string& id);
+  /// @param is_certain it has arrived, and before the deadline
+  void end_acknowledgement(bool is_certain);
   /// Forgets the messages that Pub/Sub will not send again.
   void forget_old(int64_t now_ms);
 
@@ -43,12 +45,12 @@ private:
 
   struct message {
     std::string id;
+    int64_t published_ms = 0; ///< At the latest. 0 if unknown.
     phase state = phase::unacknowledged;
-    std::optional<int64_t> since_ms = {}; ///< None if read from the marks.
+    std::optional<int64_t> since_ms = {}; ///< `forget_old` sets it.
   };
 
   std::deque<message> all_;
-  int64_t published_ms_ = 0; ///< When the newest was published, or 0.
 };
 
 } // namespace eventd::actors

@@ -75,7 +75,6 @@ private:
     if (found && actors::string_at(*found, "topic") == wanted && is_cheap)
       return actors::topic_state{};
     auto topic = server_.call("GET", topic_path);
-    auto had_topic = topic.has_value();
     if (is_missing(topic) && plan.may_create)
       topic = create(topic_path, {}, plan);
     if (!topic)
@@ -84,12 +83,14 @@ private:
       return failure{ec::already_exists,
                      "the topic " + wanted + " exists, and is somebody else's",
                      "TopicExists"};
-    if (found && actors::string_at(*found, "topic") == "_deleted-topic_") {
+    auto is_orphan
+      = found && actors::string_at(*found, "topic") == "_deleted-topic_";
+    if (is_orphan) {
       found = server_.call("DELETE", path);
       if (found)
         found = failure{ec::not_found};
     }
-    auto is_lost = is_cheap && had_topic && is_missing(found);
+    auto is_lost = is_orphan || (is_cheap && is_missing(found));
     // The empty policy keeps a subscription that nobody pulls for a month.
     if (is_missing(found))
       found = create(path,
@@ -106,11 +107,12 @@ private:
                      "TopicExists"};
     // The next check succeeds. This one tells the user.
     if (is_lost)
-      return failure{ec::unreachable,
-                     "the subscription " + server_.full_name(path)
-                       + " was deleted, and eventd has created it again; "
-                         "events may be missing",
-                     "SubscriptionLost"};
+      return failure{
+        ec::unreachable,
+        "the subscription " + server_.full_name(path)
+          + " or its topic was deleted, and eventd has created it again; "
+            "events may be missing",
+        "SubscriptionLost"};
     return actors::topic_state{1, is_marked(*topic, plan)};
   }
 

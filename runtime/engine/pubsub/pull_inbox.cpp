@@ -7,6 +7,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/source/pubsub/pulled_message.hpp"
 #include "runtime/engine/message.hpp"
 #include "runtime/engine/pubsub/api.hpp"
 #include "storage/model/base64.hpp"
@@ -37,11 +38,17 @@ public:
       return found ? result<actors::inbox_page>{page} : found.error();
     }
     if (!ack_ids_.empty()) {
-      auto done = server_.call(
-        "POST", path_ + ":acknowledge",
-        json::serialize(json::object{{"ackIds", std::exchange(ack_ids_, {})}}));
+      auto done
+        = server_.call("POST", path_ + ":acknowledge",
+                       json::serialize(json::object{{"ackIds", ack_ids_}}));
+      // 400 means too late. After any other failure, the next call tries again.
+      if (!done && done.error().offset != 400U) {
+        page.obstacle = done.error().detail;
+        return page;
+      }
+      ack_ids_.clear();
       if (!done)
-        page.warning = "events may come twice, because " + done.error().detail;
+        page.warn("events may come twice, because " + done.error().detail);
     }
     if (is_closed)
       return page;
@@ -77,21 +84,22 @@ private:
         break;
       ack_ids_.emplace_back(actors::string_at(*x, "ackId"));
       const auto& message = actors::object_at(*x, "message");
-      auto body = from_base64(actors::string_at(message, "data"));
-      if (!body) {
-        page.warning = "a message was dropped, because its data is not base64";
-        continue;
-      }
+      auto data = actors::string_at(message, "data");
+      auto body = from_base64(data);
+      if (!body)
+        page.warn("the data of a message is not base64, and is kept as it is");
+      auto id = actors::string_at(message, "messageId");
       headers.clear();
       for (const auto& each : actors::object_at(message, "attributes"))
         if (const auto* value = each.value().if_string())
           headers.push_back({each.key(), *value});
       auto time = parse_rfc3339(actors::string_at(message, "publishTime"));
       events.add({.headers = headers,
-                  .body = *body,
+                  .body = body ? std::string_view{*body} : data,
                   .time_ms = time.value_or(0),
                   .source = source_,
-                  .id = actors::string_at(message, "messageId")});
+                  .id = id,
+                  .digest = actors::pubsub_digest(id, time.value_or(0))});
     }
     // A pull cannot ask for bytes, so we expect more messages like these.
     if (events.size() > 0)

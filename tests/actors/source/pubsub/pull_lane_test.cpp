@@ -92,7 +92,7 @@ TEST_CASE("a message is acknowledged after its event is stored",
   CHECK(lane.is_at_work());
   step = lane.next(0);
   CHECK(told(step) == pull);
-  CHECK(body_of(step) == R"({"maxMessages":100})");
+  CHECK(body_of(step) == R"({"maxMessages":1})");
   auto text = messages({"1", "2"});
   lane.take(reply(200, "", false));
   CHECK(told(lane.next(0)) == "more");
@@ -155,7 +155,7 @@ TEST_CASE("an empty subscription is asked less and less often",
   CHECK(told(lane.next(now_ms + 90'001)) == "emit 1");
 }
 
-TEST_CASE("large messages are sent in several parts, and not too late",
+TEST_CASE("large messages are sent in several parts, and get more time",
           "[source][pubsub]") {
   auto lane = lane_of();
   lane.next(0);
@@ -165,10 +165,12 @@ TEST_CASE("large messages are sent in several parts, and not too late",
   CHECK(told(lane.next(0)) == "emit 1");
   CHECK(told(lane.next(40'000)) == acknowledge);
   lane.take(reply(200));
-  CHECK(told(lane.next(50'000)) == "emit 2");
-  CHECK(told(lane.next(50'001)) == acknowledge);
-  lane.take(reply(400));
-  CHECK(told(lane.next(50'001)) == pull); // The third one comes again.
+  auto step = lane.next(40'000);
+  CHECK(told(step) == "POST subscriptions/eventd-1:modifyAckDeadline");
+  CHECK(body_of(step)
+        == R"({"ackIds":["ack-2","ack-3"],"ackDeadlineSeconds":60})");
+  lane.take(reply(200));
+  CHECK(told(lane.next(40'000)) == "emit 2");
 }
 
 TEST_CASE("messages that are too large together come one by one",
@@ -177,6 +179,11 @@ TEST_CASE("messages that are too large together come one by one",
   lane.next(0);
   lane.take(reply(200));
   lane.next(0);
+  lane.take(reply(200, messages({"0"})));
+  lane.next(0);
+  lane.next(0);
+  lane.take(reply(200));
+  CHECK(body_of(lane.next(0)) == R"({"maxMessages":2})");
   lane.take(reply(200, std::string(17 << 20, ' '), false));
   CHECK(told(lane.next(0)) == "sleep 500");
   CHECK(body_of(lane.next(500)) == R"({"maxMessages":1})");
