@@ -198,7 +198,7 @@ bool is_for_others(std::string_view name) {
   if (name == "EVENTD_SERVER" || name == "EVENTD_TOKEN_FILE"
       || name == "EVENTD_CA" || name.starts_with("EVENTD_LOG_")
       || name == "EVENTD_BIN_DIR" || name == "EVENTD_WITHOUT_ROOT"
-      || name == "EVENTD_TEST_KAFKA")
+      || name.starts_with("EVENTD_TEST_"))
     return true;
   constexpr std::string_view port = "_PORT";
   auto at = name.rfind(port);

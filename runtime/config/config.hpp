@@ -57,7 +57,7 @@ struct command_line {
 /// Reads flags, environment and file, and checks them together. A variable
 /// `EVENTD_…` that is no option is refused as an unknown flag is, except
 /// `EVENTD_SERVER`, `EVENTD_LOG_…`, what tests are told by (`EVENTD_BIN_DIR`,
-/// `EVENTD_WITHOUT_ROOT`, `EVENTD_TEST_KAFKA`), and what Kubernetes sets by
+/// `EVENTD_WITHOUT_ROOT`, `EVENTD_TEST_…`), and what Kubernetes sets by
 /// itself where a Service has the name eventd (`EVENTD_SERVICE_HOST`,
 /// `EVENTD_PORT_8080_TCP`…).
 /// @errors `ec::invalid_config`, naming the flag, variable or line:column.

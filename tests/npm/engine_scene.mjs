@@ -17,6 +17,7 @@ import { event, manifest, onOneNode } from './scene.mjs';
 export const ownPrefix = `e${randomBytes(4).toString('hex')}`;
 
 const apis = {
+  GcpPubSubSource: 'sources.eventing.knative.dev/v1alpha1',
   NatsJetStreamChannel: 'messaging.knative.dev/v1alpha1',
   KafkaSink: 'eventing.knative.dev/v1alpha1',
   RabbitmqBrokerConfig: 'eventing.knative.dev/v1alpha1',

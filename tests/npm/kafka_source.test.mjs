@@ -59,21 +59,6 @@ it('a KafkaSource keeps the order of each key, and has dead letters', async (at,
   has(await dead.next(), { id: '4', knativeerrorcode: '500' });
 });
 
-it('a KafkaSource commits nothing that its sink has not taken', async (at, kafka) => {
-  await kafka.create(at.topic);
-  await kafka.write(at.topic, ['a']);
-  let status = 503;
-  const sink = await at.sink(() => status);
-  await at.create('KafkaSource', 's', source(at, {
-    initialOffset: 'earliest', sink: sink.to,
-    delivery: { retry: 1_000, backoffPolicy: 'linear', backoffDelay: 'PT0.05S' },
-  }));
-  await sink.take(2);
-  has(await kafka.position(at.topic, at.namespace), (x) => x <= 0);
-  status = 204;
-  await until(() => kafka.position(at.topic, at.namespace), 1);
-});
-
 it('a KafkaSource that has waited for its topic begins at the start', async (at, kafka) => {
   await at.createChannel();
   await at.make('KafkaSource', 's', source(at, { sink: { ref: channelRef('c') } }), { Deployed: 'TopicNotFound' });

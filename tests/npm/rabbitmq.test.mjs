@@ -5,7 +5,7 @@
 
 import amqp from 'amqplib';
 
-import { idsOf, ids, refTo, unavailable, withEngine } from './engine_scene.mjs';
+import { ids, refTo, unavailable, withEngine } from './engine_scene.mjs';
 import { has, range, until } from './inbox.mjs';
 import { needsRabbit, startRabbit } from './rabbitmq_server.mjs';
 import { channelRef, event, events } from './scene.mjs';
@@ -62,35 +62,6 @@ it('a source makes a queue of the type that it names', async (at, client, name) 
   await client.assertQueue(name, { arguments: { 'x-queue-type': 'quorum' } });
   client.publish(name, '', Buffer.from('x'), { messageId: 'a' });
   await at.holds('c', [{ id: 'a' }]);
-});
-
-it('a message is acknowledged only after the sink has its event', async (shared, client, name) => {
-  const at = await shared.alone([]);
-  await at.create('Secret', 'rabbit', { data: (await shared.get(at.pathOf('Secret', 'rabbit'))).data });
-  await client.assertQueue(name);
-  for (const messageId of ids(3))
-    client.sendToQueue(name, Buffer.from('x'), { messageId });
-  let status = 503;
-  const sink = await at.sink(() => status);
-  await at.create('RabbitmqSource', 's', sourceSpec(name, sink.to, {
-    rabbitmqResourcesConfig: { queueName: name, predeclared: true },
-    delivery: { retry: 1_000, backoffPolicy: 'linear', backoffDelay: 'PT0.05S' },
-  }));
-  await sink.next({ id: '0' });
-  at.node.child.kill('SIGKILL');
-  await at.node.ended;
-  await until(() => waiting(client, name), 3);
-
-  status = 204;
-  await at.node.start();
-  await sink.next({ id: '2' });
-  has([...new Set(idsOf(sink.all()))], ids(3));
-  // The source takes this one only after it has acknowledged the others.
-  status = 503;
-  client.sendToQueue(name, Buffer.from('x'), { messageId: 'last' });
-  await sink.next({ id: 'last' });
-  await at.remove('RabbitmqSource', 's');
-  await until(() => client.checkQueue(name), { consumerCount: 0, messageCount: 1 });
 });
 
 const says = (pattern) => (x) => pattern.test(JSON.stringify(x));

@@ -5,17 +5,18 @@
 // ends with the test that asked for it.
 
 import { existsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import { startServer } from '../../tools/bench/launcher.mjs';
 import { freePort, inFolder } from './fixture.mjs';
 
 // The program in /usr/sbin would switch to the system's user and folders.
-const program = '/usr/lib/rabbitmq/bin/rabbitmq-server';
+const other = process.env.EVENTD_TEST_RABBITMQ;
+const program = other || '/usr/lib/rabbitmq/bin/rabbitmq-server';
 
 /** The options of a test that needs RabbitMQ. */
 export const needsRabbit
-  = { skip: !existsSync(program) && 'NOT RUN: install rabbitmq-server' };
+  = { skip: !other && !existsSync(program) && 'NOT RUN: install rabbitmq-server' };
 
 function environment(dir, epmdPort, nodePort) {
   return Object.entries({
@@ -24,6 +25,7 @@ function environment(dir, epmdPort, nodePort) {
     ERL_EPMD_ADDRESS: '127.0.0.1',
     ERL_EPMD_PORT: epmdPort,
     ERL_FLAGS: '-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}',
+    PATH: `${dirname(program)}:${process.env.PATH}`, // It may have its own Erlang.
     RABBITMQ_ADVANCED_CONFIG_FILE: join(dir, 'advanced.config'),
     RABBITMQ_CONFIG_FILE: join(dir, 'rabbitmq.conf'),
     RABBITMQ_CONF_ENV_FILE: join(dir, 'rabbitmq-env.conf'),
@@ -42,9 +44,10 @@ function environment(dir, epmdPort, nodePort) {
 
 /**
  * Starts a server on 127.0.0.1, as `startServer` does, and returns it with its
- * `port`, `user` and `password`. `settings` are more lines of rabbitmq.conf.
+ * `port`, `user` and `password`. `settings` are more lines of rabbitmq.conf, and
+ * `advanced` has Erlang terms for what that cannot say.
  */
-export const startRabbit = (t, settings = []) => inFolder(t, async (dir) => {
+export const startRabbit = (t, settings = [], advanced = '') => inFolder(t, async (dir) => {
   const login = { user: 'eventd', password: 'open-sesame' };
   // Added before the first `await`, this hook runs before the folder is removed.
   const stops = [];
@@ -62,9 +65,11 @@ export const startRabbit = (t, settings = []) => inFolder(t, async (dir) => {
     ...settings,
     '',
   ].join('\n'));
-  await startServer(owner, 'epmd',
-    ['-d', '-address', '127.0.0.1', '-port', String(epmdPort)], /epmd running/);
+  writeFileSync(join(dir, 'advanced.config'), `[{rabbit, [${advanced}]}].\n`);
+  const variables = environment(dir, epmdPort, nodePort);
+  await startServer(owner, 'env',
+    [...variables, 'epmd', '-d', '-address', '127.0.0.1', '-port', String(epmdPort)], /epmd running/);
   const server = await startServer(owner, 'env',
-    [...environment(dir, epmdPort, nodePort), program], /Server startup complete/);
+    [...variables, program], /Server startup complete/);
   return Object.assign(server, login, { port });
 });
