@@ -53,11 +53,13 @@ bool inbox_receipts::recall() {
   return !open_.empty();
 }
 
-void inbox_receipts::write_off() {
+bool inbox_receipts::write_off() {
   recall();
   std::lock_guard lock{mutex_};
+  auto has_settled = !settled(false).empty() || !settled(true).empty();
   written_off_.merge(open_);
   wake_ = {};
+  return has_settled;
 }
 
 void inbox_receipts::settle(uint64_t ticket, bool has_arrived) {

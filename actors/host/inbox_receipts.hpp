@@ -42,8 +42,9 @@ public:
   /// Asks the source to begin no further delivery of the messages that it has.
   /// Returns whether any of them can still be confirmed.
   bool recall();
-  /// The same, and none of them can be confirmed any more.
-  void write_off();
+  /// The same, and none of them can be confirmed any more. Returns whether the
+  /// source had settled one.
+  bool write_off();
 
   // -- for the source
 

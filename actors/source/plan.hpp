@@ -73,10 +73,10 @@ struct emit_events {
   std::vector<source_event> events; ///< At most `emitted_events_max`.
   /// The marks that change with these events. An empty value removes a mark.
   source_marks marks;
-  /// SOURCE calls `next` at once, and sends each event on its own. The sink
-  /// must not be a log, there must be no marks, and the lane must keep to
-  /// `limits::source_deliveries_max` events that are not settled.
-  bool are_independent = false;
+  /// If not 0, SOURCE calls `next` at once, and sends each event on its own.
+  /// The lane keeps to this many events that are not settled. The sink must not
+  /// be a log, and there must be no marks.
+  size_t parallelism = 0;
 };
 
 /// The lane cannot continue. SOURCE shows the reason in its conditions, and

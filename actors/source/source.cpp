@@ -75,6 +75,8 @@ void source_state::stop() {
   if (!payloads_.empty() && payloads_.front().lane
       && payloads_.front().in_flight > 0) {
     position_.remember(payloads_.front().done);
+    if (const auto& lane = payloads_.front().settler)
+      remember_unconfirmed(*lane, true);
     keep_then([] {});
   }
 }
@@ -264,7 +266,8 @@ void source_state::fail(size_t i, give_up why) {
 
 void source_state::begin_again(size_t i) {
   auto& x = lanes_[i];
-  if (!independent_.empty()) { // A new lane would get these events again.
+  // A lane without room would only use up the attempts that its origin allows.
+  if (x.parallelism > 0 && independent_.size() >= x.parallelism) {
     x.due_ms = now() + first_pause_ms;
     return;
   }

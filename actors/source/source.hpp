@@ -122,9 +122,10 @@ private:
     int64_t begun_ms = 0;
     bool begins_again = false; ///< At `due_ms`, it restarts from its marks.
     bool works = false;
-    uint32_t failures = 0; ///< In a row.
-    give_up problem;       ///< Its message is empty if there is none.
-    std::string note;      ///< Its note and its obstacle, as last reported.
+    size_t parallelism = 0; ///< The last that `emit_events` has had.
+    uint32_t failures = 0;  ///< In a row.
+    give_up problem;        ///< Its message is empty if there is none.
+    std::string note;       ///< Its note and its obstacle, as last reported.
   };
 
   /// An event whose delivery has failed.
@@ -272,6 +273,8 @@ private:
   std::deque<payload> payloads_;
   /// Single events that do not wait for each other. See `emit_events`.
   std::list<payload> independent_;
+  /// When the source stops waiting for the repeats that it remembers.
+  std::optional<int64_t> forget_due_ms_;
   bool is_busy_ = false;       ///< See `take_turn`.
   uint32_t send_failures_ = 0; ///< In a row.
   uint64_t refusals_ = 0;      ///< Events in a row that the sink has refused.

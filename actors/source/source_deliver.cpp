@@ -187,6 +187,16 @@ uint32_t& source_state::failures_of(payload& x) {
 
 void source_state::deliver_independently(payload all) {
   for (auto& event : all.events) {
+    // The source may still be working on it for a lane that has failed.
+    auto begun = std::ranges::find_if(independent_, [&](const payload& x) {
+      return !event.is_new && x.settler != all.settler
+             && x.events[0].digest == event.digest;
+    });
+    if (begun != independent_.end()) {
+      begun->settler = all.settler;
+      begun->events[0].ticket = event.ticket;
+      continue;
+    }
     auto& x = independent_.emplace_back();
     x.is_independent = true;
     x.lane = all.lane;
@@ -208,6 +218,7 @@ void source_state::retry_independent() {
 
 void source_state::end_independent(payload& x) {
   if (x.open.empty()) {
+    remember_unconfirmed(*x.settler, false);
     independent_.remove_if([&x](const payload& y) { return &x == &y; });
     send_failures_ = 0;
     last_event_ms_ = wall_ms();

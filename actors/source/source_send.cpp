@@ -23,6 +23,9 @@ namespace eventd::actors {
 
 namespace {
 
+/// If other messages come for so long, another consumer has got the repeat.
+constexpr int64_t repeat_wait_ms = 5 * 60'000LL;
+
 uint64_t hash_of_id(const source_event& x) {
   return stable_hash(x.source + '\0' + x.id);
 }
@@ -47,8 +50,9 @@ void source_state::emit(size_t i, emit_events step) {
     made.settler = lanes_[i].lane;
     drop_repeats(made);
   }
-  if (!step.are_independent)
+  if (step.parallelism == 0)
     return send(std::move(made));
+  lanes_[i].parallelism = step.parallelism;
   deliver_independently(std::move(made));
   resume(lanes_[i]);
 }
@@ -207,7 +211,10 @@ void source_state::remember_unconfirmed(source_lane& lane, bool is_ending) {
   std::vector<uint64_t> hashes;
   for (const auto& x : lane.take_unconfirmed(is_ending))
     hashes.push_back(hash_of_receipt(x.message.digest, x.has_arrived));
+  if (hashes.empty())
+    return;
   position_.remember(hashes);
+  forget_due_ms_.reset();
 }
 
 /// Settles the events that come again although the source was done with them.
@@ -216,10 +223,12 @@ void source_state::drop_repeats(payload& x) {
   remember_unconfirmed(*x.settler, false);
   if (!position_.remembers_any())
     return;
+  forget_due_ms_ = forget_due_ms_.value_or(now() + repeat_wait_ms);
+  if (forget_due_ms_ < now())
+    position_.forget_all();
   duplicates_ += std::erase_if(x.events, [&](const source_event& event) {
-    // Repeats come first, so another consumer has got those that are left.
     if (event.is_new)
-      position_.forget_all();
+      return false;
     auto hash = hash_of_event(event);
     // Versions up to 0.3.0 remembered only ids.
     auto has_arrived

@@ -87,9 +87,11 @@ for (const type of ['direct', 'topic']) {
     await client.bindQueue(name, name, 'wanted');
     await at.createChannel();
     await at.make('RabbitmqSource', 's', sourceSpec(name, { ref: channelRef('c') }), says(RegExp(`has the type ${type}`)));
+    await at.reaches('RabbitmqSource', 's', type === 'topic' ? { Deployed: 'Unreadable' } : { Ready: true });
     for (const key of ['other', 'wanted'])
       client.publish(name, key, Buffer.from('x'), { messageId: key });
     await at.holds('c', [{ id: 'wanted' }]);
+    await at.reaches('RabbitmqSource', 's');
   });
 }
 

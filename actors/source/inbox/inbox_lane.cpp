@@ -105,7 +105,7 @@ private:
 
   emit_events emit() {
     emit_events made;
-    made.are_independent = order_->are_independent;
+    made.parallelism = order_->are_independent ? inbox_->prefetch : 0;
     size_t bytes = 0;
     auto end = std::min(page_.events.size(), emitted_ + emitted_events_max);
     for (; emitted_ < end; ++emitted_) {

@@ -85,8 +85,8 @@ void group_member::serve() {
       if (state)
         state = follow_group(0);
       // The records of a deleted topic do not come again.
-      if (!state && state.error() != ec::not_found)
-        receipts_->recall();
+      if (!state && (state.error() != ec::not_found || plan_.names.size() > 1))
+        write_off();
       if (!state)
         leave();
     }
@@ -229,8 +229,9 @@ result<void> group_member::revoke() {
   error_.reset();
   if (auto done = offsets_.verify(*client_); !done)
     return done;
-  if (receipts_->recall())
-    await_call(revoke_wait);
+  if (receipts_->recall() && !await_call(revoke_wait))
+    page_.warn("the consumer group has changed during a delivery, so another "
+               "member may get that record, too");
   auto done = commit();
   write_off();
   return done;
@@ -258,10 +259,9 @@ result<void> group_member::commit() {
 
 /// Ends the work on a page. The next assignment brings what is not committed.
 void group_member::write_off() {
-  if (!receipts_->due().empty())
+  if (receipts_->write_off())
     page_.warn("eventd could not commit some records, so another member of "
                "the consumer group may get them again");
-  receipts_->write_off();
   first_ticket_ += record_offsets_.size();
   record_offsets_.clear();
 }

@@ -141,6 +141,7 @@ private:
                          + setup_->queue + "' may have been deleted",
                        "TopicNotFound"};
       if (got->method == AMQP_BASIC_DELIVER_METHOD) {
+        setup_->note_message(page_);
         held_bytes_ += held_bytes_of(*got);
         held_.push_back(std::move(*got));
       }

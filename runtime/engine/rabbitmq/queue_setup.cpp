@@ -46,41 +46,57 @@ result<void> queue_setup::begin(actors::inbox_page& news) {
     done = create_queue(news);
   if (done)
     done = refuse_stream();
-  if (!done || !plan_.may_create) {
-    link_.close();
-    return done;
+  if (done && plan_.may_create) {
+    done = declare_exchange(link_, plan_.group, true);
+    if (done)
+      done = inspect_exchange(news);
+    if (done)
+      done = bind();
   }
-  done = declare_exchange(link_, plan_.group, true);
+  link_.close(); // The user may be allowed only one connection.
+  watch_due_ = clock::now() + binding_pause;
+  return done;
+}
+
+void queue_setup::watch(actors::inbox_page& news) {
+  if (auto began = clock::now(); plan_.may_create && began >= watch_due_) {
+    auto done = bind_again(news);
+    auto before = std::exchange(problem_, {});
+    if (!done)
+      problem_ = "the queue cannot be bound to the exchange '" + plan_.group
+                 + "', so it may miss messages: " + done.error().detail;
+    if (!done && before.empty())
+      news.warn(problem_);
+    // Messages wait meanwhile, so this may take only a tenth of the time.
+    watch_due_ = began + binding_pause + 10 * (clock::now() - began);
+  }
+  // Without a connection, nothing is known against the binding.
+  news.obstacle = problem_.empty() || !link_.is_connected() ? doubt_ : problem_;
+}
+
+result<void> queue_setup::bind_again(actors::inbox_page& news) {
+  if (problem_.empty())
+    return bind();
+  // An exchange of another type is not ours to create.
+  auto done = declare_exchange(link_, plan_.group, exchange_type_ == "headers");
   if (done)
     done = inspect_exchange(news);
   return done ? bind() : done;
 }
 
-void queue_setup::watch(actors::inbox_page& news) {
-  if (plan_.may_create && clock::now() >= watch_due_) {
-    result<void> done;
-    if (!obstacle_.empty()) {
-      // An exchange of another type is not ours to create.
-      done = declare_exchange(link_, plan_.group, exchange_type_ == "headers");
-      if (done)
-        done = inspect_exchange(news);
-    }
-    if (done)
-      done = bind();
-    auto before = std::exchange(obstacle_, {});
-    if (!done)
-      obstacle_ = "the queue cannot be bound to the exchange '" + plan_.group
-                  + "', so it may miss messages: " + done.error().detail;
-    if (!done && before.empty())
-      news.warn(obstacle_);
-    watch_due_ = clock::now() + binding_pause;
-  }
-  news.obstacle = obstacle_;
+void queue_setup::note_message(actors::inbox_page& news) {
+  if (std::exchange(doubt_, {}).empty())
+    return;
+  news.known = std::set{mark("reads")};
+  news.obstacle.clear();
+}
+
+std::string queue_setup::mark(const char* verb) const {
+  return verb + (' ' + queue) + " in " + plan_.access.space;
 }
 
 result<void> queue_setup::create_queue(actors::inbox_page& news) {
-  auto mark = "created " + queue + " in " + plan_.access.space;
-  is_own_ = plan_.known.contains(mark);
+  is_own_ = plan_.known.contains(mark("created"));
   auto done = declare_queue(link_, queue, false);
   if (done || done.error() != ec::not_found)
     return done;
@@ -91,7 +107,7 @@ result<void> queue_setup::create_queue(actors::inbox_page& news) {
     news.warn(
       "the queue '" + queue
       + "' was gone and has been created again; messages may be missing");
-  news.known = std::set{mark};
+  news.known = std::set{mark("created")};
   return {};
 }
 
@@ -132,15 +148,19 @@ result<void> queue_setup::inspect_exchange(actors::inbox_page& news) {
   auto exchange = "the exchange '" + plan_.group + "'";
   const auto* advice = "; bind the queue with the keys that you need, and set "
                        "predeclared to true";
-  if (exchange_type_.empty())
+  auto too_narrow = exchange + " has the type " + exchange_type_
+                    + ", and the binding that eventd adds takes only messages "
+                      "without a routing key"
+                    + advice;
+  auto needs_keys = exchange_type_ == "topic" && !is_own_;
+  // An exchange that was created again has lost the keys that were bound.
+  auto has_worked = problem_.empty() && plan_.known.contains(mark("reads"));
+  doubt_ = needs_keys && !has_worked ? too_narrow : "";
+  if (needs_keys || exchange_type_ == "direct")
+    news.warn(too_narrow);
+  else if (exchange_type_.empty())
     news.warn("eventd cannot tell whether its binding takes every message of "
               + exchange + advice);
-  else if (exchange_type_ == "direct"
-           || (exchange_type_ == "topic" && !is_own_))
-    news.warn(exchange + " has the type " + exchange_type_
-              + ", and the binding that eventd adds takes only messages "
-                "without a routing key"
-              + advice);
   return {};
 }
 

@@ -24,6 +24,8 @@ public:
   /// Binds the queue again from time to time: a binding ends with its exchange,
   /// and RabbitMQ does not tell the consumers.
   void watch(actors::inbox_page& news);
+  /// A message shows that some binding works.
+  void note_message(actors::inbox_page& news);
 
   const std::string queue;
 
@@ -33,12 +35,17 @@ private:
   result<void> refuse_stream();
   result<void> inspect_exchange(actors::inbox_page& news);
   result<void> bind();
+  result<void> bind_again(actors::inbox_page& news);
+  /// Returns an element of `inbox_plan::known`.
+  std::string mark(const char* verb) const;
 
   const actors::inbox_plan& plan_;
   connection link_;
   bool is_own_ = false;       ///< This source has created the queue.
   std::string exchange_type_; ///< Empty if the server does not tell.
-  std::string obstacle_;
+  std::string
+    doubt_; ///< Why the queue may get nothing, until it gets a message.
+  std::string problem_; ///< Why the last binding has failed.
   clock::time_point watch_due_;
 };
 

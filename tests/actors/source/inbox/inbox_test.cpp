@@ -242,7 +242,7 @@ TEST_CASE_METHOD(
   SECTION("nor is one that the engine sends for the first time") {
     world->pages[0].messages[0].is_new = true;
     pass_seconds(3);
-    CHECK(sent_ids(*world) == strings{"a1", "a2", "a3", "a1"});
+    CHECK(sent_ids(*world) == strings{"a1", "a3"});
   }
   end(x);
 }
@@ -273,7 +273,7 @@ TEST_CASE_METHOD(inbox_fixture,
 
 TEST_CASE_METHOD(
   inbox_fixture,
-  "an independent event that fails holds up no other, but a new inbox",
+  "an independent event that fails holds up no other, and keeps its attempts",
   "[source][inbox]") {
   use_url();
   order.delivery.any = true;
@@ -281,15 +281,21 @@ TEST_CASE_METHOD(
   order.delivery.policy.backoff_delay_ms = 5'000;
   inbox_order parallel;
   parallel.are_independent = true;
+  parallel.inbox.prefetch = 2;
   world->pages = {page_of({"a1", "a2"}), page_of({"a3"})};
   world->statuses = {503};
   auto x = start(plan_inbox(parallel));
-  pass_seconds(2);
+  for (int i = 0; i < 100 && world->pulls < 3; ++i) // The third fails.
+    advance(10);
   CHECK(due() == strings{"a2", "a3"});
-  CHECK(world->pulls == 3); // The third has failed.
+  std::exchange(receipts, std::make_shared<inbox_receipts>(false))->write_off();
+  world->pages = {page_of({"a1", "a4"})};
+  pass_seconds(2);
+  CHECK(due() == strings{"a4"});
+  world->statuses = {503};
   pass_seconds(12);
-  CHECK(sent_ids(*world) == strings{"a1", "a2", "a3", "a1"});
-  CHECK(world->pulls > 3);
+  CHECK(sent_ids(*world) == strings{"a1", "a2", "a3", "a4", "a1"});
+  CHECK(due() == strings{"-a1", "a4"});
   end(x);
 }
 
