@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -43,6 +44,8 @@ struct partition_wiring {
   supervisor_actor supervisor;                     ///< Gets the reports.
   std::shared_ptr<std::atomic<size_t>> page_bytes; ///< Of the whole node.
   std::function<int64_t()> wall_ms;
+  /// Reports how many flawed messages were read, and the last cause.
+  std::function<void(uint64_t, const std::string&)> flawed = {};
 };
 
 /// PARTITION is a CHANNEL whose events are in one partition of an engine. It
@@ -148,6 +151,7 @@ private:
   void answer_read(reader& x, page_cache::hit found);
   void load(log_offset from);
   void loaded(log_offset from, bool is_tail, result<engine_page> page);
+  void count_flawed(const engine_page& page);
   void await(waiter x);
   void watch_end();
 
@@ -194,6 +198,7 @@ private:
   bool is_following_ = false;
   std::vector<waiter> waiters_;
 
+  std::set<log_offset> flawed_; ///< The highest that were counted.
   uint64_t published_ = 0;
   uint64_t duplicates_ = 0;
   bool has_news_ = false;

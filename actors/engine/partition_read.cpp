@@ -85,6 +85,7 @@ void partition_log::loaded(log_offset from, bool is_tail,
   auto has_moved = page && page->next > from;
   auto is_outside = !page && page.error() == ec::offset_out_of_range;
   if (has_moved) {
+    count_flawed(*page);
     advance(page->next);
     note_page(*page);
     pages_.add(from, std::move(*page), steady_ms());
@@ -108,6 +109,20 @@ void partition_log::loaded(log_offset from, bool is_tail,
   if (has_moved)
     watch_end(); // After a failure, the next tick does it.
   tick_soon();
+}
+
+/// Counts a message only once, however often its page is fetched.
+void partition_log::count_flawed(const engine_page& page) {
+  // A message below so many counted ones is taken for counted, too.
+  constexpr size_t remembered_max = 256;
+  uint64_t count = 0;
+  for (auto x : page.flawed)
+    if (flawed_.insert(x).second
+        && (flawed_.size() <= remembered_max
+            || flawed_.extract(flawed_.begin()).value() != x))
+      ++count;
+  if (count > 0 && wiring_.flawed)
+    wiring_.flawed(count, page.warning);
 }
 
 void partition_log::await(waiter x) {

@@ -11,13 +11,30 @@
 
 namespace eventd::actors {
 
+namespace {
+
+/// Counts the flawed messages of a topic, and logs a cause once a minute.
+auto flaw_reporter(const supervisor_wiring& wiring, const channel_settings& x) {
+  return [stats = wiring.stats, warn = wiring.warn, now_ms = wiring.wall_ms,
+          topic = x.topic, due_ms = int64_t{0}](
+           uint64_t count, const std::string& cause) mutable {
+    stats->flawed_messages += count;
+    if (!warn || !topic || now_ms() < due_ms)
+      return;
+    due_ms = now_ms() + 60'000;
+    warn("topic " + topic->name + ": " + cause);
+  };
+}
+
+} // namespace
+
 caf::actor supervisor_state::spawn_log(const channel_child& x) {
   if (x.info.id != whole_id(x.info.id))
     return self_->spawn<partition_log>(
       x.info, x.settings,
       partition_wiring{wiring_.engines, wiring_.shards.at(x.info.shard.value),
                        supervisor_self_actor{self_}, page_bytes_,
-                       wiring_.wall_ms});
+                       wiring_.wall_ms, flaw_reporter(wiring_, x.settings)});
   channel_wiring wiring;
   wiring.shard = wiring_.shards.at(x.info.shard.value);
   wiring.reader = wiring_.readers.at(next_reader_++ % wiring_.readers.size());

@@ -7,6 +7,7 @@
 
 #include "actors/channel/lineage.hpp"
 #include "runtime/cloudevents/header_codec.hpp"
+#include "runtime/cloudevents/media_type.hpp"
 
 namespace eventd::runtime::engine {
 
@@ -60,7 +61,10 @@ void message_writer::write(const event_view& event) {
     else if (is_binary)
       add(x.name, x.value);
   }
-  if (!is_binary) {
+  // With such a type, readers would take the data for the event.
+  if (!is_binary || cloudevents::names_mode(content_type)) {
+    is_binary = false;
+    headers.clear();
     body = json_ = cloudevents::to_structured(event).body;
     content_type = structured_type;
   }

@@ -67,8 +67,8 @@ struct message_view {
   std::string_view key = {};          ///< Of a record of Kafka.
   int64_t time_ms = 0;                ///< 0 if it is not known.
 
-  // These are for a message that is no CloudEvent. Its id is `id`, or else made
-  // from the partition and the offset.
+  // These are for a message that is no CloudEvent, or lacks them. Its id is
+  // `id`, or else made from the partition and the offset.
   std::string_view source = {};
   std::string_view id = {};
   uint32_t partition = 0;
@@ -78,8 +78,11 @@ struct message_view {
   std::string_view content_encoding = {}; ///< Of a message of RabbitMQ.
 };
 
-/// Collects messages as events. Each becomes exactly one: a message that is no
-/// valid CloudEvent is the data of a new event, as with Knative's sources.
+struct claimed_event;
+
+/// Collects messages as events. Each becomes exactly one. A flawed CloudEvent
+/// is repaired if it has a type. Any other message is the data of a new event,
+/// as with Knative's sources.
 class page_builder {
 public:
   /// @param is_channel takes over the headers that end loops
@@ -91,9 +94,9 @@ public:
   size_t size() const { return count_; }
   size_t bytes() const { return records_.size(); }
 
-  /// These empty the builder.
+  /// These empty the builder. A page also tells of the flawed messages.
   event_batch take_events();
-  void move_to(actors::inbox_page& page) { page.events = take_events(); }
+  void move_to(actors::inbox_page& page);
   actors::engine_page take_page(log_offset next);
 
 private:
@@ -118,6 +121,8 @@ private:
   void keep_headers(const message_view& x);
   bool add_binary(const message_view& x, std::string_view content_type);
   bool add_structured(const message_view& x, std::string_view content_type);
+  bool add_claimed(const message_view& x, claimed_event& event);
+  void set_digest(const message_view& x);
   void add_foreign(const message_view& x, std::string_view content_type);
 
   actors::engine_kind kind_;
@@ -129,6 +134,10 @@ private:
   std::string records_;
   uint32_t count_ = 0;
   std::vector<run> runs_;
+  std::string lineage_; ///< `headers_` may point into it.
+  std::string flaw_;    ///< Of the message that is being added.
+  std::vector<log_offset> flawed_;
+  std::string warning_; ///< About the last of them.
 };
 
 } // namespace eventd::runtime::engine

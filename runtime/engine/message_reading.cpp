@@ -7,10 +7,10 @@
 #include "actors/channel/fingerprint.hpp"
 #include "actors/channel/lineage.hpp"
 #include "actors/text/utf8.hpp"
-#include "runtime/cloudevents/header_codec.hpp"
+#include "runtime/cloudevents/media_type.hpp"
 #include "runtime/cloudevents/validate.hpp"
-#include "runtime/cloudevents/version_map.hpp"
 #include "runtime/engine/message.hpp"
+#include "runtime/engine/message_repair.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
@@ -28,20 +28,18 @@ constexpr cloudevents::char_set bare_chars{"-._~:/+@="};
 constexpr size_t kept_headers_max = 32;
 constexpr size_t kept_header_bytes_max = 8'192;
 
-/// Returns what follows the prefix of a binding in the name of a header.
-std::optional<std::string_view> after_prefix(std::string_view name) {
-  for (std::string_view prefix : {"ce_", "ce-", "cloudevents_", "cloudevents:"})
-    if (cloudevents::starts_with_lowered(name, prefix))
-      return name.substr(prefix.size());
-  return {};
+std::string id_by_position(const message_view& x) {
+  return "partition:" + std::to_string(x.partition)
+         + "/offset:" + std::to_string(x.offset);
 }
 
-std::string_view content_type_of(const message_view& x) {
-  for (const auto& [name, value] : x.headers)
-    if (ascii::iequals(name, "content-type")
-        || ascii::iequals(after_prefix(name).value_or(name), "datacontenttype"))
-      return cloudevents::trimmed(value);
-  return x.content_type;
+/// Whether a body is worth parsing to see if it is an event in JSON.
+bool mentions_version(std::string_view body) {
+  using namespace std::string_view_literals;
+  if (body.substr(0, 4).find('\0') != body.npos) // It may be UTF-16.
+    return body.find("e\0r\0s\0i\0o\0n\0\""sv) != body.npos;
+  return body.find("pecversion\"") != body.npos
+         || body.find("pecVersion\"") != body.npos;
 }
 
 /// Returns a key as an attribute can hold it: as it is, or else in base64.
@@ -95,6 +93,21 @@ uint64_t digest_in_channel(const message_view& x) {
          | 1U;
 }
 
+/// Gives the draft the id and the source that the event lacks.
+void add_identity(const message_view& x, claimed_event& event,
+                  cloudevents::draft& out) {
+  auto add = [&](std::string_view name, std::string value) {
+    return out
+      .add({name, event.keep(std::move(value)), attribute_type::string, {}},
+           name)
+      .has_value();
+  };
+  if (event.value_of("id").empty())
+    add("id", x.id.empty() ? id_by_position(x) : as_text(x.id));
+  if (event.value_of("source").empty() && !add("source", as_text(x.source)))
+    add("source", "/");
+}
+
 } // namespace
 
 page_builder::page_builder(engine_kind kind, bool is_channel)
@@ -104,11 +117,19 @@ void page_builder::add(const message_view& x) {
   if (!add_alike(x)) {
     keep_headers(x);
     auto content_type = content_type_of(x);
-    auto begin = records_.size();
-    if (add_binary(x, content_type))
-      learn(x, begin);
-    else if (!add_structured(x, content_type))
+    flaw_.clear();
+    auto is_event
+      = cloudevents::names_mode(content_type)
+          ? add_structured(x, content_type) || add_binary(x, {})
+          : add_binary(x, content_type) || add_structured(x, content_type);
+    if (!is_event)
       add_foreign(x, content_type);
+    if (!flaw_.empty()) {
+      flawed_.push_back(log_offset{x.offset});
+      warning_ = "the message "
+                 + (x.id.empty() ? id_by_position(x) : as_text(x.id))
+                 + " is flawed: " + flaw_;
+    }
   }
   if (runs_.empty() || runs_.back().time_ms != x.time_ms
       || runs_.back().offset + (count_ - runs_.back().index) != x.offset)
@@ -120,7 +141,7 @@ void page_builder::add(const message_view& x) {
 /// Only those have to be checked, which makes a replay much faster.
 bool page_builder::add_alike(const message_view& x) {
   if (known_.empty() || x.headers.size() != known_.size()
-      || !x.content_type.empty())
+      || !x.content_type.empty() || !x.content_encoding.empty())
     return false;
   for (size_t i = 0; i < known_.size(); ++i) {
     const auto& [name, value] = x.headers[i];
@@ -190,97 +211,136 @@ void page_builder::keep_headers(const message_view& x) {
 
 bool page_builder::add_binary(const message_view& x,
                               std::string_view content_type) {
-  if (cloudevents::starts_with_lowered(content_type, "application/cloudevents"))
+  claimed_event event;
+  event.flaw = flaw_;
+  auto begin = records_.size();
+  if (!event.read_headers(x, kind_, content_type) || !add_claimed(x, event))
     return false;
-  auto said = std::ranges::find_if(x.headers, [](const field& y) {
-    return ascii::iequals(after_prefix(y.name).value_or(y.name), "specversion");
-  });
-  auto version = said == x.headers.end()
-                   ? std::nullopt
-                   : cloudevents::version_named(said->value);
-  if (!version)
-    return false;
-  // Knative's Broker for RabbitMQ writes attributes without a prefix.
-  auto has_prefix = after_prefix(said->name).has_value();
-  cloudevents::arena memory;
-  auto add = [&](std::string_view name, std::string_view value) {
-    attribute_view made{name, value, attribute_type::string, {}};
-    auto is_text = kind_ == engine_kind::jetstream
-                     ? cloudevents::decode_header(value, *version, memory, made)
-                     : actors::is_utf8(value);
-    return is_text && draft_.add(made, name).has_value();
-  };
-  draft_.begin(*version);
-  for (const auto& [header, value] : x.headers) {
-    auto rest = has_prefix ? after_prefix(header) : header;
-    if (!rest)
-      continue;
-    auto name = cloudevents::from_header_name(
-      *version, cloudevents::lowered(*rest, memory));
-    if (name != "specversion" && name != "datacontenttype" && !add(name, value)
-        && has_prefix)
-      return false;
-  }
-  if (!content_type.empty() && !add("datacontenttype", content_type))
-    return false;
-  if (!x.body.empty())
-    draft_.set_data(data_kind::binary, x.body);
-  return draft_.write(records_).has_value();
+  if (flaw_.empty())
+    learn(x, begin);
+  return true;
 }
 
 bool page_builder::add_structured(const message_view& x,
                                   std::string_view content_type) {
   // Knative writes to JetStream without a content type.
-  if (content_type.empty() && x.body.find("\"specversion\"") != x.body.npos)
-    content_type = structured_type;
-  field type{"content-type", content_type};
+  auto is_declared = cloudevents::names_mode(content_type);
+  if (!is_declared && !mentions_version(x.body))
+    return false;
+  field type{"content-type", structured_type};
   auto found
     = cloudevents::parse_reply({&type, 1}, x.body, {1, limits::json_depth_max});
-  if (!found || found->size() != 1)
+  claimed_event event;
+  if (found) {
+    auto valid = (*found)[0];
+    event.version = valid.version();
+    event.kind = valid.kind();
+    event.data = valid.data();
+    for (const auto& each : valid.attributes())
+      event.attributes.push_back(each);
+  } else if (auto has_version = event.read_json(x.body); !has_version) {
+    if (is_declared)
+      flaw_ = encoding_of(x).empty()
+                ? has_version.error().detail
+                : "its JSON is encoded as " + as_text(encoding_of(x));
     return false;
-  auto event = (*found)[0];
-  auto attributes = event.attributes();
-  attributes.insert(attributes.end(), headers_.begin(), headers_.end());
-  event_writer out{records_, event.version(), event.kind(), attributes.size()};
-  for (const auto& each : attributes)
-    out.attribute(each);
-  out.data(event.data());
+  } else if (!*has_version && !is_declared) {
+    return false;
+  } else if (event.flaw.empty()) {
+    event.flaw = found.error().detail;
+  }
+  if (is_declared || !cloudevents::parse_media_type(content_type))
+    return add_claimed(x, event);
+  flaw_ = "it looks like a CloudEvent, but its content type is not "
+          + std::string{structured_type};
+  return false;
+}
+
+bool page_builder::add_claimed(const message_view& x, claimed_event& event) {
+  auto add_all = [&] {
+    draft_.begin(event.version);
+    draft_.set_data(event.kind, event.data);
+    return std::all_of(event.attributes.begin(), event.attributes.end(),
+                       [this](const attribute_view& y) {
+                         // A channel returns a valid type as it was published.
+                         return (is_channel_ || y.name != "type"
+                                 || y.value == without_blanks(y.value))
+                                && actors::is_utf8(y.value)
+                                && !cloudevents::is_reserved(y.name)
+                                && draft_.add(y, y.name);
+                       });
+  };
+  if (event.is_renamed || !add_all() || !draft_.write(records_)) {
+    event.repair();
+    if (event.value_of("type").empty()) {
+      flaw_ = "attribute 'type' is missing or empty";
+      return false;
+    }
+    for (const auto* name : {"id", "source"})
+      if (event.value_of(name).empty()) {
+        event.note(name, "is missing, so eventd has chosen one");
+        event.is_renamed = true;
+      }
+    add_all();
+    add_identity(x, event, draft_);
+    if (event.is_renamed)
+      set_digest(x);
+    if (auto written = draft_.write(records_); !written) {
+      flaw_ = written.error().detail;
+      return false;
+    }
+  }
+  flaw_ = std::move(event.flaw);
   return true;
+}
+
+void page_builder::set_digest(const message_view& x) {
+  actors::add_digest(is_channel_ ? digest_in_channel(x) : x.digest, headers_,
+                     lineage_);
+  draft_.set_headers(headers_);
 }
 
 void page_builder::add_foreign(const message_view& x,
                                std::string_view content_type) {
+  if (!flaw_.empty())
+    flaw_.append("; so its event has the type ").append(foreign_type(kind_));
   cloudevents::extra_attributes all;
-  all.emplace_back("id", as_text(x.id));
-  // These count only if the draft refuses the attribute before them.
-  all.emplace_back("id", "partition:" + std::to_string(x.partition)
-                           + "/offset:" + std::to_string(x.offset));
-  all.emplace_back("source", as_text(x.source));
-  all.emplace_back("source", "/");
   all.emplace_back("type", foreign_type(kind_));
   if (x.time_ms > 0)
     all.emplace_back("time", to_rfc3339(x.time_ms));
-  if (actors::is_utf8(content_type)
-      && !cloudevents::starts_with_lowered(content_type,
-                                           "application/cloudevents"))
-    all.emplace_back("datacontenttype", content_type);
+  if (!cloudevents::names_mode(content_type))
+    all.emplace_back("datacontenttype",
+                     actors::readable(std::string{content_type}));
+  all.emplace_back(encoding_extension, as_text(encoding_of(x)));
   if (kind_ == engine_kind::kafka)
     std::ranges::move(kafka_attributes(x), std::back_inserter(all));
-  std::string memory;
-  actors::add_digest(is_channel_ ? digest_in_channel(x) : x.digest, headers_,
-                     memory);
-  draft_.set_headers(headers_);
+  if (kind_ == engine_kind::rabbitmq) // As Knative does.
+    all.emplace_back("subject", as_text(x.id));
+  claimed_event event;
   draft_.begin(spec_version::v1_0);
-  for (const auto& [name, value] : all)
-    if (!value.empty())
-      (void)draft_.add({name, value, attribute_type::string, {}}, name);
+  add_identity(x, event, draft_);
+  set_digest(x);
+  for (const auto& [name, value] : all) {
+    const auto* old = draft_.find(name);
+    if (value.empty() || (old && old->value == value))
+      continue;
+    auto added = draft_.add({name, value, attribute_type::string, {}}, name);
+    if (!added && flaw_.empty())
+      flaw_ = added.error().detail + ", so it was dropped";
+  }
   if (!x.body.empty())
     draft_.set_data(data_kind::binary, x.body);
   draft_.write(records_).value();
 }
 
+void page_builder::move_to(actors::inbox_page& page) {
+  page.warn(warning_, flawed_.size());
+  page.events = take_events();
+}
+
 event_batch page_builder::take_events() {
   runs_.clear();
+  flawed_.clear();
   // The next page is likely to be as large.
   auto bytes = std::make_shared<const std::string>(records_);
   if (records_.size() < records_.capacity() / 4)
@@ -292,8 +352,8 @@ event_batch page_builder::take_events() {
 
 actors::engine_page page_builder::take_page(log_offset next) {
   auto runs = std::exchange(runs_, {});
+  actors::engine_page made{{}, next, flawed_, std::exchange(warning_, {})};
   auto all = take_events();
-  actors::engine_page made{{}, next};
   made.batches.reserve(runs.size());
   for (size_t i = 0; i < runs.size(); ++i) {
     auto& x = made.batches.emplace_back(all.slice(

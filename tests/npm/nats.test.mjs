@@ -5,7 +5,7 @@
 
 import { withIds } from './broker_scene.mjs';
 import { eventctl } from './client_tools.mjs';
-import { idsOf, ofClass, unavailable, withEngine } from './engine_scene.mjs';
+import { idsOf, ofClass, refTo, unavailable, withEngine } from './engine_scene.mjs';
 import { has, pluck, until } from './inbox.mjs';
 import { newCredentials, startNats, startSecuredNats } from './nats_server.mjs';
 import { event, events } from './scene.mjs';
@@ -82,6 +82,36 @@ it('what a client writes arrives, also as Knative writes it or as no CloudEvent'
   await nats.write(subjectOf(at), JSON.stringify(event(1)));
   await nats.write(subjectOf(at), 'plain');
   has(await sink.take(3), [event(0), event(1), { type: 'dev.eventd.nats.message' }]);
+});
+
+it('a flawed event keeps its type, and is counted once', async (shared, nats) => {
+  const at = await shared.alone(nats.flags);
+  await at.channelIn();
+  const sink = await at.follow();
+  await nats.write(subjectOf(at), JSON.stringify(event(0)));
+  await sink.take(1);
+  await nats.write(subjectOf(at), JSON.stringify(event(1, { subject: '' })));
+  await sink.next(event(1));
+  await at.holds('c', events(2));
+  has(await at.http('GET', '/metrics'), { body: /^eventd_engine_flawed_messages_total 1$/m });
+});
+
+it('the plain messages of a new stream are no duplicates of the old ones', async (shared, nats) => {
+  const at = await shared.alone(nats.flags);
+  await addStream(at);
+  await Promise.all([at.channelIn(), at.channelIn('next'), at.createChannel('last')]);
+  for (const [from, to] of [['c', 'next'], ['next', 'last']]) {
+    await at.make('Subscription', from,
+      { spec: { channel: refTo('Channel', from), subscriber: { ref: refTo('Channel', to) } } });
+  }
+  const plain = { id: 'partition:0/offset:0' };
+  await nats.write(subjectOf(at), 'same');
+  await at.holds('last', [plain]);
+  await at.restart();
+  await nats.streams.delete(at.topic);
+  await addStream(at).catch(() => {}); // eventd may have been faster.
+  await nats.write(subjectOf(at), 'same');
+  await at.holds('last', [plain, plain]);
 });
 
 it('a stream that would drop or not acknowledge events is refused', async (at, nats) => {

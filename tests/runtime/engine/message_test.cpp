@@ -38,10 +38,6 @@ TEST_CASE("a message that is no valid event is the data of a new one",
   const std::vector<field> broken[]{
     {},
     {{"ce_specversion", "1.0"}, {"ce_id", "7"}},
-    {{"ce_specversion", "1.0"},
-     {"ce_id", "a\r\nb"},
-     {"ce_source", "/a"},
-     {"ce_type", "b"}},
     {{"content-type", "application/cloudevents+json"}},
     {{"content-type", "\xff\n"}, {"\n", "\n"}}};
   for (const auto& headers : broken) {
