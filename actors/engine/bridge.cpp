@@ -59,6 +59,8 @@ private:
       }
       if (!x->obstacle.empty())
         return pause(x->obstacle);
+      if (x->warnings > 0 && !x->events.empty() && wiring_.flawed)
+        wiring_.flawed(x->warnings, std::exchange(x->warning, {}));
       if (!is_first) {
         failures_ = 0;
         tell(x->warning);

@@ -25,6 +25,8 @@ struct bridge_wiring {
   std::shared_ptr<const topic_plan> topic;
   channel_actor channel;
   std::function<void(const std::string&)> warn; ///< Writes a line to the log.
+  /// Reports how many flawed messages were read, and the last cause.
+  std::function<void(uint64_t, const std::string&)> flawed = {};
 };
 
 /// BRIDGE brings the events of a topic without offsets into a CHANNEL. It

@@ -53,8 +53,9 @@ void supervisor_state::start_bridge(channel_child& x) {
   if (auto old = std::exchange(x.bridge, nullptr))
     self_->send_exit(old, caf::exit_reason::user_shutdown);
   if (x.settings.topic && x.info.id == whole_id(x.info.id))
-    x.bridge = spawn_bridge(self_->system(), {wiring_.engines, x.settings.topic,
-                                              x.actor, wiring_.warn});
+    x.bridge = spawn_bridge(self_->system(),
+                            {wiring_.engines, x.settings.topic, x.actor,
+                             wiring_.warn, flaw_reporter(wiring_, x.settings)});
   if (x.bridge && wiring_.locals)
     wiring_.locals->set_channel(bridge_id(x.info.id), x.bridge);
 }
