@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How PARTITION tells a topic of Kafka from a new one with the same name. It
+// How PARTITION tells a topic from a new one with the same name. It
 // remembers the time of one record, which never changes, and reads it again.
 
 #include <algorithm>
@@ -28,17 +28,13 @@ failure partition_log::replaced() {
           "its topic was replaced, or has lost events at its end"};
 }
 
-bool partition_log::needs_landmark() const {
-  return settings_.topic->access.kind == engine_kind::kafka;
-}
-
 void partition_log::note_missing() {
-  if (needs_landmark() && !std::exchange(was_missing_, true))
+  if (!std::exchange(was_missing_, true))
     save_row([](const result<void>&) {});
 }
 
 void partition_log::note_page(const engine_page& page) {
-  if (page.batches.empty() || !needs_landmark())
+  if (page.batches.empty())
     return;
   const auto& last = page.batches.back();
   if (last.stored_at.value > 0
@@ -56,7 +52,7 @@ void partition_log::note_page(const engine_page& page) {
 void partition_log::recognize(const log_bounds& x, const look_handler& then) {
   if (was_missing_ && !landmark_ && x.start < end_)
     return then(replaced());
-  if (!needs_landmark() || x.start >= x.end || recognized_end_ == x.end
+  if (x.start >= x.end || recognized_end_ == x.end
       || steady_ms() < recognize_ms_)
     return then({});
   recognize_ms_ = steady_ms()

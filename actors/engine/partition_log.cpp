@@ -27,7 +27,7 @@ constexpr int64_t partition_save_ms = 10'000;
 /// gone back counts only if it stays there for this long.
 constexpr int64_t short_end_ms = 2'000;
 
-/// The name of the cursor that holds "EPOCH IDENTITY END", and for Kafka also
+/// The name of the cursor that holds "EPOCH IDENTITY END", and maybe also
 /// "MISSING" and the landmark's "OFFSET TIME".
 std::string epoch_row(channel_id id) {
   return "partition " + std::to_string(id.value);
@@ -198,8 +198,16 @@ void partition_log::end_look(const result<void>& outcome) {
 /// @param seen the end as it was known when the engine was asked
 /// @errors `ec::epoch_mismatch` if the topic was replaced
 result<void> partition_log::check_bounds(const log_bounds& x, log_offset seen) {
-  if (is_replaced_ || (identity_ != 0 && x.identity != identity_))
+  if (is_replaced_)
     return replaced();
+  if (identity_ != 0 && x.identity != identity_) {
+    if (!landmark_ || landmark_->offset < x.start || x.end < seen)
+      return replaced();
+    // An edit in NATS can change the identity, too. So the landmark decides.
+    was_missing_ = true;
+    recognized_end_.reset();
+    recognize_ms_ = 0;
+  }
   if (x.end < seen) {
     short_ms_ = short_ms_.value_or(steady_ms());
     if (x.end.value == 0 || steady_ms() >= *short_ms_ + short_end_ms)

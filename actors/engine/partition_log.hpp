@@ -125,8 +125,7 @@ private:
   void end(const caf::error& why) override;
   static void refuse(promise& answer, failure why);
 
-  // -- recognizing a topic without an identity: partition_landmark.cpp
-  bool needs_landmark() const;
+  // -- recognizing a topic: partition_landmark.cpp
   void note_missing();
   void note_page(const engine_page& page);
   void recognize(const log_bounds& x, const look_handler& then);

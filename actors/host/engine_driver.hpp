@@ -145,9 +145,11 @@ struct topic_check {
   /// the plan. Without this or `must_own`, the check has to be cheap.
   bool applies_settings = false;
   /// The settings of retention that a user has changed in the object, by the
-  /// engine's names: "retention.ms", or "max_age", "max_bytes", "max_msgs" and
-  /// "max_msgs_per_subject". No other may be set so that the topic keeps less.
+  /// engine's names, such as "retention.ms". No other may be set so that the
+  /// topic keeps less. For a stream, it has the other changed settings, too.
   std::set<std::string> may_shorten = {};
+  /// Those that a user has removed from the object.
+  std::set<std::string> removed = {};
 };
 
 struct topic_state {

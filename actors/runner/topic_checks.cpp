@@ -129,6 +129,9 @@ void topic_table::begin_check(const std::string& key) {
   topic_check how{is_new && !x.may_adopt,
                   is_setter
                     && (now.applied != x.plan || applied != x.retention)};
+  for (const auto& limit : applied)
+    if (!x.retention.contains(limit.key()))
+      how.removed.emplace(limit.key());
   for (const auto& limit : x.retention)
     if (applied[limit.key()] != limit.value())
       how.may_shorten.emplace(limit.key());

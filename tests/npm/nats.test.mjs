@@ -26,7 +26,8 @@ it('without a server, a channel waits, and a Broker stays in the local log', asy
   await at.make('Broker', 'b', { metadata: ofClass(nats.brokerClass) },
     { Ready: true, EngineSettings: 'EngineNotConfigured', eventd: { engine: 'eventd' } });
   await at.send(event(0));
-  await configure(at, [`url: ${nats.url}`]);
+  await configure(at, [`url: ${nats.url}`, 'connOpts: {maxReconnects: 5}']);
+  await at.reaches(kind, 'c', { why: { EngineSettings: /connOpts .* no effect/ } });
   await at.reaches(kind, 'c', { Ready: true, eventd: { engine: 'jetstream', topic: at.topic } });
   await at.restart();
   await at.reaches('Broker', 'b', { Ready: true, eventd: { engine: 'eventd' } });
@@ -64,7 +65,7 @@ it("a client finds the events under Knative's names", async (at, nats) => {
   const capitals = at.namespace.toUpperCase();
   for (const [stream, subject] of [
     [`KN_${capitals}__MY_C`, `${at.namespace}.my-c._knative`],
-    [`KN_BROKER_${capitals}__B`, `${at.namespace}.b._knative_broker`],
+    [`KN_BROKER_${capitals}__B`, `${at.namespace}.b._knative_broker.events`],
   ]) {
     has(await nats.read(stream, 1), {
       subject, payload: '{"n":1}',

@@ -15,13 +15,15 @@ import { startServer } from '../../tools/bench/launcher.mjs';
 import { freePort } from './fixture.mjs';
 import { range, until } from './inbox.mjs';
 
+const patient = { timeout: 30_000 };
+
 /** `configure(dir)` returns more lines of its configuration. */
-async function startOne(t, configure = () => '') {
+async function startOne(t, configure = () => '', storage = 0) {
   const ownDir = mkdtempSync(join(tmpdir(), 'eventd-nats-'));
   const file = join(ownDir, 'nats.conf');
   const port = await freePort();
   writeFileSync(file, `listen: "127.0.0.1:${port}"
-    jetstream { store_dir: "${ownDir}" }
+    jetstream { store_dir: "${ownDir}"${storage ? `, max_file_store: ${storage}, max_memory_store: 1MB` : ''} }
     ${configure(ownDir)}\n`);
   const server = await startServer(t, 'nats-server', ['-c', file], /Server is ready/, { ownDir });
   return Object.assign(server, { port });
@@ -34,6 +36,27 @@ export async function startNats(t, count = 1) {
   const servers = await Promise.all(links.map((link, i) => startOne(t, () => count === 1 ? ''
     : `server_name: n${i}\ncluster { name: test, listen: "${link}", routes: ${routes} }`)));
   return new Nats(servers, servers.map((x) => `nats://127.0.0.1:${x.port}`)).connect(t);
+}
+
+/**
+ * Starts a server with an account for eventd, which `limit` changes while it runs.
+ * `storage` is that of the server, and `quota` that of the account.
+ */
+export async function startLimitedNats(t, { storage, ...limits }) {
+  const account = ({ quota = -1, deny = 'nothing' }) => `accounts { A {
+    jetstream { max_file: ${quota}, max_mem: -1 }
+    users: [{ user: test, password: x }, { user: eventd, password: x, permissions { publish { deny: ["${deny}"] } } }]
+  } }`;
+  const server = await startOne(t, (dir) => {
+    writeFileSync(join(dir, 'account.conf'), account(limits));
+    return 'include account.conf';
+  }, storage);
+  const limit = (changed) => {
+    writeFileSync(join(server.ownDir, 'account.conf'), account(changed));
+    server.child.kill('SIGHUP');
+  };
+  return Object.assign(new Nats([server], [`nats://eventd:x@127.0.0.1:${server.port}`]), { limit })
+    .connect(t, { user: 'test', pass: 'x' });
 }
 
 function signed(issuer, subject, nats) {
@@ -113,6 +136,34 @@ class Nats {
     for await (const name of this.streams.names())
       all.push(name);
     return all;
+  }
+
+  /** Changes a stream as an operator does. */
+  async edit(name, changes) {
+    return this.streams.update(name, { ...(await this.streams.info(name)).config, ...changes });
+  }
+
+  async api(subject, body) {
+    const { data } = await this.client.request(`$JS.API.${subject}`, Buffer.from(JSON.stringify(body)), patient);
+    return JSON.parse(Buffer.from(data));
+  }
+
+  /** Takes a snapshot of a small stream, and returns a function that restores it. */
+  async backUp(name) {
+    const [inbox, chunks] = [this.client.subscribe(`snapshot.${name}`), []];
+    const { config, state } = await this.api(`STREAM.SNAPSHOT.${name}`,
+      { deliver_subject: inbox.getSubject(), no_consumers: true });
+    for await (const x of inbox) {
+      chunks.push(x.data);
+      if (x.data.length === 0)
+        break;
+      x.respond();
+    }
+    return async () => {
+      const answer = await this.api(`STREAM.RESTORE.${name}`, { config, state });
+      for (const x of chunks)
+        await this.client.request(answer.deliver_subject, x, patient);
+    };
   }
 
   write(subject, body, fields = {}) {

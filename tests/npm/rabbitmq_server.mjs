@@ -8,6 +8,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 import { startServer } from '../../tools/bench/launcher.mjs';
+import { run } from './client_tools.mjs';
 import { freePort, inFolder } from './fixture.mjs';
 
 // The program in /usr/sbin would switch to the system's user and folders.
@@ -17,6 +18,14 @@ const program = other || '/usr/lib/rabbitmq/bin/rabbitmq-server';
 /** The options of a test that needs RabbitMQ. */
 export const needsRabbit
   = { skip: !other && !existsSync(program) && 'NOT RUN: install rabbitmq-server' };
+
+/** Runs rabbitmqctl for a server of `startRabbit`, in the same environment. */
+export function controlRabbit({ child }, words) {
+  const variables = child.spawnargs.filter((x) => /^[A-Z_]+=/.test(x));
+  if (!variables.some((x) => x.startsWith('ERL_EPMD_PORT=')))
+    throw new Error('rabbitmqctl would look for the server of the system');
+  return run('env', [...variables, program.replace(/-server$/, 'ctl'), ...words]);
+}
 
 function environment(dir, epmdPort, nodePort) {
   return Object.entries({

@@ -135,16 +135,48 @@ void override_name(topic_draft& draft, const json::value& x,
     draft.choose_name(std::move(name), setting);
 }
 
+/// Warns of the members of an object that eventd does not read.
+void warn_of_others(topic_draft& draft, const json::object& all,
+                    std::initializer_list<std::string_view> known,
+                    const std::string& where) {
+  for (const auto& x : all)
+    if (!x.value().is_null() && !is_one_of(x.key(), known))
+      draft.warn(
+        (is_made_of(x.key(), "", 32) ? std::string{x.key()} : "a field")
+        + " in " + where + " has no effect");
+}
+
+void read_nats_broker(topic_draft& draft) {
+  const std::string prefix = "natsjetstream.eventing.knative.dev/";
+  auto key = prefix + "stream-name";
+  if (auto name = annotation_of(draft.document, key); !name.empty()) {
+    if (draft.in.origin)
+      draft.choose_name(std::string{name}, key);
+    else
+      override_name(draft, json::string{name}, key);
+  }
+  const std::string advice
+    = "use the annotations eventd.dev/retention-*, or edit the stream in NATS";
+  draft.ignore_annotation(prefix + "config", advice);
+  if (auto map = find_config_map(operator_namespace,
+                                 "natsjetstream-broker-config", draft.in.find);
+      map && !map->word({"config"}).empty())
+    draft.warn(map->title + " has no effect: " + advice);
+  if (find_path(draft.document, "spec.config"))
+    draft.warn("spec.config has no effect on a Broker in NATS");
+}
+
 void read_stream(topic_draft& draft) {
   auto& plan = draft.made.plan;
   plan.replicas = 0;
   plan.name = ascii::upper((draft.is_broker ? "KN_BROKER_" : "KN_")
                            + draft.namespace_name + "__" + draft.name);
   std::ranges::replace(plan.name, '-', '_');
-  plan.subject = draft.is_of_2019
-                   ? draft.name + '.' + draft.namespace_name
-                   : draft.namespace_name + '.' + draft.name
-                       + (draft.is_broker ? "._knative_broker" : "._knative");
+  plan.subject
+    = draft.is_of_2019
+        ? draft.name + '.' + draft.namespace_name
+        : draft.namespace_name + '.' + draft.name
+            + (draft.is_broker ? "._knative_broker.events" : "._knative");
   auto stream = draft.spec_path + ".stream";
   if (const auto* x = draft.option("stream.overrideName"); x && *x != "")
     override_name(draft, *x, stream + ".overrideName");
@@ -163,8 +195,10 @@ void read_stream(topic_draft& draft) {
     if (const auto* x = draft.option(key); x && *x != json::object{})
       draft.warn(draft.spec_path + '.' + key
                  + " has no effect: eventd delivers the events itself");
-  if (find_path(draft.document, "spec.config"))
-    draft.warn("spec.config has no effect on a Broker in NATS");
+  warn_of_others(draft, object_at(draft.document, stream),
+                 {"overrideName", "config"}, stream);
+  if (draft.is_broker)
+    read_nats_broker(draft);
 }
 
 void read_nats_login(topic_draft& draft, const json::object& config,
@@ -180,6 +214,11 @@ void read_nats_login(topic_draft& draft, const json::object& config,
     return draft.take(
       find_secret_entry(operator_namespace, name, key, draft.in.find));
   };
+  warn_of_others(draft, config, {"url", "auth", "tls"}, where);
+  warn_of_others(draft, object_at(config, "auth"), {"credentialFile", "tls"},
+                 "auth of " + where);
+  warn_of_others(draft, object_at(config, "tls"), {"secret", "caBundle"},
+                 "tls of " + where);
   auto key = string_at(config, "auth.credentialFile.secret.key");
   access.key_file
     = entry("auth.credentialFile.secret", key.empty() ? "nats.creds" : key);

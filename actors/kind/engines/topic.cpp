@@ -142,10 +142,13 @@ void note_retention(topic_draft& draft) {
          static_cast<uint64_t>(plan.retention_age_ms) * 1'000'000);
     note("max_bytes", "bytes", plan.retention_bytes);
     note("max_msgs", "events", plan.retention_events);
-    for (const auto* name :
-         {"max_age", "max_bytes", "max_msgs", "max_msgs_per_subject"})
-      if (auto x = plan.options.find(name); x != plan.options.end())
-        made[name] = x->second;
+    if (draft.has_annotation("eventd.dev/dedup-window"))
+      made["duplicate_window"] = std::to_string(
+        static_cast<uint64_t>(plan.dedup_window_ms) * 1'000'000);
+    if (plan.replicas > 0)
+      made["num_replicas"] = std::to_string(plan.replicas);
+    for (const auto& [name, value] : plan.options)
+      made[name] = value;
   }
 }
 

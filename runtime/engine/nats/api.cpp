@@ -17,8 +17,8 @@ constexpr int64_t consumer_life_ns = 10'000'000'000;
 
 result<json::value> read_api_reply(natsMsg* reply, const std::string& names) {
   if (natsMsg_IsNoResponders(reply))
-    return unreachable("JetStream is not enabled on the NATS server, or is "
-                       "not running yet");
+    return unreachable("JetStream is not enabled on the NATS server, is not "
+                       "running yet, or has stopped because its disk is full");
   boost::system::error_code error;
   auto made = json::parse(body_of(reply), error);
   if (!made.is_object())
@@ -37,8 +37,11 @@ result<json::value> read_api_reply(natsMsg* reply, const std::string& names) {
   } else if (code == api_error::off || code == api_error::off_for_account) {
     why.detail = "JetStream is not enabled for this account of NATS";
     why.field = "Unreachable";
-  } else if (code == api_error::unavailable
-             || text_at(made, "/error/description").ends_with("offline")) {
+  } else if (code == api_error::unavailable) {
+    why.detail = "JetStream has no leader for " + stream
+                 + ": its servers are electing one, or have no quorum";
+    why.field = "Unreachable";
+  } else if (text_at(made, "/error/description").ends_with("offline")) {
     why.field = "Unreachable";
   }
   return why;
@@ -61,18 +64,21 @@ void try_api(client& to, request what, const std::string& names, int tries,
 
 } // namespace
 
-uint64_t number_at(const json::value& x, std::string_view pointer) {
+const json::value& value_at(const json::value& x, std::string_view pointer) {
+  static const json::value none;
   boost::system::error_code error;
   const auto* found = x.find_pointer(pointer, error);
-  return found != nullptr ? found->to_number<uint64_t>(error) : 0;
+  return found != nullptr ? *found : none;
+}
+
+uint64_t number_at(const json::value& x, std::string_view pointer) {
+  boost::system::error_code error;
+  return value_at(x, pointer).to_number<uint64_t>(error);
 }
 
 std::string_view text_at(const json::value& x, std::string_view pointer) {
-  boost::system::error_code error;
-  const auto* found = x.find_pointer(pointer, error);
-  if (found == nullptr || !found->is_string())
-    return {};
-  return found->get_string();
+  const auto* found = value_at(x, pointer).if_string();
+  return found != nullptr ? std::string_view{*found} : std::string_view{};
 }
 
 bool is_valid_name(std::string_view x) {
@@ -85,7 +91,7 @@ void ask(client& to, const std::string& verb, const std::string& names,
          engine_handler<json::value> then) {
   request what;
   what.patience /= tries;
-  what.make = [subject = "$JS.API." + verb + '.' + names,
+  what.make = [subject = "$JS.API." + verb + (names.empty() ? "" : ".") + names,
                text = body.empty() ? "" : json::serialize(body)](
                 size_t, const char* reply_to) {
     return make_message(subject, reply_to, text);
@@ -94,13 +100,18 @@ void ask(client& to, const std::string& verb, const std::string& names,
 }
 
 void ask_stream(client& to, const std::string& stream,
-                engine_handler<json::value> then) {
-  ask(to, "STREAM.INFO", stream, {}, 3,
+                engine_handler<json::value> then, const std::string& subject) {
+  json::object body;
+  if (!subject.empty())
+    body["subjects_filter"] = subject;
+  ask(to, "STREAM.INFO", stream, body, 3,
       [stream, then = std::move(then)](result<json::value> info) {
         // Without a leader any replica answers, and it may lag.
         if (info && info->get_object().contains("cluster")
             && text_at(*info, "/cluster/leader").empty())
-          info = unreachable("the stream " + stream + " has no leader in NATS");
+          info = unreachable("the stream " + stream
+                             + " has no leader in NATS: its servers are "
+                               "electing one, or have no quorum");
         then(std::move(info));
       });
 }

@@ -18,6 +18,7 @@ using actors::engine_handler;
 /// JetStream's numbers for the errors that we tell apart.
 enum class api_error : uint16_t {
   none = 0,
+  account_full = 10'002,
   no_peers = 10'005,
   unavailable = 10'008,
   no_consumer = 10'014,
@@ -36,7 +37,8 @@ inline api_error error_of(const failure& x) {
   return static_cast<api_error>(x.offset.value_or(0));
 }
 
-/// These return the value at a JSON pointer, or else 0 or an empty text.
+/// These return the value at a JSON pointer, or else null, 0 or an empty text.
+const json::value& value_at(const json::value& x, std::string_view pointer);
 uint64_t number_at(const json::value& x, std::string_view pointer);
 std::string_view text_at(const json::value& x, std::string_view pointer);
 
@@ -50,8 +52,15 @@ void ask(client& to, const std::string& verb, const std::string& names,
          const json::object& body, int tries, engine_handler<json::value> then);
 
 /// Gets a stream's configuration and state from its leader.
+/// @param subject one whose messages are counted, too
 void ask_stream(client& to, const std::string& stream,
-                engine_handler<json::value> then);
+                engine_handler<json::value> then,
+                const std::string& subject = {});
+
+/// Returns the subject to publish to. That of a Broker has two forms, and the
+/// stream may take only the one that the plan does not have.
+std::string subject_in(const json::value& config,
+                       const actors::topic_plan& plan);
 
 /// Returns when a stream was created, as a text that tells streams apart.
 std::string_view creation_of(const json::value& info);
@@ -64,10 +73,15 @@ void create_consumer(client& to, const std::string& stream, json::object config,
 void delete_consumer(client& to, const std::string& stream,
                      std::string_view name);
 
-// These two do what `actors::engine` says.
+struct checked_stream {
+  actors::topic_state state;
+  json::value info;
+};
+
+// These two do what `actors::engine` says, but do not look for refusals.
 void ensure_stream(client& to, const actors::topic_plan& plan,
-                   actors::topic_check how,
-                   engine_handler<actors::topic_state> then);
+                   const actors::topic_check& how,
+                   engine_handler<checked_stream> then);
 void remove_stream(client& to, const actors::topic_plan& plan,
                    engine_handler<bool> then);
 

@@ -235,7 +235,10 @@ void client::run_sender() {
   for (uint64_t number = 1;; ++number) {
     auto began = clock::now();
     if (auto made = connect()) {
-      post([this] { away_.reset(); });
+      post([this, number] {
+        away_.reset();
+        connection_number_ = number;
+      });
       serve(std::move(*made), number);
       post([this, number] {
         fail_all(unreachable("the connection to NATS was lost"), number);

@@ -73,6 +73,9 @@ public:
   /// Ends a request without a call of its handler. It may have ended already.
   void forget(uint64_t id);
 
+  /// Grows with each new connection.
+  uint64_t connection_number() const { return connection_number_; }
+
   /// Who gets the deliveries of a consumer, by "STREAM.CONSUMER".
   std::map<std::string, std::function<void(const delivery&)>, std::less<>>
     listeners;
@@ -111,6 +114,7 @@ private:
   std::set<std::pair<clock::time_point, uint64_t>> deadlines_; ///< Of calls.
   std::map<uint64_t, std::shared_ptr<call>> calls_;
   uint64_t last_id_ = 0;
+  uint64_t connection_number_ = 0;
   size_t bytes_ = 0;
   std::optional<failure> away_;
 

@@ -3,14 +3,12 @@
 
 #include <algorithm>
 #include <array>
-#include <atomic>
 
-#include <boost/json/monotonic_resource.hpp>
-#include <boost/json/parse.hpp>
 #include <openssl/evp.h>
 
 #include "actors/channel/fingerprint.hpp"
 #include "runtime/engine/driver.hpp"
+#include "runtime/engine/nats/health.hpp"
 #include "runtime/engine/nats/reader.hpp"
 #include "storage/model/base64.hpp"
 
@@ -39,12 +37,12 @@ result<void> check_nats_names(const actors::topic_plan& plan) {
 class stream_writer {
 public:
   explicit stream_writer(const actors::topic_plan& plan)
-    : writer_(plan), stream_(plan.name), subject_(plan.subject),
-      has_ids_(plan.dedup_window_ms > 0) {}
+    : writer_(plan), has_ids_(plan.dedup_window_ms > 0) {}
 
-  result<message_ptr> write(const event_view& event, const char* reply_to) {
+  result<message_ptr> write(const event_view& event, const std::string& subject,
+                            const char* reply_to) {
     writer_.write(event);
-    auto made = make_message(subject_, reply_to, writer_.body);
+    auto made = make_message(subject, reply_to, writer_.body);
     if (!made)
       return made;
     auto is_whole = true;
@@ -58,7 +56,6 @@ public:
     for (const auto& [name, value] : writer_.headers)
       if (!value.empty() || name.starts_with("ce-"))
         add(name, value.empty() ? "\"\"" : value);
-    add("Nats-Expected-Stream", stream_);
     if (has_ids_) {
       auto id = id_of(event);
       is_whole = is_whole && !id.empty();
@@ -69,7 +66,9 @@ public:
     return made;
   }
 
-  std::atomic<size_t> appends_open = 0; ///< Threads: any.
+  // These two belong to the client's loop.
+  size_t appends_open = 0;
+  stream_health::entry_ptr stream;
 
 private:
   /// Returns 144 bits of SHA-256, or nothing if OpenSSL fails.
@@ -88,44 +87,62 @@ private:
   }
 
   message_writer writer_;
-  std::string stream_;
-  std::string subject_;
   bool has_ids_;
   std::string name_;
   std::string value_;
   std::unique_ptr<EVP_MD, void (*)(EVP_MD*)> sha256_{nullptr, EVP_MD_free};
 };
 
-result<actors::event_outcome> read_stream_ack(natsMsg* reply) {
-  if (natsMsg_IsNoResponders(reply))
-    return unreachable("the stream in NATS is missing, or has no leader");
-  std::array<unsigned char, 512> buffer{};
-  json::monotonic_resource memory{buffer.data(), buffer.size()};
-  boost::system::error_code error;
-  auto ack = json::parse(body_of(reply), error, &memory);
-  if (ack.is_object() && ack.get_object().contains("error")) {
-    auto code = static_cast<api_error>(number_at(ack, "/error/err_code"));
-    auto is_large = code == api_error::message_too_large
-                    || code == api_error::headers_too_large;
-    return failure{is_large ? ec::payload_too_large : ec::unreachable,
-                   "NATS refuses the event: "
-                     + std::string{text_at(ack, "/error/description")}};
+void send_to_stream(client& to, stream_health& health,
+                    const std::shared_ptr<stream_writer>& x, event_batch events,
+                    std::function<void(actors::append_report)> then) {
+  if (x->stream->barrier) {
+    health.recheck(x->stream);
+    return then(actors::refuse_all(events.size(), *x->stream->barrier));
   }
-  auto sequence = number_at(ack, "/seq");
-  if (sequence == 0)
-    return failure{ec::timeout,
-                   "a client of NATS has answered, not the stream"};
-  const auto* again = ack.get_object().if_contains("duplicate");
-  return actors::event_outcome{ec::none, again != nullptr && *again == true,
-                               log_offset{sequence - 1}};
+  request what;
+  what.count = events.size();
+  what.bytes = events.records().size();
+  what.is_alone = x->appends_open++ == 0;
+  what.on_reply = [&health, x, then = std::move(then), left = events.size(),
+                   report = actors::refuse_all(events.size(), ec::timeout)](
+                    size_t index, const result<natsMsg*>& reply) mutable {
+    auto outcome
+      = reply ? read_stream_ack(*reply, x->stream->name) : reply.error();
+    if (outcome) {
+      report.events[index] = *outcome;
+      if (!outcome->is_duplicate)
+        x->stream->shortage.reset();
+    } else {
+      report.events[index].code = outcome.error().code;
+      report.problem = outcome.error().detail;
+      health.note(*x->stream, outcome.error());
+    }
+    if (--left > 0)
+      return;
+    --x->appends_open;
+    then(std::move(report));
+  };
+  what.make = [x, subject = x->stream->subject,
+               events = std::move(events)](size_t index, const char* reply_to) {
+    return x->write(events[index], subject, reply_to);
+  };
+  to.send(std::move(what));
 }
 
 class stream_log final : public actors::engine_log {
 public:
-  stream_log(client& to, const actors::topic_plan& plan)
-    : client_(to), names_(check_nats_names(plan)),
+  stream_log(client& to, stream_health& health, const actors::topic_plan& plan)
+    : client_(to), health_(health), names_(check_nats_names(plan)),
       writer_(std::make_shared<stream_writer>(plan)),
-      reader_(std::make_shared<reader>(to, plan)) {}
+      reader_(std::make_shared<reader>(to, plan)) {
+    to.post([&health, plan, writes = writer_, reads = reader_] {
+      auto x = writes->stream = health.find(plan);
+      reads->on_info = [&health, plan, x](const json::value& info) {
+        return health.review(x, plan, info);
+      };
+    });
+  }
 
   ~stream_log() override {
     client_.post([x = reader_] { x->close(); });
@@ -137,30 +154,10 @@ public:
       return then(actors::refuse_all(events.size(), names_.error()));
     if (events.empty())
       return then({});
-    request what;
-    what.count = events.size();
-    what.bytes = events.records().size();
-    what.is_alone = writer_->appends_open++ == 0;
-    what.on_reply = [x = writer_, then = std::move(then), left = events.size(),
-                     report = actors::refuse_all(events.size(), ec::timeout)](
-                      size_t index, const result<natsMsg*>& reply) mutable {
-      auto outcome = reply ? read_stream_ack(*reply) : reply.error();
-      if (outcome) {
-        report.events[index] = *outcome;
-      } else {
-        report.events[index].code = outcome.error().code;
-        report.problem = outcome.error().detail;
-      }
-      if (--left > 0)
-        return;
-      --x->appends_open;
-      then(std::move(report));
-    };
-    what.make
-      = [x = writer_, events = std::move(events)](
-          size_t index, const char* to) { return x->write(events[index], to); };
-    client_.post([&to = client_, what = std::move(what)]() mutable {
-      to.send(std::move(what));
+    client_.post([&to = client_, &health = health_, x = writer_,
+                  events = std::move(events),
+                  then = std::move(then)]() mutable {
+      send_to_stream(to, health, x, std::move(events), std::move(then));
     });
   }
 
@@ -197,6 +194,7 @@ private:
   }
 
   client& client_;
+  stream_health& health_;
   result<void> names_;
   std::shared_ptr<stream_writer> writer_;
   std::shared_ptr<reader> reader_;
@@ -213,13 +211,26 @@ public:
 class jetstream final : public actors::engine {
 public:
   explicit jetstream(actors::engine_access access)
-    : client_(std::move(access)) {}
+    : health_(client_, access.servers.find('@') != std::string::npos
+                         || !access.key_file.empty()
+                         || !access.certificate.empty()),
+      client_(std::move(access)) {}
 
   void ensure(actors::topic_plan plan, actors::topic_check how,
               engine_handler<actors::topic_state> then) override {
     if (auto checked = check_nats_names(plan); !checked)
       return then(checked.error());
-    client_.post([=, this] { ensure_stream(client_, plan, how, then); });
+    auto finish = [this, plan, then](const result<checked_stream>& x) {
+      if (!x)
+        return then(x.error());
+      health_.check(
+        plan, x->info,
+        [state = x->state, then](std::optional<failure> why) mutable {
+          state.refusal = std::move(why);
+          then(std::move(state));
+        });
+    };
+    client_.post([=, this] { ensure_stream(client_, plan, how, finish); });
   }
 
   void remove(actors::topic_plan plan, engine_handler<bool> then) override {
@@ -230,7 +241,7 @@ public:
 
   std::unique_ptr<actors::engine_log> open(const actors::topic_plan& plan,
                                            std::optional<uint32_t>) override {
-    return std::make_unique<stream_log>(client_, plan);
+    return std::make_unique<stream_log>(client_, health_, plan);
   }
 
   std::unique_ptr<actors::engine_inbox>
@@ -239,6 +250,7 @@ public:
   }
 
 private:
+  stream_health health_; ///< The client calls it until it is destroyed.
   client client_;
 };
 

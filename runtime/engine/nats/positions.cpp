@@ -34,7 +34,11 @@ void reader::ask_bounds(engine_handler<log_bounds> then) {
   ask_stream(client_, stream_,
              [self = shared_from_this(),
               then = std::move(then)](const result<json::value>& info) {
-               then(info ? result<log_bounds>{bounds_in(*info)} : info.error());
+               if (!info)
+                 return then(info.error());
+               auto made = bounds_in(*info);
+               made.refusal = self->on_info(*info);
+               then(std::move(made));
              });
 }
 

@@ -25,6 +25,9 @@ public:
   void position_of(const std::string& consumer,
                    engine_handler<std::optional<log_offset>> then);
 
+  /// Sees each answer of the stream's leader, and returns why appends fail.
+  std::function<std::optional<failure>(const json::value& info)> on_info;
+
   /// Fails the open reads, and deletes the consumers.
   void close();
 

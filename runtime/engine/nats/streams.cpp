@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
 
 #include "runtime/engine/nats/api.hpp"
 
@@ -21,6 +22,17 @@ constexpr std::string_view mark_begin = "created by eventd for ";
 /// NATS 2.9 forgets `created` if it restarts, changes the stream, and restarts
 /// again. So each of our changes keeps that time in the mark, after this word.
 constexpr std::string_view mark_time = " at ";
+
+/// Knative's Broker publishes to "NS.NAME._knative_broker.events". Brokers that
+/// an older eventd has created lack the last token.
+constexpr std::string_view broker_token = "._knative_broker";
+
+/// Returns "NS.NAME._knative_broker", or an empty text if it is no Broker.
+std::string broker_root(const topic_plan& plan) {
+  auto at = plan.subject.find(broker_token);
+  return plan.subject.substr(
+    0, at == std::string::npos ? 0 : at + broker_token.size());
+}
 
 std::string stream_mark(const topic_plan& plan) {
   return std::string{mark_begin} + plan.owner;
@@ -52,12 +64,11 @@ bool fits_subject(std::string_view pattern, std::string_view subject) {
   }
 }
 
-bool takes_subject(const json::object& config, std::string_view subject) {
-  const auto* all = config.if_contains("subjects");
-  return all != nullptr && all->is_array()
-         && std::ranges::any_of(all->get_array(), [&](const json::value& x) {
-              return fits_subject(text_at(x, ""), subject);
-            });
+bool takes_subject(const json::value& config, std::string_view subject) {
+  const auto* all = value_at(config, "/subjects").if_array();
+  return all != nullptr && std::ranges::any_of(*all, [&](const json::value& x) {
+           return fits_subject(text_at(x, ""), subject);
+         });
 }
 
 result<void> check_stream_config(const json::object& config,
@@ -68,9 +79,17 @@ result<void> check_stream_config(const json::object& config,
   if (const auto* x = config.if_contains("no_ack"); x && *x == true)
     return stream_refusal(plan, "must not have noAck: eventd could not tell "
                                 "whether an event is stored");
-  if (!takes_subject(config, plan.subject))
+  if (!takes_subject(config, subject_in(config, plan)))
     return stream_refusal(plan, "does not take the subject " + plan.subject);
   return {};
+}
+
+/// NATS refuses a window for duplicates that is longer than the retention.
+void limit_duplicate_window(json::object& config) {
+  auto age = number_at(config["max_age"], "");
+  if (auto* window = config.if_contains("duplicate_window");
+      window != nullptr && age > 0 && number_at(*window, "") > age)
+    *window = age;
 }
 
 /// Returns `config` with the settings of the plan.
@@ -84,6 +103,7 @@ result<json::object> with_plan(json::object config, const topic_plan& plan) {
   config["subjects"] = json::array{};
   config["max_age"] = in_ns(plan.retention_age_ms);
   config["max_bytes"] = limit(plan.retention_bytes);
+  config["max_msgs_per_subject"] = -1;
   config["max_msgs"] = limit(plan.retention_events);
   if (plan.replicas > 0)
     config["num_replicas"] = plan.replicas;
@@ -99,30 +119,76 @@ result<json::object> with_plan(json::object config, const topic_plan& plan) {
   config["description"] = stream_mark(plan);
   if (!takes_subject(config, plan.subject)) {
     auto& all = config["subjects"].get_array();
-    all.emplace(all.begin(), plan.subject);
+    auto root = broker_root(plan);
+    if (root.empty() || root == plan.subject)
+      all.emplace(all.begin(), plan.subject);
+    else
+      all.insert(all.begin(), {root + ".>", root});
   }
-  auto age = number_at(config["max_age"], "");
-  if (auto* window = config.if_contains("duplicate_window");
-      window != nullptr && age > 0 && number_at(*window, "") > age)
-    *window = age;
-  if (auto checked = check_stream_config(config, plan); !checked)
-    return checked.error();
   return config;
 }
 
+/// Whether a stream would keep less if this setting were changed.
+bool shortens(std::string_view key, const json::value& from,
+              const json::value& to) {
+  // 0 means no limit, and so becomes the largest number.
+  return (key == "max_age" || key == "max_bytes" || key.starts_with("max_msgs"))
+         && number_at(to, "") - 1 < number_at(from, "") - 1;
+}
+
+/// Returns `config` with those settings of `planned` that a user has changed in
+/// the object. All others may be an operator's.
+json::object with_changes(json::object config, const json::object& planned,
+                          const actors::topic_check& how) {
+  const auto* window = config.if_contains("duplicate_window");
+  auto was_cut = window && *window == value_at(config, "/max_age");
+  for (const auto& x : planned) {
+    std::string key{x.key()};
+    if (how.may_shorten.contains(key)
+        || (how.removed.contains(key) && !shortens(key, config[key], x.value()))
+        || (key == "duplicate_window" && was_cut
+            && how.may_shorten.contains("max_age")))
+      config[key] = x.value();
+  }
+  limit_duplicate_window(config);
+  return config;
+}
+
+/// Tells how a stream of ours differs from its plan.
+topic_state own_state(const json::value& info, json::object planned,
+                      const topic_plan& plan) {
+  topic_state made{1, true};
+  auto& more = made.keeps_more.emplace();
+  limit_duplicate_window(planned);
+  for (const auto& x : planned) {
+    std::string key{x.key()};
+    const auto& now = value_at(info, "/config/" + key);
+    if (shortens(key, now, x.value()))
+      more[key] = json::serialize(now);
+    // The server fills in the defaults of lists, objects and zeros.
+    else if (plan.options.contains(key) && x.value().is_primitive()
+             && x.value() != 0 && x.value() != now)
+      made.warning
+        += (made.warning.empty() ? "unlike this object, the stream has " : ", ")
+           + key + '=' + json::serialize(now);
+  }
+  return made;
+}
+
 void create_stream(client& to, const topic_plan& plan, int replicas,
-                   const engine_handler<topic_state>& then) {
+                   const engine_handler<checked_stream>& then) {
   auto config = with_plan(
     {{"storage", "file"}, {"retention", "limits"}, {"num_replicas", replicas}},
     plan);
   if (!config)
     return then(config.error());
+  limit_duplicate_window(*config);
   auto is_guess = replicas > 1 && plan.replicas == 0
                   && !plan.options.contains("num_replicas");
   ask(to, "STREAM.CREATE", plan.name, *config, 1,
       [&to, plan, is_guess, then](const result<json::value>& made) {
         if (made)
-          return then(topic_state{1, true});
+          return then(checked_stream{own_state(*made, {}, plan), *made});
         auto why = made.error();
         auto code = error_of(why);
         if (is_guess && code == api_error::no_cluster)
@@ -136,9 +202,9 @@ void create_stream(client& to, const topic_plan& plan, int replicas,
       });
 }
 
-void check_stream(client& to, const topic_plan& plan, actors::topic_check how,
-                  const json::value& info,
-                  const engine_handler<topic_state>& then) {
+void check_stream(client& to, const topic_plan& plan,
+                  const actors::topic_check& how, const json::value& info,
+                  const engine_handler<checked_stream>& then) {
   topic_state state{1, has_stream_mark(info, plan)};
   if (how.must_own && state.is_own == false)
     return then(failure{ec::already_exists,
@@ -150,30 +216,37 @@ void check_stream(client& to, const topic_plan& plan, actors::topic_check how,
   if (found == nullptr || !found->is_object())
     return then(unreachable("the answer of NATS is not that of JetStream"));
   const auto& config = found->get_object();
+  auto planned = with_plan(config, plan);
+  if (!planned)
+    return then(planned.error());
   auto wanted = how.applies_settings && state.is_own == true
-                  ? with_plan(config, plan)
-                  : result<json::object>{config};
-  if (!wanted)
-    return then(wanted.error());
-  if (auto checked = check_stream_config(*wanted, plan); !checked)
+                  ? with_changes(config, *planned, how)
+                  : config;
+  if (auto checked = check_stream_config(wanted, plan); !checked)
     return then(checked.error());
-  // The server leaves out some members that have their default.
-  auto is_set = [&config](const json::key_value_pair& x) {
-    const auto* now = config.if_contains(x.key());
-    return now != nullptr ? *now == x.value() : x.value() == false;
+  if (state.is_own == false)
+    return then(checked_stream{state, info});
+  auto finish = [planned, plan, then](const result<json::value>& x) {
+    if (!x)
+      return then(x.error());
+    then(checked_stream{own_state(*x, *planned, plan), *x});
   };
-  wanted->erase("description");
-  if (std::ranges::all_of(*wanted, is_set))
-    return then(state);
-  (*wanted)["description"]
+  if (wanted == config)
+    return finish(info);
+  wanted["description"]
     = stream_mark(plan).append(mark_time).append(creation_of(info));
-  ask(to, "STREAM.UPDATE", plan.name, *wanted, 1,
-      [state, then](const result<json::value>& made) {
-        then(made ? result<topic_state>{state} : made.error());
-      });
+  ask(to, "STREAM.UPDATE", plan.name, wanted, 1, finish);
 }
 
 } // namespace
+
+std::string subject_in(const json::value& config, const topic_plan& plan) {
+  auto root = broker_root(plan);
+  if (root.empty() || takes_subject(config, plan.subject))
+    return plan.subject;
+  auto other = root == plan.subject ? root + ".events" : root;
+  return takes_subject(config, other) ? other : plan.subject;
+}
 
 std::string_view creation_of(const json::value& info) {
   auto text = text_at(info, "/config/description");
@@ -183,8 +256,9 @@ std::string_view creation_of(const json::value& info) {
            : text_at(info, "/created");
 }
 
-void ensure_stream(client& to, const topic_plan& plan, actors::topic_check how,
-                   engine_handler<topic_state> then) {
+void ensure_stream(client& to, const topic_plan& plan,
+                   const actors::topic_check& how,
+                   engine_handler<checked_stream> then) {
   ask_stream(
     to, plan.name,
     [&to, plan, how, then = std::move(then)](const result<json::value>& info) {
@@ -195,7 +269,8 @@ void ensure_stream(client& to, const topic_plan& plan, actors::topic_check how,
         create_stream(to, plan, 3, then);
       else
         then(info.error());
-    });
+    },
+    plan.subject);
 }
 
 void remove_stream(client& to, const topic_plan& plan,

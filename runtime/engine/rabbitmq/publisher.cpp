@@ -19,6 +19,10 @@ constexpr size_t unconfirmed_bytes_max = size_t{1} << 20;
 /// After an attempt to connect has failed, appends fail at once for this long.
 constexpr std::chrono::milliseconds reconnect_pause{500};
 
+/// How long a refusal counts. Only another event can show that it has ended,
+/// and none may come while the sink is not ready.
+constexpr std::chrono::seconds refusal_life{10};
+
 struct open_append {
   event_batch events;
   std::function<void(actors::append_report)> then;
@@ -80,6 +84,11 @@ public:
     wake();
   }
 
+  std::optional<failure> refusal() override {
+    std::lock_guard lock{mutex_};
+    return clock::now() < refusal_end_ ? refusal_ : std::nullopt;
+  }
+
   void run() override {
     while (!is_stopped_) {
       take_appends();
@@ -101,6 +110,14 @@ public:
   }
 
 private:
+  void remember(const std::optional<failure>& why) {
+    if (!why && !refusal_) // Only this thread changes it.
+      return;
+    std::lock_guard lock{mutex_};
+    refusal_ = why;
+    refusal_end_ = clock::now() + refusal_life;
+  }
+
   void take_appends() {
     std::lock_guard lock{mutex_};
     appends_.insert(appends_.end(), arrived_.begin(), arrived_.end());
@@ -145,7 +162,11 @@ private:
     if (!unconfirmed_.empty()
         && unconfirmed_.begin()->second.end < clock::now()) {
       link_.close();
-      return unreachable("RabbitMQ has not confirmed the event in time");
+      failure late{ec::unreachable,
+                   "RabbitMQ has not confirmed the event in time",
+                   actors::write_refused};
+      remember(late);
+      return late;
     }
     while (sent_appends_ < appends_.size()
            && appends_[sent_appends_]->sent
@@ -263,22 +284,27 @@ private:
       const auto& sent = i->second;
       unconfirmed_bytes_ -= sent.bytes;
       safe_bytes_ = std::max(safe_bytes_, sent.bytes + 1);
+      std::optional<failure> why;
       if (sent.is_returned)
-        sent.append->settle(sent.index, ec::unreachable,
-                            "no queue in RabbitMQ takes the event (exchange '"
-                              + plan_.name + "', routing key '" + plan_.subject
-                              + "')");
+        why
+          = failure{ec::unreachable,
+                    "no queue in RabbitMQ takes the event (exchange '"
+                      + plan_.name + "', routing key '" + plan_.subject + "')",
+                    actors::write_refused};
       else if (x.method == AMQP_BASIC_NACK_METHOD)
-        sent.append->settle(
-          sent.index, ec::unreachable,
-          "RabbitMQ has refused the event; its queue may be full");
-      else
-        sent.append->settle(sent.index, ec::none, {});
+        why = failure{ec::unreachable,
+                      "RabbitMQ has refused the event; its queue may be full",
+                      actors::write_refused};
+      remember(why);
+      sent.append->settle(sent.index, why ? why->code : ec::none,
+                          why ? why->detail : "");
     }
   }
 
   /// The channel has ended.
   void fail_unconfirmed(const failure& why) {
+    if (why == ec::forbidden)
+      remember(why);
     auto code = ec::timeout;
     if (unconfirmed_.size() == 1) {
       if (why == ec::not_found || why == ec::forbidden)
@@ -309,7 +335,9 @@ private:
   clock::time_point retry_at_;
   std::string problem_;
 
-  std::mutex mutex_; ///< Guards the two below.
+  std::mutex mutex_; ///< Guards what follows.
+  std::optional<failure> refusal_;
+  clock::time_point refusal_end_;
   std::vector<std::shared_ptr<open_append>> arrived_;
   size_t queued_bytes_ = 0;
 };

@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "runtime/engine/driver.hpp"
+#include "runtime/engine/rabbitmq/prober.hpp"
 #include "runtime/engine/rabbitmq/worker.hpp"
 #include "runtime/host/job_pool.hpp"
 
@@ -89,7 +90,8 @@ public:
   std::unique_ptr<actors::engine_log> open(const actors::topic_plan& plan,
                                            std::optional<uint32_t>) override {
     auto made = make_publisher(plan, access_, wiring_);
-    return std::make_unique<exchange_log>(start(made) ? made : nullptr);
+    return std::make_unique<exchange_log>(
+      start(made, made.get(), plan.owner) ? made : nullptr);
   }
 
   std::unique_ptr<actors::engine_inbox>
@@ -101,6 +103,8 @@ public:
 private:
   struct running {
     std::shared_ptr<worker> work;
+    publisher* sink = nullptr; ///< `work`, if it is one.
+    std::string owner;
     std::thread thread;
     bool has_ended = false;
   };
@@ -121,15 +125,33 @@ private:
       done = look();
     if (!done)
       return done.error();
-    return actors::topic_state{1, false};
+    auto why = last_refusal(plan.owner);
+    auto was_forbidden = why && *why == ec::forbidden;
+    if (done = prober_.check(plan, was_forbidden); !done)
+      why = done.error();
+    else if (was_forbidden)
+      why.reset();
+    return actors::topic_state{1, false, why};
   }
 
-  bool start(const std::shared_ptr<worker>& work) {
+  std::optional<failure> last_refusal(const std::string& owner) {
+    std::lock_guard lock{mutex_};
+    for (const auto& x : workers_)
+      if (x.sink != nullptr && x.owner == owner)
+        if (auto why = x.sink->refusal())
+          return why;
+    return {};
+  }
+
+  bool start(const std::shared_ptr<worker>& work, publisher* sink = nullptr,
+             const std::string& owner = {}) {
     std::lock_guard lock{mutex_};
     if (workers_.size() >= workers_max || !work->can_run())
       return false;
     auto& x = workers_.emplace_back();
     x.work = work;
+    x.sink = sink;
+    x.owner = owner;
     x.thread = std::thread{[this, &x] {
       x.work->run();
       std::lock_guard ending{mutex_};
@@ -158,12 +180,13 @@ private:
   /// It never publishes, so the server never blocks it. The checks come often
   /// enough to count as its heartbeats.
   connection checker_{access_, wiring_};
-  job_pool checks_{1};
+  prober prober_{access_, wiring_};
 
   std::mutex mutex_;
   std::condition_variable changed_;
   std::list<running> workers_;
   bool is_closed_ = false;
+  job_pool checks_{1}; ///< Its jobs use the members above.
   std::thread watchdog_;
 };
 

@@ -48,6 +48,8 @@ public:
   virtual void append(event_batch events,
                       std::function<void(actors::append_report)> then)
     = 0;
+  /// Why the server has refused the last event, if that was a short time ago.
+  virtual std::optional<failure> refusal() = 0;
 };
 
 class consumer : public worker {

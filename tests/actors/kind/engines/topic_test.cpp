@@ -106,6 +106,7 @@ TEST_CASE("an object and the ConfigMaps say which topic it gets", "[kind]") {
          "additionalSubjects": [">"]}}})",
      "nats://n:1 tls : KN_PROD__SHOP 1/1 creates max_age=3600500000000 "
      "storage=\"memory\" warnings=1"},
+    {nats, R"({"stream": {"name": "a"}})", "creates warnings=1"},
     {nats, R"({"stream": {"config": {"retention": "Work"}}})", "be Limits"},
     {nats, R"({"stream": {"config": {"maxAge": "7d"}}})", "be a duration"},
     {nats, R"({"stream": {"overrideName": "a.>"}})", "overrideName must"},

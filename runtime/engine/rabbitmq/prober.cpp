@@ -1,0 +1,68 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/engine/rabbitmq/prober.hpp"
+
+namespace eventd::runtime::engine::rabbitmq {
+
+namespace {
+
+/// With more, all are forgotten and probed again.
+constexpr size_t allowed_exchanges_max = 4'096;
+
+} // namespace
+
+result<void> prober::check(const actors::topic_plan& plan, bool doubts_right) {
+  auto was_blocked = !link_.blockage().empty();
+  auto got = link_.read();
+  while (got && got->method != 0)
+    got = link_.read();
+  // After an alarm, the server has forgotten that this is a publisher.
+  if (was_blocked && link_.blockage().empty())
+    link_.close();
+  if (!link_.is_connected() || allowed_.size() >= allowed_exchanges_max)
+    allowed_.clear();
+  std::pair key{plan.name, plan.subject};
+  if (doubts_right)
+    allowed_.erase(key);
+  if (link_.blockage().empty() && !allowed_.contains(key)) {
+    if (auto done = probe(plan); !done)
+      return done;
+    allowed_.insert(key);
+  }
+  if (!link_.blockage().empty())
+    return failure{ec::unreachable, link_.blockage(), "EngineFull"};
+  return {};
+}
+
+result<void> prober::probe(const actors::topic_plan& plan) {
+  // The server checks the rights first, and then finds that this is no number.
+  amqp_basic_properties_t properties{};
+  properties._flags = AMQP_BASIC_EXPIRATION_FLAG;
+  properties.expiration
+    = bytes_of("harmless: eventd tests its right to publish");
+  // The transaction is for a server that takes the message all the same.
+  amqp_tx_select_t begin{};
+  amqp_tx_rollback_t undo{};
+  auto done = link_.open();
+  if (done)
+    done = link_.call(AMQP_TX_SELECT_METHOD, &begin);
+  if (done)
+    done = link_.publish(plan, properties, "");
+  if (done)
+    done = link_.send(AMQP_TX_ROLLBACK_METHOD, &undo);
+  if (!done)
+    return done;
+  for (auto end = clock::now() + patience; clock::now() < end;) {
+    auto got = link_.read();
+    if (!got && got.error().offset != unsigned{AMQP_PRECONDITION_FAILED})
+      return got.error();
+    if (!got || got->method != 0 || !link_.blockage().empty())
+      return {};
+    link_.wait(-1, 100);
+  }
+  link_.close();
+  return unreachable("RabbitMQ does not answer a publisher");
+}
+
+} // namespace eventd::runtime::engine::rabbitmq
