@@ -36,7 +36,7 @@ test('a RabbitmqSink names why it is not ready, and recovers without events',
     await at.create('RabbitmqSink', 'k',
       { spec: { rabbitmqClusterReference: { connectionSecret: { name: 'rabbit' } }, exchange: 'out' } });
     await fails('Forbidden', /refused/);
-    await control('set_permissions', username, '.*', '^(q|out)$', '.*');
+    await control('set_permissions', username, '.*', '.*', '.*');
     await ready();
 
     for (const [command, bad, good, why] of [

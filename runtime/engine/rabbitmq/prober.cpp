@@ -10,6 +10,9 @@ namespace {
 /// With more, all are forgotten and probed again.
 constexpr size_t allowed_exchanges_max = 4'096;
 
+/// All sinks of a server share one look for an alarm in this time.
+constexpr std::chrono::seconds alarm_pause{1};
+
 } // namespace
 
 result<void> prober::check(const actors::topic_plan& plan, bool doubts_right) {
@@ -17,7 +20,7 @@ result<void> prober::check(const actors::topic_plan& plan, bool doubts_right) {
   auto got = link_.read();
   while (got && got->method != 0)
     got = link_.read();
-  // After an alarm, the server has forgotten that this is a publisher.
+  // The answer to the probe that has met the alarm may still come.
   if (was_blocked && link_.blockage().empty())
     link_.close();
   if (!link_.is_connected() || allowed_.size() >= allowed_exchanges_max)
@@ -26,22 +29,30 @@ result<void> prober::check(const actors::topic_plan& plan, bool doubts_right) {
   if (doubts_right)
     allowed_.erase(key);
   if (link_.blockage().empty() && !allowed_.contains(key)) {
-    if (auto done = probe(plan); !done)
+    if (auto done = probe(plan, false); !done)
       return done;
     allowed_.insert(key);
+    alarm_due_ = clock::now() + alarm_pause;
+  } else if (link_.blockage().empty() && clock::now() >= alarm_due_) {
+    // The default exchange has no queue without a name. If we may not write to
+    // it, only events show an alarm.
+    auto done = probe({}, true);
+    alarm_due_ = !done && done.error() == ec::forbidden
+                   ? clock::time_point::max()
+                   : clock::now() + alarm_pause;
   }
   if (!link_.blockage().empty())
     return failure{ec::unreachable, link_.blockage(), "EngineFull"};
   return {};
 }
 
-result<void> prober::probe(const actors::topic_plan& plan) {
+result<void> prober::probe(const actors::topic_plan& plan, bool is_valid) {
   // The server checks the rights first, and then finds that this is no number.
   amqp_basic_properties_t properties{};
-  properties._flags = AMQP_BASIC_EXPIRATION_FLAG;
+  properties._flags = is_valid ? 0 : AMQP_BASIC_EXPIRATION_FLAG;
   properties.expiration
     = bytes_of("harmless: eventd tests its right to publish");
-  // The transaction is for a server that takes the message all the same.
+  // The transaction undoes a message that the server takes.
   amqp_tx_select_t begin{};
   amqp_tx_rollback_t undo{};
   auto done = link_.open();

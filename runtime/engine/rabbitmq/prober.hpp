@@ -10,8 +10,7 @@
 namespace eventd::runtime::engine::rabbitmq {
 
 /// Finds out whether the server lets us publish. It tells of rights and alarms
-/// only on a connection that has published. So this one sends each exchange a
-/// message that the server rejects before it routes it.
+/// only in answer to a message. So this sends some that reach no queue.
 /// Threads: one. Blocking: as `connection`.
 class prober {
 public:
@@ -23,9 +22,10 @@ public:
   result<void> check(const actors::topic_plan& plan, bool doubts_right);
 
 private:
-  result<void> probe(const actors::topic_plan& plan);
+  result<void> probe(const actors::topic_plan& plan, bool is_valid);
 
   connection link_;
+  clock::time_point alarm_due_; ///< When to look for an alarm again.
   /// The exchanges and routing keys that this connection may publish to.
   std::set<std::pair<std::string, std::string>> allowed_;
 };

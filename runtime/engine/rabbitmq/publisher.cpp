@@ -95,8 +95,10 @@ public:
       auto is_busy = step();
       if (!is_busy)
         fail_unconfirmed(is_busy.error());
-      if (!link_.blockage().empty())
+      if (!link_.blockage().empty()) {
+        remember(failure{ec::unreachable, link_.blockage(), "EngineFull"});
         answer_all(link_.blockage());
+      }
       while (!appends_.empty()
              && (appends_[0]->settled == appends_[0]->events.size()
                  || appends_[0]->end < clock::now()))
