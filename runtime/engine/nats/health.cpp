@@ -270,7 +270,9 @@ void stream_health::check(const actors::topic_plan& plan,
   auto finish = [x, then = std::move(then)] {
     then(x->barrier ? x->barrier : x->shortage);
   };
-  if (x->barrier || (has_login_ && x->probed_on != client_.connection_number()))
+  // The plain subscribers of a stream that is in use expect only events.
+  auto is_untried = has_login_ && number_at(info, "/state/last_seq") == 0;
+  if (x->barrier || (is_untried && x->probed_on != client_.connection_number()))
     probe(x, finish);
   else
     finish();
