@@ -34,6 +34,13 @@ std::optional<std::string_view> after_prefix(std::string_view name) {
   return {};
 }
 
+bool has_prefixed(const message_view& x, std::string_view name) {
+  return std::ranges::any_of(x.headers, [name](const field& y) {
+    return !y.value.empty()
+           && ascii::iequals(after_prefix(y.name).value_or(""), name);
+  });
+}
+
 std::string_view content_type_of(const message_view& x) {
   for (const auto& [name, value] : x.headers)
     if (!value.empty() && names_content_type(after_prefix(name).value_or(name)))
@@ -94,6 +101,13 @@ bool claimed_event::read_headers(const message_view& x,
          || (from == actors::engine_kind::rabbitmq && !goes_on(name)))
         && !after_prefix(name) && !belongs_to_transport(name))
       take(name, value);
+  // An application's own "id" is no second id of the event.
+  for (std::string_view name : {"id", "source", "type"})
+    if (!value_of(name).empty() && has_prefixed(x, name))
+      attributes.erase(
+        std::remove_if(attributes.begin(), attributes.end(),
+                       [name](const auto& y) { return y.name == name; }),
+        attributes.end());
   for (const auto& [name, value] : x.headers)
     if (auto rest = after_prefix(name))
       take(*rest, value);

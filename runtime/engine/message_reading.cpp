@@ -246,6 +246,10 @@ bool page_builder::add_structured(const message_view& x,
     return false;
   } else if (!*has_version && !is_declared) {
     return false;
+  } else if (!*has_version && has_prefixed(x, "type")) {
+    flaw_
+      = "it has the content type of an event, but its body is only the data";
+    return false;
   } else if (event.flaw.empty()) {
     event.flaw = found.error().detail;
   }

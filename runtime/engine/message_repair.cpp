@@ -242,7 +242,10 @@ result<bool> claimed_event::read_json(std::string_view text) {
   repair();
   if (auto taken = body ? claim_data(*this, *body) : result<void>{}; !taken)
     return taken.error();
-  return said != members->end();
+  // Other formats have a "specVersion", too.
+  return said != members->end()
+         && (said->name.inside() == "specversion"
+             || !(value_of("id").empty() || value_of("source").empty()));
 }
 
 void claimed_event::repair() {

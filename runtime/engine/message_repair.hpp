@@ -18,6 +18,9 @@ namespace eventd::runtime::engine {
 /// Returns what follows the prefix of a binding in the name of a header.
 std::optional<std::string_view> after_prefix(std::string_view name);
 
+/// Whether a header with such a prefix has a value for this attribute.
+bool has_prefixed(const message_view& x, std::string_view name);
+
 std::string_view content_type_of(const message_view& x);
 
 /// Returns what a sink must know to decode the body, such as "gzip", if
@@ -50,7 +53,7 @@ struct claimed_event {
                     std::string_view content_type);
 
   /// Reads and repairs structured mode. Returns whether the text names a
-  /// version.
+  /// version of CloudEvents.
   /// @errors it is no JSON object, or it is unclear what its data is
   result<bool> read_json(std::string_view text);
 

@@ -125,6 +125,9 @@ TEST_CASE("a plain message warns only if it claims to be an event",
           "[engine]") {
   const std::string_view rows[][3]{
     {R"({"type":"b","a":{"specversion":"1.0"}})", "", ""},
+    {R"({"specVersion":"3.0","type":"library","id":1})", "", ""},
+    {R"({"bomFormat":"CycloneDX","specVersion":"1.5"})", "application/json",
+     ""},
     {R"({"specversion":"1.0"})", "", "'type'"},
     {R"({"specversion":"1.0","type":"b"})", "application/json", "content type"},
     {R"({"type":"b","data_base64":"?"})", structured_type, "base64"},
@@ -138,6 +141,30 @@ TEST_CASE("a plain message warns only if it claims to be an event",
     CHECK(page.warning.empty() == cause.empty());
     CHECK(page.warning.find(cause) != std::string::npos);
   }
+}
+
+TEST_CASE("data with a member 'type' does not replace its event", "[engine]") {
+  auto headers = sound_headers();
+  const auto* body = R"({"type":"book","id":1})";
+  auto page
+    = page_of_message(engine_kind::kafka, {headers, body, structured_type});
+  CHECK(page.events[0].type() == "b");
+  CHECK(page.events[0].data() == body);
+  CHECK(page.warnings == 2);
+}
+
+TEST_CASE("an application's header 'id' does not hide a repeat", "[engine]") {
+  auto with = [](std::string_view id, uint64_t digest) {
+    auto headers = sound_headers();
+    headers.insert(headers.end(),
+                   {{"id", id}, {"source", "my shop"}, {"type", "c"}});
+    auto page
+      = page_of_message(engine_kind::rabbitmq,
+                        {.headers = headers, .body = "", .digest = digest});
+    CHECK(page.warnings == 0);
+    return std::string{page.events[0].record()};
+  };
+  CHECK(with("first", 1) == with("second", 2));
 }
 
 TEST_CASE("a digest counts only where eventd has chosen the id", "[engine]") {
