@@ -24,6 +24,16 @@ bool belongs_to_transport(std::string_view name) {
          || ends_loops(name);
 }
 
+/// An application's own header "id" is no second id of the event.
+void drop_overruled(const message_view& x, claimed_event& event) {
+  auto& all = event.attributes;
+  for (std::string_view name : {"id", "source", "type"}) {
+    auto has_name = [name](const auto& y) { return y.name == name; };
+    if (!event.value_of(name).empty() && has_prefixed(x, name))
+      all.erase(std::remove_if(all.begin(), all.end(), has_name), all.end());
+  }
+}
+
 } // namespace
 
 std::optional<std::string_view> after_prefix(std::string_view name) {
@@ -101,13 +111,7 @@ bool claimed_event::read_headers(const message_view& x,
          || (from == actors::engine_kind::rabbitmq && !goes_on(name)))
         && !after_prefix(name) && !belongs_to_transport(name))
       take(name, value);
-  // An application's own "id" is no second id of the event.
-  for (std::string_view name : {"id", "source", "type"})
-    if (!value_of(name).empty() && has_prefixed(x, name))
-      attributes.erase(
-        std::remove_if(attributes.begin(), attributes.end(),
-                       [name](const auto& y) { return y.name == name; }),
-        attributes.end());
+  drop_overruled(x, *this);
   for (const auto& [name, value] : x.headers)
     if (auto rest = after_prefix(name))
       take(*rest, value);
