@@ -27,10 +27,15 @@ constexpr int64_t partition_save_ms = 10'000;
 /// gone back counts only if it stays there for this long.
 constexpr int64_t short_end_ms = 2'000;
 
-/// The name of the cursor that holds "EPOCH IDENTITY END", and maybe also
-/// "MISSING" and the landmark's "OFFSET TIME".
+/// The name of the cursor that holds "EPOCH IDENTITY END". Older versions would
+/// lose the end if more followed it.
 std::string epoch_row(channel_id id) {
   return "partition " + std::to_string(id.value);
+}
+
+/// This one holds "EPOCH MISSING", and maybe the landmark's "OFFSET TIME".
+std::string landmark_row(channel_id id) {
+  return epoch_row(id) + " landmark";
 }
 
 } // namespace
@@ -152,6 +157,20 @@ void partition_log::read_row() {
         identity_ = parse_number(take_word(rest)).value_or(0);
         saved_end_ = end_
           = log_offset{parse_number(take_word(rest)).value_or(0)};
+        read_landmark();
+      },
+      [this](const caf::error& why) { end(why); });
+}
+
+void partition_log::read_landmark() {
+  request(wiring_.replica, caf::infinite, atom::cursor_v,
+          landmark_row(info_.id))
+    .then(
+      [this](const std::string& text) {
+        std::string_view rest = text;
+        // An older version leaves this row as it is when the topic is replaced.
+        if (parse_number(take_word(rest)) != info_.epoch.value)
+          rest = {};
         was_missing_ = take_word(rest) == "1";
         auto offset = parse_number(take_word(rest));
         if (auto time = parse_number(take_word(rest)); offset && time)
@@ -253,11 +272,6 @@ void partition_log::save_row(const look_handler& then) {
   save_ms_ = steady_ms() + partition_save_ms;
   auto text = std::to_string(info_.epoch.value) + ' '
               + std::to_string(identity_) + ' ' + std::to_string(end_.value);
-  if (was_missing_ || landmark_)
-    text += was_missing_ ? " 1" : " 0";
-  if (landmark_)
-    text += ' ' + std::to_string(landmark_->offset.value) + ' '
-            + std::to_string(landmark_->time.value);
   request(caf::actor_cast<caf::actor>(wiring_.replica), caf::infinite,
           atom::commit_v,
           cursor_commit{epoch_row(info_.id), whole_id(info_.id), text,
@@ -268,6 +282,16 @@ void partition_log::save_row(const look_handler& then) {
         then({});
       },
       [then](const caf::error& why) { then(from_caf(why)); });
+  // This comes second, so that it is never newer than the epoch and the end.
+  text = std::to_string(info_.epoch.value) + (was_missing_ ? " 1" : " 0");
+  if (landmark_)
+    text += ' ' + std::to_string(landmark_->offset.value) + ' '
+            + std::to_string(landmark_->time.value);
+  request(caf::actor_cast<caf::actor>(wiring_.replica), caf::infinite,
+          atom::commit_v,
+          cursor_commit{landmark_row(info_.id), whole_id(info_.id), text,
+                        was_missing_})
+    .then([] {}, [](const caf::error&) {}); // The next save repeats it.
 }
 
 void partition_log::advance(log_offset end) {

@@ -113,6 +113,7 @@ private:
   void look(look_handler then);
   void look_for(promise answer, std::function<void(promise)> then);
   void read_row();
+  void read_landmark();
   void ask_bounds();
   void end_look(const result<void>& outcome);
   result<void> check_bounds(const log_bounds& x, log_offset seen);

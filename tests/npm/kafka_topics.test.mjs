@@ -61,6 +61,17 @@ it('a topic that is unknown for a while is not delivered again', async (shared) 
   has(await sink.next(), event(2));
 });
 
+it('the search for a new leader does not use up the retries of a write', async (shared) => {
+  const mock = await startMock(shared.t);
+  const at = await shared.alone(mock.flags, mock);
+  await at.channelIn();
+  await at.publish(events(1));
+  const notLeader = 6;
+  await mock.ask('refuse', notLeader, 4);
+  has(await at.offer([event(1), event(2)]), { status: 202 });
+  await at.lists([0, 1, 2]);
+});
+
 for (const [code, reason, detail] of [[19, 'NotEnoughReplicas', /replicas/], [29, 'WriteRefused', /authorization/]]) {
   it(`a channel and a sink say ${reason} until an event gets through`, async (shared) => {
     const mock = await startMock(shared.t);

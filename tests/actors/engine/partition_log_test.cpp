@@ -34,7 +34,7 @@ struct fake_topic final : engine, engine_log {
         return then(failure{ec::unreachable, "it is away", "Unreachable"});
       if (topic.is_missing)
         return then(failure{ec::not_found, "it is missing", "TopicNotFound"});
-      then(log_bounds{{}, log_offset{topic.end}});
+      then(log_bounds{log_offset{topic.start}, log_offset{topic.end}});
     }
     fake_topic& topic;
   };
@@ -66,15 +66,17 @@ struct fake_topic final : engine, engine_log {
   std::deque<std::pair<event_batch, std::function<void(append_report)>>>
     open_appends;
   std::vector<event_batch> stored;
+  uint64_t start = 0;
   uint64_t end = 0;
   bool is_away = false;
   bool is_missing = false;
 };
 
-caf::behavior keep_one_row(caf::event_based_actor*, std::string* row) {
-  return {[row](atom::cursor, const std::string&) { return *row; },
-          [row](atom::commit, const cursor_commit& x) {
-            *row = x.cursor;
+caf::behavior keep_partition_rows(caf::event_based_actor*,
+                                  std::map<std::string, std::string>* rows) {
+  return {[rows](atom::cursor, const std::string& x) { return (*rows)[x]; },
+          [rows](atom::commit, const cursor_commit& x) {
+            (*rows)[x.subscription_uid] = x.cursor;
             return caf::make_message();
           },
           [](atom::report, const channel_status&) {}};
@@ -132,8 +134,8 @@ struct partition_fixture : tests::actor_fixture {
   }
 
   std::shared_ptr<fake_topic> topic = std::make_shared<fake_topic>();
-  std::string row;
-  caf::actor others = system.spawn(keep_one_row, &row);
+  std::map<std::string, std::string> rows;
+  caf::actor others = system.spawn(keep_partition_rows, &rows);
   caf::actor log;
 };
 
@@ -240,6 +242,39 @@ TEST_CASE("a partition recognizes its topic by the time of a record",
       at.start();
       CHECK((at.status().value().info.epoch != incarnation{7}) == x.is_new);
     }
+}
+
+TEST_CASE_METHOD(partition_fixture,
+                 "a partition shares its row with older versions", "[engine]") {
+  store("a");
+  status();
+  auto& row = rows.at("partition 4294967303");
+  CHECK(row == "7 0 1");
+  row = "8 0 1"; // One of them has found a new topic.
+  ++topic->stored.at(0).stored_at.value;
+  start();
+  auto now = status();
+  REQUIRE(now.code() == ec::none);
+  CHECK(now.value().info.epoch == incarnation{8});
+}
+
+TEST_CASE_METHOD(partition_fixture,
+                 "a partition keeps its epoch when retention passes its record",
+                 "[engine]") {
+  store("a");
+  status();
+  store("b");
+  for (auto is_seen_missing : {false, true}) {
+    topic->stored.erase(topic->stored.begin());
+    ++topic->start;
+    topic->is_missing = is_seen_missing;
+    status();
+    topic->is_missing = false;
+    start();
+    auto now = status();
+    REQUIRE(now.code() == ec::none);
+    CHECK(now.value().info.epoch == incarnation{7});
+  }
 }
 
 TEST_CASE_METHOD(partition_fixture, "a read of a partition moves over holes",
