@@ -140,6 +140,19 @@ it('a stream without a quorum is not ready', async (shared) => {
   await at.insist(events(1));
 }, soakOnly);
 
+it('a stream with three copies is read from its leader', async (shared) => {
+  const nats = await startNats(shared.t, 3);
+  const at = await shared.alone(nats.flags, nats);
+  await at.make(kind, 'c');
+  await at.insist(events(6));
+  // Each of these reads needs a consumer of its own.
+  for (const from of [5, 4, 3, 2, 1, 0])
+    has(await at.read({ from }), { status: 200 });
+  const { leader } = (await nats.streams.info(at.topic)).cluster;
+  has(await nats.consumers.list(at.topic).next(),
+    (all) => all.length > 0 && all.every((x) => x.cluster.leader === leader));
+}, soakOnly);
+
 it("an operator's settings stay, until the object changes them", async (shared, nats) => {
   const at = await shared.alone(nats.flags, nats);
   await at.make(kind, 'c', withConfig({ maxMsgs: 5, maxMsgSize: 1_000, discard: 'Old' }));

@@ -36,6 +36,7 @@ void reader::ask_bounds(engine_handler<log_bounds> then) {
               then = std::move(then)](const result<json::value>& info) {
                if (!info)
                  return then(info.error());
+               self->leader_ = text_at(*info, "/cluster/leader");
                auto made = bounds_in(*info);
                made.refusal = self->on_info(*info);
                then(std::move(made));

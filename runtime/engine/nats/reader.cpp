@@ -29,6 +29,10 @@ constexpr milliseconds page_fill_time{20};
 constexpr milliseconds cursor_tick{250};
 constexpr milliseconds cursor_life{5'000};
 
+/// How often and how long we try to get a consumer on the stream's leader.
+constexpr int placement_tries = 24;
+constexpr milliseconds placement_time{1'000};
+
 /// With this many cursors in a log, a new one replaces the longest unused.
 constexpr size_t kept_cursors_max = 6;
 /// With this many open reads of a log, further ones fail.
@@ -205,7 +209,7 @@ void reader::on_bounds(const cursor_ptr& x, const actors::log_bounds& now) {
   else if (x->from == now.end && (was_quiet || !x->follows))
     finish(x, engine_page{{}, x->from});
   else if (x->consumer.empty())
-    start_consumer(x);
+    start_consumer(x, placement_tries, clock::now() + placement_time);
   else if (x->from < now.end)
     skip_hole(x, now.end);
 }
@@ -236,16 +240,33 @@ void reader::skip_hole(const cursor_ptr& x, log_offset end) {
 
 // -- consumers ----------------------------------------------------------------
 
-void reader::start_consumer(const cursor_ptr& x) {
+/// NATS puts a consumer on any replica, by chance. After failures, those of
+/// NATS 2.9 can differ in their messages and numbers. So we prefer the leader,
+/// which also gives the offsets of new events and the bounds.
+void reader::start_consumer(const cursor_ptr& x, int tries,
+                            clock::time_point end) {
   x->is_asking = true;
   create_consumer(
     client_, stream_,
     {{"deliver_policy", "by_start_sequence"},
      {"opt_start_seq", x->next.value + 1}},
-    [this, self = shared_from_this(), x](const result<json::value>& made) {
+    [this, self = shared_from_this(), x, tries,
+     end](const result<json::value>& made) {
       x->is_asking = false;
       if (!made)
         return finish(x, made.error());
+      auto server = text_at(*made, "/cluster/leader");
+      if (!server.empty() && !leader_.empty() && server != leader_ && tries > 1
+          && clock::now() < end && !x->is_dropped) {
+        x->is_asking = true;
+        // The next one waits, because the number of consumers may be limited.
+        return ask(client_, "CONSUMER.DELETE",
+                   stream_ + '.' + std::string{text_at(*made, "/name")}, {}, 5,
+                   [self, x, tries, end](const result<json::value>&) {
+                     if (!x->is_dropped)
+                       self->start_consumer(x, tries - 1, end);
+                   });
+      }
       x->consumer = text_at(*made, "/name");
       if (x->is_dropped)
         return stop_consumer(*x);

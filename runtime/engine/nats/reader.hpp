@@ -70,7 +70,7 @@ private:
   void check(const cursor_ptr& x);
   void on_bounds(const cursor_ptr& x, const actors::log_bounds& now);
   void skip_hole(const cursor_ptr& x, log_offset end);
-  void start_consumer(const cursor_ptr& x);
+  void start_consumer(const cursor_ptr& x, int tries, clock::time_point end);
   void stop_consumer(cursor& x);
   void pull(const cursor_ptr& x);
   void on_status(const cursor_ptr& x, const result<natsMsg*>& reply);
@@ -84,6 +84,7 @@ private:
   std::vector<cursor_ptr> cursors_;
   std::vector<field> headers_;
   uint64_t identity_ = 0; ///< As `bounds` has last returned it.
+  std::string leader_;    ///< The server that has last answered for the stream.
 };
 
 } // namespace eventd::runtime::engine::nats
