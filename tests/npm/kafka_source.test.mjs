@@ -9,7 +9,7 @@ import { createServer } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 
 import {
-  byKey, engineThreads, keyed, ofClass, refTo, unavailable, withEngine,
+  byKey, engineThreads, idsOf, keyed, ofClass, refTo, unavailable, withEngine,
 } from './engine_scene.mjs';
 import { has, range, until } from './inbox.mjs';
 import { realKafkaOnly, startKafka, startMock } from './kafka_server.mjs';
@@ -59,14 +59,18 @@ it('a KafkaSource keeps the order of each key, and has dead letters', async (at,
   has(await dead.next(), { id: '4', knativeerrorcode: '500' });
 });
 
-it('a KafkaSource that has waited for its topic begins at the start', async (at, kafka) => {
-  await at.createChannel();
-  await at.make('KafkaSource', 's', source(at, { sink: { ref: channelRef('c') } }), { Deployed: 'TopicNotFound' });
+it('a KafkaSource that waits for a topic misses nothing of it, or of its others', async (at, kafka) => {
+  const other = `${at.topic}-other`;
+  await Promise.all([kafka.create(other), at.createChannel()]);
+  await kafka.write(other, ['old']);
+  await at.make('KafkaSource', 's', source(at, { topics: [at.topic, other], sink: { ref: channelRef('c') } }),
+    { Deployed: 'TopicNotFound' });
+  await kafka.write(other, ['new']);
   has(await at.patch('KafkaSource', 's', { spec: { consumers: 0 } }), { status: 200 });
   await kafka.create(at.topic);
   await kafka.write(at.topic, ['first']);
   has(await at.patch('KafkaSource', 's', { spec: { consumers: 1 } }), { status: 200 });
-  await at.holds('c', [{ id: 'partition:0/offset:0' }]);
+  await until(async () => idsOf((await at.read()).body).sort(), ['partition:0/offset:0', 'partition:0/offset:1']);
 }, realKafkaOnly);
 
 it('a second member gets its partitions in the middle of a page, without repeats', async (at, kafka) => {

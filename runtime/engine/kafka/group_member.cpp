@@ -122,6 +122,8 @@ result<void> group_member::join() {
   });
   if (done)
     done = check_topics();
+  if (!done && done.error() == ec::not_found)
+    offsets_.keep_starts(*client_, is_closed_);
   if (!done)
     return done;
   offset_list topics{rd_kafka_topic_partition_list_new(1)};

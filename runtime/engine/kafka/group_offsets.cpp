@@ -120,6 +120,19 @@ result<offset_map> group_offsets::find_starts(client& member,
   return made;
 }
 
+void group_offsets::keep_starts(client& member,
+                                const std::atomic<bool>& is_closed) {
+  for (const auto& topic : plan_.names) {
+    if (known_.contains(mark("awaits", topic))
+        || known_.contains(mark("reads", topic)))
+      continue;
+    offset_map starts;
+    if (is_closed || !find_starts(member, topic, starts)
+        || !commit(member, starts).has_value())
+      return; // The source shows the missing topic, and tries again.
+  }
+}
+
 result<bool> group_offsets::commit(client& member, const offset_map& offsets) {
   if (offsets.empty())
     return true;

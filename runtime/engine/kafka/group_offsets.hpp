@@ -39,6 +39,10 @@ public:
   result<offset_map> find_starts(client& member, const std::string& topic,
                                  offset_map& uncommitted, int32_t lost = -1);
 
+  /// Tries to commit where the topics begin that exist, so that none of their
+  /// records is skipped while the source waits for another topic.
+  void keep_starts(client& member, const std::atomic<bool>& is_closed);
+
   /// Returns false if Kafka refuses because the group is rebalancing.
   result<bool> commit(client& member, const offset_map& offsets);
 
