@@ -79,7 +79,9 @@ void topic_table::read(const std::string& key) {
                           : x.retention;
   auto reason = string_at(
     stored_condition(object_at(*document, "status"), engine_ready), "reason");
-  x.needs_attempt = reason == too_few_replicas || reason == write_refused;
+  // A topic keeps its events for a bridge that is stuck.
+  x.needs_attempt = reason == too_few_replicas || reason == write_refused
+                    || reason == "BridgeStuck";
   x.may_adopt = plan.access.is_guarded || is_trusted(*document);
   x.has_settings = manifest->engine == bound->kind;
   auto is_same

@@ -60,16 +60,19 @@ test('a bridge says what it has lost, and why it is stuck', needsEmulator, async
     await at.reaches('Channel', 'c', { EngineReady: 'SubscriptionLost' });
     await at.reaches('Channel', 'c');
   }
-  proxy.change = (action, answer) => action === 'pull' && Object.assign(answer, { status: 403 });
-  await at.reaches('Channel', 'c', { EngineReady: 'BridgeStuck', why: { EngineReady: /lacks a right/ } });
 
   // A new topic can give a message the id of an old one.
   proxy.change = (_, { body }) => body.receivedMessages?.forEach((x) => x.message.messageId = '7');
-  await at.reaches('Channel', 'c');
   for (const stored of [[7], [7, 7]]) {
     await google.call('POST', `topics/${eventd.topic}:publish`, { messages: [{ data: base64('plain') }] });
     await at.lists(stored);
   }
+
+  proxy.change = (action, answer) => action === 'pull' && Object.assign(answer, { status: 403 });
+  await at.reaches('Channel', 'c', { EngineReady: 'BridgeStuck', why: { EngineReady: /lacks a right/ } });
+  await at.publish([event(0)]);
+  proxy.change = () => {};
+  await at.reaches('Channel', 'c');
   await at.insist(events(1));
   await at.lists([7, 7, 0]);
 });

@@ -29,8 +29,11 @@ result<void> prober::check(const actors::topic_plan& plan, bool doubts_right) {
   if (doubts_right)
     allowed_.erase(key);
   if (link_.blockage().empty() && !allowed_.contains(key)) {
+    // Another failure, such as a limit of connections, may be ours alone.
     if (auto done = probe(plan, false); !done)
-      return done;
+      return done.error().offset == unsigned{AMQP_ACCESS_REFUSED}
+               ? done
+               : result<void>{};
     allowed_.insert(key);
     alarm_due_ = clock::now() + alarm_pause;
   } else if (link_.blockage().empty() && clock::now() >= alarm_due_) {
