@@ -228,6 +228,7 @@ private:
   // -- its status: source_reports.cpp
   void log(const std::string& sentence) const;
   void warn(lane_warnings what);
+  void log_rarely(const std::string& sentence);
   void note_failure(std::string sentence);
   void report_soon();
   source_report standing() const;

@@ -35,15 +35,19 @@ void source_state::log(const std::string& sentence) const {
                  + ": " + sentence);
 }
 
+void source_state::log_rarely(const std::string& sentence) {
+  if (now() >= log_due_ms_) {
+    log_due_ms_ = now() + warning_log_pause_ms;
+    log(sentence);
+  }
+}
+
 void source_state::warn(lane_warnings what) {
   if (what.count == 0)
     return;
   warnings_ += what.count;
   failures_ += what.count;
-  if (now() >= log_due_ms_) {
-    log_due_ms_ = now() + warning_log_pause_ms;
-    log(what.newest);
-  }
+  log_rarely(what.newest);
   last_error_ = std::move(what.newest);
   last_error_ms_ = wall_ms();
   report_soon();
@@ -51,6 +55,8 @@ void source_state::warn(lane_warnings what) {
 
 void source_state::note_failure(std::string sentence) {
   ++failures_;
+  if (send_failures_ >= sink_failures_max || refusals_ > 0)
+    log_rarely(sink_problem_);
   last_error_ = std::move(sentence);
   last_error_ms_ = wall_ms();
   report_soon();

@@ -70,12 +70,8 @@ test('every alert fires when it should, and only then', needsPrometheus, () => {
   assert.deepEqual(textOf(cases).match(/(?<=alertname: )\w+/g), textOf(rules).match(/(?<=alert: )\w+/g));
 });
 
-test('Prometheus has data for the dashboard, and sees a lost majority', needsPrometheus, async (t) => {
-  const { nodes } = await startSecuredCluster(t);
-  const admin = new User(t, nodes[0]);
-  const reader = await admin.account('prometheus', ['get /metrics'], 'ClusterRole');
-  const ask = await startPrometheus(t, nodes, reader.token);
-  const query = async (text) => (await ask('query', { query: text })).result;
+/** Creates objects that work, fail and wait, so that each metric has a value. */
+async function createTrouble(admin) {
   await admin.createChannel();
   await admin.createChannel('copy');
   await admin.create('KafkaChannel', 'waits');
@@ -84,6 +80,15 @@ test('Prometheus has data for the dashboard, and sees a lost majority', needsPro
   await subscribe(admin, 'unready', admin.url('/npm/copy'), 'missing');
   await admin.create('ResourceQuota', 'q', { spec: { hard: { 'count/channels.messaging.knative.dev': 2 } } });
   await admin.create('PingSource', 'p', { spec: { schedule: '* * * * * *', sink: { ref: channelRef('c') } } });
+}
+
+test('Prometheus has data for the dashboard, and sees a lost majority', needsPrometheus, async (t) => {
+  const { nodes } = await startSecuredCluster(t);
+  const admin = new User(t, nodes[0]);
+  const reader = await admin.account('prometheus', ['get /metrics'], 'ClusterRole');
+  const ask = await startPrometheus(t, nodes, reader.token);
+  const query = async (text) => (await ask('query', { query: text })).result;
+  await createTrouble(admin);
 
   let id = 0;
   const { panels } = JSON.parse(textOf(fileOf('tools/deploy/grafana/eventd.json')));
