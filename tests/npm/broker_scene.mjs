@@ -73,11 +73,11 @@ export class BrokerScene extends Scene {
   /** Keeps the attributes of each event. `answer` returns a status or a reply. */
   async sink(answer = () => 204) {
     const inbox = new Inbox();
-    const server = patientServer((request, response) => {
+    const server = patientServer(async (request, response) => {
       const got = Object.fromEntries(Object.entries(request.resume().headers)
         .map(([name, x]) => [name.replace(/^ce-/, ''), x]));
       inbox.add(got);
-      const given = answer(got);
+      const given = await answer(got);
       if (typeof given === 'number')
         return response.writeHead(given).end();
       return response.writeHead(200, { 'content-type': 'application/cloudevents+json' })
