@@ -295,7 +295,7 @@ void source_runner::start(child& x) {
   wiring.host = core.wiring.outlets.host;
   wiring.watcher = source_watcher_actor{core.self};
   wiring.wall_ms = core.wiring.wall_ms;
-  wiring.warn = core.wiring.note;
+  wiring.warn = core.wiring.warn;
   x.actor = core.self->spawn(source, std::move(wiring), *x.order);
   watch(caf::actor_cast<caf::actor>(x.actor), x.uid);
   x.ending = false;

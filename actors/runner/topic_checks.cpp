@@ -229,8 +229,10 @@ void topic_table::end_check(const std::string& key,
   if (now.status == x.ready.status && now.reason == x.ready.reason)
     return;
   if (!outcome || x.has_failed)
-    core_.note(topic_title(*x.plan)
-               + (outcome ? " works again" : " does not work: " + now.message));
+    core_.note(
+      topic_title(*x.plan)
+        + (outcome ? " works again" : " does not work: " + now.message),
+      !outcome);
   x.has_failed = !outcome;
   x.ready = std::move(now);
   core_.leader->mark(key);
