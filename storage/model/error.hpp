@@ -16,44 +16,45 @@
 namespace eventd {
 
 /// Everything that can go wrong in eventd, from the disk to the exit code.
+/// Users read the comments below in docs/reference/errors.md.
 enum class ec : uint8_t {
   none,
-  invalid_event,       ///< Not a valid CloudEvent.
-  invalid_request,     ///< A parameter or header that cannot be understood.
-  invalid_resource,    ///< A manifest that breaks its kind's rules.
-  immutable_field,     ///< A change of a field that must stay as it is.
-  unsupported_media,   ///< A content type or encoding that is not spoken.
-  payload_too_large,   ///< Body, batch or line beyond its limit.
-  not_found,           ///< No such channel, resource or route.
-  method_not_allowed,  ///< The route exists, the method does not.
-  already_exists,      ///< Create of something that is there.
-  conflict,            ///< resourceVersion is not the current one.
-  offset_trimmed,      ///< Below the earliest offset; `failure::offset` has it.
-  offset_out_of_range, ///< Beyond the end; `failure::offset` has the end.
-  epoch_mismatch,      ///< The offset belongs to another life of the channel.
-  not_leader,          ///< This node does not lead the shard.
-  overloaded,          ///< A bound is reached; the call may be repeated later.
-  timeout,             ///< The outcome is unknown.
-  shutting_down,       ///< The node drains.
+  invalid_event,       ///< The event is not a valid CloudEvent.
+  invalid_request,     ///< A parameter or header is not valid.
+  invalid_resource,    ///< The manifest breaks a rule of its kind.
+  immutable_field,     ///< This field cannot be changed.
+  unsupported_media,   ///< The content type or encoding is not supported.
+  payload_too_large,   ///< The body, batch or line exceeds its limit.
+  not_found,           ///< There is no such channel, object or route.
+  method_not_allowed,  ///< The route does not take this method.
+  already_exists,      ///< An object with this name exists already.
+  conflict,            ///< The request does not fit the current state.
+  offset_trimmed,      ///< The event is gone. The log begins at `earliest`.
+  offset_out_of_range, ///< The offset is beyond the end, which is `offset`.
+  epoch_mismatch,      ///< The channel was created again, or restored.
+  not_leader,          ///< The shard has no leader, or its leader has changed.
+  overloaded,          ///< A limit is reached. Wait, and try again.
+  timeout,             ///< Time ran out. The request may have taken effect.
+  shutting_down,       ///< The node is stopping.
   no_space,            ///< The disk, or a namespace's quota, is full.
-  corrupt_record,      ///< A record failed its check and is not served.
+  corrupt_record,      ///< A stored event is damaged, and is not served.
   corrupt_store,       ///< A file of the database is damaged.
-  format_too_new,      ///< Written by a newer eventd.
-  data_dir_in_use,     ///< Another process holds the data directory.
-  address_in_use,      ///< The listening address cannot be bound.
-  invalid_config,      ///< A flag, variable or line that cannot be used.
+  format_too_new,      ///< A newer version of eventd has written the data.
+  data_dir_in_use,     ///< Another process uses the data directory.
+  address_in_use,      ///< eventd cannot listen on this address.
+  invalid_config,      ///< A flag, variable or configuration file is wrong.
   io_error,            ///< The operating system refused a read or write.
-  raft_failed,         ///< libraft refused what it must accept.
-  unreachable,         ///< The other side does not answer.
-  actor_died,          ///< An actor ended by an exception.
+  raft_failed,         ///< The replication of a shard has failed.
+  unreachable,         ///< Another node or server does not answer.
+  actor_died,          ///< A part of eventd stopped before it answered.
   loop_detected,       ///< The event goes round in a loop.
-  internal,            ///< A bug of ours.
+  internal,            ///< eventd has a bug. Please report it.
   // Nodes send each other these numbers, so new ones are added here.
   no_responders,   ///< No member of the group can take the call.
-  no_members,      ///< The same, of a call to all.
+  no_members,      ///< A call to all has found no member to take it.
   reply_timeout,   ///< The deadline of the call has passed.
   handler_error,   ///< The member that was called has failed.
-  outcome_unknown, ///< It may or may not have been carried out.
+  outcome_unknown, ///< The call may or may not have been carried out.
   fenced,          ///< The delivery or call is not this member's any more.
   unauthorized,    ///< The caller has no valid token or certificate.
   forbidden,       ///< No role allows it, or the target is not allowed.
