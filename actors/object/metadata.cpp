@@ -182,8 +182,7 @@ result<void> check_namespace(std::string_view name) {
   if (!is_label(name))
     return refuse(std::string{label_rule});
   if (is_reserved_namespace(name))
-    return refuse("is reserved: the path /" + std::string{name}
-                  + " is a route of the server");
+    return refuse("is reserved for eventd");
   return {};
 }
 
