@@ -18,6 +18,7 @@
 #include "runtime/config/config.hpp"
 #include "runtime/config/cores.hpp"
 #include "runtime/config/systemd.hpp"
+#include "runtime/engine/driver.hpp"
 #include "runtime/node/file_limit.hpp"
 #include "runtime/node/node.hpp"
 #include "runtime/observe/log.hpp"
@@ -38,6 +39,15 @@ int refuse(const eventd::failure& why) {
   auto advice = sandbox::of_this_process().advice_for_error(why.detail);
   std::fprintf(stderr, "eventd: %s%s\n", why.detail.c_str(), advice.c_str());
   return exit_refused;
+}
+
+int print_help_or_version(const command_line& asked) {
+  std::fputs(asked.print.value_or("").c_str(), stdout);
+  if (asked.version)
+    for (const auto& x : {engine::kafka_library(), engine::nats_library(),
+                          engine::rabbitmq_library()})
+      std::puts(x.c_str());
+  return 0;
 }
 
 /// A directory such as /tmp works, but it is not the one that the user means.
@@ -150,10 +160,8 @@ int main(int argc, char** argv) {
   auto asked = parse_command_line(argc, argv);
   if (!asked)
     return refuse(asked.error());
-  if (asked->print) {
-    std::fputs(asked->print->c_str(), stdout);
-    return 0;
-  }
+  if (asked->print)
+    return print_help_or_version(*asked);
   share_heap_on_few_cores();
   const auto& settings = asked->settings;
   auto format

@@ -232,7 +232,7 @@ result<void> check_environment(const CLI::App& app) {
 }
 
 /// Adds the flags that are no settings, and the end of the help.
-void add_actions(CLI::App& app, command_line& x, bool& version) {
+void add_actions(CLI::App& app, command_line& x) {
   app
     .add_option("--restore", x.restore,
                 "Fill an empty --data-dir from this backup first; only a flag")
@@ -243,7 +243,7 @@ void add_actions(CLI::App& app, command_line& x, bool& version) {
       "--salvage", x.salvage,
       "If --data-dir is damaged, go on with what is readable; only a flag")
     ->excludes("--restore");
-  app.add_flag("--version", version, "Print versions and exit");
+  app.add_flag("--version", x.version, "Print versions and exit");
   app.footer("Every option is also an environment variable, EVENTD_DATA_DIR "
              "for --data-dir,\nand a key of the YAML file, data-dir. A flag "
              "beats the environment, which beats\nthe file.");
@@ -267,7 +267,6 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   command_line x;
   CLI::App app{"eventd: an event bus with a persistent log", "eventd"};
   std::string file;
-  bool version = false;
   add_setting(app, "--config", file, "YAML file of these options");
   add_options(app, x.settings);
   add_gateway_options(app, x.settings.bounds);
@@ -280,7 +279,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   add_proxy_options(app, proxy);
   cluster_flags cluster;
   add_cluster_options(app, cluster);
-  add_actions(app, x, version);
+  add_actions(app, x);
   try {
     app.parse(argc, const_cast<char**>(argv));
   } catch (const CLI::CallForHelp&) {
@@ -289,7 +288,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   } catch (const CLI::ParseError& e) {
     return bad_setting(e.what());
   }
-  if (version) {
+  if (x.version) {
     x.print = version_text();
     return x;
   }

@@ -50,6 +50,7 @@ struct config {
 struct command_line {
   config settings;
   std::optional<std::string> print; ///< `--help`, `--version`: print and end.
+  bool version = false; ///< The caller adds the libraries of the engines.
   std::string restore;  ///< The backup that fills the data directory first.
   bool salvage = false; ///< Rebuild the data directory first, if it is damaged.
 };

@@ -44,4 +44,9 @@ driver_maker make_nats_driver;
 driver_maker make_pubsub_driver;
 driver_maker make_rabbitmq_driver;
 
+/// Each returns the name and version of its client library, for `--version`.
+std::string kafka_library();
+std::string nats_library();
+std::string rabbitmq_library();
+
 } // namespace eventd::runtime::engine

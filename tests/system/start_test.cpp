@@ -125,8 +125,10 @@ TEST_CASE("the flag --help shows each default and --version each part",
     CHECK(help.out.find(x) != std::string::npos);
   auto version = run("eventd", {"--version"});
   CHECK(version.code == 0);
-  for (auto* x : {"eventd ", "Beast", "RocksDB", "CAF", "libraft", "OpenSSL"})
+  for (auto* x : {"eventd ", "Beast", "RocksDB", "CAF", "libraft", "OpenSSL",
+                  "\nlibrdkafka 2.", "\nlibnats 3.", "\nlibrabbitmq 0."})
     CHECK(version.out.find(x) != std::string::npos);
+  CHECK(help.out.find("\nlibrdkafka ") == std::string::npos);
 }
 
 } // namespace eventd::tests

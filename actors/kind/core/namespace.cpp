@@ -44,7 +44,8 @@ result<void> admit_namespace(const json::object& given, const json::object*) {
   auto name = std::string{string_at(given, "metadata.name")};
   if (!is_reserved_namespace(name))
     return {};
-  return invalid_field("metadata.name", "'" + name + "' is reserved for eventd");
+  return invalid_field("metadata.name",
+                       "'" + name + "' is reserved for eventd");
 }
 
 standing judge_namespace(const json::object& document, const service_map&) {

@@ -197,4 +197,8 @@ std::unique_ptr<actors::engine> make_kafka_driver(actors::engine_access access,
   return std::make_unique<kafka::kafka_driver>(std::move(access), wiring);
 }
 
+std::string kafka_library() {
+  return std::string{"librdkafka "} + rd_kafka_version_str();
+}
+
 } // namespace eventd::runtime::engine

@@ -265,4 +265,8 @@ std::unique_ptr<actors::engine> make_nats_driver(actors::engine_access access,
   return std::make_unique<nats::jetstream>(std::move(access));
 }
 
+std::string nats_library() {
+  return std::string{"libnats "} + nats_GetVersion();
+}
+
 } // namespace eventd::runtime::engine

@@ -202,4 +202,8 @@ make_rabbitmq_driver(actors::engine_access access,
   return std::make_unique<rabbitmq::rabbitmq_driver>(std::move(access), wiring);
 }
 
+std::string rabbitmq_library() {
+  return std::string{"librabbitmq "} + amqp_version();
+}
+
 } // namespace eventd::runtime::engine
