@@ -9,7 +9,7 @@ file(GLOB web_sources CONFIGURE_DEPENDS LIST_DIRECTORIES false console/web/*)
 file(MAKE_DIRECTORY ${web})
 add_custom_command(OUTPUT ${web}/files.cpp DEPENDS ${web_sources}
   COMMAND ${CMAKE_COMMAND} -E copy ${web_sources} .
-  COMMAND ${CMAKE_SOURCE_DIR}/tests/npm/install
+  COMMAND ${CMAKE_SOURCE_DIR}/tools/npm-install
   COMMAND node bundle.mjs
   WORKING_DIRECTORY ${web} COMMENT "Bundling the console")
 add_library(eventd_console_files STATIC ${web}/files.cpp)

@@ -185,16 +185,16 @@ add_test(NAME service-exposure
   COMMAND systemd-analyze security --offline=true --threshold=20 --no-pager
     ${CMAKE_SOURCE_DIR}/tools/debian/eventd.service)
 
-# When schedules come due, for tests/npm/ticks.test.mjs.
-add_executable(print_ticks npm/print_ticks.cpp)
+# When schedules come due, for tests/e2e/sources/ticks.test.mjs.
+add_executable(print_ticks e2e/sources/print_ticks.cpp)
 target_link_libraries(print_ticks PRIVATE eventd_rules eventd::actors)
 
 if(EVENTD_SANITIZE STREQUAL "thread")
   target_sources(eventd PRIVATE tsan/c11_threads.c)
 endif()
 
-# A mock cluster of Kafka, and the administration of a real one, for tests/npm.
-add_executable(kafka_tool npm/kafka_tool.cpp)
+# A mock cluster of Kafka, and the administration of a real one, for tests/e2e.
+add_executable(kafka_tool e2e/support/kafka_tool.cpp)
 target_link_libraries(kafka_tool PRIVATE eventd_rules PkgConfig::rdkafka)
 
 # Real clients. Without a network they cannot be installed, and are skipped.
@@ -211,10 +211,12 @@ function(eventd_client_test name)
 endfunction()
 eventd_client_test(kubectl ${CMAKE_CURRENT_SOURCE_DIR}/kubectl/run)
 set_tests_properties(kubectl PROPERTIES COST 200)
-file(GLOB npm_tests CONFIGURE_DEPENDS npm/*.test.mjs)
-foreach(file IN LISTS npm_tests)
-  cmake_path(GET file STEM topic)
-  eventd_client_test(npm/${topic} ${CMAKE_CURRENT_SOURCE_DIR}/npm/run ${file})
+file(GLOB e2e_tests CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
+  e2e/*/*.test.mjs)
+foreach(file IN LISTS e2e_tests)
+  string(REPLACE .test.mjs "" name ${file})
+  eventd_client_test(${name} ${CMAKE_CURRENT_SOURCE_DIR}/e2e/run
+    ${CMAKE_CURRENT_SOURCE_DIR}/${file})
 endforeach()
 
 # The programs run from where they are installed.

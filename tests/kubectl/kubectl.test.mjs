@@ -8,8 +8,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { canRunContainers, imagePrefix, makeImage, removeImages } from '../npm/containers.mjs';
-import { freePort, launch, soakOnly, startNode } from '../npm/fixture.mjs';
+import { canRunContainers, imagePrefix, makeImage, removeImages } from '../e2e/support/containers.mjs';
+import { freePort, launch, soakOnly, startNode } from '../e2e/support/fixture.mjs';
 import {
   here, kubectls, play, read, startAlone, startShell, startThree,
 } from './session.mjs';

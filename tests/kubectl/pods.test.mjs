@@ -5,8 +5,8 @@
 
 import test from 'node:test';
 
-import { launch, soakOnly } from '../npm/fixture.mjs';
-import { programs } from '../npm/pod_programs.mjs';
+import { launch, soakOnly } from '../e2e/support/fixture.mjs';
+import { programs } from '../e2e/support/pod_programs.mjs';
 import { kubectls, play, read, startShell } from './session.mjs';
 
 for (const kubectl of kubectls) {

@@ -5,8 +5,8 @@
 
 import test from 'node:test';
 
-import { soakOnly } from '../npm/fixture.mjs';
-import { startSecuredCluster } from '../npm/secured.mjs';
+import { soakOnly } from '../e2e/support/fixture.mjs';
+import { startSecuredCluster } from '../e2e/support/secured.mjs';
 
 import { kubectls, play, read, startShell } from './session.mjs';
 

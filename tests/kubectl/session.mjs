@@ -9,8 +9,8 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-import { startCluster } from '../npm/cluster.mjs';
-import { binDir, freePort, inFolder, inTime, kubeconfig, launch } from '../npm/fixture.mjs';
+import { startCluster } from '../e2e/support/cluster.mjs';
+import { binDir, freePort, inFolder, inTime, kubeconfig, launch } from '../e2e/support/fixture.mjs';
 
 import { difference, stepsOf } from './steps.mjs';
 

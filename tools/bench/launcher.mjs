@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Starts eventd and other servers, for the benchmarks and for the tests in
-// tests/npm and tests/kubectl.
+// tests/e2e and tests/kubectl.
 //
 // Each server has an owner, such as a test of `node:test`. When the owner runs
 // the function that it got by `after`, the server is killed and its data is

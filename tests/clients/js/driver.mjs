@@ -12,7 +12,7 @@ import { createInterface } from 'node:readline';
 import { connect } from '../../../tools/client-js/src/client.js';
 
 const { urls, namespace, tokenFile, poll } = JSON.parse(process.argv[2]);
-const require = createRequire(new URL('../../npm/', import.meta.url));
+const require = createRequire(new URL('../../e2e/', import.meta.url));
 const client = connect(urls, {
   ...poll ? { poll } : { WebSocket: require('ws') },
   token: tokenFile && (() => readFile(tokenFile, 'utf8')),

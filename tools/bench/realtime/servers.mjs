@@ -31,14 +31,14 @@ export async function cleanUp() {
 }
 
 const requireOfTests
-  = createRequire(new URL('../../../tests/npm/', import.meta.url));
+  = createRequire(new URL('../../../tests/e2e/', import.meta.url));
 
 /** @param {string} name */
 export function npmPackage(name) {
   try {
     return requireOfTests(name);
   } catch (cause) {
-    throw new Error(`${name} is missing: cd tests/npm && ./install`, { cause });
+    throw new Error(`${name} is missing: cd tests/e2e && ../../tools/npm-install`, { cause });
   }
 }
 

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package live tests the client against the nodes and channels that
-// tests/npm/client_go.test.mjs prepares.
+// tests/e2e/clients/go.test.mjs prepares.
 package live
 
 import (

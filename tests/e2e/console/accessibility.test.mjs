@@ -1,0 +1,95 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// axe-core checks each page and dialog of the console, in both themes.
+
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import axe from 'axe-core';
+
+import { Tab, listen, startBrowser } from './tab.mjs';
+import { has, until } from '../support/inbox.mjs';
+import { programs } from '../support/pod_programs.mjs';
+import { channelRef, events } from '../support/scene.mjs';
+import { startSecured } from '../support/secured.mjs';
+
+/** Something of each colour: `failed` has given up its events, `stuck` retries them, and `fine` is done. */
+async function furnish(t, admin) {
+  const url = await listen(t, (asked, answer) => answer.writeHead(asked.url === '/fine' ? 200 : 500).end('{"why": 1}'));
+  await admin.createChannel();
+  for (const [name, delivery] of Object.entries({ failed: { retry: 0 }, stuck: { retry: 9, backoffDelay: 'PT10M' }, fine: {} }))
+    await admin.create('Subscription', name, { spec: { channel: channelRef('c'), subscriber: { uri: `${url}/${name}` }, delivery } }, { start: 'earliest' });
+  await admin.publish(events(2).map((x) => ({ ...x, data: { text: 'a', n: 1 } })));
+  has(await admin.put('m', { url: `${url}/fine`, leaseMs: 3_600_000 }), { status: 200 });
+  const labels = { app: 'a' };
+  has(await admin.http('POST', '/apis/apps/v1/namespaces/npm/deployments', { metadata: { name: 'a' }, spec: {
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: { containers: [{ name: 'a', command: [`${programs}/say`, 'hello'] }] } },
+  } }), { status: 201 });
+  return (await until(() => admin.get(admin.pathOf('Pod')), { items: [{ status: { phase: 'Running' } }] })).items[0].metadata.name;
+}
+
+/** A row has an address, a text that shows that it has loaded, and then buttons to click, each with such a text. */
+const viewsOf = (pod) => [
+  ['npm/overview', /Needs attention.*Busiest/], ['npm/flow', 'stuck'], ['npm/channels', 'in all'],
+  ['npm/channels/c', 'Following', ['Publish an event', 'Content type']], ['npm/channels/c?event=0', 'Trace this event'],
+  ['npm/channels/c?tab=trace&offset=0', 'delivered'], ['npm/channels/c?tab=subscribers', 'in all'], ['npm/channels/c?tab=log', 'Engine'],
+  ['npm/subscriptions', 'in all'], ['npm/subscriptions/stuck', 'Oldest event', ['Seek', 'If you move back'], ['Delete', 'cannot undo']],
+  ['npm/subscriptions/stuck?tab=waiting', '2 events being retried', ['Give up', 'if there is one']],
+  ['npm/subscriptions/failed?tab=failed', 'Send all', ['Send by time', 'Until'], ['Drop', 'It stays'], ['Drop all', 'They stay']],
+  ['npm/subscriptions/failed?tab=status', 'Events about'], ['npm/subscriptions/fine?tab=failed', 'No failed events'],
+  ['npm/subscriptions/fine?tab=yaml', 'subscriber object'], ['npm/objects/triggers?new=1', 'broker string', ['Dry run', 'would accept']],
+  ['npm/groups', 'in all'], ['npm/groups/g', 'Holder', ['Call', '200 from m']], ['npm/objects/subscriptions', 'in all'],
+  [`npm/pods/${pod}?tab=log`, 'hello'], ['-/cluster', 'Leader'], ['empty/overview', 'No events flow'], ['npm/nothing', 'no such page'],
+];
+
+/** Returns what is serious or critical. The second theme has only other colours. */
+const findings = (page) => page.evaluate(async () => {
+  const { axe, document } = globalThis;
+  const found = [];
+  for (const [theme, runOnly] of [['light'], ['dark', ['color-contrast', 'link-in-text-block']]]) {
+    document.documentElement.dataset.theme = theme;
+    const { violations } = await axe.run({ runOnly, resultTypes: ['violations'], preload: false });
+    found.push(...violations.filter((x) => /serious|critical/.test(x.impact))
+      .flatMap((x) => x.nodes.map((y) => `${theme}: ${x.id}: ${y.html}: ${y.failureSummary}`)));
+  }
+  return found;
+});
+
+test('axe-core finds nothing serious on any page or dialog', async (t) => {
+  const [browser, admin] = await Promise.all([startBrowser(), startSecured(t, ['--program-dir', programs])]);
+  t.after(() => browser.close());
+  const pod = await furnish(t, admin);
+  const tab = await Tab.open(browser, admin.node.url);
+  const found = [];
+  async function check(view, text) {
+    await tab.shows(text);
+    await tab.page.locator('.loading').first().waitFor({ state: 'detached' });
+    if (await tab.page.evaluate('!globalThis.axe'))
+      await tab.page.evaluate(axe.source);
+    found.push(...(await findings(tab.page)).map((x) => `${view}: ${x}`));
+  }
+  await check('sign-in', 'Sign in');
+  await tab.signIn(admin.token);
+  await tab.shows('Overview');
+  for (const [view, text, ...clicks] of viewsOf(pod)) {
+    await tab.go(view);
+    await check(view, text);
+    for (const [button, result] of clicks) {
+      await tab.click(button);
+      await check(`${view}, ${button}`, result);
+      await tab.page.keyboard.press('Escape');
+    }
+  }
+  // Here tables scroll, and the menu has another form.
+  await tab.page.setViewportSize({ width: 380, height: 800 });
+  for (const [view, text] of viewsOf(pod).filter(([x]) => /flow|cluster|tab=(trace|status)|groups\//.test(x))) {
+    await tab.go(view);
+    await check(`${view}, narrow`, text);
+  }
+  await tab.page.context().setOffline(true);
+  await check('offline', 'does not answer');
+  assert.deepEqual(found, []);
+  await tab.close();
+});

@@ -1,0 +1,145 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Topics of Kafka that are replaced, refuse events, or have an operator's settings.
+
+import { withIds } from '../support/broker_scene.mjs';
+import { ids, idsOf, keyed, ofClass, unavailable, withEngine } from '../support/engine_scene.mjs';
+import { has, until } from '../support/inbox.mjs';
+import { realKafkaOnly, startKafka, startMock } from '../support/kafka_server.mjs';
+import { event, events } from '../support/scene.mjs';
+
+const it = withEngine('Topics of Kafka', startKafka);
+
+const kind = 'KafkaChannel';
+const days = (n) => String(n * 86_400_000);
+const settingsOf = async (kafka, topic) => Object.fromEntries(new URLSearchParams(await kafka.ask('settings', topic)));
+
+async function alter(kafka, topic, more) {
+  await kafka.ask('settings', topic, ...Object.entries({ ...await settingsOf(kafka, topic), ...more }).flat());
+  await until(() => settingsOf(kafka, topic), more);
+}
+
+for (const [when, signal, before, after] of [
+  ['was stopped', 'SIGTERM', 1, 1], ['did not look', 'SIGSTOP', 1, 1],
+  ['did not look', 'SIGSTOP', 3, 2], ['was stopped', 'SIGTERM', 2, 3],
+]) {
+  it(`nothing is skipped if ${after} partitions replace ${before} while eventd ${when}`, async (shared, kafka) => {
+    const at = await shared.alone(kafka.flags);
+    await at.channelIn('c', { numPartitions: before });
+    const sink = await at.follow({ start: 'latest' });
+    await at.publish(keyed(12, 100));
+    await at.figures({ delivered: 12 });
+    at.node.child.kill(signal);
+    if (signal !== 'SIGSTOP')
+      await at.node.ended;
+    await kafka.ask('delete', at.topic);
+    await until(() => kafka.create(at.topic, after).catch((why) => why), (x) => !x);
+    await kafka.write(at.topic, keyed(60).map((x) => `${x.partitionkey}|${JSON.stringify(x)}`));
+    await (signal === 'SIGSTOP' ? at.node.child.kill('SIGCONT') : at.node.start());
+    const lacks = (wanted) => wanted.filter((x) => !idsOf(sink.all()).includes(x));
+    await until(() => lacks(ids(60)), []);
+    await at.figures({ lastError: /replaced/ });
+    await at.insist(keyed(12, 60));
+    await until(() => lacks(ids(72)), []);
+  }, realKafkaOnly);
+}
+
+it('a topic that is unknown for a while is not delivered again', async (shared) => {
+  const mock = await startMock(shared.t);
+  const at = await shared.alone(mock.flags, mock);
+  await at.channelIn();
+  const sink = await at.follow();
+  await at.publish(events(2));
+  await sink.take(2);
+  const unknownTopic = 3;
+  await mock.ask('fail', at.topic, unknownTopic);
+  await at.reaches('Channel', 'c', { EngineReady: 'TopicNotFound' });
+  await until(() => at.read({ from: 9 }), { body: { detail: /does not exist/ } });
+  await mock.ask('fail', at.topic, 0);
+  await at.insist([event(2)]);
+  has(await sink.next(), event(2));
+});
+
+it('the search for a new leader does not use up the retries of a write', async (shared) => {
+  const mock = await startMock(shared.t);
+  const at = await shared.alone(mock.flags, mock);
+  await at.channelIn();
+  await at.publish(events(1));
+  const notLeader = 6;
+  await mock.ask('refuse', notLeader, 4);
+  has(await at.offer([event(1), event(2)]), { status: 202 });
+  await at.lists([0, 1, 2]);
+});
+
+for (const [code, reason, detail] of [[19, 'NotEnoughReplicas', /replicas/], [29, 'WriteRefused', /authorization/]]) {
+  it(`a channel and a sink say ${reason} until an event gets through`, async (shared) => {
+    const mock = await startMock(shared.t);
+    const at = await shared.alone(mock.flags, mock);
+    await Promise.all([at.channelIn(), mock.create('out')]);
+    const { address } = await at.make('KafkaSink', 'k', { spec: { topic: 'out', bootstrapServers: [mock.servers] } });
+    const both = [['Channel', 'c', 'c'], ['KafkaSink', 'k', address.url.split(`/${at.namespace}/`)[1]]];
+    await at.publish(events(1));
+    await mock.ask('refuse', code, 1_000);
+    await Promise.all(both.map(async ([type, name, path]) => {
+      await until(() => at.offer([event(1)], path), { ...unavailable, body: { detail } });
+      await at.reaches(type, name, { Ready: reason, why: { EngineReady: detail } });
+    }));
+    await at.lists([0]);
+    await mock.ask('refuse', code, 0);
+    await Promise.all(both.map(async ([type, name, path]) => {
+      await at.insist([event(1)], path);
+      await at.reaches(type, name);
+    }));
+  });
+}
+
+it('too few replicas show before anybody publishes, and deliveries go on', async (at, kafka) => {
+  await at.channelIn();
+  const sink = await at.follow({ paused: true });
+  await at.publish(events(2));
+  await alter(kafka, at.topic, { 'min.insync.replicas': '2' });
+  await at.reaches('Channel', 'c', { Ready: 'NotEnoughReplicas', why: { EngineReady: /1 of 1 .* is 2/ } });
+  has(await at.offer([event(2)]), { ...unavailable, body: { detail: /replicas/ } });
+  await at.control('resume');
+  has(await sink.take(2), withIds(0, 1));
+  await alter(kafka, at.topic, { 'min.insync.replicas': '1' });
+  await at.reaches('Channel', 'c');
+  await at.publish([event(2)]);
+}, realKafkaOnly);
+
+it('only a change of that limit in the object shortens retention', async (shared, kafka) => {
+  const at = await shared.alone([]);
+  const useServers = (servers) => at.in('knative-eventing')
+    .patch('ConfigMap', 'kafka-channel-config', { data: { 'bootstrap.servers': servers } });
+  await at.configure('ConfigMap', 'kafka-channel-config', { 'bootstrap.servers': kafka.servers });
+  await at.make(kind, 'c', { spec: { retentionDuration: 'P7D' } });
+  const raised = { 'retention.ms': days(30), 'segment.ms': days(2), 'message.timestamp.type': 'CreateTime' };
+  await alter(kafka, at.topic, raised);
+  await at.restart();
+  await at.reaches(kind, 'c', { Ready: true, why: { EngineSettings: /keeps more .*retention.ms=2592000000/ } });
+  await at.patch(kind, 'c', { metadata: { annotations: { 'eventd.dev/retention-bytes': '9000000' } } });
+  await until(() => settingsOf(kafka, at.topic), { ...raised, 'retention.bytes': '9000000' });
+
+  await useServers('');
+  await at.reaches(kind, 'c', { EngineReady: 'ConfigInvalid' });
+  has(await at.patch(kind, 'c', { spec: { retentionDuration: 'P1D' } }), { status: 200 });
+  await at.restart();
+  await useServers(kafka.servers);
+  await until(() => settingsOf(kafka, at.topic), { ...raised, 'retention.ms': days(1) });
+  await at.reaches(kind, 'c', { EngineSettings: undefined, eventd: { appliedRetention: { 'retention.ms': days(1) } } });
+}, realKafkaOnly);
+
+it('a ConfigMap does not shorten the retention of a topic that exists', async (shared, kafka) => {
+  const at = await shared.alone(kafka.flags);
+  await at.brokerIn();
+  await at.configure('ConfigMap', 'kafka-broker-config', {
+    'default.topic.config.retention.ms': days(1), 'default.topic.config.cleanup.policy': 'compact',
+    'default.topic.config.segment.ms': days(2),
+  });
+  await until(() => settingsOf(kafka, kafka.topicOf(at.namespace, 'b', 'Broker')),
+    { 'retention.ms': days(7), 'cleanup.policy': undefined, 'segment.ms': days(2) });
+  await at.reaches('Broker', 'b', { why: { EngineSettings: /cleanup.policy=delete, retention.ms/ } });
+  await at.make('Broker', 'new', { metadata: ofClass('Kafka') },
+    { Ready: true, why: { EngineSettings: /compacted.*partitionkey/ } });
+}, realKafkaOnly);

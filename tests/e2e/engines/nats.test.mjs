@@ -1,0 +1,266 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Channels and Brokers in JetStream, beyond channel_contract.test.mjs.
+
+import { withIds } from '../support/broker_scene.mjs';
+import { eventctl } from '../support/client_tools.mjs';
+import { idsOf, ofClass, refTo, unavailable, withEngine } from '../support/engine_scene.mjs';
+import { has, pluck, until } from '../support/inbox.mjs';
+import { newCredentials, startNats, startSecuredNats } from './nats_server.mjs';
+import { event, events } from '../support/scene.mjs';
+import { User, launchSecured, newFolder } from '../support/secured.mjs';
+
+const it = withEngine('NATS', startNats);
+
+const kind = 'NatsJetStreamChannel';
+const subjectOf = (at) => `${at.namespace}.c._knative`;
+const withConfig = (config) => ({ spec: { stream: { config } } });
+const addStream = (at, more) => at.engine.streams.add({ name: at.topic, subjects: [subjectOf(at)], ...more });
+const configure = (at, lines) => at.configure('ConfigMap', 'config-nats', { 'eventing-nats': lines.join('\n') });
+
+it('without a server, a channel waits, and a Broker stays in the local log', async (shared, nats) => {
+  const at = await shared.alone([]);
+  await at.make(kind, 'c', {},
+    { EngineReady: 'EngineNotConfigured', why: { EngineReady: /--nats-url|config-nats/ } });
+  await at.make('Broker', 'b', { metadata: ofClass(nats.brokerClass) },
+    { Ready: true, EngineSettings: 'EngineNotConfigured', eventd: { engine: 'eventd' } });
+  await at.send(event(0));
+  await configure(at, [`url: ${nats.url}`, 'connOpts: {maxReconnects: 5}']);
+  await at.reaches(kind, 'c', { why: { EngineSettings: /connOpts .* no effect/ } });
+  await at.reaches(kind, 'c', { Ready: true, eventd: { engine: 'jetstream', topic: at.topic } });
+  await at.restart();
+  await at.reaches('Broker', 'b', { Ready: true, eventd: { engine: 'eventd' } });
+  await at.stores([event(0)]);
+});
+
+it('TLS and credentials come from Secrets, and wrong ones are named', async (shared) => {
+  const nats = await startSecuredNats(shared.t);
+  const at = await shared.alone([], nats);
+  await at.configure('Secret', 'authority', { 'ca.crt': nats.ca });
+  await configure(at, [`url: ${nats.url}`, 'tls: {secret: {name: authority}}',
+    'auth: {credentialFile: {secret: {name: login}}}']);
+  await at.make(kind, 'c', {}, { EngineReady: 'ConfigInvalid', why: { EngineReady: /login/ } });
+  await at.configure('Secret', 'login', { 'nats.creds': newCredentials() });
+  await at.reaches(kind, 'c', { EngineReady: 'Unauthorized' });
+  has(await at.in('knative-eventing').patch('Secret', 'login',
+    { stringData: { 'nats.creds': nats.credentials } }), { status: 200 });
+  await at.reaches(kind, 'c');
+  await at.insist(events(1));
+  has(await nats.read(at.topic, 1), { headers: { 'ce-id': '0' } });
+});
+
+it('a channel does not take the name of a local log', async (at) => {
+  await at.createChannel();
+  await at.make(kind, 'c', {}, { EngineReady: 'NameTaken' });
+});
+
+it('a Channel of 2019 with natss gets JetStream',
+  (at) => at.provision('natss', { Ready: true, eventd: { engine: 'jetstream' } }));
+
+it("a client finds the events under Knative's names", async (at, nats) => {
+  await Promise.all([at.make(kind, 'my-c', withConfig({ maxMsgs: 7 })), at.brokerIn()]);
+  const order = event(0, { subject: 'é', datacontenttype: 'application/json', data: { n: 1 } });
+  await Promise.all([at.publish([order], 'my-c'), at.send(order)]);
+  const capitals = at.namespace.toUpperCase();
+  for (const [stream, subject] of [
+    [`KN_${capitals}__MY_C`, `${at.namespace}.my-c._knative`],
+    [`KN_BROKER_${capitals}__B`, `${at.namespace}.b._knative_broker.events`],
+  ]) {
+    has(await nats.read(stream, 1), {
+      subject, payload: '{"n":1}',
+      headers: { 'ce-id': '0', 'ce-subject': '%C3%A9', 'ce-datacontenttype': 'application/json' },
+    });
+  }
+  has(await nats.streams.info(`KN_${capitals}__MY_C`), { config: { max_msgs: 7 } });
+});
+
+it('what a client writes arrives, also as Knative writes it or as no CloudEvent', async (at, nats) => {
+  await at.channelIn();
+  const sink = await at.follow();
+  await nats.write(subjectOf(at), 'text',
+    { 'ce-specversion': '1.0', 'ce-id': '0', 'ce-source': '/test', 'ce-type': 'a' });
+  await nats.write(subjectOf(at), JSON.stringify(event(1)));
+  await nats.write(subjectOf(at), 'plain');
+  has(await sink.take(3), [event(0), event(1), { type: 'dev.eventd.nats.message' }]);
+});
+
+it('a flawed event keeps its type, and is counted once', async (shared, nats) => {
+  const at = await shared.alone(nats.flags);
+  await at.channelIn();
+  const sink = await at.follow();
+  await nats.write(subjectOf(at), JSON.stringify(event(0)));
+  await sink.take(1);
+  await nats.write(subjectOf(at), JSON.stringify(event(1, { subject: '' })));
+  await sink.next(event(1));
+  await at.holds('c', events(2));
+  has(await at.http('GET', '/metrics'), { body: /^eventd_engine_flawed_messages_total 1$/m });
+});
+
+it('the plain messages of a new stream are no duplicates of the old ones', async (shared, nats) => {
+  const at = await shared.alone(nats.flags);
+  await addStream(at);
+  await Promise.all([at.channelIn(), at.channelIn('next'), at.createChannel('last')]);
+  for (const [from, to] of [['c', 'next'], ['next', 'last']]) {
+    await at.make('Subscription', from,
+      { spec: { channel: refTo('Channel', from), subscriber: { ref: refTo('Channel', to) } } });
+  }
+  const plain = { id: 'partition:0/offset:0' };
+  await nats.write(subjectOf(at), 'same');
+  await at.holds('last', [plain]);
+  await at.restart();
+  await nats.streams.delete(at.topic);
+  await addStream(at).catch(() => {}); // eventd may have been faster.
+  await nats.write(subjectOf(at), 'same');
+  await at.holds('last', [plain, plain]);
+});
+
+it('a stream that would drop or not acknowledge events is refused', async (at, nats) => {
+  for (const [name, config] of Object.entries({
+    interest: { retention: 'Interest' }, work: { retention: 'Work' }, silent: { noAck: true },
+  })) {
+    const { status } = has(await at.post(kind, name, withConfig(config)), { status: (x) => x === 201 || x === 422 });
+    if (status === 201)
+      await at.reaches(kind, name, { EngineReady: 'ConfigInvalid' });
+    has(await nats.names(), (all) => !all.includes(nats.topicOf(at.namespace, name)));
+  }
+  await addStream(at, { retention: 'workqueue' });
+  await at.make(kind, 'c', {}, { Ready: (x) => x !== true, why: { EngineReady: /retention/i } });
+});
+
+it('readers pass deleted messages', async (at, nats) => {
+  await addStream(at);
+  for (const x of events(6))
+    await nats.write(subjectOf(at), JSON.stringify(x));
+  for (const offset of [1, 2, 5])
+    await nats.streams.deleteMessage(at.topic, offset + 1, false);
+  await at.channelIn();
+  has(pluck(await at.lists([0, 3, 4]), 'eventdoffset'), ['0', '3', '4']);
+  has(await at.read({ from: 5 }), { body: [], headers: { 'eventd-next-offset': '6' } });
+  has(idsOf(await at.replay()), ['0', '3', '4']);
+  const sink = await at.follow();
+  await at.figures({ offset: 6, lag: 0 });
+  await at.publish([event(6)]);
+  has(await sink.take(4), withIds(0, 3, 4, 6));
+});
+
+it('readers are told that the stream was purged, and go on', async (at, nats) => {
+  await at.channelIn();
+  const stalled = await at.subscribe({ credit: 0 });
+  await at.publish(events(6));
+  await nats.streams.purge(at.topic, { keep: 2 });
+  await until(() => at.read({ from: 0 }), { status: 410, body: { earliest: '4' } });
+  await at.lists([4, 5]);
+  stalled.send({ op: 'credit', sid: 1, credit: 9 });
+  has(await stalled.take(2, { sid: 1 }), [{ op: 'gap', gap: 'trimmed', from: 4 }, { offset: 4 }]);
+});
+
+it('readers are told that the stream was replaced, even by a longer one', async (at, nats) => {
+  await addStream(at);
+  await at.channelIn();
+  const [sink, session] = [await at.follow(), await at.subscribe()];
+  await at.publish(events(2));
+  await Promise.all([at.figures({ offset: 2 }), session.take(2, 'event')]);
+  await nats.streams.delete(at.topic);
+  await addStream(at).catch(() => {}); // eventd may have been faster.
+  for (const x of events(3, 10))
+    await nats.write(subjectOf(at), JSON.stringify(x));
+  has(await session.next('gap'), { gap: 'epoch', from: 0 });
+  for (const { id } of events(3, 10))
+    await Promise.all([sink.next({ id }), session.next({ event: { id } })]);
+});
+
+for (const signal of ['SIGSTOP', 'SIGKILL']) {
+  it(`after ${signal} of the server, publishers get 503 and other channels work`, async (shared) => {
+    const nats = await startNats(shared.t);
+    const [[server], at] = [nats.servers, await shared.alone(nats.flags, nats)];
+    await Promise.all([at.channelIn(), at.createChannel('local')]);
+    const sink = await at.follow();
+    await at.publish(events(1));
+    server.child.kill(signal);
+    const refused = at.offer([event(1)]);
+    await at.publish(events(1), 'local');
+    await at.holds('local', events(1));
+    has(await refused, unavailable);
+    await at.reaches('Channel', 'c', { Ready: (x) => x !== true, EngineReady: 'Unreachable' });
+    await (signal === 'SIGSTOP' ? server.child.kill('SIGCONT') : server.start());
+    await at.reaches('Channel', 'c');
+    await at.insist([event(1)]);
+    await at.insist([event(2)]);
+    has(await sink.take(3), withIds(0, 1, 2));
+  });
+}
+
+it('an event that is too large for the stream or the server gets 413', async (at) => {
+  await Promise.all([at.make(kind, 'small', withConfig({ maxMsgSize: 1_000 })), at.channelIn()]);
+  has(await at.offer([event(0, { data: 'x'.repeat(2_000) })], 'small'), { status: 413 });
+  // eventd takes this body, but with its headers it is more than the server's 1 MiB.
+  has(await at.http('POST', `/${at.channel}`, Buffer.alloc((1 << 20) - 10), {
+    'ce-specversion': '1.0', 'ce-id': '0', 'ce-source': '/test', 'ce-type': 'a',
+    'content-type': 'application/octet-stream',
+  }), { status: 413 });
+  await Promise.all([at.publish([event(1)], 'small'), at.publish([event(1)])]);
+  await at.lists([1]);
+});
+
+it('only a stream that eventd has created is deleted with its channel', async (at, nats) => {
+  const own = nats.topicOf(at.namespace, 'own');
+  await addStream(at);
+  await at.make(kind, 'c', {}, { Ready: true, eventd: { adopted: true } });
+  await at.make(kind, 'own', {}, { Ready: true, eventd: { topic: own, adopted: (x) => !x } });
+  for (const name of ['c', 'own']) {
+    await at.remove(kind, name);
+    await until(() => at.http('GET', at.pathOf(kind, name)), { status: 404 });
+  }
+  await until(() => nats.names(), (all) => !all.includes(own));
+  has(await nats.names(), (all) => all.includes(at.topic));
+});
+
+it('a restored channel keeps its offsets and cursors, and never deletes its stream', async (shared, nats) => {
+  const at = await shared.alone(nats.flags, nats);
+  await at.channelIn();
+  const sink = await at.follow();
+  await at.publish(events(2));
+  await at.figures({ offset: 2 });
+  await at.restart('SIGTERM');
+  const file = `${newFolder(at.t)}/backup`;
+  has((await eventctl(at.node, 'backup', file)).stdout, /\/c \(in jetstream\)/);
+  await at.publish([event(2)]);
+  const epoch = (await at.read({ from: 0 })).headers['eventd-epoch'];
+  await sink.take(3);
+  at.node.child.kill('SIGKILL');
+  const copy = await shared.alone([...nats.flags, '--restore', file], nats);
+  has(await sink.take(1), withIds(2));
+  has(await copy.read({ from: 1, epoch }), { status: 200, body: { length: 2 } });
+  await copy.remove('Channel', 'c');
+  await until(() => copy.http('GET', copy.pathOf('Channel', 'c')), { status: 404 });
+  has(await nats.names(), (all) => all.includes(at.topic));
+});
+
+it('a Subscription starts where a durable consumer has stopped', async (at, nats) => {
+  await at.channelIn();
+  await at.publish(events(5));
+  await nats.consumers.add(at.topic, { durable_name: 'old', ack_policy: 'explicit' });
+  for (let i = 0; i < 3; ++i)
+    await (await nats.client.jetstream().pull(at.topic, 'old')).ackAck();
+  const sink = await at.follow({ start: 'group:old' });
+  has(await sink.take(2), withIds(3, 4));
+});
+
+it("no team gets another's stream by choosing a name", async (shared, nats) => {
+  const admin = await shared.alone(nats.flags, nats, launchSecured);
+  const { token } = await new User(admin.t, admin.node, admin.namespace)
+    .account('team', [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'] }]);
+  const [team, other] = [admin.in(admin.namespace, token), admin.in(`${admin.namespace}-other`)];
+  await Promise.all([addStream(team), other.channelIn()]);
+  await team.make(kind, 'c', {}, { EngineReady: 'TopicExists' });
+  await team.make(kind, 'd', { spec: { stream: { overrideName: other.topic } } },
+    { EngineReady: 'ConfigInvalid' });
+  for (const name of ['c', 'd']) {
+    has(await team.http('GET', `channels/${name}/events`), { status: (x) => x !== 200 });
+    await team.remove(kind, name);
+    await until(() => team.http('GET', team.pathOf(kind, name)), { status: 404 });
+  }
+  await team.make(kind, 'own');
+  has(await nats.names(), (all) => all.includes(team.topic) && all.includes(other.topic));
+});

@@ -1,0 +1,78 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// A Channel of 2019 with `gcp-pubsub`. Its events go to a topic of Google's
+// emulator, and come back from there into a local log.
+
+import test from 'node:test';
+
+import { EngineScene, ids, idsOf } from '../support/engine_scene.mjs';
+import { launch } from '../support/fixture.mjs';
+import { has, until } from '../support/inbox.mjs';
+import { needsEmulator, startEmulator, startProxy } from '../support/pubsub_server.mjs';
+import { event, events } from '../support/scene.mjs';
+
+const base64 = (text) => Buffer.from(text).toString('base64');
+
+async function createChannel(t, flags, status) {
+  const at = new EngineScene(t, await launch(t, flags));
+  return [at, await at.provision('gcp-pubsub', status)];
+}
+
+test('without a project, the channel says what is missing', (t) => createChannel(t, [],
+  { why: (all) => /--pubsub-project/.test(Object.values(all).join()) }));
+
+test('eventd and other clients share the topic, until the channel is deleted', needsEmulator, async (t) => {
+  const { url, call } = await startEmulator(t);
+  const [at, { eventd: { topic } }] = await createChannel(t,
+    ['--pubsub-project', 'shop', '--pubsub-url', url],
+    { Ready: true, eventd: { engine: 'pubsub', topic: /^knative-eventing-channel_c_/ } });
+  has(await call('PUT', 'subscriptions/other', { topic: `projects/shop/topics/${topic}` }), { status: 200 });
+  const sink = await at.follow();
+
+  await at.publish([event(0, { datacontenttype: 'text/plain', data: 'an order' })]);
+  has(await sink.next(), event(0, { 'content-type': 'text/plain' }));
+  await until(() => call('POST', 'subscriptions/other:pull', { maxMessages: 1 }), {
+    body: { receivedMessages: [{ message: { data: base64('an order'), attributes: { 'ce-id': '0' } } }] },
+  });
+
+  const attributes = { 'ce-specversion': '1.0', 'ce-id': '1', 'ce-source': '/test', 'ce-type': 'a' };
+  has(await call('POST', `topics/${topic}:publish`, { messages: [{ attributes }, { data: base64('plain') }] }),
+    { status: 200 });
+  await Promise.all([sink.next(event(1)), sink.next({ type: 'google.pubsub.topic.publish' })]);
+
+  // Pub/Sub keeps no order. The repeated event is dropped when it comes back.
+  await at.restart('SIGTERM');
+  await at.insist(events(3, 1));
+  await until(async () => idsOf((await at.read({ filter: "type = 'a'" })).body).sort(), ids(4));
+
+  await at.remove('Channel', 'c');
+  await until(() => call('GET', 'topics'), { body: { topics: [{ name: /\/orders$/ }] } });
+  await until(() => call('GET', 'subscriptions'), { body: { subscriptions: [{ name: /\/other$/ }] } });
+});
+
+test('a bridge says what it has lost, and why it is stuck', needsEmulator, async (t) => {
+  const google = await startEmulator(t);
+  const proxy = await startProxy(t, google);
+  const [at, { eventd }] = await createChannel(t, ['--pubsub-project', 'shop', '--pubsub-url', proxy.url]);
+  for (const path of [`subscriptions/${eventd.subject}`, `topics/${eventd.topic}`]) {
+    has(await google.call('DELETE', path), { status: 200 });
+    await at.reaches('Channel', 'c', { EngineReady: 'SubscriptionLost' });
+    await at.reaches('Channel', 'c');
+  }
+
+  // A new topic can give a message the id of an old one.
+  proxy.change = (_, { body }) => body.receivedMessages?.forEach((x) => x.message.messageId = '7');
+  for (const stored of [[7], [7, 7]]) {
+    await google.call('POST', `topics/${eventd.topic}:publish`, { messages: [{ data: base64('plain') }] });
+    await at.lists(stored);
+  }
+
+  proxy.change = (action, answer) => action === 'pull' && Object.assign(answer, { status: 403 });
+  await at.reaches('Channel', 'c', { EngineReady: 'BridgeStuck', why: { EngineReady: /lacks a right/ } });
+  await at.publish([event(0)]);
+  proxy.change = () => {};
+  await at.reaches('Channel', 'c');
+  await at.insist(events(1));
+  await at.lists([7, 7, 0]);
+});
