@@ -89,7 +89,7 @@ eventd_test(NAME test_runtime
   LINK OpenSSL::SSL eventd::runtime simdjson::simdjson yaml-cpp OpenSSL::Crypto CLI11::CLI11
   PRECOMPILED gateway
   JOIN "runtime/(access|cluster|delivery|host|net)/"
-    "runtime/(bus|http|kube|node|rancher|rest|session)/")
+    "runtime/(bus|http|kube|node|rancher|rest|server|websocket)/")
 set_source_files_properties(runtime/text/samples_test.cpp PROPERTIES
   COMPILE_DEFINITIONS
   EVENTD_SAMPLES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/runtime/text/samples")

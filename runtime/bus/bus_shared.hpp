@@ -75,6 +75,8 @@ struct bus_shared {
   const std::function<int64_t()> mono_us; ///< A clock that never goes back.
   const cloudevents::parse_limits event_bounds;
   bus_wiring wiring; ///< Set once, before `serving`.
+  /// What leads to this node: `--public-url`, and the address listened on.
+  std::vector<std::string> own_urls;
   publish_stats publishes;
   /// It has at least two threads, so that one long job holds up no other. Stop
   /// it before the context of a bus is destroyed.

@@ -50,10 +50,6 @@ failure bad(const query_parameter& x, const std::string& what) {
           x.name};
 }
 
-failure unknown(const query_parameter& x) {
-  return {ec::invalid_request, "unknown parameter " + x.name, x.name};
-}
-
 result<position> take_position(const query_parameter& x) {
   auto at = parse_position(x.value);
   if (!at)
@@ -98,12 +94,23 @@ result<void> take(const query_parameter& x, read_query& out) {
       return bad(x, "the number of a partition");
     out.partition = static_cast<uint32_t>(*number);
   } else {
-    return unknown(x);
+    return unknown_parameter(x);
   }
   return {};
 }
 
 } // namespace
+
+failure unknown_parameter(const query_parameter& x) {
+  return {ec::invalid_request, "unknown parameter " + x.name, x.name};
+}
+
+result<uint64_t> number_in(const query_parameter& x) {
+  auto number = parse_number(x.value);
+  if (!number || *number == UINT64_MAX)
+    return bad(x, "a number");
+  return *number;
+}
 
 result<position> parse_position(std::string_view text) {
   if (ascii::iequals(text, "earliest"))
@@ -170,7 +177,7 @@ result<seek_query> parse_seek_query(std::string_view query) {
   read_query out;
   for (const auto& x : *parameters) {
     if (x.name != "to" && x.name != "partition")
-      return unknown(x);
+      return unknown_parameter(x);
     if (auto ok = take(x, out); !ok)
       return ok.error();
   }

@@ -23,6 +23,11 @@ struct query_parameter {
 /// @errors `ec::invalid_request`: a bad escape, or a name that is given twice
 result<std::vector<query_parameter>> split_query(std::string_view query);
 
+failure unknown_parameter(const query_parameter& x);
+
+/// @errors `ec::invalid_request`
+result<uint64_t> number_in(const query_parameter& x);
+
 /// A place in a channel's log, as a user names it.
 struct position {
   enum class kind : uint8_t { earliest, latest, offset, time };

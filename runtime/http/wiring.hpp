@@ -113,8 +113,6 @@ struct gateway_shared : bus_shared {
   access::authority authority;
   const access::sink_tokens sinks = {};
   access_updater* updater = nullptr; ///< Null: no TLS, and nobody is checked.
-  /// What leads to this node: `--public-url`, and the address listened on.
-  std::vector<std::string> own_urls;
   connection_counter clients;
   request_stats requests; ///< All but publishes.
   sampled<process_figures> process{read_process_figures};

@@ -20,7 +20,7 @@
 #include "runtime/rancher/project.hpp"
 #include "runtime/rancher/resources.hpp"
 #include "runtime/rancher/routes.hpp"
-#include "runtime/session/websocket.hpp"
+#include "runtime/websocket/websocket.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::rancher {

@@ -11,9 +11,9 @@
 
 #include "actors/kind/kind.hpp"
 #include "actors/protocol/partition.hpp"
+#include "runtime/bus/inquiries.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/net/response.hpp"
-#include "runtime/rest/inquiries.hpp"
 #include "runtime/rest/routes.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -67,7 +67,7 @@ result<void> take_failed_parameter(const query_parameter& x, inquiry_verb verb,
                 : x.name == "limit" && is_list ? &made.limit
                                                : nullptr;
   if (!field)
-    return failure{ec::invalid_request, "unknown parameter " + x.name, x.name};
+    return unknown_parameter(x);
   auto number = number_in(x);
   if (!number)
     return number.error();
@@ -193,8 +193,9 @@ task<result<std::string>> list_failed(http_session& session,
                                       std::vector<failed_step> steps,
                                       uint64_t room) {
   const auto& request = session.request();
-  url_view shown{*session.caller(), *request.kind, request.namespace_name,
-                 request.name};
+  url_view shown{
+    session.caller()->may({"get", request.kind->group, request.kind->plural, "",
+                           request.namespace_name, request.name})};
   std::string items;
   boost::json::object rest;
   boost::json::array lacking;

@@ -125,8 +125,7 @@ result<void> read_target(group_question& x, std::string_view known) {
     return parameters.error();
   for (const auto& given : *parameters) {
     if (known.find(' ' + given.name + ' ') == known.npos)
-      return failure{ec::invalid_request, "unknown parameter " + given.name,
-                     given.name};
+      return unknown_parameter(given);
     if (auto ok = take_parameter(given, x); !ok)
       return ok;
   }

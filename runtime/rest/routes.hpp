@@ -24,6 +24,8 @@ task<> handle_trace(http_session& session);
 task<> handle_members(http_session& session);
 task<> handle_member(http_session& session);
 task<> handle_drain(http_session& session);
+task<> handle_take(http_session& session);
+task<> handle_ack(http_session& session);
 task<> handle_call(http_session& session);
 task<> handle_call_holder(http_session& session);
 task<> handle_call_all(http_session& session);
@@ -74,6 +76,10 @@ inline constexpr auto rest_routes = std::to_array<http_route>({
    handle_member, route_kinds::groups, "members"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/members/{item}/drain", "POST",
    handle_drain, route_kinds::groups, "members"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/members/{item}/take", "POST",
+   handle_take, route_kinds::groups, "members"},
+  {"/v1/namespaces/{namespace}/{resource}/{name}/members/{item}/ack", "POST",
+   handle_ack, route_kinds::groups, "members"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/holder/call", "POST",
    handle_call_holder, route_kinds::groups, "calls"},
   {"/v1/namespaces/{namespace}/{resource}/{name}/members/{item}/call", "POST",

@@ -7,10 +7,10 @@
 #include "actors/protocol/partition.hpp"
 #include "actors/registry/registry.hpp"
 #include "runtime/api/shown.hpp"
+#include "runtime/bus/inquiries.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
-#include "runtime/rest/inquiries.hpp"
 #include "runtime/rest/routes.hpp"
 
 /// Pauses, resumes and moves subscriptions.

@@ -7,7 +7,7 @@
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
 #include "runtime/session/routes.hpp"
-#include "runtime/session/websocket.hpp"
+#include "runtime/websocket/websocket.hpp"
 
 namespace eventd::runtime {
 

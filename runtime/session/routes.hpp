@@ -7,23 +7,16 @@
 
 #include "runtime/http/router.hpp"
 
-/// The addresses that take WebSockets, and those where a member that polls
-/// exchanges the same messages over HTTP.
+/// The addresses that take WebSockets.
 namespace eventd::runtime {
 
 task<> handle_session(http_session& session);
 task<> handle_bare_events(http_session& session);
-task<> handle_take(http_session& session);
-task<> handle_ack(http_session& session);
 
 inline constexpr auto session_routes = std::to_array<http_route>({
   for_identified({"/v1/ws", "GET", handle_session}),
   for_websockets({"/v1/namespaces/{namespace}/{resource}/{name}/events", "GET",
                   handle_bare_events, route_kinds::logs, "events"}),
-  {"/v1/namespaces/{namespace}/{resource}/{name}/members/{item}/take", "POST",
-   handle_take, route_kinds::groups, "members"},
-  {"/v1/namespaces/{namespace}/{resource}/{name}/members/{item}/ack", "POST",
-   handle_ack, route_kinds::groups, "members"},
 });
 
 } // namespace eventd::runtime

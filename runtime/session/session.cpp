@@ -11,13 +11,13 @@
 #include "runtime/bus/group_client.hpp"
 #include "runtime/bus/member_watch.hpp"
 #include "runtime/bus/open_call.hpp"
+#include "runtime/bus/server_message.hpp"
 #include "runtime/bus/session_member.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
 #include "runtime/session/routes.hpp"
-#include "runtime/session/server_message.hpp"
 #include "runtime/session/session_rights.hpp"
-#include "runtime/session/websocket.hpp"
+#include "runtime/websocket/websocket.hpp"
 
 namespace eventd::runtime {
 

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "runtime/access/caller.hpp"
-#include "runtime/session/client_message.hpp"
+#include "runtime/bus/client_message.hpp"
 
 namespace eventd::runtime {
 

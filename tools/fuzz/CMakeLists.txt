@@ -28,7 +28,7 @@ foreach(name access/identity access/jwt access/token_file api/protobuf
     api/reviews api/selector cluster/frame cluster/hello bus/problem
     bus/read_query net/response http/router bus/call_text
     bus/member_text net/framing_guard net/url rancher/bus_event
-    session/client_message session/frames api/object_options
+    bus/client_message websocket/frames api/object_options
     api/request api/openapi_schema api/discovery api/discovery_groups
     api/definitions)
   list(APPEND parsers ${CMAKE_SOURCE_DIR}/runtime/${name}.cpp)

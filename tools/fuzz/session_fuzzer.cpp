@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "actors/text/utf8.hpp"
-#include "runtime/session/client_message.hpp"
-#include "runtime/session/frames.hpp"
+#include "runtime/bus/client_message.hpp"
+#include "runtime/websocket/frames.hpp"
 
 using namespace eventd;
 

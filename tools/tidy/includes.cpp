@@ -121,7 +121,9 @@ std::optional<size_t> rank_of(const layer_map& layers, const place& x) {
   if (order == layers.end())
     return {};
   const auto& names = order->second;
-  auto found = std::find(names.begin(), names.end(), x.second);
+  auto found = std::ranges::find_if(names, [&](const std::string& peers) {
+    return ('|' + peers + '|').find('|' + x.second + '|') != std::string::npos;
+  });
   if (found == names.end())
     return {};
   return static_cast<size_t>(found - names.begin());
@@ -140,6 +142,13 @@ bool points_up(const layer_map& layers, const place& from, const place& to) {
          && (to.second.empty() || rank_of(layers, to) > own);
 }
 
+/// Whether they are two folders that share a place, as protocols do.
+bool are_peers(const layer_map& layers, const place& from, const place& to) {
+  auto own = rank_of(layers, from);
+  return own && from.top == to.top && from.second != to.second
+         && rank_of(layers, to) == own;
+}
+
 std::string offence(const tree& files, const layer_map& layers,
                     std::string_view source, const include& x) {
   std::string name{x.path};
@@ -151,6 +160,9 @@ std::string offence(const tree& files, const layer_map& layers,
   auto folder = folder_of(source);
   if (x.ours && points_up(layers, place_of(source), place_of(name)))
     return std::string{folder} + " comes before " + name + " (layers.txt)";
+  if (x.ours && are_peers(layers, place_of(source), place_of(name)))
+    return std::string{folder} + " stands beside " + name
+           + "; move what they share to an earlier folder (layers.txt)";
   if (allowed(layers, folder, x.path, x.ours))
     return {};
   return std::string{folder} + " may not include " + name + " (layers.txt)";

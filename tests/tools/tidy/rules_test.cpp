@@ -79,6 +79,23 @@ TEST_CASE("a cycle between folders, or a folder without a place, is found",
            "layer runtime/new/n.hpp:0\n");
 }
 
+TEST_CASE("protocols share what lies below them, and include no other",
+          "[tools][tidy]") {
+  std::string all = "#include \"runtime/bus/b.hpp\"\n"
+                    "#include \"runtime/rest/r.hpp\"\n"
+                    "#include \"runtime/kube/k.hpp\"\n";
+  tree files{{"runtime/bus/b.hpp", ""},
+             {"runtime/rest/r.hpp", all},
+             {"runtime/kube/k.hpp", all},
+             {"runtime/node/n.hpp", all},
+             {"runtime/res/part_of_a_name.hpp", ""}};
+  CHECK(places(check_layers(files, "runtime/*: bus rest|kube node\n"
+                                   "runtime:\n"))
+        == "layer runtime/kube/k.hpp:2\n"
+           "layer runtime/res/part_of_a_name.hpp:0\n"
+           "layer runtime/rest/r.hpp:3\n");
+}
+
 TEST_CASE("a file, a function and a line may be as large as their caps",
           "[tools][tidy]") {
   auto function = "void f(int x)\n{\n" + repeat("  g({1, 2});\n", 57) + "}\n";

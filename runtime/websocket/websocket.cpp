@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/session/websocket.hpp"
+#include "runtime/websocket/websocket.hpp"
 
 #include <sys/socket.h>
 
@@ -10,7 +10,7 @@
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
 #include "runtime/schedule/io_loop.hpp"
-#include "runtime/session/handshake.hpp"
+#include "runtime/websocket/handshake.hpp"
 
 namespace eventd::runtime {
 

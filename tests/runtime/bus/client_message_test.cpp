@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/session/client_message.hpp"
+#include "runtime/bus/client_message.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

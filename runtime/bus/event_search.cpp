@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/rest/event_search.hpp"
+#include "runtime/bus/event_search.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/session/frames.hpp"
+#include "runtime/websocket/frames.hpp"
 
 #include <algorithm>
 #include <array>

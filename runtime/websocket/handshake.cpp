@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/session/handshake.hpp"
+#include "runtime/websocket/handshake.hpp"
 
 #include <boost/beast/websocket/stream.hpp>
 

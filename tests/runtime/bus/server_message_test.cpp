@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/session/server_message.hpp"
+#include "runtime/bus/server_message.hpp"
 
 #include <catch2/catch_test_macros.hpp>
 

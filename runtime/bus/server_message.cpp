@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/session/server_message.hpp"
+#include "runtime/bus/server_message.hpp"
 
 #include "actors/subscription/dead_letter.hpp"
 #include "runtime/bus/call_text.hpp"

@@ -10,10 +10,9 @@
 #include <boost/json/object.hpp>
 
 #include "actors/protocol/inquiry.hpp"
-#include "runtime/access/caller.hpp"
 #include "runtime/bus/bus.hpp"
 
-/// What the routes for seeks, failed events and traces share.
+/// Questions to a SUBSCRIPTION, for seeks, failed events and traces.
 namespace eventd::runtime {
 
 /// One SUBSCRIPTION of a Subscription or Trigger.
@@ -34,23 +33,15 @@ task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
 
 /// The path of a subscriber's URL may be a secret. So a caller sees it only if
 /// it may read the object that has the URL.
-class url_view {
-public:
-  url_view(const access::caller& caller, const actors::resource_kind& kind,
-           std::string_view namespace_name, std::string_view name);
+struct url_view {
+  bool has_paths = false;
 
   /// Returns the text as this caller may see it.
   std::string operator()(std::string text) const;
-
-private:
-  bool has_paths_ = false;
 };
 
 /// Adds `attempts`, `status`, `error`, `answer`, `at` and `history`.
 void add_attempts(boost::json::object& out, const actors::failed_event& x,
                   const url_view& shown);
-
-/// @errors `ec::invalid_request`
-result<uint64_t> number_in(const query_parameter& x);
 
 } // namespace eventd::runtime

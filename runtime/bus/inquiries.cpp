@@ -1,12 +1,10 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/rest/inquiries.hpp"
+#include "runtime/bus/inquiries.hpp"
 
-#include "actors/kind/kind.hpp"
 #include "actors/protocol/partition.hpp"
 #include "storage/model/calendar.hpp"
-#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
@@ -49,14 +47,8 @@ task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
   co_return actors::decode_inquiry_answer(*text);
 }
 
-url_view::url_view(const access::caller& caller,
-                   const actors::resource_kind& kind,
-                   std::string_view namespace_name, std::string_view name)
-  : has_paths_(
-    caller.may({"get", kind.group, kind.plural, "", namespace_name, name})) {}
-
 std::string url_view::operator()(std::string text) const {
-  auto host = has_paths_ ? text.npos : text.find("://");
+  auto host = has_paths ? text.npos : text.find("://");
   auto path = host == text.npos ? host : text.find_first_of("/?", host + 3);
   if (path != text.npos)
     text.resize(path);
@@ -82,16 +74,6 @@ void add_attempts(boost::json::object& out, const actors::failed_event& x,
     history.push_back(boost::json::object{{"attempts", run.count},
                                           {"status", run.status},
                                           {"error", shown(run.error)}});
-}
-
-result<uint64_t> number_in(const query_parameter& x) {
-  auto number = parse_number(x.value);
-  if (!number || *number == UINT64_MAX)
-    return failure{ec::invalid_request,
-                   "parameter " + x.name + " must be a number, not \"" + x.value
-                     + '"',
-                   x.name};
-  return *number;
 }
 
 } // namespace eventd::runtime

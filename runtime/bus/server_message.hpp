@@ -6,8 +6,8 @@
 #include <string>
 
 #include "runtime/bus/channel_feed.hpp"
+#include "runtime/bus/client_message.hpp"
 #include "runtime/cloudevents/json_writer.hpp"
-#include "runtime/session/client_message.hpp"
 
 /// Writes the messages that eventd sends in `eventd.v1`:
 /// docs/reference/websocket.md. Pure.

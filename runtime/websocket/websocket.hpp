@@ -10,7 +10,7 @@
 
 #include "runtime/bus/channel_feed.hpp"
 #include "runtime/bus/downstream.hpp"
-#include "runtime/session/frames.hpp"
+#include "runtime/websocket/frames.hpp"
 
 namespace eventd::runtime {
 

@@ -1,0 +1,308 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/bus/trace.hpp"
+
+#include <atomic>
+#include <map>
+#include <string>
+#include <vector>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/channel/lineage.hpp"
+#include "actors/delivery/channel_target.hpp"
+#include "actors/protocol/partition.hpp"
+#include "actors/registry/registry.hpp"
+#include "actors/subscription/subscription_filter.hpp"
+#include "actors/text/utf8.hpp"
+#include "runtime/bus/event_search.hpp"
+#include "runtime/bus/inquiries.hpp"
+#include "storage/model/calendar.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+using actors::event_state;
+
+/// A trace reads whole logs, so a node works on few. Past it: `ec::overloaded`.
+constexpr size_t traces_max = 8;
+
+/// The bounds of one trace. What lies beyond them is shown as unknown.
+constexpr int64_t trace_ms_max = 20'000;
+constexpr size_t traced_events_max = 200;
+constexpr size_t traced_fates_max = 20'000; ///< Of an event in a subscription.
+constexpr size_t trace_depth_max = 32;
+
+boost::json::object traced_event(const found_event& x) {
+  auto log = actors::named_by(actors::kind_role::log, x.log);
+  auto event = x.event[0];
+  boost::json::object made{{"namespace", log.namespace_name},
+                           {"resource", log.kind->plural},
+                           {"channel", log.name},
+                           {"offset", x.event.first_offset.value}};
+  if (x.partition)
+    made["partition"] = *x.partition;
+  made["storedAt"] = to_rfc3339(static_cast<int64_t>(x.event.stored_at.value));
+  made["id"] = event.id();
+  made["source"] = event.source();
+  made["type"] = event.type();
+  if (auto header = event.find_header(actors::cause_header)) {
+    auto text = actors::readable(std::string{header->value});
+    auto cause = actors::event_cause::parse(text);
+    auto name = actors::whole_name(cause.subscription);
+    auto& shown = made["cause"].emplace_object();
+    shown["namespace"] = take_word(name, '/');
+    shown["subscription"] = name;
+    shown["offset"] = cause.offset;
+    if (auto partition = actors::partition_in(cause.subscription))
+      shown["partition"] = *partition;
+  }
+  return made;
+}
+
+/// A Subscription or a Trigger of the channel.
+struct traced_follower {
+  actors::object_ptr object;
+  actors::subscription_spec spec;
+  std::string key = {}; ///< Of the SUBSCRIPTION for the event's partition.
+  result<actors::inquiry_answer> answer
+    = failure{ec::timeout, "the trace has taken too long"};
+};
+
+/// One trace. It goes through the tree depth first.
+class tracer {
+public:
+  tracer(bus& on, trace_reader reader)
+    : bus_(on), reader_(std::move(reader)),
+      deadline_ms_(on.now_ms() + trace_ms_max), search_{on,
+                                                        [this] {
+                                                          return is_over();
+                                                        }},
+      has_room_(running++ < traces_max) {}
+
+  ~tracer() { --running; }
+  tracer(const tracer&) = delete;
+  tracer& operator=(const tracer&) = delete;
+
+  task<result<boost::json::object>> run(std::string key, trace_query query) {
+    if (!has_room_)
+      co_return failure{ec::overloaded,
+                        "too many traces are running on this node"};
+    auto search = query.offset ? search_.at(key, *query.offset, query.partition)
+                               : search_.by_id(key, query.id, query.source,
+                                               query.partition);
+    auto found = co_await std::move(search);
+    if (!found)
+      co_return found.error();
+    co_return co_await node_of(*found, 0);
+  }
+
+private:
+  /// An event, and what it has caused in each log that was searched.
+  struct origin {
+    const found_event& at;
+    size_t depth = 0;
+    std::map<std::string, caused_events> caused = {};
+  };
+
+  bool is_over() { return bus_.now_ms() >= deadline_ms_ || reader_.has_left(); }
+
+  task<result<std::vector<traced_follower>>>
+  followers_of(const std::string& log) {
+    auto named = actors::named_by(actors::kind_role::log, log);
+    auto channel = log.substr(log.find('/') + 1);
+    auto quoted = '"' + std::string{named.name} + '"';
+    std::vector<traced_follower> all;
+    for (const auto* kind : actors::kinds()) {
+      if (kind->role != actors::kind_role::subscription)
+        continue;
+      actors::object_query query{kind, std::string{named.namespace_name}, ""};
+      auto found = co_await bus_.find_objects(query);
+      if (!found)
+        co_return found.error();
+      for (const auto& x : found->objects) {
+        if (x->document().find(quoted) == std::string::npos)
+          continue;
+        // The other clients of this thread need not wait for thousands.
+        co_await net::post(co_await net::this_coro::executor, use_task);
+        auto document = actors::parse_document(x->document());
+        if (!document)
+          continue;
+        if (auto manifest = kind->read_subscription(*document);
+            manifest && manifest->spec.channel == channel)
+          all.push_back({x, std::move(manifest->spec)});
+      }
+    }
+    co_return all;
+  }
+
+  task<result<boost::json::object>> node_of(const found_event& x,
+                                            size_t depth) {
+    ++events_;
+    auto followers = co_await followers_of(x.log);
+    if (!followers)
+      co_return followers.error();
+    fates_ += followers->size();
+    // First the states, because the searches may use up the time.
+    for (auto& follower : *followers)
+      if (!is_over())
+        co_await ask(follower, x);
+    origin from{x, depth};
+    boost::json::array all;
+    for (const auto& follower : *followers) {
+      auto fate = co_await fate_in(follower, from);
+      all.push_back(std::move(fate));
+    }
+    boost::json::object made;
+    made["event"] = traced_event(x);
+    made["subscriptions"] = std::move(all);
+    co_return made;
+  }
+
+  task<> ask(traced_follower& x, const found_event& at) {
+    x.key = x.spec.namespace_name + '/' + x.spec.name;
+    if (at.partition)
+      x.key = actors::partition_name(x.key, *at.partition);
+    const auto* filter = x.spec.filter.get();
+    actors::inquiry_request what{actors::inquiry_verb::trace,
+                                 at.event.first_offset.value};
+    what.epoch = at.epoch.value;
+    what.filter_mark = actors::mark_of(filter);
+    std::pair outcome{actors::filter_verdict::match, std::string{}};
+    if (filter) {
+      auto steps = actors::filter_job{*filter, {at.event}, {}}.steps();
+      std::function<void()> work
+        = [&] { outcome = filter->explain(at.event[0]); };
+      co_await bus_.compute(steps, work);
+    }
+    what.matches = outcome.first == actors::filter_verdict::match;
+    auto attempt = [&] { return inquire(bus_, x.key, what); };
+    auto question = waits_for_owners_
+                      ? find_owner<actors::inquiry_answer>(attempt)
+                      : attempt();
+    x.answer = co_await std::move(question);
+    if (!x.answer && can_be_found_later(x.answer.error()))
+      waits_for_owners_ = false;
+    if (x.answer && x.answer->state == event_state::filtered
+        && !outcome.second.empty())
+      x.answer->detail = "the filter has failed: " + outcome.second;
+  }
+
+  task<boost::json::object> fate_in(const traced_follower& x, origin& from) {
+    const auto& answer = x.answer;
+    boost::json::object made;
+    made["name"] = x.object->name();
+    made["kind"] = x.object->kind->name;
+    made["state"] = word_of(answer ? answer->state : event_state::unknown);
+    if (!answer) {
+      made["detail"] = answer.error().detail;
+      co_return made;
+    }
+    if (!answer->detail.empty())
+      made["detail"] = answer->detail;
+    url_view shown{reader_.may_get(*x.object)};
+    made["subscriber"] = shown(answer->subscriber_uri);
+    if (!answer->events.empty())
+      add_attempts(made, answer->events[0], shown);
+    auto next = co_await next_steps(x.key, *answer, from);
+    if (!next.empty())
+      made["next"] = std::move(next);
+    co_return made;
+  }
+
+  task<boost::json::array> next_steps(const std::string& subscription,
+                                      const actors::inquiry_answer& answer,
+                                      origin& from) {
+    std::string_view via = "subscriber";
+    std::string log;
+    if (answer.state == event_state::delivered) {
+      log = log_at(answer.subscriber_uri);
+      if (log.empty()) { // A channel never replies.
+        via = "reply";
+        log = log_at(answer.reply_uri);
+      }
+    } else if (!answer.events.empty()
+               && answer.events[0].cause.is_dead_letter) {
+      via = "dead-letter";
+      log = log_at(answer.dead_letter_uri);
+    }
+    boost::json::array steps;
+    if (log.empty())
+      co_return steps;
+    auto ok = co_await follow(subscription, via, log, from, steps);
+    if (!ok)
+      steps.push_back(boost::json::object{
+        {"via", via}, {"target", log}, {"unknown", ok.error().detail}});
+    co_return steps;
+  }
+
+  /// Adds the events that the subscription has put into the log.
+  task<result<void>> follow(const std::string& subscription,
+                            std::string_view via, const std::string& log,
+                            origin& from, boost::json::array& steps) {
+    if (!reader_.may_read(log))
+      co_return failure{ec::forbidden, "you may not read its events"};
+    if (!from.caused.contains(log)) {
+      auto found = co_await search_.caused_by(log, from.at, traced_events_max);
+      from.caused.emplace(log, std::move(found));
+    }
+    const auto& caused = from.caused.at(log);
+    for (const auto& x : caused.found) {
+      auto event = x.event[0];
+      auto header = event.find_header(actors::cause_header);
+      if (!header
+          || actors::event_cause::parse(header->value).subscription
+               != subscription
+          || (via == "dead-letter" && !event.find("knativeerrordest")))
+        continue;
+      if (events_ >= traced_events_max || from.depth >= trace_depth_max
+          || fates_ >= traced_fates_max || is_over())
+        co_return failure{
+          ec::overloaded,
+          "the trace ends here, because it is too large or too slow"};
+      auto node = co_await node_of(x, from.depth + 1);
+      if (!node)
+        co_return node.error();
+      (*node)["via"] = via;
+      steps.push_back(std::move(*node));
+    }
+    if (steps.empty() && !caused.doubt.empty())
+      co_return failure{ec::not_found, caused.doubt};
+    if (steps.empty() && via != "reply")
+      co_return failure{ec::not_found, "the event is not there; the "
+                                       "destination may have been another one"};
+    co_return result<void>{};
+  }
+
+  /// Returns the key of the log that a URL leads to, or else "".
+  std::string log_at(const std::string& url) {
+    auto to = actors::channel_target_of(url, bus_.shared().own_urls);
+    return to ? to->key : "";
+  }
+
+  static inline std::atomic<size_t> running{0};
+
+  bus& bus_;
+  const trace_reader reader_;
+  const int64_t deadline_ms_;
+  const event_search search_;
+  const bool has_room_;
+  bool waits_for_owners_ = true; ///< Until one wait was in vain.
+  size_t events_ = 0;
+  size_t fates_ = 0;
+};
+
+} // namespace
+
+task<result<std::string>> trace_event(bus& on, std::string channel,
+                                      trace_query query, trace_reader reader) {
+  tracer one{on, std::move(reader)};
+  auto made = co_await one.run(std::move(channel), std::move(query));
+  if (!made)
+    co_return made.error();
+  co_return boost::json::serialize(*made);
+}
+
+} // namespace eventd::runtime
