@@ -220,8 +220,8 @@ controller_node_actor::behavior_type controller(controller_self self,
     },
     [x](atom::pause, const std::string& namespace_name, const std::string& name,
         bool paused) { return x->pause(namespace_name, name, paused); },
-    [x](atom::change, const std::string& request) {
-      return x->change_for_other(request);
+    [x](atom::change, forwarded_change& change) {
+      return x->change_for_other(std::move(change.request));
     },
     [x](atom::lookup, const std::string& name) { return x->lookup(name); },
     [x](atom::report, const std::string& uid, std::string& report) {

@@ -55,7 +55,7 @@ public:
 
   // -- as STORE
   caf::result<object_response> change(object_request request);
-  caf::result<std::string> change_for_other(const std::string& request);
+  caf::result<object_response> change_for_other(object_request request);
   caf::result<object_list> find(const object_query& what);
   caf::result<object_changes> watch(object_query what, uint64_t after,
                                     uint64_t wait_ms);

@@ -54,10 +54,10 @@ caf::result<object_response> controller_state::change(object_request request) {
     to.kind = call_target::store;
     core.self
       ->request(core.self->spawn(forwarder, w.forwarding, to), caf::infinite,
-                atom::change_v, encode(request))
+                atom::change_v, forwarded_change{std::move(request)})
       .then(
-        [promise](const std::string& answer) mutable {
-          answer_to(promise)(decode_object_response(answer));
+        [promise](object_response& answer) mutable {
+          promise.deliver(std::move(answer));
         },
         fail);
     return promise;
@@ -80,20 +80,11 @@ caf::result<object_response> controller_state::change(object_request request) {
   return promise;
 }
 
-caf::result<std::string>
-controller_state::change_for_other(const std::string& text) {
+caf::result<object_response>
+controller_state::change_for_other(object_request request) {
   if (!reconciler_)
     return to_caf(failure{ec::not_leader, "this node does not lead shard 0"});
-  auto request = decode_object_request(text);
-  if (!request)
-    return to_caf(request.error());
-  auto promise = core.self->make_response_promise<std::string>();
-  reconciler_->change(
-    std::move(*request),
-    [answer = answer_to(promise)](const result<object_response>& x) mutable {
-      answer(x ? result<std::string>{encode(*x)} : x.error());
-    });
-  return promise;
+  return change(std::move(request));
 }
 
 // -- reads --------------------------------------------------------------------

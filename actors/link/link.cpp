@@ -14,7 +14,6 @@
 
 #include "actors/link/link_bytes.hpp"
 #include "actors/protocol/groups.hpp"
-#include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/workloads.hpp"
 #include "storage/model/bytes.hpp"
@@ -77,26 +76,10 @@ failure read_failure(byte_reader& in) {
   return x;
 }
 
-caf::atom_value atom_of(const caf::message& what) {
-  if (what.empty() || !what.match_element<caf::atom_value>(0))
-    return {};
-  return what.get_as<caf::atom_value>(0);
-}
-
-void remove_new_figures(caf::message& answer, uint32_t version) {
-  using status_list = std::vector<subscription_status>;
-  if (answer.match_elements<subscription_status>())
-    remove_new_figures(answer.get_mutable_as<subscription_status>(0), version);
-  else if (answer.match_elements<status_list>()
-           || answer.match_elements<uint64_t, status_list>())
-    for (auto& x : answer.get_mutable_as<status_list>(answer.size() - 1))
-      remove_new_figures(x, version);
-}
-
 /// How long the answer may take. Unit: ms.
-int64_t patience_of(call_target whom, const caf::message& what) {
+int64_t patience_of(call_name call, const caf::message& what) {
   constexpr int64_t second = 1'000;
-  auto kind = atom_of(what);
+  auto [whom, kind] = call;
   if (kind == atom::await::value)
     return limits::wait_ms_max + 5 * second;
   // A member of a group has the Subscription's timeout, which progress extends.
@@ -133,10 +116,13 @@ void link_actor::enqueue(caf::mailbox_element_ptr what, caf::execution_unit*) {
 void link_actor::call(caf::mailbox_element& what) {
   auto to = what.content().get_as<call_address>(1);
   auto content = what.content().get_as<caf::message>(2);
-  pending entry{
-    to.node,       std::move(what.sender),
-    what.mid,      wiring_.steady_ms() + patience_of(to.kind, content),
-    to.repeatable, atom_of(content)};
+  // Without a second owner, translating the content does not copy it.
+  if (!what.content().shared())
+    what.content().get_mutable_as<caf::message>(2).reset();
+  auto name = name_call(to.kind, content);
+  pending entry{to.node,       std::move(what.sender),
+                what.mid,      wiring_.steady_ms() + patience_of(name, content),
+                to.repeatable, name};
   uint64_t id = 0;
   {
     std::lock_guard guard{mutex_};
@@ -147,7 +133,7 @@ void link_actor::call(caf::mailbox_element& what) {
   }
   if (id == 0)
     return fail(std::move(entry), refusal());
-  auto sent = send_call(id, to, content);
+  auto sent = send_call(id, to, std::move(content));
   if (sent)
     return;
   {
@@ -159,13 +145,12 @@ void link_actor::call(caf::mailbox_element& what) {
 }
 
 result<void> link_actor::send_call(uint64_t id, const call_address& to,
-                                   const caf::message& what) {
+                                   caf::message what) {
   failure away{ec::not_leader, "node " + std::to_string(to.node)
                                  + " cannot be reached at the moment"};
-  auto is_inquiry = to.kind == call_target::subscription
-                    && atom_of(what) == atom::find::value;
-  auto needed = is_inquiry ? inquiries_protocol : version_for(to.kind);
-  if (needed > 1 && wiring_.outlet->version(to.node) < needed) {
+  auto name = name_call(to.kind, what);
+  auto version = wiring_.outlet->version(to.node);
+  if (auto needed = version_for(name); needed > 1 && version < needed) {
     if (wiring_.outlet->connected(to.node))
       away.detail = "node " + std::to_string(to.node)
                     + " runs an older eventd, which does not know this "
@@ -174,7 +159,8 @@ result<void> link_actor::send_call(uint64_t id, const call_address& to,
   }
   auto out = begin(peer_message::call, id);
   put_address(out, to);
-  if (!put_message(home_system(), out, what))
+  if (!put_message(home_system(), out, name, call_part::request,
+                   std::move(what), version))
     return failure{ec::internal, "a request cannot be sent to another node"};
   if (!wiring_.outlet->send(
         to.node, std::make_shared<const std::string>(std::move(out))))
@@ -205,20 +191,22 @@ result<void> link_actor::take_answer(uint64_t node, std::string_view bytes) {
     pending_.erase(found);
   }
   if (kind == answer_kind::handle) {
-    auto nobody = to.what == atom::open::value
+    auto nobody = to.name.verb == atom::open::value
                     ? caf::make_message(channel_actor{})
                     : caf::make_message(subscription_actor{});
     deliver(std::move(to), std::move(nobody));
     return {};
   }
   if (kind == answer_kind::message) {
-    auto content = read_message(home_system(), in.rest());
-    if (!content) {
-      fail(std::move(to), content.error());
-      return content.error();
-    }
-    deliver(std::move(to), std::move(*content));
-    return {};
+    auto tail = in.rest();
+    auto content = read_message(home_system(), tail);
+    auto done = content ? from_wire(to.name, call_part::answer, *content, tail)
+                        : content.error();
+    if (done)
+      deliver(std::move(to), std::move(*content));
+    else
+      fail(std::move(to), done.error());
+    return done;
   }
   auto why = read_failure(in);
   if (kind != answer_kind::failure || !in.at_end()) {
@@ -286,10 +274,14 @@ result<void> link_actor::serve(uint64_t node, std::string_view bytes) {
   auto to = read_address(in);
   if (!in.ok())
     return unreadable_message("the head of a call");
-  auto content = read_message(home_system(), in.rest());
-  if (!content) {
-    refuse(node, call, content.error());
-    return content.error();
+  auto tail = in.rest();
+  auto content = read_message(home_system(), tail);
+  auto name = content ? name_call(to.kind, *content) : call_name{};
+  auto done = content ? from_wire(name, call_part::request, *content, tail)
+                      : content.error();
+  if (!done) {
+    refuse(node, call, done.error());
+    return done;
   }
   auto whom = wiring_.locals->find(to);
   if (!whom) {
@@ -308,7 +300,7 @@ result<void> link_actor::serve(uint64_t node, std::string_view bytes) {
       id = next_serving_++;
       serving_.emplace(
         id, serving{node, call,
-                    wiring_.steady_ms() + patience_of(to.kind, *content)});
+                    wiring_.steady_ms() + patience_of(name, *content), name});
     }
   }
   if (id == 0) {
@@ -342,14 +334,14 @@ void link_actor::send_answer(caf::mailbox_element& what) {
                     {ec::not_leader, "the actor ended before it answered"});
     return refuse(from.node, from.call, from_caf(why));
   }
-  if (auto known = wiring_.outlet->version(from.node); known < backlog_protocol)
-    remove_new_figures(content, known);
   auto out = begin(peer_message::answer, from.call);
   auto is_handle = content.match_elements<channel_actor>()
                    || content.match_elements<subscription_actor>();
   out.push_back(
     static_cast<char>(is_handle ? answer_kind::handle : answer_kind::message));
-  if (!is_handle && !put_message(home_system(), out, content))
+  if (!is_handle
+      && !put_message(home_system(), out, from.name, call_part::answer,
+                      std::move(content), wiring_.outlet->version(from.node)))
     return refuse(from.node, from.call,
                   {ec::internal, "an answer cannot be sent to another node"});
   // The request has been carried out, so the error must leave that open.

@@ -21,6 +21,7 @@
 
 #include "actors/cluster/local_actors.hpp"
 #include "actors/cluster/peer_outlet.hpp"
+#include "actors/link/translation.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/messages.hpp"
 
@@ -74,19 +75,20 @@ private:
     caf::message_id mid;
     int64_t deadline_ms = 0;
     bool repeatable = false;
-    caf::atom_value what{}; ///< What was asked for.
+    call_name name;
   };
   /// A call of another node that an actor of ours has not answered yet.
   struct serving {
     uint64_t node = 0;
     uint64_t call = 0;
     int64_t deadline_ms = 0; ///< Nobody waits for it any more.
+    call_name name;
   };
 
   void call(caf::mailbox_element& what);
   /// @errors `ec::not_leader`, `ec::internal`
   result<void> send_call(uint64_t id, const call_address& to,
-                         const caf::message& what);
+                         caf::message what);
   failure refusal();
   result<void> serve(uint64_t node, std::string_view bytes);
   result<void> take_answer(uint64_t node, std::string_view bytes);

@@ -45,23 +45,25 @@ failure unreadable_message(const char* what) {
           std::string{"cannot read a message from another node: "} + what};
 }
 
-bool put_message(caf::actor_system& system, std::string& out,
-                 const caf::message& x) {
+bool put_message(caf::actor_system& system, std::string& out, call_name call,
+                 call_part part, caf::message x, uint32_t version) {
+  auto tail = to_wire(call, part, x, version);
   std::vector<char> bytes;
   caf::binary_serializer sink{system, bytes};
   if (auto why = x.save(sink))
     return false;
-  out.append(bytes.data(), bytes.size());
+  out.append(bytes.data(), bytes.size()).append(tail);
   return true;
 }
 
 result<caf::message> read_message(caf::actor_system& system,
-                                  std::string_view bytes) {
+                                  std::string_view& bytes) {
   caf::message x;
   caf::binary_deserializer source{system, bytes.data(), bytes.size()};
   // `source(x)` swallows all errors in CAF 0.17.6.
   if (!has_plain_types(system, bytes) || x.load(source))
     return unreadable_message("its content");
+  bytes.remove_prefix(bytes.size() - source.remaining());
   return x;
 }
 

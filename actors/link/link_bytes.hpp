@@ -9,6 +9,7 @@
 #include <caf/fwd.hpp>
 #include <caf/message.hpp>
 
+#include "actors/link/translation.hpp"
 #include "storage/model/error.hpp"
 
 /// Serialises the messages that actors send to other nodes. Threads: any.
@@ -17,12 +18,14 @@ namespace eventd::actors {
 /// Returns the error for bytes from another node that cannot be read.
 failure unreadable_message(const char* what);
 
-/// Appends the message. Returns false if it has a type that CAF cannot write.
-bool put_message(caf::actor_system& system, std::string& out,
-                 const caf::message& x);
+/// Appends the message as a node of this protocol version reads it. Returns
+/// false if it has a type that CAF cannot write.
+bool put_message(caf::actor_system& system, std::string& out, call_name call,
+                 call_part part, caf::message x, uint32_t version);
 
+/// Reads what CAF has written, and leaves the tail in `bytes`.
 /// @errors `ec::corrupt_record`
 result<caf::message> read_message(caf::actor_system& system,
-                                  std::string_view bytes);
+                                  std::string_view& bytes);
 
 } // namespace eventd::actors

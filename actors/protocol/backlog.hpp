@@ -10,9 +10,6 @@
 /// What a subscription has not done yet, and why. Pure.
 namespace eventd::actors {
 
-/// The version of the protocol between nodes that has brought `backlog`.
-inline constexpr uint32_t backlog_protocol = 5;
-
 /// Why the oldest unfinished event waits. Nodes send the numbers.
 enum class wait_reason : uint8_t {
   none, ///< No event waits.

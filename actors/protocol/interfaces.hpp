@@ -13,23 +13,25 @@
 #include <caf/unit.hpp>
 
 #include "actors/protocol/atoms.hpp"
+#include "actors/protocol/error.hpp"
 #include "actors/protocol/messages.hpp"
 #include "actors/protocol/objects.hpp"
 #include "storage/log/write_job.hpp"
 #include "storage/raft/message_codec.hpp"
 #include "storage/state/shard_state.hpp"
 
-// Jobs never leave the node.
+// These never leave the node.
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::storage::write_job)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::storage::raft_packet)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(std::vector<eventd::storage::log_record>)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(std::shared_ptr<eventd::storage::shard_state>)
-// Changes cross the network as text: `encode` in objects.hpp.
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::object_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::object_response)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::object_query)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::object_list)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::object_changes)
+// LINK writes these itself: see actors/link/translation.hpp.
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::forwarded_change)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::object_response)
 
 /// All actors of eventd, by the messages they take. Every request can also
 /// fail with `ec::shutting_down` and `ec::actor_died`.
@@ -303,8 +305,8 @@ using source_watcher_actor = caf::typed_actor<
 using controller_actor = store_actor::extend_with<shard_watcher_actor>::
   // Calls of nodes that run main 5d0f273.
   extend_with<resources_actor>::extend_with<source_watcher_actor>::extend<
-    // A change from the STORE of another node, and its answer, as text.
-    caf::replies_to<atom::change, std::string>::with<std::string>,
+    // A change from the STORE of another node. Fails as that, or: not_leader.
+    caf::replies_to<atom::change, forwarded_change>::with<object_response>,
     // The SUBSCRIPTION "namespace/name", wherever it runs. Fails: not_found if
     // there is no such object; not_leader while it starts; unreachable if it
     // cannot start.

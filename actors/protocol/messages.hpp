@@ -152,22 +152,6 @@ enum class call_target : uint8_t {
   workload,   ///< `name` is the key of its object.
 };
 
-/// The version of the protocol between nodes that a node must speak to be
-/// called so. docs/internals/actors.md says how a message gains a version.
-constexpr uint32_t version_for(call_target x) {
-  switch (x) {
-  case call_target::workload:
-    return 4;
-  case call_target::controller:
-  case call_target::group:
-    return 3;
-  case call_target::store:
-    return 2;
-  default:
-    return 1;
-  }
-}
-
 struct call_address {
   uint64_t node = 0; ///< Where the actor is.
   call_target kind = call_target::channel;
@@ -382,7 +366,7 @@ struct subscription_status {
   std::vector<undelivered> last_given_up; ///< The newest 10.
   std::string last_error;     ///< Of the last failed attempt; empty: none.
   uint64_t filter_errors = 0; ///< Since the actor started.
-  // Only nodes of protocol version 4 are sent these.
+  // Nodes before protocol version 4 do not tell these.
   uint64_t filter_passed = 0;   ///< Since the actor started.
   uint64_t filter_rejected = 0; ///< Since the actor started.
   std::string filter_error;     ///< The last one; empty: none.
@@ -391,7 +375,7 @@ struct subscription_status {
   /// Failed attempts since an event was last delivered.
   uint64_t failures_in_row = 0;
   int32_t last_status = 0; ///< Of the last of these; 0: no answer.
-  backlog oldest = {};     ///< Only for nodes of `backlog_protocol`.
+  backlog oldest = {};     ///< Nodes before version 5 do not tell it.
 };
 
 } // namespace eventd::actors

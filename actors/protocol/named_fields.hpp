@@ -15,17 +15,24 @@
 ///
 ///     void each_field(auto& f, point& x) { f("x", x.x); f("y", x.y); }
 ///
-/// A field is a string, a number, an enum, one event, such a struct, or a
-/// vector of such structs. Empty and zero fields are left out, so that must be
-/// their default.
+/// A field is a string, a number, an enum, a header, one event, such a struct,
+/// or a vector of these. Empty and zero fields are left out, so that must be
+/// their default. A reader skips the names that it does not know. It refuses a
+/// value if its type has a function `is_valid`, and that returns false.
 namespace eventd::actors {
 
 template <class T>
 std::string to_fields(const T& x);
 
+/// @errors `ec::invalid_request`
+template <class T>
+result<void> parse_fields(std::string_view text, T& x);
+
 /// @returns false if the text is malformed
 template <class T>
-bool from_fields(std::string_view text, T& x);
+bool from_fields(std::string_view text, T& x) {
+  return parse_fields(text, x).has_value();
+}
 
 template <class T>
 void put_field(field_writer& out, std::string_view name, const T& x) {
@@ -35,6 +42,8 @@ void put_field(field_writer& out, std::string_view name, const T& x) {
     out.text(name, x.records());
   else if constexpr (std::is_scalar_v<T>)
     out.number(name, static_cast<uint64_t>(x));
+  else if constexpr (requires { x.second; })
+    out.text(name, x.first + ':' + x.second);
   else if constexpr (requires { x.begin(); })
     for (const auto& item : x)
       put_field(out, name, item);
@@ -55,7 +64,14 @@ bool get_field(std::string_view text, T& x) {
   } else if constexpr (std::is_scalar_v<T>) {
     auto number = parse_number(text);
     x = static_cast<T>(number.value_or(0));
-    return number.has_value();
+    if constexpr (requires { is_valid(x); })
+      return number && static_cast<uint64_t>(x) == *number && is_valid(x);
+    else
+      return number.has_value();
+  } else if constexpr (requires { x.second; }) {
+    auto colon = text.find(':');
+    x = T{text.substr(0, colon), text.substr(colon + 1)};
+    return colon != std::string_view::npos;
   } else if constexpr (requires { x.begin(); }) {
     return get_field(text, x.emplace_back());
   } else {
@@ -74,7 +90,7 @@ std::string to_fields(const T& x) {
 }
 
 template <class T>
-bool from_fields(std::string_view text, T& x) {
+result<void> parse_fields(std::string_view text, T& x) {
   auto set = [&](std::string_view given, std::string_view value) {
     auto is_good = true;
     auto get = [&](std::string_view name, auto& field) {
@@ -84,7 +100,11 @@ bool from_fields(std::string_view text, T& x) {
     each_field(get, x);
     return is_good;
   };
-  return read_fields(text, set).has_value();
+  auto done = read_fields(text, set);
+  if constexpr (requires { is_valid(x); })
+    if (done && !is_valid(x))
+      return failure{ec::invalid_request, "a field has an impossible value"};
+  return done;
 }
 
 } // namespace eventd::actors

@@ -43,8 +43,6 @@ enum class field_validation : uint8_t { strict, warn, ignore };
 /// What becomes of the objects that the removed one owns.
 enum class propagation : uint8_t { background, foreground, orphan };
 
-/// One change. Between nodes it travels as text with named fields, so a newer
-/// node can add one.
 struct object_request {
   object_verb verb = object_verb::create;
   std::string group;
@@ -83,13 +81,54 @@ struct object_response {
     = default;
 };
 
-/// Returns text for another node, which skips the fields that it does not know.
-std::string encode(const object_request& x);
-std::string encode(const object_response& x);
-/// @errors `ec::invalid_request` if the text is malformed, or has a value that
-///   this version does not know
-result<object_request> decode_object_request(std::string_view text);
-result<object_response> decode_object_response(std::string_view text);
+/// A change that a STORE has passed to the leader. It is not passed on again.
+struct forwarded_change {
+  object_request request;
+};
+
+// A node refuses the values that only a newer one knows.
+constexpr bool is_valid(object_verb x) {
+  return x <= object_verb::remove;
+}
+constexpr bool is_valid(patch_kind x) {
+  return x <= patch_kind::strategic;
+}
+constexpr bool is_valid(field_validation x) {
+  return x <= field_validation::ignore;
+}
+constexpr bool is_valid(propagation x) {
+  return x <= propagation::orphan;
+}
+
+void each_field(auto& f, forwarded_change& change) {
+  auto& x = change.request;
+  f("verb", x.verb);
+  f("group", x.group);
+  f("version", x.version);
+  f("plural", x.plural);
+  f("namespace", x.namespace_name);
+  f("name", x.name);
+  f("subresource", x.subresource);
+  f("body", x.body);
+  f("patch", x.patch);
+  f("manager", x.field_manager);
+  f("force", x.force);
+  f("dry", x.dry_run);
+  f("validation", x.validation);
+  f("dependents", x.dependents);
+  f("uid", x.uid);
+  f("wanted", x.version_wanted);
+  f("administrator", x.is_by_administrator);
+  f("programs", x.may_run_programs);
+}
+
+void each_field(auto& f, object_response& x) {
+  f("created", x.created);
+  f("gone", x.gone);
+  f("at", x.version);
+  f("body", x.body);
+  f("warning", x.warnings);
+}
 
 // -- reads, which stay on the node --------------------------------------------
 

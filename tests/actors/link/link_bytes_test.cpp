@@ -136,8 +136,10 @@ TEST_CASE_METHOD(bytes_world, "types that CAF reads without care are refused",
                  "[actors][link]") {
   using namespace std::string_literals;
   for (const auto& bytes : {"\0\0\21@<>+@config_value\x7f"s,
-                            "\0\0\14@<>+@charbuf\xff\xff\xff\xff\17"s})
-    CHECK(read_message(system, bytes).error() == ec::corrupt_record);
+                            "\0\0\14@<>+@charbuf\xff\xff\xff\xff\17"s}) {
+    std::string_view rest = bytes;
+    CHECK(read_message(system, rest).error() == ec::corrupt_record);
+  }
 }
 
 TEST_CASE_METHOD(bytes_world, "an answer to no call of ours is passed over",

@@ -21,10 +21,10 @@ struct store_world : link_world {
     made.push_back(system.spawn(
       [](caf::event_based_actor*, int) -> caf::behavior {
         return {
-          [](atom::change, const std::string& text) -> std::string {
+          [](atom::change, const forwarded_change& x) {
             object_response answer;
-            answer.body = decode_object_request(text).value().name;
-            return encode(answer);
+            answer.body = x.request.name;
+            return answer;
           },
         };
       },
@@ -32,13 +32,13 @@ struct store_world : link_world {
     two.locals->set_store(made.back());
   }
 
-  inquiry<std::string> change(const std::string& name) {
+  inquiry<object_response> change(const std::string& name) {
     call_address to;
     to.node = 2;
     to.kind = call_target::store;
     object_request what;
     what.name = name;
-    return call<std::string>(to, atom::change_v, encode(what));
+    return call<object_response>(to, atom::change_v, forwarded_change{what});
   }
 };
 
@@ -49,7 +49,7 @@ TEST_CASE_METHOD(store_world, "a change reaches the store of another node",
   auto x = change("colours");
   pump();
   REQUIRE(x.code() == ec::none);
-  CHECK(decode_object_response(x.value()).value().body == "colours");
+  CHECK(x.value().body == "colours");
 }
 
 TEST_CASE_METHOD(store_world,

@@ -5,6 +5,7 @@
 
 #include <catch2/catch_test_macros.hpp>
 
+#include "actors/protocol/named_fields.hpp"
 #include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
@@ -36,27 +37,29 @@ object_request everything() {
 
 TEST_CASE("a change reaches another node as it was", "[protocol][objects]") {
   for (const auto& x : {object_request{}, everything()}) {
-    auto read = decode_object_request(encode(x));
-    REQUIRE(read.has_value());
-    CHECK(*read == x);
+    forwarded_change read;
+    REQUIRE(from_fields(to_fields(forwarded_change{x}), read));
+    CHECK(read.request == x);
   }
   object_response answer{true, true, "{}", 7, {"one", "two"}};
-  auto read = decode_object_response(encode(answer));
-  REQUIRE(read.has_value());
-  CHECK(*read == answer);
+  object_response read;
+  REQUIRE(from_fields(to_fields(answer), read));
+  CHECK(read == answer);
 }
 
 TEST_CASE("fields of a newer node are passed over, its words are refused",
           "[protocol][objects]") {
-  auto text = encode(everything());
+  auto text = to_fields(forwarded_change{everything()});
   storage::put_string(text, "colour");
   storage::put_string(text, "red");
-  CHECK(*decode_object_request(text) == everything());
+  forwarded_change read;
+  REQUIRE(parse_fields(text, read).has_value());
+  CHECK(read.request == everything());
   storage::put_string(text, "verb");
   storage::put_string(text, "9");
-  CHECK(decode_object_request(text).error() == ec::invalid_request);
+  CHECK(parse_fields(text, read).error() == ec::invalid_request);
   text.pop_back();
-  CHECK(decode_object_request(text).error() == ec::invalid_request);
+  CHECK(parse_fields(text, read).error() == ec::invalid_request);
 }
 
 } // namespace eventd::actors

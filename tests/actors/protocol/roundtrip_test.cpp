@@ -68,7 +68,15 @@ T with_local_fields(T x) {
     x.partition = 1;
     x.has_offset = false;
   }
-  if constexpr (std::is_same_v<T, std::vector<append_result>>)
+  if constexpr (std::is_same_v<T, subscription_status>) {
+    // These go in the tail: see translation_test.cpp.
+    x.filter_errors = x.filter_passed = x.filter_rejected = 1;
+    x.failed = x.failed_lacking = x.failures_in_row = 1;
+    x.filter_error = "why";
+    x.last_status = 401;
+    x.oldest = filled<backlog>();
+  }
+  if constexpr (is_vector<T>::value)
     for (auto& each : x)
       each = with_local_fields(each);
   return x;
@@ -156,15 +164,6 @@ subscription_status some_subscription_status() {
   x.skipped = 9;
   x.last_given_up = {some_undelivered(), some_undelivered()};
   x.last_error = "why";
-  x.filter_errors = 10;
-  x.filter_passed = 11;
-  x.filter_rejected = 12;
-  x.filter_error = "two\nlines";
-  x.failed = 13;
-  x.failed_lacking = 14;
-  x.failures_in_row = 15;
-  x.last_status = 401;
-  x.oldest = filled<backlog>();
   return x;
 }
 

@@ -1,0 +1,191 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/link/translation.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+#include "actors/link/older_nodes.hpp"
+#include "actors/protocol/inquiry.hpp"
+#include "actors/protocol/interfaces.hpp"
+#include "actors/protocol/named_fields.hpp"
+#include "storage/model/bytes.hpp"
+
+namespace eventd::actors {
+
+// -- the fields of tails ------------------------------------------------------
+
+void each_field(auto& f, backlog& x) {
+  f("pending", x.pending);
+  f("retrying", x.retrying);
+  f("status", x.retry_status);
+  f("reason", x.reason);
+  f("block", x.block);
+  f("since", x.since_ms);
+  f("late", x.is_late);
+  f("message", x.message);
+  f("lost", x.lost);
+  f("loss", x.loss);
+  f("unwanted", x.counts_unwanted);
+  f("at", x.lost_ms);
+  f("losing", x.is_losing);
+  f("filter", x.filter_fails);
+}
+
+void each_field(auto& f, subscription_status& x) {
+  f("filterErrors", x.filter_errors);
+  f("passed", x.filter_passed);
+  f("rejected", x.filter_rejected);
+  f("filterError", x.filter_error);
+  f("failed", x.failed);
+  f("lacking", x.failed_lacking);
+  f("inRow", x.failures_in_row);
+  f("status", x.last_status);
+  f("oldest", x.oldest);
+}
+
+namespace {
+
+template <class T>
+const T* payload_if(const caf::message& x) {
+  auto is_there = !x.empty() && x.match_element<T>(x.size() - 1);
+  return is_there ? &x.get_as<T>(x.size() - 1) : nullptr;
+}
+
+template <class T>
+void replace_payload(caf::message& x, T payload) {
+  x = caf::message::concat(x.drop_right(1),
+                           caf::make_message(std::move(payload)));
+}
+
+// -- payloads that are sent as text -------------------------------------------
+
+struct text_codec {
+  void (*write)(caf::message&) = nullptr;
+  result<void> (*read)(caf::message&) = nullptr;
+};
+
+template <class T>
+void write_as_text(caf::message& x) {
+  if (const auto* payload = payload_if<T>(x))
+    replace_payload(x, to_fields(*payload));
+}
+
+template <class T>
+result<void> read_from_text(caf::message& x) {
+  const auto* text = payload_if<std::string>(x);
+  if (text == nullptr)
+    return failure{ec::invalid_request, "a message lacks its payload"};
+  T payload;
+  auto done = parse_fields(*text, payload);
+  if (done)
+    replace_payload(x, std::move(payload));
+  return done;
+}
+
+template <class T>
+constexpr text_codec as_text{write_as_text<T>, read_from_text<T>};
+
+struct call_form {
+  call_name name;
+  uint32_t since = 1; ///< The protocol version that has brought it.
+  text_codec request = {};
+  text_codec answer = {};
+};
+
+/// The calls that are newer than their target, or have a payload as text.
+constexpr auto call_forms = std::to_array<call_form>({
+  {{call_target::store, atom::change::value},
+   2,
+   as_text<forwarded_change>,
+   as_text<object_response>},
+  {{call_target::subscription, atom::find::value}, inquiries_protocol},
+});
+
+const call_form* form_of(call_name call) {
+  const auto* found = std::ranges::find(call_forms, call, &call_form::name);
+  return found == call_forms.end() ? nullptr : found;
+}
+
+text_codec codec_of(call_name call, call_part part) {
+  const auto* form = form_of(call);
+  if (form == nullptr)
+    return {};
+  return part == call_part::request ? form->request : form->answer;
+}
+
+// -- payloads that have a tail ------------------------------------------------
+
+/// Calls `f` with the payload if it is a `T`, or with each `T` in its list.
+template <class T>
+void each_payload(caf::message& x, auto& f) {
+  if (payload_if<T>(x))
+    f(x.get_mutable_as<T>(x.size() - 1));
+  else if (payload_if<std::vector<T>>(x))
+    for (auto& item : x.get_mutable_as<std::vector<T>>(x.size() - 1))
+      f(item);
+}
+
+void each_with_tail(caf::message& x, auto f) {
+  each_payload<subscription_status>(x, f);
+}
+
+} // namespace
+
+call_name name_call(call_target target, const caf::message& request) {
+  if (request.empty() || !request.match_element<caf::atom_value>(0))
+    return {target};
+  return {target, request.get_as<caf::atom_value>(0)};
+}
+
+uint32_t version_for(call_name call) {
+  if (const auto* form = form_of(call))
+    return form->since;
+  switch (call.target) {
+  case call_target::workload:
+    return 4;
+  case call_target::controller:
+  case call_target::group:
+    return 3;
+  case call_target::store:
+    return 2;
+  default:
+    return 1;
+  }
+}
+
+std::string to_wire(call_name call, call_part part, caf::message& x,
+                    uint32_t version) {
+  std::string tail;
+  each_with_tail(x, [&](auto& payload) {
+    if (version >= tails_protocol)
+      storage::put_string(tail, to_fields(payload));
+    else
+      for_older_node(payload, version);
+  });
+  if (auto codec = codec_of(call, part); codec.write != nullptr)
+    codec.write(x);
+  return tail;
+}
+
+result<void> from_wire(call_name call, call_part part, caf::message& x,
+                       std::string_view tail) {
+  if (auto codec = codec_of(call, part); codec.read != nullptr)
+    return codec.read(x);
+  storage::byte_reader in{tail};
+  auto is_good = true;
+  each_with_tail(x, [&](auto& payload) {
+    if (tail.empty())
+      from_older_node(payload);
+    else
+      is_good = is_good && from_fields(in.string(), payload) && in.ok();
+  });
+  if (!is_good)
+    return failure{ec::invalid_request, "the tail of a message is damaged"};
+  return {};
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,147 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/link/translation.hpp"
+
+#include <string>
+#include <vector>
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "actors/link/link_bytes.hpp"
+#include "actors/link/older_nodes.hpp"
+#include "actors/protocol/interfaces.hpp"
+#include "storage/model/bytes.hpp"
+#include "tests/fixtures/actor_fixture.hpp"
+#include "tests/fixtures/print.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// Names and values in turn, each after its length.
+std::string wire_text(const std::vector<std::string>& parts) {
+  std::string made;
+  for (const auto& x : parts)
+    storage::put_string(made, x);
+  return made;
+}
+
+struct wire_world : tests::actor_fixture {
+  std::string bytes(call_part part, caf::message x, uint32_t version) {
+    std::string made;
+    REQUIRE(put_message(system, made, call, part, std::move(x), version));
+    return made;
+  }
+
+  /// What CAF alone makes of a message, as in the released versions.
+  template <class... Ts>
+  std::string released(Ts... xs) {
+    std::string made;
+    REQUIRE(put_message(system, made, {}, call_part::request,
+                        caf::make_message(std::move(xs)...), 1));
+    return made;
+  }
+
+  template <class T>
+  result<T> payload(call_part part, std::string_view bytes) {
+    auto x = read_message(system, bytes);
+    REQUIRE(x.has_value());
+    if (auto done = from_wire(call, part, *x, bytes); !done)
+      return done.error();
+    REQUIRE(x->match_element<T>(x->size() - 1));
+    return x->get_as<T>(x->size() - 1);
+  }
+
+  call_name call;
+};
+
+subscription_status status_with_figures() {
+  subscription_status x;
+  x.channel = "orders";
+  x.filter_errors = 1;
+  x.filter_passed = 2;
+  x.filter_rejected = 3;
+  x.failed = 4;
+  x.failed_lacking = 5;
+  x.failures_in_row = 6;
+  x.last_status = 401;
+  x.filter_error = "two\nlines";
+  x.oldest.pending = 7;
+  return x;
+}
+
+constexpr auto figures_of_version_4
+  = "orders\n1\n2\n3\n4\n5\n6\n401\ntwo\nlines";
+
+} // namespace
+
+TEST_CASE_METHOD(wire_world, "a change is sent as released nodes send it",
+                 "[actors][link][versions]") {
+  call = {call_target::store, atom::change::value};
+  object_request x;
+  x.verb = object_verb::patch;
+  x.plural = "things";
+  x.name = "a";
+  x.body = "{}";
+  x.force = true;
+  auto request = released(atom::change_v,
+                          wire_text({"verb", "2", "plural", "things", "name",
+                                     "a", "body", "{}", "force", "1"}));
+  auto asked = caf::make_message(atom::change_v, forwarded_change{x});
+  CHECK(bytes(call_part::request, asked, 2) == request);
+  CHECK(payload<forwarded_change>(call_part::request, request)->request == x);
+
+  object_response y{true, false, "{}", 7, {"w"}};
+  auto answer = released(
+    wire_text({"created", "1", "at", "7", "body", "{}", "warning", "w"}));
+  CHECK(bytes(call_part::answer, caf::make_message(y), 2) == answer);
+  CHECK(*payload<object_response>(call_part::answer, answer) == y);
+  CHECK(
+    payload<object_response>(call_part::answer, released(uint64_t{1})).error()
+    == ec::invalid_request);
+}
+
+TEST_CASE("an older node finds the figures it knows after the channel's name",
+          "[actors][link][versions]") {
+  auto channel_for = [](subscription_status x, uint32_t version) {
+    for_older_node(x, version);
+    return x.channel;
+  };
+  CHECK(channel_for(status_with_figures(), 4) == figures_of_version_4);
+  CHECK(channel_for(status_with_figures(), 3) == "orders\n1");
+  subscription_status plain;
+  plain.channel = "orders";
+  CHECK(channel_for(plain, 4) == "orders");
+  plain.failed = 10;
+  CHECK(channel_for(plain, 4) == "orders\n0\n0\n0\n10");
+  CHECK(channel_for(plain, 1) == "orders");
+}
+
+TEST_CASE_METHOD(wire_world, "a status arrives with what both nodes know",
+                 "[actors][link][versions]") {
+  using list = std::vector<subscription_status>;
+  auto sent = caf::make_message(uint64_t{9}, list(2, status_with_figures()));
+  for (uint32_t version : {4U, 5U}) {
+    auto got = payload<list>(call_part::answer,
+                             bytes(call_part::answer, sent, version));
+    REQUIRE(got.has_value());
+    auto& last = got->at(1);
+    CHECK(last.channel == "orders");
+    CHECK(last.oldest.pending == (version == 5 ? 7U : 0U));
+    for_older_node(last, 4);
+    CHECK(last.channel == figures_of_version_4);
+  }
+}
+
+TEST_CASE_METHOD(wire_world, "a tail may have unknown fields, but not be cut",
+                 "[actors][link][versions]") {
+  auto text = released(subscription_status{})
+              + wire_text({wire_text({"colour", "red", "failed", "3"})});
+  CHECK(payload<subscription_status>(call_part::answer, text)->failed == 3);
+  text.pop_back();
+  CHECK(payload<subscription_status>(call_part::answer, text).error()
+        == ec::invalid_request);
+}
+
+} // namespace eventd::actors
