@@ -6,14 +6,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/replica/replica.hpp"
-#include "storage/model/assert.hpp"
-#include "storage/model/limits.hpp"
-#include "storage/raft/server_id.hpp"
+#include "actors/replica/replica_state.hpp"
 
 namespace eventd::actors {
-
-using storage::raft_role;
 
 namespace {
 
@@ -22,97 +17,81 @@ constexpr int64_t full_follower_answer_ms = 100;
 
 } // namespace
 
-// -- steps
-// ---------------------------------------------------------------------
+// -- steps --------------------------------------------------------------------
 
 void replica_state::take(storage::raft_driver::jobs jobs) {
   for (const auto& job : jobs) {
     if (job.truncate.value != 0)
       drop_from(job.truncate);
     for (const auto& record : job.records)
-      entries_.push_back({record, {}, 0});
+      log_.push({record});
   }
   if (failed_)
     return;
-  EVENTD_ASSERT(driver_->last() == below_ + entries_.size());
+  EVENTD_ASSERT(driver_.last() == log_.last());
   if (copied_to_.value != 0 || copy_)
     forget_copy(jobs);
   write(std::move(jobs));
-  send_messages();
+  sender_.send_messages();
   look_for_offer();
+}
+
+void replica_state::end_step(storage::raft_driver::jobs&& jobs) {
+  take(std::move(jobs));
+  check_role();
+  advance();
 }
 
 /// Another leader's entries take the place of these.
 void replica_state::drop_from(raft_index first) {
-  if (first <= below_)
+  if (first <= log_.below())
     return fail({ec::raft_failed, "a leader tries to remove entry "
                                     + std::to_string(first.value) + " of shard "
                                     + std::to_string(shard_.value)
                                     + ", which is committed"});
-  while (below_ + entries_.size() >= first) {
-    abandon(entries_.back());
-    entries_.pop_back();
-  }
-}
-
-void replica_state::abandon(entry& x) {
-  if (!x.promise)
-    return;
-  inflight_bytes_ -= x.record.payload->size();
-  x.promise->deliver(
-    to_caf(failure{ec::timeout, "another node leads the shard now; the "
-                                "outcome is unknown"}));
-  x.promise.reset();
+  log_.drop_from(first);
 }
 
 void replica_state::write(storage::raft_driver::jobs jobs) {
   for (auto& job : jobs) {
-    auto takes_rows = held_.has_commands || !job.rows.empty();
+    auto takes_rows = held_.has_commands() || !job.rows.empty();
     auto settle = takes_rows ? take_held(job) : nullptr;
-    self_->request(log_writer_, caf::infinite, atom::write_v, std::move(job))
-      .then(
-        [this, settle = std::move(settle)](uint64_t epoch) {
-          if (settle)
-            settle();
-          storage::raft_driver::jobs more;
-          if (auto done = driver_->written(epoch, now_ms(), more); !done)
-            return fail(done.error());
-          take(std::move(more));
-          check_role();
-          advance();
-        },
-        [this](const caf::error& why) { fail(from_caf(why)); });
+    store(std::move(job), [this, settle = std::move(settle)](uint64_t epoch) {
+      if (settle)
+        settle();
+      storage::raft_driver::jobs more;
+      if (check(driver_.written(epoch, now_ms(), more)))
+        end_step(std::move(more));
+    });
   }
 }
 
 void replica_state::receive(storage::raft_packet packet) {
   // To or from another life of a data directory.
-  if (failed_ || packet.to != server_ || packet.shard != shard_)
+  if (failed_ || packet.to != wiring_.server || packet.shard != shard_)
     return;
-  if (reserve_ && reserve_->spent() && !cut_events(packet.message))
+  if (wiring_.reserve && wiring_.reserve->spent()
+      && !cut_events(packet.message))
     return;
   if (is_too_early(packet.message))
     return;
   // Whoever asks has not heard yet that this node stops, and goes on to lead.
   if (packet.message.kind == storage::raft_message_kind::timeout_now) {
-    if (!may_lead(server_))
+    if (!members_.may_lead(wiring_.server, is_stalled()))
       return;
-    asked_to_lead_in_ = packet.message.term;
+    sender_.asked_to_lead(packet.message.term);
   }
   storage::raft_driver::jobs jobs;
   auto kind = packet.message.kind;
   auto committed = packet.message.commit;
-  contact heard{packet.from, packet.message.term, packet.stamp_us};
-  if (auto done = driver_->receive(std::move(packet.message), now_ms(), jobs);
-      !done)
-    return fail(done.error());
-  note_contact(kind, heard);
+  auto term = packet.message.term;
+  if (!check(driver_.receive(std::move(packet.message), now_ms(), jobs)))
+    return;
+  note_contact(kind, term, packet.from, packet.stamp_us);
   if (!catch_up_to_ && kind == storage::raft_message_kind::append)
     catch_up_to_ = committed;
   tell_progress();
-  take(std::move(jobs));
-  check_role();
-  advance();
+  end_step(std::move(jobs));
   hand_over_when_equal();
   arm_timer();
 }
@@ -121,33 +100,30 @@ void replica_state::receive(storage::raft_packet packet) {
 /// on its not voting for another. Whoever was asked to take over may.
 bool replica_state::is_too_early(const storage::raft_message& vote) const {
   return vote.kind == storage::raft_message_kind::vote && !vote.flag
-         && now_ms() < started_ms_ + election_ms_;
+         && now_ms() < started_ms_ + wiring_.election_ms;
 }
 
 /// What the read leases of leaders, this or another one, are made of.
 void replica_state::note_contact(storage::raft_message_kind kind,
-                                 const contact& x) {
+                                 raft_term term, uint64_t server,
+                                 uint64_t stamp_us) {
   using kinds = storage::raft_message_kind;
-  if (x.term != driver_->term() || x.stamp_us == 0)
+  if (term != driver_.term() || stamp_us == 0)
     return;
-  auto leads = driver_->role() == raft_role::leader;
-  if (kind == kinds::append_answer && leads) {
-    lease_.heard(x.server, static_cast<int64_t>(x.stamp_us));
-  } else if ((kind == kinds::append || kind == kinds::install)
-             && driver_->leader() == x.server) {
-    auto known = contact_.server == x.server && contact_.term == x.term;
-    auto newest = known ? std::max(contact_.stamp_us, x.stamp_us) : x.stamp_us;
-    contact_ = {x.server, x.term, newest};
-  }
+  if (kind == kinds::append_answer && leads())
+    lease_.heard(server, static_cast<int64_t>(stamp_us));
+  else if ((kind == kinds::append || kind == kinds::install)
+           && driver_.leader() == server)
+    sender_.heard_leader(server, term, stamp_us);
 }
 
 void replica_state::renew_lease() {
-  if (!map_)
+  if (!wiring_.map)
     return;
-  auto leads = driver_->role() == raft_role::leader;
-  auto is_sure = leads && ready_ && heir_ == 0;
-  map_->set_lease(shard_, leads ? driver_->term() : raft_term{},
-                  is_sure ? lease_.end_us(servers(), server_) : 0);
+  auto is_sure = leads() && ready_ && heir_ == 0;
+  wiring_.map->set_lease(
+    shard_, leads() ? driver_.term() : raft_term{},
+    is_sure ? lease_.end_us(members_.servers(), wiring_.server) : 0);
 }
 
 /// A full follower takes entries up to the first with events, as if the network
@@ -166,7 +142,7 @@ bool replica_state::cut_events(storage::raft_message& x) {
   if (now_ms() < cut_again_ms_)
     return false;
   cut_again_ms_
-    = now_ms() + std::min(full_follower_answer_ms, election_ms_ / 4);
+    = now_ms() + std::min(full_follower_answer_ms, wiring_.election_ms / 4);
   x.records.erase(first, x.records.end());
   x.n_records = static_cast<uint32_t>(x.records.size());
   // What a cut message does not hold it can not commit.
@@ -190,22 +166,19 @@ void replica_state::go_on() {
   answer_indexes();
 }
 
-// -- leadership
-// ----------------------------------------------------------------
+// -- leadership ---------------------------------------------------------------
 
 void replica_state::check_role() {
   if (failed_)
     return;
-  auto leads = driver_->role() == raft_role::leader;
-  if (barrier_.value != 0 && (!leads || driver_->term() != barrier_term_))
+  if (barrier_.value != 0 && (!leads() || driver_.term() != barrier_term_))
     step_down();
-  if (leads && barrier_.value == 0) {
+  if (leads() && barrier_.value == 0) {
     lease_.restart();
-    barrier_term_ = driver_->term();
-    if (note_ && outlet_ != nullptr)
-      note_("shard " + std::to_string(shard_.value) + ": elected in term "
-            + std::to_string(barrier_term_.value));
-    barrier_ = driver_->last() + 1;
+    barrier_term_ = driver_.term();
+    if (wiring_.outlet != nullptr)
+      note("elected in term " + std::to_string(barrier_term_.value));
+    barrier_ = driver_.last() + 1;
     submit(storage::entry_type::barrier, {});
     arm_timer();
   }
@@ -218,13 +191,10 @@ void replica_state::check_role() {
 void replica_state::step_down() {
   barrier_ = {};
   ready_ = false;
-  expected_.clear();
   trial_ = {};
   auto why
     = to_caf(failure{ec::not_leader, "another node leads the shard now"});
-  for (auto& x : std::exchange(queue_, {}))
-    x.promise.deliver(why);
-  queue_bytes_ = 0;
+  queue_.refuse_all(why);
   for (auto& x : std::exchange(places_, {}))
     x.promise.deliver(why);
   for (auto& x : std::exchange(confirms_, {}))
@@ -232,29 +202,26 @@ void replica_state::step_down() {
   for (auto& x : std::exchange(indexes_, {}))
     x.promise.deliver(why);
   confirming_ = {};
-  for (auto& x : std::exchange(promotions_, {}))
-    x.promise.deliver(why);
-  cursors_.clear();
-  cursors_under_way_.clear();
-  for (auto& x : std::exchange(cursor_promises_, {}))
-    x.deliver(why);
+  for (auto& [server, promise] : std::exchange(promotions_, {}))
+    promise.deliver(why);
+  cursors_.refuse_all(why);
 }
 
 void replica_state::publish() {
-  if (!map_)
+  if (!wiring_.map)
     return;
-  if (auto at = driver_->configuration_index();
+  if (auto at = driver_.configuration_index();
       std::exchange(told_servers_at_, at) != at)
-    map_->note_change();
+    wiring_.map->note_change();
   uint64_t owner = 0;
-  if (driver_->role() == raft_role::leader)
-    owner = ready_ && !stopping_ ? map_->self() : 0;
-  else if (auto leader = driver_->leader(); leader != 0)
+  if (leads())
+    owner = ready_ && !stopping_ ? wiring_.map->self() : 0;
+  else if (auto leader = driver_.leader(); leader != 0)
     owner = storage::node_of(leader);
   if (told_owner_ == owner)
     return;
   told_owner_ = owner;
-  map_->set(shard_, owner);
+  wiring_.map->set(shard_, owner);
   for (const auto& x : watchers_)
     self_->send(x, atom::lead_v, shard_, owner);
 }
@@ -296,8 +263,8 @@ void replica_state::tell_resource(const storage::command& command,
 /// One barrier answers all that asked before it was proposed.
 caf::result<raft_index> replica_state::confirm() {
   if (!ready_)
-    return to_caf(failure{ec::not_leader, "this node does not lead the shard"});
-  if (is_alone())
+    return not_leading();
+  if (members_.is_alone())
     return state_.applied();
   auto promise = self_->make_response_promise<raft_index>();
   confirms_.push_back(promise);
@@ -326,15 +293,49 @@ void replica_state::answer_indexes() {
   std::erase_if(awaited_, answer);
   if (confirms_.empty() || is_handing_over() || state_.applied() < confirming_)
     return;
-  auto waiting = std::exchange(confirms_, {});
-  propose_plain(storage::entry_type::barrier, {}, std::move(waiting));
-  confirming_ = driver_->last();
+  propose_plain(storage::entry_type::barrier, {}, std::exchange(confirms_, {}));
+  confirming_ = driver_.last();
+}
+
+caf::result<raft_index>
+replica_state::change(const std::string& configuration) {
+  if (!ready_)
+    return not_leading();
+  auto promise = self_->make_response_promise<raft_index>();
+  propose_plain(storage::entry_type::change, configuration, {promise});
+  return promise;
+}
+
+/// A server that does not vote gets all entries like the others: libraft's own
+/// rounds of catching up add nothing but an end that an idle log never reaches.
+caf::result<raft_index> replica_state::promote(uint64_t server) {
+  if (!ready_)
+    return not_leading();
+  std::erase_if(promotions_, [server](auto& x) {
+    if (x.first == server)
+      x.second.deliver(
+        to_caf(failure{ec::timeout, "a newer request has replaced this one"}));
+    return x.first == server;
+  });
+  auto promise = self_->make_response_promise<raft_index>();
+  promotions_.emplace_back(server, promise);
+  check_promotions();
+  return promise;
+}
+
+void replica_state::check_promotions() {
+  std::erase_if(promotions_, [this](auto& x) {
+    if (!members_.is_up_to_date(x.first))
+      return false;
+    x.second.deliver(driver_.match_of(x.first));
+    return true;
+  });
 }
 
 /// Answers when the entry is applied.
 void replica_state::propose_plain(storage::entry_type type, std::string payload,
                                   std::vector<index_promise> whom) {
-  auto before = driver_->last();
+  auto before = driver_.last();
   auto done = submit(type, std::move(payload));
   // It went before what waits for room.
   if (done)
@@ -342,7 +343,7 @@ void replica_state::propose_plain(storage::entry_type type, std::string payload,
       if (x.after > before)
         x.after = x.after + 1;
   for (auto& x : whom) {
-    if (done && driver_->last() > before)
+    if (done && driver_.last() > before)
       indexes_.push_back({before + 1, std::move(x), 0});
     else
       x.deliver(to_caf(done ? failure{ec::internal} : done.error()));

@@ -1,0 +1,95 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <deque>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+#include "actors/replica/entry_window.hpp"
+
+namespace eventd::actors {
+
+/// Proposals that wait for room in flight. It admits the entries of a channel
+/// only without a gap, so that none passes one that was refused.
+class proposal_queue {
+public:
+  using answer = caf::typed_response_promise<proposed>;
+
+  bool empty() const { return queue_.empty(); }
+  size_t size() const { return queue_.size(); }
+
+  /// The channel's next entry must begin here.
+  void expect(channel_id id, log_offset first) { expected_[id] = first; }
+  /// Nothing of the channel passes until the next `expect`.
+  void block(channel_id id) { expected_.erase(id); }
+
+  /// Call `push` if it succeeds.
+  result<void> admit(std::string_view payload, bool is_disk_full) {
+    if (bytes_ + payload.size() > limits::shard_queue_bytes_max)
+      return failure{ec::overloaded,
+                     "too many writes are waiting for the disk"};
+    // Commands may use the reserve: trims and cursors free what is short.
+    if (!storage::holds_events(payload))
+      return {};
+    if (is_disk_full)
+      return failure{ec::no_space, "the disk is nearly full"};
+    auto header = storage::decode_events_header(payload);
+    if (!header)
+      return header.error();
+    auto known = expected_.find(header->channel);
+    if (known == expected_.end() || known->second != header->first)
+      return failure{ec::conflict,
+                     "an earlier entry of the channel was refused"};
+    known->second = header->first + header->count;
+    return {};
+  }
+
+  void push(shared_bytes x, const answer& promise) {
+    bytes_ += x.data->size();
+    queue_.emplace_back(std::move(x), promise);
+  }
+
+  /// Takes out as many as the log has room for.
+  std::vector<entry_window::entry> take(const entry_window& log) {
+    std::vector<entry_window::entry> next;
+    auto bytes = log.inflight_bytes();
+    for (auto n = log.last() - log.below();
+         !empty() && n < limits::shard_inflight_entries_max
+         && (n == 0 || bytes < limits::shard_inflight_bytes_max);
+         ++n) {
+      auto& [payload, promise] = queue_.front();
+      bytes += payload.data->size();
+      next.push_back(
+        {{storage::entry_type::command, {}, std::move(payload.data)},
+         std::move(promise)});
+      queue_.pop_front();
+    }
+    bytes_ -= bytes - log.inflight_bytes();
+    return next;
+  }
+
+  /// For an entry that was taken out, and that Raft has refused.
+  void refuse(entry_window::entry& x, const failure& why) {
+    if (storage::holds_events(*x.record.payload))
+      if (auto header = storage::decode_events_header(*x.record.payload))
+        block(header->channel);
+    if (x.promise)
+      x.promise->deliver(to_caf(why));
+  }
+
+  void refuse_all(const caf::error& why) {
+    for (auto& [payload, promise] : queue_)
+      promise.deliver(why);
+    *this = {};
+  }
+
+private:
+  std::deque<std::pair<shared_bytes, answer>> queue_;
+  size_t bytes_ = 0;
+  std::unordered_map<channel_id, log_offset> expected_;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,109 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <algorithm>
+#include <deque>
+#include <optional>
+
+#include "storage/model/limits.hpp"
+#include "storage/model/units.hpp"
+
+namespace eventd::actors {
+
+/// Decides when the Raft start moves up, and whether a reclaim follows. It
+/// counts the payload bytes of what is applied. A value: no clock, no actor.
+class start_planner {
+public:
+  struct move {
+    raft_index to;
+    bool reclaims = false;
+  };
+
+  /// @param distance entries between the start and what is applied, about
+  explicit start_planner(uint64_t distance) : distance_(distance) {}
+
+  /// Begins with a state of which so many bytes can be read.
+  void restart(uint64_t live_bytes) {
+    live_bytes_ = live_bytes;
+    marks_.clear();
+    start_bytes_ = log_bytes_;
+  }
+
+  void on_entry(raft_index index, uint64_t bytes) {
+    log_bytes_ += bytes;
+    if (marks_.empty() || log_bytes_ - marks_.back().bytes >= mark_bytes)
+      marks_.push_back({index, log_bytes_});
+  }
+  void on_events(uint64_t bytes) { live_bytes_ += bytes; }
+  void on_command(uint64_t bytes, uint64_t hidden_bytes) {
+    garbage_bytes_ += hidden_bytes + bytes;
+    live_bytes_ -= std::min(live_bytes_, hidden_bytes);
+  }
+
+  /// Returns where the start should go, if it is far behind. Only what lies
+  /// below it can be given back, and on a full disk all of that counts.
+  std::optional<move> next(raft_index start, raft_index applied, bool is_full) {
+    if (applied <= start)
+      return {};
+    auto worth = is_full ? 1
+                         : std::max(reclaim_bytes_min,
+                                    live_bytes_ / reclaim_live_divisor);
+    if (garbage_bytes_ >= worth
+        || (is_full && applied - start >= limits::shard_inflight_entries_max))
+      return move{applied, true};
+    if (applied - start > distance_ + distance_ / start_step_divisor)
+      return move{raft_index{applied.value - distance_}};
+    auto far = limits::raft_start_distance_bytes;
+    if (log_bytes_ - start_bytes_ <= far + far / start_step_divisor)
+      return {};
+    while (!marks_.empty() && log_bytes_ - marks_.front().bytes > far)
+      start = std::max(start, pass_mark());
+    return move{start};
+  }
+
+  /// The start has moved, perhaps less far than `next` has said.
+  void on_moved(move x) {
+    if (x.reclaims)
+      garbage_bytes_ = 0;
+    while (!marks_.empty() && marks_.front().index <= x.to)
+      pass_mark();
+  }
+
+private:
+  /// Hidden bytes that make a reclaim worth its rewriting: this many, and this
+  /// share of what can still be read, so that rewriting stays a small multiple
+  /// of what is freed.
+  static constexpr uint64_t reclaim_bytes_min = uint64_t{16} << 20;
+  static constexpr uint64_t reclaim_live_divisor = 4;
+
+  /// The Raft start moves in steps of this share of its distance, so that its
+  /// synced row is not written for every entry. On a full disk it follows the
+  /// end itself, in steps of `limits::shard_inflight_entries_max`.
+  static constexpr uint64_t start_step_divisor = 8;
+
+  /// Bytes between two marks that find the index at a distance in bytes.
+  static constexpr uint64_t mark_bytes = uint64_t{8} << 20;
+
+  struct mark {
+    raft_index index;
+    uint64_t bytes; ///< Of the log up to the entry.
+  };
+
+  raft_index pass_mark() {
+    auto [index, bytes] = marks_.front();
+    marks_.pop_front();
+    start_bytes_ = bytes;
+    return index;
+  }
+
+  uint64_t distance_;
+  std::deque<mark> marks_;
+  uint64_t log_bytes_ = 0;     ///< Since the actor started.
+  uint64_t start_bytes_ = 0;   ///< Of them, below the Raft start.
+  uint64_t live_bytes_ = 0;    ///< Those that can be read.
+  uint64_t garbage_bytes_ = 0; ///< Hidden since the last reclaim.
+};
+
+} // namespace eventd::actors
