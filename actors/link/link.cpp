@@ -58,8 +58,9 @@ void put_failure(std::string& out, const failure& x) {
   put_varint(out, static_cast<uint64_t>(x.code));
   put_string(out, x.detail);
   put_string(out, x.field);
-  put_varint(out, x.offset ? 1 : 0);
-  put_varint(out, x.offset.value_or(0));
+  // One number stands for both, and the field tells which it is.
+  put_varint(out, x.offset || x.partitions > 0 ? 1 : 0);
+  put_varint(out, x.offset.value_or(x.partitions));
 }
 
 failure read_failure(byte_reader& in) {
@@ -69,10 +70,12 @@ failure read_failure(byte_reader& in) {
   x.code = code < error_table.size() ? static_cast<ec>(code) : ec::internal;
   x.detail = in.string();
   x.field = in.string();
-  auto has_offset = in.varint() != 0;
-  auto offset = in.varint();
-  if (has_offset)
-    x.offset = offset;
+  auto has_number = in.varint() != 0;
+  auto number = in.varint();
+  if (has_number && x.field == "partition")
+    x.partitions = static_cast<uint32_t>(number);
+  else if (has_number)
+    x.offset = number;
   return x;
 }
 

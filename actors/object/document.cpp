@@ -136,13 +136,16 @@ bool strict_reader::has(std::string_view key) const {
 }
 
 void strict_reader::refuse(std::string_view key, const std::string& text) {
-  if (!*problem_)
-    *problem_ = invalid_field(path_of(key), text);
+  refuse(invalid_field(path_of(key), text));
 }
 
 void strict_reader::refuse(const std::string& text) {
+  refuse(invalid_field(path_.empty() ? "document" : path_, text));
+}
+
+void strict_reader::refuse(failure why) {
   if (!*problem_)
-    *problem_ = invalid_field(path_.empty() ? "document" : path_, text);
+    *problem_ = std::move(why);
 }
 
 const json::value* find_path(const json::object& document,

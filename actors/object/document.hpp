@@ -70,6 +70,7 @@ public:
   void refuse(std::string_view key, const std::string& text);
   /// The same, of this object itself.
   void refuse(const std::string& text);
+  void refuse(failure why);
 
   std::string path_of(std::string_view key) const {
     return path_to(path_, key);

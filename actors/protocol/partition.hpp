@@ -53,7 +53,7 @@ constexpr channel_id whole_id(channel_id x) {
 inline constexpr const char* awaits_engine = "engine";
 
 /// The error for a request that must name a partition, and names none that
-/// exists. Its `offset` is the number of partitions.
+/// exists.
 inline failure needs_partition(uint32_t partitions) {
   auto last = std::to_string(partitions - 1);
   failure made{ec::invalid_request,
@@ -62,7 +62,7 @@ inline failure needs_partition(uint32_t partitions) {
                  : "the channel has " + std::to_string(partitions)
                      + " partitions: name one of them, from 0 to " + last,
                "partition"};
-  made.offset = partitions;
+  made.partitions = partitions;
   return made;
 }
 

@@ -128,7 +128,7 @@ task<result<found_log>> bus::find_log(std::string channel,
   auto status = co_await status_of(key);
   if (partition && !status && status.error() == ec::not_found) {
     status = co_await status_of(channel);
-    auto count = status ? 1 : partitions_in(status.error());
+    auto count = status ? 1 : status.error().partitions;
     if (count > 0 && *partition >= count)
       co_return actors::needs_partition(count);
     if (count > 1)

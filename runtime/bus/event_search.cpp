@@ -46,9 +46,9 @@ logs_to_search(bus& on, const std::string& channel,
   std::vector<found_log> all;
   if (one)
     all.push_back(std::move(*one));
-  else if (partition || partitions_in(one.error()) == 0)
+  else if (partition || one.error().partitions == 0)
     co_return one.error();
-  for (uint32_t i = 0; !one && i < partitions_in(one.error()); ++i) {
+  for (uint32_t i = 0; !one && i < one.error().partitions; ++i) {
     auto part = co_await on.find_log(channel, i);
     if (!part)
       co_return part.error();

@@ -22,8 +22,8 @@ std::string problem_json(const failure& what, unsigned status) {
     out.string("detail", what.detail);
   if (!what.field.empty())
     out.string("field", what.field);
-  if (auto count = partitions_in(what); count > 0) {
-    out.number("partitions", count);
+  if (what.partitions > 0) {
+    out.number("partitions", what.partitions);
   } else if (what.offset) {
     // A string: many readers take JSON numbers for doubles.
     auto at = std::to_string(*what.offset);

@@ -13,13 +13,6 @@ namespace eventd::runtime {
 inline constexpr std::string_view problem_media_type
   = "application/problem+json";
 
-/// Returns how many partitions the channel has, if the error is that the
-/// request names none of them. Otherwise it returns 0.
-inline uint32_t partitions_in(const failure& x) {
-  return x.field == "partition" ? static_cast<uint32_t>(x.offset.value_or(0))
-                                : 0;
-}
-
 /// An error as RFC 9457 tells it. With `offset_trimmed`, "gone" and offset 7:
 /// `{"type":"/errors/offset_trimmed","title":"offset trimmed","status":410,
 /// "detail":"gone","offset":7,"earliest":7}`.

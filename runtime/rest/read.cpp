@@ -256,8 +256,8 @@ task<> read_job::answer_page() {
 task<> read_job::run() {
   if (auto ok = co_await resolve(); !ok) {
     if (format_ == read_format::sse && !query_.partition
-        && partitions_in(ok.error()) > 1)
-      co_return co_await stream_partitions(session_, partitions_in(ok.error()));
+        && ok.error().partitions > 1)
+      co_return co_await stream_partitions(session_, ok.error().partitions);
     co_return co_await fail(ok.error());
   }
   if (format_ == read_format::batch)

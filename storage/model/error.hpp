@@ -135,6 +135,11 @@ struct damaged_place {
 /// An error with what a person needs to mend it.
 struct failure {
   ec code = ec::internal;
+  /// The number with which an engine's server has refused a request: a status
+  /// of HTTP, or a code of AMQP or JetStream. Otherwise 0. Only drivers see it.
+  uint16_t server_code = 0;
+  /// If the request names no partition of the channel: how many there are.
+  uint32_t partitions = 0;
   std::string detail = {}; ///< One sentence: what was wrong, and where.
   std::string field = {};  ///< The attribute, header or path, where it applies.
   std::optional<uint64_t> offset = {}; ///< Earliest, end or damaged offset.

@@ -54,14 +54,9 @@ void add_partition_flag(command to, std::optional<int64_t>& out,
     .between(0, actors::partitions_max - 1);
 }
 
-uint32_t partitions_in(const failure& why) {
-  auto count = why.field == "partition" ? why.offset.value_or(0) : 0;
-  return count <= actors::partitions_max ? static_cast<uint32_t>(count) : 0;
-}
-
 uint32_t count_partitions(http_client& server, const channel_name& channel) {
   auto answer = look_at(server, channel, "latest", std::nullopt);
-  return answer ? 0 : partitions_in(answer.error());
+  return answer ? 0 : answer.error().partitions;
 }
 
 result<std::vector<partition_span>> find_spans(http_client& server,

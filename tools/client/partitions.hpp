@@ -19,10 +19,6 @@ namespace eventd::tools {
 void add_partition_flag(command to, std::optional<int64_t>& out,
                         const std::string& about);
 
-/// Returns the number of partitions if the server has refused a request for
-/// its partition, and 0 for any other failure.
-uint32_t partitions_in(const failure& why);
-
 /// Asks for the number of partitions. Returns 0 if there is only one, or if the
 /// server does not answer. Blocking: one request.
 uint32_t count_partitions(http_client& server, const channel_name& channel);

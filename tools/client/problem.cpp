@@ -7,6 +7,7 @@
 
 #include <boost/json/parse.hpp>
 
+#include "actors/protocol/partition.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::tools {
@@ -110,8 +111,10 @@ void read_problem(const json::object& from, failure& out) {
   for (auto key : {"offset", "earliest"})
     if (!out.offset)
       out.offset = number_at(from, key);
-  if (auto count = from.if_contains("partitions"); count && count->is_int64())
-    out.offset = static_cast<uint64_t>(count->get_int64());
+  if (const auto* count = from.if_contains("partitions");
+      count && count->is_int64() && count->get_int64() > 0
+      && count->get_int64() <= actors::partitions_max)
+    out.partitions = static_cast<uint32_t>(count->get_int64());
 }
 
 } // namespace

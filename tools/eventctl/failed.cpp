@@ -212,7 +212,7 @@ exit_code change_failed(const globals& shared, tools::http_client& server,
   auto said = answer ? parse_answer(answer->body) : answer.error();
   if (!said) {
     auto why = said.error();
-    if (tools::partitions_in(why) > 1)
+    if (why.partitions > 1)
       why.detail += ", with --partition";
     return tools::report(why);
   }

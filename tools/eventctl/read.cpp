@@ -89,7 +89,7 @@ result<void> print_range(tools::event_stream& stream,
                          const tools::event_range& range) {
   auto begun = stream.open(channel, range);
   if (!begun && !range.partition)
-    if (auto partitions = tools::partitions_in(begun.error()); partitions > 0)
+    if (auto partitions = begun.error().partitions; partitions > 0)
       return print_partitions(stream, channel, range, partitions);
   auto events = begun ? print_answer(stream) : begun.error();
   return events ? result<void>{} : events.error();
@@ -177,7 +177,7 @@ result<void> follow_all(tools::event_stream& stream,
                         tools::event_range range) {
   auto done = follow_one(stream, channel, range);
   auto partitions
-    = done || range.partition ? 0 : tools::partitions_in(done.error());
+    = done || range.partition ? 0 : done.error().partitions;
   if (partitions == 0)
     return done;
   std::vector<tools::event_range> ranges;

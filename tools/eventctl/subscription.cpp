@@ -38,7 +38,7 @@ exit_code act(const globals& shared, const follower_kind& kind,
     {.method = "POST", .target = path, .is_repeatable = verb != "seek"});
   if (!answer) {
     auto why = answer.error();
-    if (tools::partitions_in(why) > 1)
+    if (why.partitions > 1)
       why.detail += ", with --partition";
     return tools::report(why);
   }

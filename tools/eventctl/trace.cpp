@@ -140,7 +140,7 @@ exit_code run_trace(const globals& shared, const trace_options& x) {
                                           {"partition", number(x.partition)}}));
   if (!found) {
     auto why = found.error();
-    if (tools::partitions_in(why) > 1)
+    if (why.partitions > 1)
       why.detail += ", with --partition";
     return tools::report(why);
   }

@@ -40,7 +40,7 @@ public:
     if (answer->ok() || answer->status == 403)
       return {};
     auto why = tools::failure_of(answer->status, answer->body);
-    return tools::partitions_in(why) > 0 ? result<void>{} : why;
+    return why.partitions > 0 ? result<void>{} : why;
   }
 
   result<void> take(std::string_view event_json, uint64_t offset) override {

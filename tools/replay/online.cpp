@@ -77,7 +77,7 @@ public:
       auto begun = begin();
       // Partitions that were added meanwhile have nothing before our end.
       if (!begun && !range_.partition
-          && tools::partitions_in(begun.error()) > 0) {
+          && begun.error().partitions > 0) {
         range_.partition = 0;
         begun = begin();
       }

@@ -94,7 +94,7 @@ private:
       token_.partition = options_.partition;
     auto opened = open_source(token_.partition, from, token_.to, token_.epoch);
     auto partitions
-      = opened || token_.partition ? 0 : tools::partitions_in(opened.error());
+      = opened || token_.partition ? 0 : opened.error().partitions;
     // Partitions that were added since the first start are not in its range.
     if (partitions > 0 && resumes)
       opened = open_source(0, from, token_.to, token_.epoch);

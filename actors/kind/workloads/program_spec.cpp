@@ -101,10 +101,14 @@ private:
   /// The programs of sources have always ignored these fields.
   void not_for_image(strict_reader& from, std::string_view key,
                      std::string_view why) {
+    not_for_image(from, invalid_field(from.path_of(key), std::string{why}));
+  }
+
+  void not_for_image(strict_reader& from, failure why) {
     if (!is_source())
-      from.refuse(key, std::string{why});
+      from.refuse(std::move(why));
     else if (!made_.not_as_image)
-      made_.not_as_image = invalid_field(from.path_of(key), std::string{why});
+      made_.not_as_image = std::move(why);
   }
 
   reference beside(std::string_view kind, std::string name) const {
@@ -164,9 +168,11 @@ private:
     if (const auto* all = from.any("ports"); all && all->is_array())
       for (const auto& x : all->get_array())
         if (x.is_object() && number_at(x.get_object(), "hostPort") != 0)
-          not_for_image(from, "ports",
-                        "cannot have a hostPort: no container may reach its "
-                        "node");
+          not_for_image(from, {ec::invalid_resource,
+                               from.path_of("ports")
+                                 + ": cannot have a hostPort: no container may "
+                                   "reach its node",
+                               from.path_of("ports.hostPort")});
     if (made_.use != program_use::server)
       return;
     for_each_object(from, "ports", [&](strict_reader x) {
@@ -348,10 +354,9 @@ result<program_spec> read_program(const json::object& document,
 failure with_reason(failure why) {
   constexpr auto rights = std::to_array<std::string_view>(
     {".privileged", ".capabilities.add", ".hostNetwork", ".hostPID", ".hostIPC",
-     ".hostPath", ".volumeDevices"});
-  auto is_right = why.detail.find("cannot have a hostPort") != why.detail.npos
-                  || std::ranges::any_of(
-                    rights, [&](auto x) { return why.field.ends_with(x); });
+     ".hostPath", ".hostPort", ".volumeDevices"});
+  auto is_right = std::ranges::any_of(
+    rights, [&](auto x) { return why.field.ends_with(x); });
   why.field = is_right ? "PrivilegesRefused" : "TemplateRefused";
   return why;
 }

@@ -29,7 +29,7 @@ result<json::value> read_api_reply(natsMsg* reply, const std::string& names) {
   failure why{ec::unreachable, "NATS refuses a request for " + stream + ": ",
               "TopicRefused"};
   why.detail += text_at(made, "/error/description");
-  why.offset = number_at(made, "/error/err_code");
+  why.server_code = static_cast<uint16_t>(number_at(made, "/error/err_code"));
   auto code = error_of(why);
   if (code == api_error::no_stream) {
     why.detail = stream + " does not exist in NATS";

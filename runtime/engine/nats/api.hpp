@@ -32,9 +32,8 @@ enum class api_error : uint16_t {
   headers_too_large = 10'097,
 };
 
-/// The failures of `ask` have that number in place of an offset.
 inline api_error error_of(const failure& x) {
-  return static_cast<api_error>(x.offset.value_or(0));
+  return static_cast<api_error>(x.server_code);
 }
 
 /// These return the value at a JSON pointer, or else null, 0 or an empty text.

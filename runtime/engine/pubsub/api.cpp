@@ -46,7 +46,7 @@ result<std::string> api::token() {
     return failure{ec::invalid_config, key.error().detail, "ConfigInvalid"};
   auto answer = exchange(actors::ask_for_token(*key, wall_ms()));
   // OAuth answers 400 for a revoked key.
-  if (!answer && answer.error().offset != 400U)
+  if (!answer && answer.error().server_code != 400)
     return failure{ec::unreachable, answer.error().detail,
                    answer.error().field};
   if (!answer || actors::string_at(*answer, "access_token").empty())
@@ -90,7 +90,7 @@ result<json::object> api::exchange(actors::http_call what) {
   else if (reply->status == 504)
     why.code = ec::timeout;
   why.detail += actors::quoted_answer("Pub/Sub", *reply);
-  why.offset = static_cast<uint64_t>(reply->status);
+  why.server_code = static_cast<uint16_t>(reply->status);
   return why;
 }
 

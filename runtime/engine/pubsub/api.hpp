@@ -23,8 +23,7 @@ public:
   api(actors::engine_access access, const driver_wiring& wiring)
     : access_(std::move(access)), call_(wiring.call) {}
 
-  /// Blocks. If Pub/Sub has refused the call, the failure's `offset` is the
-  /// status. After `ec::timeout` and `ec::outcome_unknown`, the call may have
+  /// Blocks. After `ec::timeout` and `ec::outcome_unknown`, the call may have
   /// had its effect.
   /// @param path is below the project: "topics/orders:publish"
   result<json::object> call(const char* method, const std::string& path,

@@ -59,8 +59,8 @@ private:
     settings["labels"] = json::object{{"eventd-owner", plan.owner}};
     auto made = server_.call("PUT", path, json::serialize(settings));
     // Another node may have been quicker.
-    return !made && made.error().offset == 409U ? server_.call("GET", path)
-                                                : made;
+    return !made && made.error().server_code == 409 ? server_.call("GET", path)
+                                                    : made;
   }
 
   result<actors::topic_state> check(const actors::topic_plan& plan,

@@ -42,7 +42,7 @@ public:
         = server_.call("POST", path_ + ":acknowledge",
                        json::serialize(json::object{{"ackIds", ack_ids_}}));
       // 400 means too late. After any other failure, the next call tries again.
-      if (!done && done.error().offset != 400U) {
+      if (!done && done.error().server_code != 400) {
         page.obstacle = done.error().detail;
         return page;
       }

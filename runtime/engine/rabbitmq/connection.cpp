@@ -125,7 +125,7 @@ failure server_refusal(uint16_t code, amqp_bytes_t text, bool is_fatal) {
     made = {ec::forbidden, made.detail, "Forbidden"};
   else if (code == AMQP_NOT_FOUND)
     made = {ec::not_found, made.detail, "TopicNotFound"};
-  made.offset = code;
+  made.server_code = code;
   return made;
 }
 

@@ -64,7 +64,7 @@ struct incoming {
 
 /// A connection with one channel. After a failure, the channel is closed, and
 /// maybe the connection, too. If the server has refused something, the
-/// failure's `offset` is its code, such as 404.
+/// failure's `server_code` says why, such as 404.
 /// Threads: one, except for `cut_if_stuck`. Blocking: up to `patience`.
 class connection {
 public:
@@ -122,6 +122,7 @@ private:
   const driver_wiring& wiring_;
   amqp_connection_state_t state_ = nullptr;
   bool has_channel_ = false;
+  bool is_certificate_refused_ = false; ///< At one of the addresses.
   std::string blockage_;
   incoming partial_;
   /// The bytes that `partial_` lacks. It has 1 while it lacks the header.

@@ -108,6 +108,7 @@ result<void> connection::dial() {
                        + gai_strerror(code));
   std::unique_ptr<addrinfo, void (*)(addrinfo*)> all{found, freeaddrinfo};
   std::optional<failure> problem;
+  is_certificate_refused_ = false;
   for (auto* x = found; x != nullptr; x = x->ai_next) {
     if (access_.is_guarded) {
       auto allowed = wiring_.check_target(host, *x->ai_addr, access_.has_tls);
@@ -124,11 +125,13 @@ result<void> connection::dial() {
       continue;
     // A silent address must leave time for the next one.
     auto now = clock::now();
+    auto knows_why = is_certificate_refused_;
     auto done = dial(host, address.data(), static_cast<int>(*port),
                      x->ai_next != nullptr ? now + (end - now) / 2 : end);
     if (done)
       return log_in(end);
-    if (!problem || problem->offset != 0U)
+    // A refused certificate says more than a failure at another address.
+    if (!knows_why)
       problem = done.error();
   }
   return problem.value_or(unreachable("cannot find RabbitMQ at " + servers));
@@ -166,11 +169,10 @@ result<void> connection::dial(const std::string& host,
   if (tls != nullptr)
     SSL_CTX_set_app_data(tls, nullptr);
   if (handshake.verdict != X509_V_OK) {
-    auto why = unreachable("the certificate of RabbitMQ at " + access_.servers
-                           + " is not trusted: "
-                           + X509_verify_cert_error_string(handshake.verdict));
-    why.offset = 0; // This says more than a failure at another address.
-    return lose(why);
+    is_certificate_refused_ = true;
+    return lose(unreachable(
+      "the certificate of RabbitMQ at " + access_.servers + " is not trusted: "
+      + X509_verify_cert_error_string(handshake.verdict)));
   }
   if (status != AMQP_STATUS_OK)
     return lose(unreachable("cannot connect to RabbitMQ at " + access_.servers

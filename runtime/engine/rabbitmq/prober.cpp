@@ -31,9 +31,8 @@ result<void> prober::check(const actors::topic_plan& plan, bool doubts_right) {
   if (link_.blockage().empty() && !allowed_.contains(key)) {
     // Another failure, such as a limit of connections, may be ours alone.
     if (auto done = probe(plan, false); !done)
-      return done.error().offset == unsigned{AMQP_ACCESS_REFUSED}
-               ? done
-               : result<void>{};
+      return done.error().server_code == AMQP_ACCESS_REFUSED ? done
+                                                             : result<void>{};
     allowed_.insert(key);
     alarm_due_ = clock::now() + alarm_pause;
   } else if (link_.blockage().empty() && clock::now() >= alarm_due_) {
@@ -69,7 +68,7 @@ result<void> prober::probe(const actors::topic_plan& plan, bool is_valid) {
     return done;
   for (auto end = clock::now() + patience; clock::now() < end;) {
     auto got = link_.read();
-    if (!got && got.error().offset != unsigned{AMQP_PRECONDITION_FAILED})
+    if (!got && got.error().server_code != AMQP_PRECONDITION_FAILED)
       return got.error();
     if (!got || got->method != 0 || !link_.blockage().empty())
       return {};

@@ -311,7 +311,7 @@ private:
     if (unconfirmed_.size() == 1) {
       if (why == ec::not_found || why == ec::forbidden)
         code = ec::unreachable;
-      else if (why.offset == unsigned{AMQP_PRECONDITION_FAILED}
+      else if (why.server_code == AMQP_PRECONDITION_FAILED
                && why.detail.find("message size") != why.detail.npos)
         code = ec::payload_too_large;
     }

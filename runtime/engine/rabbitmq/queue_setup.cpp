@@ -13,7 +13,7 @@ constexpr std::chrono::seconds binding_pause{2};
 
 /// Returns the type of an exchange from the refusal to declare it as "headers".
 std::string exchange_type_in(const failure& why) {
-  if (why.offset != unsigned{AMQP_PRECONDITION_FAILED})
+  if (why.server_code != AMQP_PRECONDITION_FAILED)
     return {};
   // The server compares the type first.
   if (why.detail.find("inequivalent arg 'type'") == std::string::npos)
@@ -130,7 +130,7 @@ result<void> queue_setup::refuse_stream() {
                      + "' is a stream, which a RabbitmqSource cannot read; "
                        "use a classic or a quorum queue",
                    "NotSupported"};
-  if (done.error().offset == unsigned{AMQP_PRECONDITION_FAILED})
+  if (done.error().server_code == AMQP_PRECONDITION_FAILED)
     return {};
   return done;
 }

@@ -23,7 +23,7 @@ result<void> look_or_declare(connection& link, amqp_method_number_t method,
   is_passive = 1;
   auto done = attempt();
   // The queue exists, but only one connection may read it.
-  if (!done && done.error().offset == unsigned{AMQP_RESOURCE_LOCKED})
+  if (!done && done.error().server_code == AMQP_RESOURCE_LOCKED)
     return {};
   if (done || done.error() != ec::not_found || !may_create)
     return done;

@@ -6,6 +6,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/cluster/forwarder.hpp"
+#include "actors/protocol/partition.hpp"
 #include "storage/model/limits.hpp"
 #include "tests/actors/link/link_world.hpp"
 #include "tests/fixtures/node_fixture.hpp"
@@ -82,6 +83,18 @@ TEST_CASE_METHOD(link_world,
   CHECK(x.value()[0].first == log_offset{3});
   CHECK(x.value()[0].stored == 2);
   CHECK(x.value()[1].stored == 1);
+}
+
+TEST_CASE_METHOD(link_world, "a number of partitions comes over as no offset",
+                 "[actors][link]") {
+  refusal = needs_partition(3);
+  spawn_channel();
+  auto append
+    = call<append_result>(to_channel(), atom::append_v, event_batch{});
+  pump();
+  REQUIRE(append.code() == ec::invalid_request);
+  CHECK(append.answer().error().partitions == 3);
+  CHECK_FALSE(append.answer().error().offset);
 }
 
 TEST_CASE_METHOD(link_world, "an error comes over with all its words",

@@ -121,8 +121,7 @@ struct link_world : actor_fixture {
           [world](atom::append,
                   const event_batch& x) -> caf::result<append_result> {
             if (x.empty())
-              return to_caf(
-                failure{ec::offset_trimmed, "below the start", uint64_t{12}});
+              return to_caf(world->refusal);
             append_result y;
             y.first = log_offset{world->appended.size()};
             y.stored = static_cast<uint32_t>(x.size());
@@ -176,6 +175,7 @@ struct link_world : actor_fixture {
 
   int64_t clock_ms = 1'000;
   std::vector<std::string> appended; ///< Ids of the events that arrived.
+  failure refusal{ec::offset_trimmed, "below the start", uint64_t{12}};
   std::vector<caf::actor> made;
   link_side one{system, 1, [this] { return clock_ms; }};
   link_side two{system, 2, [this] { return clock_ms; }};
