@@ -88,7 +88,7 @@ eventd_test(NAME test_runtime
   FOLDERS runtime
   LINK OpenSSL::SSL eventd::runtime simdjson::simdjson yaml-cpp OpenSSL::Crypto CLI11::CLI11
   PRECOMPILED gateway
-  JOIN "runtime/(access|cluster|delivery|host|net)/"
+  JOIN "runtime/(access|cluster|delivery|file|host|net|program)/"
     "runtime/(bus|http|kube|node|rancher|rest|server|websocket)/")
 set_source_files_properties(runtime/text/samples_test.cpp PROPERTIES
   COMPILE_DEFINITIONS

@@ -21,10 +21,10 @@
 #include <boost/asio/post.hpp>
 #include <caf/exit_reason.hpp>
 
-#include "runtime/host/file_reads.hpp"
+#include "runtime/file/file_reads.hpp"
 #include "runtime/host/http_calls.hpp"
-#include "runtime/host/program_runs.hpp"
 #include "runtime/net/io_actor.hpp"
+#include "runtime/program/program_runs.hpp"
 
 namespace eventd::runtime {
 

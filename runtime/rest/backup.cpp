@@ -8,7 +8,7 @@
 #include <spdlog/spdlog.h>
 
 #include "runtime/backup/backup_maker.hpp"
-#include "runtime/host/slow_work.hpp"
+#include "runtime/file/slow_work.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"

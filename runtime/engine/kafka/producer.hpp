@@ -4,7 +4,7 @@
 #pragma once
 
 #include "runtime/engine/kafka/topics.hpp"
-#include "runtime/host/job_pool.hpp"
+#include "runtime/schedule/job_pool.hpp"
 
 namespace eventd::runtime::engine::kafka {
 

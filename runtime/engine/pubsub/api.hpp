@@ -10,7 +10,7 @@
 
 #include "actors/object/document.hpp"
 #include "runtime/engine/driver.hpp"
-#include "runtime/host/job_pool.hpp"
+#include "runtime/schedule/job_pool.hpp"
 
 namespace eventd::runtime::engine::pubsub {
 

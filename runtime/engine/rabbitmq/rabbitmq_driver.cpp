@@ -8,7 +8,7 @@
 #include "runtime/engine/driver.hpp"
 #include "runtime/engine/rabbitmq/prober.hpp"
 #include "runtime/engine/rabbitmq/worker.hpp"
-#include "runtime/host/job_pool.hpp"
+#include "runtime/schedule/job_pool.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
 

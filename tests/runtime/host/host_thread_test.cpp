@@ -15,8 +15,8 @@
 #include <catch2/generators/catch_generators.hpp>
 
 #include "tests/runtime/host/host_fixture.hpp"
-#include "tests/runtime/host/program_fixture.hpp"
 #include "tests/runtime/http/raw_socket.hpp"
+#include "tests/runtime/program/program_fixture.hpp"
 
 using namespace eventd;
 using namespace eventd::tests;

@@ -1,0 +1,175 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/program/container_command.hpp"
+
+#include <algorithm>
+#include <string_view>
+
+#include <boost/json/array.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/workloads/workload_spec.hpp"
+#include "runtime/program/instance_files.hpp"
+#include "runtime/program/program_text.hpp"
+#include "runtime/text/unicode.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+failure unfit_for_container(const std::string& what, std::string_view text,
+                            const std::string& why) {
+  return {ec::invalid_request, what + " '" + plain_text(text) + "' " + why};
+}
+
+/// Whether it has only letters, digits, '_' and, but not first, the `marks`.
+bool is_option_safe(std::string_view text, std::string_view marks) {
+  auto is_mark = [&](char c) { return marks.find(c) != marks.npos; };
+  auto fits = [&](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
+           || (c >= '0' && c <= '9') || c == '_' || is_mark(c);
+  };
+  return !text.empty() && !is_mark(text.front())
+         && std::ranges::all_of(text, fits);
+}
+
+/// Puts the variables into a file. On the command line, all users of the
+/// machine would see them, and in the runtime's own they would change it.
+result<void> add_container_variables(container_command& made,
+                                     const actors::run_program& x,
+                                     const container_setting& in) {
+  constexpr size_t line_bytes_max = 60'000; // The runtimes read up to 64 KiB.
+  std::string lines;
+  for (const auto& line : x.environment) {
+    std::string_view value = line;
+    std::string name{take_word(value, '=')};
+    auto bad = [&](const std::string& why) {
+      return unfit_for_container("the variable", name, why);
+    };
+    // Without a value, the runtime would pass on its own variable.
+    if (name == line || name.empty() || !is_option_safe('_' + name, ".-"))
+      return bad("has no valid name");
+    if (value.find('\0') != value.npos || !is_utf8(value))
+      return bad("is not text: mount it as a file");
+    if (value.find_first_of("\r\n") == value.npos
+        && line.size() <= line_bytes_max) {
+      lines += line + '\n';
+      continue;
+    }
+    if (!in.is_podman || made.secrets == container_secrets_max)
+      return bad(
+        "has a line end or more than 60000 bytes. podman can pass on 16 such "
+        "variables, and docker none: mount it as a file");
+    made.create.push_back("--secret=" + secret_name(in.name, made.secrets)
+                          + ",type=env,target=" + name);
+    made.files.push_back(
+      {"/secret-" + std::to_string(made.secrets++), std::string{value}});
+  }
+  made.files.push_back({"/environment", std::move(lines)});
+  made.create.push_back("--env-file=" + in.directory + "/environment");
+  return {};
+}
+
+result<void> add_container_files(container_command& made,
+                                 const actors::run_program& x,
+                                 const container_setting& in) {
+  for (const auto& file : x.files) {
+    if (auto fits = check_file_path(file.path); !fits)
+      return fits;
+    auto top = file.path.substr(0, file.path.find('/', 1));
+    if (file.path.find_first_of(":,") != file.path.npos || top == "/proc"
+        || top == "/sys" || top == "/dev")
+      return unfit_for_container(
+        "the file", file.path,
+        "must not be in /proc, /sys or /dev, or have ':' or ',' in its path");
+    made.files.push_back({manifest_files + file.path, file.content});
+    // With Z, SELinux lets this container read it.
+    made.create.push_back("--volume=" + in.directory + made.files.back().path
+                          + ':' + file.path + ":ro,Z");
+  }
+  return {};
+}
+
+std::vector<std::string> confining_options(const container_setting& in) {
+  auto memory = std::to_string(in.memory_bytes);
+  std::vector<std::string> made{
+    "create", "--name=" + in.name,
+    std::string{"--label="} + node_label + '=' + in.node, "--pull=never",
+    "--restart=no", "--stop-timeout=0", "--no-healthcheck", "--log-driver=none",
+    "--memory=" + memory, "--memory-swap=" + memory,
+    "--pids-limit=" + std::to_string(container_tasks_max), "--ulimit=core=0:0",
+    "--security-opt=no-new-privileges",
+    // What stays lets a server own its files, bind port 80 and change its user.
+    // Adding those to none would give them to a user other than root, too.
+    "--cap-drop=AUDIT_WRITE", "--cap-drop=FSETID", "--cap-drop=MKNOD",
+    "--cap-drop=NET_RAW", "--cap-drop=SETFCAP", "--cap-drop=SETPCAP",
+    "--cap-drop=SYS_CHROOT"};
+  if (in.is_podman)
+    made.insert(made.end(), {"--network=slirp4netns:allow_host_loopback=false",
+                             "--http-proxy=false", "--env-host=false",
+                             "--systemd=false", "--sdnotify=ignore"});
+  else
+    made.insert(
+      made.end(),
+      {"--network=bridge", "--add-host=host.containers.internal:host-gateway"});
+  made.insert(made.end(), in.options.begin(), in.options.end());
+  return made;
+}
+
+result<void> add_container_process(std::vector<std::string>& words,
+                                   const actors::run_program& x,
+                                   const container_setting& in) {
+  if (!x.user.empty() && !is_option_safe(x.user, ":.-"))
+    return unfit_for_container("the user", x.user, "is not USER or USER:GROUP");
+  if (!x.folder.empty() && !x.folder.starts_with('/'))
+    return unfit_for_container("the working directory", x.folder,
+                               "must be an absolute path");
+  if (!x.user.empty())
+    words.push_back("--user=" + x.user);
+  if (!x.folder.empty())
+    words.push_back("--workdir=" + x.folder);
+  if (x.command.empty())
+    return {};
+  // podman reads it as a JSON list if it can, so it always gets one.
+  boost::json::array list;
+  list.emplace_back(x.command.front());
+  words.push_back(
+    "--entrypoint="
+    + (in.is_podman ? boost::json::serialize(list) : x.command.front()));
+  return {};
+}
+
+} // namespace
+
+std::string secret_name(const std::string& container, size_t index) {
+  return container + '-' + std::to_string(index);
+}
+
+result<container_command> make_container_command(const actors::run_program& x,
+                                                 const container_setting& in) {
+  // podman would search for a short name, and read "dir:/x" from the disk.
+  auto image = actors::full_image_name(x.image);
+  if (image.empty())
+    return unfit_for_container("the image", x.image, "has no valid name");
+  container_command made{image, confining_options(in), {}};
+  auto done = add_container_variables(made, x, in);
+  if (done)
+    done = add_container_files(made, x, in);
+  if (done)
+    done = add_container_process(made.create, x, in);
+  if (!done)
+    return done.error();
+  auto& words = made.create;
+  if (x.port != 0)
+    words.push_back("--publish=127.0.0.1:" + std::to_string(in.host_port) + ':'
+                    + std::to_string(x.port));
+  words.insert(words.end(), {"--", made.image});
+  if (!x.command.empty())
+    words.insert(words.end(), x.command.begin() + 1, x.command.end());
+  words.insert(words.end(), x.arguments.begin(), x.arguments.end());
+  return made;
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,348 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/program/container_runtime.hpp"
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <spdlog/spdlog.h>
+
+#include "actors/kind/workloads/workload_spec.hpp"
+#include "actors/text/parsing.hpp"
+#include "runtime/program/container_process.hpp"
+#include "runtime/program/instance_files.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::runtime {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+/// For each command but `pull`.
+constexpr std::chrono::minutes runtime_timeout{1};
+
+/// A list in braces must not be part of a co_await expression for GCC 12.
+template <class... Ts>
+std::vector<std::string> runtime_words(const Ts&... xs) {
+  return {std::string{xs}...};
+}
+
+std::string last_line_of_runtime(std::string_view output) {
+  constexpr size_t line_bytes_max = 1'024;
+  std::string made = "the container runtime has failed, and has not said why";
+  for (auto line : actors::split_at(output, "\n"))
+    if (!line.empty() && line.find(" --help'") == line.npos)
+      made = line.starts_with("Error: ") ? line.substr(sizeof "Error:") : line;
+  actors::keep_last_lines(made, line_bytes_max);
+  return made;
+}
+
+failure with_pod_reason(failure x, const char* reason) {
+  x.field = reason;
+  return x;
+}
+
+failure start_given_up() {
+  return {ec::shutting_down, "the start was given up"};
+}
+
+/// podman asks for higher limits than it may have, and then fails.
+std::string ulimit_option(const std::string& name, decltype(RLIMIT_NPROC) what,
+                          rlim_t wanted) {
+  rlimit own{};
+  ::getrlimit(what, &own);
+  auto n = std::to_string(std::min(own.rlim_max, wanted));
+  return "--ulimit=" + name + '=' + n + ':' + n;
+}
+
+/// podman 4 finds an image by its digest alone, whatever name comes before it.
+/// So an allowed name could run any image of the machine.
+/// @param known the `RepoDigests` of the image that the runtime has found
+bool is_image_named(const std::string& image, std::string_view known) {
+  auto at = image.find('@');
+  if (at == image.npos)
+    return true;
+  auto end = std::min(at, image.find(':', image.find('/')));
+  auto wanted = image.substr(0, end) + image.substr(at);
+  return std::ranges::any_of(actors::split_at(known, "[] \n"), [&](auto x) {
+    return actors::full_image_name(x) == wanted;
+  });
+}
+
+bool is_on_disk(const std::string& path) {
+  return ::access(path.c_str(), F_OK) == 0;
+}
+
+} // namespace
+
+container_runtime::container_runtime(net::io_context& context,
+                                     std::string program, std::string node)
+  : context_(context), program_(std::move(program)), node_(std::move(node)),
+    work_(context) {}
+
+task<result<std::string>> container_runtime::call(words arguments,
+                                                  instance* puller) {
+  auto changed = puller ? puller->changed : std::make_shared<waker>();
+  auto& line = puller ? pulls_ : calls_;
+  auto timeout = puller ? pull_timeout : runtime_timeout;
+  auto gives_up = [puller] { return puller && puller->is_ending(); };
+  co_await line.enter(*changed, gives_up);
+  result<std::shared_ptr<child_process>> child = start_given_up();
+  if (!gives_up())
+    child = child_process::watch(context_.get_executor(),
+                                 start_tool(program_, arguments, "/"), changed);
+  if (child) {
+    (*child)->keep_only_last_output();
+    auto is_over = [&] { return (*child)->status() || gives_up(); };
+    co_await changed->wait_for(is_over, waker::clock::now() + timeout);
+  }
+  line.leave(*changed);
+  if (!child)
+    co_return child.error();
+  if (!(*child)->status()) {
+    (*child)->send(SIGKILL);
+    co_return failure{ec::timeout, "'" + program_ + ' ' + arguments.front()
+                                     + "' has not ended after "
+                                     + std::to_string(timeout.count())
+                                     + " min"};
+  }
+  auto output = (*child)->take_output();
+  if ((*child)->status() != 0)
+    co_return failure{ec::io_error, last_line_of_runtime(output)};
+  co_return output;
+}
+
+task<result<std::string>> container_runtime::inspect(const instance& x,
+                                                     std::string fields) {
+  auto format = "--format=value=" + fields;
+  auto output
+    = co_await call(runtime_words("container", "inspect", format, x.name));
+  if (!output)
+    co_return output;
+  // The output may also have warnings.
+  for (auto line : actors::split_at(*output, "\n"))
+    if (take_word(line, '=') == "value")
+      co_return std::string{line};
+  co_return failure{ec::io_error, last_line_of_runtime(*output)};
+}
+
+task<result<void>> container_runtime::prepare() {
+  waker turn;
+  auto is_needless = [this] { return is_prepared_; };
+  co_await preparations_.enter(turn, is_needless);
+  result<void> done;
+  if (!is_prepared_) {
+    done = co_await detect();
+    auto filter = std::string{"--filter=label="} + node_label + '=' + node_;
+    if (done)
+      done = co_await remove_listed(
+        runtime_words("ps", "--all", filter, "--format={{.Names}}"),
+        runtime_words("rm", "--force", "--volumes"));
+    if (done && is_podman_)
+      done = co_await remove_listed(
+        runtime_words("secret", "ls", "--format={{.Name}}"),
+        runtime_words("secret", "rm"));
+    is_prepared_ = done.has_value();
+  }
+  preparations_.leave(turn);
+  co_return done;
+}
+
+task<result<void>> container_runtime::detect() {
+  auto version = co_await call(runtime_words("--version"));
+  if (!version)
+    co_return version.error();
+  // Under the name docker, podman says "docker version".
+  is_podman_ = version->find("Docker version") == version->npos;
+  options_.clear();
+  if (!is_podman_)
+    co_return result<void>{};
+  constexpr rlim_t files_max = 65'536;
+  constexpr rlim_t processes_max = 16'384; // Linux counts them by user.
+  options_.push_back(ulimit_option("nofile", RLIMIT_NOFILE, files_max));
+  options_.push_back(ulimit_option("nproc", RLIMIT_NPROC, processes_max));
+  // crun refuses a mix of both versions of cgroups.
+  if (is_on_disk("/sys/fs/cgroup/unified") && is_on_disk("/usr/bin/crun")) {
+    auto name = co_await call(
+      runtime_words("info", "--format=runtime={{.Host.OCIRuntime.Name}}"));
+    if (name && name->find("runtime=crun") != name->npos)
+      options_.emplace_back("--runtime=runc");
+  }
+  co_return result<void>{};
+}
+
+task<result<void>> container_runtime::remove_listed(words list, words remove) {
+  // podman removes none if one has vanished since the list.
+  constexpr int tries_max = 3;
+  result<void> done;
+  for (int i = 0; i < tries_max; ++i) {
+    auto names = co_await call(list);
+    if (!names)
+      co_return names.error();
+    auto command = remove;
+    for (auto name : actors::split_at(*names, " \t\n"))
+      if (name.starts_with(node_ + '-'))
+        command.emplace_back(name);
+    if (command.size() == remove.size())
+      co_return result<void>{};
+    auto removed = co_await call(std::move(command));
+    done = removed ? result<void>{} : removed.error();
+  }
+  co_return done;
+}
+
+task<result<void>> container_runtime::start(instance& x) {
+  constexpr const char* not_created = "CreateContainerError";
+  auto done = co_await prepare();
+  if (!done)
+    co_return with_pod_reason(done.error(), not_created);
+  container_setting setting{is_podman_,  node_,       x.name,
+                            x.directory, x.host_port, x.what.memory_bytes_max,
+                            options_};
+  auto command = make_container_command(x.what, setting);
+  if (!command)
+    co_return with_pod_reason(command.error(), not_created);
+  done = co_await provide_image(x, command->image);
+  if (!done)
+    co_return with_pod_reason(done.error(), "ErrImagePull");
+  auto gives_up = [&] { return x.is_ending(); };
+  co_await starts_.enter(*x.changed, gives_up);
+  done = start_given_up();
+  if (!gives_up())
+    done = co_await create(x, *command);
+  auto is_created = done.has_value();
+  if (is_created)
+    done = co_await attach(x);
+  starts_.leave(*x.changed);
+  if (!done)
+    co_return with_pod_reason(done.error(),
+                              is_created ? "RunContainerError" : not_created);
+  co_return done;
+}
+
+task<result<void>> container_runtime::provide_image(instance& x,
+                                                    std::string image) {
+  // That is podman's name for the images that were made on this machine.
+  auto is_local = image.starts_with("localhost/");
+  auto may_pull = !is_local && x.what.pull_policy != "Never";
+  if (!may_pull || x.what.pull_policy != "Always") {
+    auto found = co_await call(runtime_words(
+      "image", "inspect", "--format={{.RepoDigests}}", "--", image));
+    if (found && !is_image_named(image, *found))
+      found = failure{ec::not_found, "its digest is that of another image"};
+    if (found)
+      co_return result<void>{};
+    if (!may_pull)
+      co_return failure{ec::not_found,
+                        "the image " + image + " is not on this node, and "
+                          + (is_local ? "no registry has such a name"
+                                      : "its imagePullPolicy is Never")
+                          + ": " + found.error().detail};
+  }
+  auto pulled
+    = co_await call(runtime_words("pull", "--quiet", "--", image), &x);
+  co_return pulled ? result<void>{} : pulled.error();
+}
+
+task<result<void>> container_runtime::create(instance& x,
+                                             const container_command& command) {
+  auto written
+    = co_await write_private_files(work_, x.directory, command.files);
+  if (!written)
+    co_return written;
+  while (x.secrets < command.secrets) {
+    auto name = secret_name(x.name, x.secrets);
+    auto file = x.directory + command.files[x.secrets].path;
+    auto made = co_await call(runtime_words("secret", "create", name, file));
+    if (!made)
+      co_return made.error();
+    ++x.secrets;
+  }
+  auto made = co_await call(command.create);
+  x.may_have_container = made || made.error() == ec::timeout;
+  co_return made ? result<void>{} : made.error();
+}
+
+task<result<void>> container_runtime::attach(instance& x) {
+  if (x.is_ending())
+    co_return start_given_up();
+  auto command = runtime_words("start", "--attach", x.name);
+  if (is_podman_) // Its own warnings would be in the container's log.
+    command.insert(command.begin() + 1, "--log-level=fatal");
+  auto child = child_process::watch(context_.get_executor(),
+                                    start_tool(program_, command, x.directory),
+                                    x.changed);
+  if (!child)
+    co_return child.error();
+  x.child = *child;
+  auto until = waker::clock::now() + runtime_timeout;
+  auto has_exited = [&] { return x.has_exited(); };
+  for (auto pause = 40ms; waker::clock::now() < until; pause += pause / 4) {
+    co_await x.changed->wait_for(has_exited, waker::clock::now() + pause);
+    if (x.has_exited())
+      break;
+    auto state = co_await inspect(x, "{{.State.Status}} {{.State.Pid}}");
+    // It may have ended already, and wait for somebody to take its output.
+    if (state
+        && (state->starts_with("exited") || state->starts_with("stopped")))
+      co_return result<void>{};
+    auto rest = state ? std::string_view{*state} : "";
+    if (take_word(rest) == "running") {
+      x.container_process = static_cast<pid_t>(parse_number(rest).value_or(0));
+      co_return result<void>{};
+    }
+  }
+  if (!x.has_exited())
+    co_return failure{ec::timeout, "the container has not started after 1 min"};
+  if (x.child->status() == 0)
+    co_return result<void>{};
+  auto status = co_await inspect(x, "{{.State.Status}}");
+  if (status && (*status == "exited" || *status == "stopped"))
+    co_return result<void>{};
+  co_return failure{ec::io_error, last_line_of_runtime(x.child->take_output())};
+}
+
+task<> container_runtime::terminate(instance& x) {
+  auto look
+    = [process = x.container_process] { return would_die_of_sigterm(process); };
+  auto is_deaf = co_await work_.run("/proc", look);
+  // This fails if the container has just ended. Otherwise, SIGKILL follows.
+  const auto* signal = is_deaf && *is_deaf ? "--signal=KILL" : "--signal=TERM";
+  co_await call(runtime_words("kill", signal, x.name));
+}
+
+task<> container_runtime::kill(instance& x) {
+  co_await call(runtime_words("kill", "--signal=KILL", x.name));
+}
+
+task<bool> container_runtime::was_out_of_memory(instance& x) {
+  // podman 4.3 does not know it, but its monitor leaves this file.
+  if (is_on_disk(x.directory + "/oom"))
+    co_return true;
+  auto answer = co_await inspect(x, "{{.State.OOMKilled}}");
+  co_return answer&&* answer == "true";
+}
+
+task<> container_runtime::remove(instance& x) {
+  std::vector<words> commands;
+  if (x.may_have_container)
+    commands.push_back({"rm", "--force", "--volumes", x.name});
+  if (x.secrets > 0)
+    commands.push_back({"secret", "rm"});
+  for (size_t i = 0; i < x.secrets; ++i)
+    commands.back().push_back(secret_name(x.name, i));
+  for (const auto& command : commands) {
+    auto done = co_await call(command);
+    if (!done)
+      spdlog::warn("cannot remove the container {} before the next start: {}",
+                   x.name, done.error().detail);
+  }
+}
+
+} // namespace eventd::runtime

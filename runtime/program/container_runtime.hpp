@@ -1,0 +1,76 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "runtime/file/slow_work.hpp"
+#include "runtime/program/container_command.hpp"
+#include "runtime/program/instance.hpp"
+
+namespace eventd::runtime {
+
+/// How many containers a node starts at a time, and how many images it pulls.
+inline constexpr size_t container_starts_max = 4;
+
+inline constexpr std::chrono::minutes pull_timeout{5};
+
+/// Runs containers through the command line of podman or docker.
+/// Threads: the context's. Blocking: never.
+class container_runtime {
+public:
+  /// @param program the absolute path of podman or docker
+  /// @param node stands for the data directory
+  container_runtime(net::io_context& context, std::string program,
+                    std::string node);
+
+  /// Finds out what the runtime needs, and removes all containers of this node.
+  /// Once it has succeeded, it does nothing.
+  task<result<void>> prepare();
+
+  /// Starts the container, and sets the instance's `child`. It gives up if the
+  /// instance has to end. Whatever it returns, `remove` must follow.
+  /// @errors with Kubernetes' reason as the field
+  task<result<void>> start(instance& x);
+
+  /// Sends SIGTERM, or SIGKILL if SIGTERM would have no effect.
+  task<> terminate(instance& x);
+  task<> kill(instance& x);
+
+  /// Whether the limit of memory has killed the container, which has exited.
+  task<bool> was_out_of_memory(instance& x);
+
+  task<> remove(instance& x);
+
+private:
+  using words = std::vector<std::string>;
+
+  /// Runs the runtime, and returns its output.
+  /// @param puller the instance for which it pulls an image; may be null
+  /// @errors the detail is the runtime's last line
+  task<result<std::string>> call(words arguments, instance* puller = nullptr);
+  task<result<std::string>> inspect(const instance& x, std::string fields);
+  task<result<void>> detect();
+  task<result<void>> remove_listed(words list, words remove);
+  task<result<void>> provide_image(instance& x, std::string image);
+  task<result<void>> create(instance& x, const container_command& command);
+  task<result<void>> attach(instance& x);
+
+  net::io_context& context_;
+  const std::string program_;
+  const std::string node_;
+  slow_work work_;
+  turns preparations_{1};
+  turns starts_{container_starts_max};
+  turns pulls_{container_starts_max};
+  turns calls_{2 * container_starts_max};
+  bool is_prepared_ = false;
+  bool is_podman_ = true;
+  words options_; ///< What each `create` needs on this machine.
+};
+
+} // namespace eventd::runtime

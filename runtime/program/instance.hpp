@@ -1,0 +1,49 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "actors/host/program_requests.hpp"
+#include "runtime/host/waker.hpp"
+#include "runtime/program/child_process.hpp"
+
+namespace eventd::runtime {
+
+/// One run of a program or a container. Threads: the context's.
+struct instance {
+  bool is_container() const { return !what.image.empty(); }
+  bool is_ending() const { return kill_at.has_value(); }
+  bool has_exited() const { return child && child->status(); }
+
+  std::string lane;
+  std::string name; ///< Unique on this machine.
+  std::string mark; ///< The value of `actors::mark_variable`.
+  actors::run_program what;
+  /// Is notified of each change below, and of those of the `child`.
+  std::shared_ptr<waker> changed = std::make_shared<waker>();
+
+  std::string directory;  ///< Its private one, if it has any.
+  uint16_t host_port = 0; ///< Where it will listen on 127.0.0.1.
+  /// The program, or the runtime's command that is attached to the container.
+  std::shared_ptr<child_process> child;
+  pid_t container_process = 0; ///< Process 1, by its id on this machine.
+  bool may_have_container = false;
+  size_t secrets = 0; ///< How many podman may hold for it.
+
+  bool is_counted = false; ///< It counts against `programs_max`.
+  bool is_started = false;
+  bool is_done = false; ///< Nothing is left of it.
+  /// Set once it has to end: when it gets SIGKILL.
+  std::optional<waker::clock::time_point> kill_at;
+  std::string kill_reason;        ///< Why eventd has killed it.
+  std::optional<failure> refusal; ///< Why it has not started.
+  actors::program_news news;      ///< Not reported yet, but for the output.
+  uint64_t requests = 0;          ///< Only the lane's latest one gets news.
+};
+
+} // namespace eventd::runtime

@@ -1,0 +1,101 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/program/program_launch.hpp"
+
+#include <csignal>
+#include <cstring>
+#include <filesystem>
+
+#include <sys/wait.h>
+
+#include <boost/algorithm/string/replace.hpp>
+
+#include "runtime/config/systemd.hpp"
+#include "runtime/program/instance_files.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+result<std::string> find_program(const actors::run_program& x,
+                                 std::span<const std::string> folders) {
+  if (x.command.empty())
+    return failure{ec::invalid_request, "there is no command"};
+  auto path = find_below(x.command.front(), folders);
+  if (!path && path.error() == ec::invalid_request && !folders.empty())
+    return failure{ec::invalid_request,
+                   path.error().detail
+                     + ". To run a script, name the script itself, and let its "
+                       "first line name the interpreter, such as "
+                       "#!/usr/bin/env python3"};
+  return path;
+}
+
+void point_to_private_files(instance& x) {
+  for (const auto& name : x.what.path_variables)
+    for (auto& variable : x.what.environment)
+      if (variable.starts_with(name + "=/")) {
+        variable.insert(name.size() + 1, x.directory + manifest_files);
+        for (auto& word : x.what.command)
+          boost::replace_all(word, "$(" + name + ')',
+                             variable.substr(name.size() + 1));
+      }
+}
+
+} // namespace
+
+void set_own_variable(actors::run_program& x, std::string_view name,
+                      const std::string& value) {
+  auto begin = std::string{name} + '=';
+  std::erase_if(x.environment,
+                [&](const auto& each) { return each.starts_with(begin); });
+  x.environment.insert(x.environment.begin(), begin + value);
+}
+
+result<started_program> launch_program(instance& x,
+                                       std::span<const std::string> folders) {
+  auto& what = x.what;
+  auto path = find_program(what, folders);
+  if (!path)
+    return path.error();
+  result<std::string> folder
+    = std::filesystem::path{*path}.parent_path().string();
+  if (!what.folder.empty())
+    folder = find_below(what.folder, folders);
+  if (!folder)
+    return folder.error();
+  auto& words = what.command;
+  words.insert(words.end(), what.arguments.begin(), what.arguments.end());
+  if (what.port != 0)
+    for (auto& word : words)
+      boost::replace_all(word, "$(PORT)", std::to_string(x.host_port));
+  if (!x.directory.empty())
+    point_to_private_files(x);
+  set_own_variable(what, "HOME", *folder);
+  set_own_variable(what, actors::mark_variable, x.mark);
+  return start_program(*path, *folder, what, what.memory_bytes_max);
+}
+
+void describe_exit(instance& x) {
+  auto status = x.child->status().value_or(0);
+  auto signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+  constexpr int first_signal_code = 128;
+  auto& news = x.news;
+  news.exit_code = signal ? first_signal_code + signal : WEXITSTATUS(status);
+  auto words = "exit code " + std::to_string(news.exit_code);
+  if (signal) {
+    const auto* name = ::sigdescr_np(signal);
+    words = "killed by signal " + std::to_string(signal)
+            + (name ? " (" + std::string{name} + ')' : "");
+  }
+  auto is_asked = signal == SIGTERM || signal == SIGKILL || x.is_ending();
+  if (status != 0 && !is_asked && !x.is_container())
+    words += sandbox::of_this_process().advice_for_program();
+  if (news.is_out_of_memory)
+    words = "killed, because it needed more than its "
+            + std::to_string(x.what.memory_bytes_max >> 20) + " MiB of memory";
+  news.end = x.kill_reason.empty() ? words : x.kill_reason;
+}
+
+} // namespace eventd::runtime

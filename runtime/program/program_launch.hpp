@@ -1,0 +1,29 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "runtime/program/instance.hpp"
+
+/// Starts an instance as a program, and describes how one has ended.
+namespace eventd::runtime {
+
+/// Sets a variable that the manifest may not set. It comes first, so that no
+/// other can hide it.
+void set_own_variable(actors::run_program& x, std::string_view name,
+                      const std::string& value);
+
+/// Checks that the program may run, fills in its port and the place of its
+/// files, and starts it. Blocking: for milliseconds.
+/// @param folders the `--program-dir`s
+/// @errors `ec::invalid_request`, `ec::not_found`, `ec::io_error`
+result<started_program> launch_program(instance& x,
+                                       std::span<const std::string> folders);
+
+/// Sets `end` and `exit_code` in the news of an instance that has exited.
+void describe_exit(instance& x);
+
+} // namespace eventd::runtime
