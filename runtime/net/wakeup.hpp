@@ -16,11 +16,29 @@ namespace eventd::runtime {
 /// Threads: the I/O thread.
 class wakeup {
 public:
+  using clock = std::chrono::steady_clock;
+
   explicit wakeup(net::io_context& context)
     : timer_(context.get_executor(), steady_timer::time_point::max()) {}
 
   /// Any number of coroutines may call this at a time.
   task<> wait();
+
+  /// Waits until `is_over` returns true, or the time has come. Any number of
+  /// coroutines may call this at a time, each with a time of its own.
+  template <class Condition>
+  task<> wait_for(Condition is_over,
+                  clock::time_point until = clock::time_point::max()) {
+    // The timer has the earliest of their times. To set it wakes the others, so
+    // the next one sets its time when this one leaves.
+    while (!is_over() && clock::now() < until) {
+      if (until < timer_.expiry())
+        timer_.expires_at(until);
+      co_await wait();
+    }
+    if (until == timer_.expiry() && until != clock::time_point::max())
+      timer_.expires_at(clock::time_point::max());
+  }
 
   /// Only one coroutine may wait if it uses this.
   /// @returns false if nobody woke it in time

@@ -34,7 +34,7 @@ constexpr std::chrono::milliseconds read_interval{50};
 
 result<std::shared_ptr<child_process>>
 child_process::watch(io_executor executor, result<started_program> started,
-                     std::shared_ptr<waker> changed) {
+                     std::shared_ptr<wakeup> changed) {
   if (!started)
     return started.error();
   auto x = std::make_shared<child_process>(executor, started->process,
@@ -52,7 +52,7 @@ child_process::watch(io_executor executor, result<started_program> started,
 }
 
 child_process::child_process(io_executor executor, pid_t process,
-                             std::shared_ptr<waker> changed)
+                             std::shared_ptr<wakeup> changed)
   : process_(process), handle_(executor), output_(executor),
     changed_(std::move(changed)) {}
 
@@ -123,7 +123,7 @@ task<> child_process::listen(std::shared_ptr<child_process> x) {
       co_return;
     x->changed_->notify();
     co_await x->changed_->wait_for(has_ended,
-                                   waker::clock::now() + read_interval);
+                                   wakeup::clock::now() + read_interval);
     co_await x->changed_->wait_for(has_room);
   }
 }

@@ -9,7 +9,7 @@
 
 #include <boost/asio/posix/basic_stream_descriptor.hpp>
 
-#include "runtime/host/waker.hpp"
+#include "runtime/net/wakeup.hpp"
 #include "runtime/program/program_start.hpp"
 
 namespace eventd::runtime {
@@ -22,10 +22,10 @@ public:
   /// @errors those of `started`, and `ec::io_error`
   static result<std::shared_ptr<child_process>>
   watch(io_executor executor, result<started_program> started,
-        std::shared_ptr<waker> changed);
+        std::shared_ptr<wakeup> changed);
 
   child_process(io_executor executor, pid_t process,
-                std::shared_ptr<waker> changed);
+                std::shared_ptr<wakeup> changed);
   ~child_process() { kill_now(); }
   child_process(const child_process&) = delete;
   child_process& operator=(const child_process&) = delete;
@@ -59,7 +59,7 @@ private:
   pid_t process_;
   descriptor handle_;
   descriptor output_;
-  std::shared_ptr<waker> changed_;
+  std::shared_ptr<wakeup> changed_;
   std::string written_;
   std::optional<int> status_;
   bool drops_output_ = false;

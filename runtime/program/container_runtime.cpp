@@ -88,7 +88,7 @@ container_runtime::container_runtime(net::io_context& context,
 
 task<result<std::string>> container_runtime::call(words arguments,
                                                   instance* puller) {
-  auto changed = puller ? puller->changed : std::make_shared<waker>();
+  auto changed = puller ? puller->changed : std::make_shared<wakeup>(context_);
   auto& line = puller ? pulls_ : calls_;
   auto timeout = puller ? pull_timeout : runtime_timeout;
   auto gives_up = [puller] { return puller && puller->is_ending(); };
@@ -100,7 +100,7 @@ task<result<std::string>> container_runtime::call(words arguments,
   if (child) {
     (*child)->keep_only_last_output();
     auto is_over = [&] { return (*child)->status() || gives_up(); };
-    co_await changed->wait_for(is_over, waker::clock::now() + timeout);
+    co_await changed->wait_for(is_over, wakeup::clock::now() + timeout);
   }
   line.leave(*changed);
   if (!child)
@@ -133,7 +133,7 @@ task<result<std::string>> container_runtime::inspect(const instance& x,
 }
 
 task<result<void>> container_runtime::prepare() {
-  waker turn;
+  wakeup turn{context_};
   auto is_needless = [this] { return is_prepared_; };
   co_await preparations_.enter(turn, is_needless);
   result<void> done;
@@ -281,10 +281,10 @@ task<result<void>> container_runtime::attach(instance& x) {
   if (!child)
     co_return child.error();
   x.child = *child;
-  auto until = waker::clock::now() + runtime_timeout;
+  auto until = wakeup::clock::now() + runtime_timeout;
   auto has_exited = [&] { return x.has_exited(); };
-  for (auto pause = 40ms; waker::clock::now() < until; pause += pause / 4) {
-    co_await x.changed->wait_for(has_exited, waker::clock::now() + pause);
+  for (auto pause = 40ms; wakeup::clock::now() < until; pause += pause / 4) {
+    co_await x.changed->wait_for(has_exited, wakeup::clock::now() + pause);
     if (x.has_exited())
       break;
     auto state = co_await inspect(x, "{{.State.Status}} {{.State.Pid}}");

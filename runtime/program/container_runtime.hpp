@@ -3,7 +3,9 @@
 
 #pragma once
 
+#include <algorithm>
 #include <chrono>
+#include <deque>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,6 +20,36 @@ namespace eventd::runtime {
 inline constexpr size_t container_starts_max = 4;
 
 inline constexpr std::chrono::minutes pull_timeout{5};
+
+/// A semaphore that is fair. The coroutines that use it are never cancelled.
+class turns {
+public:
+  explicit turns(size_t at_a_time) : at_a_time_(at_a_time) {}
+
+  /// Waits for the turn of `x`, or until it `gives_up`. In both cases, the
+  /// caller must `leave` afterwards.
+  template <class Condition>
+  task<> enter(wakeup& x, Condition gives_up) {
+    line_.push_back(&x);
+    while (!gives_up() && !has_turn(x))
+      co_await x.wait();
+  }
+
+  void leave(wakeup& x) {
+    std::erase(line_, &x);
+    if (line_.size() >= at_a_time_)
+      line_[at_a_time_ - 1]->notify();
+  }
+
+private:
+  bool has_turn(wakeup& x) const {
+    auto place = std::ranges::find(line_, &x) - line_.begin();
+    return static_cast<size_t>(place) < at_a_time_;
+  }
+
+  size_t at_a_time_;
+  std::deque<wakeup*> line_;
+};
 
 /// Runs containers through the command line of podman or docker.
 /// Threads: the context's. Blocking: never.

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "actors/host/program_requests.hpp"
-#include "runtime/host/waker.hpp"
+#include "runtime/net/wakeup.hpp"
 #include "runtime/program/child_process.hpp"
 
 namespace eventd::runtime {
@@ -25,7 +25,7 @@ struct instance {
   std::string mark; ///< The value of `actors::mark_variable`.
   actors::run_program what;
   /// Is notified of each change below, and of those of the `child`.
-  std::shared_ptr<waker> changed = std::make_shared<waker>();
+  std::shared_ptr<wakeup> changed;
 
   std::string directory;  ///< Its private one, if it has any.
   uint16_t host_port = 0; ///< Where it will listen on 127.0.0.1.
@@ -39,7 +39,7 @@ struct instance {
   bool is_started = false;
   bool is_done = false; ///< Nothing is left of it.
   /// Set once it has to end: when it gets SIGKILL.
-  std::optional<waker::clock::time_point> kill_at;
+  std::optional<wakeup::clock::time_point> kill_at;
   std::string kill_reason;        ///< Why eventd has killed it.
   std::optional<failure> refusal; ///< Why it has not started.
   actors::program_news news;      ///< Not reported yet, but for the output.

@@ -102,8 +102,8 @@ uint16_t unused_port(io_executor executor) {
 }
 
 task<> await_listening(std::shared_ptr<instance> x, slow_work& work) {
-  using duration = waker::clock::duration;
-  auto begin = waker::clock::now();
+  using duration = wakeup::clock::duration;
+  auto begin = wakeup::clock::now();
   auto is_over = [&] { return x->has_exited() || x->is_ending(); };
   while (!is_over()) {
     auto outcome = co_await probe_instance(*x, work);
@@ -117,7 +117,7 @@ task<> await_listening(std::shared_ptr<instance> x, slow_work& work) {
                      : x->is_container()              ? 5ms
                                                       : 2ms;
     constexpr int share = 40; // So the pauses add 2.5 % to a start.
-    auto now = waker::clock::now();
+    auto now = wakeup::clock::now();
     auto pause = std::clamp<duration>((now - begin) / share, least, 2s);
     co_await x->changed->wait_for(is_over, now + pause);
   }

@@ -59,9 +59,9 @@ std::string process_namespace() {
   return std::filesystem::read_symlink("/proc/self/ns/pid", ignored).string();
 }
 
-waker::clock::time_point moment_after(int64_t ms) {
+wakeup::clock::time_point moment_after(int64_t ms) {
   constexpr int64_t day_ms = 86'400'000;
-  return waker::clock::now()
+  return wakeup::clock::now()
          + std::chrono::milliseconds{std::clamp<int64_t>(ms, 0, day_ms)};
 }
 
@@ -134,6 +134,7 @@ task<result<program_news>> program_runs::run(std::string lane,
     co_return failure{ec::shutting_down, "eventd is shutting down"};
   end(lane);
   auto x = std::make_shared<instance>();
+  x->changed = std::make_shared<wakeup>(context_);
   x->lane = lane;
   x->name = run_ + std::to_string(++started_);
   x->mark = x->name + mark_end_;
@@ -330,8 +331,11 @@ task<> program_runs::supervise(instance& x) {
     co_await containers_.terminate(x);
   else
     x.child->send(SIGTERM);
-  while (!has_exited() && x.kill_at && waker::clock::now() < *x.kill_at)
-    co_await x.changed->wait(*x.kill_at);
+  while (!has_exited() && x.kill_at && wakeup::clock::now() < *x.kill_at) {
+    auto at = *x.kill_at; // A later request may bring it forward.
+    auto has_changed = [&] { return x.has_exited() || x.kill_at != at; };
+    co_await x.changed->wait_for(has_changed, at);
+  }
   if (!has_exited() && x.is_container()) {
     co_await containers_.kill(x);
     co_await x.changed->wait_for(has_exited, moment_after(last_output_ms));
@@ -367,7 +371,7 @@ task<> program_runs::count_processes() {
   auto find = [begin = run_] { return find_marked(begin); };
   while (!is_over()) {
     co_await changed_.wait_for(is_over,
-                               waker::clock::now() + limits_.count_interval);
+                               wakeup::clock::now() + limits_.count_interval);
     if (is_over())
       break;
     auto found = co_await work_.run("/proc", find);

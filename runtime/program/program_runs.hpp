@@ -108,7 +108,7 @@ private:
   container_runtime containers_;
   std::map<std::string, instance_ptr> by_lane_;
   std::vector<instance_ptr> alive_; ///< Those that are not done, oldest first.
-  waker changed_;                   ///< For `alive_` and the flags below.
+  wakeup changed_{context_};        ///< For `alive_` and the flags below.
   bool has_leftovers_ = true;
   bool is_closed_ = false;
   bool is_counting_ = false;

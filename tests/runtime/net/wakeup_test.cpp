@@ -20,7 +20,33 @@ task<> note_wakeups(wakeup& x, std::string& notes) {
   notes += "end";
 }
 
+task<> note_end(wakeup& x, std::chrono::milliseconds time, const bool& is_over,
+                char name, std::string& notes) {
+  auto condition = [&is_over] { return is_over; };
+  co_await x.wait_for(condition, wakeup::clock::now() + time);
+  notes += name;
+}
+
 } // namespace
+
+TEST_CASE("each waiter keeps its own time", "[net][wakeup]") {
+  using namespace std::chrono_literals;
+  net::io_context context;
+  wakeup x{context};
+  std::string notes;
+  auto is_over = false;
+  spawn(context, note_end(x, 1h, is_over, 'c', notes));
+  spawn(context, note_end(x, 1ms, is_over, 'a', notes));
+  spawn(context, note_end(x, 20ms, is_over, 'b', notes));
+  while (notes.size() < 2)
+    context.run_one();
+  context.poll(); // It would not return if the last one kept waking up.
+  CHECK(notes.find('c') == std::string::npos);
+  is_over = true;
+  x.notify();
+  context.run();
+  CHECK(notes.ends_with('c'));
+}
 
 TEST_CASE("a waiter learns whether it was woken in time", "[net][wakeup]") {
   net::io_context context;
