@@ -9,7 +9,6 @@
 
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
-#include "storage/model/backoff.hpp"
 
 namespace eventd::actors {
 
@@ -20,10 +19,6 @@ namespace {
 constexpr int64_t timer_max_ms = 60'000;
 
 } // namespace
-
-void subscription_state::backoff::on_failure(int64_t now_ms) {
-  not_before_ms = now_ms + eventd::backoff<int64_t>(100, 5'000, failures++);
-}
 
 // -- the way to ready ---------------------------------------------------------
 
@@ -36,7 +31,7 @@ void subscription_state::load_cursor() {
   self->request(wiring.replica, caf::infinite, atom::cursor_v, spec.uid)
     .then(
       [this](std::string& bytes) {
-        self->request(wiring.channel, caf::infinite, atom::status_v)
+        ask_channel(atom::status_v)
           .then([this, bytes = std::move(bytes)](
                   const channel_status& channel) { on_cursor(bytes, channel); },
                 [this](const caf::error& why) { start_again(why); });
@@ -47,7 +42,7 @@ void subscription_state::load_cursor() {
 void subscription_state::start_again(const caf::error& why) {
   starting = false;
   last_error = from_caf(why).detail;
-  report_is_due = true;
+  reports.on_change();
   start_backoff.on_failure(now_ms());
   pump();
 }
@@ -65,8 +60,8 @@ void subscription_state::on_cursor(const std::string& bytes,
     // To start anywhere else would skip or repeat in silence: a seek mends it.
     starting = false;
     last_error = from.error().detail;
-    stopped_at_damage = true;
-    report_is_due = true;
+    damage.stop();
+    reports.on_change();
     cursor nowhere;
     nowhere.epoch = channel.info.epoch;
     window = delivery_window{spec, nowhere, now_ms()};
@@ -156,9 +151,9 @@ void subscription_state::begin(const cursor& from, bool is_durable) {
   placed = true;
   note_filter();
   ready = is_durable;
-  report_is_due = true;
+  reports.on_change();
   if (is_durable)
-    committed_version = window.version();
+    commits.begin_at(window.version());
   start_backoff.on_success();
   pump();
 }
@@ -175,12 +170,12 @@ void subscription_state::configure(subscription_spec changed) {
   if (filter.configure(spec.filter))
     change_filter(was_paused);
   note_filter();
-  report_is_due = true;
+  reports.on_change();
   pump();
 }
 
 caf::result<log_offset> subscription_state::seek(log_offset offset) {
-  auto is_starting = !placed && !stopped_at_damage;
+  auto is_starting = !placed && !damage.has_stopped();
   if (is_starting || seek_under_way)
     return to_caf(failure{is_starting ? ec::not_leader : ec::overloaded,
                           "subscription " + spec.namespace_name + "/"
@@ -188,7 +183,7 @@ caf::result<log_offset> subscription_state::seek(log_offset offset) {
                             + " is still starting"});
   seek_under_way = true;
   pending_seek request{self->make_response_promise<log_offset>(), offset, 0};
-  self->request(wiring.channel, caf::infinite, atom::status_v)
+  ask_channel(atom::status_v)
     .then([this, request](
             const channel_status& channel) { seek_in(channel, request); },
           [this, request](caf::error& why) mutable {
@@ -223,8 +218,8 @@ void subscription_state::seek_in(const channel_status& channel,
   history.on_seek(window.to_cursor(0), window.touched().value,
                   request.offset.value);
   window.reset(channel.info.epoch, request.offset);
-  stop_resending(0, UINT64_MAX);
-  troubles.clear();
+  failures.stop_resending(0, UINT64_MAX);
+  failures.forget_troubles();
   filter.count_again();
   buffer.clear();
   read_elsewhere();
@@ -232,7 +227,7 @@ void subscription_state::seek_in(const channel_status& channel,
   end = channel.end;
   request.version = window.version();
   seeking = std::move(request);
-  report_is_due = true;
+  reports.on_change();
   pump();
 }
 

@@ -23,11 +23,10 @@
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
 #include "actors/subscription/backlog_watch.hpp"
-#include "actors/subscription/cursor_history.hpp"
-#include "actors/subscription/delivery_window.hpp"
 #include "actors/subscription/event_buffer.hpp"
-#include "actors/subscription/failure_list.hpp"
+#include "actors/subscription/failure_tracker.hpp"
 #include "actors/subscription/inheritance.hpp"
+#include "actors/subscription/schedules.hpp"
 #include "actors/subscription/subscription_filter.hpp"
 
 namespace eventd::actors {
@@ -39,9 +38,6 @@ inline constexpr int64_t rest_ms_max = 500;
 /// How long a subscription rests. By then another node leads the shard, or the
 /// hand-over has failed and deliveries go on here.
 inline constexpr int64_t rest_ms = 1'000;
-
-/// When a damaged event is looked at again: it may have been repaired.
-inline constexpr int64_t damaged_ms = 30'000;
 
 /// SUBSCRIPTION as it sees itself, and its SUPERVISOR. Converts to
 /// `subscription_actor`, which is all that others need.
@@ -77,28 +73,6 @@ struct subscription_state {
   static constexpr const char* name = "eventd.subscription";
 
   subscription_state() = default; // Not an aggregate: C++20 and CAF 0.17.
-
-  /// A request that the dispatcher has not answered.
-  struct attempt {
-    delivery_step step;
-    std::string url;
-    int64_t began_us = 0;
-    /// The dispatcher keeps its own timeout; past this one it is not waited
-    /// for. CAF's request timeouts are not used on this path: 0.17 keeps each
-    /// of them until it is over, also after the answer.
-    int64_t deadline_ms = 0;
-    header_list inherited; ///< What a reply gets from the event.
-    event_batch event;     ///< Empty on the reply leg.
-  };
-
-  /// Waits longer each time it is told of a failure: 0.1 s doubling to 5 s.
-  struct backoff {
-    int64_t not_before_ms = 0;
-    uint32_t failures = 0;
-
-    void on_failure(int64_t now_ms);
-    void on_success() { *this = {}; }
-  };
 
   /// A member waits to hear that its event is finished for good.
   struct receipt {
@@ -157,12 +131,11 @@ struct subscription_state {
                  const delivery_window::read_plan& plan);
   void run_filter(filter_job job, const read_result& read);
   void on_read_failed(const caf::error& why, log_offset from);
-  void note_damage(log_offset offset, log_offset from);
   void clear_damage();
   void read_elsewhere();
   void begin_epoch(incarnation epoch);
   void note_filter();
-  void note_receipts(const attempt& sent, const std::string& token,
+  void note_receipts(const open_attempt& sent, const std::string& token,
                      event_fate fate);
   void commit_changes(int64_t now_ms);
   void store_cursor(const cursor_commit& x, uint64_t version);
@@ -183,14 +156,10 @@ struct subscription_state {
 
   // -- failed events ---------------------------------------------------------
 
-  failed_event& trouble_of(log_offset offset, const tracked_event& tracked);
-  void note_failure(const attempt& sent, const delivery_outcome& outcome);
-  void note_fate(const attempt& sent, event_fate fate);
+  void note_fate(const open_attempt& sent, const std::string& token,
+                 event_fate fate);
   void read_name(log_offset offset, std::function<void()> then);
   void store_failures(cursor_commit then, uint64_t version);
-  void forget_ended_failures();
-  void resend(int64_t now_ms);
-  void stop_resending(uint64_t first, uint64_t end);
   void forget_epoch();
 
   // -- what others ask -------------------------------------------------------
@@ -199,15 +168,23 @@ struct subscription_state {
   caf::result<log_offset> seek(log_offset offset);
   void seek_in(const channel_status& channel, pending_seek request);
   caf::result<std::string> inquire(const std::string& text);
-  inquiry_answer trace(const inquiry_request& x) const;
-  inquiry_answer list_failures(const inquiry_request& x) const;
-  inquiry_answer list_waiting(const inquiry_request& x);
   void answer_with_names(text_promise promise, const inquiry_request& x);
-  inquiry_answer retry_failures(const inquiry_request& x);
-  inquiry_answer drop_failures(const inquiry_request& x);
   result<inquiry_answer> change_failures(const inquiry_request& x);
   result<void> give_up(log_offset offset);
-  void answer_when_stored(text_promise promise, const inquiry_answer& answer);
+
+  template <class... Ts>
+  auto ask_channel(Ts&&... xs) {
+    return self->request(wiring.channel, caf::infinite,
+                         std::forward<Ts>(xs)...);
+  }
+  /// In CAF 0.17, an answer of `unit_t` is an empty message. Only the
+  /// continuation of an untyped request accepts that.
+  template <class Commit>
+  auto ask_to_store(Commit&& x) {
+    return self->request(caf::actor_cast<caf::actor>(wiring.replica),
+                         caf::infinite, atom::commit_v,
+                         std::forward<Commit>(x));
+  }
 
   // -- time ------------------------------------------------------------------
 
@@ -227,12 +204,8 @@ struct subscription_state {
   std::string key; ///< "namespace/name"
 
   cursor_history history;
-  failure_list failures;
-  /// Why the events in the window have failed so far.
-  std::map<log_offset, failed_event> troubles;
+  failure_tracker failures{window, history};
   std::vector<pending_answer> pending_answers;
-  /// The events below it that are sent again are all in the window.
-  uint64_t resend_from = 0;
 
   bool starting = false; ///< The cursor and the channel's end are asked for.
   bool placed = false;   ///< `window` stands at a place in the channel.
@@ -242,7 +215,7 @@ struct subscription_state {
   std::string last_error;
   bool warned_of_reply = false; ///< Since the last change of the spec.
 
-  std::map<uint64_t, attempt> attempts; ///< On the wire. Bounded by the window.
+  std::map<uint64_t, open_attempt> attempts; ///< Bounded by the window.
   uint64_t next_attempt_id = 0;
   bool asks_for_room = false;
   int64_t ask_again_ms = 0; ///< For room, after an answer that brought none.
@@ -254,35 +227,23 @@ struct subscription_state {
   std::shared_ptr<const event_interest> awaited;
   uint64_t await_turn = 0;   ///< Grows when a wait is given up.
   int64_t look_again_ms = 0; ///< For the end, when there is no need to read.
-  /// First offset known to be damaged, and whether reading has come there.
-  std::optional<log_offset> damaged_offset;
-  int64_t damage_look_ms = 0; ///< When it is looked at again.
-  bool stopped_at_damage = false;
+  known_damage damage;
   std::vector<receipt> receipts;
 
-  bool committing = false;
-  bool committing_urgent = false;
-  uint64_t committed_version = 0;
-  uint64_t urgent_sent_version = 0;
+  commit_schedule commits;
   std::optional<pending_seek> seeking;
   bool seek_under_way = false;
   int64_t rests_until_ms = 0; ///< No attempt is made before.
   int64_t rest_deadline_ms = 0;
   /// Who waits for the cursor.
   std::vector<caf::typed_response_promise<caf::unit_t>> rest_promises;
-  int64_t committed_ms = 0; ///< When the last cursor was sent, and its size.
-  size_t committed_bytes = 0;
-  backoff start_backoff;
-  backoff read_backoff;
-  backoff commit_backoff;
+  error_backoff start_backoff;
+  error_backoff read_backoff;
 
   std::set<int64_t> ticks; ///< When timers fire; each is earlier than the rest.
-  bool report_is_due = true;
-  int64_t reported_ms = 0;
-  std::optional<int64_t> report_again_ms; ///< Even if nothing happens.
+  report_schedule reports;
   backlog_watch watch;
   bool is_dating = false; ///< The oldest event is read for its time.
-  std::optional<std::pair<bool, std::string_view>> reported_condition;
 };
 
 /// Starts a subscription. Its answers: `subscription_actor` in interfaces.hpp.

@@ -9,14 +9,12 @@
 #include <algorithm>
 #include <utility>
 
-#include <caf/actor_cast.hpp>
-
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
 
 namespace eventd::actors {
 
-void subscription_state::note_receipts(const attempt& sent,
+void subscription_state::note_receipts(const open_attempt& sent,
                                        const std::string& token,
                                        event_fate fate) {
   // Beyond it, we drop the oldest receipt, and its GROUP reports a timeout.
@@ -35,40 +33,24 @@ void subscription_state::note_receipts(const attempt& sent,
 }
 
 void subscription_state::commit_changes(int64_t now) {
-  if (window.version() <= committed_version)
+  auto version = window.version();
+  if (version <= commits.durable())
     return;
-  // Thousands of waiting events make a cursor large, so it is written less
-  // often.
-  constexpr size_t usual_cursor_bytes_max = 4'096;
-  constexpr size_t bytes_a_ms = 200;
-  constexpr size_t bytes_a_ms_for_retries = 10;
-  auto due_ms = commit_backoff.not_before_ms;
   auto is_awaited = !rest_promises.empty() || !pending_answers.empty()
                     || seeking || !receipts.empty();
-  auto pace = window.has_only_retried_since(committed_version)
-                ? bytes_a_ms_for_retries
-                : bytes_a_ms;
-  if (!is_awaited && committed_bytes > usual_cursor_bytes_max)
-    due_ms = std::max(due_ms, committed_ms
-                                + static_cast<int64_t>(committed_bytes / pace));
+  auto due_ms = commits.due_ms(
+    is_awaited, window.has_only_retried_since(commits.durable()));
   if (now < due_ms)
     return wake_at(due_ms);
-  // An urgent commit does not wait for an ordinary one.
   auto urgent = !rest_promises.empty() || failures.has_changes()
-                || window.urgent_version()
-                     > std::max(committed_version, urgent_sent_version);
-  if (committing_urgent || (!urgent && committing))
+                || !commits.has_sent(window.urgent_version());
+  if (!commits.may_send(urgent))
     return;
-  auto version = window.version();
-  (urgent ? committing_urgent : committing) = true;
-  if (urgent)
-    urgent_sent_version = version;
   auto here = window.to_cursor(now);
   history.listed = failures.size();
   here.history = encode(history);
   cursor_commit x{spec.uid, whole_id(wiring.info.id), encode(here), urgent};
-  committed_ms = now;
-  committed_bytes = x.cursor.size();
+  commits.on_sent(urgent, version, x.cursor.size(), now);
   if (failures.has_changes())
     store_failures(std::move(x), version);
   else
@@ -77,36 +59,26 @@ void subscription_state::commit_changes(int64_t now) {
 
 void subscription_state::store_cursor(const cursor_commit& x,
                                       uint64_t version) {
-  // In CAF 0.17, an answer of `unit_t` is an empty message. Only the
-  // continuation of an untyped request accepts that.
-  self
-    ->request(caf::actor_cast<caf::actor>(wiring.replica), caf::infinite,
-              atom::commit_v, x)
-    .then(
-      [this, urgent = x.urgent, version] {
-        (urgent ? committing_urgent : committing) = false;
-        commit_backoff.on_success();
-        on_committed(version);
-        pump();
-      },
-      [this, urgent = x.urgent](const caf::error& why) {
-        on_commit_failed(urgent, why);
-      });
+  ask_to_store(x).then(
+    [this, urgent = x.urgent, version] {
+      commits.on_stored(urgent, version);
+      on_committed(version);
+      pump();
+    },
+    [this, urgent = x.urgent](const caf::error& why) {
+      on_commit_failed(urgent, why);
+    });
 }
 
 void subscription_state::on_commit_failed(bool was_urgent,
                                           const caf::error& why) {
-  (was_urgent ? committing_urgent : committing) = false;
-  urgent_sent_version = committed_version;
-  commit_backoff.on_failure(now_ms());
+  commits.on_failed(was_urgent, now_ms());
   last_error = "the cursor was not stored: " + from_caf(why).detail;
-  committed_bytes = 0;
-  report_is_due = true;
+  reports.on_change();
   pump();
 }
 
 void subscription_state::on_committed(uint64_t version) {
-  committed_version = std::max(committed_version, version);
   window.on_committed(version);
   std::erase_if(receipts, [&](const receipt& x) {
     if (x.version == 0 || x.version > version)
@@ -123,7 +95,7 @@ void subscription_state::on_committed(uint64_t version) {
     return x.version <= version;
   });
   ready = true;
-  report_is_due = true;
+  reports.on_change();
   if (seeking && version >= seeking->version) {
     seeking->promise.deliver(seeking->offset);
     seeking.reset();
@@ -147,7 +119,7 @@ void subscription_state::answer_rest(int64_t now) {
     return;
   auto is_durable
     = !placed
-      || (window.in_flight() == 0 && committed_version >= window.version());
+      || (window.in_flight() == 0 && commits.durable() >= window.version());
   if (!is_durable && now < rest_deadline_ms) {
     wake_at(rest_deadline_ms);
     return;

@@ -1,13 +1,12 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// How SUBSCRIPTION keeps its list of failed events, and sends them again.
+// How SUBSCRIPTION stores its list of failed events, and takes inquiries.
 
 #include <algorithm>
 
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/partition.hpp"
-#include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "storage/state/failure_rows.hpp"
 
@@ -15,8 +14,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// So many failed events are in the window at a time. The others follow them.
-constexpr size_t resent_at_once = 256;
+/// Changes of the list that wait to be stored. Past it: `ec::overloaded`.
+constexpr size_t pending_answers_max = 256;
 
 } // namespace
 
@@ -56,12 +55,9 @@ void subscription_state::store_failures(cursor_commit then, uint64_t version) {
       store_cursor(then, version);
   };
   for (auto& x : changes)
-    self
-      ->request(caf::actor_cast<caf::actor>(wiring.replica), caf::infinite,
-                atom::commit_v,
-                cursor_commit{storage::failure_row(spec.uid, x.first),
-                              whole_id(wiring.info.id), std::move(x.second),
-                              &x == &changes.back()})
+    ask_to_store(cursor_commit{storage::failure_row(spec.uid, x.first),
+                               whole_id(wiring.info.id), std::move(x.second),
+                               &x == &changes.back()})
       .then([ended] { ended(); },
             [this, all, ended, number = x.first](const caf::error& why) {
               failures.put_back(number);
@@ -72,72 +68,24 @@ void subscription_state::store_failures(cursor_commit then, uint64_t version) {
 
 // -- what attempts leave behind -----------------------------------------------
 
-failed_event& subscription_state::trouble_of(log_offset offset,
-                                             const tracked_event& tracked) {
-  if (auto found = troubles.find(offset); found != troubles.end())
-    return found->second;
-  if (troubles.size() > 2 * (window.waiting() + window.in_flight()))
-    std::erase_if(troubles,
-                  [this](const auto& x) { return !window.find(x.first); });
-  return troubles[offset] = failure_in_cursor(offset, tracked);
-}
-
-/// Call it before the window hears of the outcome.
-void subscription_state::note_failure(const attempt& sent,
-                                      const delivery_outcome& outcome) {
-  auto& trouble = trouble_of(sent.step.offset, window.at(sent.step));
-  if (trouble.id.empty() && !sent.event.empty())
-    name_event(trouble, sent.event[0]);
-  // The list is about why it went to the sink, and not about the sink.
-  if (sent.step.leg == delivery_leg::dead_letter && !ends_loop(outcome))
-    return;
-  add_failure(trouble, sent.url, outcome, wiring.wall_ms());
-  ++history.failures_in_row;
-  history.last_status = trouble.cause.runs.back().status;
-}
-
-void subscription_state::note_fate(const attempt& sent, event_fate fate) {
-  if (fate == event_fate::goes_on || fate == event_fate::forgotten)
-    return;
-  auto offset = sent.step.offset.value;
-  auto trouble = troubles.extract(sent.step.offset);
-  if (fate == event_fate::delivered) {
-    history.failures_in_row = 0;
-    if (sent.step.leg == delivery_leg::reply)
-      history.replied_end = std::max(history.replied_end, offset + 1);
-    if (!failures.remove(offset, offset + 1).empty())
-      history.mark(offset, offset + 1, event_state::delivered);
-    return;
-  }
-  auto& x = trouble.mapped();
-  x.cause.is_dead_letter = fate == event_fate::dead_lettered;
-  if (!sent.event.empty())
-    name_event(x, sent.event[0]);
-  // Events that retention has removed make room for those that can be sent.
-  if (failures.size() >= failed_events_max)
-    failures.remove(0, earliest.value);
-  if (!failures.put(x))
-    history.add_lacking(offset);
-  else if (x.id.empty())
+void subscription_state::note_fate(const open_attempt& sent,
+                                   const std::string& token, event_fate fate) {
+  note_receipts(sent, token, fate);
+  if (failures.note_fate(sent, fate, earliest))
     read_name(sent.step.offset, [this] { pump(); });
+  if (fate == event_fate::given_up)
+    ++wiring.stats->undelivered;
 }
 
 /// A cursor has no names, and an attempt to pass a reply on has another event.
 /// If the event cannot be read, it is listed by its offset alone.
 void subscription_state::read_name(log_offset offset,
                                    std::function<void()> then) {
-  self
-    ->request(wiring.channel, caf::infinite, atom::read_v,
-              read_request{offset, 1, 1})
+  ask_channel(atom::read_v, read_request{offset, 1, 1})
     .then(
       [this, offset, then](const read_result& read) {
-        if (read.batches.empty() || read.batches[0].first_offset != offset)
-          return then();
-        auto name = [&](failed_event& x) { name_event(x, read.batches[0][0]); };
-        if (auto found = troubles.find(offset); found != troubles.end())
-          name(found->second);
-        if (failures.update(offset.value, offset.value + 1, name) > 0)
-          window.touch();
+        if (!read.batches.empty() && read.batches[0].first_offset == offset)
+          failures.name(offset, read.batches[0][0]);
         then();
       },
       [then](const caf::error&) { then(); });
@@ -157,63 +105,113 @@ result<void> subscription_state::give_up(log_offset offset) {
     window.put_back(open->second.step, now_ms());
     attempts.erase(open);
   }
-  const auto& cause = trouble_of(offset, event).cause;
+  const auto& cause = failures.trouble_of(offset, event).cause;
   delivery_outcome last;
   last.status = event.last_status;
   last.body = cause.answer;
   last.error = "given up on request";
-  attempt sent;
+  open_attempt sent;
   sent.step.offset = offset;
   sent.step.leg = event.leg;
   auto fate = window.give_up(offset, last, now_ms());
-  note_receipts(sent, {}, fate);
-  note_fate(sent, fate);
-  if (fate == event_fate::given_up)
-    ++wiring.stats->undelivered;
-  forget_ended_failures();
+  note_fate(sent, {}, fate);
+  failures.forget_ended();
   return {};
-}
-
-/// Without an event that fails, nothing would ever end the row of failures.
-void subscription_state::forget_ended_failures() {
-  if (window.retrying().empty())
-    history.failures_in_row = 0;
-}
-
-// -- sending again ------------------------------------------------------------
-
-void subscription_state::resend(int64_t now) {
-  const auto& all = failures.retrying();
-  size_t count = 0;
-  for (auto x = all.lower_bound(resend_from);
-       x != all.end() && count < resent_at_once; ++x) {
-    window.reopen(log_offset{x->first}, x->second, now);
-    // Those that fail again wait like any event, and do not hold up the rest.
-    const auto* tracked = window.find(log_offset{x->first});
-    if (!tracked || tracked->attempts == 0)
-      ++count;
-    else if (count == 0)
-      resend_from = x->first + 1;
-  }
-}
-
-/// These events stay in the list, and are not sent again.
-void subscription_state::stop_resending(uint64_t first, uint64_t end) {
-  auto next = failures.retrying().lower_bound(first);
-  if (next == failures.retrying().end() || next->first >= end)
-    return;
-  failures.update(first, end, [](failed_event& x) { x.is_retrying = false; });
-  window.touch();
 }
 
 /// The offsets in the list and in the history mean nothing any more.
 void subscription_state::forget_epoch() {
-  failures.remove(0, UINT64_MAX);
-  troubles.clear();
+  failures.forget_list();
+  failures.forget_troubles();
   watch.oldest.reset();
   history = {};
   history.filter_mark = filter.mark();
   earliest = {};
+}
+
+// -- inquiries ----------------------------------------------------------------
+
+/// After a restart, the events must be read to learn their names.
+void subscription_state::answer_with_names(text_promise promise,
+                                           const inquiry_request& x) {
+  auto list = [this, x] {
+    return failures.list_waiting(x, spec.paused, now_ms(), wiring.wall_ms());
+  };
+  auto open = std::make_shared<size_t>(1);
+  auto ended = [list, open, promise]() mutable {
+    if (--*open == 0)
+      promise.deliver(encode(list()));
+  };
+  for (const auto& event : list().events) {
+    if (event.id.empty()) {
+      ++*open;
+      read_name(log_offset{event.offset}, ended);
+    }
+  }
+  ended();
+}
+
+/// An event that waits for another attempt is changed only if it is named
+/// alone.
+result<inquiry_answer>
+subscription_state::change_failures(const inquiry_request& x) {
+  auto drops = x.verb == inquiry_verb::drop;
+  inquiry_answer made;
+  if (!x.is_only_waiting)
+    made = drops ? failures.drop(x) : failures.retry(x, earliest);
+  log_offset offset{x.first};
+  const auto* event = x.end - x.first == 1 ? window.find(offset) : nullptr;
+  if (!event || !event->has_failed() || event->is_abandoned)
+    return made;
+  if (!drops)
+    window.try_now(offset);
+  else if (auto ok = give_up(offset); !ok)
+    return ok.error();
+  made.changed = 1;
+  made.state = event_state::retrying;
+  return made;
+}
+
+caf::result<std::string> subscription_state::inquire(const std::string& text) {
+  auto x = decode_inquiry(text);
+  if (!x)
+    return to_caf(x.error());
+  if (!placed && damage.has_stopped())
+    return to_caf(failure{ec::corrupt_record, last_error});
+  if (!placed || !spec.is_complete)
+    return to_caf(
+      failure{ec::not_leader, "the subscription is still starting"});
+  if (x->verb == inquiry_verb::trace)
+    return encode(failures.trace(*x, spec, filter.mark()));
+  if (x->verb == inquiry_verb::list)
+    return encode(failures.list_failures(*x));
+  if (x->verb == inquiry_verb::list_waiting) {
+    auto promise = self->make_response_promise<std::string>();
+    answer_with_names(promise, *x);
+    return promise;
+  }
+  if (x->verb > inquiry_verb::retry_period)
+    return to_caf(failure{ec::invalid_request, "this needs a newer eventd"});
+  if (pending_answers.size() >= pending_answers_max)
+    return to_caf(
+      failure{ec::overloaded, "too many changes wait for the disk"});
+  auto promise = self->make_response_promise<std::string>();
+  ask_channel(atom::status_v)
+    .then(
+      [this, promise, what = *x](const channel_status& channel) mutable {
+        earliest = channel.earliest;
+        skip_removed(std::min(earliest, window.touched()));
+        auto done = change_failures(what);
+        if (!done) {
+          promise.deliver(to_caf(done.error()));
+          return;
+        }
+        pending_answers.push_back({promise, encode(*done), window.touch()});
+        reports.on_change();
+        pump();
+      },
+      [promise](const caf::error& why) mutable { promise.deliver(why); });
+  return promise;
 }
 
 } // namespace eventd::actors

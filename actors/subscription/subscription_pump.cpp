@@ -75,7 +75,7 @@ void subscription_state::pump() {
   if (!placed) {
     if (now < start_backoff.not_before_ms)
       wake_at(start_backoff.not_before_ms);
-    else if (!starting && !stopped_at_damage)
+    else if (!starting && !damage.has_stopped())
       start();
     report_changes(now);
     answer_rest(now);
@@ -85,7 +85,7 @@ void subscription_state::pump() {
   if (now < rests_until_ms) {
     wake_at(rests_until_ms);
   } else if (ready && spec.is_complete) {
-    resend(now);
+    failures.resend(now);
     auto step = window.next(now);
     for (; step.what == delivery_step::kind::send; step = window.next(now))
       make_attempt(step);
@@ -104,7 +104,7 @@ void subscription_state::pump() {
 // -- sending ------------------------------------------------------------------
 
 void subscription_state::make_attempt(const delivery_step& step) {
-  report_is_due = true;
+  reports.on_change();
   if (step.leg == delivery_leg::reply) {
     dispatch(step, window.at(step).reply);
     return;
@@ -118,8 +118,7 @@ void subscription_state::make_attempt(const delivery_step& step) {
 void subscription_state::fetch(const delivery_step& step) {
   // The search for probes has pushed the next events out of the buffer.
   auto count = step.is_next_in_line ? limits::read_ahead_events_max : 1;
-  self
-    ->request(wiring.channel, caf::infinite, atom::read_v,
+  ask_channel(atom::read_v,
               read_request{step.offset, count, limits::read_ahead_bytes_max})
     .then(
       [this, step](const read_result& read) {
@@ -128,7 +127,7 @@ void subscription_state::fetch(const delivery_step& step) {
                          && read.batches.front().first_offset == step.offset
                          && read.epoch == window.epoch();
         if (has_event && is_current && now_ms() >= rests_until_ms) {
-          if (damaged_offset == step.offset)
+          if (damage.offset() == step.offset)
             clear_damage();
           if (step.is_next_in_line && buffer.find(step.offset).empty())
             for (const auto& batch : read.batches)
@@ -137,7 +136,7 @@ void subscription_state::fetch(const delivery_step& step) {
         } else if (!has_event && is_current && read.epoch == window.epoch()
                    && read.next > step.offset) {
           window.skip(step);
-          stop_resending(step.offset.value, step.offset.value + 1);
+          failures.stop_resending(step.offset.value, step.offset.value + 1);
           note_loss(1, loss_by_retention);
           last_error = "the event at offset "
                        + std::to_string(step.offset.value)
@@ -210,7 +209,7 @@ void subscription_state::dispatch(const delivery_step& step,
                                   event_batch event) {
   auto request = request_for(step, std::move(event));
   if (step.leg == delivery_leg::dead_letter)
-    trouble_of(step.offset, window.at(step));
+    failures.trouble_of(step.offset, window.at(step));
   auto patience_ms = request.timeout_ms;
   if (group_target_of(request.target)) {
     tell_group_about(step, request);
@@ -302,7 +301,7 @@ void subscription_state::on_answer(uint64_t attempt_id,
   if (has_hint(outcome.headers, hint::unconfirmed)
       && window.spare(sent.step, now_ms())) {
     last_error = describe(sent.url, outcome);
-    report_is_due = true;
+    reports.on_change();
     return;
   }
   if (auto member = hinted_number(outcome.headers, hint::busy))
@@ -318,12 +317,11 @@ void subscription_state::on_answer(uint64_t attempt_id,
   auto has_failed
     = window.is_current(sent.step) && window.is_failure(sent.step.leg, outcome);
   if (has_failed)
-    note_failure(sent, outcome);
+    failures.note_failure(sent, outcome, wiring.wall_ms());
   watch.on_outcome(sent.step.leg);
   auto fate = window.on_outcome(sent.step, outcome, ended_us / 1'000,
                                 static_cast<uint32_t>(random() % 1'001));
-  note_receipts(sent, outcome.receipt, fate);
-  note_fate(sent, fate);
+  note_fate(sent, outcome.receipt, fate);
   if (has_failed) {
     ++wiring.stats->deliveries_failed;
     last_error = describe(sent.url, outcome);
@@ -333,13 +331,11 @@ void subscription_state::on_answer(uint64_t attempt_id,
   }
   if (fate == event_fate::dead_lettered)
     ++wiring.stats->dead_letters;
-  if (fate == event_fate::given_up)
-    ++wiring.stats->undelivered;
   if (has_failed && window.health(delivery_leg::subscriber).seems_down())
     buffer.clear();
   if (has_failed && sent.step.offset < earliest)
     skip_removed(sent.step.offset + 1);
-  report_is_due = true;
+  reports.on_change();
 }
 
 /// Said once: a subscriber mostly makes all its replies the same way.
@@ -385,7 +381,7 @@ void subscription_state::on_no_answer(uint64_t attempt_id,
   if (sent.step.offset < earliest)
     skip_removed(sent.step.offset + 1);
   attempts.erase(entry);
-  report_is_due = true;
+  reports.on_change();
 }
 
 void subscription_state::give_up_waiting(int64_t now) {

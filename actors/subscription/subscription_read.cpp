@@ -31,16 +31,11 @@ void subscription_state::read_on(int64_t now) {
     return;
   }
   auto plan = window.wants_more();
-  if (plan && damaged_offset) {
-    if (plan->from < *damaged_offset) {
-      plan->events_max = static_cast<uint32_t>(
-        std::min<uint64_t>(plan->events_max, *damaged_offset - plan->from));
-    } else if (now < damage_look_ms) {
-      report_is_due = report_is_due || !stopped_at_damage;
-      stopped_at_damage = true;
-      wake_at(damage_look_ms);
-      plan.reset();
-    }
+  if (plan && !damage.admit(plan->from, plan->events_max, now)) {
+    if (damage.stop())
+      reports.on_change();
+    wake_at(damage.look_ms());
+    plan.reset();
   }
   if (!plan || plan->from >= end) {
     if (!awaiting && (plan || now >= look_again_ms))
@@ -52,9 +47,9 @@ void subscription_state::read_on(int64_t now) {
   reading = true;
   auto from = plan->from;
   auto request = filter.request_for(*plan);
-  if (damaged_offset) // Exactly up to the damage.
+  if (damage.offset()) // Exactly up to the damage.
     request = {from, plan->events_max, request.bytes_max};
-  self->request(wiring.channel, caf::infinite, atom::read_v, std::move(request))
+  ask_channel(atom::read_v, std::move(request))
     .then(
       [this, asked = *plan, turn = read_turn](const read_result& read) {
         reading = false;
@@ -82,9 +77,7 @@ void subscription_state::change_filter(bool was_paused) {
   if (reading || was_paused)
     return;
   reading = true;
-  self
-    ->request(wiring.channel, caf::infinite, atom::read_v,
-              read_request{end, 1, 1, awaited})
+  ask_channel(atom::read_v, read_request{end, 1, 1, awaited})
     .then(
       [this, from = end, turn = read_turn](const read_result& read) {
         reading = false;
@@ -122,11 +115,12 @@ void subscription_state::await_end(bool wants_events) {
   await_request wait{end, await_ms, awaited};
   if (window.low() < end)
     wait.needed = std::max(window.low(), earliest);
-  self->request(wiring.channel, caf::infinite, atom::await_v, std::move(wait))
+  ask_channel(atom::await_v, std::move(wait))
     .then(
       [this, heard, wants_events](log_offset now_end) {
         auto has_grown = std::exchange(end, now_end) != now_end;
-        report_is_due = report_is_due || has_grown;
+        if (has_grown)
+          reports.on_change();
         auto go_on = [this, heard] {
           heard();
           pump();
@@ -146,7 +140,7 @@ void subscription_state::await_end(bool wants_events) {
 void subscription_state::on_read(const read_result& read,
                                  const delivery_window::read_plan& plan) {
   auto from = plan.from;
-  report_is_due = true;
+  reports.on_change();
   end = read.end;
   if (read.epoch != window.epoch())
     return begin_epoch(read.epoch);
@@ -157,10 +151,10 @@ void subscription_state::on_read(const read_result& read,
     return;
   }
   read_backoff.on_success();
-  if (damaged_offset == from)
+  if (damage.offset() == from)
     clear_damage();
-  else if (damaged_offset && *damaged_offset < from)
-    damage_look_ms = now_ms() + damaged_ms; // That event's retry will tell.
+  else if (damage.offset() && *damage.offset() < from)
+    damage.put_off(now_ms()); // That event's retry will tell.
   take_read(read, plan);
 }
 
@@ -178,7 +172,7 @@ void subscription_state::take_read(const read_result& read,
 void subscription_state::run_filter(filter_job job, const read_result& read) {
   auto go_on = [this, read, from = job.from](filter_findings found) {
     filter.learn(std::move(found));
-    report_is_due = true;
+    reports.on_change();
     auto plan = window.wants_more();
     if (plan && plan->from >= from && plan->from < read.next)
       take_read(read, *plan);
@@ -203,7 +197,7 @@ void subscription_state::run_filter(filter_job job, const read_result& read) {
 void subscription_state::on_read_failed(const caf::error& why,
                                         log_offset from) {
   auto failed = from_caf(why);
-  report_is_due = true;
+  reports.on_change();
   if (failed == ec::offset_trimmed && failed.offset.value_or(0) > from.value) {
     earliest = log_offset{*failed.offset};
     skip_removed(earliest);
@@ -215,23 +209,13 @@ void subscription_state::on_read_failed(const caf::error& why,
   watch.on_obstacle(delivery_leg::subscriber, {ec::internal, last_error}, false,
                     now_ms());
   if (failed == ec::corrupt_record)
-    note_damage(log_offset{failed.offset.value_or(from.value)}, from);
+    damage.note(log_offset{failed.offset.value_or(from.value)}, from, now_ms());
   read_backoff.on_failure(now_ms());
 }
 
-void subscription_state::note_damage(log_offset offset, log_offset from) {
-  // The events before the damage are still delivered.
-  damaged_offset = std::max(offset, from);
-  damage_look_ms = now_ms() + damaged_ms;
-  if (*damaged_offset == from)
-    stopped_at_damage = true;
-}
-
 void subscription_state::clear_damage() {
-  damaged_offset.reset();
-  damage_look_ms = 0;
-  stopped_at_damage = false;
-  report_is_due = true;
+  damage = {};
+  reports.on_change();
 }
 
 void subscription_state::begin_epoch(incarnation epoch) {
@@ -247,7 +231,7 @@ void subscription_state::begin_epoch(incarnation epoch) {
 
 void subscription_state::read_elsewhere() {
   ++read_turn;
-  resend_from = 0;
+  failures.resend_from_start();
   read_backoff.on_success();
   clear_damage();
 }

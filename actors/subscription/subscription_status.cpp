@@ -10,19 +10,13 @@
 
 namespace eventd::actors {
 
-namespace {
-
-constexpr int64_t report_interval_ms = 1'000;
-
-} // namespace
-
 /// Returns a literal, which is empty if the subscription is not paused.
 std::string_view subscription_state::paused_reason() const {
   if (spec.paused)
     return "Requested";
   if (window.gone())
     return "Gone";
-  return stopped_at_damage ? "CorruptRecord" : "";
+  return damage.has_stopped() ? "CorruptRecord" : "";
 }
 
 subscription_status subscription_state::status() const {
@@ -52,15 +46,9 @@ subscription_status subscription_state::status() const {
   x.last_status = history.failures_in_row > 0 ? history.last_status : 0;
   if (!placed)
     return x;
-  auto trouble = troubles.find(x.low);
-  const auto* oldest = window.find(x.low);
-  auto has_own_error = oldest && oldest->leg != delivery_leg::dead_letter
-                       && trouble != troubles.end()
-                       && !trouble->second.cause.runs.empty();
-  x.oldest = watch.describe(
-    {window, spec, end, now_ms(), wiring.wall_ms(), history.lost_ms,
-     damaged_offset == x.low,
-     has_own_error ? trouble->second.cause.runs.back().error : last_error});
+  x.oldest = watch.describe({window, spec, end, now_ms(), wiring.wall_ms(),
+                             history.lost_ms, damage.offset() == x.low,
+                             failures.error_of(x.low).value_or(last_error)});
   // They are with the group, but nobody works on them.
   if (x.oldest.reason == wait_reason::no_members)
     x.waiting += std::exchange(x.in_flight, 0);
@@ -70,25 +58,18 @@ subscription_status subscription_state::status() const {
 void subscription_state::report_changes(int64_t now) {
   if (!wiring.supervisor)
     return;
-  if (!report_is_due && now < report_again_ms.value_or(INT64_MAX)) {
-    if (report_again_ms)
-      wake_at(*report_again_ms);
-    return;
-  }
   std::pair condition{ready, paused_reason()};
-  if (condition == reported_condition
-      && now < reported_ms + report_interval_ms) {
-    wake_at(reported_ms + report_interval_ms);
+  auto due_ms = reports.due_ms(condition, now);
+  if (!due_ms)
     return;
-  }
-  report_is_due = false;
-  reported_ms = now;
-  reported_condition = condition;
+  if (now < *due_ms)
+    return wake_at(*due_ms);
   date_oldest();
   auto made = status();
-  report_again_ms = watch.next_change_ms(made.oldest, now, wiring.wall_ms());
-  if (report_again_ms)
-    wake_at(*report_again_ms);
+  auto again_ms = watch.next_change_ms(made.oldest, now, wiring.wall_ms());
+  reports.on_report(condition, now, again_ms);
+  if (again_ms)
+    wake_at(*again_ms);
   self->send(wiring.supervisor, atom::report_v, std::move(made));
 }
 
@@ -112,18 +93,16 @@ void subscription_state::date_oldest() {
   // Until the answer is here, the time of the event before is the best guess.
   if (!known || (is_unread && !is_same))
     known = {low, wiring.wall_ms(), true};
-  if (is_unread || damaged_offset == low || std::exchange(is_dating, true))
+  if (is_unread || damage.offset() == low || std::exchange(is_dating, true))
     return;
-  self
-    ->request(wiring.channel, caf::infinite, atom::read_v,
-              read_request{low, 1, 1})
+  ask_channel(atom::read_v, read_request{low, 1, 1})
     .then(
       [this, date](const read_result& read) {
         is_dating = false;
         if (read.batches.empty() || read.epoch != window.epoch())
           return;
         date(read.batches.front());
-        report_is_due = true;
+        reports.on_change();
         pump();
       },
       [this](const caf::error&) { is_dating = false; });
@@ -133,7 +112,7 @@ void subscription_state::date_oldest() {
 
 /// A subscription that does not read would not notice that events are removed.
 void subscription_state::ask_for_earliest(std::function<void()> then) {
-  self->request(wiring.channel, caf::infinite, atom::status_v)
+  ask_channel(atom::status_v)
     .then(
       [this, then](const channel_status& channel) {
         if (channel.info.epoch == window.epoch()) {
@@ -163,10 +142,10 @@ void subscription_state::skip_removed(log_offset up_to) {
     last_error = std::to_string(lost) + " events below offset "
                  + std::to_string(up_to.value)
                  + " were removed by retention before they were delivered";
-    forget_ended_failures();
+    failures.forget_ended();
   }
-  stop_resending(0, up_to.value);
-  if (damaged_offset && *damaged_offset < up_to)
+  failures.stop_resending(0, up_to.value);
+  if (damage.offset() && *damage.offset() < up_to)
     clear_damage();
 }
 
@@ -175,7 +154,7 @@ void subscription_state::note_loss(uint64_t events, std::string_view cause) {
     return;
   watch.on_loss(events, cause);
   history.lost_ms = wiring.wall_ms();
-  report_is_due = true;
+  reports.on_change();
 }
 
 } // namespace eventd::actors

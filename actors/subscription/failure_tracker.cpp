@@ -1,0 +1,257 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/subscription/failure_tracker.hpp"
+
+#include <algorithm>
+
+#include "actors/subscription/dead_letter.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// So many failed events are in the window at a time. The others follow them.
+constexpr size_t resent_at_once = 256;
+
+struct finding {
+  event_state state = event_state::unknown;
+  std::string detail = {};
+};
+
+finding under_way(const tracked_event& x, bool has_failed) {
+  if (x.leg == delivery_leg::dead_letter)
+    return {event_state::retrying,
+            x.attempts == 0 ? "it is on its way to the dead letter sink"
+                            : "the dead letter sink does not take it yet"};
+  auto state = has_failed ? event_state::retrying : event_state::waiting;
+  if (x.leg == delivery_leg::reply)
+    return {state, "it was answered, and the reply is not passed on yet"};
+  return {state, x.in_flight ? "an attempt is under way" : ""};
+}
+
+finding passed(const cursor_history& history, uint64_t offset, bool matches) {
+  auto state = history.state_at(offset);
+  if (state == event_state::before_start)
+    return {*state, "delivery began after this event"};
+  if (state == event_state::skipped)
+    return {*state, "a seek moved past it before a delivery was confirmed"};
+  if (state == event_state::failed)
+    return {*state, "it was dropped from the list of failed events, or the "
+                    "list was full"};
+  if (state)
+    return {event_state::unknown, "no record of this part of the log is left"};
+  if (offset < history.filter_from)
+    return {event_state::unknown, "the filter has changed since"};
+  return {matches ? event_state::delivered : event_state::filtered};
+}
+
+} // namespace
+
+failed_event& failure_tracker::trouble_of(log_offset offset,
+                                          const tracked_event& tracked) {
+  if (auto found = troubles_.find(offset); found != troubles_.end())
+    return found->second;
+  if (troubles_.size() > 2 * (window_.waiting() + window_.in_flight()))
+    std::erase_if(troubles_,
+                  [this](const auto& x) { return !window_.find(x.first); });
+  return troubles_[offset] = failure_in_cursor(offset, tracked);
+}
+
+void failure_tracker::note_failure(const open_attempt& sent,
+                                   const delivery_outcome& outcome,
+                                   int64_t wall_ms) {
+  auto& trouble = trouble_of(sent.step.offset, window_.at(sent.step));
+  if (trouble.id.empty() && !sent.event.empty())
+    name_event(trouble, sent.event[0]);
+  // The list is about why it went to the sink, and not about the sink.
+  if (sent.step.leg == delivery_leg::dead_letter && !ends_loop(outcome))
+    return;
+  add_failure(trouble, sent.url, outcome, wall_ms);
+  ++history_.failures_in_row;
+  history_.last_status = trouble.cause.runs.back().status;
+}
+
+bool failure_tracker::note_fate(const open_attempt& sent, event_fate fate,
+                                log_offset earliest) {
+  if (fate == event_fate::goes_on || fate == event_fate::forgotten)
+    return false;
+  auto offset = sent.step.offset.value;
+  auto trouble = troubles_.extract(sent.step.offset);
+  if (fate == event_fate::delivered) {
+    history_.failures_in_row = 0;
+    if (sent.step.leg == delivery_leg::reply)
+      history_.replied_end = std::max(history_.replied_end, offset + 1);
+    if (!remove(offset, offset + 1).empty())
+      history_.mark(offset, offset + 1, event_state::delivered);
+    return false;
+  }
+  auto& x = trouble.mapped();
+  x.cause.is_dead_letter = fate == event_fate::dead_lettered;
+  if (!sent.event.empty())
+    name_event(x, sent.event[0]);
+  // Events that retention has removed make room for those that can be sent.
+  if (size() >= failed_events_max)
+    remove(0, earliest.value);
+  if (put(x))
+    return x.id.empty();
+  history_.add_lacking(offset);
+  return false;
+}
+
+void failure_tracker::name(log_offset offset, const event_view& event) {
+  auto edit = [&](failed_event& x) { name_event(x, event); };
+  if (auto found = troubles_.find(offset); found != troubles_.end())
+    edit(found->second);
+  if (update(offset.value, offset.value + 1, edit) > 0)
+    window_.touch();
+}
+
+std::optional<std::string_view>
+failure_tracker::error_of(log_offset offset) const {
+  auto trouble = troubles_.find(offset);
+  const auto* event = window_.find(offset);
+  if (!event || event->leg == delivery_leg::dead_letter
+      || trouble == troubles_.end() || trouble->second.cause.runs.empty())
+    return {};
+  return trouble->second.cause.runs.back().error;
+}
+
+/// Without an event that fails, nothing would ever end the row of failures.
+void failure_tracker::forget_ended() {
+  if (window_.retrying().empty())
+    history_.failures_in_row = 0;
+}
+
+// -- sending again ------------------------------------------------------------
+
+void failure_tracker::resend(int64_t now) {
+  const auto& all = retrying();
+  size_t count = 0;
+  for (auto x = all.lower_bound(resend_from_);
+       x != all.end() && count < resent_at_once; ++x) {
+    window_.reopen(log_offset{x->first}, x->second, now);
+    // Those that fail again wait like any event, and do not hold up the rest.
+    const auto* tracked = window_.find(log_offset{x->first});
+    if (!tracked || tracked->attempts == 0)
+      ++count;
+    else if (count == 0)
+      resend_from_ = x->first + 1;
+  }
+}
+
+void failure_tracker::stop_resending(uint64_t first, uint64_t end) {
+  auto next = retrying().lower_bound(first);
+  if (next == retrying().end() || next->first >= end)
+    return;
+  update(first, end, [](failed_event& x) { x.is_retrying = false; });
+  window_.touch();
+}
+
+// -- inquiries ----------------------------------------------------------------
+
+inquiry_answer failure_tracker::trace(const inquiry_request& x,
+                                      const subscription_spec& spec,
+                                      uint64_t filter_mark) const {
+  inquiry_answer made;
+  made.subscriber_uri = spec.subscriber_uri;
+  if (x.first < history_.replied_end)
+    made.reply_uri = spec.reply_uri;
+  made.dead_letter_uri = spec.dead_letter_uri;
+  if (x.epoch != window_.epoch().value || x.filter_mark != filter_mark) {
+    made.detail = "the channel or the filter is changing just now";
+    return made;
+  }
+  log_offset offset{x.first};
+  made.events = list(x.first, x.first + 1, 1);
+  finding found;
+  if (const auto* tracked = window_.find(offset)) {
+    auto known = troubles_.find(offset);
+    auto now = known != troubles_.end() ? known->second
+                                        : failure_in_cursor(offset, *tracked);
+    if (!now.cause.runs.empty())
+      made.events = {std::move(now)};
+    found = under_way(*tracked, !made.events.empty());
+  } else if (!made.events.empty() && made.events[0].is_retrying) {
+    found = {event_state::retrying, "it waits to be sent again"};
+  } else if (!made.events.empty()) {
+    found = {event_state::failed, made.events[0].cause.is_dead_letter
+                                    ? "it went to the dead letter sink"
+                                    : "it was given up"};
+  } else if (window_.is_done(offset)) {
+    found = passed(history_, x.first, x.matches);
+  } else {
+    found.state = x.matches ? event_state::waiting : event_state::filtered;
+  }
+  if (found.detail.empty() && found.state != event_state::delivered && x.matches
+      && (spec.paused || window_.gone()))
+    found.detail = "delivery is paused";
+  made.state = found.state;
+  made.detail = std::move(found.detail);
+  return made;
+}
+
+inquiry_answer failure_tracker::list_failures(const inquiry_request& x) const {
+  inquiry_answer made;
+  made.events
+    = list(x.first, x.end, std::min<uint64_t>(x.limit, inquiry_events_max));
+  made.total = size();
+  made.lacking = history_.lacking;
+  made.lacking_from = history_.lacking_from;
+  return made;
+}
+
+inquiry_answer failure_tracker::list_waiting(const inquiry_request& x,
+                                             bool is_paused, int64_t now,
+                                             int64_t wall_ms) {
+  inquiry_answer made;
+  auto limit = std::min<uint64_t>(x.limit, inquiry_events_max);
+  for (const auto& [offset, event] : window_.tracked()) {
+    if (!event.has_failed() || event.is_abandoned)
+      continue;
+    ++made.total;
+    if (offset.value < x.first || offset.value >= x.end
+        || made.events.size() == limit)
+      continue;
+    auto& item = made.events.emplace_back(trouble_of(offset, event));
+    item.cause.is_dead_letter = event.leg == delivery_leg::dead_letter;
+    if (!event.in_flight && !is_paused && !window_.gone())
+      item.next_ms
+        = wall_ms + std::max<int64_t>(window_.next_attempt_ms(event) - now, 0);
+  }
+  return made;
+}
+
+inquiry_answer failure_tracker::retry(const inquiry_request& x,
+                                      log_offset earliest) {
+  inquiry_answer made;
+  resend_from_ = 0;
+  update(x.first, x.end, [&](failed_event& y) {
+    if (x.verb == inquiry_verb::retry_period
+        && (y.at_ms < x.since_ms || y.at_ms > x.until_ms))
+      return;
+    y.is_retrying = y.offset >= earliest.value;
+    ++(y.is_retrying ? made.changed : made.removed);
+  });
+  return made;
+}
+
+inquiry_answer failure_tracker::drop(const inquiry_request& x) {
+  inquiry_answer made;
+  auto resent = retrying();
+  for (auto offset : remove(x.first, x.end)) {
+    log_offset at{offset};
+    if (resent.contains(offset))
+      window_.abandon(at);
+    if (window_.is_done(at))
+      history_.mark(offset, offset + 1, event_state::failed);
+    else if (resent.contains(offset)) // Its attempt may still succeed.
+      history_.mark(offset, offset + 1, event_state::unknown);
+    ++made.changed;
+  }
+  if (x.first == 0 && x.end == UINT64_MAX)
+    history_.lacking = history_.lacking_from = 0;
+  return made;
+}
+
+} // namespace eventd::actors
