@@ -31,7 +31,7 @@ constexpr int silence_factor = 3;
 } // namespace
 
 struct link_acceptor::connection {
-  connection(net::io_context& io, net::ssl::context* tls)
+  connection(net::io_context& io, SSL_CTX* tls)
     : stream(std::make_shared<link_stream>(io, tls)) {}
 
   /// Returns a line for the log about a connection that names no node.

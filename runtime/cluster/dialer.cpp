@@ -73,7 +73,7 @@ void handshake_patience::came_about(std::chrono::milliseconds took) {
 }
 
 struct dialer::connection {
-  connection(net::io_context& io, net::ssl::context* tls)
+  connection(net::io_context& io, SSL_CTX* tls)
     : stream(std::make_shared<link_stream>(io, tls)) {}
 
   /// The first reason counts; what follows is its echo.

@@ -9,8 +9,8 @@
 #include <string>
 
 #include <boost/asio/post.hpp>
-#include <boost/asio/ssl/context.hpp>
 #include <boost/asio/thread_pool.hpp>
+#include <openssl/types.h>
 
 #include "runtime/cluster/transport.hpp"
 #include "runtime/cluster/trouble_log.hpp"
@@ -48,7 +48,7 @@ struct link_context {
 
   const transport_options options;
   net::io_context io{1}; ///< One thread runs it.
-  std::shared_ptr<net::ssl::context> tls;
+  std::shared_ptr<SSL_CTX> tls;
   trouble_log troubles;
   net::thread_pool admissions{1}; ///< Has at most one job for each connection.
 };

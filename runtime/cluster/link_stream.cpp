@@ -5,9 +5,10 @@
 
 #include <array>
 
+#include <boost/asio/ssl/error.hpp>
 #include <boost/asio/write.hpp>
 #include <openssl/err.h>
-#include <openssl/sslerr.h>
+#include <openssl/ssl.h>
 
 namespace eventd::runtime {
 
@@ -21,12 +22,8 @@ public:
   }
 };
 
-/// What OpenSSL says of an answer that is no record of TLS.
-bool is_no_record(const link_stream::error_code& x) {
-  return x.category() == net::error::get_ssl_category()
-         && ERR_GET_REASON(static_cast<unsigned long>(x.value()))
-              == SSL_R_WRONG_VERSION_NUMBER;
-}
+/// The most that one record of TLS holds.
+constexpr size_t tls_record_bytes = size_t{16} << 10;
 
 /// What is taken of who speaks otherwise, before it is answered.
 constexpr size_t passed_over_bytes = size_t{64} << 10;
@@ -38,16 +35,12 @@ boost::system::error_code tls_mismatch() {
   return {1, category};
 }
 
-link_stream::link_stream(net::io_context& context, net::ssl::context* tls)
-  : deadline_(context.get_executor(), [this] {
+link_stream::link_stream(net::io_context& context, SSL_CTX* tls)
+  : stream_(tcp_socket{context.get_executor()}, tls),
+    deadline_(context.get_executor(), [this] {
       expired_ = true;
       close();
-    }) {
-  if (tls)
-    tls_.emplace(tcp_socket{context.get_executor()}, *tls);
-  else
-    plain_.emplace(context.get_executor());
-}
+    }) {}
 
 task<link_stream::error_code> link_stream::begin(role as) {
   error_code failed;
@@ -59,10 +52,29 @@ task<link_stream::error_code> link_stream::begin(role as) {
     if (differs)
       co_return tls_mismatch();
   }
-  if (!tls_)
+  auto* tls = stream_.tls();
+  if (!tls)
     co_return failed;
-  auto [refused] = co_await tls_->async_handshake(as, no_throw);
-  co_return is_no_record(refused) ? tls_mismatch() : refused;
+  if (as == role::client)
+    SSL_set_connect_state(tls->native());
+  auto step = tls->handshake_now();
+  for (; step.wait; step = tls->handshake_now()) {
+    std::tie(failed) = co_await socket().async_wait(*step.wait, no_throw);
+    if (failed)
+      co_return failed;
+  }
+  // OpenSSL says this of an answer that is no record of TLS.
+  if (ERR_GET_REASON(tls->error()) == SSL_R_WRONG_VERSION_NUMBER)
+    co_return tls_mismatch();
+  co_return explain(step.failed);
+}
+
+/// Returns OpenSSL's own error, if that is what has failed.
+link_stream::error_code link_stream::explain(error_code failed) {
+  auto error = failed && stream_.tls() ? stream_.tls()->error() : 0;
+  return error == 0 ? failed
+                    : error_code{static_cast<int>(error),
+                                 net::error::get_ssl_category()};
 }
 
 /// TLS begins with a handshake record, [1 type 22][2 version 3.1 or later]; as
@@ -77,7 +89,7 @@ task<bool> link_stream::is_mismatch() {
   if (nothing || n < first.size())
     co_return false; // What comes after it will show.
   bool is_tls = first[0] == 22 && first[1] == 3 && first[2] >= 1;
-  co_return is_tls != tls_.has_value();
+  co_return is_tls != (stream_.tls() != nullptr);
 }
 
 task<> link_stream::answer_plainly(std::string bytes) {
@@ -92,20 +104,38 @@ task<> link_stream::answer_plainly(std::string bytes) {
 
 task<std::tuple<link_stream::error_code, size_t>>
 link_stream::read_some(net::mutable_buffer into) {
-  if (tls_)
-    return tls_->async_read_some(into, no_throw);
-  return plain_->async_read_some(into, no_throw);
+  if (stream_.tls())
+    return read_tls(into);
+  return socket().async_read_some(into, no_throw);
+}
+
+task<std::tuple<link_stream::error_code, size_t>>
+link_stream::read_tls(net::mutable_buffer into) {
+  auto [failed, n] = co_await stream_.async_read_some(into, no_throw);
+  co_return std::tuple{explain(failed), n};
 }
 
 task<link_stream::error_code>
 link_stream::write(const std::vector<net::const_buffer>& buffers) {
-  if (!tls_) {
-    auto [failed, n] = co_await net::async_write(*plain_, buffers, no_throw);
+  if (!stream_.tls()) {
+    auto [failed, n] = co_await net::async_write(socket(), buffers, no_throw);
     co_return failed;
   }
-  // TLS takes one buffer at a time and makes records of it.
-  auto [failed, n] = co_await net::async_write(*tls_, buffers, no_throw);
-  co_return failed;
+  // Each write is a record and a system call, so small buffers are joined.
+  for (auto at = buffers.begin(); at != buffers.end();) {
+    record_.clear();
+    for (;
+         at != buffers.end() && record_.size() + at->size() <= tls_record_bytes;
+         ++at)
+      record_.append(static_cast<const char*>(at->data()), at->size());
+    net::const_buffer next{record_.data(), record_.size()};
+    if (record_.empty() && at != buffers.end())
+      next = *at++;
+    auto [failed, n] = co_await net::async_write(stream_, next, no_throw);
+    if (failed)
+      co_return explain(failed);
+  }
+  co_return error_code{};
 }
 
 void link_stream::expire_after(std::chrono::milliseconds time) {

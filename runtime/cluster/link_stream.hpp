@@ -6,19 +6,16 @@
 #include <chrono>
 #include <cstddef>
 #include <memory>
-#include <optional>
 #include <string>
 #include <tuple>
 #include <utility>
 #include <vector>
 
 #include <boost/asio/buffer.hpp>
-#include <boost/asio/ssl/context.hpp>
-#include <boost/asio/ssl/stream.hpp>
 
 #include "runtime/net/connector.hpp"
 #include "runtime/net/deadline.hpp"
-#include "runtime/net/net.hpp"
+#include "runtime/net/server_socket.hpp"
 
 namespace eventd::runtime {
 
@@ -31,13 +28,13 @@ boost::system::error_code tls_mismatch();
 class link_stream {
 public:
   using error_code = boost::system::error_code;
-  using role = net::ssl::stream_base::handshake_type;
+  enum class role : uint8_t { client, server };
 
   /// `tls` is null for a plain connection and outlives the stream.
-  link_stream(net::io_context& context, net::ssl::context* tls);
+  link_stream(net::io_context& context, SSL_CTX* tls);
 
   /// What is connected or accepted, before `begin`.
-  tcp_socket& socket() { return tls_ ? tls_->next_layer() : *plain_; }
+  tcp_socket& socket() { return stream_.raw(); }
 
   /// Connects to one of the addresses, as `connector` does.
   task<error_code> connect(std::vector<tcp::endpoint> places,
@@ -70,9 +67,11 @@ public:
 
 private:
   task<bool> is_mismatch();
+  task<std::tuple<error_code, size_t>> read_tls(net::mutable_buffer into);
+  error_code explain(error_code failed);
 
-  std::optional<tcp_socket> plain_;
-  std::optional<net::ssl::stream<tcp_socket>> tls_;
+  server_socket stream_;
+  std::string record_; ///< Small buffers that TLS writes as one.
   connector connector_;
   deadline deadline_;
   bool expired_ = false;

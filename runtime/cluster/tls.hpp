@@ -6,7 +6,7 @@
 #include <memory>
 #include <string>
 
-#include <boost/asio/ssl/context.hpp>
+#include <openssl/types.h>
 
 #include "storage/model/error.hpp"
 
@@ -27,7 +27,6 @@ struct tls_files {
 /// Where a certificate limits its use, it must allow client and server.
 /// Threads: any. Blocking: reads three files.
 /// @errors `ec::invalid_config`: a file can not be used; says which
-result<std::shared_ptr<boost::asio::ssl::context>>
-load_tls(const tls_files& files);
+result<std::shared_ptr<SSL_CTX>> load_tls(const tls_files& files);
 
 } // namespace eventd::runtime

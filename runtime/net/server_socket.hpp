@@ -9,8 +9,9 @@
 
 namespace eventd::runtime {
 
-/// A connection that a client has opened, plain or with TLS, as a stream of
-/// Asio. The handshake is part of the first read. Threads: the I/O thread.
+/// A connection that a client or a node has opened, plain or with TLS, as a
+/// stream of Asio. The handshake is part of the first read.
+/// Threads: the I/O thread.
 class server_socket {
 public:
   using executor_type = io_executor;

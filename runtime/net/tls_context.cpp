@@ -21,7 +21,26 @@ failure unusable(const std::string& what) {
   return {ec::unreachable, what};
 }
 
-std::shared_ptr<SSL_CTX> new_context(const SSL_METHOD* side) {
+result<void> use_certificate(SSL_CTX* to, const std::string& what,
+                             const std::string& chain, const std::string& key) {
+  auto done = use_chain(to, what, chain);
+  return done ? use_key(to, what, key) : done;
+}
+
+/// Returns a key that is equal only for equal settings.
+std::string key_of(const actors::http_trust& x) {
+  std::string key;
+  key.reserve(x.ca.size() + x.certificate.size() + x.key.size() + 64);
+  for (const auto* part : {&x.ca, &x.certificate, &x.key})
+    key.append(std::to_string(part->size())).append(":").append(*part);
+  key += x.is_unchecked ? 'u' : 'c';
+  key += x.also_system ? 's' : 'o';
+  return key;
+}
+
+} // namespace
+
+std::shared_ptr<SSL_CTX> new_tls_context(const SSL_METHOD* side) {
   std::shared_ptr<SSL_CTX> made{SSL_CTX_new(side), &SSL_CTX_free};
   auto* raw = made.get();
   if (!raw || SSL_CTX_set_min_proto_version(raw, TLS1_2_VERSION) != 1)
@@ -36,7 +55,6 @@ std::shared_ptr<SSL_CTX> new_context(const SSL_METHOD* side) {
   return made;
 }
 
-/// Trusts these certificates, and all that they have signed.
 result<void> add_authorities(SSL_CTX* to, const std::string& pem) {
   auto all = read_certificates(pem);
   if (!all)
@@ -53,10 +71,8 @@ result<void> add_authorities(SSL_CTX* to, const std::string& pem) {
   return {};
 }
 
-/// @param what names the certificate in errors
-result<void> use_certificate(SSL_CTX* to, const std::string& what,
-                             const std::string& chain,
-                             const std::string& key_text) {
+result<void> use_chain(SSL_CTX* to, const std::string& what,
+                       const std::string& chain) {
   auto all = read_certificates(chain);
   if (!all || all->empty())
     return unusable(what + " is not in PEM form");
@@ -64,7 +80,12 @@ result<void> use_certificate(SSL_CTX* to, const std::string& what,
     return unusable(what + " has a key or a signature that is too weak");
   for (size_t i = 1; i < all->size(); ++i)
     SSL_CTX_add1_chain_cert(to, (*all)[i].get());
-  auto key = read_private_key(key_text);
+  return {};
+}
+
+result<void> use_key(SSL_CTX* to, const std::string& what,
+                     const std::string& pem) {
+  auto key = read_private_key(pem);
   if (!key)
     return unusable("the key of " + what
                     + " is not in PEM form, or has a password");
@@ -75,23 +96,10 @@ result<void> use_certificate(SSL_CTX* to, const std::string& what,
   return {};
 }
 
-/// Returns a key that is equal only for equal settings.
-std::string key_of(const actors::http_trust& x) {
-  std::string key;
-  key.reserve(x.ca.size() + x.certificate.size() + x.key.size() + 64);
-  for (const auto* part : {&x.ca, &x.certificate, &x.key})
-    key.append(std::to_string(part->size())).append(":").append(*part);
-  key += x.is_unchecked ? 'u' : 'c';
-  key += x.also_system ? 's' : 'o';
-  return key;
-}
-
-} // namespace
-
 result<tls_context> make_tls_context(const actors::http_trust& trust,
                                      bool may_block) {
   tls_context out;
-  out.made = new_context(TLS_client_method());
+  out.made = new_tls_context(TLS_client_method());
   auto* raw = out.made.get();
   if (!raw)
     return unusable("TLS cannot be set up");
@@ -122,7 +130,7 @@ result<tls_context> make_tls_context(const actors::http_trust& trust,
 result<std::shared_ptr<SSL_CTX>>
 make_server_context(const std::string& chain, const std::string& key,
                     const std::string* client_ca) {
-  auto made = new_context(TLS_server_method());
+  auto made = new_tls_context(TLS_server_method());
   auto* raw = made.get();
   if (!raw || SSL_CTX_set_cipher_list(raw, "ECDHE+AESGCM:ECDHE+CHACHA20") != 1)
     return unusable("TLS cannot be set up");

@@ -16,6 +16,8 @@
 #include "actors/host/host_request.hpp"
 #include "storage/model/error.hpp"
 
+struct ssl_method_st;
+
 namespace eventd::runtime {
 
 /// A context's own authorities with those of the system. OpenSSL cannot remove
@@ -53,6 +55,18 @@ result<tls_context> make_tls_context(const actors::http_trust& trust,
 result<std::shared_ptr<SSL_CTX>>
 make_server_context(const std::string& chain, const std::string& key,
                     const std::string* client_ca);
+
+// The steps of those two, for a context of another kind. They fail in the same
+// way, and `what` names the certificate in their errors.
+
+/// Returns a context for TLS 1.2 or 1.3, or null.
+std::shared_ptr<SSL_CTX> new_tls_context(const ssl_method_st* side);
+result<void> use_chain(SSL_CTX* to, const std::string& what,
+                       const std::string& chain);
+result<void> use_key(SSL_CTX* to, const std::string& what,
+                     const std::string& pem);
+/// Trusts these certificates, and all that they have signed.
+result<void> add_authorities(SSL_CTX* to, const std::string& pem);
 
 /// How many contexts one client keeps. Beyond it, the least recently used one
 /// is dropped, and made again when it is needed.

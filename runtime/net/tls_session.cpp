@@ -205,6 +205,7 @@ tls_session::tls_session(tcp_socket& socket,
   SSL_set_app_data(x, this);
   auto* bio = open_bio(wire_);
   SSL_set_bio(x, bio, bio);
+  SSL_set_connect_state(x);
   auto name = plain_name(host_);
   error_code no_address;
   auto address = net::ip::make_address(name, no_address);
@@ -245,8 +246,7 @@ int tls_session::on_certificate(int is_good, X509_STORE_CTX* chain) {
 
 task<result<void>> tls_session::begin() {
   for (;;) {
-    begin_call();
-    auto step = progress_of(SSL_connect(ssl_.get()), 1);
+    auto step = handshake_now();
     if (step.bytes > 0)
       co_return result<void>{};
     auto failed = step.failed;
@@ -286,6 +286,7 @@ tls_session::progress tls_session::progress_of(int returned, size_t bytes) {
 }
 
 void tls_session::note_problem(unsigned long error) {
+  error_ = error_ != 0 ? error_ : error;
   if (!problem_.empty())
     return; // A problem with a certificate is the better explanation.
   auto reason = ERR_GET_REASON(error);
@@ -296,6 +297,11 @@ void tls_session::note_problem(unsigned long error) {
     return;
   const auto* text = ERR_reason_error_string(error);
   problem_ = "TLS with " + host_ + " failed: " + (text ? text : "no reason");
+}
+
+tls_session::progress tls_session::handshake_now() {
+  begin_call();
+  return progress_of(SSL_do_handshake(ssl_.get()), 1);
 }
 
 tls_session::progress tls_session::read_now(net::mutable_buffer into) {

@@ -53,6 +53,8 @@ public:
     std::optional<tcp_socket::wait_type> wait;
     error_code failed; ///< Set if there are no bytes and no `wait`.
   };
+  /// Its `bytes` are 1 once the handshake is complete.
+  progress handshake_now();
   progress read_now(net::mutable_buffer into);
   /// After a wait, call it again with the same bytes.
   progress write_now(net::const_buffer from);
@@ -79,6 +81,8 @@ public:
 
   /// Returns why TLS failed, in one sentence. It is empty for other failures.
   const std::string& problem() const { return problem_; }
+  /// The same as OpenSSL's number, or 0.
+  unsigned long error() const { return error_; }
 
 private:
   progress progress_of(int returned, size_t bytes);
@@ -89,6 +93,7 @@ private:
   std::shared_ptr<const tls_context> context_;
   std::string host_;
   std::string problem_;
+  unsigned long error_ = 0;
   std::unique_ptr<SSL, void (*)(SSL*)> ssl_;
 };
 

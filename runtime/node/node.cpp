@@ -94,7 +94,7 @@ gateway_options gateway_options_of(const config& settings) {
   // If the files cannot be used, the cluster says so when it starts.
   if (const auto& x = settings.cluster; x && !x->tls_cert.empty())
     if (auto tls = load_tls({x->tls_cert, x->tls_key, x->tls_ca}))
-      add_expiry(options.cluster_certificates, (*tls)->native_handle(),
+      add_expiry(options.cluster_certificates, tls->get(),
                  "cluster", "cluster-ca");
   options.access = settings.access;
   for (const auto& [name, text] : settings.services)
