@@ -34,15 +34,13 @@ constexpr int64_t inspect_pause_ms = 5'000;
 /// How much of an error's body the lane keeps.
 constexpr size_t google_refusal_bytes_max = size_t{64} << 10;
 
-/// The lane renews a token this long before it expires.
-constexpr int64_t token_reserve_ms = 60'000;
-
 } // namespace
 
 pull_lane::pull_lane(std::shared_ptr<const pull_order> order,
                      const source_marks& marks)
-  : order_(std::move(order)), had_messages_(!marks.empty()),
-    answer_(pull_reader()), held_(marks, order_->sink_is_log) {}
+  : order_(std::move(order)), client_(order_->api),
+    had_messages_(!marks.empty()), answer_(pull_reader()),
+    held_(marks, order_->sink_is_log) {}
 
 source_step pull_lane::next(int64_t now_ms) {
   now_ms_ = now_ms;
@@ -50,9 +48,8 @@ source_step pull_lane::next(int64_t now_ms) {
     return *refusal_;
   if (has_more_)
     return next_piece{pull_timeout_ms};
-  if (order_->key && now_ms >= token_ends_ms_ - token_reserve_ms) {
+  if (order_->key && client_.needs_token(now_ms)) {
     asked_ = question::token;
-    token_ends_ms_ = now_ms; // `take_token` adds the token's lifetime.
     return ask_for_token(*order_->key, now_ms);
   }
   if (!has_subscription_)
@@ -132,14 +129,7 @@ http_call remove_subscription(const pull_order& order, int64_t now_ms) {
 http_call pull_lane::ask(question what, std::string method,
                          const std::string& path, std::string body) {
   asked_ = what;
-  http_call made;
-  made.method = std::move(method);
-  made.url = order_->api + "/v1/" + path;
-  made.headers = {{"Content-Type", "application/json"}};
-  if (!token_.empty())
-    made.headers.emplace_back("Authorization", "Bearer " + token_);
-  made.body = std::move(body);
-  return made;
+  return client_.call(std::move(method), path, std::move(body));
 }
 
 // -- messages -----------------------------------------------------------------
@@ -154,7 +144,6 @@ source_step pull_lane::pull() {
   pull_size_ = held_.pull_size(now_ms_);
   auto call = ask(question::pull, "POST", order_->subscription + ":pull",
                   json::serialize(json::object{{"maxMessages", pull_size_}}));
-  call.is_stream = true; // The answer can be larger than those of other calls.
   call.timeout_ms = pull_timeout_ms;
   return call;
 }
@@ -285,14 +274,8 @@ void pull_lane::take_subscription(const http_reply& reply) {
 
 void pull_lane::take_token(const http_reply& reply) {
   auto answer = parse_document(reply.body);
-  token_ = answer ? string_at(*answer, "access_token") : std::string_view{};
-  if (token_.empty()) {
+  if (!answer || !client_.take_token(*answer, now_ms_))
     refusal_ = {"Unauthorized", "Google answered without an access token"};
-    return;
-  }
-  auto life_s
-    = std::clamp<uint64_t>(number_at(*answer, "expires_in"), 120, 3'600);
-  token_ends_ms_ += static_cast<int64_t>(life_s) * 1'000;
 }
 
 void pull_lane::refuse(const http_reply& reply) {

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "actors/source/plan.hpp"
-#include "actors/source/pubsub/google_key.hpp"
+#include "actors/source/pubsub/client.hpp"
 #include "actors/source/pubsub/held_messages.hpp"
 
 /// Takes messages from a subscription of Google Cloud Pub/Sub.
@@ -72,11 +72,10 @@ private:
   void refuse(const http_reply& reply);
 
   std::shared_ptr<const pull_order> order_;
+  pubsub_client client_;
   std::optional<give_up> refusal_;
   int64_t now_ms_ = 0;
   question asked_ = question::subscribe; ///< What the last call asked.
-  std::string token_;
-  int64_t token_ends_ms_ = 0;
 
   bool had_messages_; ///< An earlier lane has left marks.
   bool has_subscription_ = false;

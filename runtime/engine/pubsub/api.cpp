@@ -3,62 +3,46 @@
 
 #include "runtime/engine/pubsub/api.hpp"
 
-#include <algorithm>
-
 #include "actors/source/origin_reply.hpp"
-#include "actors/source/pubsub/google_key.hpp"
 #include "runtime/net/clock.hpp"
 
 namespace eventd::runtime::engine::pubsub {
 
 result<json::object> api::call(const char* method, const std::string& path,
                                std::string body) {
-  actors::http_call what;
-  what.method = method;
-  what.url = access_.servers + (access_.servers.ends_with('/') ? "v1/" : "/v1/")
-             + full_name(path);
-  what.headers = {{"Content-Type", "application/json"}};
-  what.body = std::move(body);
-  // The answer can be larger than those of other calls.
-  what.is_stream = path.ends_with(":pull");
-  if (!access_.key_file.empty()) {
-    auto bearer = token();
-    if (!bearer)
-      return bearer.error();
-    what.headers.emplace_back("Authorization", "Bearer " + *bearer);
+  std::unique_lock lock{mutex_};
+  if (!access_.key_file.empty() && client_.needs_token(wall_ms())) {
+    lock.unlock();
+    if (auto done = renew_token(); !done)
+      return done.error();
+    lock.lock();
   }
+  auto what = client_.call(method, full_name(path), std::move(body));
+  lock.unlock();
   auto answer = exchange(std::move(what));
   if (!answer && answer.error() == ec::unauthorized) {
-    std::lock_guard lock{mutex_};
-    token_end_ = {};
+    lock.lock();
+    client_.drop_token();
   }
   return answer;
 }
 
-result<std::string> api::token() {
-  auto now = clock::now();
-  std::unique_lock lock{mutex_};
-  if (now < token_end_)
-    return token_;
-  lock.unlock();
+result<void> api::renew_token() {
+  auto now_ms = wall_ms();
   auto key = actors::read_google_key(access_.key_file);
   if (!key)
     return failure{ec::invalid_config, key.error().detail, "ConfigInvalid"};
-  auto answer = exchange(actors::ask_for_token(*key, wall_ms()));
+  auto answer = exchange(actors::ask_for_token(*key, now_ms));
   // OAuth answers 400 for a revoked key.
   if (!answer && answer.error().server_code != 400)
     return failure{ec::unreachable, answer.error().detail,
                    answer.error().field};
-  if (!answer || actors::string_at(*answer, "access_token").empty())
+  std::lock_guard lock{mutex_};
+  if (!answer || !client_.take_token(*answer, now_ms))
     return failure{ec::unauthorized,
                    "Google does not accept the service account",
                    "Unauthorized"};
-  auto life_s = std::clamp<uint64_t>(actors::number_at(*answer, "expires_in"),
-                                     120, 3'600);
-  lock.lock();
-  token_end_ = now + std::chrono::seconds{life_s - 60};
-  token_ = actors::string_at(*answer, "access_token");
-  return token_;
+  return {};
 }
 
 result<json::object> api::exchange(actors::http_call what) {

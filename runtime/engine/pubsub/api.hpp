@@ -8,7 +8,7 @@
 #include <mutex>
 #include <string>
 
-#include "actors/object/document.hpp"
+#include "actors/source/pubsub/client.hpp"
 #include "runtime/engine/driver.hpp"
 #include "runtime/schedule/job_pool.hpp"
 
@@ -21,7 +21,8 @@ using clock = std::chrono::steady_clock;
 class api {
 public:
   api(actors::engine_access access, const driver_wiring& wiring)
-    : access_(std::move(access)), call_(wiring.call) {}
+    : access_(std::move(access)), call_(wiring.call), client_(access_.servers) {
+  }
 
   /// Blocks. After `ec::timeout` and `ec::outcome_unknown`, the call may have
   /// had its effect.
@@ -36,14 +37,13 @@ public:
   bool is_emulator() const { return access_.servers.starts_with("http://"); }
 
 private:
-  result<std::string> token();
+  result<void> renew_token();
   result<json::object> exchange(actors::http_call what);
 
   const actors::engine_access access_;
   const decltype(driver_wiring::call) call_;
-  std::mutex mutex_; ///< Guards the token.
-  std::string token_;
-  clock::time_point token_end_;
+  std::mutex mutex_; ///< Guards `client_`.
+  actors::pubsub_client client_;
 };
 
 /// The arguments must outlive the calls of the result.

@@ -8,9 +8,11 @@
 #include <string_view>
 
 #include "actors/host/host_request.hpp"
+#include "actors/object/document.hpp"
 #include "storage/model/error.hpp"
 
-/// Authenticates a service account to Google's APIs.
+/// Calls Pub/Sub as a service account, for sources and for channels.
+/// https://cloud.google.com/pubsub/docs/reference/rest
 /// https://developers.google.com/identity/protocols/oauth2/service-account
 namespace eventd::actors {
 
@@ -40,5 +42,29 @@ http_call ask_for_token(const google_key& key, int64_t now_ms);
 /// single call, Google advises an access token.
 std::string own_token(const google_key& key, std::string_view audience,
                       int64_t now_ms);
+
+/// Makes the calls to one server, and keeps the access token for them. Whoever
+/// has it sends the calls. Pure.
+class pubsub_client {
+public:
+  /// @param url such as "https://pubsub.googleapis.com"
+  explicit pubsub_client(const std::string& url)
+    : url_(url + (url.ends_with('/') ? "v1/" : "/v1/")) {}
+
+  /// Whether an account must `ask_for_token` before the next call.
+  bool needs_token(int64_t now_ms) const { return now_ms >= renewal_ms_; }
+  /// Takes Google's answer. Returns false if it has no token.
+  bool take_token(const json::object& answer, int64_t asked_ms);
+  void drop_token() { renewal_ms_ = 0; }
+
+  /// @param path such as "projects/shop/topics/orders:publish"
+  http_call call(std::string method, const std::string& path,
+                 std::string body = {}) const;
+
+private:
+  std::string url_;
+  std::string token_;
+  int64_t renewal_ms_ = 0;
+};
 
 } // namespace eventd::actors

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/pubsub/google_key.hpp"
+#include "actors/source/pubsub/client.hpp"
 
 #include <algorithm>
 
@@ -31,6 +31,21 @@ json::object claims_of(const std::string& token) {
 }
 
 } // namespace
+
+TEST_CASE("a client uses its token until a minute before it expires",
+          "[source][pubsub]") {
+  pubsub_client client{"https://p.example/"};
+  CHECK(client.call("GET", "a").url == "https://p.example/v1/a");
+  CHECK_FALSE(client.take_token({{"expires_in", 600}}, 1'000));
+  CHECK(client.needs_token(1'000));
+  REQUIRE(
+    client.take_token({{"access_token", "t"}, {"expires_in", 600}}, 1'000));
+  CHECK(client.call("GET", "a").headers.back().second == "Bearer t");
+  CHECK_FALSE(client.needs_token(540'999));
+  CHECK(client.needs_token(541'000));
+  client.drop_token();
+  CHECK(client.needs_token(1'000));
+}
 
 TEST_CASE("a service account asks for a token with a signed claim",
           "[source][pubsub]") {

@@ -1,8 +1,9 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/pubsub/google_key.hpp"
+#include "actors/source/pubsub/client.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <vector>
 
@@ -13,13 +14,14 @@
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 
-#include "actors/object/document.hpp"
-
 namespace eventd::actors {
 
 namespace {
 
 constexpr int64_t token_life_s = 3'600; // The longest that Google allows.
+
+/// A token is renewed this long before it expires.
+constexpr int64_t token_reserve_s = 60;
 
 template <class T, class Free>
 std::unique_ptr<T, Free> freed_by(Free release, T* x) {
@@ -134,6 +136,31 @@ http_call ask_for_token(const google_key& key, int64_t now_ms) {
   made.body = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer"
               "&assertion="
               + sign_token(key, claims).value();
+  return made;
+}
+
+bool pubsub_client::take_token(const json::object& answer, int64_t asked_ms) {
+  auto token = string_at(answer, "access_token");
+  if (token.empty())
+    return false;
+  auto life_s = static_cast<int64_t>(std::clamp<uint64_t>(
+    number_at(answer, "expires_in"), 2 * token_reserve_s, token_life_s));
+  token_ = token;
+  renewal_ms_ = asked_ms + (life_s - token_reserve_s) * 1'000;
+  return true;
+}
+
+http_call pubsub_client::call(std::string method, const std::string& path,
+                              std::string body) const {
+  http_call made;
+  made.method = std::move(method);
+  made.url = url_ + path;
+  made.headers = {{"Content-Type", "application/json"}};
+  if (!token_.empty())
+    made.headers.emplace_back("Authorization", "Bearer " + token_);
+  made.body = std::move(body);
+  // The answer can be larger than those of other calls.
+  made.is_stream = path.ends_with(":pull");
   return made;
 }
 
