@@ -42,20 +42,15 @@ public:
 
   const char* name() const override { return "eventd.channel_sender"; }
 
-  /// Runs on the thread of the sender.
+  /// Runs on the thread of the sender. See `ask`.
   using caf::abstract_actor::enqueue;
   void enqueue(caf::mailbox_element_ptr what,
                caf::execution_unit* host) override {
-    const auto& content = what->content();
     if (what->mid.is_response())
       what = caf::make_mailbox_element(
         nullptr, caf::make_message_id(), {},
         uint64_t{what->mid.request_id().integer_value()},
         what->move_content_to_message());
-    else if (content.match_elements<atom::deliver, delivery_request>()
-             && !may_be_channel(content.get_as<delivery_request>(1).target,
-                                wiring_.own_urls))
-      return http_->enqueue(std::move(what), host);
     caf::event_based_actor::enqueue(std::move(what), host);
   }
 

@@ -28,7 +28,7 @@ using channel_sender_actor = dispatcher_actor::extend<
 
 struct channel_sender_wiring {
   directory_actor directory;
-  /// Gets the deliveries to all other URLs, without a stop in the mailbox.
+  /// Gets a delivery whose URL turns out not to lead to a channel here.
   dispatcher_actor http;
   std::vector<std::string> own_urls = {}; ///< As in `channel_target_of`.
   /// Says whether a namespace may deliver to the channel with this key. It must

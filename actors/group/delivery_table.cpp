@@ -30,13 +30,13 @@ delivery_outcome nobody_subscribed() {
   delivery_outcome x;
   x.status = 404;
   x.error = x.body = "no member has subscribed to the name of the event";
-  add_hint(x.headers, hint::one_member);
+  x.hints.is_of_one_member = true;
   return x;
 }
 
 delivery_outcome member_is_busy(uint64_t member) {
   delivery_outcome x;
-  add_hint(x.headers, hint::busy, member);
+  x.hints.busy_member = member;
   return x;
 }
 
@@ -78,19 +78,16 @@ void delivery_table::deliver(delivery_request x,
   wish.claimant = jobs_.pollers().take_claim(x);
   wish.mode = group_target_of(x.target).value_or(group_target{}).mode;
   wish.key = x.origin.key;
-  wish.is_alone = has_hint(x.headers, hint::alone);
+  wish.is_alone = x.flow.is_alone;
   wish.is_retry = x.origin.attempt > 1;
-  auto window = hinted_number(x.headers, hint::window);
-  wish.uses_share = window == uint64_t{window_of_members};
+  wish.uses_share = x.flow.window == uint64_t{window_of_members};
   if (wish.mode == group_mode::by_key) {
     wish.sender = x.origin.subscription;
-    wish.sender_max = (window.value_or(0) + 1) / 2;
-    if (auto backlog = hinted_number(x.headers, hint::backlog);
-        backlog && wish.claimant.empty())
-      if (auto member = jobs_.scheduler().busy_member(wish, *backlog))
+    wish.sender_max = (x.flow.window.value_or(0) + 1) / 2;
+    if (x.flow.backlog && wish.claimant.empty())
+      if (auto member = jobs_.scheduler().busy_member(wish, *x.flow.backlog))
         return reply(member_is_busy(*member));
   }
-  remove_hints(x.headers);
   order.timeout_ms = x.timeout_ms;
   order.event = std::make_unique<delivery_request>(std::move(x));
   add(std::move(order), from, turn, std::move(reply));

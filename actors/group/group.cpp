@@ -252,8 +252,8 @@ private:
 
   void post_event(delivery_request what,
                   answer_to_group<delivery_outcome> then) override {
-    relay(std::move(then), wiring_.dispatcher, atom::deliver_v,
-          std::move(what));
+    const auto& receiver = wiring_.router.route(what);
+    relay(std::move(then), receiver, atom::deliver_v, std::move(what));
   }
 
   void post_call(const std::string& token, http_call what,

@@ -12,6 +12,7 @@
 #include "actors/cluster/member_versions.hpp"
 #include "actors/cluster/shard_map.hpp"
 #include "actors/host/host_actor.hpp"
+#include "actors/protocol/delivery_router.hpp"
 #include "actors/protocol/groups.hpp"
 
 namespace eventd::actors {
@@ -23,8 +24,8 @@ struct group_wiring {
   shard_id home;
   replica_actor replica; ///< This node's replica of the shard `home`.
   std::shared_ptr<const shard_map> map;
-  dispatcher_actor dispatcher; ///< Delivers events and last wills.
-  host_actor host;             ///< Posts calls to endpoints.
+  delivery_router router; ///< For events to endpoints, and last wills.
+  host_actor host;        ///< Posts calls to endpoints.
   std::function<int64_t()> wall_ms;
   std::function<void(const std::string&)> warn; ///< May be empty.
   member_versions members = {};

@@ -9,7 +9,6 @@
 
 #include "actors/group/group_batch.hpp"
 #include "actors/object/metadata.hpp"
-#include "actors/protocol/group_target.hpp"
 
 namespace eventd::actors {
 
@@ -18,11 +17,9 @@ namespace {
 class group_proxy final : public caf::monitorable_actor {
 public:
   group_proxy(caf::actor_config& config, forwarder_wiring wiring,
-              dispatcher_actor others, group_check check,
-              workload_access workloads)
+              group_check check, workload_access workloads)
     : caf::monitorable_actor(config), wiring_(std::move(wiring)),
-      others_(caf::actor_cast<caf::actor>(others)), check_(std::move(check)),
-      workloads_(std::move(workloads)) {}
+      check_(std::move(check)), workloads_(std::move(workloads)) {}
 
   const char* name() const override { return "eventd.group_proxy"; }
 
@@ -30,25 +27,20 @@ public:
   void enqueue(caf::mailbox_element_ptr what,
                caf::execution_unit* host) override {
     const auto& content = what->content();
+    if (content.match_elements<atom::call, group_batch>())
+      return pass_batch(std::move(what), host);
     call_address to;
     to.kind = call_target::group;
     if (content.match_elements<atom::deliver, delivery_request>()) {
-      const auto& x = content.get_as<delivery_request>(1);
-      auto target = group_target_of(x.target);
-      if (!target)
-        return deliver_to_url(std::move(what), host);
-      if (check_ && !target->is_in(x.namespace_name))
-        if (auto ok = check_(x.namespace_name, x.target); !ok)
-          return refuse(*what, ok.error(), host);
-      to.name = target->group;
-    } else if (content.match_elements<atom::call, group_batch>()) {
-      return pass_batch(std::move(what), host);
+      auto& x = what->content().get_mutable_as<delivery_request>(1);
+      if (auto ok = take_address(x, to); !ok)
+        return refuse(*what, ok.error(), host);
     } else if (content.match_elements<atom::call, group_request>()) {
       const auto& x = content.get_as<group_request>(1);
       to.name = x.group;
       to.repeatable = x.is_repeatable();
-    } else if (content
-                 .match_elements<caf::atom_value, std::string, std::string>()) {
+    } else if (content.size() == 3 && content.match_element<caf::atom_value>(0)
+               && content.match_element<std::string>(1)) {
       to.kind = call_target::workload;
       to.name = content.get_as<std::string>(1);
       to.repeatable = content.get_as<caf::atom_value>(0) != atom::hook::value;
@@ -76,22 +68,22 @@ private:
     answer(what, caf::make_message(std::move(unsent)), host);
   }
 
-  void deliver_to_url(caf::mailbox_element_ptr what,
-                      caf::execution_unit* host) {
-    const auto& x = what->content().get_as<delivery_request>(1);
-    auto found = workloads_.hosts ? workloads_.hosts->find_target(x.target)
-                                  : std::nullopt;
-    auto is_foreign = found && found->namespace_name != x.namespace_name;
-    if (!found || (is_foreign && found->is_job))
-      return others_->enqueue(std::move(what), host);
-    if (is_foreign && workloads_.check)
-      if (auto ok = workloads_.check(x.namespace_name, *found); !ok)
-        return refuse(*what, ok.error(), host);
-    pack_secrets(what->content().get_mutable_as<delivery_request>(1));
-    call_address to;
-    to.kind = call_target::workload;
-    to.name = std::move(found->key);
-    pass_on(std::move(to), std::move(what), host);
+  /// Moves the name out of `x.to`, and checks the sender's right to it.
+  result<void> take_address(delivery_request& x, call_address& to) const {
+    result<void> ok;
+    if (auto* group = std::get_if<group_destination>(&x.to)) {
+      if (check_ && group->is_foreign)
+        ok = check_(x.namespace_name, x.target);
+      to.name = std::move(group->name);
+    } else if (auto* served = std::get_if<served_host>(&x.to)) {
+      if (workloads_.check && served->namespace_name != x.namespace_name)
+        ok = workloads_.check(x.namespace_name, *served);
+      to.kind = call_target::workload;
+      to.name = std::move(served->key);
+    } else {
+      ok = failure{ec::internal, "the delivery is for no group or workload"};
+    }
+    return ok;
   }
 
   /// Only a GROUP on this node takes a batch.
@@ -139,21 +131,20 @@ private:
   }
 
   const forwarder_wiring wiring_;
-  const caf::actor others_;
   const group_check check_;
   const workload_access workloads_;
 };
 
 } // namespace
 
-group_actor make_group_proxy(caf::actor_system& system, forwarder_wiring wiring,
-                             dispatcher_actor others, group_check check,
-                             workload_access workloads) {
+group_proxy_actor make_group_proxy(caf::actor_system& system,
+                                   forwarder_wiring wiring, group_check check,
+                                   workload_access workloads) {
   caf::actor_config config;
-  return caf::actor_cast<group_actor>(
+  return caf::actor_cast<group_proxy_actor>(
     caf::make_actor<group_proxy, caf::strong_actor_ptr>(
       system.next_actor_id(), system.node(), &system, config, std::move(wiring),
-      std::move(others), std::move(check), std::move(workloads)));
+      std::move(check), std::move(workloads)));
 }
 
 } // namespace eventd::actors

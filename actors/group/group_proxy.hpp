@@ -6,8 +6,7 @@
 #include <caf/actor_system.hpp>
 
 #include "actors/cluster/forwarder.hpp"
-#include "actors/protocol/groups.hpp"
-#include "actors/protocol/workloads.hpp"
+#include "actors/protocol/workload_interfaces.hpp"
 
 namespace eventd::actors {
 
@@ -24,13 +23,12 @@ struct workload_access {
 
 /// Makes the GROUP PROXY of a node, which represents all groups and workloads.
 /// It passes each message to the GROUP or WORKLOAD that it names, here or on
-/// another node, and a delivery to any other target to `others`. So a
-/// SUBSCRIPTION need not know what its target is. The answer goes straight to
-/// the asker.
+/// another node. The answer goes straight to the asker.
 ///
 /// It has no mailbox, and works on the thread of the sender. Threads: any.
-group_actor make_group_proxy(caf::actor_system& system, forwarder_wiring wiring,
-                             dispatcher_actor others, group_check check = {},
-                             workload_access workloads = {});
+group_proxy_actor make_group_proxy(caf::actor_system& system,
+                                   forwarder_wiring wiring,
+                                   group_check check = {},
+                                   workload_access workloads = {});
 
 } // namespace eventd::actors

@@ -175,6 +175,7 @@ void job_dispatcher::post(job_id id, const job& x, const std::string& url) {
   if (x.order.event) {
     auto request = *x.order.event;
     request.target = url;
+    request.flow = {};
     world_.post_event(std::move(request), [this, id](auto outcome) {
       if (outcome)
         return posted(id, {job_news::kind::answered, std::move(*outcome)});
@@ -197,7 +198,7 @@ void job_dispatcher::posted(job_id id, job_news news) {
     // own, which may fire a little before ours.
     auto left_ms = x->second.deadline_ms - world_.now_ms();
     if (left_ms > x->second.order.timeout_ms / 16)
-      add_hint(news.outcome.headers, hint::broken);
+      news.outcome.hints.is_broken = true;
   }
   finish(id, std::move(news));
 }

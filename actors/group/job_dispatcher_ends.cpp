@@ -130,7 +130,7 @@ void job_dispatcher::judge(const job& x, job_news& news) {
     world_.wake_at(pauses_end_ms_ = world_.now_ms() + member_pause_ms);
   if (status / 100 != 2 && (has_others || is_late)
       && x.order.wish.mode != group_mode::exclusive)
-    add_hint(news.outcome.headers, hint::one_member);
+    news.outcome.hints.is_of_one_member = true;
 }
 
 void job_dispatcher::finish(job_id id, job_news news) {
@@ -151,7 +151,7 @@ void job_dispatcher::expire(job_id id) {
   job_news news{job_news::kind::timeout};
   if (x.order.event && box && box->is_unseen(x.place)) {
     if (pollers_.may_have_got(x.lease, x.place))
-      add_hint(news.outcome.headers, hint::unconfirmed);
+      news.outcome.hints.is_unconfirmed = true;
     else
       news.what = job_news::kind::gone;
   }

@@ -3,10 +3,12 @@
 
 #include "actors/link/older_nodes.hpp"
 
+#include <algorithm>
 #include <array>
 #include <string>
 #include <utility>
 
+#include "actors/protocol/group_target.hpp"
 #include "actors/protocol/inquiry.hpp"
 #include "storage/model/words.hpp"
 
@@ -18,6 +20,65 @@ constexpr auto counts_of_version_4 = std::to_array(
   {&subscription_status::filter_passed, &subscription_status::filter_rejected,
    &subscription_status::failed, &subscription_status::failed_lacking,
    &subscription_status::failures_in_row});
+
+/// Each hint is a header of this name, with a value such as "window=32".
+constexpr std::string_view hint_header = "eventd-group-hint";
+
+void each_hint(auto f, delivery_request& x) {
+  f("alone", x.flow.is_alone);
+  f("window=", x.flow.window);
+  f("backlog=", x.flow.backlog);
+}
+
+void each_hint(auto f, delivery_outcome& x) {
+  f("unreachable", x.hints.is_unreachable);
+  f("broken", x.hints.is_broken);
+  f("unconfirmed", x.hints.is_unconfirmed);
+  f("one-member", x.hints.is_of_one_member);
+  f("busy=", x.hints.busy_member);
+}
+
+/// No client can send headers of these names, because they have a space.
+void each_secret(auto f, delivery_request& x) {
+  f("eventd token", x.secrets.token);
+  f("eventd signing", x.secrets.signing);
+  f("eventd id", x.signed_id);
+}
+
+struct hint_writer {
+  header_list& headers;
+
+  void operator()(const std::string& name, bool x) const {
+    if (x)
+      headers.emplace_back(hint_header, name);
+  }
+
+  void operator()(const std::string& name, std::optional<uint64_t> x) const {
+    if (x)
+      headers.emplace_back(hint_header, name + std::to_string(*x));
+  }
+};
+
+struct hint_reader {
+  std::string_view value;
+
+  void operator()(std::string_view name, bool& x) const {
+    x = x || value == name;
+  }
+
+  void operator()(std::string_view name, std::optional<uint64_t>& x) const {
+    if (value.starts_with(name))
+      x = parse_number(value.substr(name.size()));
+  }
+};
+
+void take_hints(auto& x) {
+  for (const auto& [name, value] : x.headers)
+    if (name == hint_header)
+      each_hint(hint_reader{value}, x);
+  std::erase_if(x.headers,
+                [](const auto& y) { return y.first == hint_header; });
+}
 
 } // namespace
 
@@ -51,6 +112,35 @@ void from_older_node(subscription_status& x) {
     x.*count = number();
   x.last_status = static_cast<int32_t>(number());
   x.filter_error = text;
+}
+
+/// Only a WORKLOAD takes the secrets out of the headers again.
+void for_older_node(delivery_request& x, uint32_t) {
+  each_hint(hint_writer{x.headers}, x);
+  auto put = [&x](const char* name, const std::string& value) {
+    x.headers.emplace_back(name, value);
+  };
+  if (!x.secrets.empty() && !group_target_of(x.target))
+    each_secret(put, x);
+}
+
+void from_older_node(delivery_request& x) {
+  take_hints(x);
+  auto take = [&x](const char* name, std::string& value) {
+    auto is_it = [name](const auto& y) { return y.first == name; };
+    if (auto y = std::ranges::find_if(x.headers, is_it); y != x.headers.end())
+      value = y->second;
+    std::erase_if(x.headers, is_it);
+  };
+  each_secret(take, x);
+}
+
+void for_older_node(delivery_outcome& x, uint32_t) {
+  each_hint(hint_writer{x.headers}, x);
+}
+
+void from_older_node(delivery_outcome& x) {
+  take_hints(x);
 }
 
 } // namespace eventd::actors

@@ -16,6 +16,11 @@ inline constexpr uint32_t tails_protocol = 5;
 
 /// Moves the later fields to where a node of this version looks for them.
 void for_older_node(subscription_status& x, uint32_t version);
+void for_older_node(delivery_request& x, uint32_t version);
+void for_older_node(delivery_outcome& x, uint32_t version);
+
 void from_older_node(subscription_status& x);
+void from_older_node(delivery_request& x);
+void from_older_node(delivery_outcome& x);
 
 } // namespace eventd::actors

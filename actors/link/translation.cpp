@@ -12,6 +12,7 @@
 #include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/named_fields.hpp"
+#include "actors/protocol/workload_interfaces.hpp"
 #include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
@@ -46,6 +47,63 @@ void each_field(auto& f, subscription_status& x) {
   f("status", x.last_status);
   f("oldest", x.oldest);
 }
+
+void each_field(auto& f, delivery_request& x) {
+  f("alone", x.flow.is_alone);
+  f("window", x.flow.window);
+  f("backlog", x.flow.backlog);
+  f("token", x.secrets.token);
+  f("signing", x.secrets.signing);
+  f("signedId", x.signed_id);
+}
+
+void each_field(auto& f, delivery_outcome& x) {
+  f("unreachable", x.hints.is_unreachable);
+  f("broken", x.hints.is_broken);
+  f("unconfirmed", x.hints.is_unconfirmed);
+  f("oneMember", x.hints.is_of_one_member);
+  f("busy", x.hints.busy_member);
+}
+
+// -- the fields of calls to a WORKLOAD ----------------------------------------
+
+void each_field(auto& f, http_header& x) {
+  f("name", x.name);
+  f("value", x.value);
+}
+
+void each_field(auto& f, proxied_request& x) {
+  f("method", x.method);
+  f("target", x.target);
+  f("header", x.headers);
+  f("body", x.body);
+}
+
+void each_field(auto& f, proxied_answer& x) {
+  f("status", x.status);
+  f("header", x.headers);
+  f("body", x.body);
+}
+
+void each_field(auto& f, log_request& x) {
+  f("pod", x.pod);
+  f("previous", x.previous);
+  f("from", x.from);
+  f("tails", x.has_tail);
+  f("tail", x.tail);
+  f("since", x.since_ms);
+  f("timestamps", x.timestamps);
+  f("wait", x.wait_ms);
+}
+
+void each_field(auto& f, log_answer& x) {
+  f("text", x.text);
+  f("next", x.next);
+  f("ended", x.is_ended);
+}
+
+void each_field(auto&, end_request&) {}
+void each_field(auto&, end_answer&) {}
 
 namespace {
 
@@ -103,6 +161,18 @@ constexpr auto call_forms = std::to_array<call_form>({
    as_text<forwarded_change>,
    as_text<object_response>},
   {{call_target::subscription, atom::find::value}, inquiries_protocol},
+  {{call_target::workload, atom::hook::value},
+   4,
+   as_text<proxied_request>,
+   as_text<proxied_answer>},
+  {{call_target::workload, atom::read::value},
+   4,
+   as_text<log_request>,
+   as_text<log_answer>},
+  {{call_target::workload, atom::stop::value},
+   4,
+   as_text<end_request>,
+   as_text<end_answer>},
 });
 
 const call_form* form_of(call_name call) {
@@ -131,6 +201,8 @@ void each_payload(caf::message& x, auto& f) {
 
 void each_with_tail(caf::message& x, auto f) {
   each_payload<subscription_status>(x, f);
+  each_payload<delivery_request>(x, f);
+  each_payload<delivery_outcome>(x, f);
 }
 
 } // namespace

@@ -3,80 +3,44 @@
 
 #pragma once
 
-#include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 
-#include "actors/protocol/messages.hpp"
 #include "storage/model/error.hpp"
-#include "storage/model/words.hpp"
 
-/// What a SUBSCRIPTION and a GROUP tell each other about one attempt. Hints
-/// travel among the headers, because a request and its outcome cannot get new
-/// fields between nodes. An older node ignores them. Pure.
+/// What a SUBSCRIPTION and a GROUP tell each other about one attempt. Pure.
 namespace eventd::actors {
 
 /// `subscription_spec::max_in_flight` of a Subscription to a group that sets
 /// no window. Its window then grows while a member is short of work.
 inline constexpr uint32_t window_of_members = 0;
 
-namespace hint {
+/// How many events the sender wants a group to hold.
+struct flow_control {
+  bool is_alone = false; ///< The member must have no other event meanwhile.
+  /// The Subscription's `max_in_flight`. Other senders have none.
+  std::optional<uint64_t> window = {};
+  /// If so many events already wait for the member of this key, and another
+  /// member is short of work, the group may answer with `busy_member`.
+  std::optional<uint64_t> backlog = {};
+};
 
-// In a request:
-/// The member must have no other event meanwhile.
-inline constexpr std::string_view alone = "alone";
-/// A number follows: the Subscription's `max_in_flight`.
-inline constexpr std::string_view window = "window=";
-/// A number follows: if so many events already wait for the member of this key,
-/// and another member is short of work, the group may answer with `busy`.
-inline constexpr std::string_view backlog = "backlog=";
-
-// In an outcome:
-/// This failure says nothing about the other members.
-inline constexpr std::string_view one_member = "one-member";
-/// The connection to the endpoint has failed, so the event may have killed it.
-inline constexpr std::string_view broken = "broken";
-/// No connection could be made, so the event is not to blame. Any target's
-/// outcome may have this hint.
-inline constexpr std::string_view unreachable = "unreachable";
-/// The time is over, but the event may never have reached the poller.
-inline constexpr std::string_view unconfirmed = "unconfirmed";
-/// No attempt was made, see `backlog`. A number follows, which is the same for
-/// all events of one member until keys move to other members.
-inline constexpr std::string_view busy = "busy=";
-
-inline constexpr std::string_view header = "eventd-group-hint";
-
-} // namespace hint
-
-inline void add_hint(header_list& headers, std::string_view x) {
-  headers.emplace_back(hint::header, x);
-}
-
-inline bool has_hint(const header_list& headers, std::string_view x) {
-  return std::ranges::any_of(headers, [x](const auto& one) {
-    return one.first == hint::header && one.second == x;
-  });
-}
-
-inline void add_hint(header_list& headers, std::string_view x,
-                     uint64_t number) {
-  add_hint(headers, std::string{x} + std::to_string(number));
-}
-
-/// Returns the number that follows the hint `x`, if the hint is there.
-inline std::optional<uint64_t> hinted_number(const header_list& headers,
-                                             std::string_view x) {
-  for (const auto& [name, value] : headers)
-    if (name == hint::header && value.starts_with(x))
-      return parse_number(std::string_view{value}.substr(x.size()));
-  return {};
-}
-
-inline void remove_hints(header_list& headers) {
-  std::erase_if(headers, [](const auto& x) { return x.first == hint::header; });
-}
+/// What is known about the cause of a failed attempt.
+struct outcome_hints {
+  /// No connection could be made, so the event is not to blame. The outcome of
+  /// any target may say so.
+  bool is_unreachable = false;
+  /// The connection to the endpoint has failed, so the event may have killed
+  /// it.
+  bool is_broken = false;
+  /// The time is over, but the event may never have reached the poller.
+  bool is_unconfirmed = false;
+  bool is_of_one_member = false; ///< It says nothing about the other members.
+  /// No attempt was made, see `flow_control::backlog`. The number is the same
+  /// for all events of one member until keys move to other members.
+  std::optional<uint64_t> busy_member = {};
+};
 
 /// Returns the error for an event whose member has died or was cut off.
 inline failure member_was_lost(const std::string& id) {

@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "actors/protocol/backlog.hpp"
+#include "actors/protocol/group_hints.hpp"
+#include "actors/protocol/resolved_destination.hpp"
 #include "actors/protocol/resource_calls.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
@@ -317,11 +319,13 @@ struct delivery_request {
   /// As in `delivery_cas`; null: nobody. Never sent to another node.
   std::shared_ptr<const std::string> ca = nullptr;
   delivery_origin origin = {};
-  // Never sent to another node either:
   delivery_secrets secrets = {};
   std::string signed_id = {}; ///< The same for all attempts of one event.
   /// The target is an instance that this node has started, so it is allowed.
+  /// Never sent to another node.
   bool is_to_instance = false;
+  flow_control flow = {};
+  resolved_destination to = {}; ///< It stays on this node.
 };
 
 /// How the attempt ended.
@@ -336,6 +340,7 @@ struct delivery_outcome {
   std::string reply_error;
   /// Set: a member wants to hear when it is stored that the event is finished.
   std::string receipt = {};
+  outcome_hints hints = {};
 };
 
 /// An event given up for want of a dead letter sink.

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <optional>
 #include <string>
 #include <type_traits>
 #include <vector>
@@ -15,10 +16,11 @@
 ///
 ///     void each_field(auto& f, point& x) { f("x", x.x); f("y", x.y); }
 ///
-/// A field is a string, a number, an enum, a header, one event, such a struct,
-/// or a vector of these. Empty and zero fields are left out, so that must be
-/// their default. A reader skips the names that it does not know. It refuses a
-/// value if its type has a function `is_valid`, and that returns false.
+/// A field is a string, a number, which may be optional, an enum, a header, one
+/// event, such a struct, or a vector of these. Empty and zero fields are left
+/// out, so that must be their default. A reader skips the names that it does
+/// not know. It refuses a value if its type has a function `is_valid`, and that
+/// returns false.
 namespace eventd::actors {
 
 template <class T>
@@ -42,6 +44,8 @@ void put_field(field_writer& out, std::string_view name, const T& x) {
     out.text(name, x.records());
   else if constexpr (std::is_scalar_v<T>)
     out.number(name, static_cast<uint64_t>(x));
+  else if constexpr (std::is_same_v<T, std::optional<uint64_t>>)
+    out.text(name, x ? std::to_string(*x) : "");
   else if constexpr (requires { x.second; })
     out.text(name, x.first + ':' + x.second);
   else if constexpr (requires { x.begin(); })
@@ -68,6 +72,9 @@ bool get_field(std::string_view text, T& x) {
       return number && static_cast<uint64_t>(x) == *number && is_valid(x);
     else
       return number.has_value();
+  } else if constexpr (std::is_same_v<T, std::optional<uint64_t>>) {
+    x = parse_number(text);
+    return x.has_value();
   } else if constexpr (requires { x.second; }) {
     auto colon = text.find(':');
     x = T{text.substr(0, colon), text.substr(colon + 1)};

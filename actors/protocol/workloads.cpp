@@ -11,11 +11,6 @@ namespace eventd::actors {
 
 namespace {
 
-/// No client can send these names, because they have a space.
-constexpr std::string_view packed_token = "eventd token";
-constexpr std::string_view packed_signing = "eventd signing";
-constexpr std::string_view packed_id = "eventd id";
-
 auto find_served_name(const auto& all, std::string_view host) {
   auto name = ascii::lower(host.substr(0, host.find(':')));
   if (name.ends_with('.'))
@@ -37,24 +32,11 @@ std::string_view served_host_in(std::string_view url) {
 
 } // namespace
 
-void pack_secrets(delivery_request& x) {
-  if (x.secrets.empty())
-    return;
-  x.headers.emplace_back(packed_token, x.secrets.token);
-  x.headers.emplace_back(packed_signing, x.secrets.signing);
-  x.headers.emplace_back(packed_id, x.signed_id);
-}
-
-void unpack_secrets(delivery_request& x) {
-  std::erase_if(x.headers, [&](const auto& header) {
-    auto* to = header.first == packed_token     ? &x.secrets.token
-               : header.first == packed_signing ? &x.secrets.signing
-               : header.first == packed_id      ? &x.signed_id
-                                                : nullptr;
-    if (to)
-      *to = header.second;
-    return to != nullptr;
-  });
+size_t proxied_request::bytes() const {
+  auto sum = method.size() + target.size() + body.size();
+  for (const auto& x : headers)
+    sum += sizeof(x) + x.name.size() + x.value.size();
+  return sum;
 }
 
 void served_hosts::set(const std::string& host, const std::string& owner,

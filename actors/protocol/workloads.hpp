@@ -9,22 +9,11 @@
 #include <shared_mutex>
 #include <string>
 #include <string_view>
+#include <vector>
 
-#include "actors/protocol/messages.hpp"
+#include "actors/protocol/resolved_destination.hpp"
 
-/// What a WORKLOAD is asked. Send it to the GROUP PROXY, untyped, which finds
-/// the WORKLOAD on any node. `key` is the key of the workload's object. The
-/// structs travel as text: see named_fields.hpp.
-///
-///     deliver, delivery_request   -> delivery_outcome
-///     hook, key, proxied_request  -> proxied_answer
-///     read, key, log_request      -> log_answer
-///     stop, key, ""               -> "", once its instances have ended
-///
-/// All can fail with `not_leader`, and may then be repeated. `deliver` and
-/// `hook` fail with `no_responders` if no instance has had room for some
-/// seconds; no instance has seen the request then. `hook` can also fail with
-/// `unreachable`, `timeout` and `overloaded`, and `read` with `not_found`.
+/// What a WORKLOAD is asked, and which hosts lead to one.
 namespace eventd::actors {
 
 /// The `field` of the failure if a request is given back because no instance
@@ -40,11 +29,6 @@ inline constexpr const char* port_is_closed = "port";
 /// The same if the connection has failed in another way, as at the name or TLS.
 inline constexpr const char* no_connection = "connection";
 
-/// A `delivery_request` loses its `secrets` on the way to another node, so they
-/// travel among its headers.
-void pack_secrets(delivery_request& x);
-void unpack_secrets(delivery_request& x);
-
 struct http_header {
   std::string name;
   std::string value;
@@ -57,6 +41,9 @@ struct proxied_request {
   /// Without those that concern one connection, and without Content-Length.
   std::vector<http_header> headers;
   std::string body;
+
+  /// Returns what it counts for in the limits on waiting requests.
+  size_t bytes() const;
 };
 
 struct proxied_answer {
@@ -85,49 +72,9 @@ struct log_answer {
   bool is_ended = false; ///< The process has ended, and nothing follows.
 };
 
-void each_field(auto& f, http_header& x) {
-  f("name", x.name);
-  f("value", x.value);
-}
-
-void each_field(auto& f, proxied_request& x) {
-  f("method", x.method);
-  f("target", x.target);
-  f("header", x.headers);
-  f("body", x.body);
-}
-
-void each_field(auto& f, proxied_answer& x) {
-  f("status", x.status);
-  f("header", x.headers);
-  f("body", x.body);
-}
-
-void each_field(auto& f, log_request& x) {
-  f("pod", x.pod);
-  f("previous", x.previous);
-  f("from", x.from);
-  f("tails", x.has_tail);
-  f("tail", x.tail);
-  f("since", x.since_ms);
-  f("timestamps", x.timestamps);
-  f("wait", x.wait_ms);
-}
-
-void each_field(auto& f, log_answer& x) {
-  f("text", x.text);
-  f("next", x.next);
-  f("ended", x.is_ended);
-}
-
-/// Where a host leads.
-struct served_host {
-  std::string key; ///< Of the workload.
-  std::string namespace_name;
-  std::string name;       ///< Of the Service or JobSink that has the host.
-  std::string_view group; ///< The API group of that object.
-  bool is_job = false;    ///< Only its own Subscription may send to it.
-};
+/// The workload is being deleted.
+struct end_request {};
+struct end_answer {};
 
 /// The hosts of the Services that eventd runs. The CONTROLLER of each node
 /// keeps them. Threads: any. Blocking: a lock that is held for a look-up.

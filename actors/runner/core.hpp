@@ -24,11 +24,11 @@
 #include "actors/host/host_actor.hpp"
 #include "actors/kind/engines/topic.hpp"
 #include "actors/kind/workloads/workload_spec.hpp"
+#include "actors/protocol/delivery_router.hpp"
 #include "actors/protocol/error.hpp"
-#include "actors/protocol/groups.hpp"
 #include "actors/protocol/node_interfaces.hpp"
 #include "actors/protocol/stats.hpp"
-#include "actors/protocol/workloads.hpp"
+#include "actors/protocol/workload_interfaces.hpp"
 #include "actors/runner/answer_counter.hpp"
 #include "actors/runner/binding_index.hpp"
 #include "actors/source/plan.hpp"
@@ -46,7 +46,7 @@ inline constexpr const char* objects_cursor = "objects";
 
 /// The parts of this node that SOURCEs and GROUPs use.
 struct source_outlets {
-  dispatcher_actor dispatcher;
+  delivery_router router;
   host_actor host;
   /// "http://127.0.0.1:8080", as programs on this machine reach eventd.
   std::string own_url;
@@ -66,7 +66,7 @@ struct controller_wiring {
   std::vector<shard_actor> shards; ///< The replicas of this node, by number.
   supervisor_self_actor supervisor;
   directory_actor directory;
-  group_actor groups; ///< The GROUP PROXY.
+  group_proxy_actor groups;
   std::shared_ptr<shard_map> map;
   std::shared_ptr<node_stats> stats = std::make_shared<node_stats>();
   forwarder_wiring forwarding;

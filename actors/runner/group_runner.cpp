@@ -41,7 +41,7 @@ void group_runner::refresh(const std::string& key) {
   made.home = core.home_of(*row->object);
   made.replica = w.shards.at(made.home.value);
   made.map = w.map;
-  made.dispatcher = w.outlets.dispatcher;
+  made.router = w.outlets.router;
   made.host = w.outlets.host;
   made.wall_ms = w.wall_ms;
   made.warn = w.note;

@@ -291,7 +291,7 @@ void source_runner::start(child& x) {
         : core.replicas.at(x.home.value);
   wiring.shards = core.replicas;
   wiring.members = core.wiring.members;
-  wiring.dispatcher = core.wiring.outlets.dispatcher;
+  wiring.router = core.wiring.outlets.router;
   wiring.host = core.wiring.outlets.host;
   wiring.watcher = source_watcher_actor{core.self};
   wiring.wall_ms = core.wiring.wall_ms;

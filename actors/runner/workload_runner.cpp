@@ -153,7 +153,7 @@ void workload_runner::start(child& x) {
   const auto& w = core.wiring;
   workload_wiring made;
   made.uid = x.uid;
-  made.dispatcher = w.outlets.dispatcher;
+  made.dispatcher = w.outlets.router.http;
   made.host = w.outlets.host;
   made.watcher = source_watcher_actor{core.self};
   if (x.kind->role == kind_role::source)
@@ -165,8 +165,9 @@ void workload_runner::start(child& x) {
   made.note = w.note;
   x.actor = spawn_workload(core.self->system(), std::move(made), *x.order);
   x.is_ending = false;
-  watch(x.actor, x.uid);
-  w.forwarding.locals->set_workload(x.key, x.actor);
+  auto untyped = caf::actor_cast<caf::actor>(x.actor);
+  watch(untyped, x.uid);
+  w.forwarding.locals->set_workload(x.key, untyped);
 }
 
 void workload_runner::halt(child& x, uint64_t drain_ms) {
@@ -190,7 +191,8 @@ void workload_runner::remove(const std::string& uid, uint64_t drain_ms) {
 
 void workload_runner::ended(const std::string& uid, const caf::error& why) {
   auto& x = workloads_.at(uid);
-  core.wiring.forwarding.locals->erase_workload(x.key, x.actor);
+  core.wiring.forwarding.locals->erase_workload(
+    x.key, caf::actor_cast<caf::actor>(x.actor));
   x.actor = nullptr;
   if (x.is_gone) {
     workloads_.erase(uid);
@@ -232,7 +234,7 @@ void workload_runner::stop(answer_counter& pending) {
     halt(x, stop_drain.count());
     auto done = pending.expect();
     core.self->request(x.actor, stop_drain, atom::rest_v)
-      .then([done](const std::string&) { done({}); },
+      .then([done](bool) { done({}); },
             [done](const caf::error&) { done({}); });
   }
 }
@@ -344,10 +346,9 @@ void workload_runner::tear_down(const table_row& row,
                                 const done_handler& then) {
   auto done = core.in_term<>([then] { then({}); });
   core.self
-    ->request(caf::actor_cast<caf::actor>(core.wiring.groups),
-              instances_end_patience, atom::stop_v, row.object->key,
-              std::string{})
-    .then([done](const std::string&) mutable { done(); },
+    ->request(core.wiring.groups, instances_end_patience, atom::stop_v,
+              row.object->key, end_request{})
+    .then([done](end_answer) mutable { done(); },
           [done](const caf::error&) mutable { done(); });
 }
 

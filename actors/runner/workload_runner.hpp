@@ -53,7 +53,7 @@ private:
     shard_id home;
     std::set<std::string> asked;         ///< What it depends on: see `users_`.
     std::optional<workload_order> order; ///< Empty if it cannot run.
-    caf::actor actor;
+    workload_actor actor;
     bool is_ending = false; ///< The actor was told to end.
     bool is_gone = false;   ///< It no longer runs on this node.
     int64_t due_ms = 0;     ///< Its earliest start, by the steady clock.

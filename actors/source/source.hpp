@@ -21,6 +21,7 @@
 
 #include "actors/cluster/member_versions.hpp"
 #include "actors/host/host_actor.hpp"
+#include "actors/protocol/delivery_router.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/source/report.hpp"
@@ -84,7 +85,7 @@ struct source_order {
 struct source_wiring {
   directory_actor directory;
   replica_actor home; ///< The shard of its name, which stores the position.
-  dispatcher_actor dispatcher;
+  delivery_router router;
   host_actor host;
   source_watcher_actor watcher;                 ///< May be empty in tests.
   std::function<int64_t()> wall_ms;             ///< ms since 1970.

@@ -80,7 +80,8 @@ void source_state::attempt(payload& x, size_t i) {
     for (const auto& header : request.event[0].headers())
       request.headers.emplace_back(header.name, header.value);
   }
-  self_->request(wiring_.dispatcher, caf::infinite, atom::deliver_v, request)
+  const auto& receiver = wiring_.router.route(request);
+  self_->request(receiver, caf::infinite, atom::deliver_v, request)
     .then([this, &x, i](const delivery_outcome& y) { delivered(x, i, y); },
           [this, &x, i](const caf::error& why) {
             // A member that joins should not wait for a backoff, and a Service

@@ -34,7 +34,7 @@ event_fate delivery_window::on_outcome(const delivery_step& sent,
   if (event == tracked_.end())
     return event_fate::forgotten;
   unpark(std::exchange(event->second.parked_for, {}), 2);
-  if (!has_hint(outcome.headers, hint::one_member))
+  if (!outcome.hints.is_of_one_member)
     judge_target(sent, was_probe, outcome, now_ms);
   if (!is_failure(sent.leg, outcome))
     return on_delivered(event, sent.leg, outcome, now_ms);
@@ -84,7 +84,7 @@ void delivery_window::judge_target(const delivery_step& sent, bool was_probe,
   if (judged != verdict::retriable)
     return target.on_answer(in_flight_max(),
                             judged == verdict::delivered && sent.attempt == 1);
-  target.on_failure(now_ms, has_hint(outcome.headers, hint::unreachable));
+  target.on_failure(now_ms, outcome.hints.is_unreachable);
   if (was_probe && target.probing())
     target.on_failed_probe(now_ms);
   // Nothing is held for one that is away: it is read again when needed.

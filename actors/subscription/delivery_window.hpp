@@ -177,7 +177,7 @@ public:
   bool spare(const delivery_step& sent, int64_t now_ms);
 
   /// How many events may wait for a member before the group sends this one
-  /// back as `hint::busy`. None: it must not come back like that.
+  /// back as `busy_member`. None: it must not come back like that.
   std::optional<uint64_t> backlog_for(const delivery_step& sent) const;
 
   /// The event has come back because its member is busy. It waits here, outside

@@ -19,6 +19,7 @@
 #include <caf/typed_response_promise.hpp>
 
 #include "actors/cluster/shard_map.hpp"
+#include "actors/protocol/delivery_router.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
@@ -51,7 +52,7 @@ struct subscription_wiring {
   channel_actor channel; ///< When it ends, the subscription ends.
   channel_info info;     ///< Of that channel.
   replica_actor replica; ///< Keeps the cursor.
-  dispatcher_actor dispatcher;
+  delivery_router router;
   group_actor groups; ///< Gets the receipts that members ask for.
   std::shared_ptr<const shard_map> map; ///< Needed only with `groups`.
   supervisor_actor supervisor; ///< Gets the reports; may be empty in tests.
@@ -59,8 +60,6 @@ struct subscription_wiring {
   uint64_t seed = 0; ///< For the jitter of the default retry schedule.
   std::function<void(const std::string&)> warn; ///< A line for the log.
   std::function<int64_t()> wall_ms = [] { return int64_t{0}; };
-  /// Returns false only for a URL that leads to no channel. May be empty.
-  std::function<bool(std::string_view)> may_be_channel;
   /// Runs long work on another thread, or returns false if too much waits. If
   /// it is empty, the subscription does the work itself.
   std::function<bool(size_t steps, size_t bytes, std::function<void()>)>
@@ -115,7 +114,7 @@ struct subscription_state {
   void fetch(const delivery_step& step);
   delivery_request request_for(const delivery_step& step,
                                event_batch event) const;
-  bool needs_lineage(delivery_leg leg) const;
+  bool needs_lineage(const delivery_request& x) const;
   void dispatch(const delivery_step& step, event_batch event);
   void tell_group_about(const delivery_step& step, delivery_request& request);
   void ask_for_room(int64_t now_ms);

@@ -56,7 +56,6 @@ header_list inherited_by_reply(const subscription_spec& spec,
     return {};
   auto made = headers_for_reply(request.event[0]);
   made.insert(made.end(), request.headers.begin(), request.headers.end());
-  remove_hints(made);
   return made;
 }
 
@@ -163,11 +162,10 @@ void subscription_state::fetch(const delivery_step& step) {
 
 /// The lineage and the cause are only stored with an event in a channel. No
 /// subscriber sees them. A member of a group may be a channel.
-bool subscription_state::needs_lineage(delivery_leg leg) const {
-  const auto& uri = spec.subscriber_uri;
-  return leg != delivery_leg::subscriber || !spec.reply_uri.empty()
-         || !wiring.may_be_channel || group_target_of(uri)
-         || wiring.may_be_channel(uri);
+bool subscription_state::needs_lineage(const delivery_request& x) const {
+  return x.leg != delivery_leg::subscriber || !spec.reply_uri.empty()
+         || std::holds_alternative<channel_destination>(x.to)
+         || std::holds_alternative<group_destination>(x.to);
 }
 
 delivery_request subscription_state::request_for(const delivery_step& step,
@@ -179,11 +177,13 @@ delivery_request subscription_state::request_for(const delivery_step& step,
   request.format = spec.delivery.format;
   request.event = std::move(event);
   request.timeout_ms = spec.delivery.timeout_ms;
-  request.target = spec.subscriber_uri;
+  request.target = step.leg == delivery_leg::subscriber ? spec.subscriber_uri
+                   : step.leg == delivery_leg::reply    ? spec.reply_uri
+                                                        : spec.dead_letter_uri;
+  request.to = wiring.router.resolve(spec.namespace_name, request.target);
   if (step.leg == delivery_leg::reply) {
-    request.target = spec.reply_uri;
     request.headers = tracked.reply_headers;
-  } else if (needs_lineage(step.leg)) {
+  } else if (needs_lineage(request)) {
     request.headers.push_back(
       lineage_after(spec, wiring.info, step.offset, request.event[0]));
     request.headers.emplace_back(
@@ -191,10 +191,8 @@ delivery_request subscription_state::request_for(const delivery_step& step,
       event_cause{step.offset.value, request.event.stored_at.value, key}
         .text());
   }
-  if (step.leg == delivery_leg::dead_letter) {
-    request.target = spec.dead_letter_uri;
+  if (step.leg == delivery_leg::dead_letter)
     request.error = tracked.error;
-  }
   if (step.leg == delivery_leg::subscriber && !spec.secrets.empty()) {
     request.secrets = spec.secrets;
     request.signed_id = spec.uid + '_' + std::to_string(window.epoch().value)
@@ -211,7 +209,7 @@ void subscription_state::dispatch(const delivery_step& step,
   if (step.leg == delivery_leg::dead_letter)
     failures.trouble_of(step.offset, window.at(step));
   auto patience_ms = request.timeout_ms;
-  if (group_target_of(request.target)) {
+  if (std::holds_alternative<group_destination>(request.to)) {
     tell_group_about(step, request);
     patience_ms *= job_extensions_max;
   }
@@ -231,9 +229,8 @@ void subscription_state::dispatch(const delivery_step& step,
     on_answer(id, none);
     return;
   }
-  self
-    ->request(wiring.dispatcher, caf::infinite, atom::deliver_v,
-              std::move(request))
+  const auto& receiver = wiring.router.receiver_of(request.to);
+  self->request(receiver, caf::infinite, atom::deliver_v, std::move(request))
     .then(
       [this, id](delivery_outcome& outcome) {
         on_answer(id, std::move(outcome));
@@ -252,11 +249,8 @@ void subscription_state::tell_group_about(const delivery_step& step,
                     step.offset, step.attempt, tracked.key};
   request.origin.shard = wiring.info.shard;
   request.origin.term = wiring.map->lead_term(wiring.info.shard);
-  if (tracked.is_suspect && step.leg != delivery_leg::dead_letter)
-    add_hint(request.headers, hint::alone);
-  add_hint(request.headers, hint::window, spec.max_in_flight);
-  if (auto backlog = window.backlog_for(step))
-    add_hint(request.headers, hint::backlog, *backlog);
+  request.flow = {tracked.is_suspect && step.leg != delivery_leg::dead_letter,
+                  spec.max_in_flight, window.backlog_for(step)};
 }
 
 /// The events of one member can fill the window while another has none.
@@ -298,13 +292,12 @@ void subscription_state::on_answer(uint64_t attempt_id,
   auto sent = std::move(entry->second);
   attempts.erase(entry);
   // An answer that a poller may never have got is no reason to give up.
-  if (has_hint(outcome.headers, hint::unconfirmed)
-      && window.spare(sent.step, now_ms())) {
+  if (outcome.hints.is_unconfirmed && window.spare(sent.step, now_ms())) {
     last_error = describe(sent.url, outcome);
     reports.on_change();
     return;
   }
-  if (auto member = hinted_number(outcome.headers, hint::busy))
+  if (auto member = outcome.hints.busy_member)
     return window.park(sent.step, *member);
   auto ended_us = now_us();
   ++wiring.stats->deliveries;
@@ -312,7 +305,7 @@ void subscription_state::on_answer(uint64_t attempt_id,
     static_cast<uint64_t>(std::max<int64_t>(ended_us - sent.began_us, 0)));
   if (!sent.inherited.empty() && !outcome.reply.empty())
     replies.mark(whole_name(spec.uid), sent.inherited, outcome, sent.event);
-  if (has_hint(outcome.headers, hint::broken))
+  if (outcome.hints.is_broken)
     window.suspect(sent.step, false);
   auto has_failed
     = window.is_current(sent.step) && window.is_failure(sent.step.leg, outcome);
@@ -357,7 +350,7 @@ void subscription_state::on_no_answer(uint64_t attempt_id,
       is_loss_of_member(lost) && window.suspect(sent.step)) {
     delivery_outcome none;
     none.error = lost.detail;
-    add_hint(none.headers, hint::one_member);
+    none.hints.is_of_one_member = true;
     return on_answer(attempt_id, std::move(none));
   }
   // Otherwise the event is not to blame, so nothing is counted.

@@ -96,7 +96,7 @@ void supervisor_state::start(subscription_child& x) {
   wiring.channel = owner->actor;
   wiring.info = owner->info;
   wiring.replica = wiring_.shards.at(owner->info.shard.value);
-  wiring.dispatcher = wiring_.dispatcher;
+  wiring.router = wiring_.router;
   wiring.groups = wiring_.groups;
   wiring.map = wiring_.map;
   wiring.supervisor = supervisor_self_actor{self_};
@@ -104,7 +104,6 @@ void supervisor_state::start(subscription_child& x) {
   wiring.seed = next_seed_++;
   wiring.warn = wiring_.warn;
   wiring.wall_ms = wiring_.wall_ms;
-  wiring.may_be_channel = wiring_.may_be_channel;
   wiring.compute = wiring_.compute;
   x.actor = self_->spawn(subscription, std::move(wiring), x.spec);
   self_->monitor(x.actor);

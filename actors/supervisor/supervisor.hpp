@@ -20,6 +20,7 @@
 #include "actors/cluster/local_actors.hpp"
 #include "actors/cluster/shard_map.hpp"
 #include "actors/host/engine_driver.hpp"
+#include "actors/protocol/delivery_router.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/node_interfaces.hpp"
 #include "actors/protocol/stats.hpp"
@@ -40,7 +41,7 @@ struct supervisor_wiring {
   std::vector<shard_actor> shards;   ///< By number.
   std::vector<reader_actor> readers; ///< Given out in turn; at least one.
   directory_actor directory;
-  dispatcher_actor dispatcher;
+  delivery_router router;
   group_actor groups;
   std::shared_ptr<storage::tail_cache> tail;
   std::shared_ptr<node_stats> stats;
@@ -54,7 +55,6 @@ struct supervisor_wiring {
   /// One line about a restart, or a subscriber's replies. Any thread.
   std::function<void(const std::string& line)> warn;
   std::shared_ptr<engine> engines; ///< Needed only for logs in engines.
-  std::function<bool(std::string_view)> may_be_channel; ///< For subscriptions.
   /// As `subscription_wiring::compute`.
   std::function<bool(size_t, size_t, std::function<void()>)> compute;
 };

@@ -13,7 +13,7 @@
 
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
-#include "actors/workload/workload_actor.hpp"
+#include "actors/workload/workload_impl.hpp"
 
 namespace eventd::actors {
 
@@ -41,25 +41,35 @@ std::string random_end(const std::string& uid) {
 
 } // namespace
 
-workload_actor::workload_actor(caf::actor_config& config,
-                               workload_wiring wiring, workload_order order)
-  : caf::event_based_actor(config), wiring_(std::move(wiring)),
+workload_impl::workload_impl(caf::actor_config& config, workload_wiring wiring,
+                             workload_order order)
+  : workload_actor::base(config), wiring_(std::move(wiring)),
     core_([this] { return random_end(wiring_.new_uid()); },
           [this] { return *wiring_.processes > crowded_processes; }) {
   core_.configure(std::move(order));
 }
 
-caf::behavior workload_actor::make_behavior() {
+workload_actor::behavior_type workload_impl::make_behavior() {
   set_exit_handler([this](caf::exit_msg&) { end_now(); });
   pump();
   return {
-    [this](atom::deliver, delivery_request& x) { deliver(x); },
-    [this](atom::hook, const std::string&, const std::string& x) { proxy(x); },
-    [this](atom::read, const std::string&, const std::string& x) { read(x); },
-    [this](atom::stop, const std::string&, const std::string&) {
+    [this](atom::deliver, delivery_request& x) {
+      deliver(x);
+      return caf::delegated<delivery_outcome>{};
+    },
+    [this](atom::hook, const std::string&, proxied_request& x) {
+      proxy(std::move(x));
+      return caf::delegated<proxied_answer>{};
+    },
+    [this](atom::read, const std::string&, log_request& x) {
+      read(std::move(x));
+      return caf::delegated<log_answer>{};
+    },
+    [this](atom::stop, const std::string&, end_request) {
       stoppers_.push_back(make_response_promise());
       core_.end(deleted_drain_ms, now());
       pump();
+      return caf::delegated<end_answer>{};
     },
     [this](atom::stop, uint64_t drain_ms) {
       core_.end(static_cast<int64_t>(drain_ms), now());
@@ -80,17 +90,18 @@ caf::behavior workload_actor::make_behavior() {
     [this](atom::rest) {
       resters_.push_back(make_response_promise());
       pump();
+      return caf::delegated<bool>{};
     },
   };
 }
 
-moment workload_actor::now() const {
+moment workload_impl::now() const {
   auto steady = home_system().clock().now().time_since_epoch();
   return {std::chrono::duration_cast<std::chrono::milliseconds>(steady).count(),
           wiring_.wall_ms()};
 }
 
-void workload_actor::pump() {
+void workload_impl::pump() {
   auto at = now();
   auto steps = core_.next(at);
   for (auto& x : steps.starts)
@@ -103,7 +114,7 @@ void workload_actor::pump() {
     answer(x);
   if (requests_.empty())
     for (auto& x : std::exchange(resters_, {}))
-      x.deliver(std::string{});
+      x.deliver(true);
   if (steps.wake_ms)
     wake_at(*steps.wake_ms);
   forget_lanes();
@@ -115,7 +126,7 @@ void workload_actor::pump() {
 
 /// The timer is the timeout of a request that is never sent. A delayed message
 /// would keep an actor that has ended in memory, for a job as long as a week.
-void workload_actor::after(int64_t ms, std::function<void()> then) {
+void workload_impl::after(int64_t ms, std::function<void()> then) {
   auto timer = new_request_id(caf::message_priority::normal);
   add_multiplexed_response_handler(
     timer.response_id(),
@@ -125,7 +136,7 @@ void workload_actor::after(int64_t ms, std::function<void()> then) {
 }
 
 /// An earlier timer is enough, because each `pump` asks for the next one.
-void workload_actor::wake_at(int64_t ms) {
+void workload_impl::wake_at(int64_t ms) {
   if (!timers_.empty() && *timers_.begin() <= ms)
     return;
   timers_.insert(ms);
@@ -135,7 +146,7 @@ void workload_actor::wake_at(int64_t ms) {
   });
 }
 
-void workload_actor::end_now() {
+void workload_impl::end_now() {
   for (auto& [pod, lane] : lanes_)
     close(lane);
   auto why = to_caf(
@@ -148,13 +159,13 @@ void workload_actor::end_now() {
   for (auto& x : std::exchange(readers_, {}))
     x.promise.deliver(why);
   for (auto& x : std::exchange(stoppers_, {}))
-    x.deliver(std::string{});
+    x.deliver(end_answer{});
   quit(caf::exit_reason::user_shutdown);
 }
 
 // -- processes ----------------------------------------------------------------
 
-void workload_actor::start(workload_steps::start& x) {
+void workload_impl::start(workload_steps::start& x) {
   auto& lane = lanes_[x.pod];
   lane.name = wiring_.uid + '/' + x.pod + '/' + std::to_string(++serial_);
   lane.tail.clear();
@@ -164,7 +175,7 @@ void workload_actor::start(workload_steps::start& x) {
   ask_host(x.pod, std::move(x.what));
 }
 
-void workload_actor::ask_host(const std::string& pod, host_request what) {
+void workload_impl::ask_host(const std::string& pod, host_request what) {
   auto& lane = lanes_.at(pod);
   ++lane.asks;
   auto heard = [this, pod, name = lane.name](const result<program_news>& news) {
@@ -178,8 +189,8 @@ void workload_actor::ask_host(const std::string& pod, host_request what) {
       [heard](const caf::error& why) { heard(from_caf(why)); });
 }
 
-void workload_actor::hear(const std::string& pod,
-                          const result<program_news>& news) {
+void workload_impl::hear(const std::string& pod,
+                         const result<program_news>& news) {
   auto at = now();
   auto& lane = lanes_.at(pod);
   --lane.asks;
@@ -214,7 +225,7 @@ void workload_actor::hear(const std::string& pod,
   pump();
 }
 
-void workload_actor::close(pod_lane& lane) {
+void workload_impl::close(pod_lane& lane) {
   if (lane.name.empty())
     return;
   send(wiring_.host, atom::stop_v, std::exchange(lane.name, {}));
@@ -225,7 +236,7 @@ void workload_actor::close(pod_lane& lane) {
 }
 
 /// A log goes with its Pod.
-void workload_actor::forget_lanes() {
+void workload_impl::forget_lanes() {
   std::erase_if(lanes_, [this](const auto& lane) {
     return lane.second.name.empty()
            && std::ranges::none_of(core_.instances(), [&](const instance& x) {
@@ -236,7 +247,7 @@ void workload_actor::forget_lanes() {
 
 // -- reports ------------------------------------------------------------------
 
-void workload_actor::report(moment at) {
+void workload_impl::report(moment at) {
   const auto& all = core_.instances();
   if (has_output_ && at.ms < report_due_ms_)
     wake_at(report_due_ms_);
@@ -262,9 +273,9 @@ void workload_actor::report(moment at) {
   send(wiring_.watcher, atom::report_v, wiring_.uid, json::serialize(made));
 }
 
-caf::actor spawn_workload(caf::actor_system& system, workload_wiring wiring,
-                          workload_order order) {
-  return system.spawn<workload_actor>(std::move(wiring), std::move(order));
+workload_actor spawn_workload(caf::actor_system& system, workload_wiring wiring,
+                              workload_order order) {
+  return system.spawn<workload_impl>(std::move(wiring), std::move(order));
 }
 
 } // namespace eventd::actors

@@ -9,11 +9,10 @@
 #include <optional>
 #include <string>
 
-#include <caf/actor.hpp>
 #include <caf/allowed_unsafe_message_type.hpp>
 
 #include "actors/host/host_actor.hpp"
-#include "actors/protocol/interfaces.hpp"
+#include "actors/protocol/workload_interfaces.hpp"
 #include "actors/source/report.hpp"
 #include "actors/workload/workload_core.hpp"
 
@@ -27,7 +26,7 @@ inline constexpr size_t crowded_processes = 32;
 
 struct workload_wiring {
   std::string uid;
-  dispatcher_actor dispatcher;
+  dispatcher_actor dispatcher; ///< The gateway, which reaches the instances.
   host_actor host;
   /// Gets a JSON object at each change: all `pods`, and the encoded report of a
   /// ContainerSource in `source`.
@@ -42,16 +41,20 @@ struct workload_wiring {
   std::function<void(const std::string&)> note; ///< May be empty.
 };
 
-/// Starts a WORKLOAD. It answers what protocol/workloads.hpp lists. Its runner
-/// also sends it these, of which only the last has an answer:
-///
-///     configure, workload_order
-///     release, pod      a user has deleted the Pod
-///     stop, drain_ms    it ends its instances, and then itself
-///     rest              -> "", once it has answered all requests
-///
+/// WORKLOAD: runs the instances of one object. A delivery fails with
+/// `no_responders` as a `proxied_request` does.
+using workload_actor = dispatcher_actor::extend_with<workload_calls>::extend<
+  // The rest comes from its runner.
+  caf::reacts_to<atom::configure, workload_order>,
+  // A user has deleted the Pod of this name.
+  caf::reacts_to<atom::release, std::string>,
+  // Ends its instances, and then itself. They get so many ms to finish.
+  caf::reacts_to<atom::stop, uint64_t>,
+  // Answers once it has answered all requests.
+  caf::replies_to<atom::rest>::with<bool>>;
+
 /// Thread: scheduler. Blocking: never.
-caf::actor spawn_workload(caf::actor_system& system, workload_wiring wiring,
-                          workload_order order);
+workload_actor spawn_workload(caf::actor_system& system, workload_wiring wiring,
+                              workload_order order);
 
 } // namespace eventd::actors

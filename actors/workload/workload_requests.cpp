@@ -8,8 +8,7 @@
 
 #include "actors/channel/lineage.hpp"
 #include "actors/protocol/error.hpp"
-#include "actors/protocol/named_fields.hpp"
-#include "actors/workload/workload_actor.hpp"
+#include "actors/workload/workload_impl.hpp"
 
 namespace eventd::actors {
 
@@ -34,16 +33,16 @@ std::string url_at(const std::string& address, std::string_view url) {
          + std::string{rest == url.npos ? "/" : url.substr(rest)};
 }
 
-std::string encoded_answer(http_reply x) {
+proxied_answer proxied_answer_of(http_reply x) {
   proxied_answer made{static_cast<uint32_t>(x.status), {}, std::move(x.body)};
   for (auto& [name, value] : x.headers)
     made.headers.push_back({std::move(name), std::move(value)});
-  return to_fields(made);
+  return made;
 }
 
 } // namespace
 
-void workload_actor::add(open_request x, workload_core::request asked) {
+void workload_impl::add(open_request x, workload_core::request asked) {
   asked.id = ++serial_;
   auto ok
     = bytes_ > 0 && bytes_ + x.bytes > workload_bytes_max
@@ -59,13 +58,12 @@ void workload_actor::add(open_request x, workload_core::request asked) {
   pump();
 }
 
-void workload_actor::deliver(delivery_request& x) {
+void workload_impl::deliver(delivery_request& x) {
   auto promise = make_response_promise();
   if (x.event.size() != 1) {
     promise.deliver(to_caf(unreadable_request()));
     return;
   }
-  unpack_secrets(x);
   auto event = x.event[0];
   workload_core::request asked;
   if (core_.order().shape == workload_shape::job) {
@@ -77,18 +75,18 @@ void workload_actor::deliver(delivery_request& x) {
   add({std::move(promise), std::move(x), bytes}, std::move(asked));
 }
 
-void workload_actor::proxy(const std::string& text) {
+void workload_impl::proxy(proxied_request x) {
   auto promise = make_response_promise();
-  proxied_request x;
-  if (!from_fields(text, x) || !x.target.starts_with('/')
+  if (!x.target.starts_with('/')
       || core_.order().shape == workload_shape::job) {
     promise.deliver(to_caf(unreadable_request()));
     return;
   }
-  add({std::move(promise), std::move(x), text.size()}, {0, false});
+  auto bytes = x.bytes();
+  add({std::move(promise), std::move(x), bytes}, {0, false});
 }
 
-void workload_actor::send_on(const workload_steps::send& x) {
+void workload_impl::send_on(const workload_steps::send& x) {
   auto& what = requests_.at(x.request).what;
   if (auto* event = std::get_if<delivery_request>(&what))
     send_event(x.request, std::move(*event), x.address);
@@ -97,8 +95,8 @@ void workload_actor::send_on(const workload_steps::send& x) {
                  x.address);
 }
 
-void workload_actor::send_event(uint64_t id, delivery_request x,
-                                const std::string& address) {
+void workload_impl::send_event(uint64_t id, delivery_request x,
+                               const std::string& address) {
   x.target = url_at(address, x.target);
   x.ca = nullptr;
   x.is_to_instance = true;
@@ -113,7 +111,7 @@ void workload_actor::send_event(uint64_t id, delivery_request x,
       [this, id](const caf::error& why) { fail_request(id, from_caf(why)); });
 }
 
-void workload_actor::finish_event(uint64_t id, delivery_outcome outcome) {
+void workload_impl::finish_event(uint64_t id, delivery_outcome outcome) {
   // The event is not to blame if eventd has ended the instance.
   if (core_.finish(id) && outcome.status == 0)
     answer({id, failure{ec::no_responders, "its instance was stopped"}});
@@ -122,7 +120,7 @@ void workload_actor::finish_event(uint64_t id, delivery_outcome outcome) {
   pump();
 }
 
-void workload_actor::fail_request(uint64_t id, failure why) {
+void workload_impl::fail_request(uint64_t id, failure why) {
   if (why.field == port_is_closed) {
     core_.finish_unsent(id, now());
     why = {ec::no_responders, "its instance has closed its port"};
@@ -133,8 +131,8 @@ void workload_actor::fail_request(uint64_t id, failure why) {
   pump();
 }
 
-void workload_actor::send_request(uint64_t id, proxied_request x,
-                                  const std::string& address) {
+void workload_impl::send_request(uint64_t id, proxied_request x,
+                                 const std::string& address) {
   http_call call;
   call.method = std::move(x.method);
   call.url = "http://" + address + x.target;
@@ -153,8 +151,8 @@ void workload_actor::send_request(uint64_t id, proxied_request x,
     .then(
       [this, id](host_answer& reply) {
         core_.finish(id);
-        answer(id, caf::make_message(
-                     encoded_answer(std::get<http_reply>(std::move(reply)))));
+        answer(id, caf::make_message(proxied_answer_of(
+                     std::get<http_reply>(std::move(reply)))));
         pump();
       },
       [this, id](const caf::error& error) {
@@ -166,14 +164,14 @@ void workload_actor::send_request(uint64_t id, proxied_request x,
       });
 }
 
-void workload_actor::answer(uint64_t id, caf::message x) {
+void workload_impl::answer(uint64_t id, caf::message x) {
   if (auto found = requests_.extract(id)) {
     bytes_ -= found.mapped().bytes;
     found.mapped().promise.deliver(std::move(x));
   }
 }
 
-void workload_actor::answer(const workload_steps::answer& x) {
+void workload_impl::answer(const workload_steps::answer& x) {
   if (!x.outcome)
     return answer(x.request, caf::make_message(to_caf(x.outcome.error())));
   delivery_outcome made;
@@ -184,11 +182,9 @@ void workload_actor::answer(const workload_steps::answer& x) {
 
 // -- logs ---------------------------------------------------------------------
 
-void workload_actor::read(const std::string& text) {
-  log_reader x{make_response_promise(), {}, now().ms};
-  if (!from_fields(text, x.what)) {
-    x.promise.deliver(to_caf(unreadable_request()));
-  } else if (readers_.size() >= log_readers_max) {
+void workload_impl::read(log_request what) {
+  log_reader x{make_response_promise(), std::move(what), now().ms};
+  if (readers_.size() >= log_readers_max) {
     x.promise.deliver(to_caf(failure{
       ec::overloaded, "too many follow the logs of " + core_.order().title}));
   } else {
@@ -198,7 +194,7 @@ void workload_actor::read(const std::string& text) {
   }
 }
 
-result<log_answer> workload_actor::read_now(const log_request& what) const {
+result<log_answer> workload_impl::read_now(const log_request& what) const {
   const auto& all = core_.instances();
   auto x = std::ranges::find_if(
     all, [&](const instance& y) { return y.pod.name == what.pod; });
@@ -218,7 +214,7 @@ result<log_answer> workload_actor::read_now(const log_request& what) const {
                    : who + " is waiting to start: " + x->pod.reason};
 }
 
-void workload_actor::wake_readers(moment at) {
+void workload_impl::wake_readers(moment at) {
   std::erase_if(readers_, [&](log_reader& x) {
     auto found = read_now(x.what);
     if (found && found->text.empty() && !found->is_ended && at.ms < x.end_ms) {
@@ -226,7 +222,7 @@ void workload_actor::wake_readers(moment at) {
       return false;
     }
     if (found)
-      x.promise.deliver(to_fields(*found));
+      x.promise.deliver(std::move(*found));
     else
       x.promise.deliver(to_caf(found.error()));
     return true;

@@ -13,8 +13,9 @@
 #include <vector>
 
 #include "actors/cluster/member_versions.hpp"
-#include "actors/protocol/groups.hpp"
+#include "actors/protocol/delivery_router.hpp"
 #include "actors/protocol/interfaces.hpp"
+#include "actors/protocol/workload_interfaces.hpp"
 #include "runtime/cloudevents/cloudevents.hpp"
 #include "runtime/config/cores.hpp"
 #include "runtime/net/byte_budget.hpp"
@@ -51,7 +52,8 @@ struct bus_wiring {
   actors::directory_actor directory;
   actors::store_actor store; ///< All objects.
   sources_actor sources;
-  actors::group_actor groups;
+  actors::group_proxy_actor groups;
+  actors::delivery_router router;
   actors::resources_actor resources;   ///< Pauses and resumes subscriptions.
   actors::supervisor_actor supervisor; ///< Of this node.
   actors::supervisor_actor catalog;    ///< Of the whole cluster.

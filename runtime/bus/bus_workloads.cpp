@@ -3,17 +3,12 @@
 //
 // What the bus asks the instances of workloads, and sends for them.
 
-#include "actors/protocol/named_fields.hpp"
 #include "runtime/bus/bus.hpp"
 #include "storage/model/backoff.hpp"
 
 namespace eventd::runtime {
 
 namespace {
-
-using service_proxy_actor
-  = caf::typed_actor<caf::replies_to<actors::atom::hook, std::string,
-                                     std::string>::with<std::string>>;
 
 /// A WORKLOAD keeps the deadline of each request itself. This one only ends the
 /// wait for an answer that was lost.
@@ -48,21 +43,12 @@ until_taken(bus& on, std::string target, size_t bytes, int64_t patience_ms,
 task<result<actors::proxied_answer>>
 bus::ask_service(std::string key, actors::proxied_request request,
                  std::function<bool()> has_left) {
-  auto text = actors::to_fields(request);
-  std::string{}.swap(request.body);
-  auto to = caf::actor_cast<service_proxy_actor>(shared_.wiring.groups);
   auto attempt = [&] {
-    return bridge_.ask_within(service_answer_timeout_s, to,
-                              actors::atom::hook_v, key, text);
+    return bridge_.ask_within(service_answer_timeout_s, shared_.wiring.groups,
+                              actors::atom::hook_v, key, request);
   };
-  auto answer = co_await until_taken<std::string>(
-    *this, key, text.size(), limits::cold_start_ms_max, has_left, attempt);
-  if (!answer)
-    co_return answer.error();
-  actors::proxied_answer made;
-  if (!actors::from_fields(*answer, made))
-    co_return failure{ec::internal, "the answer of a workload is malformed"};
-  co_return made;
+  co_return co_await until_taken<actors::proxied_answer>(
+    *this, key, request.bytes(), limits::cold_start_ms_max, has_left, attempt);
 }
 
 task<result<actors::delivery_outcome>>
@@ -71,8 +57,9 @@ bus::send_event(actors::delivery_request request, int64_t patience_ms,
   auto timeout_s
     = static_cast<uint64_t>(request.timeout_ms) / 1'000 + limits::ask_timeout_s;
   auto attempt = [&] {
-    return bridge_.ask_within(timeout_s, shared_.wiring.groups,
-                              actors::atom::deliver_v, request);
+    const auto& receiver = shared_.wiring.router.route(request);
+    return bridge_.ask_within(timeout_s, receiver, actors::atom::deliver_v,
+                              request);
   };
   co_return co_await until_taken<actors::delivery_outcome>(
     *this, request.target, request.event.records().size(), patience_ms,

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "actors/kind/workloads/pod.hpp"
-#include "actors/protocol/named_fields.hpp"
 #include "runtime/api/request.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
@@ -17,24 +17,6 @@ namespace {
 
 /// A follower notices after at most this time that its client has left.
 constexpr uint64_t log_wait_ms = 5'000;
-
-/// The part of the GROUP PROXY that passes a `log_request` on.
-using log_source_actor
-  = caf::typed_actor<caf::replies_to<actors::atom::read, std::string,
-                                     std::string>::with<std::string>>;
-
-/// Repeats the question while the workload's shard has no leader.
-task<result<std::string>> ask_for_log(bus& on, const std::string& workload,
-                                      const actors::log_request& what) {
-  auto to = caf::actor_cast<log_source_actor>(on.shared().wiring.groups);
-  // GCC 12 warns if the frame of a coroutine holds a lambda itself.
-  std::function<task<result<std::string>>()> attempt
-    = [&on, to, workload, request = actors::to_fields(what)] {
-        return on.asks().wait_for(limits::ask_timeout_s, to,
-                                  actors::atom::read_v, workload, request);
-      };
-  return find_owner<std::string>(std::move(attempt));
-}
 
 failure invalid_log_option(const std::string& name, const std::string& why) {
   return {ec::invalid_resource, name + ": " + why, name};
@@ -177,14 +159,15 @@ task<result<std::string>> pod_log_reader::next() {
   co_return take(std::move(*answer));
 }
 
+/// Repeats the question while the workload's shard has no leader.
 task<result<actors::log_answer>> pod_log_reader::ask() {
-  auto text = co_await ask_for_log(bus_, workload_, query_.what);
-  if (!text)
-    co_return text.error();
-  actors::log_answer made;
-  if (!actors::from_fields(*text, made))
-    co_return failure{ec::internal, "the Pod's node gave a malformed answer"};
-  co_return made;
+  // GCC 12 warns if the frame of a coroutine holds a lambda itself.
+  std::function<task<result<actors::log_answer>>()> attempt = [this] {
+    return bus_.asks().wait_for(limits::ask_timeout_s,
+                                bus_.shared().wiring.groups,
+                                actors::atom::read_v, workload_, query_.what);
+  };
+  return find_owner<actors::log_answer>(std::move(attempt));
 }
 
 std::string pod_log_reader::take(actors::log_answer answer) {

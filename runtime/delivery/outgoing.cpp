@@ -175,7 +175,7 @@ delivery_outcome outcome_of(const failure& why) {
   out.error = why.detail.empty() ? std::string{name_of(why.code)} : why.detail;
   if (why == ec::forbidden || why.field == actors::port_is_closed
       || why.field == actors::no_connection)
-    actors::add_hint(out.headers, actors::hint::unreachable);
+    out.hints.is_unreachable = true;
   return out;
 }
 

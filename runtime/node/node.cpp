@@ -360,6 +360,7 @@ void node::serve() {
   wiring.store = caf::actor_cast<actors::store_actor>(controller_);
   wiring.sources = caf::actor_cast<sources_actor>(controller_);
   wiring.groups = group_proxy_;
+  wiring.router = router_;
   wiring.resources = resources_;
   wiring.supervisor = supervisor_;
   wiring.catalog = caf::actor_cast<actors::supervisor_actor>(controller_);

@@ -135,7 +135,8 @@ private:
   actors::directory_actor directory_;
   actors::supervisor_self_actor supervisor_;
   actors::channel_sender_actor channel_sender_;
-  actors::group_actor group_proxy_;
+  actors::group_proxy_actor group_proxy_;
+  actors::delivery_router router_;
   actors::controller_actor controller_;
   actors::resources_actor resources_; ///< A FORWARDER to them.
   actors::cluster_actor membership_;

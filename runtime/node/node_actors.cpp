@@ -189,20 +189,22 @@ void node::spawn_services() {
   directory_ = system_->spawn(actors::directory, directory);
   auto sending = gateway_->sender_wiring(directory_);
   channel_sender_ = actors::spawn_channel_sender(*system_, sending);
-  group_proxy_ = actors::make_group_proxy(*system_, directory.forwarding,
-                                          channel_sender_, sending.check,
-                                          {hosts_, gateway_->service_check()});
+  group_proxy_
+    = actors::make_group_proxy(*system_, directory.forwarding, sending.check,
+                               {hosts_, gateway_->service_check()});
+  router_ = {sending.http, channel_sender_, group_proxy_, hosts_,
+             [own = sending.own_urls](std::string_view url) {
+               return actors::may_be_channel(url, own);
+             }};
   make_engines();
   actors::supervisor_wiring wiring;
   wiring.engines = engines_;
   wiring.shards = shards_;
   wiring.readers = readers_;
   wiring.directory = directory_;
-  wiring.dispatcher = wiring.groups = group_proxy_;
+  wiring.router = router_;
+  wiring.groups = group_proxy_;
   wiring.compute = std::bind_front(&compute_pool::add, gateway_->pool());
-  wiring.may_be_channel = [own = sending.own_urls](std::string_view url) {
-    return actors::may_be_channel(url, own);
-  };
   wiring.tail = tail_;
   wiring.stats = stats_;
   wiring.wall_ms = wall_ms;
@@ -264,7 +266,8 @@ void node::spawn_controller() {
   options.guard = gateway_->authority().targets();
   host_ = host_thread::start(*system_, std::move(options));
   wiring.outlets.host = host_->handle();
-  wiring.outlets.dispatcher = wiring.groups = group_proxy_;
+  wiring.outlets.router = router_;
+  wiring.groups = group_proxy_;
   wiring.outlets.own_url = local_url();
   wiring.outlets.tokens = gateway_->tokens();
   wiring.outlets.sink_url = gateway_->sink_urls(local_url());
@@ -341,6 +344,7 @@ void node::end_actors() {
     link_->close();
   link_ = {};
   group_proxy_ = nullptr;
+  router_ = {};
   end(membership_);
   end(controller_);
   end(resources_);

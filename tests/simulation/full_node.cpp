@@ -13,6 +13,7 @@
 #include <caf/monitorable_actor.hpp>
 
 #include "actors/controller/controller.hpp"
+#include "actors/delivery/channel_target.hpp"
 #include "actors/directory/directory.hpp"
 #include "actors/group/group_proxy.hpp"
 #include "actors/log_writer/log_writer.hpp"
@@ -223,12 +224,16 @@ void full_node::spawn_services() {
   directory_ = system.spawn(actors::directory, std::move(names));
   channel_sender_ = spawn_channel_sender(
     system, {directory_, caf::actor_cast<dispatcher_actor>(port_)});
-  group_proxy_ = make_group_proxy(system, forwarding_, channel_sender_);
+  group_proxy_ = make_group_proxy(system, forwarding_);
+  router_
+    = {caf::actor_cast<dispatcher_actor>(port_), channel_sender_, group_proxy_,
+       nullptr, [](std::string_view url) { return may_be_channel(url, {}); }};
   supervisor_wiring wiring;
   wiring.shards = shards_;
   wiring.readers = {reader_};
   wiring.directory = directory_;
-  wiring.dispatcher = wiring.groups = group_proxy_;
+  wiring.router = router_;
+  wiring.groups = group_proxy_;
   wiring.tail = tail_;
   wiring.stats = stats_;
   wiring.wall_ms = [this] { return wall_ms(); };
@@ -255,7 +260,8 @@ void full_node::spawn_controller() {
   wiring.stats = stats_;
   wiring.forwarding = forwarding_;
   wiring.outlets.host = caf::actor_cast<host_actor>(port_);
-  wiring.outlets.dispatcher = wiring.groups = group_proxy_;
+  wiring.outlets.router = router_;
+  wiring.groups = group_proxy_;
   wiring.outlets.own_url = "http://eventd.invalid";
   wiring.outlets.cluster.url = "http://kubernetes.invalid";
   wiring.wall_ms = [this] { return wall_ms(); };

@@ -14,8 +14,10 @@
 #include "actors/cluster/forwarder.hpp"
 #include "actors/delivery/channel_sender.hpp"
 #include "actors/link/link.hpp"
+#include "actors/protocol/delivery_router.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/stats.hpp"
+#include "actors/protocol/workload_interfaces.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/database.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
@@ -121,7 +123,8 @@ private:
   actors::reader_actor reader_;
   std::vector<actors::shard_actor> shards_;
   actors::channel_sender_actor channel_sender_;
-  actors::group_actor group_proxy_;
+  actors::group_proxy_actor group_proxy_;
+  actors::delivery_router router_;
   actors::directory_actor directory_;
   actors::supervisor_self_actor supervisor_;
   actors::controller_actor controller_;

@@ -111,7 +111,7 @@ TEST_CASE_METHOD(group_stage, "progress extends the deadline of an event",
   while (now < 5'000 && ask(progress)->has_value())
     pass(50);
   CHECK(now == 100 * job_extensions_max);
-  CHECK(has_hint(outcome->value().headers, hint::one_member));
+  CHECK(outcome->value().hints.is_of_one_member);
 }
 
 TEST_CASE_METHOD(group_stage,
@@ -119,12 +119,11 @@ TEST_CASE_METHOD(group_stage,
                  "[group]") {
   join(session_named("a", 1));
   auto event = request_for(group_mode::by_key);
-  add_hint(event.headers, hint::backlog, 2);
+  event.flow.backlog = 2;
   auto busy = [&] {
     ++event.origin.offset;
     auto outcome = deliver(event);
-    return *outcome ? hinted_number(outcome->value().headers, hint::busy)
-                    : std::nullopt;
+    return *outcome ? outcome->value().hints.busy_member : std::nullopt;
   };
   for (int i = 0; i < 5; ++i)
     CHECK_FALSE(busy());
@@ -140,7 +139,7 @@ TEST_CASE_METHOD(group_stage,
   CHECK(member);
   join(session_named("takes-only-calls", 0));
   CHECK(fill() == member);
-  remove_hints(event.headers);
+  event.flow = {};
   CHECK_FALSE(busy());
 }
 

@@ -85,7 +85,7 @@ TEST_CASE_METHOD(
     if (dice() % 8 == 0) {
       auto event = request_for(static_cast<group_mode>(dice() % 3));
       if (dice() % 4 == 0)
-        add_hint(event.headers, hint::alone);
+        event.flow.is_alone = true;
       outcomes.push_back(deliver(event));
     }
     if (dice() % 500 == 0)

@@ -7,13 +7,14 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/group/group_batch.hpp"
+#include "actors/protocol/delivery_router.hpp"
 #include "actors/protocol/error.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 
 namespace eventd::actors {
 
 TEST_CASE_METHOD(tests::actor_fixture,
-                 "a delivery goes to the group that it names, on any node",
+                 "a delivery goes straight to its destination, on any node",
                  "[group]") {
   auto named = [this](const std::string& name) {
     return system.spawn([name]() -> caf::behavior {
@@ -28,26 +29,49 @@ TEST_CASE_METHOD(tests::actor_fixture,
   auto map = std::make_shared<shard_map>(1, 1);
   auto locals = std::make_shared<local_actors>();
   locals->set_group("shop/g", named("group"));
-  auto proxy
-    = make_group_proxy(system, {map, locals, named("link")},
-                       caf::actor_cast<dispatcher_actor>(named("others")));
-  auto receiver = [&](uint64_t leader, const char* target) {
-    map->set(shard_id{0}, leader);
-    delivery_request x;
-    x.target = target;
-    auto answer = self->request(proxy, caf::infinite, atom::deliver_v, x);
-    run();
-    std::string name;
-    answer.receive(
-      [&](const delivery_outcome& y) { name = y.body; },
-      [&](const caf::error& why) { name = name_of(from_caf(why).code); });
-    return name;
+  locals->set_workload("kind/shop/w", named("workload"));
+  auto hosts = std::make_shared<served_hosts>();
+  hosts->set("w.shop.svc.cluster.local", "w", {"kind/shop/w", "shop", "w", ""});
+  hosts->set("j.shop.svc.cluster.local", "j",
+             {"kind/shop/w", "shop", "j", "", true});
+  auto only_friends = [](std::string_view from, const auto&) {
+    return from == "friend" ? result<void>{} : failure{ec::forbidden, "no"};
   };
+  delivery_router router{
+    caf::actor_cast<dispatcher_actor>(named("gateway")),
+    caf::actor_cast<dispatcher_actor>(named("channels")),
+    make_group_proxy(system, {map, locals, named("link")}, only_friends,
+                     {hosts, only_friends}),
+    hosts, [](std::string_view url) { return url == "http://channel/"; }};
+  auto receiver
+    = [&](uint64_t leader, const char* target, const char* from = "shop") {
+        map->set(shard_id{0}, leader);
+        delivery_request x;
+        x.target = target;
+        x.namespace_name = from;
+        const auto& to = router.route(x);
+        auto answer = self->request(to, caf::infinite, atom::deliver_v, x);
+        run();
+        std::string name;
+        answer.receive(
+          [&](const delivery_outcome& y) { name = y.body + y.error; },
+          [&](const caf::error& why) { name = name_of(from_caf(why).code); });
+        return name;
+      };
   CHECK(receiver(1, "group://shop/g#by-key") == "group");
   CHECK(receiver(2, "group://shop/g") == "link");
   CHECK(receiver(0, "group://shop/g") == "not_leader");
   CHECK(receiver(1, "group://shop/other") == "not_leader");
-  CHECK(receiver(0, "http://shop/g") == "others");
+  CHECK(receiver(0, "http://shop/g") == "gateway");
+  CHECK(receiver(0, "http://channel/") == "channels");
+  CHECK(receiver(1, "http://w.shop.svc/a") == "workload");
+  CHECK(receiver(2, "http://w.shop.svc/a") == "link");
+  CHECK(receiver(1, "http://j.shop.svc") == "workload");
+  CHECK(receiver(1, "http://j.shop.svc", "friend") == "gateway");
+  CHECK(receiver(1, "http://w.shop.svc", "friend") == "workload");
+  CHECK(receiver(1, "group://shop/g", "friend") == "group");
+  for (const auto* target : {"http://w.shop.svc", "group://shop/g"})
+    CHECK(receiver(1, target, "stranger") == "no; so there is no answer");
 }
 
 TEST_CASE_METHOD(tests::actor_fixture, "a batch never leaves its node",
@@ -63,8 +87,7 @@ TEST_CASE_METHOD(tests::actor_fixture, "a batch never leaves its node",
   auto map = std::make_shared<shard_map>(1, 1);
   auto locals = std::make_shared<local_actors>();
   locals->set_group("shop/g", recorder);
-  auto proxy = make_group_proxy(system, {map, locals, recorder},
-                                caf::actor_cast<dispatcher_actor>(recorder));
+  auto proxy = make_group_proxy(system, {map, locals, recorder});
   auto request = std::make_shared<group_request>(group_request{"shop/g"});
   group_batch batch{{{1, request}, {2, request}}};
   for (uint64_t leader : {1, 2}) {

@@ -71,7 +71,7 @@ TEST_CASE_METHOD(group_stage,
   pass(hangs ? 1'599 : 10);
   posted.at(0)(delivery_outcome{});
   sync();
-  CHECK(has_hint(outcome->value().headers, hint::broken) == !hangs);
+  CHECK(outcome->value().hints.is_broken == !hangs);
 }
 
 } // namespace eventd::actors

@@ -203,12 +203,12 @@ TEST_CASE_METHOD(poll_stage,
   auto answer = ask(x)->value();
   SECTION("it may have") {
     pass(1'000);
-    CHECK(has_hint(outcome->value().headers, hint::unconfirmed));
+    CHECK(outcome->value().hints.is_unconfirmed);
   }
   SECTION("it has") {
     take_after(answer);
     pass(1'000);
-    CHECK_FALSE(has_hint(outcome->value().headers, hint::unconfirmed));
+    CHECK_FALSE(outcome->value().hints.is_unconfirmed);
   }
   SECTION("it has not") {
     ask(group_verb::hang_up{x.member, x.id});

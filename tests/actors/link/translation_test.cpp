@@ -11,6 +11,7 @@
 #include "actors/link/link_bytes.hpp"
 #include "actors/link/older_nodes.hpp"
 #include "actors/protocol/interfaces.hpp"
+#include "actors/protocol/workload_interfaces.hpp"
 #include "storage/model/bytes.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
 #include "tests/fixtures/print.hpp"
@@ -142,6 +143,92 @@ TEST_CASE_METHOD(wire_world, "a tail may have unknown fields, but not be cut",
   text.pop_back();
   CHECK(payload<subscription_status>(call_part::answer, text).error()
         == ec::invalid_request);
+}
+
+TEST_CASE_METHOD(wire_world,
+                 "only an older node gets flow control and secrets as headers",
+                 "[actors][link][versions]") {
+  const std::string hint = "eventd-group-hint";
+  delivery_request x;
+  x.headers = {{"x-request-id", "alone"}};
+  auto old = x;
+  SECTION("to a group") {
+    x.target = old.target = "group://shop/g";
+    x.flow = {true, window_of_members, 8};
+    old.headers.insert(
+      old.headers.end(),
+      {{hint, "alone"}, {hint, "window=0"}, {hint, "backlog=8"}});
+  }
+  SECTION("to a workload") {
+    x.target = old.target = "http://a.shop.svc";
+    x.secrets.signing = "key";
+    x.signed_id = "u_1_2";
+    old.headers.insert(old.headers.end(), {{"eventd token", ""},
+                                           {"eventd signing", "key"},
+                                           {"eventd id", "u_1_2"}});
+  }
+  auto sent = caf::make_message(atom::deliver_v, x);
+  CHECK(bytes(call_part::request, sent, 4) == released(atom::deliver_v, old));
+  for (uint32_t version : {3U, 4U, 5U}) {
+    auto got = payload<delivery_request>(
+      call_part::request, bytes(call_part::request, sent, version));
+    REQUIRE(got.has_value());
+    CHECK(got->headers == x.headers);
+    CHECK(got->flow.is_alone == x.flow.is_alone);
+    CHECK(got->flow.window == x.flow.window);
+    CHECK(got->flow.backlog == x.flow.backlog);
+    CHECK(got->secrets.signing == x.secrets.signing);
+    CHECK(got->signed_id == x.signed_id);
+  }
+}
+
+TEST_CASE_METHOD(wire_world,
+                 "only an older node gets an outcome's hints as headers",
+                 "[actors][link][versions]") {
+  delivery_outcome x;
+  auto old = x;
+  x.hints = {true, true, true, true, 0};
+  for (const auto* value :
+       {"unreachable", "broken", "unconfirmed", "one-member", "busy=0"})
+    old.headers.emplace_back("eventd-group-hint", value);
+  for (uint32_t version : {4U, 5U}) {
+    auto got = payload<delivery_outcome>(
+      call_part::answer,
+      bytes(call_part::answer, caf::make_message(x), version));
+    REQUIRE(got.has_value());
+    CHECK(got->headers.empty());
+    CHECK(bytes(call_part::answer, caf::make_message(*got), 4)
+          == released(old));
+  }
+}
+
+TEST_CASE_METHOD(wire_world, "a workload is asked as released nodes ask it",
+                 "[actors][link][versions]") {
+  const std::string key = "kind/shop/a";
+  auto check = [&]<class Ask, class Answer>(auto verb, Ask x,
+                                            const std::string& asked, Answer y,
+                                            const std::string& answered) {
+    call = {call_target::workload, decltype(verb)::value};
+    auto request = released(verb, key, asked);
+    CHECK(bytes(call_part::request, caf::make_message(verb, key, x), 4)
+          == request);
+    CHECK(payload<Ask>(call_part::request, request).has_value());
+    CHECK(bytes(call_part::answer, caf::make_message(y), 4)
+          == released(answered));
+    CHECK(payload<Answer>(call_part::answer, released(answered)).has_value());
+  };
+  auto header = wire_text({"name", "A", "value", "b"});
+  check(atom::hook_v, proxied_request{"PUT", "/x", {{"A", "b"}}, "in"},
+        wire_text(
+          {"method", "PUT", "target", "/x", "header", header, "body", "in"}),
+        proxied_answer{201, {{"A", "b"}}, "out"},
+        wire_text({"status", "201", "header", header, "body", "out"}));
+  check(atom::read_v, log_request{"p", true, 2, true, 3, 4, true, 5},
+        wire_text({"pod", "p", "previous", "1", "from", "2", "tails", "1",
+                   "tail", "3", "since", "4", "timestamps", "1", "wait", "5"}),
+        log_answer{"line", 6, true},
+        wire_text({"text", "line", "next", "6", "ended", "1"}));
+  check(atom::stop_v, end_request{}, "", end_answer{}, "");
 }
 
 } // namespace eventd::actors

@@ -55,6 +55,8 @@ bool same(const T& x, const T& y) {
            && x.first_offset == y.first_offset && x.stored_at == y.stored_at;
   } else if constexpr (std::is_same_v<T, shared_bytes>) {
     return *x.data == *y.data;
+  } else if constexpr (std::is_same_v<T, resolved_destination>) {
+    return x.index() == y.index();
   } else if constexpr (is_vector<T>::value) {
     return x.size() == y.size()
            && std::equal(
@@ -87,6 +89,8 @@ bool fully_set(const T& x, const T& fresh = {}) {
     return x.data && !x.data->empty();
   } else if constexpr (is_shared<T>) {
     return !x;
+  } else if constexpr (std::is_same_v<T, resolved_destination>) {
+    return x.index() != fresh.index();
   } else if constexpr (is_vector<T>::value) {
     return !x.empty() && std::all_of(x.begin(), x.end(), [](const auto& a) {
       return fully_set(a);

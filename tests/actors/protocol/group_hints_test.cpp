@@ -9,17 +9,7 @@
 
 namespace eventd::actors {
 
-TEST_CASE("hints leave other headers alone, and a loss survives as an error",
-          "[group]") {
-  header_list headers{{"x-request-id", "alone"}};
-  CHECK_FALSE(hinted_number(headers, hint::window));
-  add_hint(headers, hint::broken);
-  add_hint(headers, hint::window, 8);
-  CHECK(has_hint(headers, hint::broken));
-  CHECK(hinted_number(headers, hint::window).value() == 8);
-  CHECK_FALSE(has_hint(headers, hint::alone));
-  remove_hints(headers);
-  CHECK(headers.size() == 1);
+TEST_CASE("the loss of a member survives as an error", "[group]") {
   CHECK(is_loss_of_member(from_caf(to_caf(member_was_lost("a")))));
   CHECK_FALSE(is_loss_of_member(failure{ec::no_responders}));
 }

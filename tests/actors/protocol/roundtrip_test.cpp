@@ -56,10 +56,14 @@ template <class T>
 T with_local_fields(T x) {
   if constexpr (requires { x.secrets; })
     x.secrets = filled<delivery_secrets>();
-  if constexpr (requires { x.signed_id; })
+  if constexpr (std::is_same_v<T, delivery_request>) {
     x.signed_id = "id";
-  if constexpr (requires { x.is_to_instance; })
     x.is_to_instance = true;
+    x.flow = {true, 1, 2};
+    x.to = channel_destination{};
+  }
+  if constexpr (std::is_same_v<T, delivery_outcome>)
+    x.hints = {true, true, true, true, 1};
   if constexpr (requires { x.needed; })
     x.needed = log_offset{1};
   if constexpr (requires { x.start_group; })

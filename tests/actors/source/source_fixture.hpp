@@ -218,7 +218,7 @@ public:
     auto channel = system.spawn(fake_channel, world);
     wiring.directory = system.spawn(fake_directory, channel);
     wiring.home = system.spawn(fake_home, world);
-    wiring.dispatcher = system.spawn(fake_sink, world);
+    wiring.router.http = wiring.router.proxy = system.spawn(fake_sink, world);
     wiring.host = system.spawn(fake_host, world);
     wiring.watcher = system.spawn(fake_watcher, world);
     wiring.wall_ms = [this] { return world->now_ms + now_ms(); };

@@ -99,7 +99,7 @@ TEST_CASE("the failures of one member do not slow the others down",
   window_world x{plain(8)};
   auto failed = answered(429);
   failed.retry_after_ms = 10'000;
-  add_hint(failed.headers, hint::one_member);
+  failed.hints.is_of_one_member = true;
   for (const auto& step : x.send_all())
     x.answer(step, failed);
   CHECK(x.send_all().size() == 8);

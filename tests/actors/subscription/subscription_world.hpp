@@ -54,12 +54,12 @@ public:
     wiring.info.epoch = channel->epoch;
     wiring.info.id = channel_id{7};
     wiring.replica = replica_handle;
-    wiring.dispatcher = dispatcher_handle;
+    wiring.router = {dispatcher_handle, dispatcher_handle, dispatcher_handle};
     wiring.supervisor = supervisor_handle;
     wiring.stats = stats;
     wiring.compute = compute;
     wiring.seed = 42;
-    wiring.may_be_channel
+    wiring.router.may_be_channel
       = [](std::string_view url) { return url == "http://channel/"; };
     wiring.warn = [this](const std::string& line) { warnings.push_back(line); };
     subscriber = system.spawn(actors::subscription, wiring, spec);

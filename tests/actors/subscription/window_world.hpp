@@ -43,7 +43,7 @@ inline delivery_outcome answered(int32_t status) {
 
 inline delivery_outcome refused() {
   delivery_outcome x;
-  add_hint(x.headers, hint::unreachable);
+  x.hints.is_unreachable = true;
   return x;
 }
 

@@ -42,7 +42,7 @@ struct dispatcher_fixture : tests::gateway_fixture {
 
   static constexpr auto atom_deliver = actors::atom::deliver_v;
 
-  /// It stands before the dispatcher, as in a node.
+  /// It hands the dispatcher all that is not for a channel.
   actors::channel_sender_actor sender = actors::spawn_channel_sender(
     system, gate->sender_wiring(tests::spawn_directory(system, orders)));
 };

@@ -10,9 +10,8 @@
 #include <variant>
 #include <vector>
 
-#include <caf/event_based_actor.hpp>
+#include <caf/typed_event_based_actor.hpp>
 
-#include "actors/protocol/workloads.hpp"
 #include "actors/workload/pod_log.hpp"
 #include "actors/workload/source_view.hpp"
 #include "actors/workload/workload.hpp"
@@ -28,13 +27,13 @@ inline constexpr size_t workload_bytes_max = size_t{32} << 20;
 inline constexpr size_t log_readers_max = 256;
 
 /// WORKLOAD: carries out the steps of its core.
-class workload_actor final : public caf::event_based_actor {
+class workload_impl final : public workload_actor::base {
 public:
-  workload_actor(caf::actor_config& config, workload_wiring wiring,
-                 workload_order order);
+  workload_impl(caf::actor_config& config, workload_wiring wiring,
+                workload_order order);
 
   const char* name() const override { return "eventd.workload"; }
-  caf::behavior make_behavior() override;
+  behavior_type make_behavior() override;
 
 private:
   struct open_request {
@@ -76,7 +75,7 @@ private:
   // workload_requests.cpp
   void add(open_request x, workload_core::request asked);
   void deliver(delivery_request& x);
-  void proxy(const std::string& text);
+  void proxy(proxied_request x);
   void send_on(const workload_steps::send& x);
   void send_event(uint64_t id, delivery_request x, const std::string& address);
   void send_request(uint64_t id, proxied_request x, const std::string& address);
@@ -84,7 +83,7 @@ private:
   void fail_request(uint64_t id, failure why);
   void answer(uint64_t id, caf::message x);
   void answer(const workload_steps::answer& x);
-  void read(const std::string& text);
+  void read(log_request what);
   result<log_answer> read_now(const log_request& what) const;
   void wake_readers(moment at);
 
