@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "actors/host/engine_driver.hpp"
 
@@ -35,6 +36,11 @@ struct driver_wiring {
   /// Calls an HTTP server, and blocks until it has answered.
   std::function<result<actors::http_reply>(actors::http_call)> call;
 };
+
+/// Returns the failure that gives an object the reason `Unreachable`.
+inline failure unreachable(std::string why) {
+  return {ec::unreachable, std::move(why), "Unreachable"};
+}
 
 using driver_maker = std::unique_ptr<actors::engine>(actors::engine_access,
                                                      const driver_wiring&);

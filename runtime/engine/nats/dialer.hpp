@@ -9,7 +9,7 @@
 
 #include <nats/nats.h>
 
-#include "actors/host/engine_driver.hpp"
+#include "runtime/engine/driver.hpp"
 
 namespace eventd::runtime::engine::nats {
 
@@ -22,10 +22,6 @@ struct destroyer {
 
 using connection_ptr = std::unique_ptr<natsConnection, destroyer>;
 using message_ptr = std::unique_ptr<natsMsg, destroyer>;
-
-inline failure unreachable(std::string why) {
-  return {ec::unreachable, std::move(why), "Unreachable"};
-}
 
 /// Connects to one server after the other. libnats can reconnect by itself, but
 /// it would then send a message late, hide why it fails, and give up on a wrong

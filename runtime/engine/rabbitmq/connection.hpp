@@ -38,10 +38,6 @@ inline std::string_view text_of(amqp_bytes_t x) {
 
 amqp_table_entry_t text_entry(std::string_view name, std::string_view value);
 
-inline failure unreachable(std::string why) {
-  return {ec::unreachable, std::move(why), "Unreachable"};
-}
-
 /// Fails if AMQP cannot carry one of the names.
 result<void> check_names(std::initializer_list<std::string_view> names);
 
