@@ -53,18 +53,11 @@ workload_actor::behavior_type workload_impl::make_behavior() {
   set_exit_handler([this](caf::exit_msg&) { end_now(); });
   pump();
   return {
-    [this](atom::deliver, delivery_request& x) {
-      deliver(x);
-      return caf::delegated<delivery_outcome>{};
-    },
+    [this](atom::deliver, delivery_request& x) { return deliver(x); },
     [this](atom::hook, const std::string&, proxied_request& x) {
-      proxy(std::move(x));
-      return caf::delegated<proxied_answer>{};
+      return proxy(x);
     },
-    [this](atom::read, const std::string&, log_request& x) {
-      read(std::move(x));
-      return caf::delegated<log_answer>{};
-    },
+    [this](atom::read, const std::string&, log_request& x) { return read(x); },
     [this](atom::stop, const std::string&, end_request) {
       stoppers_.push_back(make_response_promise());
       core_.end(deleted_drain_ms, now());

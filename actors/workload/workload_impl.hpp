@@ -74,8 +74,8 @@ private:
 
   // workload_requests.cpp
   void add(open_request x, workload_core::request asked);
-  void deliver(delivery_request& x);
-  void proxy(proxied_request x);
+  caf::result<delivery_outcome> deliver(delivery_request& x);
+  caf::result<proxied_answer> proxy(proxied_request& x);
   void send_on(const workload_steps::send& x);
   void send_event(uint64_t id, delivery_request x, const std::string& address);
   void send_request(uint64_t id, proxied_request x, const std::string& address);
@@ -83,7 +83,7 @@ private:
   void fail_request(uint64_t id, failure why);
   void answer(uint64_t id, caf::message x);
   void answer(const workload_steps::answer& x);
-  void read(log_request what);
+  caf::result<log_answer> read(log_request& what);
   result<log_answer> read_now(const log_request& what) const;
   void wake_readers(moment at);
 

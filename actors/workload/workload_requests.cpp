@@ -22,8 +22,9 @@ constexpr uint64_t log_wait_ms_max = 10'000;
 /// `instance_wait_ms`, it is less than what a SUBSCRIPTION adds to its timeout.
 constexpr int64_t unanswered_hold_ms = 1'000;
 
-failure unreadable_request() {
-  return {ec::invalid_request, "the request to the workload cannot be read"};
+caf::error unreadable_request() {
+  return to_caf(
+    failure{ec::invalid_request, "the request to the workload cannot be read"});
 }
 
 /// Returns the URL with `address` in place of its host.
@@ -58,12 +59,9 @@ void workload_impl::add(open_request x, workload_core::request asked) {
   pump();
 }
 
-void workload_impl::deliver(delivery_request& x) {
-  auto promise = make_response_promise();
-  if (x.event.size() != 1) {
-    promise.deliver(to_caf(unreadable_request()));
-    return;
-  }
+caf::result<delivery_outcome> workload_impl::deliver(delivery_request& x) {
+  if (x.event.size() != 1)
+    return unreadable_request();
   auto event = x.event[0];
   workload_core::request asked;
   if (core_.order().shape == workload_shape::job) {
@@ -72,18 +70,16 @@ void workload_impl::deliver(delivery_request& x) {
     asked.event = wiring_.event_json(event);
   }
   auto bytes = event.record().size();
-  add({std::move(promise), std::move(x), bytes}, std::move(asked));
+  add({make_response_promise(), std::move(x), bytes}, std::move(asked));
+  return caf::delegated<delivery_outcome>{};
 }
 
-void workload_impl::proxy(proxied_request x) {
-  auto promise = make_response_promise();
-  if (!x.target.starts_with('/')
-      || core_.order().shape == workload_shape::job) {
-    promise.deliver(to_caf(unreadable_request()));
-    return;
-  }
+caf::result<proxied_answer> workload_impl::proxy(proxied_request& x) {
+  if (!x.target.starts_with('/') || core_.order().shape == workload_shape::job)
+    return unreadable_request();
   auto bytes = x.bytes();
-  add({std::move(promise), std::move(x), bytes}, {0, false});
+  add({make_response_promise(), std::move(x), bytes}, {0, false});
+  return caf::delegated<proxied_answer>{};
 }
 
 void workload_impl::send_on(const workload_steps::send& x) {
@@ -182,16 +178,15 @@ void workload_impl::answer(const workload_steps::answer& x) {
 
 // -- logs ---------------------------------------------------------------------
 
-void workload_impl::read(log_request what) {
-  log_reader x{make_response_promise(), std::move(what), now().ms};
-  if (readers_.size() >= log_readers_max) {
-    x.promise.deliver(to_caf(failure{
-      ec::overloaded, "too many follow the logs of " + core_.order().title}));
-  } else {
-    x.end_ms += static_cast<int64_t>(std::min(x.what.wait_ms, log_wait_ms_max));
-    readers_.push_back(std::move(x));
-    wake_readers(now());
-  }
+caf::result<log_answer> workload_impl::read(log_request& what) {
+  if (readers_.size() >= log_readers_max)
+    return to_caf(failure{ec::overloaded, "too many follow the logs of "
+                                            + core_.order().title});
+  auto end_ms
+    = now().ms + static_cast<int64_t>(std::min(what.wait_ms, log_wait_ms_max));
+  readers_.push_back({make_response_promise(), std::move(what), end_ms});
+  wake_readers(now());
+  return caf::delegated<log_answer>{};
 }
 
 result<log_answer> workload_impl::read_now(const log_request& what) const {
