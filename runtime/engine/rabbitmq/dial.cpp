@@ -14,7 +14,7 @@
 #include <openssl/ssl.h>
 
 #include "runtime/engine/rabbitmq/connection.hpp"
-#include "runtime/net/pem.hpp"
+#include "runtime/net/tls_context.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
@@ -54,28 +54,15 @@ result<void> load_pem(SSL_CTX* tls, const actors::engine_access& access) {
   auto bad = [](const char* why) {
     return failure{ec::invalid_config, why, "ConfigInvalid"};
   };
-  if (access.ca.empty()) {
+  if (access.ca.empty())
     SSL_CTX_set_default_verify_paths(tls);
-  } else {
-    auto trusted = read_certificates(access.ca);
-    if (!trusted || trusted->empty())
-      return bad("the CA for RabbitMQ is no certificate in PEM form");
-    for (const auto& x : *trusted)
-      X509_STORE_add_cert(SSL_CTX_get_cert_store(tls), x.get());
-  }
-  if (access.certificate.empty())
-    return {};
-  auto chain = read_certificates(access.certificate);
-  auto key = read_private_key(access.key);
-  if (!chain || chain->empty() || !key
-      || SSL_CTX_use_cert_and_key(tls, chain->front().get(), key.get(), nullptr,
-                                  1)
-           != 1
-      || SSL_CTX_use_PrivateKey(tls, key.get()) != 1)
+  else if (!add_authorities(tls, access.ca))
+    return bad("the CA for RabbitMQ is no certificate in PEM form");
+  if (!access.certificate.empty()
+      && !(use_chain(tls, "it", access.certificate)
+           && use_key(tls, "it", access.key)))
     return bad("the client's certificate and key for RabbitMQ must be in PEM "
                "form, and belong together");
-  for (size_t i = 1; i < chain->size(); ++i)
-    SSL_CTX_add1_chain_cert(tls, (*chain)[i].get());
   return {};
 }
 
