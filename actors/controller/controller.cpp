@@ -180,11 +180,6 @@ void controller_state::apply(const table_row& before, const stored_object& x) {
 
 // -- sources and workloads ----------------------------------------------------
 
-void controller_state::take(const std::string& uid, std::string report) {
-  if (!workloads.take(uid, report))
-    sources.take(uid, std::move(report));
-}
-
 caf::result<bool> controller_state::stop(const std::string& uid) {
   auto promise = core.self->make_response_promise<bool>();
   answer_counter pending{
@@ -224,12 +219,15 @@ controller_node_actor::behavior_type controller(controller_self self,
       return x->change_for_other(std::move(change.request));
     },
     [x](atom::lookup, const std::string& name) { return x->lookup(name); },
-    [x](atom::report, const std::string& uid, std::string& report) {
-      x->take(uid, std::move(report));
+    [x](atom::report, source_report& report) {
+      x->sources.take(std::move(report));
+    },
+    [x](atom::report, workload_report& report) {
+      x->workloads.take(std::move(report));
     },
     [x](atom::sources, bool all) { return x->sources.all_reports(all); },
-    [x](atom::hook, const std::string& key, const std::string& request) {
-      return x->sources.hook(key, request);
+    [x](atom::hook, const std::string& key, hook_request& request) {
+      return x->sources.hook(key, std::move(request));
     },
     [x](atom::stop, const std::string& uid) { return x->stop(uid); },
     [x](atom::subs) { return x->subscriptions.reader.answer_all(); },
@@ -239,7 +237,7 @@ controller_node_actor::behavior_type controller(controller_self self,
       return x->core.source_reports.with_prefix(prefix);
     },
     [x](atom::sources,
-        uint64_t after) -> caf::result<uint64_t, std::vector<std::string>> {
+        uint64_t after) -> caf::result<uint64_t, std::vector<source_report>> {
       return {x->core.source_reports.last(),
               x->core.source_reports.after(after)};
     },

@@ -71,7 +71,6 @@ public:
   caf::result<raft_index> await_rights(raft_index version);
 
   // -- for sources and workloads
-  void take(const std::string& uid, std::string report);
   /// With an empty uid, it stops all of them because the node stops.
   caf::result<bool> stop(const std::string& uid);
 

@@ -7,8 +7,6 @@
 
 #include <caf/actor_cast.hpp>
 
-#include "storage/model/bytes.hpp"
-
 namespace eventd::actors {
 
 /// The function sends the answer to a request that was never sent.
@@ -52,31 +50,6 @@ int64_t driver_caller::steady_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(
            clock().now().time_since_epoch())
     .count();
-}
-
-std::string encode(const append_report& x) {
-  std::string out;
-  storage::put_string(out, x.problem);
-  for (const auto& event : x.events) {
-    storage::put_fixed(out, static_cast<uint8_t>(event.code));
-    storage::put_varint(out,
-                        event.offset.value * 2 + (event.is_duplicate ? 1 : 0));
-  }
-  return out;
-}
-
-append_report decode_report(std::string_view text, size_t events) {
-  storage::byte_reader in{text};
-  append_report made{std::vector<event_outcome>(events),
-                     std::string{in.string()}};
-  for (auto& event : made.events) {
-    auto code = in.fixed<uint8_t>();
-    auto number = in.varint();
-    event = {in.ok() && code < error_table.size() ? static_cast<ec>(code)
-                                                  : ec::timeout,
-             number % 2 == 1, log_offset{number / 2}};
-  }
-  return made;
 }
 
 } // namespace eventd::actors

@@ -67,9 +67,4 @@ private:
   uint64_t last_call_ = 0;
 };
 
-/// Encode and decode a report for the way between nodes. `decode_report`
-/// returns failures for the events that the text lacks.
-std::string encode(const append_report& x);
-append_report decode_report(std::string_view text, size_t events);
-
 } // namespace eventd::actors

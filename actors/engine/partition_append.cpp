@@ -32,7 +32,7 @@ void partition_log::take(write x) {
     x.answer.deliver(
       to_caf(failure{ec::unreachable, refusal_->detail, refusal_->field}));
   } else if (x.events.empty()) {
-    x.answer.deliver(encode(x.report));
+    x.answer.deliver(std::move(x.report));
   } else if (down_) {
     // Publishers need not wait for an engine that is known to be away.
     refuse(x.answer, *down_);
@@ -146,7 +146,7 @@ void partition_log::finish(write& x) {
   has_news_ = true;
   tick_soon();
   write_bytes_ -= x.events.records().size();
-  x.answer.deliver(encode(x.report));
+  x.answer.deliver(std::move(x.report));
 }
 
 // -- filling the window -------------------------------------------------------

@@ -116,7 +116,7 @@ private:
         if (wiring_.topic) // A bridge writes past its log.
           return done();
         request(x, caf::infinite, atom::write_v, event_batch{})
-          .then([done](const std::string&) { done(); }, fail);
+          .then([done](const append_report&) { done(); }, fail);
       };
       request(x, caf::infinite, atom::status_v).then(try_write, fail);
     }
@@ -173,8 +173,10 @@ private:
     request(wiring_.partitions[x->partition], caf::infinite, atom::write_v,
             events_of(*x))
       .then(
-        [this, x](const std::string& text) {
-          take(*x, decode_report(text, x->indexes.size()));
+        [this, x](append_report& report) {
+          // The outcome is unknown for what another node has left out.
+          report.events.resize(x->indexes.size(), {ec::timeout});
+          take(*x, std::move(report));
         },
         [this, x](const caf::error& why) {
           take(*x, refuse_all(x->indexes.size(), failure_of_partition(why)));

@@ -12,6 +12,8 @@
 #include <string>
 #include <vector>
 
+#include <caf/allowed_unsafe_message_type.hpp>
+
 #include "actors/host/engine_plan.hpp"
 #include "actors/host/inbox_page.hpp"
 #include "storage/model/error.hpp"
@@ -194,3 +196,5 @@ append_report refuse_all(size_t events, const failure& why);
 uint32_t partition_of(const event_view& event, uint32_t partitions);
 
 } // namespace eventd::actors
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::append_report)

@@ -8,8 +8,11 @@
 #include <string>
 #include <utility>
 
+#include <boost/json/serialize.hpp>
+
 #include "actors/protocol/group_target.hpp"
 #include "actors/protocol/inquiry.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -141,6 +144,74 @@ void for_older_node(delivery_outcome& x, uint32_t) {
 
 void from_older_node(delivery_outcome& x) {
   take_hints(x);
+}
+
+std::string payload_text(const append_report& x) {
+  std::string out;
+  storage::put_string(out, x.problem);
+  for (const auto& event : x.events) {
+    storage::put_fixed(out, static_cast<uint8_t>(event.code));
+    storage::put_varint(out,
+                        event.offset.value * 2 + (event.is_duplicate ? 1 : 0));
+  }
+  return out;
+}
+
+/// An outcome that cannot be read is unknown, which `ec::timeout` says.
+result<void> read_payload(const std::string& text, append_report& x) {
+  storage::byte_reader in{text};
+  x.problem = in.string();
+  while (in.ok() && !in.at_end()) {
+    auto code = in.fixed<uint8_t>();
+    auto number = in.varint();
+    auto is_known = in.ok() && code < error_table.size();
+    x.events.push_back({is_known ? static_cast<ec>(code) : ec::timeout,
+                        number % 2 == 1, log_offset{number / 2}});
+  }
+  return {};
+}
+
+/// Each report is a JSON object, so a newer version can add members.
+std::vector<std::string> payload_text(const std::vector<source_report>& all) {
+  std::vector<std::string> texts;
+  texts.reserve(all.size());
+  for (const auto& x : all)
+    texts.push_back(json::serialize(
+      json::object{{"uid", x.uid},
+                   {"name", x.name},
+                   {"kind", x.kind},
+                   {"standing", static_cast<uint64_t>(x.standing)},
+                   {"reason", x.reason},
+                   {"message", x.message},
+                   {"events", x.events},
+                   {"failures", x.failures},
+                   {"figures", x.figures},
+                   {"status", x.status}}));
+  return texts;
+}
+
+/// One report that cannot be read must not hide the others.
+result<void> read_payload(const std::vector<std::string>& texts,
+                          std::vector<source_report>& all) {
+  for (const auto& text : texts) {
+    auto document = parse_document(text);
+    if (!document)
+      continue;
+    auto& made = all.emplace_back();
+    made.uid = string_at(*document, "uid");
+    made.name = string_at(*document, "name");
+    made.kind = string_at(*document, "kind");
+    made.standing = static_cast<source_standing>(
+      std::min<uint64_t>(number_at(*document, "standing"),
+                         static_cast<uint64_t>(source_standing::broken)));
+    made.reason = string_at(*document, "reason");
+    made.message = string_at(*document, "message");
+    made.events = number_at(*document, "events");
+    made.failures = number_at(*document, "failures");
+    made.figures = object_at(*document, "figures");
+    made.status = object_at(*document, "status");
+  }
+  return {};
 }
 
 } // namespace eventd::actors

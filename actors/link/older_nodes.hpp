@@ -4,8 +4,12 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
+#include <vector>
 
+#include "actors/host/engine_driver.hpp"
 #include "actors/protocol/messages.hpp"
+#include "actors/protocol/sources.hpp"
 
 /// What released nodes send and expect in place of named fields. Only
 /// translation.cpp calls these, and their bytes must never change. Pure.
@@ -22,5 +26,12 @@ void for_older_node(delivery_outcome& x, uint32_t version);
 void from_older_node(subscription_status& x);
 void from_older_node(delivery_request& x);
 void from_older_node(delivery_outcome& x);
+
+// Payloads whose text is older than named fields.
+std::string payload_text(const append_report& x);
+result<void> read_payload(const std::string& text, append_report& x);
+std::vector<std::string> payload_text(const std::vector<source_report>& all);
+result<void> read_payload(const std::vector<std::string>& texts,
+                          std::vector<source_report>& all);
 
 } // namespace eventd::actors

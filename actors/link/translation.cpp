@@ -126,19 +126,28 @@ struct text_codec {
   result<void> (*read)(caf::message&) = nullptr;
 };
 
+/// older_nodes.hpp overloads these two for some types.
+std::string payload_text(const auto& x) {
+  return to_fields(x);
+}
+
+result<void> read_payload(const std::string& text, auto& x) {
+  return parse_fields(text, x);
+}
+
 template <class T>
 void write_as_text(caf::message& x) {
   if (const auto* payload = payload_if<T>(x))
-    replace_payload(x, to_fields(*payload));
+    replace_payload(x, payload_text(*payload));
 }
 
 template <class T>
 result<void> read_from_text(caf::message& x) {
-  const auto* text = payload_if<std::string>(x);
+  T payload;
+  const auto* text = payload_if<decltype(payload_text(payload))>(x);
   if (text == nullptr)
     return failure{ec::invalid_request, "a message lacks its payload"};
-  T payload;
-  auto done = parse_fields(*text, payload);
+  auto done = read_payload(*text, payload);
   if (done)
     replace_payload(x, std::move(payload));
   return done;
@@ -160,7 +169,19 @@ constexpr auto call_forms = std::to_array<call_form>({
    2,
    as_text<forwarded_change>,
    as_text<object_response>},
-  {{call_target::subscription, atom::find::value}, inquiries_protocol},
+  {{call_target::subscription, atom::find::value},
+   inquiries_protocol,
+   as_text<inquiry_request>,
+   as_text<inquiry_answer>},
+  {{call_target::controller, atom::hook::value},
+   3,
+   as_text<hook_request>,
+   as_text<hook_response>},
+  {{call_target::controller, atom::sources::value},
+   3,
+   {},
+   as_text<std::vector<source_report>>},
+  {{call_target::channel, atom::write::value}, 4, {}, as_text<append_report>},
   {{call_target::workload, atom::hook::value},
    4,
    as_text<proxied_request>,

@@ -11,7 +11,7 @@
 #include "storage/model/error.hpp"
 
 /// Questions to a SUBSCRIPTION about its failed events, and about the fate of
-/// one event. They travel as text with named fields. Pure.
+/// one event. Pure.
 namespace eventd::actors {
 
 /// The version of the protocol between nodes that has brought them.
@@ -113,12 +113,57 @@ struct inquiry_answer {
   std::string dead_letter_uri;
 };
 
-std::string encode(const inquiry_request& x);
-std::string encode(const inquiry_answer& x);
+void each_field(auto& f, attempt_run& x) {
+  f("count", x.count);
+  f("status", x.status);
+  f("error", x.error);
+}
 
-/// @errors `ec::invalid_request` if the text is malformed
-result<inquiry_request> decode_inquiry(std::string_view text);
-result<inquiry_answer> decode_inquiry_answer(std::string_view text);
+void each_field(auto& f, failure_cause& x) {
+  f("source", x.source);
+  f("type", x.type);
+  f("attempts", x.attempts);
+  f("run", x.runs);
+  f("answer", x.answer);
+  f("dead", x.is_dead_letter);
+}
+
+void each_field(auto& f, failed_event& x) {
+  f("offset", x.offset);
+  f("id", x.id);
+  f("at", x.at_ms);
+  f("key", x.key);
+  f("retrying", x.is_retrying);
+  f("cause", x.cause);
+  f("next", x.next_ms);
+}
+
+void each_field(auto& f, inquiry_request& x) {
+  f("verb", x.verb);
+  f("first", x.first);
+  f("end", x.end);
+  f("limit", x.limit);
+  f("waiting", x.is_only_waiting);
+  f("since", x.since_ms);
+  f("until", x.until_ms);
+  f("epoch", x.epoch);
+  f("filter", x.filter_mark);
+  f("matches", x.matches);
+}
+
+void each_field(auto& f, inquiry_answer& x) {
+  f("event", x.events);
+  f("total", x.total);
+  f("lacking", x.lacking);
+  f("lackingFrom", x.lacking_from);
+  f("changed", x.changed);
+  f("removed", x.removed);
+  f("state", x.state);
+  f("detail", x.detail);
+  f("subscriber", x.subscriber_uri);
+  f("reply", x.reply_uri);
+  f("deadLetter", x.dead_letter_uri);
+}
 
 /// Writes a cause only if it differs from the one before. Never returns "".
 std::string encode_failed_events(std::vector<failed_event> all);

@@ -14,6 +14,7 @@
 
 #include "actors/protocol/atoms.hpp"
 #include "actors/protocol/error.hpp"
+#include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/messages.hpp"
 #include "actors/protocol/objects.hpp"
 #include "storage/log/write_job.hpp"
@@ -32,10 +33,18 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::object_changes)
 // LINK writes these itself: see actors/link/translation.hpp.
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::forwarded_change)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::object_response)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::inquiry_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::inquiry_answer)
 
 /// All actors of eventd, by the messages they take. Every request can also
 /// fail with `ec::shutting_down` and `ec::actor_died`.
 namespace eventd::actors {
+
+// sources.hpp has these, and brings Boost.JSON along.
+struct hook_request;
+struct hook_response;
+struct source_report;
+struct workload_report;
 
 /// CHANNEL: one named, ordered stream of events; gives offsets, owns no disk.
 using channel_actor = caf::typed_actor<
@@ -201,10 +210,10 @@ using subscription_actor = caf::typed_actor<
   // Goes on from another offset: what waits is forgotten, `low` is set.
   // Answers the offset. Fails: offset_trimmed, offset_out_of_range.
   caf::replies_to<atom::seek, log_offset>::with<log_offset>,
-  // About its failed events, or the fate of one event: `inquiry` and
-  // `inquiry_answer` as text. A change is durable when it is answered.
+  // About its failed events, or the fate of one event. A change is durable
+  // when it is answered.
   // Fails: not_leader (it is starting), corrupt_record, overloaded.
-  caf::replies_to<atom::find, std::string>::with<std::string>,
+  caf::replies_to<atom::find, inquiry_request>::with<inquiry_answer>,
   // Where the subscription stands. Never fails.
   caf::replies_to<atom::status>::with<subscription_status>>;
 
@@ -296,38 +305,42 @@ using supervisor_self_actor = supervisor_actor::extend<
 
 /// Takes the reports of SOURCEs. CONTROLLER and tests implement it.
 using source_watcher_actor = caf::typed_actor<
-  // What the SOURCE with this uid tells about itself, as `source_report` is
-  // encoded: when there is news, and at most once a second.
-  caf::reacts_to<atom::report, std::string, std::string>>;
+  // When there is news, and at most once a second.
+  caf::reacts_to<atom::report, source_report>>;
+
+/// The same for WORKLOADs.
+using workload_watcher_actor
+  = caf::typed_actor<caf::reacts_to<atom::report, workload_report>>;
 
 /// CONTROLLER: knows all objects, answers for them as STORE, runs those whose
 /// shard this node leads, and changes them while it leads shard 0.
 using controller_actor = store_actor::extend_with<shard_watcher_actor>::
   // Calls of nodes that run main 5d0f273.
-  extend_with<resources_actor>::extend_with<source_watcher_actor>::extend<
-    // A change from the STORE of another node. Fails as that, or: not_leader.
-    caf::replies_to<atom::change, forwarded_change>::with<object_response>,
-    // The SUBSCRIPTION "namespace/name", wherever it runs. Fails: not_found if
-    // there is no such object; not_leader while it starts; unreachable if it
-    // cannot start.
-    caf::replies_to<atom::lookup, std::string>::with<subscription_actor>,
-    // The newest report of each, of all nodes. Never fail.
-    caf::replies_to<atom::subs>::with<std::vector<subscription_status>>,
-    caf::replies_to<atom::chans>::with<std::vector<channel_status>>,
-    // The newest report of each SOURCE of this node, or with `true` of all
-    // nodes. Never fails.
-    caf::replies_to<atom::sources, bool>::with<std::vector<std::string>>,
-    // A request to the address of the source with this key, wherever it runs,
-    // and its answer: `hook_request` and `hook_answer` as text.
-    // Fails: not_found, overloaded, unreachable.
-    caf::replies_to<atom::hook, std::string, std::string>::with<std::string>,
-    // Ends the SOURCE with this uid for good, if it runs here.
-    caf::replies_to<atom::stop, std::string>::with<bool>,
-    // Answers once this node knows all objects that were stored before it was
-    // asked. Fails: not_leader, unreachable.
-    caf::replies_to<atom::confirm>::with<raft_index>,
-    // To itself.
-    caf::reacts_to<atom::tick>>;
+  extend_with<resources_actor>::
+    extend_with<source_watcher_actor, workload_watcher_actor>::extend<
+      // A change from the STORE of another node. Fails as that, or: not_leader.
+      caf::replies_to<atom::change, forwarded_change>::with<object_response>,
+      // The SUBSCRIPTION "namespace/name", wherever it runs. Fails: not_found
+      // if there is no such object; not_leader while it starts; unreachable if
+      // it cannot start.
+      caf::replies_to<atom::lookup, std::string>::with<subscription_actor>,
+      // The newest report of each, of all nodes. Never fail.
+      caf::replies_to<atom::subs>::with<std::vector<subscription_status>>,
+      caf::replies_to<atom::chans>::with<std::vector<channel_status>>,
+      // The newest report of each SOURCE of this node, or with `true` of all
+      // nodes. Never fails.
+      caf::replies_to<atom::sources, bool>::with<std::vector<source_report>>,
+      // A request to the address of the source with this key, wherever it runs.
+      // Fails: not_found, overloaded, unreachable.
+      caf::replies_to<atom::hook, std::string,
+                      hook_request>::with<hook_response>,
+      // Ends the SOURCE with this uid for good, if it runs here.
+      caf::replies_to<atom::stop, std::string>::with<bool>,
+      // Answers once this node knows all objects that were stored before it was
+      // asked. Fails: not_leader, unreachable.
+      caf::replies_to<atom::confirm>::with<raft_index>,
+      // To itself.
+      caf::reacts_to<atom::tick>>;
 
 /// The interface of MEMBERSHIP. Thread: scheduler.
 using cluster_actor = caf::typed_actor<

@@ -21,10 +21,10 @@ inline constexpr uint32_t prefix_lists_protocol = 5;
 /// CONTROLLER, as the CONTROLLERs of all nodes see it.
 using controller_node_actor = controller_actor::extend<
   // The newest reports of this node's SOURCEs whose keys have this prefix.
-  caf::replies_to<atom::sources, std::string>::with<std::vector<std::string>>,
+  caf::replies_to<atom::sources, std::string>::with<std::vector<source_report>>,
   // The number of the newest report, and the reports after the given number.
   caf::replies_to<atom::sources, uint64_t>::with<uint64_t,
-                                                 std::vector<std::string>>,
+                                                 std::vector<source_report>>,
   // Answers once all that runs here knows the objects up to this version, and
   // the subscription with this uid, if there is one, has its place.
   // Fails: not_leader, timeout.

@@ -130,7 +130,7 @@ struct controller_core {
   controller_wiring wiring;
   object_table table;
   /// The newest report of each source that runs here.
-  report_table<std::string> source_reports;
+  report_table<source_report> source_reports;
   binding_index bindings;
   /// The keys of the logs, sources, groups and workloads of each shard. A
   /// subscription is found through its log.

@@ -263,7 +263,7 @@ void source_runner::order(child& x, const resource_kind& kind,
   x.mark = mark;
   x.order.reset();
   x.name = report.kind + ' ' + report.name;
-  set_report(x, encode(report));
+  set_report(x, readable(report));
   if (report.standing != source_standing::broken) {
     made.sink_uri = sink.uri;
     made.ca = std::make_shared<const std::string>(manifest->sink.ca_certs);
@@ -349,7 +349,7 @@ void source_runner::ended(const std::string& uid, const caf::error& why) {
     report.standing = source_standing::failing;
     report.reason = "Died";
     report.message = from_caf(why).detail;
-    set_report(x, encode(report));
+    set_report(x, readable(report));
     core.note(x.name + " died (" + report.message + "), starts again in "
               + std::to_string(delay) + " ms");
   }
@@ -374,14 +374,14 @@ void source_runner::tick() {
       caf::anon_send(x.actor, atom::tick_v);
 }
 
-void source_runner::take(const std::string& uid, std::string report) {
-  auto found = sources_.find(uid);
+void source_runner::take(source_report report) {
+  auto found = sources_.find(report.uid);
   // An actor that is ending may still report on its previous order.
   if (found != sources_.end() && !found->second.ending)
     set_report(found->second, std::move(report));
 }
 
-void source_runner::set_report(child& x, std::string report) {
+void source_runner::set_report(child& x, source_report report) {
   x.report = std::move(report);
   if (!x.gone)
     core.source_reports.put(x.key + ' ', x.report);

@@ -43,14 +43,13 @@ public:
   void tear_down(const table_row& row, const done_handler& then) override;
 
   // These handle the messages of `controller_actor` that are about sources.
-  void take(const std::string& uid, std::string report);
-  caf::result<std::vector<std::string>> all_reports(bool of_all_nodes);
-  caf::result<std::string> hook(const std::string& key,
-                                const std::string& request);
+  void take(source_report report);
+  caf::result<std::vector<source_report>> all_reports(bool of_all_nodes);
+  caf::result<hook_response> hook(const std::string& key, hook_request request);
   /// With an empty uid, it stops all sources because the node stops.
   void stop(const std::string& uid, answer_counter& pending);
 
-  report_reader<std::string, atom::sources> reader;
+  report_reader<source_report, atom::sources> reader;
 
 private:
   struct child {
@@ -72,7 +71,7 @@ private:
     restart_policy policy;
     int64_t due_ms = 0; ///< Its earliest start, by the steady clock.
     std::string name;   ///< "PingSource default/tick", for the log.
-    std::string report; ///< As SOURCE encodes it.
+    source_report report;
   };
 
   /// What the leader of shard 0 has last heard of a source.
@@ -100,7 +99,7 @@ private:
   void forget_asked(const child& x);
   void start(child& x);
   void remove(const std::string& uid);
-  void set_report(child& x, std::string report);
+  void set_report(child& x, source_report report);
 
   // source_runner_stop.cpp
   void halt(child& x);
@@ -113,7 +112,7 @@ private:
   // source_runner_status.cpp
   uint64_t node_of(const json::object& document) const;
   bool may_run_on(const json::object& document, uint64_t node) const;
-  void hear(uint64_t node, const std::vector<std::string>& news,
+  void hear(uint64_t node, const std::vector<source_report>& news,
             bool is_complete);
   void hear(uint64_t node, source_report now);
 

@@ -10,10 +10,10 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/sink.hpp"
+#include "actors/protocol/sources.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/runner/source_runner.hpp"
 #include "actors/runner/source_status.hpp"
-#include "actors/source/hook_text.hpp"
 #include "actors/store/edit.hpp"
 #include "storage/model/words.hpp"
 
@@ -40,26 +40,23 @@ uint64_t source_runner::node_of(const json::object& document) const {
 // -- on every node ------------------------------------------------------------
 
 /// Carries the request to the node where the source runs.
-caf::result<std::string> source_runner::hook(const std::string& key,
-                                             const std::string& request) {
+caf::result<hook_response> source_runner::hook(const std::string& key,
+                                               hook_request request) {
   const auto* row = core.table.find_live(key);
   auto document = document_in(row && runs(row->object->kind) ? row : nullptr);
   if (!document)
     return to_caf(failure{ec::not_found, "there is no such source"});
   // An error cannot be returned once there is a promise.
   auto make_promise
-    = [this] { return core.self->make_response_promise<std::string>(); };
+    = [this] { return core.self->make_response_promise<hook_response>(); };
   auto uid = uids_.find(key);
   if (auto here
       = uid == uids_.end() ? source_actor{} : sources_.at(uid->second).actor) {
-    auto read = decode_hook_request(request);
-    if (!read)
-      return to_caf(read.error());
     auto promise = make_promise();
-    core.self->request(here, caf::infinite, atom::hook_v, std::move(*read))
+    core.self->request(here, caf::infinite, atom::hook_v, std::move(request))
       .then(
         [promise](const hook_answer& answer) mutable {
-          promise.deliver(encode(answer));
+          promise.deliver(hook_response{answer.status, answer.message});
         },
         [promise](const caf::error& why) mutable { promise.deliver(why); });
     return promise;
@@ -74,14 +71,14 @@ caf::result<std::string> source_runner::hook(const std::string& key,
   to.kind = call_target::controller;
   core.self
     ->request(core.wiring.forwarding.link, caf::infinite, atom::call_v, to,
-              caf::make_message(atom::hook_v, key, request))
-    .then(
-      [promise](const std::string& answer) mutable { promise.deliver(answer); },
-      [promise](const caf::error& why) mutable { promise.deliver(why); });
+              caf::make_message(atom::hook_v, key, std::move(request)))
+    .then([promise](
+            const hook_response& answer) mutable { promise.deliver(answer); },
+          [promise](const caf::error& why) mutable { promise.deliver(why); });
   return promise;
 }
 
-caf::result<std::vector<std::string>>
+caf::result<std::vector<source_report>>
 source_runner::all_reports(bool of_all_nodes) {
   if (of_all_nodes)
     return reader.answer_all();
@@ -90,11 +87,10 @@ source_runner::all_reports(bool of_all_nodes) {
 
 void source_runner::reports(const object_query& what,
                             const figures_handler& then) {
-  reader.gather(what, [then](const std::vector<std::string>& found) {
+  reader.gather(what, [then](const std::vector<source_report>& found) {
     auto made = std::make_shared<object_figures>();
-    for (const auto& text : found)
-      if (auto x = decode_source_report(text))
-        made->sources[x->uid] = json::serialize(x->figures);
+    for (const auto& x : found)
+      made->sources[x.uid] = json::serialize(x.figures);
     then(made);
   });
 }
@@ -134,7 +130,7 @@ std::optional<json::object> source_runner::status(const status_frame& in,
 }
 
 void source_runner::poll(bool wants_all) {
-  auto take_news = [this](uint64_t node, const std::vector<std::string>& news,
+  auto take_news = [this](uint64_t node, const std::vector<source_report>& news,
                           bool is_complete) { hear(node, news, is_complete); };
   auto has_objects = [this](const resource_kind* kind) {
     return runs(kind) && !core.table.rows(kind->key_prefix()).empty();
@@ -147,14 +143,13 @@ void source_runner::poll(bool wants_all) {
   reader.drop_silent(take_news);
 }
 
-void source_runner::hear(uint64_t node, const std::vector<std::string>& news,
+void source_runner::hear(uint64_t node, const std::vector<source_report>& news,
                          bool is_complete) {
   std::set<std::string> listed;
-  for (const auto& text : news)
-    if (auto now = decode_source_report(text)) {
-      listed.insert(now->uid);
-      hear(node, std::move(*now));
-    }
+  for (const auto& now : news) {
+    listed.insert(now.uid);
+    hear(node, now);
+  }
   if (is_complete)
     std::erase_if(heard_, [&](const auto& x) {
       if (x.second.node != node || listed.contains(x.first))

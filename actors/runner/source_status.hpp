@@ -7,7 +7,7 @@
 #include <string>
 
 #include "actors/kind/kind.hpp"
-#include "actors/source/report.hpp"
+#include "actors/protocol/sources.hpp"
 
 namespace eventd::actors {
 

@@ -127,7 +127,7 @@ void workload_runner::follow(child& x, const json::object& document) {
         = order.error().field.empty() ? "Invalid" : order.error().field;
       report.message = order.error().detail;
     }
-    core.source_reports.put(x.key + ' ', encode(report));
+    core.source_reports.put(x.key + ' ', readable(std::move(report)));
   }
   if (!x.order)
     halt(x, moved_drain_ms);
@@ -155,7 +155,7 @@ void workload_runner::start(child& x) {
   made.uid = x.uid;
   made.dispatcher = w.outlets.router.http;
   made.host = w.outlets.host;
-  made.watcher = source_watcher_actor{core.self};
+  made.watcher = workload_watcher_actor{core.self};
   if (x.kind->role == kind_role::source)
     made.source = first_report(x);
   made.processes = processes_;
@@ -248,22 +248,15 @@ void workload_runner::end() {
 
 // -- Pods ---------------------------------------------------------------------
 
-bool workload_runner::take(const std::string& uid, const std::string& report) {
-  auto found = workloads_.find(uid);
-  if (found == workloads_.end())
-    return false;
+void workload_runner::take(workload_report report) {
+  auto found = workloads_.find(report.uid);
+  if (found == workloads_.end() || found->second.is_gone)
+    return;
   auto& x = found->second;
-  auto read = parse_document(report);
-  if (!read || x.is_gone)
-    return true;
-  if (auto source = string_at(*read, "source"); !source.empty() && !x.is_ending)
-    core.source_reports.put(x.key + ' ', std::string{source});
-  std::map<std::string, std::string> pods;
-  for (const auto* pod : objects_at(*read, "pods"))
-    pods.emplace(string_at(*pod, "metadata.name"), json::serialize(*pod));
-  x.pods.want(std::move(pods));
+  if (report.source && !x.is_ending)
+    core.source_reports.put(x.key + ' ', std::move(*report.source));
+  x.pods.want(std::move(report.pods));
   write_pods(x);
-  return true;
 }
 
 void workload_runner::pod_changed(const stored_object& pod) {

@@ -34,9 +34,7 @@ public:
   placement where(const stored_object& x) const override;
   void tear_down(const table_row& row, const done_handler& then) override;
 
-  /// Takes the report of a WORKLOAD.
-  /// @returns false if this uid is not that of a workload
-  bool take(const std::string& uid, const std::string& report);
+  void take(workload_report report);
 
   /// Ends all instances, and starts no more, because the node stops. `pending`
   /// waits a little for the requests that they have.

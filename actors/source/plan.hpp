@@ -18,6 +18,7 @@
 #include "actors/host/inbox_receipts.hpp"
 #include "actors/kind/delivery.hpp"
 #include "actors/kind/destination.hpp"
+#include "actors/protocol/sources.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
 
@@ -174,13 +175,7 @@ inline constexpr size_t note_bytes_max = 4 * 1024;
 
 // -- webhooks -----------------------------------------------------------------
 
-/// A request to the address of a source: a webhook.
-struct hook_request {
-  header_list headers;
-  std::string body;
-};
-
-/// The answer to such a request. SOURCE stores the events before it answers,
+/// The answer to a webhook. SOURCE stores the events before it answers,
 /// and answers at once if there are none. It reports each error status as a
 /// warning.
 struct hook_answer {

@@ -23,11 +23,10 @@
 #include "actors/host/host_actor.hpp"
 #include "actors/protocol/delivery_router.hpp"
 #include "actors/protocol/interfaces.hpp"
+#include "actors/protocol/sources.hpp"
 #include "actors/source/plan.hpp"
-#include "actors/source/report.hpp"
 #include "actors/source/source_position.hpp"
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::hook_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::hook_answer)
 
 namespace eventd::limits {

@@ -76,7 +76,7 @@ void source_state::report_soon() {
     = now()
       + (report.standing == source_standing::starting ? starting_report_pause_ms
                                                       : report_pause_ms);
-  self_->send(wiring_.watcher, atom::report_v, order_.uid, encode(report));
+  self_->send(wiring_.watcher, atom::report_v, readable(std::move(report)));
 }
 
 source_report source_state::standing() const {

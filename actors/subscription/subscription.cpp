@@ -279,8 +279,8 @@ subscription(subscription_self_actor::stateful_pointer<subscription_state> self,
       self->state.configure(std::move(changed));
     },
     [self](atom::seek, log_offset offset) { return self->state.seek(offset); },
-    [self](atom::find, const std::string& text) {
-      return self->state.inquire(text);
+    [self](atom::find, const inquiry_request& x) {
+      return self->state.inquire(x);
     },
     [self](atom::status) { return self->state.status(); },
     [self](atom::rest) { return self->state.rest(); },

@@ -88,12 +88,12 @@ struct subscription_state {
     uint64_t version = 0;
   };
 
-  using text_promise = caf::typed_response_promise<std::string>;
+  using inquiry_promise = caf::typed_response_promise<inquiry_answer>;
 
   /// A change of the list of failed events that is not durable yet.
   struct pending_answer {
-    text_promise promise;
-    std::string text;
+    inquiry_promise promise;
+    inquiry_answer answer;
     uint64_t version = 0;
   };
 
@@ -166,8 +166,8 @@ struct subscription_state {
   void configure(subscription_spec changed);
   caf::result<log_offset> seek(log_offset offset);
   void seek_in(const channel_status& channel, pending_seek request);
-  caf::result<std::string> inquire(const std::string& text);
-  void answer_with_names(text_promise promise, const inquiry_request& x);
+  caf::result<inquiry_answer> inquire(const inquiry_request& x);
+  void answer_with_names(inquiry_promise promise, const inquiry_request& x);
   result<inquiry_answer> change_failures(const inquiry_request& x);
   result<void> give_up(log_offset offset);
 

@@ -91,7 +91,7 @@ void subscription_state::on_committed(uint64_t version) {
   });
   std::erase_if(pending_answers, [version](pending_answer& x) {
     if (x.version <= version)
-      x.promise.deliver(x.text);
+      x.promise.deliver(x.answer);
     return x.version <= version;
   });
   ready = true;

@@ -132,7 +132,7 @@ void subscription_state::forget_epoch() {
 // -- inquiries ----------------------------------------------------------------
 
 /// After a restart, the events must be read to learn their names.
-void subscription_state::answer_with_names(text_promise promise,
+void subscription_state::answer_with_names(inquiry_promise promise,
                                            const inquiry_request& x) {
   auto list = [this, x] {
     return failures.list_waiting(x, spec.paused, now_ms(), wiring.wall_ms());
@@ -140,7 +140,7 @@ void subscription_state::answer_with_names(text_promise promise,
   auto open = std::make_shared<size_t>(1);
   auto ended = [list, open, promise]() mutable {
     if (--*open == 0)
-      promise.deliver(encode(list()));
+      promise.deliver(list());
   };
   for (const auto& event : list().events) {
     if (event.id.empty()) {
@@ -172,33 +172,31 @@ subscription_state::change_failures(const inquiry_request& x) {
   return made;
 }
 
-caf::result<std::string> subscription_state::inquire(const std::string& text) {
-  auto x = decode_inquiry(text);
-  if (!x)
-    return to_caf(x.error());
+caf::result<inquiry_answer>
+subscription_state::inquire(const inquiry_request& x) {
   if (!placed && damage.has_stopped())
     return to_caf(failure{ec::corrupt_record, last_error});
   if (!placed || !spec.is_complete)
     return to_caf(
       failure{ec::not_leader, "the subscription is still starting"});
-  if (x->verb == inquiry_verb::trace)
-    return encode(failures.trace(*x, spec, filter.mark()));
-  if (x->verb == inquiry_verb::list)
-    return encode(failures.list_failures(*x));
-  if (x->verb == inquiry_verb::list_waiting) {
-    auto promise = self->make_response_promise<std::string>();
-    answer_with_names(promise, *x);
+  if (x.verb == inquiry_verb::trace)
+    return failures.trace(x, spec, filter.mark());
+  if (x.verb == inquiry_verb::list)
+    return failures.list_failures(x);
+  if (x.verb == inquiry_verb::list_waiting) {
+    auto promise = self->make_response_promise<inquiry_answer>();
+    answer_with_names(promise, x);
     return promise;
   }
-  if (x->verb > inquiry_verb::retry_period)
+  if (x.verb > inquiry_verb::retry_period)
     return to_caf(failure{ec::invalid_request, "this needs a newer eventd"});
   if (pending_answers.size() >= pending_answers_max)
     return to_caf(
       failure{ec::overloaded, "too many changes wait for the disk"});
-  auto promise = self->make_response_promise<std::string>();
+  auto promise = self->make_response_promise<inquiry_answer>();
   ask_channel(atom::status_v)
     .then(
-      [this, promise, what = *x](const channel_status& channel) mutable {
+      [this, promise, what = x](const channel_status& channel) mutable {
         earliest = channel.earliest;
         skip_removed(std::min(earliest, window.touched()));
         auto done = change_failures(what);
@@ -206,7 +204,7 @@ caf::result<std::string> subscription_state::inquire(const std::string& text) {
           promise.deliver(to_caf(done.error()));
           return;
         }
-        pending_answers.push_back({promise, encode(*done), window.touch()});
+        pending_answers.push_back({promise, *done, window.touch()});
         reports.on_change();
         pump();
       },

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/source/report.hpp"
+#include "actors/protocol/sources.hpp"
 #include "actors/workload/instance.hpp"
 
 namespace eventd::actors {

@@ -251,19 +251,19 @@ void workload_impl::report(moment at) {
   has_news_ = has_output_ = false;
   report_due_ms_ = at.ms + output_report_ms;
   reported_.clear();
-  json::array pods;
+  workload_report made{wiring_.uid, {}, {}};
   for (const auto& x : all) {
     reported_.push_back(x.pod);
     if (!x.is_deleted)
-      pods.push_back(pod_document(x.from->frame, x.pod));
+      made.pods.emplace(x.pod.name,
+                        json::serialize(pod_document(x.from->frame, x.pod)));
   }
-  json::object made{{"pods", std::move(pods)}};
   if (auto base = wiring_.source) {
     base->status["observedGeneration"] = core_.order().generation;
-    made["source"] = encode(
+    made.source = readable(
       source_.report(std::move(*base), all.empty() ? nullptr : &all.back()));
   }
-  send(wiring_.watcher, atom::report_v, wiring_.uid, json::serialize(made));
+  send(wiring_.watcher, atom::report_v, std::move(made));
 }
 
 workload_actor spawn_workload(caf::actor_system& system, workload_wiring wiring,

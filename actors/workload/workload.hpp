@@ -12,8 +12,8 @@
 #include <caf/allowed_unsafe_message_type.hpp>
 
 #include "actors/host/host_actor.hpp"
+#include "actors/protocol/sources.hpp"
 #include "actors/protocol/workload_interfaces.hpp"
-#include "actors/source/report.hpp"
 #include "actors/workload/workload_core.hpp"
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::workload_order)
@@ -30,7 +30,7 @@ struct workload_wiring {
   host_actor host;
   /// Gets a JSON object at each change: all `pods`, and the encoded report of a
   /// ContainerSource in `source`.
-  source_watcher_actor watcher;
+  workload_watcher_actor watcher;
   std::optional<source_report>
     source; ///< Its uid, name and kind, if it is one.
   /// Counts the processes of all workloads of the node.

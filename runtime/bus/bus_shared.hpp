@@ -44,8 +44,9 @@ class backup_maker;
 /// The messages of the CONTROLLER that are about sources.
 using sources_actor = caf::typed_actor<
   caf::replies_to<actors::atom::hook, std::string,
-                  std::string>::with<std::string>,
-  caf::replies_to<actors::atom::sources, bool>::with<std::vector<std::string>>>;
+                  actors::hook_request>::with<actors::hook_response>,
+  caf::replies_to<actors::atom::sources,
+                  bool>::with<std::vector<actors::source_report>>>;
 
 /// The parts of the node that protocols may ask.
 struct bus_wiring {

@@ -40,11 +40,7 @@ task<result<actors::inquiry_answer>> inquire(bus& on, std::string key,
                                       actors::atom::lookup_v, key);
   if (!actor)
     co_return actor.error();
-  auto question = actors::encode(what);
-  auto text = co_await on.asks().ask(*actor, actors::atom::find_v, question);
-  if (!text)
-    co_return text.error();
-  co_return actors::decode_inquiry_answer(*text);
+  co_return co_await on.asks().ask(*actor, actors::atom::find_v, what);
 }
 
 std::string url_view::operator()(std::string text) const {

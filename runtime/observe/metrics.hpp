@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "actors/protocol/messages.hpp"
+#include "actors/protocol/sources.hpp"
 #include "actors/protocol/stats.hpp"
-#include "actors/source/report.hpp"
 
 namespace eventd::runtime {
 

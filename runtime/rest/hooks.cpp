@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "actors/protocol/sources.hpp"
 #include "actors/registry/registry.hpp"
-#include "actors/source/hook_text.hpp"
 #include "actors/store/edit.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/worker.hpp"
@@ -38,12 +38,12 @@ bool has_live_source(const actors::object_list& found) {
 }
 
 /// The first source that exists answers.
-task<result<std::string>> ask_sources(http_session& session,
-                                      const std::string& request) {
+task<result<actors::hook_response>>
+ask_sources(http_session& session, const actors::hook_request& request) {
   auto& asks = session.bus().asks();
   const auto& wiring = session.worker().shared().wiring;
   auto sources = sources_named_by(session);
-  result<std::string> answer = failure{ec::not_found};
+  result<actors::hook_response> answer = failure{ec::not_found};
   for (const auto& x : sources) {
     auto key = x.kind->key(x.namespace_name, x.name);
     answer
@@ -72,27 +72,23 @@ task<> handle_hook(http_session& session) {
   auto body = co_await session.read_body(bounds.body_bytes_max);
   if (!body) {
     // The source gets the headers alone, so that its status shows the loss.
-    if (body.error() == ec::payload_too_large) {
-      auto headers = encode(request);
-      co_await ask_sources(session, headers);
-    }
+    if (body.error() == ec::payload_too_large)
+      co_await ask_sources(session, request);
     co_return co_await session.fail_as_node(body.error());
   }
   request.body = *body;
-  auto text = encode(request);
-  auto answer = co_await find_owner<std::string>(
-    [&] { return ask_sources(session, text); });
-  auto read = answer ? actors::decode_hook_answer(*answer) : answer.error();
-  if (!read)
-    co_return co_await session.fail_as_node(read.error());
+  auto answer = co_await find_owner<actors::hook_response>(
+    [&] { return ask_sources(session, request); });
+  if (!answer)
+    co_return co_await session.fail_as_node(answer.error());
   // It is plain text, because people read it in the sender's list of
   // deliveries.
-  auto& out = session.begin(static_cast<unsigned>(read->status));
-  if (!read->message.empty()) {
+  auto& out = session.begin(static_cast<unsigned>(answer->status));
+  if (!answer->message.empty()) {
     add_header(out, "Content-Type", "text/plain; charset=utf-8");
-    read->message += '\n';
+    answer->message += '\n';
   }
-  co_await session.finish(read->message);
+  co_await session.finish(answer->message);
 }
 
 } // namespace eventd::runtime

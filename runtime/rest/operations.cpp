@@ -55,9 +55,7 @@ task<bool> ask_for_metrics(http_session& session, metrics_input& out) {
   auto sources = co_await ask(wiring.sources, actors::atom::sources_v, false);
   if (!sources)
     co_return false;
-  for (const auto& text : *sources)
-    if (auto x = actors::decode_source_report(text))
-      out.sources.push_back(std::move(*x));
+  out.sources = std::move(*sources);
   co_return true;
 }
 

@@ -319,21 +319,19 @@ void full_cluster::ask_group(size_t i, group_request what,
 void full_cluster::inquire(size_t i, const std::string& subscription,
                            const inquiry_request& what,
                            then_with<inquiry_answer> then) {
-  auto decode = unpacked<std::string>([then](const result<std::string>& text) {
-    then(text ? decode_inquiry_answer(*text) : text.error());
-  });
+  auto take = unpacked(std::move(then));
   ask(i, &full_node::controller,
       caf::make_message(atom::lookup_v, "default/" + subscription),
       request_patience_ms,
-      [this, i, what, decode](const result<caf::message>& found) {
+      [this, i, what, take](const result<caf::message>& found) {
         if (!found)
-          return decode(found.error());
+          return take(found.error());
         auto whom = [&](full_node&) {
           return caf::actor_cast<caf::actor>(
             found->get_as<subscription_actor>(0));
         };
-        ask(i, whom, caf::make_message(atom::find_v, encode(what)),
-            request_patience_ms, decode);
+        ask(i, whom, caf::make_message(atom::find_v, what), request_patience_ms,
+            take);
       });
 }
 

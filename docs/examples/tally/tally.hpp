@@ -9,6 +9,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/protocol/atoms.hpp"
+#include "actors/protocol/error.hpp"
 #include "actors/protocol/messages.hpp"
 
 namespace eventd::examples {

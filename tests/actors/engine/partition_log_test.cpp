@@ -113,14 +113,14 @@ struct partition_fixture : tests::actor_fixture {
     return made;
   }
 
-  tests::inquiry<std::string> write(std::string_view id) {
-    return ask<std::string>(atom::write_v, tests::one_event(id));
+  tests::inquiry<append_report> write(std::string_view id) {
+    return ask<append_report>(atom::write_v, tests::one_event(id));
   }
 
-  event_outcome outcome_of(const tests::inquiry<std::string>& x) {
+  event_outcome outcome_of(const tests::inquiry<append_report>& x) {
     run();
     REQUIRE(x.code() == ec::none);
-    return decode_report(x.value(), 1).events.at(0);
+    return x.value().events.at(0);
   }
 
   void store(std::string_view id) {

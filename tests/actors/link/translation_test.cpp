@@ -54,6 +54,16 @@ struct wire_world : tests::actor_fixture {
     return x->get_as<T>(x->size() - 1);
   }
 
+  /// Checks that `x` is written as `old`, and that nothing is lost in reading.
+  template <class T, class Old, class... Head>
+  void check_form(call_part part, const T& x, const Old& old, Head... head) {
+    auto wanted = released(head..., old);
+    CHECK(bytes(part, caf::make_message(head..., x), 4) == wanted);
+    auto read = payload<T>(part, wanted);
+    REQUIRE(read.has_value());
+    CHECK(bytes(part, caf::make_message(head..., *read), 4) == wanted);
+  }
+
   call_name call;
 };
 
@@ -101,6 +111,64 @@ TEST_CASE_METHOD(wire_world, "a change is sent as released nodes send it",
   CHECK(
     payload<object_response>(call_part::answer, released(uint64_t{1})).error()
     == ec::invalid_request);
+}
+
+TEST_CASE_METHOD(wire_world, "a webhook is sent as released nodes send it",
+                 "[actors][link][versions]") {
+  call = {call_target::controller, atom::hook::value};
+  check_form(call_part::request,
+             hook_request{{{"X-Empty", ""}, {"X-Time", "12:30"}}, "\xff\r\n"},
+             wire_text({"header", "X-Empty:", "header", "X-Time:12:30", "body",
+                        "\xff\r\n"}),
+             atom::hook_v, std::string{"key"});
+  check_form(call_part::answer, hook_response{401, "wrong"},
+             wire_text({"status", "401", "message", "wrong"}));
+  for (const auto& bad : {wire_text({"status", "99"}), wire_text({"status"})})
+    CHECK(payload<hook_response>(call_part::answer, released(bad)).error()
+          == ec::invalid_request);
+}
+
+TEST_CASE_METHOD(wire_world, "an inquiry is sent as released nodes send it",
+                 "[actors][link][versions]") {
+  call = {call_target::subscription, atom::find::value};
+  CHECK(version_for(call) == 4);
+  check_form(call_part::request, inquiry_request{inquiry_verb::drop, 3, 4},
+             wire_text({"verb", "2", "first", "3", "end", "4"}), atom::find_v);
+  inquiry_answer x;
+  x.events.emplace_back().id = "e";
+  x.total = 1;
+  check_form(call_part::answer, x,
+             wire_text({"event", wire_text({"id", "e"}), "total", "1"}));
+}
+
+TEST_CASE_METHOD(wire_world, "reports are sent as released nodes send them",
+                 "[actors][link][versions]") {
+  using namespace std::string_literals;
+  call = {call_target::channel, atom::write::value};
+  check_form(call_part::answer,
+             append_report{{{ec::none, true, log_offset{3}}, {}}, "no"},
+             "\2no\0\7\0\0"s);
+  call = {call_target::controller, atom::sources::value};
+  std::vector<source_report> reports{{"u",
+                                      "default/a",
+                                      "PingSource",
+                                      source_standing::broken,
+                                      "R",
+                                      "m",
+                                      7,
+                                      2,
+                                      {{"a", 1}},
+                                      {{"b", 2}}}};
+  std::vector<std::string> texts{
+    R"({"uid":"u","name":"default/a","kind":"PingSource","standing":3,)"
+    R"("reason":"R","message":"m","events":7,"failures":2,)"
+    R"("figures":{"a":1},"status":{"b":2}})"};
+  check_form(call_part::answer, reports, texts);
+  check_form(call_part::answer, reports, texts, uint64_t{9});
+  texts = {"no JSON", R"({"new":1,"uid":"v"})"};
+  auto read = payload<decltype(reports)>(call_part::answer, released(texts));
+  REQUIRE(read->size() == 1);
+  CHECK(read->front().uid == "v");
 }
 
 TEST_CASE("an older node finds the figures it knows after the channel's name",

@@ -153,9 +153,8 @@ inline host_actor::behavior_type fake_host(host_actor::pointer, world_ptr w) {
 
 inline source_watcher_actor::behavior_type
 fake_watcher(source_watcher_actor::pointer, world_ptr w) {
-  return {[w](atom::report, const std::string&, const std::string& text) {
-    w->report = *decode_source_report(text);
-  }};
+  return {
+    [w](atom::report, const source_report& report) { w->report = report; }};
 }
 
 /// Asks HOST for the next number and sends it as an event, up to a last number.

@@ -84,9 +84,8 @@ host_actor::behavior_type cut_host(host_actor::pointer) {
 
 source_watcher_actor::behavior_type watcher(source_watcher_actor::pointer,
                                             script_ptr x) {
-  return {[x](atom::report, const std::string&, const std::string& text) {
-    x->report = *decode_source_report(text);
-  }};
+  return {
+    [x](atom::report, const source_report& report) { x->report = report; }};
 }
 
 class scripted_source : public tests::actor_fixture {

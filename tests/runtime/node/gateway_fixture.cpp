@@ -8,7 +8,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/protocol/registration.hpp"
-#include "actors/source/hook_text.hpp"
+#include "actors/protocol/sources.hpp"
 
 namespace eventd::tests {
 
@@ -173,15 +173,17 @@ fake_resources(actors::resources_actor::pointer,
 runtime::sources_actor::behavior_type
 fake_sources(runtime::sources_actor::pointer,
              std::shared_ptr<fake_hooks> hooks) {
-  return {[hooks](atom::hook, const std::string& key,
-                  const std::string& request) -> caf::result<std::string> {
-            std::lock_guard guard{hooks->mutex};
-            if (key != hooks->key || hooks->lag-- > 0)
-              return to_caf(failure{ec::not_found, "there is no such source"});
-            hooks->requests.push_back(*actors::decode_hook_request(request));
-            return encode(hooks->answer);
-          },
-          [](atom::sources, bool) { return std::vector<std::string>{}; }};
+  return {
+    [hooks](atom::hook, const std::string& key,
+            const actors::hook_request& request)
+      -> caf::result<actors::hook_response> {
+      std::lock_guard guard{hooks->mutex};
+      if (key != hooks->key || hooks->lag-- > 0)
+        return to_caf(failure{ec::not_found, "there is no such source"});
+      hooks->requests.push_back(request);
+      return hooks->answer;
+    },
+    [](atom::sources, bool) { return std::vector<actors::source_report>{}; }};
 }
 
 actors::subscription_actor::behavior_type
@@ -189,7 +191,9 @@ fake_subscription(actors::subscription_actor::pointer, no_arguments) {
   return {
     [](atom::configure, const actors::subscription_spec&) {},
     [](atom::seek, log_offset to) { return to; },
-    [](atom::find, const std::string&) { return std::string{}; },
+    [](atom::find, const actors::inquiry_request&) {
+      return actors::inquiry_answer{};
+    },
     [](atom::status) {
       actors::subscription_status out;
       out.namespace_name = "prod";

@@ -69,7 +69,7 @@ struct fake_hooks {
   std::mutex mutex;
   std::string key; ///< Of the only source.
   int lag = 0;     ///< So many requests do not find it.
-  actors::hook_answer answer;
+  actors::hook_response answer{202, {}};
   std::vector<actors::hook_request> requests;
 };
 

@@ -31,7 +31,7 @@ TEST_CASE_METHOD(gateway_fixture,
 TEST_CASE_METHOD(gateway_fixture, "a source says why it refuses a request",
                  "[gateway][hooks]") {
   hooks->key = "githubsources.sources.knative.dev/prod/octo";
-  hooks->answer = {401, "the signature is wrong", {}};
+  hooks->answer = {401, "the signature is wrong"};
   auto out = post("/prod/githubsources/octo", "", "{}");
   CHECK(out.status == 401);
   CHECK(out.header("content-type") == "text/plain; charset=utf-8");
