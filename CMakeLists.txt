@@ -56,6 +56,7 @@ add_subdirectory(actors)
 add_subdirectory(runtime)
 add_subdirectory(tools)
 add_subdirectory(tests)
+add_subdirectory(docs/examples/line_protocol)
 add_subdirectory(docs/examples/page_source)
 add_subdirectory(docs/examples/tally)
 

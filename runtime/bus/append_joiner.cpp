@@ -58,10 +58,11 @@ append_joiner::append_joiner(bus& on) : bus_(on) {}
 
 append_joiner::~append_joiner() = default;
 
-void append_joiner::append(std::string_view key,
-                           std::span<const cloudevents::field> fields,
-                           std::string_view body, size_t bytes,
-                           publish_handler done) {
+/// @param size of the request. `whole()` returns the events of a large one, and
+///   `into(records)` appends those of a small one and returns their number
+template <class Whole, class Into>
+void append_joiner::add(std::string_view key, size_t size, size_t bytes,
+                        publish_handler& done, Whole whole, Into into) {
   auto alone = [&] {
     auto made = std::make_unique<group>(key);
     made->add(std::move(done), bytes);
@@ -76,8 +77,8 @@ void append_joiner::append(std::string_view key,
     return answer_alone(
       failure{ec::overloaded, "the node holds too many bytes"});
   }
-  if (body.size() > limits::joined_body_bytes_max) {
-    auto events = cloudevents::parse_request(fields, body, shared.event_bounds);
+  if (size > limits::joined_body_bytes_max) {
+    result<event_batch> events = whole();
     if (!events)
       return answer_alone(events.error());
     if (events->empty())
@@ -88,8 +89,7 @@ void append_joiner::append(std::string_view key,
     return send_all();
   }
   auto& mine = group_of(key);
-  auto count = cloudevents::append_request(*mine.records, fields, body,
-                                           shared.event_bounds);
+  result<uint32_t> count = into(*mine.records);
   if (!count)
     return answer_alone(count.error());
   if (*count == 0)
@@ -100,6 +100,27 @@ void append_joiner::append(std::string_view key,
   if (mine.waiters.size() >= limits::joined_requests_max
       || mine.records->size() >= limits::joined_bytes_max)
     send_all();
+}
+
+void append_joiner::append(std::string_view key,
+                           std::span<const cloudevents::field> fields,
+                           std::string_view body, size_t bytes,
+                           publish_handler done) {
+  const auto& bounds = bus_.shared().event_bounds;
+  auto whole = [&] { return cloudevents::parse_request(fields, body, bounds); };
+  add(key, body.size(), bytes, done, whole, [&](std::string& records) {
+    return cloudevents::append_request(records, fields, body, bounds);
+  });
+}
+
+void append_joiner::append(std::string_view key, event_batch events,
+                           publish_handler done) {
+  auto size = events.records().size();
+  auto whole = [&] { return std::move(events); };
+  add(key, size, size, done, whole, [&](std::string& records) {
+    records.append(events.records());
+    return static_cast<uint32_t>(events.size());
+  });
 }
 
 append_joiner::group& append_joiner::group_of(std::string_view key) {

@@ -35,12 +35,16 @@ public:
   /// Does the work of `bus::publish_then`.
   void append(std::string_view key, std::span<const cloudevents::field> fields,
               std::string_view body, size_t bytes, publish_handler done);
+  void append(std::string_view key, event_batch events, publish_handler done);
 
 private:
   struct group;
   using group_ptr = std::unique_ptr<group>;
   using outcome = result<std::vector<actors::append_result>>;
 
+  template <class Whole, class Into>
+  void add(std::string_view key, size_t size, size_t bytes,
+           publish_handler& done, Whole whole, Into into);
   group& group_of(std::string_view key);
   void send_all();
   void send(group_ptr x);

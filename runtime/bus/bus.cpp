@@ -117,6 +117,16 @@ bus::publish(std::string_view channel,
     use_task);
 }
 
+task<result<actors::append_result>> bus::publish(std::string_view channel,
+                                                 event_batch events) {
+  return net::async_initiate<decltype(use_task),
+                             void(result<actors::append_result>)>(
+    [this, channel, events = std::move(events)](auto handler) mutable {
+      appends_.append(channel, std::move(events), std::move(handler));
+    },
+    use_task);
+}
+
 task<result<actors::channel_status>> bus::status_of(std::string channel) {
   return ask_channel<actors::channel_status>(std::move(channel),
                                              actors::atom::status_v);

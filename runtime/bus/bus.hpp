@@ -135,6 +135,10 @@ public:
     return publish(channel, cloudevents::json_mode_of(json), json, json.size());
   }
 
+  /// The same for events that the protocol has made with an `event_writer`.
+  task<result<actors::append_result>> publish(std::string_view channel,
+                                              event_batch events);
+
   /// The same without a coroutine. The views are needed only during the call.
   /// `done` never runs inside it.
   void publish_then(std::string_view channel,
@@ -147,6 +151,11 @@ public:
                     publish_handler done) {
     publish_then(channel, cloudevents::json_mode_of(json), json, json.size(),
                  std::move(done));
+  }
+
+  void publish_then(std::string_view channel, event_batch events,
+                    publish_handler done) {
+    appends_.append(channel, std::move(events), std::move(done));
   }
 
   task<result<actors::channel_status>> status_of(std::string channel);

@@ -7,7 +7,6 @@
 
 #include "runtime/console/files.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
 
 namespace eventd::runtime {
@@ -27,7 +26,7 @@ constexpr std::string_view console_policy
 
 task<> handle_root(http_session& session) {
   // Somebody who wanted a Service must learn that there is none.
-  const auto& services = session.worker().shared().options.services;
+  const auto& services = session.protocol().services;
   auto hint = services.hint_about(session.host());
   if (!hint.empty()
       || session.header("accept").find("text/html") == std::string_view::npos)

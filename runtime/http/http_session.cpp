@@ -8,12 +8,9 @@
 #include <cstring>
 
 #include <boost/asio/buffer.hpp>
-#include <boost/asio/co_spawn.hpp>
-#include <spdlog/spdlog.h>
 
 #include "actors/delivery/channel_target.hpp"
 #include "actors/kind/eventing/eventing.hpp"
-#include "runtime/http/worker.hpp"
 
 namespace eventd::runtime {
 
@@ -39,25 +36,6 @@ std::string wrong_method(std::string_view method, const routed& x) {
   return why.append(to.name).append("/events");
 }
 
-std::shared_ptr<access::caller> caller_at(server_socket& socket,
-                                          access::authority& node) {
-  boost::system::error_code is_gone;
-  auto from = socket.raw().remote_endpoint(is_gone).address();
-  return std::make_shared<access::caller>(
-    node, from.to_string(), plain_address(from).to_string(),
-    socket.tls() ? socket.tls()->native() : nullptr);
-}
-
-void log_exception(const std::exception_ptr& thrown) {
-  if (!thrown)
-    return;
-  try {
-    std::rethrow_exception(thrown);
-  } catch (const std::exception& x) {
-    spdlog::error("a connection ended by an exception: {}", x.what());
-  }
-}
-
 /// At the host of Knative's ingress, /namespace/name means a Broker. It keeps
 /// its usual meaning only if there is such a Channel, and no such Broker.
 task<> prefer_broker(bus& on, api_request& x) {
@@ -80,38 +58,9 @@ task<> prefer_broker(bus& on, api_request& x) {
 
 } // namespace
 
-http_session::http_session(io_worker& worker, tcp_socket socket,
-                           connection_ticket ticket, listener_kind listener)
-  : worker_(worker), ticket_(std::move(ticket)), listener_(listener),
-    socket_(std::make_shared<server_socket>(
-      std::move(socket), listener == listener_kind::tls
-                           ? worker.shared().authority.now().trusted->tls.get()
-                           : nullptr)),
-    caller_(caller_at(*socket_, worker.shared().authority)),
-    pace_(bounds().body_bytes_per_s_min) {
-  ++worker_.shared().connections;
-}
-
-http_session::~http_session() {
-  end_request();
-  worker_.leave(this);
-  if (listener_ == listener_kind::containers)
-    --worker_.shared().container_connections;
-  --worker_.shared().connections;
-  worker_.shared().one_ended();
-}
-
-bus& http_session::bus() {
-  return worker_.bus();
-}
-
-void http_session::start() {
-  net::co_spawn(worker_.context(), run(),
-                [self = shared_from_this()](std::exception_ptr thrown) {
-                  log_exception(thrown);
-                  self->close();
-                });
-}
+http_session::http_session(http_protocol& protocol, accepted_socket x)
+  : client_connection(std::move(x)), protocol_(protocol),
+    date_(renew_date(worker_)), pace_(bounds().body_bytes_per_s_min) {}
 
 void http_session::set_deadline(uint64_t seconds) {
   // Part of the current second is gone. One more makes `seconds` a lower bound.
@@ -124,11 +73,8 @@ void http_session::set_header_deadline() {
   deadline_s_ = worker_.now_s() + bounds().header_timeout_s;
 }
 
-const gateway_limits& http_session::bounds() const {
-  return worker_.shared().options.bounds;
-}
-
-void http_session::close_if_late() {
+void http_session::pass_second() {
+  renew_date(worker_);
   check_again();
   if (auto other = upgraded_.lock())
     return other->pass_second();
@@ -142,7 +88,7 @@ void http_session::close_if_late() {
   }
 }
 
-void http_session::close_if_idle() {
+void http_session::drain() {
   if (auto other = upgraded_.lock())
     return other->drain();
   if (idle_)
@@ -164,7 +110,7 @@ task<> http_session::run() {
     begin_request();
     auto is_whole = parse_header();
     while (is_whole && !*is_whole) {
-      if (idle_ && worker_.shared().draining)
+      if (idle_ && shared().draining)
         co_return;
       auto reading = socket_->async_read_some(make_room(), frameless);
       auto [failed, n] = co_await std::move(reading);
@@ -179,8 +125,8 @@ task<> http_session::run() {
     co_await std::move(answering);
     // Publishes are counted by channel. The status is 0 if the client has gone.
     if (status_ != 0 && routed_.row && !routed_.row->takes_events)
-      worker_.shared().requests.count(routed_.row->pattern,
-                                      word_of(routed_.request.verb), status_);
+      protocol_.requests.count(routed_.row->pattern,
+                               word_of(routed_.request.verb), status_);
     end_request();
   } while (keep_alive_ && socket_->is_open());
   if (lingers_ && socket_->is_open())
@@ -193,7 +139,7 @@ void http_session::end_request() {
 }
 
 void http_session::give_back_room() {
-  worker_.shared().bodies.give_back(std::exchange(reserved_bytes_, 0));
+  shared().bodies.give_back(std::exchange(reserved_bytes_, 0));
   if (answer_bytes_ > 0)
     hold_answer(0);
 }
@@ -293,18 +239,17 @@ task<> http_session::fail_and_close(const failure& why) {
 
 /// Returns false if this listener does not serve the route.
 bool http_session::find_route() {
-  const auto& node = worker_.shared();
   if (listener_ == listener_kind::containers) {
-    auto found = node.routes.route(method(), target(), {});
+    auto found = protocol_.routes.route(method(), target(), {});
     if (!found.row->serves_containers)
       return false;
     routed_ = std::move(found);
     framing_.from_browser = false; // No web page knows the token.
-  } else if (auto service = node.options.services.find(host())) {
-    routed_ = node.routes.route_to(*service, target());
+  } else if (auto service = protocol_.services.find(host())) {
+    routed_ = protocol_.routes.route_to(*service, target());
   } else {
-    routed_ = node.routes.route(method(), target(), host(),
-                                method() == "GET" && wants_websocket());
+    routed_ = protocol_.routes.route(method(), target(), host(),
+                                     method() == "GET" && wants_websocket());
   }
   return true;
 }
@@ -318,7 +263,7 @@ task<> http_session::serve() {
   if (!passed)
     return fail_and_close(passed.error());
   framing_ = *passed;
-  keep_alive_ = !framing_.close && !worker_.shared().draining;
+  keep_alive_ = !framing_.close && !shared().draining;
   body_done_ = framing_.kind == body_framing::none
                || (framing_.kind == body_framing::length
                    && framing_.content_length == 0);
@@ -334,7 +279,7 @@ task<> http_session::serve() {
 
 bool http_session::is_at_broker_ingress() const {
   return routed_.row->takes_events && actors::is_broker_ingress(framing_.host)
-         && worker_.shared().serving;
+         && shared().serving;
 }
 
 task<> http_session::prepare_and_handle() {
@@ -350,8 +295,8 @@ task<> http_session::prepare_and_handle() {
 
 task<> http_session::handle() {
   const auto& row = *routed_.row;
-  if (!worker_.shared().serving && !row.always)
-    return fail(worker_.shared().not_yet());
+  if (!shared().serving && !row.always)
+    return fail(shared().not_yet());
   if (row.open_to != route_audience::everybody)
     if (auto known = identify(); !known)
       return handle_unidentified(known.error());

@@ -11,20 +11,14 @@
 #include <string_view>
 #include <vector>
 
-#include "runtime/access/caller.hpp"
 #include "runtime/http/body_pace.hpp"
-#include "runtime/http/connection_counter.hpp"
-#include "runtime/http/router.hpp"
+#include "runtime/http/http_protocol.hpp"
 #include "runtime/net/framing_guard.hpp"
 #include "runtime/net/message_parser.hpp"
-#include "runtime/net/net.hpp"
-#include "runtime/net/server_socket.hpp"
+#include "runtime/server/client_connection.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::runtime {
-
-class bus;
-class io_worker;
 
 /// Speaks another protocol on a connection that began with HTTP.
 class upgraded_connection {
@@ -38,25 +32,22 @@ public:
 };
 
 /// One connection of a client. It reads a request and passes it to its handler.
-/// Then it goes on with the next, which may already be in the buffer. It lives
-/// as long as its coroutine. Threads: the I/O thread.
-class http_session : public std::enable_shared_from_this<http_session> {
+/// Then it goes on with the next, which may already be in the buffer.
+/// Threads: the I/O thread.
+class http_session final : public client_connection,
+                           public std::enable_shared_from_this<http_session> {
 public:
-  http_session(io_worker& worker, tcp_socket socket, connection_ticket ticket,
-               listener_kind listener);
-  ~http_session();
-  http_session(const http_session&) = delete;
-  http_session& operator=(const http_session&) = delete;
+  http_session(http_protocol& protocol, accepted_socket x);
+  ~http_session() override { end_request(); }
 
-  void start();
-  void close_if_late();
-  void close_if_idle();
-  void close();
+  task<> run() override;
+  void pass_second() override;
+  void drain() override;
+  void close() override;
 
   // -- for the handlers: what was asked ---------------------------------------
 
-  io_worker& worker() { return worker_; }
-  runtime::bus& bus();
+  http_protocol& protocol() const { return protocol_; }
   std::string_view method() const { return request_.method(); }
   std::string_view target() const { return framing_.target; }
   std::string_view host() const { return framing_.host; }
@@ -94,7 +85,6 @@ public:
 
   // -- for the handlers: who asks -------------------------------------------
 
-  const std::shared_ptr<access::caller>& caller() const { return caller_; }
   /// Returns the request in the terms that roles use.
   const access::action& action() const { return action_; }
 
@@ -173,13 +163,11 @@ public:
   /// Gives the connection to another protocol after a 101. It still counts as
   /// this session's until the handler returns.
   void hand_over(std::weak_ptr<upgraded_connection> to);
-  const std::shared_ptr<server_socket>& socket() { return socket_; }
 
   /// Returns the status of the answer, or 0 if it has not begun.
   unsigned status() const { return status_; }
 
 private:
-  task<> run();
   void begin_request();
   result<bool> parse_header();
   task<> serve();
@@ -215,17 +203,13 @@ private:
   void skip_small_body();
   void set_deadline(uint64_t seconds);
   void set_header_deadline();
-  const gateway_limits& bounds() const;
 
   std::string_view unread() const {
     return std::string_view{input_}.substr(begin_, end_ - begin_);
   }
 
-  io_worker& worker_;
-  connection_ticket ticket_;
-  const listener_kind listener_;
-  const std::shared_ptr<server_socket> socket_;
-  const std::shared_ptr<access::caller> caller_;
+  http_protocol& protocol_;
+  const std::string& date_;
   std::weak_ptr<upgraded_connection> upgraded_;
   std::function<void()> when_left_;
   std::string input_; ///< Received and not yet used: [begin_, end_).

@@ -7,7 +7,6 @@
 #include <boost/asio/write.hpp>
 
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "storage/model/assert.hpp"
 
 /// How a session reads a body: the limits come first, then `100 Continue`,
@@ -89,7 +88,7 @@ result<void> check_chunks(const boost::system::error_code& failed,
 
 /// @param body_bytes what is known to come of the body, this piece with it
 result<void> http_session::reserve(size_t bytes, size_t body_bytes) {
-  if (!worker_.shared().bodies.take(bytes, room_for(body_bytes)))
+  if (!shared().bodies.take(bytes, room_for(body_bytes)))
     return no_room();
   reserved_bytes_ += bytes;
   if (is_admitted_)
@@ -99,13 +98,13 @@ result<void> http_session::reserve(size_t bytes, size_t body_bytes) {
 
 bool http_session::holds_scarce_room() const {
   constexpr size_t spare_bytes_min = size_t{8} << 20;
-  const auto& node = worker_.shared();
+  const auto& node = shared();
   auto spare = std::max(spare_bytes_min, bounds().body_bytes_max);
   return (reserved_bytes_ > limits::small_body_bytes_max
           && node.bodies.was_short_lately()
           && node.bodies.used() + spare > limits::large_bodies_bytes_max)
-         || (answer_bytes_ > 0 && node.unsent_answers.was_short_lately()
-             && node.unsent_answers.used() > unsent_answers_bytes_max / 2);
+         || (answer_bytes_ > 0 && protocol_.unsent_answers.was_short_lately()
+             && protocol_.unsent_answers.used() > unsent_answers_bytes_max / 2);
 }
 
 task<result<void>> http_session::continue_if_asked() {
@@ -163,8 +162,8 @@ http_session::read_known_length(size_t bytes_max) {
   auto here = end_ - begin_;
   // A length alone takes no memory: only what came in makes room for more. But
   // where there is none for the whole, it is said before the body comes.
-  if (worker_.shared().bodies.used() + size > room_for(size)) {
-    worker_.shared().bodies.note_shortage();
+  if (shared().bodies.used() + size > room_for(size)) {
+    shared().bodies.note_shortage();
     co_return no_room();
   }
   if (auto ok = co_await continue_if_asked(); !ok)

@@ -19,13 +19,6 @@ namespace eventd::runtime {
 
 class http_session;
 
-/// What a listener serves.
-enum class listener_kind : uint8_t {
-  plain,
-  tls,
-  containers, ///< Plain HTTP, and only the routes that are `for_containers`.
-};
-
 /// Which kinds a route is about.
 enum class route_kinds : uint8_t {
   none,

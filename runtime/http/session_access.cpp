@@ -12,7 +12,6 @@
 #include "runtime/bus/read_query.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/page_guard.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/url.hpp"
 
 namespace eventd::runtime {
@@ -59,20 +58,15 @@ result<void> http_session::identify() {
   if (!caller_->is_checked())
     return {};
   auto known = caller_->identify(access::read_credentials(fields(), query));
-  const auto& shared = worker_.shared();
-  if (known && shared.serving && shared.wiring.is_behind()
-      && !caller_->who().is_master()
+  if (known && shared().lacks_roles_for(caller_->who())
       && (request().path != "/metrics" || is_for_service()))
-    return failure{ec::not_leader,
-                   "a stalled disk has kept this node from learning the "
-                   "current roles; use another node"};
+    return server_shared::stale_roles();
   return known;
 }
 
 /// Returns true if a browser's request may go on to its handler. Otherwise it
 /// has answered the request.
 task<bool> http_session::admit_page() {
-  const auto& shared = worker_.shared();
   // A proxy in front of the node may have ended the TLS.
   std::vector<std::string> service_origins;
   if (is_for_service())
@@ -80,12 +74,12 @@ task<bool> http_session::admit_page() {
       service_origins.push_back(scheme.append(host()));
   auto passed
     = page_guard(method(), fields(), host(),
-                 is_for_service() ? service_origins : shared.own_urls,
-                 shared.options.web.origins, socket_->tls() != nullptr);
+                 is_for_service() ? service_origins : shared().own_urls,
+                 shared().options.web.origins, socket_->tls() != nullptr);
   if (!passed) {
     auto why = passed.error();
     // The browser hides the answer from the page, and often from its user.
-    auto& silent_until_s = worker_.shared().pages_silent_until_s;
+    auto& silent_until_s = protocol_.pages_silent_until_s;
     if (worker_.now_s() >= silent_until_s) {
       silent_until_s = worker_.now_s() + refusal_silence_s;
       spdlog::warn("a browser was refused: {}", why.detail);
@@ -109,7 +103,7 @@ task<> http_session::handle_unidentified(failure why) {
   if (why == ec::not_leader && request().path == "/metrics"
       && !is_for_service())
     co_return co_await answer_uncached(metrics_media_type, render_not_ready());
-  auto* updater = worker_.shared().updater;
+  auto* updater = shared().updater;
   if (why.field == access::unknown_key) {
     auto has_news = co_await updater->issuers().await_news();
     auto known = has_news ? identify() : why;
@@ -149,7 +143,7 @@ result<void> http_session::authorize() {
 
 result<void> http_session::check_target(std::string_view text) {
   auto url = parse_http_url(text);
-  if (!url || actors::channel_target_of(text, worker_.shared().own_urls))
+  if (!url || actors::channel_target_of(text, shared().own_urls))
     return {};
   return caller_->check_target(action_, *url);
 }

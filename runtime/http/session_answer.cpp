@@ -18,7 +18,6 @@
 #include "runtime/http/event_text.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/page_guard.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/offload.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/net/status.hpp"
@@ -49,7 +48,7 @@ std::string& http_session::begin(unsigned status) {
   if (std::exchange(is_change_, false))
     caller_->note_change(action_, status, is_dry_run_ ? "dry run" : "");
   output_.clear();
-  begin_response(output_, status, worker_.date());
+  begin_response(output_, status, date_);
   if (framing_.from_browser && !is_for_service())
     add_page_headers(output_, page_);
   return output_;
@@ -65,7 +64,7 @@ void http_session::skip_small_body() {
 /// Sets what its answer counts in the node's budget. Returns false if there is
 /// no room for that.
 bool http_session::hold_answer(size_t bytes) {
-  auto& budget = worker_.shared().unsent_answers;
+  auto& budget = protocol_.unsent_answers;
   if (bytes <= small_answer_bytes_max)
     bytes = 0;
   if (bytes < answer_bytes_)
@@ -77,7 +76,7 @@ bool http_session::hold_answer(size_t bytes) {
 }
 
 bool http_session::may_extend_answer(size_t bytes) {
-  auto& budget = worker_.shared().unsent_answers;
+  auto& budget = protocol_.unsent_answers;
   if (bytes <= small_answer_bytes_max
       || (hold_answer(bytes) && budget.used() < full_pages_bytes_max))
     return true;
@@ -86,7 +85,7 @@ bool http_session::may_extend_answer(size_t bytes) {
 }
 
 result<void> http_session::admit_change() {
-  auto& audit = worker_.shared().authority.audit;
+  auto& audit = shared().authority.audit;
   if (audit.is_behind())
     return failure{ec::overloaded, "the disk of the audit log is too slow"};
   awaits_audit_ = audit.is_open();
@@ -95,7 +94,7 @@ result<void> http_session::admit_change() {
 
 task<> http_session::send_when_audited() {
   if (awaits_audit_) {
-    auto& audit = worker_.shared().authority.audit;
+    auto& audit = shared().authority.audit;
     std::function<void()> nothing = [] {};
     auto is_written = co_await run_on(audit.writer(), audit_patience, nothing);
     if (!is_written)
@@ -131,13 +130,12 @@ task<> http_session::send() {
 }
 
 std::string http_session::base_url() const {
-  const auto& shared = worker_.shared();
-  if (!shared.options.web.public_url.empty())
-    return shared.options.web.public_url;
+  if (const auto& url = shared().options.web.public_url; !url.empty())
+    return url;
   if (!framing_.host.empty())
     return (socket_->tls() ? "https://" : "http://")
            + std::string{framing_.host};
-  return shared.own_urls.front();
+  return shared().own_urls.front();
 }
 
 task<> http_session::finish(std::string_view body) {

@@ -231,7 +231,7 @@ change_checked(http_session& session, const actors::object_request& change) {
 task<result<std::string>> add_token_to(boost::json::object& secret,
                                        http_session& session,
                                        const access::action& what) {
-  auto& node = session.worker().shared().authority;
+  auto& node = session.shared().authority;
   const auto& caller = *session.caller();
   if (!caller.is_checked())
     co_return std::string{"this eventd does not check callers"};
@@ -285,7 +285,7 @@ change_secret(http_session& session, actors::object_request change) {
 } // namespace
 
 task<result<access::token_key>> await_signing_key(http_session& session) {
-  auto& node = session.worker().shared().authority;
+  auto& node = session.shared().authority;
   return find_owner<access::token_key>(
     [&node]() -> task<result<access::token_key>> {
       co_return node.signing_key();
@@ -296,7 +296,7 @@ task<result<actors::object_response>>
 change_if_allowed(http_session& session, actors::object_request change) {
   change.is_by_administrator = session.caller()->may(adopting_topics());
   change.may_run_programs = may_start_programs(session);
-  if (session.worker().shared().authority.targets())
+  if (session.shared().authority.targets())
     if (auto given = actors::parse_json(change.body))
       if (auto ok = check_urls(session, *given); !ok)
         co_return ok.error();

@@ -6,7 +6,6 @@
 #include "actors/protocol/objects.hpp"
 #include "runtime/api/object_options.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 
 /// The parts of the handler for objects.
 namespace eventd::runtime {

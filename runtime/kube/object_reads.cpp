@@ -265,7 +265,7 @@ table_view view_of(http_session& session, const read_options& options,
   x.base_url = base_url;
   x.version = session.request().version;
   x.object = options.object;
-  x.now_ms = session.worker().shared().options.wall_ms();
+  x.now_ms = session.shared().options.wall_ms();
   return x;
 }
 

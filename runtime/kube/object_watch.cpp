@@ -137,7 +137,7 @@ private:
   void tell(std::string_view type, const actors::stored_object& x) {
     text_.append(R"({"type":")").append(type).append(R"(","object":)");
     if (options_.is_table) {
-      view_.now_ms = session_.worker().shared().options.wall_ms();
+      view_.now_ms = session_.shared().options.wall_ms();
       begin_table(text_, view_, {std::to_string(x.version), {}, 0},
                   std::exchange(first_, false));
       append_row(text_, view_, x);

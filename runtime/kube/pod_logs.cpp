@@ -10,8 +10,8 @@ namespace eventd::runtime {
 
 task<> handle_pod_log(http_session& session) {
   const auto& request = session.request();
-  auto query = parse_log_query(request.query,
-                               session.worker().shared().options.wall_ms());
+  auto query
+    = parse_log_query(request.query, session.shared().options.wall_ms());
   if (!query)
     co_return co_await session.fail(query.error());
   pod_log_reader reader{session.bus(), std::move(*query)};

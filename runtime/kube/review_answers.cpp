@@ -105,7 +105,7 @@ access::action token_action(std::string_view path) {
 task<result<json::object>> token_status(http_session& session,
                                         const json::object& spec) {
   auto& caller = *session.caller();
-  auto& node = session.worker().shared().authority;
+  auto& node = session.shared().authority;
   if (!caller.is_checked())
     co_return failure{ec::method_not_allowed,
                       "this eventd does not check callers, so it needs no "

@@ -25,16 +25,19 @@ task<> sleep_ms(int64_t ms) {
   co_await pause.async_wait(use_task);
 }
 
+void log_exception(const std::exception_ptr& thrown) {
+  try {
+    if (thrown)
+      std::rethrow_exception(thrown);
+  } catch (const std::exception& x) {
+    spdlog::error("a request ended by an exception: {}", x.what());
+  }
+}
+
 void spawn(net::io_context& context, task<> work, std::shared_ptr<void> owner) {
   net::co_spawn(context, std::move(work),
-                [owner = std::move(owner)](std::exception_ptr thrown) {
-                  try {
-                    if (thrown)
-                      std::rethrow_exception(thrown);
-                  } catch (const std::exception& x) {
-                    spdlog::error("a request ended by an exception: {}",
-                                  x.what());
-                  }
+                [owner = std::move(owner)](const std::exception_ptr& thrown) {
+                  log_exception(thrown);
                 });
 }
 

@@ -52,6 +52,9 @@ private:
 
 task<> sleep_ms(int64_t ms);
 
+/// Logs the exception that has ended a coroutine, if there is one.
+void log_exception(const std::exception_ptr& thrown);
+
 /// Starts a coroutine, at once if the caller is on the context's thread. It
 /// keeps `owner` alive until the coroutine ends, and logs an exception.
 void spawn(net::io_context& context, task<> work,

@@ -16,11 +16,9 @@
 #include "actors/protocol/group_target.hpp"
 #include "actors/source/ping/zone_clock.hpp"
 #include "runtime/access/access_updater.hpp"
-#include "runtime/http/listener.hpp"
-#include "runtime/http/page_guard.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/url.hpp"
-#include "runtime/node/route_list.hpp"
+#include "runtime/server/worker.hpp"
+#include "runtime/serving/routes.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime {
@@ -52,11 +50,10 @@ void preload_system_files() {
 
 } // namespace
 
-gateway::gateway(gateway_options options)
-  : shared_(std::move(options), all_routes()) {}
+gateway::gateway(server_options options) : shared_(std::move(options)) {}
 
 result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
-                                                gateway_options options) {
+                                                server_options options) {
   EVENTD_ASSERT(options.stats && options.wall_ms && options.mono_us);
   preload_system_files();
   auto n_workers = std::max(options.io_threads, 1U);
@@ -70,22 +67,23 @@ result<std::unique_ptr<gateway>> gateway::start(caf::actor_system& system,
     peers.push_back(self->workers_.back().get());
   }
   const auto& x = self->shared_.options;
-  auto ok = self->bind(
-    x.host, x.port, x.access.tls ? listener_kind::tls : listener_kind::plain);
-  if (ok && x.access.tls)
-    ok = self->bind(x.plain_host, x.plain_port, listener_kind::plain);
-  if (ok && !x.sink_host.empty())
-    ok = self->bind(x.sink_host, x.sink_port, listener_kind::containers);
-  if (ok && (x.access.tls || x.access.checks_callers)) {
+  for (const auto& spec : x.listeners) {
+    auto& made
+      = *self->listeners_.emplace_back(std::make_unique<listener>(spec, peers));
+    if (auto ok = made.open(); !ok)
+      return ok.error();
+    for (auto& url : spec.protocol->urls_of(made.here(), spec.kind))
+      self->shared_.own_urls.push_back(std::move(url));
+  }
+  if (x.access.tls || x.access.checks_callers) {
     self->updater_ = std::make_unique<access_updater>(
       peers[0]->bus(), self->shared_.authority, self->shared_.answers,
-      access_updater::options{x.data_dir, x.host, x.web.public_url, x.node_id,
-                              x.proxy});
+      access_updater::options{x.data_dir, x.listeners[0].host, x.web.public_url,
+                              x.node_id, x.proxy});
     self->shared_.updater = self->updater_.get();
-    ok = self->updater_->open();
+    if (auto ok = self->updater_->open(); !ok)
+      return ok.error();
   }
-  if (!ok)
-    return ok.error();
   if (!x.web.public_url.empty())
     self->shared_.own_urls.push_back(x.web.public_url);
   for (auto* worker : peers)
@@ -112,16 +110,9 @@ result<void> gateway::open_checks() {
     x.audit_dir.empty() ? shared_.options.data_dir + "/audit" : x.audit_dir);
 }
 
-result<void> gateway::bind(const std::string& host, uint16_t port,
-                           listener_kind kind) {
-  auto made = std::make_unique<listener>(workers_[0]->context(), kind);
-  if (auto ok = made->open(host, port); !ok)
-    return ok;
-  if (kind != listener_kind::containers)
-    for (auto& url : origins_of(made->here(), kind == listener_kind::tls))
-      shared_.own_urls.push_back(std::move(url));
-  listeners_.push_back(std::move(made));
-  return {};
+const listener* gateway::first_of(listener_kind kind) const {
+  auto found = std::ranges::find(listeners_, kind, &listener::kind);
+  return found == listeners_.end() ? nullptr : found->get();
 }
 
 void gateway::stop_listening() {
@@ -160,12 +151,9 @@ void gateway::serve(bus_wiring wiring) {
 void gateway::listen() {
   if (std::exchange(listens_, true))
     return;
-  std::vector<io_worker*> workers;
-  for (auto& worker : workers_)
-    workers.push_back(worker.get());
-  net::post(workers_[0]->context(), [this, workers = std::move(workers)] {
+  net::post(workers_[0]->context(), [this] {
     for (auto& x : listeners_)
-      x->start(workers);
+      x->start();
   });
 }
 
@@ -207,8 +195,8 @@ gateway::service_check() {
 std::function<std::string(const std::string&, const std::string&, bool)>
 gateway::sink_urls(const std::string& own_url) const {
   auto inside = own_url;
-  if (const auto& x = *listeners_.back(); x.kind() == listener_kind::containers)
-    inside = origin_of(false, "host.containers.internal", x.here().port());
+  if (const auto* x = first_of(listener_kind::containers))
+    inside = origin_of(false, "host.containers.internal", x->here().port());
   return [own_url, inside, tokens = shared_.sinks](
            const std::string& namespace_name, const std::string& target,
            bool for_container) {
@@ -222,7 +210,7 @@ uint16_t gateway::port() const {
 }
 
 uint16_t gateway::plain_port() const {
-  return listeners_[shared_.options.access.tls ? 1 : 0]->here().port();
+  return first_of(listener_kind::plain)->here().port();
 }
 
 std::shared_ptr<const actors::local_tokens> gateway::tokens() const {

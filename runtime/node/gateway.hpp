@@ -16,8 +16,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/delivery/channel_sender.hpp"
-#include "runtime/http/router.hpp"
-#include "runtime/http/wiring.hpp"
+#include "runtime/server/wiring.hpp"
 
 namespace eventd::actors {
 class local_tokens;
@@ -25,20 +24,17 @@ class local_tokens;
 
 namespace eventd::runtime {
 
-class io_worker;
-class listener;
-
-/// The node's HTTP side: what comes in and what goes out.
+/// The node's I/O threads, with the listeners and deliveries that run on them.
 /// Order: `start`, `serve`, `rest`, `drain`, `stop`. The actor system must live
 /// longer.
 /// Threads: one owner calls; it works on threads of its own.
 class gateway {
 public:
-  /// Binds the address and starts the I/O threads. Deliveries can be made from
-  /// now on; connections wait until `serve`.
+  /// Binds the listeners and starts the I/O threads. Deliveries can be made
+  /// from now on; connections wait until `serve`.
   /// @errors `ec::address_in_use`, `ec::invalid_config`: nothing was started
   static result<std::unique_ptr<gateway>> start(caf::actor_system& system,
-                                                gateway_options options);
+                                                server_options options);
 
   ~gateway();
 
@@ -72,9 +68,9 @@ public:
   /// Runs long work, also for actors. It refuses all after `stop`.
   std::shared_ptr<compute_pool> pool() const { return shared_.pool; }
 
-  /// The port that was bound.
+  /// The port that the first listener has bound.
   uint16_t port() const;
-  /// The one for plain HTTP; the same if there is no TLS.
+  /// That of the first one without TLS.
   uint16_t plain_port() const;
 
   const access::authority& authority() const { return shared_.authority; }
@@ -100,10 +96,10 @@ public:
   void stop();
 
 private:
-  explicit gateway(gateway_options options);
+  explicit gateway(server_options options);
 
   result<void> open_checks();
-  result<void> bind(const std::string& host, uint16_t port, listener_kind kind);
+  const listener* first_of(listener_kind kind) const;
   template <class Target>
   std::function<result<void>(std::string_view, const Target&)> delivery_check();
   void listen();
@@ -117,7 +113,7 @@ private:
   };
 
   const std::shared_ptr<lifetime> lifetime_ = std::make_shared<lifetime>();
-  gateway_shared shared_;
+  server_shared shared_;
   std::vector<std::unique_ptr<io_worker>> workers_;
   // On the first worker's context:
   std::vector<std::unique_ptr<listener>> listeners_;

@@ -6,7 +6,6 @@
 #include "runtime/node/node.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <map>
 #include <thread>
@@ -23,7 +22,6 @@
 #include "runtime/cluster/tls.hpp"
 #include "runtime/config/cores.hpp"
 #include "runtime/config/directories.hpp"
-#include "runtime/config/host_pattern.hpp"
 #include "runtime/config/kube_access.hpp"
 #include "runtime/config/node_address.hpp"
 #include "runtime/net/clock.hpp"
@@ -53,41 +51,11 @@ bool is_damage(const failure& x) {
   return x == ec::corrupt_store || x == ec::corrupt_record;
 }
 
-/// Returns the host names that no Service may take from the node.
-std::vector<std::string> own_names_of(const config& settings) {
-  std::vector<std::string> made{compared_name(settings.host),
-                                compared_name(settings.plain_host)};
-  std::array<char, 256> machine{};
-  if (::gethostname(machine.data(), machine.size() - 1) == 0)
-    made.push_back(compared_name(machine.data()));
-  for (const auto& origin : settings.web.origins)
-    if (auto url = parse_http_url(origin))
-      made.push_back(compared_name(url->host));
-  if (settings.cluster)
-    for (const auto& peer : settings.cluster->peers) {
-      auto name = compared_name(peer.host);
-      // In a StatefulSet, the name without its first label leads to all nodes.
-      made.push_back(name.substr(name.find('.') + 1));
-      made.push_back(std::move(name));
-    }
-  return made;
-}
-
-gateway_options gateway_options_of(const config& settings) {
-  gateway_options options;
-  options.host = settings.host;
-  options.port = settings.port;
+server_options server_options_of(const config& settings) {
+  server_options options;
   options.io_threads = settings.io_threads;
   options.web = settings.web;
   options.proxy = settings.proxy;
-  options.services.reserved = own_names_of(settings);
-  options.services.domain = settings.sources.domain;
-  if (!settings.sources.container_runtime.empty()) {
-    options.sink_host = settings.sources.sink_host;
-    options.sink_port = settings.sources.sink_port;
-  }
-  options.plain_host = settings.plain_host;
-  options.plain_port = settings.plain_port;
   options.node_id = settings.cluster ? settings.cluster->node_id : 1;
   options.data_dir = settings.data_dir;
   options.shards = settings.shards.value_or(limits::shards_default);
@@ -133,7 +101,8 @@ node::~node() {
 }
 
 result<std::unique_ptr<node>>
-node::start(const config& settings, const std::function<bool()>& interrupted) {
+node::start(const config& settings, const std::function<bool()>& interrupted,
+            const std::vector<listener_spec>& more) {
   spdlog::info("eventd {} starts", EVENTD_VERSION);
   spdlog::info("I/O threads: {}", settings.io_threads);
   auto bounds = settings.bounds;
@@ -151,10 +120,11 @@ node::start(const config& settings, const std::function<bool()>& interrupted) {
   if (auto done = self->find_kubernetes(); !done)
     return done.error();
   self->system_ = std::make_unique<caf::actor_system>(self->caf_config_);
-  auto options = gateway_options_of(settings);
+  auto options = server_options_of(settings);
   options.bounds = bounds;
   options.stats = self->stats_;
-  options.services.running = self->hosts_;
+  options.listeners = self->listeners();
+  options.listeners.insert(options.listeners.end(), more.begin(), more.end());
   options.wall_ms = wall_ms;
   options.mono_us = steady_us;
   auto bound = gateway::start(*self->system_, std::move(options));

@@ -51,11 +51,13 @@ public:
   /// of a node of a cluster that are damaged are set aside, and it joins again
   /// as a new one. Blocks;
   /// `interrupted` is asked while it waits for other nodes, and ends the wait.
+  /// @param more listeners besides those that the settings ask for
   /// @errors `ec::address_in_use`, `ec::data_dir_in_use`, `ec::corrupt_store`,
   ///   `ec::format_too_new`, `ec::io_error`: nothing runs after them;
   ///   `ec::shutting_down`: it was interrupted
   static result<std::unique_ptr<node>>
-  start(const config& settings, const std::function<bool()>& interrupted);
+  start(const config& settings, const std::function<bool()>& interrupted,
+        const std::vector<listener_spec>& more = {});
 
   ~node();
 
@@ -75,6 +77,7 @@ public:
 private:
   explicit node(const config& settings);
 
+  std::vector<listener_spec> listeners() const;
   result<void> find_kubernetes();
   /// Unlike `is_ready`, it may be called after the gateway is gone.
   result<void> has_its_shards() const;

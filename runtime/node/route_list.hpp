@@ -12,8 +12,8 @@
 
 namespace eventd::runtime {
 
-/// Returns the router for every address at which a node answers. A new protocol
-/// adds its table here.
+/// Returns the router for every address at which a node answers. A new dialect
+/// of HTTP adds its table here.
 inline const router& all_routes() {
   // A WebSocket on a channel's events has the path of a read, so it is first.
   static const router made{{session_routes, rest_routes, kube_routes,

@@ -10,11 +10,11 @@
 #include "actors/object/metadata.hpp"
 #include "actors/text/token.hpp"
 #include "runtime/cloudevents/json_writer.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/offload.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/rancher/project.hpp"
 #include "runtime/rancher/resources.hpp"
+#include "runtime/server/worker.hpp"
 #include "runtime/text/unicode.hpp"
 
 namespace eventd::runtime::rancher {
@@ -120,7 +120,7 @@ page pass_reply(http_session& session, const bus_event& x,
 
 page publish(http_session& session, const project& in) {
   auto& on = session.bus();
-  const auto& options = session.worker().shared().options;
+  const auto& options = session.shared().options;
   auto body = co_await session.read_body(options.bounds.body_bytes_max);
   std::string memory;
   if (body)

@@ -15,11 +15,11 @@
 #include "runtime/bus/member_text.hpp"
 #include "runtime/bus/object_follower.hpp"
 #include "runtime/bus/session_member.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/offload.hpp"
 #include "runtime/rancher/project.hpp"
 #include "runtime/rancher/resources.hpp"
 #include "runtime/rancher/routes.hpp"
+#include "runtime/server/worker.hpp"
 #include "runtime/websocket/websocket.hpp"
 #include "storage/model/words.hpp"
 
@@ -44,7 +44,7 @@ constexpr uint64_t change_wait_ms = 10'000;
 class subscriber : public std::enable_shared_from_this<subscriber> {
 public:
   explicit subscriber(http_session& session)
-    : bus_(session.bus()), options_(session.worker().shared().options),
+    : bus_(session.bus()), options_(session.shared().options),
       caller_(session.caller()), base_url_(session.base_url()) {}
 
   /// Finds where to begin. This comes before the handshake, because clients
@@ -72,7 +72,7 @@ private:
   }
 
   bus& bus_;
-  const gateway_options& options_;
+  const server_options& options_;
   const std::shared_ptr<access::caller> caller_;
   std::deque<std::string> held_keys_; ///< The caller has views of them.
   const std::string base_url_;

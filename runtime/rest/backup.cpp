@@ -10,7 +10,6 @@
 #include "runtime/backup/backup_maker.hpp"
 #include "runtime/file/slow_work.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/net/wakeup.hpp"
 #include "runtime/rest/routes.hpp"
@@ -39,7 +38,7 @@ task<result<std::string>> backup_step(slow_work& threads, Work work) {
 
 /// Sends all but the end of the answer, and returns the number of bytes.
 task<result<uint64_t>> send_backup(http_session& session, slow_work& threads) {
-  auto& shared = session.worker().shared();
+  auto& shared = session.shared();
   auto maker = shared.wiring.backups;
   auto is_alone = session.request().query == without_majority_query;
   auto begin = [maker, is_alone] { return maker->begin(is_alone); };
@@ -80,10 +79,10 @@ result<void> admit_backup(http_session& session) {
                    "the only parameter is "
                      + std::string{without_majority_query},
                    std::string{query}};
-  const auto& maker = session.worker().shared().wiring.backups;
+  const auto& maker = session.shared().wiring.backups;
   if (!maker)
     return failure{ec::not_found, "this node has no data directory"};
-  if (const auto& node = session.worker().shared().options;
+  if (const auto& node = session.shared().options;
       node.stats->disk.is_stalled(node.mono_us() / 1'000))
     return failure{ec::io_error, "the disk is stalled; ask another node"};
   if (!maker->claim())
@@ -103,14 +102,14 @@ task<> handle_backup(http_session& session) {
   else
     spdlog::warn("backup: failed: {}", sent.error().detail);
   // This comes before the end of the answer, so the client can ask again.
-  auto end = [maker = session.worker().shared().wiring.backups] {
+  auto end = [maker = session.shared().wiring.backups] {
     maker->end();
     return true;
   };
   std::string place = "the checkpoint";
   auto ended = co_await threads.run(place, end);
   while (!ended && ended.error() == ec::overloaded
-         && !session.worker().shared().draining) {
+         && !session.shared().draining) {
     co_await sleep_ms(limits::stream_retry_ms);
     ended = co_await threads.run(place, end);
   }

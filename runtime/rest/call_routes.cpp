@@ -8,7 +8,6 @@
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/http/event_stream.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/rest/group_question.hpp"
 #include "runtime/rest/routes.hpp"
@@ -92,8 +91,7 @@ task<result<void>> call_group(group_question& x) {
   }
   auto& out = session.begin(202);
   add_header(out, "Location",
-             session.worker().shared().options.web.public_url
-               + "/v1/namespaces/"
+             session.shared().options.web.public_url + "/v1/namespaces/"
                + std::string{session.request().namespace_name} + "/operations/"
                + operation_id(group, *view));
   add_header(out, "Preference-Applied", "respond-async");

@@ -9,7 +9,6 @@
 
 #include "runtime/config/node_address.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/rest/routes.hpp"
 #include "runtime/text/json_check.hpp"

@@ -8,7 +8,6 @@
 #include "actors/registry/registry.hpp"
 #include "actors/store/edit.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/rest/routes.hpp"
 
@@ -41,7 +40,7 @@ bool has_live_source(const actors::object_list& found) {
 task<result<actors::hook_response>>
 ask_sources(http_session& session, const actors::hook_request& request) {
   auto& asks = session.bus().asks();
-  const auto& wiring = session.worker().shared().wiring;
+  const auto& wiring = session.shared().wiring;
   auto sources = sources_named_by(session);
   result<actors::hook_response> answer = failure{ec::not_found};
   for (const auto& x : sources) {
@@ -68,7 +67,7 @@ task<> handle_hook(http_session& session) {
   actors::hook_request request;
   for (const auto& x : session.fields())
     request.headers.emplace_back(x.name, x.value);
-  const auto& bounds = session.worker().shared().options.bounds;
+  const auto& bounds = session.shared().options.bounds;
   auto body = co_await session.read_body(bounds.body_bytes_max);
   if (!body) {
     // The source gets the headers alone, so that its status shows the loss.

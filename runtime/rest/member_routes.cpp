@@ -7,7 +7,6 @@
 #include "runtime/bus/member_watch.hpp"
 #include "runtime/http/event_stream.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/rest/group_question.hpp"
 #include "runtime/rest/routes.hpp"
 #include "runtime/text/unicode.hpp"
@@ -45,7 +44,7 @@ task<result<void>> list_members(group_question& x) {
 
 /// Returns the key of the channel at this URL, or an empty text.
 std::string channel_at(http_session& session, std::string_view text) {
-  const auto& own_urls = session.worker().shared().own_urls;
+  const auto& own_urls = session.shared().own_urls;
   auto channel = actors::channel_target_of(text, own_urls);
   return channel ? channel->key : "";
 }

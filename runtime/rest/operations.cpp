@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/observe/expiry.hpp"
 #include "runtime/rest/routes.hpp"
@@ -12,7 +11,7 @@ namespace eventd::runtime {
 
 namespace {
 
-result<void> readiness(gateway_shared& shared) {
+result<void> readiness(server_shared& shared) {
   if (shared.draining)
     return failure{ec::shutting_down, "the node is shutting down"};
   auto ready = shared.wiring.ready ? shared.wiring.ready() : result<void>{};
@@ -34,7 +33,7 @@ constexpr uint64_t scrape_patience_s = 2;
 /// Asks only actors of this node, so it needs no majority. It stops at the
 /// first that does not answer, which must not hide the other figures.
 task<bool> ask_for_metrics(http_session& session, metrics_input& out) {
-  const auto& wiring = session.worker().shared().wiring;
+  const auto& wiring = session.shared().wiring;
   auto ask = [&asks = session.bus().asks()](const auto& whom, auto... what) {
     return asks.wait_for(scrape_patience_s, whom, what...);
   };
@@ -67,19 +66,19 @@ task<> handle_life(http_session& session) {
 }
 
 task<> handle_ready(http_session& session) {
-  return answer_health(session, readiness(session.worker().shared()));
+  return answer_health(session, readiness(session.shared()));
 }
 
 task<> handle_started(http_session& session) {
-  auto& shared = session.worker().shared();
+  auto& shared = session.shared();
   return answer_health(session,
                        shared.was_ready ? result<void>{} : readiness(shared));
 }
 
 task<> handle_metrics(http_session& session) {
-  auto& shared = session.worker().shared();
+  auto& shared = session.shared();
   metrics_input input{EVENTD_VERSION, shared.publishes, *shared.options.stats};
-  input.requests = shared.requests.snapshot();
+  input.requests = session.protocol().requests.snapshot();
   input.cluster.leaders.resize(shared.options.shards);
   if (shared.serving) { // Until then there is nobody to ask.
     input.version = shared.wiring.version;
@@ -100,7 +99,7 @@ task<> handle_metrics(http_session& session) {
   input.wall_ms = shared.options.wall_ms();
   input.connections = shared.connections;
   input.refusals = shared.authority.audit.refusals();
-  input.websockets = shared.websockets;
+  input.websockets = session.protocol().websockets;
   input.group_requests = shared.group_asks;
   input.refused_for_all = shared.clients.refused_for_all();
   input.refused_for_address = shared.clients.refused_for_address();
@@ -109,7 +108,7 @@ task<> handle_metrics(http_session& session) {
 }
 
 task<> handle_nothing(http_session& session) {
-  const auto& services = session.worker().shared().options.services;
+  const auto& services = session.protocol().services;
   return session.fail({ec::not_found, "there is nothing at this path"
                                         + services.hint_about(session.host())});
 }

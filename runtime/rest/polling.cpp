@@ -12,7 +12,6 @@
 #include "runtime/bus/server_message.hpp"
 #include "runtime/bus/session_member.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/rest/group_question.hpp"
 #include "runtime/rest/routes.hpp"
 #include "runtime/text/unicode.hpp"
@@ -132,8 +131,7 @@ task<result<void>> take_for_poller(group_question& x) {
                                      + "; to join, PUT {\"poll\": true}"};
     co_return co_await answer_gone(session, why, reason);
   }
-  auto text = taken_json(*answer, x.member,
-                         session.worker().shared().options.wall_ms());
+  auto text = taken_json(*answer, x.member, session.shared().options.wall_ms());
   co_return co_await answer_group_json(session, std::move(text));
 }
 

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/rest/routes.hpp"
 
@@ -38,7 +37,7 @@ task<result<channel_route>> require_channel(http_session& session) {
 
 task<> store_events(http_session& session) {
   auto& on = session.bus();
-  auto& shared = session.worker().shared();
+  auto& shared = session.shared();
   auto key = session.request().key;
   auto begin_us = shared.mono_us();
   // A client that waits for `100 Continue` hears of a missing channel first.
@@ -94,7 +93,7 @@ task<> handle_events(http_session& session) {
 }
 
 task<> handle_no_channel(http_session& session) {
-  const auto& services = session.worker().shared().options.services;
+  const auto& services = session.protocol().services;
   return session.fail({ec::invalid_request,
                        "a channel takes events at /{namespace}/{name}, or at "
                        "/ with a host that names it"

@@ -9,9 +9,9 @@
 #include "actors/protocol/partition.hpp"
 #include "runtime/bus/channel_follower.hpp"
 #include "runtime/http/event_stream.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/status.hpp"
 #include "runtime/rest/routes.hpp"
+#include "runtime/server/worker.hpp"
 
 namespace eventd::runtime {
 

@@ -9,7 +9,6 @@
 #include "runtime/api/shown.hpp"
 #include "runtime/bus/inquiries.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/rest/routes.hpp"
 
@@ -48,7 +47,7 @@ task<> set_paused(http_session& session, bool paused) {
     co_return co_await session.fail({ec::invalid_request,
                                      "this request takes no parameter",
                                      std::string{request.query}});
-  const auto& resources = session.worker().shared().wiring.resources;
+  const auto& resources = session.shared().wiring.resources;
   std::string space{request.namespace_name};
   auto name = request.kind->run_name(request.name);
   auto changed = co_await session.bus().ask_owner<actors::resource_response>(

@@ -4,7 +4,6 @@
 // Passes a request on to a Service, and its answer back.
 
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/serving/proxy_headers.hpp"
 #include "runtime/serving/routes.hpp"
@@ -59,7 +58,7 @@ task<> handle_service(http_session& session) {
                 "eventd passes no WebSocket or tunnel on to " + name};
     co_return co_await session.fail(why, 501);
   }
-  const auto& bounds = session.worker().shared().options.bounds;
+  const auto& bounds = session.shared().options.bounds;
   auto body = co_await session.read_body(bounds.body_bytes_max);
   if (!body)
     co_return co_await session.fail_as_node(body.error());
@@ -68,7 +67,7 @@ task<> handle_service(http_session& session) {
   std::function<bool()> has_left = [&] {
     // The Service may have been deleted meanwhile.
     return session.has_client_left()
-           || !session.worker().shared().options.services.find(session.host());
+           || !session.protocol().services.find(session.host());
   };
   auto answer
     = co_await session.bus().ask_service(key, std::move(request), has_left);
@@ -77,7 +76,7 @@ task<> handle_service(http_session& session) {
                                           + std::to_string(answer->status)};
   if (answer) {
     auto bytes = answer->body.size();
-    fair_budget::share held{session.worker().shared().service_answers, key,
+    fair_budget::share held{session.shared().service_answers, key,
                             bytes > limits::small_body_bytes_max ? bytes : 0};
     if (held)
       co_return co_await answer_for_service(session, *answer);

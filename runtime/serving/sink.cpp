@@ -4,7 +4,6 @@
 // Takes the events that an instance posts to its K_SINK.
 
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/net/response.hpp"
 #include "runtime/serving/routes.hpp"
 
@@ -14,7 +13,7 @@ namespace {
 
 /// Notes a refusal in the audit log, and returns it.
 failure noted_at_sink(http_session& session, failure why) {
-  session.worker().shared().authority.refused(
+  session.shared().authority.refused(
     {.what = {.verb = "create", .path = sink_path},
      .from = session.caller()->address(),
      .reason = why.detail});
@@ -23,7 +22,7 @@ failure noted_at_sink(http_session& session, failure why) {
 
 /// Returns what the token in the URL allows.
 result<access::sink_grant> grant_of_sink(http_session& session) {
-  auto& shared = session.worker().shared();
+  auto& shared = session.shared();
   // The program may send an `Authorization` of its own, which is ignored.
   auto shown = access::read_credentials({}, session.request().query);
   auto grant = shown ? shared.sinks.verify(shown->token()) : std::nullopt;
@@ -40,7 +39,7 @@ result<access::sink_grant> grant_of_sink(http_session& session) {
 result<event_batch> events_for_sink(http_session& session,
                                     const access::sink_grant& grant,
                                     std::string_view body) {
-  auto& node = session.worker().shared();
+  auto& node = session.shared();
   auto& rates = node.authority.rates;
   auto name = "system:sink:" + grant.namespace_name;
   auto now_s = static_cast<double>(node.mono_us()) / 1e6;
@@ -95,7 +94,7 @@ task<> answer_for_sink(http_session& session,
 } // namespace
 
 task<> handle_sink(http_session& session) {
-  auto& node = session.worker().shared();
+  auto& node = session.shared();
   auto grant = grant_of_sink(session);
   if (!grant)
     co_return co_await session.fail(grant.error());
@@ -105,7 +104,7 @@ task<> handle_sink(http_session& session) {
   auto events = events_for_sink(session, *grant, *body);
   if (!events)
     co_return co_await session.fail(events.error());
-  const auto& running = node.options.services.running;
+  const auto& running = session.protocol().services.running;
   auto patience_ms = running && running->find_url(grant->target)
                        ? limits::cold_start_ms_max
                        : limits::owner_patience_ms;

@@ -5,7 +5,6 @@
 
 #include "runtime/bus/channel_follower.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/session/routes.hpp"
 #include "runtime/websocket/websocket.hpp"
 

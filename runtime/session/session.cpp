@@ -14,7 +14,6 @@
 #include "runtime/bus/server_message.hpp"
 #include "runtime/bus/session_member.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/session/routes.hpp"
 #include "runtime/session/session_rights.hpp"
 #include "runtime/websocket/websocket.hpp"
@@ -38,9 +37,8 @@ constexpr size_t session_request_bytes_max = size_t{4} << 20;
 class v1_session : public std::enable_shared_from_this<v1_session> {
 public:
   v1_session(http_session& session, websocket_ptr socket)
-    : bus_(session.bus()), shared_(session.worker().shared()),
-      caller_(session.caller()), socket_(std::move(socket)),
-      answered_(bus_.context()) {}
+    : bus_(session.bus()), shared_(session.shared()), caller_(session.caller()),
+      socket_(std::move(socket)), answered_(bus_.context()) {}
 
   task<> run();
 
@@ -85,7 +83,7 @@ private:
   int64_t wall_ms() { return shared_.options.wall_ms(); }
 
   bus& bus_;
-  gateway_shared& shared_;
+  server_shared& shared_;
   const std::shared_ptr<access::caller> caller_;
   const websocket_ptr socket_;
   std::map<uint64_t, std::shared_ptr<stream>> streams_; ///< By sid.

@@ -128,13 +128,6 @@ std::optional<std::string> deflate_message(std::string_view text,
   return out;
 }
 
-close_code close_code_for(const failure& why) {
-  if (why == ec::payload_too_large)
-    return close_code::too_big;
-  return why == ec::invalid_event ? close_code::bad_text
-                                  : close_code::bad_frame;
-}
-
 } // namespace
 
 std::string pong_frame(std::string_view payload) {
@@ -153,13 +146,13 @@ std::string close_frame(close_code code, std::string_view reason) {
   return frame.append(reason);
 }
 
-void append_text_frame(std::string& out, std::string_view text,
-                       int window_bits) {
-  if (window_bits > 0 && text.size() >= deflated_bytes_min)
-    if (auto packed = deflate_message(text, window_bits))
-      return append_last_frame(out, frame_bits::text | frame_bits::compressed,
-                               *packed);
-  append_last_frame(out, frame_bits::text, text);
+void append_data_frame(std::string& out, std::string_view data, int window_bits,
+                       message_form form) {
+  auto opcode = static_cast<unsigned>(form);
+  if (window_bits > 0 && data.size() >= deflated_bytes_min)
+    if (auto packed = deflate_message(data, window_bits))
+      return append_last_frame(out, opcode | frame_bits::compressed, *packed);
+  append_last_frame(out, opcode, data);
 }
 
 /// RFC 6455 5.2.
@@ -237,8 +230,10 @@ incoming message_reader::check(const head& x) const {
     return broken_frame();
   if (!is_control && x.length > message_bytes_max_ - message_.size())
     return broken_frame(close_code::too_big);
-  if (opcode == frame_bits::binary)
-    return broken_frame(close_code::not_text, "messages must be text");
+  if (opcode == (is_text_ ? frame_bits::binary : frame_bits::text))
+    return broken_frame(close_code::wrong_form, is_text_
+                                                  ? "messages must be text"
+                                                  : "messages must be binary");
   return {};
 }
 
@@ -252,7 +247,7 @@ incoming message_reader::take_data(const head& x, std::string_view payload) {
   auto text = payload;
   if (is_unfinished_ || !message_.empty())
     text = message_.append(payload);
-  if (!is_compressed_) {
+  if (is_text_ && !is_compressed_) {
     auto fresh = text.substr(checked_);
     if (is_unfinished_)
       fresh = without_open_character(fresh);
@@ -263,14 +258,18 @@ incoming message_reader::take_data(const head& x, std::string_view payload) {
   if (is_unfinished_)
     return {};
   if (!is_compressed_)
-    return {incoming::text, text};
+    return {incoming::data, text};
   auto inflated = inflate_message(text, message_bytes_max_);
   if (!inflated) {
     message_ = inflated.error().detail;
-    return broken_frame(close_code_for(inflated.error()), message_);
+    auto is_large = inflated.error() == ec::payload_too_large;
+    return broken_frame(is_large ? close_code::too_big : close_code::bad_frame,
+                        message_);
   }
+  if (is_text_ && !actors::is_utf8(*inflated))
+    return broken_frame(close_code::bad_text, "the message is not UTF-8");
   message_ = std::move(*inflated);
-  return {incoming::text, message_};
+  return {incoming::data, message_};
 }
 
 result<std::string> inflate_message(std::string_view payload,
@@ -304,8 +303,6 @@ result<std::string> inflate_message(std::string_view payload,
       return failure{ec::invalid_request, "the message cannot be inflated"};
     }
   }
-  if (!actors::is_utf8(out))
-    return failure{ec::invalid_event, "the message is not UTF-8"};
   return out;
 }
 

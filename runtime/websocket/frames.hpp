@@ -23,7 +23,7 @@ enum class close_code : uint16_t {
   normal = 1000,
   going_away = 1001,
   bad_frame = 1002,
-  not_text = 1003,
+  wrong_form = 1003,
   bad_text = 1007,
   too_big = 1009,
   try_later = 1013,
@@ -36,6 +36,9 @@ enum class close_code : uint16_t {
   gap = 4510,
 };
 
+/// What the messages of a connection are, in both directions.
+enum class message_form : uint8_t { text = 1, binary = 2 }; // The opcodes.
+
 /// A server's ping, without a payload.
 inline constexpr std::string_view ping_frame{"\x89\x00", 2};
 
@@ -47,15 +50,15 @@ std::string close_frame(close_code code, std::string_view reason);
 /// Appends a message as one frame. It compresses a large one, without context
 /// takeover, so that no message can reveal another.
 /// @param window_bits 9 to 15, or 0 if the client takes no compression
-void append_text_frame(std::string& out, std::string_view text,
-                       int window_bits);
+void append_data_frame(std::string& out, std::string_view data, int window_bits,
+                       message_form form = message_form::text);
 
 /// What a client has sent.
 struct incoming {
-  enum kind : uint8_t { nothing, text, ping, pong, close, broken };
+  enum kind : uint8_t { nothing, data, ping, pong, close, broken };
 
   kind what = nothing;
-  /// Of `text` and `ping`. For `broken` it is the reason, and may be empty.
+  /// Of `data` and `ping`. For `broken` it is the reason, and may be empty.
   std::string_view payload = {};
   close_code code = close_code::normal; ///< To answer `close` and `broken`.
 };
@@ -64,8 +67,10 @@ struct incoming {
 class message_reader {
 public:
   /// @param inflates whether the client may compress
-  message_reader(size_t message_bytes_max, bool inflates)
-    : message_bytes_max_(message_bytes_max), inflates_(inflates) {}
+  message_reader(size_t message_bytes_max, bool inflates,
+                 message_form form = message_form::text)
+    : message_bytes_max_(message_bytes_max), inflates_(inflates),
+      is_text_(form == message_form::text) {}
 
   /// Returns room for the next bytes, and frees what it no longer needs.
   boost::asio::mutable_buffer prepare(size_t bytes);
@@ -86,6 +91,7 @@ private:
 
   const size_t message_bytes_max_;
   const bool inflates_;
+  const bool is_text_;
   boost::beast::flat_buffer input_;
   std::string message_;        ///< Joined fragments, or inflated text.
   size_t checked_ = 0;         ///< So much of `message_` is known to be UTF-8.
@@ -95,7 +101,7 @@ private:
 
 /// Inflates the payload of one message, which does not depend on earlier ones.
 /// @errors `ec::payload_too_large`: it has more than `bytes_max` bytes;
-///   `ec::invalid_request`: it is not DEFLATE; `ec::invalid_event`: not UTF-8
+///   `ec::invalid_request`: it is not DEFLATE
 result<std::string> inflate_message(std::string_view payload, size_t bytes_max);
 
 } // namespace eventd::runtime

@@ -14,7 +14,7 @@ struct handshake_answer {
   std::string problem; ///< Why the request is refused. Empty if it is not.
   bool has_other_version = false; ///< This is the problem.
   std::string text;               ///< The response with status 101.
-  int window_bits = 0;            ///< As in `append_text_frame`.
+  int window_bits = 0;            ///< As in `append_data_frame`.
 };
 
 /// Checks a request for a WebSocket (RFC 6455 4.2), and agrees on compression

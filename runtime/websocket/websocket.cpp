@@ -8,7 +8,6 @@
 #include <boost/asio/post.hpp>
 
 #include "runtime/http/http_session.hpp"
-#include "runtime/http/worker.hpp"
 #include "runtime/schedule/io_loop.hpp"
 #include "runtime/websocket/handshake.hpp"
 
@@ -46,18 +45,20 @@ class open_websocket final
     public upgraded_connection,
     public std::enable_shared_from_this<open_websocket> {
 public:
-  open_websocket(http_session& session, int window_bits, uint64_t ping_s)
-    : websocket(window_bits), worker_(session.worker()),
-      socket_(session.socket()), caller_(session.caller()),
-      reader_(worker_.shared().options.bounds.body_bytes_max, window_bits > 0),
+  open_websocket(http_session& session, int window_bits, uint64_t ping_s,
+                 message_form form)
+    : websocket(window_bits, form), worker_(session.worker()),
+      protocol_(session.protocol()), socket_(session.socket()),
+      caller_(session.caller()),
+      reader_(session.bounds().body_bytes_max, window_bits > 0, form),
       room_(worker_.context()), ping_s_(ping_s), began_s_(worker_.now_s()),
       alive_s_(began_s_) {
-    ++worker_.shared().websockets;
+    ++protocol_.websockets;
   }
 
   ~open_websocket() override {
     worker_.shared().session_bytes.give_back(charged_);
-    --worker_.shared().websockets;
+    --protocol_.websockets;
   }
 
   task<std::optional<std::string_view>> read() override {
@@ -103,7 +104,7 @@ public:
   void send(std::string_view text) override {
     if (!is_open())
       return;
-    append_text_frame(output_, text, window_bits_);
+    append_data_frame(output_, text, window_bits_, form_);
     write_soon();
     check_unsent();
   }
@@ -194,7 +195,7 @@ private:
         add(pong_frame(got.payload));
       }
       heard();
-      if (got.what == incoming::text && is_open()) {
+      if (got.what == incoming::data && is_open()) {
         if (++turn_messages_ > 1)
           count_further_request();
         turn_bytes_ += got.payload.size();
@@ -314,6 +315,7 @@ private:
   }
 
   io_worker& worker_;
+  http_protocol& protocol_;
   const std::shared_ptr<server_socket> socket_;
   const std::shared_ptr<access::caller> caller_;
   message_reader reader_;
@@ -337,14 +339,14 @@ private:
 } // namespace
 
 task<websocket_ptr> accept_websocket(http_session& session,
-                                     std::string_view protocol,
-                                     uint64_t ping_s) {
+                                     std::string_view protocol, uint64_t ping_s,
+                                     message_form form) {
   auto offered = session.header_list("sec-websocket-protocol");
   failure why{ec::invalid_request, "this address takes WebSocket connections"};
   unsigned status = 0;
   if (!session.wants_websocket()) {
     status = 426;
-  } else if (session.worker().shared().draining) {
+  } else if (session.shared().draining) {
     why = node_stops();
   } else if (session.has_unread()) {
     why.detail = "a client must send nothing before the handshake is answered";
@@ -357,8 +359,8 @@ task<websocket_ptr> accept_websocket(http_session& session,
     why.detail = answer.problem;
     status = answer.has_other_version ? 426 : 0;
   } else {
-    auto made
-      = std::make_shared<open_websocket>(session, answer.window_bits, ping_s);
+    auto made = std::make_shared<open_websocket>(session, answer.window_bits,
+                                                 ping_s, form);
     made->add(answer.text);
     session.hand_over(made);
     co_return made;

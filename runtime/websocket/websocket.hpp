@@ -23,7 +23,7 @@ inline close_code lock_out_code(const failure& why) {
 
 inline constexpr uint64_t websocket_ping_s = 15;
 
-/// One WebSocket connection, which carries text. Whatever is sent in one turn
+/// One WebSocket connection, for text or for bytes. What is sent in one turn
 /// of the I/O thread goes out with one write. Threads: the I/O thread.
 class websocket : public downstream {
 public:
@@ -47,7 +47,7 @@ public:
                    const auto& text_of) {
     auto& frame = page.encoded(i, form, window_bits_);
     if (frame.empty())
-      append_text_frame(frame, text_of(), window_bits_);
+      append_data_frame(frame, text_of(), window_bits_, form_);
     send_frame(frame);
   }
 
@@ -58,11 +58,13 @@ public:
   std::function<void()> on_ping;
 
 protected:
-  explicit websocket(int window_bits) : window_bits_(window_bits) {}
+  websocket(int window_bits, message_form form)
+    : window_bits_(window_bits), form_(form) {}
 
   virtual void send_frame(std::string_view frame) = 0;
 
-  const int window_bits_; ///< As in `append_text_frame`.
+  const int window_bits_; ///< As in `append_data_frame`.
+  const message_form form_;
 };
 
 using websocket_ptr = std::shared_ptr<websocket>;
@@ -72,6 +74,7 @@ using websocket_ptr = std::shared_ptr<websocket>;
 /// @returns null if it has refused the request
 task<websocket_ptr> accept_websocket(http_session& session,
                                      std::string_view protocol,
-                                     uint64_t ping_s = websocket_ping_s);
+                                     uint64_t ping_s = websocket_ping_s,
+                                     message_form form = message_form::text);
 
 } // namespace eventd::runtime

@@ -24,7 +24,7 @@ void read_as_frames(std::string_view bytes, size_t bytes_max) {
     if (x.what == incoming::nothing || x.what == incoming::close
         || x.what == incoming::broken)
       return;
-    if (x.what == incoming::text
+    if (x.what == incoming::data
         && (x.payload.size() > bytes_max || !actors::is_utf8(x.payload)))
       std::abort();
   }

@@ -67,3 +67,21 @@ TEST_CASE_METHOD(bus_fixture,
   CHECK(run(bus.ask_group({"prod/g", actors::group_verb::join{}})));
   CHECK(run(bus.find_objects(query_of_group("prod/g")))->objects.size() == 1);
 }
+
+TEST_CASE_METHOD(tests::bus_fixture,
+                 "a protocol publishes the events that it has made itself",
+                 "[bus]") {
+  std::string large(limits::joined_body_bytes_max + 1, '1');
+  CHECK(run(bus.publish("prod/orders", tests::make_event("small")))->stored
+        == 1);
+  CHECK(
+    run(bus.publish("prod/orders", tests::make_event("large", large)))->stored
+    == 1);
+  CHECK(run(bus.publish("prod/orders", event_batch{}))->stored == 0);
+  CHECK(run(bus.publish("prod/none", tests::make_event("lost"))).error()
+        == ec::not_found);
+  REQUIRE(log->events.size() == 2);
+  CHECK(log->events[0][0].id() == "small");
+  CHECK(log->events[1][0].id() == "large");
+  CHECK(shared.bodies.used() == 0);
+}

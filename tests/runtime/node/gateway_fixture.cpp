@@ -9,6 +9,8 @@
 
 #include "actors/protocol/registration.hpp"
 #include "actors/protocol/sources.hpp"
+#include "runtime/http/http_protocol.hpp"
+#include "runtime/node/route_list.hpp"
 
 namespace eventd::tests {
 
@@ -279,30 +281,35 @@ fake_config::fake_config() {
   set("scheduler.max-threads", 2);
 }
 
+runtime::listener_spec http_listener(uint16_t port) {
+  return {"127.0.0.1", port, runtime::listener_kind::plain,
+          std::make_shared<runtime::http_protocol>(runtime::all_routes())};
+}
+
 gateway_fixture::gateway_fixture(unsigned io_threads, size_t body_bytes_max,
                                  bool in_cluster) {
-  runtime::gateway_options options;
+  runtime::server_options options;
   options.io_threads = io_threads;
   options.bounds.body_bytes_max = body_bytes_max;
   start(std::move(options), in_cluster);
 }
 
 gateway_fixture::gateway_fixture(const runtime::gateway_limits& bounds) {
-  runtime::gateway_options options;
+  runtime::server_options options;
   options.bounds = bounds;
   options.counts_seconds = false;
   start(std::move(options), true);
 }
 
 gateway_fixture::gateway_fixture(runtime::web_config web) {
-  runtime::gateway_options options;
+  runtime::server_options options;
   options.web = std::move(web);
   start(std::move(options), true);
 }
 
-void gateway_fixture::start(runtime::gateway_options options, bool in_cluster) {
+void gateway_fixture::start(runtime::server_options options, bool in_cluster) {
   orders = spawn_channel(system, log);
-  options.port = 0;
+  options.listeners = {http_listener(0)};
   options.stats = stats;
   options.wall_ms = [] { return int64_t{784'111'777'000}; };
   options.mono_us = [this] { return clock_us += 10; };

@@ -88,6 +88,9 @@ struct fake_config : caf::actor_system_config {
   fake_config();
 };
 
+/// A listener for HTTP on loopback, with all routes.
+runtime::listener_spec http_listener(uint16_t port);
+
 /// A gateway on a free port before one fake channel "prod/orders".
 struct gateway_fixture {
   explicit gateway_fixture(unsigned io_threads = 1,
@@ -173,7 +176,7 @@ struct gateway_fixture {
   std::unique_ptr<runtime::gateway> gate;
 
 private:
-  void start(runtime::gateway_options options, bool in_cluster);
+  void start(runtime::server_options options, bool in_cluster);
 };
 
 } // namespace eventd::tests

@@ -13,9 +13,9 @@ using tests::raw_socket;
 
 namespace {
 
-runtime::gateway_options options_for(uint16_t port) {
-  runtime::gateway_options out;
-  out.port = port;
+runtime::server_options options_for(uint16_t port) {
+  runtime::server_options out;
+  out.listeners = {tests::http_listener(port)};
   out.stats = std::make_shared<actors::node_stats>();
   out.wall_ms = [] { return int64_t{0}; };
   out.mono_us = [] { return int64_t{0}; };

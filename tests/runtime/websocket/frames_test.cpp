@@ -40,8 +40,6 @@ TEST_CASE("a compressed message may have final blocks anywhere",
   CHECK(inflate_message("\x00"s, 0).value().empty());
   CHECK(inflate_message(closed + open, 9).error() == ec::payload_too_large);
   CHECK(inflate_message(closed + "\xff", 9).error() == ec::invalid_request);
-  auto no_text = inflate_message("\x00\x01\x00\xfe\xff\xff\x00"s, 9);
-  CHECK(no_text.error() == ec::invalid_event);
 }
 
 TEST_CASE("a reader finds the same messages, however the bytes are split",
@@ -82,8 +80,29 @@ TEST_CASE("a compressed frame does not depend on earlier ones",
   std::string text(1'024, 'x');
   for (auto window_bits : {11, 11, 9}) {
     std::string frame;
-    append_text_frame(frame, text, window_bits);
+    append_data_frame(frame, text, window_bits);
     CHECK(frame[0] == '\xc1');
     CHECK(inflate_message(frame.substr(2), text.size()).value() == text);
   }
+}
+
+TEST_CASE("text must be UTF-8, and a connection takes only its own form",
+          "[session][frames]") {
+  auto read = [](message_form form, char bits, const std::string& payload) {
+    message_reader reader{18, true, form};
+    feed_reader(reader, masked_frame(bits, payload));
+    auto x = reader.next();
+    return x.what == incoming::data ? std::string{x.payload}
+                                    : std::to_string(static_cast<int>(x.code));
+  };
+  auto packed = "\x00\x01\x00\xfe\xff\xff\x00"s;
+  CHECK(read(message_form::binary, '\x82', "\xff") == "\xff");
+  CHECK(read(message_form::binary, '\xc2', packed) == "\xff");
+  CHECK(read(message_form::binary, '\x81', "a") == "1003");
+  CHECK(read(message_form::text, '\x81', "\xff") == "1007");
+  CHECK(read(message_form::text, '\xc1', packed) == "1007");
+  CHECK(read(message_form::text, '\x82', "a") == "1003");
+  std::string frame;
+  append_data_frame(frame, "\xff", 0, message_form::binary);
+  CHECK(frame == "\x82\x01\xff");
 }

@@ -1,32 +1,30 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/http/worker.hpp"
+#include "runtime/server/worker.hpp"
 
 #include <functional>
 
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/post.hpp>
 #include <spdlog/spdlog.h>
 
-#include "runtime/http/http_session.hpp"
 #include "runtime/schedule/io_loop.hpp"
-#include "storage/model/calendar.hpp"
+#include "runtime/server/client_connection.hpp"
 
 namespace eventd::runtime {
 
 namespace {
 
 task<result<actors::object_list>>
-find_delivery_secret(gateway_shared& shared, bridge& asks,
+find_delivery_secret(server_shared& shared, bridge& asks,
                      actors::object_query what) {
   if (!shared.serving)
     co_return failure{ec::overloaded, "the node does not know its Secrets yet"};
   co_return co_await asks.ask(shared.wiring.store, actors::atom::find_v, what);
 }
 
-dispatcher_options dispatcher_options_of(gateway_shared& shared, bridge& asks) {
+dispatcher_options dispatcher_options_of(server_shared& shared, bridge& asks) {
   dispatcher_options x{shared.deliveries, shared.answers, shared.draining};
   x.attempts_max = shared.options.bounds.deliveries_max;
   x.idle_connections_max = shared.options.bounds.idle_connections_max;
@@ -42,7 +40,7 @@ dispatcher_options dispatcher_options_of(gateway_shared& shared, bridge& asks) {
 
 } // namespace
 
-io_worker::io_worker(caf::actor_system& system, gateway_shared& shared)
+io_worker::io_worker(caf::actor_system& system, server_shared& shared)
   : shared_(shared), work_(context_.get_executor()),
     timer_(context_.get_executor()),
     bus_(system, context_, shared,
@@ -50,9 +48,8 @@ io_worker::io_worker(caf::actor_system& system, gateway_shared& shared)
     dispatcher_(context_, dispatcher_options_of(shared, bus_.asks())) {}
 
 void io_worker::run() {
-  date_ = to_http_date(shared_.options.wall_ms());
   if (shared_.options.counts_seconds)
-    net::co_spawn(context_, count_seconds(), net::detached);
+    spawn(context_, count_seconds());
   run_io_loop(context_);
 }
 
@@ -67,20 +64,22 @@ task<> io_worker::count_seconds() {
 }
 
 void io_worker::pass_second() {
-  date_ = to_http_date(shared_.options.wall_ms());
   bus_.pass_second();
   dispatcher_.sweep();
-  // A session that closes leaves the set only later, from its coroutine.
-  for (auto* session : sessions_)
-    session->close_if_late();
+  // A connection that closes leaves the set only later, from its coroutine.
+  for (auto* x : connections_)
+    x->pass_second();
 }
 
-void io_worker::adopt(tcp_socket socket, connection_ticket ticket,
-                      listener_kind from) {
-  auto session = std::make_shared<http_session>(*this, std::move(socket),
-                                                std::move(ticket), from);
-  sessions_.insert(session.get());
-  session->start();
+void io_worker::adopt(wire_protocol& protocol, accepted_socket socket) {
+  if (shared_.draining) // It may have missed `drain`.
+    return;
+  auto x = protocol.adopt(std::move(socket));
+  connections_.insert(x.get());
+  net::co_spawn(context_, x->run(), [x](const std::exception_ptr& thrown) {
+    log_exception(thrown);
+    x->close();
+  });
 }
 
 void io_worker::note_slow_client(std::string_view address) {
@@ -94,14 +93,14 @@ void io_worker::note_slow_client(std::string_view address) {
 
 void io_worker::drain() {
   bus_.drain();
-  for (auto* session : sessions_)
-    session->close_if_idle();
+  for (auto* x : connections_)
+    x->drain();
 }
 
 void io_worker::stop() {
   timer_.cancel();
-  for (auto* session : sessions_)
-    session->close();
+  for (auto* x : connections_)
+    x->close();
   dispatcher_.close();
   bus_.close();
   work_.reset();

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/http/connection_counter.hpp"
+#include "runtime/server/connection_counter.hpp"
 
 #include <algorithm>
 #include <string>
@@ -27,12 +27,16 @@ bool is_exempt(const ip::address& x) {
 }
 
 void connection_release::operator()(connection_counter* counter) const {
-  counter->leave(address);
+  counter->leave(address, is_container);
 }
 
-result<connection_ticket> connection_counter::enter(const ip::address& from) {
+result<connection_ticket> connection_counter::enter(const ip::address& from,
+                                                    bool is_container) {
   auto address = plain_address(from);
   std::lock_guard guard{mutex_};
+  if (is_container && containers_ >= (all_max_ + 1) / 2)
+    return failure{ec::overloaded,
+                   "containers have half of the node's connections"};
   if (all_ >= all_max_) {
     ++refused_for_all_;
     return failure{ec::overloaded, "the node has " + std::to_string(all_max_)
@@ -49,13 +53,15 @@ result<connection_ticket> connection_counter::enter(const ip::address& from) {
     ++open;
   }
   ++all_;
-  return connection_ticket{this, connection_release{address}};
+  containers_ += is_container ? 1 : 0;
+  return connection_ticket{this, connection_release{address, is_container}};
 }
 
-void connection_counter::leave(const ip::address& from) {
+void connection_counter::leave(const ip::address& from, bool is_container) {
   std::lock_guard guard{mutex_};
   EVENTD_ASSERT(all_ > 0);
   --all_;
+  containers_ -= is_container ? 1 : 0;
   if (is_exempt(from))
     return;
   auto open = by_address_.find(from);

@@ -28,6 +28,7 @@ bool is_exempt(const boost::asio::ip::address& x);
 
 struct connection_release {
   boost::asio::ip::address address;
+  bool is_container = false;
 
   void operator()(connection_counter* counter) const;
 };
@@ -47,9 +48,11 @@ public:
   connection_counter(const connection_counter&) = delete;
   connection_counter& operator=(const connection_counter&) = delete;
 
+  /// @param is_container containers may have half of all connections
   /// @pre this lives longer than what it answers
   /// @errors `ec::overloaded`, which says of what there are too many
-  result<connection_ticket> enter(const boost::asio::ip::address& from);
+  result<connection_ticket> enter(const boost::asio::ip::address& from,
+                                  bool is_container = false);
 
   uint64_t refused_for_all() const { return refused_for_all_; }
   uint64_t refused_for_address() const { return refused_for_address_; }
@@ -57,12 +60,13 @@ public:
 private:
   friend struct connection_release;
 
-  void leave(const boost::asio::ip::address& from);
+  void leave(const boost::asio::ip::address& from, bool is_container);
 
   const size_t all_max_;
   const size_t per_address_max_;
   std::mutex mutex_;
   size_t all_ = 0;
+  size_t containers_ = 0;                                 ///< Among `all_`.
   std::map<boost::asio::ip::address, size_t> by_address_; ///< Without zeros.
   std::atomic<uint64_t> refused_for_all_{0};
   std::atomic<uint64_t> refused_for_address_{0};

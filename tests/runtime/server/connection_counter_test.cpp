@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/http/connection_counter.hpp"
+#include "runtime/server/connection_counter.hpp"
 
 #include <string>
 #include <thread>
@@ -124,4 +124,15 @@ TEST_CASE("connections that come and end on many threads are all counted",
   for (int i = 0; i < 4; ++i)
     held.push_back(std::move(*counter.enter(at("192.0.2.9"))));
   CHECK(counter.enter(at("127.0.0.1")).has_error());
+}
+
+TEST_CASE("containers get half of the connections, and others the rest",
+          "[gateway][connection_counter]") {
+  connection_counter counter{2, 2};
+  auto first = counter.enter(at("192.0.2.1"), true);
+  REQUIRE(first);
+  CHECK(counter.enter(at("192.0.2.2"), true).error() == ec::overloaded);
+  CHECK(counter.enter(at("192.0.2.2")));
+  first->reset();
+  CHECK(counter.enter(at("192.0.2.2"), true));
 }

@@ -1,0 +1,45 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "runtime/http/router.hpp"
+#include "runtime/http/service_hosts.hpp"
+#include "runtime/net/byte_budget.hpp"
+#include "runtime/observe/metrics.hpp"
+#include "runtime/server/listener.hpp"
+
+namespace eventd::runtime {
+
+/// What answers of more than `small_answer_bytes_max` may hold until their
+/// clients have read them. Beyond it, a further one is refused. Beyond
+/// `full_pages_bytes_max`, reads already get short pages.
+inline constexpr size_t unsent_answers_bytes_max = size_t{256} << 20;
+inline constexpr size_t full_pages_bytes_max = size_t{32} << 20;
+inline constexpr size_t small_answer_bytes_max = size_t{64} << 10;
+
+/// HTTP/1.1, and what its connections share. A listener for containers serves
+/// only the routes that are `for_containers`.
+struct http_protocol final : wire_protocol {
+  explicit http_protocol(const router& all, service_hosts hosts = {})
+    : routes(all), services(std::move(hosts)) {}
+
+  std::shared_ptr<client_connection> adopt(accepted_socket x) override;
+  std::string refusal(io_worker& worker, std::string_view heard,
+                      const failure& why) override;
+  std::vector<std::string> urls_of(const tcp::endpoint& here,
+                                   listener_kind kind) const override;
+
+  const router& routes;
+  const service_hosts services;
+  request_stats requests; ///< All but publishes.
+  byte_budget unsent_answers{unsent_answers_bytes_max};
+  std::atomic<size_t> websockets{0};
+  std::atomic<uint64_t> pages_silent_until_s{0}; ///< No log line before.
+};
+
+/// Returns this thread's text for the header `Date`, and renews it if a second
+/// has passed.
+const std::string& renew_date(io_worker& worker);
+
+} // namespace eventd::runtime

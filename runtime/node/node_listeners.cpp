@@ -1,0 +1,55 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <array>
+
+#include <unistd.h>
+
+#include "runtime/config/host_pattern.hpp"
+#include "runtime/http/http_protocol.hpp"
+#include "runtime/net/url.hpp"
+#include "runtime/node/node.hpp"
+#include "runtime/node/route_list.hpp"
+
+namespace eventd::runtime {
+
+namespace {
+
+/// Returns the host names that no Service may take from the node.
+std::vector<std::string> own_names_of(const config& settings) {
+  std::vector<std::string> made{compared_name(settings.host),
+                                compared_name(settings.plain_host)};
+  std::array<char, 256> machine{};
+  if (::gethostname(machine.data(), machine.size() - 1) == 0)
+    made.push_back(compared_name(machine.data()));
+  for (const auto& origin : settings.web.origins)
+    if (auto url = parse_http_url(origin))
+      made.push_back(compared_name(url->host));
+  if (settings.cluster)
+    for (const auto& peer : settings.cluster->peers) {
+      auto name = compared_name(peer.host);
+      // In a StatefulSet, the name without its first label leads to all nodes.
+      made.push_back(name.substr(name.find('.') + 1));
+      made.push_back(std::move(name));
+    }
+  return made;
+}
+
+} // namespace
+
+/// A new protocol adds its rows at the end.
+std::vector<listener_spec> node::listeners() const {
+  using enum listener_kind;
+  const auto& x = settings_;
+  auto web = std::make_shared<http_protocol>(
+    all_routes(), service_hosts{hosts_, x.sources.domain, own_names_of(x)});
+  std::vector<listener_spec> rows{
+    {x.host, x.port, x.access.tls ? tls : plain, web}};
+  if (x.access.tls)
+    rows.push_back({x.plain_host, x.plain_port, plain, web});
+  if (!x.sources.container_runtime.empty())
+    rows.push_back({x.sources.sink_host, x.sources.sink_port, containers, web});
+  return rows;
+}
+
+} // namespace eventd::runtime

@@ -1,0 +1,55 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "runtime/access/caller.hpp"
+#include "runtime/net/server_socket.hpp"
+#include "runtime/server/worker.hpp"
+
+namespace eventd::runtime {
+
+/// The connection of one client, in any protocol. It is counted, and a node
+/// that stops waits for it, until it is destroyed. Threads: the I/O thread.
+class client_connection {
+public:
+  explicit client_connection(accepted_socket x);
+  virtual ~client_connection();
+  client_connection(const client_connection&) = delete;
+  client_connection& operator=(const client_connection&) = delete;
+
+  /// Serves the client. The connection lives until this returns, and is then
+  /// closed.
+  virtual task<> run() = 0;
+
+  /// Checks deadlines, and that the caller still has its rights.
+  virtual void pass_second() = 0;
+
+  /// The node stops: finish what has begun, and return from `run`.
+  virtual void drain() = 0;
+
+  /// Cuts the connection, so that `run` returns soon.
+  virtual void close() { socket_->close(); }
+
+  io_worker& worker() const { return worker_; }
+  server_shared& shared() const { return worker_.shared(); }
+  runtime::bus& bus() const { return worker_.bus(); }
+  const gateway_limits& bounds() const { return shared().options.bounds; }
+  const std::shared_ptr<server_socket>& socket() const { return socket_; }
+  const std::shared_ptr<access::caller>& caller() const { return caller_; }
+
+  /// Identifies the caller by a token, or if that is empty by its certificate.
+  /// It is for protocols whose clients log in once. A refusal goes to the audit
+  /// log as one of `what`.
+  /// @errors `ec::unauthorized`; `ec::not_leader`: the node cannot serve now
+  task<result<void>> log_in(std::string token, access::action what);
+
+protected:
+  io_worker& worker_;
+  const connection_ticket ticket_;
+  const listener_kind listener_;
+  const std::shared_ptr<server_socket> socket_;
+  const std::shared_ptr<access::caller> caller_;
+};
+
+} // namespace eventd::runtime
