@@ -26,7 +26,7 @@ const foldersWithRoutes = () => [...textOf(join(root, 'runtime/node/route_list.h
 
 /** The server's own lists, in the order in which it looks. An odd row throws. */
 const routesOfServer = () => [
-  ...rowsIn('session/client_message.cpp', 'op_table')
+  ...rowsIn('bus/client_message.cpp', 'op_table')
     .map((row) => ['OP', row.match(/^"(.+?)",/)[1]]),
   ...rowsIn('api/reviews.cpp', 'review_table')
     .map((row) => ['POST', row.match(/^"(.+?)",/)[1]]),
