@@ -10,6 +10,7 @@
 
 #include "actors/protocol/disk_health.hpp"
 #include "actors/protocol/messages.hpp"
+#include "actors/protocol/node_requests.hpp"
 #include "storage/raft/configuration.hpp"
 
 /// Which servers a shard shall have, and the next step to it. Plain values.
@@ -28,15 +29,6 @@ struct node_view {
   /// there last.
   uint32_t protocol = 1;
   disk_state disk = disk_state::ok;
-};
-
-/// What an operator asks for.
-struct member_change {
-  enum class kind : uint8_t { add, remove, replace } what = kind::add;
-  uint64_t node = 0;
-  std::string address; ///< With `add`.
-
-  friend bool operator==(const member_change&, const member_change&) = default;
 };
 
 /// One step towards the voters that are wanted; at most one server changes.

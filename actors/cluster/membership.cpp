@@ -334,9 +334,8 @@ membership_actor::behavior_type membership(membership_state::pointer self,
   self->state.init(self, std::move(wiring));
   return {
     [self](atom::status) { return self->state.status(); },
-    [self](atom::change, const std::string& verb, uint64_t node,
-           const std::string& address) {
-      return self->state.change(verb, node, address);
+    [self](atom::change, const member_change& x) {
+      return self->state.change(x);
     },
     [self](atom::tick) { self->state.tick(); },
   };

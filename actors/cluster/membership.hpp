@@ -63,8 +63,7 @@ public:
   void init(pointer self, membership_wiring wiring);
 
   caf::result<std::string> status();
-  caf::result<std::string> change(const std::string& verb, uint64_t node,
-                                  const std::string& address);
+  caf::result<std::string> change(const member_change& x);
   void tick();
 
 private:

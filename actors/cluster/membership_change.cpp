@@ -22,18 +22,6 @@ constexpr int64_t change_patience_ms = 600'000;
 /// So many wait for the end of one change.
 constexpr size_t askers_max = 64;
 
-const char* verb_of(const member_change& x) {
-  switch (x.what) {
-  case member_change::kind::add:
-    return "add";
-  case member_change::kind::remove:
-    return "remove";
-  case member_change::kind::replace:
-    break;
-  }
-  return "replace";
-}
-
 std::string node_label(uint64_t node) {
   return "node " + std::to_string(node);
 }
@@ -138,18 +126,7 @@ void membership_state::refuse_if_too_old(const std::vector<node_view>& nodes) {
   asked_.reset();
 }
 
-caf::result<std::string> membership_state::change(const std::string& verb,
-                                                  uint64_t node,
-                                                  const std::string& address) {
-  member_change x;
-  x.node = node;
-  x.address = address;
-  if (verb == "remove")
-    x.what = member_change::kind::remove;
-  else if (verb == "replace")
-    x.what = member_change::kind::replace;
-  else if (verb != "add")
-    return to_caf(failure{ec::invalid_request, "no such change: " + verb});
+caf::result<std::string> membership_state::change(const member_change& x) {
   auto owner = wiring_.map->owner(shard_id{0});
   if (owner == 0)
     return to_caf(
@@ -195,9 +172,7 @@ void membership_state::ask_coordinator(
   to.kind = call_target::membership;
   self_
     ->request(wiring_.link, std::chrono::milliseconds(patience_ms),
-              atom::call_v, to,
-              caf::make_message(atom::change_v, std::string{verb_of(x)}, x.node,
-                                x.address))
+              atom::call_v, to, caf::make_message(atom::change_v, x))
     .then([then](std::string& done) { then(std::move(done)); },
           [then](const caf::error& why) { then(from_caf(why)); });
 }

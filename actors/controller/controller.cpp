@@ -233,8 +233,8 @@ controller_node_actor::behavior_type controller(controller_self self,
     [x](atom::subs) { return x->subscriptions.reader.answer_all(); },
     [x](atom::chans) { return x->logs.reader.answer_all(); },
     [x](atom::confirm) { return x->confirm(); },
-    [x](atom::sources, const std::string& prefix) {
-      return x->core.source_reports.with_prefix(prefix);
+    [x](atom::sources, const report_query& what) {
+      return x->core.source_reports.find(what);
     },
     [x](atom::sources,
         uint64_t after) -> caf::result<uint64_t, std::vector<source_report>> {

@@ -9,6 +9,7 @@
 
 #include "actors/host/engine_driver.hpp"
 #include "actors/protocol/messages.hpp"
+#include "actors/protocol/node_requests.hpp"
 #include "actors/protocol/sources.hpp"
 
 /// What released nodes send and expect in place of named fields. Only
@@ -26,6 +27,9 @@ void for_older_node(delivery_outcome& x, uint32_t version);
 void from_older_node(subscription_status& x);
 void from_older_node(delivery_request& x);
 void from_older_node(delivery_outcome& x);
+
+inline void for_older_node(report_query&, uint32_t) {}
+inline void from_older_node(report_query&) {}
 
 // Payloads whose text is older than named fields.
 std::string payload_text(const append_report& x);

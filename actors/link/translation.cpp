@@ -36,6 +36,10 @@ void each_field(auto& f, backlog& x) {
   f("filter", x.filter_fails);
 }
 
+void each_field(auto& f, report_query& x) {
+  f("chosen", x.chosen);
+}
+
 void each_field(auto& f, subscription_status& x) {
   f("filterErrors", x.filter_errors);
   f("passed", x.filter_passed);
@@ -156,6 +160,38 @@ result<void> read_from_text(caf::message& x) {
 template <class T>
 constexpr text_codec as_text{write_as_text<T>, read_from_text<T>};
 
+/// A query is sent as its prefix. Other requests have the same verbs.
+constexpr text_codec as_prefix{
+  [](caf::message& x) {
+    if (const auto* query = payload_if<report_query>(x))
+      replace_payload(x, query->prefix);
+  },
+  [](caf::message& x) -> result<void> {
+    if (const auto* prefix = payload_if<std::string>(x))
+      replace_payload(x, report_query{*prefix});
+    return {};
+  }};
+
+/// A change of members is sent as its verb, its node and its address.
+constexpr text_codec as_member_words{
+  [](caf::message& x) {
+    if (const auto* y = payload_if<member_change>(x))
+      x = caf::make_message(atom::change_v, verb_of(*y), y->node, y->address);
+  },
+  [](caf::message& x) -> result<void> {
+    if (!x.match_elements<atom::change, std::string, uint64_t, std::string>())
+      return failure{ec::invalid_request, "a message lacks its payload"};
+    const auto& verb = x.get_as<std::string>(1);
+    const auto* found = std::ranges::find(member_verbs, verb);
+    if (found == member_verbs.end())
+      return failure{ec::invalid_request, "no such change: " + verb};
+    auto kind = static_cast<member_change::kind>(found - member_verbs.begin());
+    x = caf::make_message(
+      atom::change_v,
+      member_change{kind, x.get_as<uint64_t>(2), x.get_as<std::string>(3)});
+    return {};
+  }};
+
 struct call_form {
   call_name name;
   uint32_t since = 1; ///< The protocol version that has brought it.
@@ -179,8 +215,11 @@ constexpr auto call_forms = std::to_array<call_form>({
    as_text<hook_response>},
   {{call_target::controller, atom::sources::value},
    3,
-   {},
+   as_prefix,
    as_text<std::vector<source_report>>},
+  {{call_target::supervisor, atom::subs::value}, 1, as_prefix},
+  {{call_target::supervisor, atom::chans::value}, 1, as_prefix},
+  {{call_target::membership, atom::change::value}, 1, as_member_words},
   {{call_target::channel, atom::write::value}, 4, {}, as_text<append_report>},
   {{call_target::workload, atom::hook::value},
    4,
@@ -222,6 +261,7 @@ void each_payload(caf::message& x, auto& f) {
 
 void each_with_tail(caf::message& x, auto f) {
   each_payload<subscription_status>(x, f);
+  each_payload<report_query>(x, f);
   each_payload<delivery_request>(x, f);
   each_payload<delivery_outcome>(x, f);
 }
@@ -267,7 +307,8 @@ std::string to_wire(call_name call, call_part part, caf::message& x,
 result<void> from_wire(call_name call, call_part part, caf::message& x,
                        std::string_view tail) {
   if (auto codec = codec_of(call, part); codec.read != nullptr)
-    return codec.read(x);
+    if (auto done = codec.read(x); !done)
+      return done;
   storage::byte_reader in{tail};
   auto is_good = true;
   each_with_tail(x, [&](auto& payload) {

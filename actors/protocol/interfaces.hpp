@@ -16,6 +16,7 @@
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/messages.hpp"
+#include "actors/protocol/node_requests.hpp"
 #include "actors/protocol/objects.hpp"
 #include "storage/log/write_job.hpp"
 #include "storage/raft/message_codec.hpp"
@@ -35,6 +36,8 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::forwarded_change)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::object_response)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::inquiry_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::inquiry_answer)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::member_change)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::report_query)
 
 /// All actors of eventd, by the messages they take. Every request can also
 /// fail with `ec::shutting_down` and `ec::actor_died`.
@@ -346,10 +349,8 @@ using controller_actor = store_actor::extend_with<shard_watcher_actor>::
 using cluster_actor = caf::typed_actor<
   // The cluster as this node sees it, as JSON. Never fails.
   caf::replies_to<atom::status>::with<std::string>,
-  // Adds, removes or replaces ("add", "remove", "replace") a node; answers the
-  // cluster as JSON when it is done. Fails: invalid_request, not_found,
-  // already_exists, timeout.
-  caf::replies_to<atom::change, std::string, uint64_t,
-                  std::string>::with<std::string>>;
+  // Answers the cluster as JSON when the change is done.
+  // Fails: invalid_request, not_found, already_exists, conflict, timeout.
+  caf::replies_to<atom::change, member_change>::with<std::string>>;
 
 } // namespace eventd::actors

@@ -15,13 +15,11 @@ namespace eventd::actors {
 /// The first version of the protocol between nodes that has these messages.
 inline constexpr uint32_t effects_protocol = 4;
 
-/// From this version on, a request for reports may have a prefix on each line.
-inline constexpr uint32_t prefix_lists_protocol = 5;
-
 /// CONTROLLER, as the CONTROLLERs of all nodes see it.
 using controller_node_actor = controller_actor::extend<
-  // The newest reports of this node's SOURCEs whose keys have this prefix.
-  caf::replies_to<atom::sources, std::string>::with<std::vector<source_report>>,
+  // The newest reports of this node's SOURCEs.
+  caf::replies_to<atom::sources,
+                  report_query>::with<std::vector<source_report>>,
   // The number of the newest report, and the reports after the given number.
   caf::replies_to<atom::sources, uint64_t>::with<uint64_t,
                                                  std::vector<source_report>>,
@@ -37,10 +35,10 @@ using controller_node_actor = controller_actor::extend<
 
 /// SUPERVISOR, as the CONTROLLERs of all nodes see it.
 using supervisor_node_actor = supervisor_self_actor::extend<
-  // The newest reports whose keys begin with this `report_prefix`.
+  // The newest reports of this node.
   caf::replies_to<atom::subs,
-                  std::string>::with<std::vector<subscription_status>>,
-  caf::replies_to<atom::chans, std::string>::with<std::vector<channel_status>>,
+                  report_query>::with<std::vector<subscription_status>>,
+  caf::replies_to<atom::chans, report_query>::with<std::vector<channel_status>>,
   // The number of the newest report, and the reports after the given number.
   caf::replies_to<atom::subs, uint64_t>::with<uint64_t,
                                               std::vector<subscription_status>>,

@@ -35,11 +35,11 @@ public:
   /// node of an older version sends more, and a node that is away sends none.
   void gather(const object_query& what,
               std::function<void(std::vector<T>)> then) const {
-    auto prefix
-      = what.kind ? prefix_of(*what.kind, what.namespace_name, what.name) : "";
-    std::string lines;
+    report_query asked{
+      what.kind ? prefix_of(*what.kind, what.namespace_name, what.name) : ""};
     for (const auto& x : what.chosen)
-      lines += prefix_of(*x->kind, x->namespace_name(), x->name()) + '\n';
+      asked.chosen.push_back(
+        prefix_of(*x->kind, x->namespace_name(), x->name()));
     auto found = std::make_shared<std::vector<T>>();
     answer_counter answers{
       [found, then](const result<void>&) { then(std::move(*found)); }};
@@ -50,10 +50,8 @@ public:
         done({});
       };
       auto fail = [done](const caf::error&) { done({}); };
-      if (!lines.empty() && core_.speaks(node, prefix_lists_protocol))
-        core_.ask(node, whom, gather_patience, take, fail, Atom{}, lines);
-      else if (core_.speaks(node, effects_protocol))
-        core_.ask(node, whom, gather_patience, take, fail, Atom{}, prefix);
+      if (core_.speaks(node, effects_protocol))
+        core_.ask(node, whom, gather_patience, take, fail, Atom{}, asked);
       else
         ask_old_node(node, gather_patience, take, fail);
     }

@@ -5,12 +5,13 @@
 
 #include <cstdint>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "storage/model/words.hpp"
+#include "actors/protocol/node_requests.hpp"
 
 namespace eventd::actors {
 
@@ -51,15 +52,17 @@ public:
   /// Requires that there is a report with this key.
   const T& at(const std::string& key) const { return rows_.at(key).report; }
 
-  /// Takes a prefix from each line. An empty text returns all reports.
-  std::vector<T> with_prefix(std::string_view lines) const {
+  std::vector<T> with_prefix(const std::string& prefix) const {
+    return find({prefix});
+  }
+
+  std::vector<T> find(const report_query& what) const {
     std::vector<T> found;
-    do {
-      std::string prefix{take_word(lines, '\n')};
+    for (const auto& prefix : what.chosen.empty() ? std::span{&what.prefix, 1}
+                                                  : std::span{what.chosen})
       for (auto i = rows_.lower_bound(prefix);
            i != rows_.end() && i->first.starts_with(prefix); ++i)
         found.push_back(i->second.report);
-    } while (!lines.empty());
     return found;
   }
 

@@ -366,11 +366,11 @@ supervisor_node_actor::behavior_type supervisor(supervisor_state::pointer self,
     },
     [self](atom::subs) { return self->state.subscriptions().with_prefix(""); },
     [self](atom::chans) { return self->state.channels().with_prefix(""); },
-    [self](atom::subs, const std::string& prefix) {
-      return self->state.subscriptions().with_prefix(prefix);
+    [self](atom::subs, const report_query& what) {
+      return self->state.subscriptions().find(what);
     },
-    [self](atom::chans, const std::string& prefix) {
-      return self->state.channels().with_prefix(prefix);
+    [self](atom::chans, const report_query& what) {
+      return self->state.channels().find(what);
     },
     [self](atom::subs, uint64_t after)
       -> caf::result<uint64_t, std::vector<subscription_status>> {

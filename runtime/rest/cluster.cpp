@@ -24,19 +24,14 @@ constexpr uint64_t change_timeout_s = 600;
 /// `{"id":4,"address":"HOST:PORT"}`, with the longest of names.
 constexpr size_t node_bytes_max = 4'096;
 
-/// A change as it is asked of the CLUSTER.
-struct node_change {
-  std::string verb; ///< "add", "remove" or "replace".
-  uint64_t node = 0;
-  std::string address; ///< Of "add" only.
-};
+using actors::member_change;
 
 failure bad_field(std::string text, std::string field) {
   return {ec::invalid_request, std::move(text), std::move(field)};
 }
 
 /// Reads the body of "add".
-result<node_change> parse_node(std::string_view body) {
+result<member_change> parse_node(std::string_view body) {
   auto parsed = parse_json(body);
   if (!parsed)
     return parsed.error();
@@ -47,7 +42,7 @@ result<node_change> parse_node(std::string_view body) {
     if (member.key() != "id" && member.key() != "address")
       return bad_field("unknown field",
                        std::string{std::string_view{member.key()}});
-  node_change out{"add", 0, {}};
+  member_change out;
   const auto* id = object->if_contains("id");
   boost::system::error_code wrong;
   if (id != nullptr && (id->is_int64() || id->is_uint64()))
@@ -67,7 +62,7 @@ result<node_change> parse_node(std::string_view body) {
   return out;
 }
 
-task<result<node_change>> read_change(http_session& session) {
+task<result<member_change>> read_change(http_session& session) {
   auto name = session.request().name;
   if (name.empty()) {
     auto body = co_await session.read_body(node_bytes_max);
@@ -78,8 +73,9 @@ task<result<node_change>> read_change(http_session& session) {
   auto node = parse_node_id(name);
   if (!node)
     co_return bad_field(node.error().detail, "id");
-  auto verb = session.method() == "DELETE" ? "remove" : "replace";
-  co_return node_change{verb, *node, {}};
+  auto verb = session.method() == "DELETE" ? member_change::kind::remove
+                                           : member_change::kind::replace;
+  co_return member_change{verb, *node, {}};
 }
 
 task<result<std::string>> carry_out(http_session& session) {
@@ -97,11 +93,10 @@ task<result<std::string>> carry_out(http_session& session) {
     co_return wanted.error();
   auto done = co_await find_owner<std::string>([&] {
     return worker.bus().asks().wait_for(change_timeout_s, cluster,
-                                        actors::atom::change_v, wanted->verb,
-                                        wanted->node, wanted->address);
+                                        actors::atom::change_v, *wanted);
   });
   // Who changed what is the first question after a surprise.
-  spdlog::info("cluster: {} node {}{}: {}", wanted->verb, wanted->node,
+  spdlog::info("cluster: {} node {}{}: {}", verb_of(*wanted), wanted->node,
                wanted->address.empty() ? "" : " at " + wanted->address,
                done ? "done" : done.error().detail);
   co_return done;

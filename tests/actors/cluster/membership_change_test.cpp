@@ -26,7 +26,6 @@ bool is_handover(const std::string& step) {
 
 TEST_CASE_METHOD(membership_world, "membership refuses what makes no sense",
                  "[actors][membership]") {
-  CHECK(change("paint", 4).code() == ec::invalid_request);
   CHECK(change("add", 2, address_of(2)).code() == ec::already_exists);
   CHECK(change("remove", 9).code() == ec::not_found);
   CHECK(change("replace", 9).code() == ec::not_found);

@@ -219,8 +219,12 @@ public:
 
   inquiry<std::string> change(const std::string& verb, uint64_t node,
                               const std::string& address = {}) {
-    auto y = inquire<std::string>(system, membership, actors::atom::change_v,
-                                  verb, node, address);
+    using actors::member_verbs;
+    auto kind = std::ranges::find(member_verbs, verb) - member_verbs.begin();
+    actors::member_change x{static_cast<actors::member_change::kind>(kind),
+                            node, address};
+    auto y
+      = inquire<std::string>(system, membership, actors::atom::change_v, x);
     run();
     return y;
   }

@@ -258,13 +258,13 @@ inline caf::behavior fake_supervisor(caf::event_based_actor*, world_ptr world) {
     },
     [](atom::release, shard_id) {},
     [world](atom::await, const std::string&) { return world->confirms; },
-    [world](atom::subs, const std::string&) { return reports_of(*world); },
+    [world](atom::subs, const report_query&) { return reports_of(*world); },
     [world](atom::subs, uint64_t)
       -> caf::result<uint64_t, std::vector<subscription_status>> {
       return {uint64_t{0}, reports_of(*world)};
     },
     [world](atom::chans) { return channels_of(*world); },
-    [world](atom::chans, const std::string&) { return channels_of(*world); },
+    [world](atom::chans, const report_query&) { return channels_of(*world); },
   };
 }
 

@@ -171,6 +171,31 @@ TEST_CASE_METHOD(wire_world, "reports are sent as released nodes send them",
   CHECK(read->front().uid == "v");
 }
 
+TEST_CASE_METHOD(wire_world, "a change of members is sent as three values",
+                 "[actors][link][versions]") {
+  using namespace std::string_literals;
+  call = {call_target::membership, atom::change::value};
+  member_change x{member_change::kind::replace, 4, "h:1"};
+  auto request = released(atom::change_v, "replace"s, uint64_t{4}, "h:1"s);
+  CHECK(bytes(call_part::request, caf::make_message(atom::change_v, x), 1)
+        == request);
+  CHECK(*payload<member_change>(call_part::request, request) == x);
+  request = released(atom::change_v, "paint"s, uint64_t{4}, ""s);
+  CHECK(payload<member_change>(call_part::request, request).error()
+        == ec::invalid_request);
+}
+
+TEST_CASE_METHOD(wire_world, "an older node is asked for reports by one prefix",
+                 "[actors][link][versions]") {
+  call = {call_target::supervisor, atom::subs::value};
+  report_query x{"a/", {"a/x ", "a/y "}};
+  check_form(call_part::request, x, x.prefix, atom::subs_v);
+  auto sent = bytes(call_part::request, caf::make_message(atom::subs_v, x), 5);
+  CHECK(payload<report_query>(call_part::request, sent)->chosen == x.chosen);
+  sent = released(atom::subs_v, uint64_t{7});
+  CHECK(*payload<uint64_t>(call_part::request, sent) == 7);
+}
+
 TEST_CASE("an older node finds the figures it knows after the channel's name",
           "[actors][link][versions]") {
   auto channel_for = [](subscription_status x, uint32_t version) {

@@ -36,7 +36,7 @@ struct runner_log {
   std::vector<actors::call_address> calls; ///< That the link was to carry.
   actors::channel_settings settings;       ///< Of the last channel opened.
   std::vector<caf::typed_response_promise<raft_index>> waiting;
-  std::string prefixes; ///< Of the last reports that were asked for.
+  std::vector<std::string> prefixes; ///< Chosen by the last query.
   bool link_answers = true;
   std::string fence;        ///< What shard 1 keeps as `objects_cursor`.
   bool has_applied = false; ///< False: `await` waits for `flush`.
@@ -118,8 +118,8 @@ inline caf::behavior run_fake_supervisor(caf::event_based_actor*,
       log->steps.push_back("rest " + std::to_string(shard.value));
       return caf::unit;
     },
-    [log](atom::subs, const std::string& prefixes) {
-      log->prefixes = prefixes;
+    [log](atom::subs, const report_query& what) {
+      log->prefixes = what.chosen;
       return std::vector<subscription_status>{report_of("here")};
     },
     [](atom::subs,

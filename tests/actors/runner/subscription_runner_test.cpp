@@ -148,7 +148,8 @@ TEST_CASE_METHOD(runner_world,
   page.chosen = ask<object_list>(atom::find_v, page).value().objects;
   page.figures = true;
   CHECK(ask<object_list>(atom::find_v, page).value().figures != nullptr);
-  CHECK(log->prefixes == "prod/audit1000 \nprod/audit1001 \n");
+  CHECK(log->prefixes
+        == std::vector<std::string>{"prod/audit1000 ", "prod/audit1001 "});
 }
 
 TEST_CASE_METHOD(runner_world,

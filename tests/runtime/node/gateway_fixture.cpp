@@ -250,12 +250,12 @@ actors::cluster_actor::behavior_type
 fake_cluster(actors::cluster_actor::pointer, no_arguments) {
   return {
     [](atom::status) { return std::string{"{\"self\":1}"}; },
-    [](atom::change, const std::string& verb, uint64_t node,
-       const std::string& address) -> caf::result<std::string> {
-      if (node == 9)
+    [](atom::change,
+       const actors::member_change& x) -> caf::result<std::string> {
+      if (x.node == 9)
         return to_caf(failure{ec::conflict, "node 9 is not in the cluster"});
-      return "{\"did\":\"" + verb + ' ' + std::to_string(node) + ' ' + address
-             + "\"}";
+      return "{\"did\":\"" + verb_of(x) + ' ' + std::to_string(x.node) + ' '
+             + x.address + "\"}";
     },
   };
 }

@@ -1,0 +1,40 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+/// Requests about the nodes of a cluster, and about what runs on one. Pure.
+namespace eventd::actors {
+
+/// What an operator asks of MEMBERSHIP.
+struct member_change {
+  enum class kind : uint8_t { add, remove, replace } what = kind::add;
+  uint64_t node = 0;
+  std::string address; ///< With `add`.
+
+  friend bool operator==(const member_change&, const member_change&) = default;
+};
+
+/// By `member_change::kind`. Nodes send these words.
+inline constexpr auto member_verbs
+  = std::to_array<std::string_view>({"add", "remove", "replace"});
+
+inline std::string verb_of(const member_change& x) {
+  return std::string{member_verbs.at(static_cast<size_t>(x.what))};
+}
+
+/// Asks for the newest reports whose keys begin with a `report_prefix`.
+struct report_query {
+  std::string prefix; ///< Empty: all.
+  /// If there are any, only these prefixes are wanted. Nodes before protocol
+  /// version 5 ignore them.
+  std::vector<std::string> chosen = {};
+};
+
+} // namespace eventd::actors
