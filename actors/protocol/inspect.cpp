@@ -107,10 +107,6 @@ EVENTD_FIELDS_IN_ORDER(read_request) {
   return f(x.from, x.events_max, x.bytes_max);
 }
 
-EVENTD_FIELDS_IN_ORDER(stored_read_request) {
-  return f(x.channel, x.what, x.end);
-}
-
 EVENTD_FIELDS_IN_ORDER(read_result) {
   return f(x.batches, x.next, x.earliest, x.end, x.epoch);
 }
@@ -140,15 +136,6 @@ EVENTD_FIELDS_IN_ORDER(proposed) {
   return f(x.index, x.stored_at);
 }
 
-EVENTD_FIELDS_IN_ORDER(channel_place) {
-  return f(x.known, x.epoch, x.start, x.end, x.bytes_below, x.bytes_end,
-           x.logged_at, x.stored_at, x.term, x.clock_steps);
-}
-
-EVENTD_FIELDS_IN_ORDER(trim_plan) {
-  return f(x.start, x.bytes_below);
-}
-
 EVENTD_FIELDS_IN_ORDER(server_status) {
   return f(x.server, x.address, x.role, x.match);
 }
@@ -164,10 +151,6 @@ EVENTD_FIELDS_IN_ORDER(log_chunk) {
 
 EVENTD_FIELDS_IN_ORDER(state_chunk) {
   return f(x.token, x.applied, x.total, x.bytes);
-}
-
-EVENTD_FIELDS_IN_ORDER(call_address) {
-  return f(x.node, x.kind, x.shard, x.key, x.name, x.repeatable);
 }
 
 EVENTD_FIELDS_IN_ORDER(cursor_commit) {

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/fwd.hpp>
 
 #include "actors/protocol/messages.hpp"
@@ -29,19 +30,15 @@ EVENTD_PAYLOAD(channel_settings);
 EVENTD_PAYLOAD(append_result);
 EVENTD_PAYLOAD(joined_append);
 EVENTD_PAYLOAD(read_request);
-EVENTD_PAYLOAD(stored_read_request);
 EVENTD_PAYLOAD(read_result);
 EVENTD_PAYLOAD(channel_status);
 EVENTD_PAYLOAD(await_request);
 EVENTD_PAYLOAD(shared_bytes);
 EVENTD_PAYLOAD(proposed);
-EVENTD_PAYLOAD(channel_place);
-EVENTD_PAYLOAD(trim_plan);
 EVENTD_PAYLOAD(server_status);
 EVENTD_PAYLOAD(shard_status);
 EVENTD_PAYLOAD(log_chunk);
 EVENTD_PAYLOAD(state_chunk);
-EVENTD_PAYLOAD(call_address);
 EVENTD_PAYLOAD(cursor_commit);
 EVENTD_PAYLOAD(delivery_policy);
 EVENTD_PAYLOAD(subscription_spec);
@@ -54,3 +51,9 @@ EVENTD_PAYLOAD(resource_request);
 EVENTD_PAYLOAD(resource_response);
 
 } // namespace eventd::actors
+
+// These never leave the node.
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::stored_read_request)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::channel_place)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::trim_plan)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::call_address)

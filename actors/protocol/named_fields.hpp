@@ -3,12 +3,14 @@
 
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <vector>
 
-#include "actors/protocol/field_text.hpp"
+#include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/words.hpp"
 
@@ -22,6 +24,18 @@
 /// not know. It refuses a value if its type has a function `is_valid`, and that
 /// returns false.
 namespace eventd::actors {
+
+/// Appends [name][value], each with its length, unless the value is empty.
+void put_text_field(std::string& out, std::string_view name,
+                    std::string_view value);
+
+/// @returns false if this version does not know the value
+using field_setter
+  = std::function<bool(std::string_view name, std::string_view value)>;
+
+/// Calls `set` with each field, in their order.
+/// @errors `ec::invalid_request` if the text is malformed, or `set` refused
+result<void> read_fields(std::string_view text, const field_setter& set);
 
 template <class T>
 std::string to_fields(const T& x);
@@ -37,22 +51,23 @@ bool from_fields(std::string_view text, T& x) {
 }
 
 template <class T>
-void put_field(field_writer& out, std::string_view name, const T& x) {
+void put_field(std::string& out, std::string_view name, const T& x) {
   if constexpr (std::is_same_v<T, std::string>)
-    out.text(name, x);
+    put_text_field(out, name, x);
   else if constexpr (std::is_same_v<T, event_batch>)
-    out.text(name, x.records());
+    put_text_field(out, name, x.records());
   else if constexpr (std::is_scalar_v<T>)
-    out.number(name, static_cast<uint64_t>(x));
+    put_text_field(out, name,
+                   x == T{} ? "" : std::to_string(static_cast<uint64_t>(x)));
   else if constexpr (std::is_same_v<T, std::optional<uint64_t>>)
-    out.text(name, x ? std::to_string(*x) : "");
+    put_text_field(out, name, x ? std::to_string(*x) : "");
   else if constexpr (requires { x.second; })
-    out.text(name, x.first + ':' + x.second);
+    put_text_field(out, name, x.first + ':' + x.second);
   else if constexpr (requires { x.begin(); })
     for (const auto& item : x)
       put_field(out, name, item);
   else
-    out.text(name, to_fields(x));
+    put_text_field(out, name, to_fields(x));
 }
 
 template <class T>
@@ -88,12 +103,12 @@ bool get_field(std::string_view text, T& x) {
 
 template <class T>
 std::string to_fields(const T& x) {
-  field_writer out;
+  std::string out;
   auto put = [&](std::string_view name, const auto& value) {
     put_field(out, name, value);
   };
   each_field(put, const_cast<T&>(x)); // `put` only reads.
-  return out.end();
+  return out;
 }
 
 template <class T>

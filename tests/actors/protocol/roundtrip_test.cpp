@@ -197,7 +197,6 @@ TEST_CASE_METHOD(roundtrip_world,
                      raft_index{8},
                      true,
                      {{1, "127.0.0.1:1", 2, raft_index{3}}}});
-  check(call_address{1, call_target::replica, shard_id{2}, 3, "name", true});
   check(log_chunk{
     raft_index{9}, {raft_index{7}, raft_index{8}}, {"r7", "r8"}, {"k"}, {"v"}});
   check(state_chunk{1, raft_index{2}, 3, "bytes"});
@@ -212,7 +211,6 @@ TEST_CASE_METHOD(roundtrip_world,
     std::vector<append_result>{{log_offset{1}, 2, 3}, {log_offset{4}, 5, 6}});
   check(joined_append{some_events(), {1, 2}});
   check(read_request{log_offset{1}, 2, 3});
-  check(stored_read_request{some_info(), {log_offset{1}, 2, 3}, log_offset{4}});
   check(read_result{{some_events()},
                     log_offset{1},
                     log_offset{2},
@@ -221,9 +219,6 @@ TEST_CASE_METHOD(roundtrip_world,
   check(some_channel_status());
   check(await_request{log_offset{1}, -2});
   check(proposed{raft_index{1}, log_time{2}});
-  check(channel_place{true, incarnation{1}, log_offset{2}, log_offset{3}, 4, 5,
-                      log_time{6}, log_time{7}, raft_term{8}, "9"});
-  check(trim_plan{log_offset{1}, 2});
   check(cursor_commit{"uid", channel_id{1}, std::string{"\0c", 2}, true});
   check(some_policy());
   check(subscription_spec{"uid",

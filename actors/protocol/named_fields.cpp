@@ -1,22 +1,18 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/protocol/field_text.hpp"
+#include "actors/protocol/named_fields.hpp"
 
 #include "storage/model/bytes.hpp"
 
 namespace eventd::actors {
 
-void field_writer::text(std::string_view name, std::string_view value) {
+void put_text_field(std::string& out, std::string_view name,
+                    std::string_view value) {
   if (value.empty())
     return;
-  storage::put_string(out_, name);
-  storage::put_string(out_, value);
-}
-
-void field_writer::number(std::string_view name, uint64_t value) {
-  if (value != 0)
-    text(name, std::to_string(value));
+  storage::put_string(out, name);
+  storage::put_string(out, value);
 }
 
 result<void> read_fields(std::string_view text, const field_setter& set) {
