@@ -21,8 +21,6 @@ static_assert(limits::bridge_asks_max < place_mask);
 
 } // namespace
 
-// -- bridge_actor -------------------------------------------------------------
-
 std::optional<failure> failure_in(const caf::type_erased_tuple& answer) {
   if (!answer.match_elements<caf::error>())
     return std::nullopt;
@@ -32,11 +30,7 @@ std::optional<failure> failure_in(const caf::type_erased_tuple& answer) {
   return from_caf(why);
 }
 
-bridge_actor::bridge_actor(caf::actor_config& config, net::io_context& context,
-                           bridge_roles& roles)
-  : io_actor(config, context), roles_(roles) {}
-
-void bridge_actor::handle(caf::mailbox_element& what) {
+void bridge::handle(caf::mailbox_element& what) {
   if (what.mid.is_response())
     return handle_answer(what);
   auto& content = what.content();
@@ -59,7 +53,7 @@ void bridge_actor::handle(caf::mailbox_element& what) {
   // is the gateway's, not another actor's.
 }
 
-void bridge_actor::handle_answer(caf::mailbox_element& what) {
+void bridge::handle_answer(caf::mailbox_element& what) {
   auto id = what.mid.request_id().integer_value();
   auto index = static_cast<size_t>(id & place_mask) - 1;
   if (index >= slots_.size() || !slots_[index].who
@@ -68,15 +62,15 @@ void bridge_actor::handle_answer(caf::mailbox_element& what) {
   release(index)->complete(what.content());
 }
 
-std::unique_ptr<pending_ask> bridge_actor::release(size_t index) {
+std::unique_ptr<pending_ask> bridge::release(size_t index) {
   ++slots_[index].life;
   free_slots_.push_back(static_cast<uint32_t>(index));
   return std::move(slots_[index].who);
 }
 
-std::optional<caf::message_id>
-bridge_actor::expect(std::unique_ptr<pending_ask> who, uint64_t timeout_s,
-                     bool is_wait) {
+std::optional<caf::message_id> bridge::expect(std::unique_ptr<pending_ask> who,
+                                              uint64_t timeout_s,
+                                              bool is_wait) {
   auto fail_soon = [&](const failure& why) {
     // A handler must not run inside its own initiation.
     net::post(executor(), [x = std::move(who), why] { x->fail(why); });
@@ -100,7 +94,7 @@ bridge_actor::expect(std::unique_ptr<pending_ask> who, uint64_t timeout_s,
                               | (uint64_t{index} + 1));
 }
 
-void bridge_actor::sweep() {
+void bridge::sweep() {
   ++sweeps_;
   for (size_t i = 0; i < slots_.size(); ++i)
     if (slots_[i].who && slots_[i].deadline <= sweeps_)
@@ -108,14 +102,14 @@ void bridge_actor::sweep() {
         {ec::timeout, "no answer in time; the outcome is unknown"});
 }
 
-void bridge_actor::interrupt_waits() {
+void bridge::interrupt_waits() {
   waits_interrupted_ = true;
   for (size_t i = 0; i < slots_.size(); ++i)
     if (slots_[i].who && slots_[i].is_wait)
       release(i)->fail(node_stops());
 }
 
-void bridge_actor::close() {
+void bridge::close() {
   if (closed_)
     return;
   closed_ = true;
@@ -124,20 +118,6 @@ void bridge_actor::close() {
     if (slots_[i].who)
       release(i)->fail(node_stops());
   cleanup(caf::exit_reason::normal, nullptr);
-}
-
-// -- bridge -------------------------------------------------------------------
-
-bridge::bridge(caf::actor_system& system, net::io_context& context,
-               bridge_roles& roles)
-  : actor_(make_io_actor<bridge_actor>(system, context, roles)) {}
-
-actors::dispatcher_actor bridge::dispatcher() const {
-  return caf::actor_cast<actors::dispatcher_actor>(actor_);
-}
-
-actors::route_watcher_actor bridge::route_watcher() const {
-  return caf::actor_cast<actors::route_watcher_actor>(actor_);
 }
 
 } // namespace eventd::runtime

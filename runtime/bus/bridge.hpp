@@ -56,50 +56,13 @@ std::optional<failure> failure_in(const caf::type_erased_tuple& answer);
 
 /// The actor through which coroutines of one I/O context ask all others. Plays
 /// DISPATCHER and ROUTE WATCHER.
-class bridge_actor final : public io_actor {
+class bridge final : public io_actor {
 public:
-  bridge_actor(caf::actor_config& config, net::io_context& context,
-               bridge_roles& roles);
+  bridge(caf::actor_config& config, net::io_context& context,
+         bridge_roles& roles)
+    : io_actor(config, context), roles_(roles) {}
 
   const char* name() const override { return "eventd.bridge"; }
-
-  /// Keeps `who` until its answer comes. Past `limits::bridge_asks_max` or
-  /// after `close` there is no id, and `who` fails in a later handler.
-  std::optional<caf::message_id> expect(std::unique_ptr<pending_ask> who,
-                                        uint64_t timeout_s, bool is_wait);
-
-  void sweep();
-  void interrupt_waits();
-  void close();
-
-private:
-  /// One that waits. Its place in the table and `life` make its message id.
-  struct slot {
-    std::unique_ptr<pending_ask> who;
-    uint64_t deadline = 0; ///< Unit: sweeps.
-    uint32_t life = 0;
-    bool is_wait = false;
-  };
-
-  void handle(caf::mailbox_element& what) override;
-  void handle_answer(caf::mailbox_element& what);
-  std::unique_ptr<pending_ask> release(size_t index);
-
-  bridge_roles& roles_;
-  std::vector<slot> slots_;
-  std::vector<uint32_t> free_slots_;
-  uint64_t sweeps_ = 0;
-  bool waits_interrupted_ = false;
-  bool closed_ = false;
-};
-
-/// Holds one bridge actor and asks through it.
-class bridge {
-public:
-  bridge(caf::actor_system& system, net::io_context& context,
-         bridge_roles& roles);
-  bridge(const bridge&) = delete;
-  bridge& operator=(const bridge&) = delete;
 
   /// Sends a request and waits for its answer:
   /// `auto stored = co_await bridge.ask(channel, atom::append_v, batch);`
@@ -128,24 +91,37 @@ public:
   /// runs inside the call.
   template <class Handler, class Handle, class... Ts>
   void ask_then(Handler handler, const Handle& to, Ts... xs) {
-    send(actor_, limits::ask_timeout_s, false, std::move(handler), to,
+    send(limits::ask_timeout_s, false, std::move(handler), to,
          std::move(xs)...);
   }
 
   /// Call once a second: fails what waited too long.
-  void sweep() { actor_of(actor_).sweep(); }
+  void sweep();
 
   /// Fails all that `wait_for` holds, now and from now on.
-  void interrupt_waits() { actor_of(actor_).interrupt_waits(); }
+  void interrupt_waits();
 
   /// Fails all that waits and refuses everything from now on; after it no
   /// handler is posted any more. The I/O context may be destroyed then.
-  void close() { actor_of(actor_).close(); }
+  void close();
 
-  actors::dispatcher_actor dispatcher() const;
-  actors::route_watcher_actor route_watcher() const;
+  actors::dispatcher_actor dispatcher() {
+    return caf::actor_cast<actors::dispatcher_actor>(strong());
+  }
+
+  actors::route_watcher_actor route_watcher() {
+    return caf::actor_cast<actors::route_watcher_actor>(strong());
+  }
 
 private:
+  /// One that waits. Its place in the table and `life` make its message id.
+  struct slot {
+    std::unique_ptr<pending_ask> who;
+    uint64_t deadline = 0; ///< Unit: sweeps.
+    uint32_t life = 0;
+    bool is_wait = false;
+  };
+
   template <class T, class Handler>
   class pending final : public pending_ask {
   public:
@@ -173,36 +149,45 @@ private:
     Handler handler_;
   };
 
-  static bridge_actor& actor_of(const caf::strong_actor_ptr& x) {
-    return static_cast<bridge_actor&>(*x->get());
-  }
-
   template <class Handle, class... Ts>
   using answer_of = caf::detail::tl_head_t<
     caf::response_type_t<typename Handle::signatures, Ts...>>;
 
   template <class Handler, class Handle, class... Ts>
-  static void send(const caf::strong_actor_ptr& self, uint64_t timeout_s,
-                   bool is_wait, Handler handler, const Handle& to, Ts... xs) {
+  void send(uint64_t timeout_s, bool is_wait, Handler handler, const Handle& to,
+            Ts... xs) {
     auto who = std::make_unique<pending<answer_of<Handle, Ts...>, Handler>>(
       std::move(handler));
-    if (auto mid = actor_of(self).expect(std::move(who), timeout_s, is_wait))
-      caf::actor_cast<caf::abstract_actor*>(to)->eq_impl(*mid, self, nullptr,
-                                                         std::move(xs)...);
+    if (auto mid = expect(std::move(who), timeout_s, is_wait))
+      caf::actor_cast<caf::abstract_actor*>(to)->eq_impl(
+        *mid, strong(), nullptr, std::move(xs)...);
   }
 
   template <class Handle, class... Ts>
   auto start(uint64_t timeout_s, bool is_wait, const Handle& to, Ts... xs) {
     return net::async_initiate<decltype(use_task),
                                void(result<answer_of<Handle, Ts...>>)>(
-      [self = actor_, timeout_s, is_wait, to](auto handler, Ts... args) {
-        send(self, timeout_s, is_wait, std::move(handler), to,
-             std::move(args)...);
+      [this, timeout_s, is_wait, to](auto handler, Ts... args) {
+        this->send(timeout_s, is_wait, std::move(handler), to,
+                   std::move(args)...);
       },
       use_task, std::move(xs)...);
   }
 
-  caf::strong_actor_ptr actor_;
+  /// Keeps `who` until its answer comes. Past `limits::bridge_asks_max` or
+  /// after `close` there is no id, and `who` fails in a later handler.
+  std::optional<caf::message_id> expect(std::unique_ptr<pending_ask> who,
+                                        uint64_t timeout_s, bool is_wait);
+  void handle(caf::mailbox_element& what) override;
+  void handle_answer(caf::mailbox_element& what);
+  std::unique_ptr<pending_ask> release(size_t index);
+
+  bridge_roles& roles_;
+  std::vector<slot> slots_;
+  std::vector<uint32_t> free_slots_;
+  uint64_t sweeps_ = 0;
+  bool waits_interrupted_ = false;
+  bool closed_ = false;
 };
 
 } // namespace eventd::runtime

@@ -26,7 +26,9 @@ constexpr int64_t stalled_read_pause_ms = 100;
 bus::bus(caf::actor_system& system, net::io_context& context,
          bus_shared& shared, delivery_handler deliver)
   : context_(context), shared_(shared), deliver_(std::move(deliver)),
-    bridge_(system, context, *this),
+    bridge_handle_(make_io_actor<bridge>(system, context,
+                                         static_cast<bridge_roles&>(*this))),
+    bridge_(static_cast<bridge&>(*bridge_handle_->get())),
     groups_(make_io_actor<group_client>(system, *this)) {}
 
 void bus::start() {

@@ -258,7 +258,8 @@ private:
   std::unordered_map<std::string, channel_route, text_hash, std::equal_to<>>
     routes_;
   uint64_t now_s_ = 0;
-  bridge bridge_;
+  const caf::strong_actor_ptr bridge_handle_;
+  bridge& bridge_;
   caf::strong_actor_ptr groups_;
   append_joiner appends_{*this};
   channel_feed feed_{*this};

@@ -10,7 +10,6 @@
 #include "runtime/bus/downstream.hpp"
 #include "runtime/http/event_text.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/net/response.hpp"
 
 namespace eventd::runtime {
 

@@ -7,7 +7,6 @@
 #include "runtime/http/event_text.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/page_guard.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/net/status.hpp"
 #include "storage/model/calendar.hpp"
 

@@ -15,6 +15,7 @@
 #include "runtime/http/http_protocol.hpp"
 #include "runtime/net/framing_guard.hpp"
 #include "runtime/net/message_parser.hpp"
+#include "runtime/net/response.hpp"
 #include "runtime/server/client_connection.hpp"
 #include "storage/model/ascii.hpp"
 
@@ -120,6 +121,9 @@ public:
 
   /// Ends the head without a Content-Length, and sends it.
   task<> finish_without_body();
+
+  /// Answers with this JSON, or else with the error.
+  task<> answer_json(const result<std::string>& text, unsigned status = 200);
 
   /// Answers with 200 and a body that no cache may keep.
   task<> answer_uncached(std::string_view type, std::string_view body);

@@ -19,7 +19,6 @@
 #include "runtime/http/http_session.hpp"
 #include "runtime/http/page_guard.hpp"
 #include "runtime/net/offload.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/net/status.hpp"
 #include "storage/model/ascii.hpp"
 
@@ -160,6 +159,14 @@ task<> http_session::finish_without_body() {
     add_header(output_, "Connection", keep_alive_ ? "keep-alive" : "close");
   output_ += "\r\n";
   return awaits_audit_ ? send_when_audited() : send();
+}
+
+task<> http_session::answer_json(const result<std::string>& text,
+                                 unsigned status) {
+  if (!text)
+    return fail(text.error());
+  add_header(begin(status), "Content-Type", "application/json");
+  return finish(*text);
 }
 
 task<> http_session::answer_uncached(std::string_view type,

@@ -8,7 +8,6 @@
 #include "actors/kind/label_selector.hpp"
 #include "runtime/kube/object_answers.hpp"
 #include "runtime/kube/routes.hpp"
-#include "runtime/net/response.hpp"
 
 namespace eventd::runtime {
 
@@ -90,10 +89,7 @@ task<> handle_scale(http_session& session) {
                  ? read_scale(session)
                  : change_scale(session);
   auto text = co_await std::move(asked);
-  if (!text)
-    co_return co_await session.fail(text.error());
-  add_header(session.begin(200), "Content-Type", "application/json");
-  co_await session.finish(*text);
+  co_await session.answer_json(text);
 }
 
 } // namespace eventd::runtime

@@ -7,10 +7,8 @@
 #include <utility>
 
 #include "runtime/api/discovery_answer.hpp"
-#include "runtime/bus/bus.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/kube/routes.hpp"
-#include "runtime/net/response.hpp"
 
 /// Discovery, OpenAPI and the version, which Kubernetes clients ask for first.
 namespace eventd::runtime {

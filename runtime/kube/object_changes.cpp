@@ -14,7 +14,6 @@
 #include "runtime/api/shown.hpp"
 #include "runtime/kube/object_answers.hpp"
 #include "runtime/net/offload.hpp"
-#include "runtime/net/response.hpp"
 #include "storage/model/ascii.hpp"
 
 /// Changes of objects.
@@ -135,9 +134,8 @@ task<result<actors::object_request>> parse_change(http_session& session,
 }
 
 task<> answer_change(http_session& session) {
-  auto& worker = session.worker();
-  auto body = co_await session.read_body(std::min(
-    limits::manifest_bytes_max, worker.shared().options.bounds.body_bytes_max));
+  auto body = co_await session.read_body(
+    std::min(limits::manifest_bytes_max, session.bounds().body_bytes_max));
   if (!body)
     co_return co_await session.fail_as_node(body.error());
   auto change = co_await parse_change(session, *body);

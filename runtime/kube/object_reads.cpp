@@ -16,7 +16,6 @@
 #include "runtime/kube/object_answers.hpp"
 #include "runtime/kube/routes.hpp"
 #include "runtime/net/offload.hpp"
-#include "runtime/net/response.hpp"
 
 /// Reads single objects and lists.
 namespace eventd::runtime {

@@ -13,7 +13,6 @@
 #include "runtime/http/error_status.hpp"
 #include "runtime/kube/object_answers.hpp"
 #include "runtime/net/offload.hpp"
-#include "runtime/net/response.hpp"
 
 /// Watches. A slow client holds up nobody. It costs the changes of one answer
 /// from the STORE, which all clients share, and one piece of text.

@@ -4,7 +4,6 @@
 #include "runtime/bus/pod_log_reader.hpp"
 #include "runtime/kube/object_answers.hpp"
 #include "runtime/kube/routes.hpp"
-#include "runtime/net/response.hpp"
 
 namespace eventd::runtime {
 

@@ -13,7 +13,6 @@
 #include "runtime/api/reviews.hpp"
 #include "runtime/kube/object_answers.hpp"
 #include "runtime/kube/routes.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/net/url.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -178,8 +177,7 @@ task<> handle_review(http_session& session, const review& what) {
   auto answer = co_await answer_review(session, what);
   if (!answer)
     co_return co_await session.fail(answer.error());
-  add_header(session.begin(201), "Content-Type", "application/json");
-  co_await session.finish(json::serialize(*answer));
+  co_await session.answer_json(json::serialize(*answer), 201);
 }
 
 } // namespace

@@ -10,7 +10,6 @@
 #include "runtime/backup/backup_maker.hpp"
 #include "runtime/file/slow_work.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/net/wakeup.hpp"
 #include "runtime/rest/routes.hpp"
 

@@ -8,7 +8,6 @@
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/http/event_stream.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/rest/group_question.hpp"
 #include "runtime/rest/routes.hpp"
 #include "storage/model/ascii.hpp"

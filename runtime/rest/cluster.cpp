@@ -9,7 +9,6 @@
 
 #include "runtime/config/node_address.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/rest/routes.hpp"
 #include "runtime/text/json_check.hpp"
 
@@ -79,21 +78,21 @@ task<result<member_change>> read_change(http_session& session) {
 }
 
 task<result<std::string>> carry_out(http_session& session) {
-  auto& worker = session.worker();
-  auto cluster = worker.shared().wiring.cluster;
+  auto cluster = session.shared().wiring.cluster;
   if (!cluster)
     co_return failure{ec::not_found, "this node is not part of a cluster"};
   if (!session.request().query.empty())
     co_return bad_field("this request takes no parameter",
                         std::string{session.request().query});
   if (session.method() == "GET")
-    co_return co_await worker.bus().asks().ask(cluster, actors::atom::status_v);
+    co_return co_await session.bus().asks().ask(cluster,
+                                                actors::atom::status_v);
   auto wanted = co_await read_change(session);
   if (!wanted)
     co_return wanted.error();
   auto done = co_await find_owner<std::string>([&] {
-    return worker.bus().asks().wait_for(change_timeout_s, cluster,
-                                        actors::atom::change_v, *wanted);
+    return session.bus().asks().wait_for(change_timeout_s, cluster,
+                                         actors::atom::change_v, *wanted);
   });
   // Who changed what is the first question after a surprise.
   spdlog::info("cluster: {} node {}{}: {}", verb_of(*wanted), wanted->node,

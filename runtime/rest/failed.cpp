@@ -13,7 +13,6 @@
 #include "actors/protocol/partition.hpp"
 #include "runtime/bus/inquiries.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/rest/routes.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -303,12 +302,9 @@ task<> handle_failed(http_session& session) {
               : session.method() == "POST" ? inquiry_verb::retry
                                            : inquiry_verb::drop;
   auto text = co_await failed_answer(session, verb);
-  if (!text)
-    co_return co_await session.fail(text.error());
-  if (verb != inquiry_verb::retry)
+  if (text && verb != inquiry_verb::retry)
     co_return co_await session.answer_uncached("application/json", *text);
-  add_header(session.begin(202), "Content-Type", "application/json");
-  co_await session.finish(*text);
+  co_await session.answer_json(text, 202);
 }
 
 } // namespace eventd::runtime

@@ -9,7 +9,6 @@
 #include "runtime/bus/read_query.hpp"
 #include "runtime/http/event_text.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/net/status.hpp"
 #include "runtime/net/url.hpp"
 #include "storage/model/words.hpp"
@@ -145,8 +144,7 @@ task<> serve_group(http_session& session, group_handler handler,
   group_question x{session};
   auto done = read_target(x, parameters);
   if (done) {
-    const auto& bounds = session.shared().options.bounds;
-    auto body = co_await session.read_body(bounds.body_bytes_max);
+    auto body = co_await session.read_body(session.bounds().body_bytes_max);
     if (body) {
       x.body.type = session.header("content-type");
       x.body.bytes = *body;

@@ -8,7 +8,6 @@
 #include "actors/registry/registry.hpp"
 #include "actors/store/edit.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/rest/routes.hpp"
 
 /// Passes webhooks on to their sources.
@@ -67,8 +66,7 @@ task<> handle_hook(http_session& session) {
   actors::hook_request request;
   for (const auto& x : session.fields())
     request.headers.emplace_back(x.name, x.value);
-  const auto& bounds = session.shared().options.bounds;
-  auto body = co_await session.read_body(bounds.body_bytes_max);
+  auto body = co_await session.read_body(session.bounds().body_bytes_max);
   if (!body) {
     // The source gets the headers alone, so that its status shows the loss.
     if (body.error() == ec::payload_too_large)

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "runtime/http/http_session.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/rest/routes.hpp"
 
 /// POST and OPTIONS on a channel: the hot path of a single event is one look

@@ -9,7 +9,6 @@
 #include "runtime/http/event_stream.hpp"
 #include "runtime/http/event_text.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/net/status.hpp"
 #include "runtime/rest/routes.hpp"
 

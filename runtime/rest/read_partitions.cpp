@@ -11,7 +11,6 @@
 #include "runtime/http/event_stream.hpp"
 #include "runtime/net/status.hpp"
 #include "runtime/rest/routes.hpp"
-#include "runtime/server/worker.hpp"
 
 namespace eventd::runtime {
 

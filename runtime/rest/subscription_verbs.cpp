@@ -9,7 +9,6 @@
 #include "runtime/api/shown.hpp"
 #include "runtime/bus/inquiries.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/rest/routes.hpp"
 
 /// Pauses, resumes and moves subscriptions.
@@ -57,10 +56,7 @@ task<> set_paused(http_session& session, bool paused) {
   spdlog::info("subscription {} {}", request.key,
                paused ? "paused" : "resumed");
   auto text = co_await current_text(session);
-  if (!text)
-    co_return co_await session.fail(text.error());
-  add_header(session.begin(200), "Content-Type", "application/json");
-  co_await session.finish(*text);
+  co_await session.answer_json(text);
 }
 
 /// One SUBSCRIPTION that a seek moves.
@@ -146,8 +142,7 @@ task<> handle_seek(http_session& session) {
   if (!moved)
     co_return co_await session.fail(moved.error());
   auto text = seek_answer(session.request().key, *moved);
-  add_header(session.begin(200), "Content-Type", "application/json");
-  co_await session.finish(text);
+  co_await session.answer_json(text);
 }
 
 } // namespace eventd::runtime

@@ -4,7 +4,6 @@
 // Passes a request on to a Service, and its answer back.
 
 #include "runtime/http/http_session.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/serving/proxy_headers.hpp"
 #include "runtime/serving/routes.hpp"
 
@@ -58,8 +57,7 @@ task<> handle_service(http_session& session) {
                 "eventd passes no WebSocket or tunnel on to " + name};
     co_return co_await session.fail(why, 501);
   }
-  const auto& bounds = session.shared().options.bounds;
-  auto body = co_await session.read_body(bounds.body_bytes_max);
+  auto body = co_await session.read_body(session.bounds().body_bytes_max);
   if (!body)
     co_return co_await session.fail_as_node(body.error());
   std::string key{asked.key};

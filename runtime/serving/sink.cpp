@@ -4,7 +4,6 @@
 // Takes the events that an instance posts to its K_SINK.
 
 #include "runtime/http/http_session.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/serving/routes.hpp"
 
 namespace eventd::runtime {

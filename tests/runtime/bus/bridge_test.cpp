@@ -101,7 +101,8 @@ struct bridge_fixture {
   recorded_roles roles;
   net::io_context context{1};
   net::executor_work_guard<io_executor> work{context.get_executor()};
-  bridge asks{system, context, roles};
+  caf::strong_actor_ptr handle = make_io_actor<bridge>(system, context, roles);
+  bridge& asks = static_cast<bridge&>(*handle->get());
   std::thread thread;
 };
 
