@@ -34,7 +34,6 @@ void each_hint(auto f, delivery_request& x) {
 }
 
 void each_hint(auto f, delivery_outcome& x) {
-  f("unreachable", x.hints.is_unreachable);
   f("broken", x.hints.is_broken);
   f("unconfirmed", x.hints.is_unconfirmed);
   f("one-member", x.hints.is_of_one_member);

@@ -281,8 +281,7 @@ TEST_CASE_METHOD(wire_world,
   delivery_outcome x;
   auto old = x;
   x.hints = {true, true, true, true, 0};
-  for (const auto* value :
-       {"unreachable", "broken", "unconfirmed", "one-member", "busy=0"})
+  for (const auto* value : {"broken", "unconfirmed", "one-member", "busy=0"})
     old.headers.emplace_back("eventd-group-hint", value);
   for (uint32_t version : {4U, 5U}) {
     auto got = payload<delivery_outcome>(
@@ -290,6 +289,7 @@ TEST_CASE_METHOD(wire_world,
       bytes(call_part::answer, caf::make_message(x), version));
     REQUIRE(got.has_value());
     CHECK(got->headers.empty());
+    CHECK(got->hints.is_unreachable == (version == 5));
     CHECK(bytes(call_part::answer, caf::make_message(*got), 4)
           == released(old));
   }
