@@ -19,8 +19,11 @@ eventd_module(NAME runtime
   PUBLIC eventd::actors OpenSSL::SSL Boost::headers Boost::json Boost::url spdlog::spdlog Threads::Threads
   PRIVATE CAres::cares PkgConfig::cjose simdjson::simdjson yaml-cpp CLI11::CLI11 OpenSSL::Crypto eventd::rocksdb
     PkgConfig::rdkafka PkgConfig::engines eventd_console_files
-  PRECOMPILED gateway
-  JOIN "text/|cloudevents/|config/|observe/|api/|engine/" .)
+  PRECOMPILED gateway json log
+  JOIN "(text|cloudevents|config|observe|api)/" "engine/"
+    "(schedule|net|delivery)/" "(access|backup|file|program)/"
+    "(host|cluster)/" "(bus|server)/" "(http|serving|console)/"
+    "(websocket|session|rancher)/" "(rest|kube)/")
 eventd_uses_asio(eventd_runtime)
 target_compile_definitions(eventd_runtime PRIVATE
   EVENTD_VERSION="${PROJECT_VERSION}")

@@ -52,7 +52,7 @@ endif()
 
 # What a compiler reads once for a whole target instead of once a file, by the
 # name that PRECOMPILED gives it. Only others' headers, which never change here.
-# Each file still includes what it uses: the test `headers` compiles ours without
+# Each file still includes what it uses: tools/tidy/alone compiles ours without
 # it, and -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON -DEVENTD_UNITY=OFF all files.
 set(eventd_precompiled_std <algorithm> <array> <atomic> <chrono> <cstdint>
   <cstring> <deque> <functional> <map> <memory> <mutex> <optional> <set> <span>
@@ -66,6 +66,9 @@ set(eventd_precompiled_asio ${eventd_precompiled_std}
   <boost/asio/detached.hpp> <boost/asio/ip/tcp.hpp> <boost/asio/write.hpp>
   <boost/beast/core/flat_buffer.hpp> <boost/beast/http/read.hpp>
   <boost/beast/http/string_body.hpp> <boost/beast/http/write.hpp>)
+set(eventd_precompiled_json <boost/json/parse.hpp> <boost/json/serialize.hpp>
+  <boost/json/value.hpp>)
+set(eventd_precompiled_log <spdlog/spdlog.h>)
 set(eventd_precompiled_test ${eventd_precompiled_std}
   <catch2/catch_test_macros.hpp>)
 set(eventd_precompiled_gateway
@@ -87,6 +90,8 @@ endfunction()
 # Files spend most of their time in the headers and templates that they share.
 # With EVENTD_UNITY those of a folder are compiled as one. JOIN goes further:
 # each pattern makes one unit of all files whose paths it is the first to match.
+# Larger units build faster from nothing, but a change to one file compiles its
+# whole unit. So join only what a slow core compiles in about 45 seconds.
 # What is shipped keeps to folders, because GCC inlines less in a large unit.
 function(eventd_unity target)
   if(NOT EVENTD_UNITY)
