@@ -10,7 +10,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 set(CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/tools/cmake)
 
 option(EVENTD_WARNINGS_AS_ERRORS "Treat warnings as errors" ON)
-option(EVENTD_UNITY "Compile many sources as one: faster from scratch")
+option(EVENTD_UNITY "Compile several sources as one" ON)
 set(EVENTD_SANITIZE "" CACHE STRING "Sanitizers: address,undefined or thread")
 
 # Without this leave, ccache stores nothing that uses a precompiled header.
@@ -47,6 +47,7 @@ find_package(spdlog REQUIRED)
 find_package(Catch2 3 REQUIRED)
 find_package(date 3 REQUIRED)
 
+include(eventd_jobs)
 include(eventd_module)
 enable_testing()
 include(Catch)
@@ -65,12 +66,20 @@ add_subdirectory(docs/examples/tally)
 include(GNUInstallDirs)
 install(TARGETS eventd eventctl replay eventd-bench)
 install(FILES README.md CHANGELOG.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
+foreach(client go js python)
+  install(FILES tools/client-${client}/README.md
+    DESTINATION ${CMAKE_INSTALL_DOCDIR}/tools/client-${client})
+endforeach()
 install(FILES ${CMAKE_BINARY_DIR}/runtime/web/out/licences.txt
   RENAME console-licences.txt DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
   USE_SOURCE_PERMISSIONS)
 install(DIRECTORY tools/deploy/ DESTINATION ${CMAKE_INSTALL_DATADIR}/eventd
   PATTERN "*_test.yaml" EXCLUDE)
+install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY
+  COMMAND node \"${CMAKE_SOURCE_DIR}/tools/cmake/installed_links.mjs\"
+    ${CMAKE_INSTALL_DOCDIR} ${CMAKE_INSTALL_DATADIR}/eventd
+  WORKING_DIRECTORY \"\$ENV{DESTDIR}\${CMAKE_INSTALL_PREFIX}\")")
 foreach(program eventd eventctl replay eventd-bench)
   install(FILES tools/debian/completion RENAME ${program}
     DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions)

@@ -229,3 +229,6 @@ foreach(program eventd eventctl replay eventd-bench)
   set_tests_properties(installed-${program} PROPERTIES
     FIXTURES_REQUIRED installed)
 endforeach()
+add_test(NAME installed-links
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/dead_links ${prefix})
+set_tests_properties(installed-links PROPERTIES FIXTURES_REQUIRED installed)
