@@ -5,10 +5,15 @@
 set(properties LABELS code RUN_SERIAL TRUE TIMEOUT 7200
   ENVIRONMENT GLIBC_TUNABLES=glibc.malloc.hugetlb=1)
 
-# Each header compiles alone. A sanitizer has nothing to see there.
+# Each file compiles alone. A sanitizer has nothing to see there.
 if(NOT EVENTD_SANITIZE)
-  add_test(NAME headers COMMAND ${CMAKE_SOURCE_DIR}/tools/tidy/headers)
-  set_tests_properties(headers PROPERTIES ${properties})
+  set(alone ${CMAKE_SOURCE_DIR}/tools/tidy/alone)
+  add_test(NAME headers COMMAND ${alone} headers)
+  add_test(NAME single-files COMMAND ${alone} recent)
+  add_test(NAME soak/single-files COMMAND ${alone} sources)
+  set_tests_properties(headers single-files soak/single-files
+    PROPERTIES ${properties} SKIP_RETURN_CODE 77)
+  set_property(TEST soak/single-files PROPERTY LABELS soak)
 endif()
 
 # What was added to the project lately is free of complaints.

@@ -1,5 +1,5 @@
 # Programs for Clang's libFuzzer, which tools/fuzz/run builds and runs. Other
-# builds only compile them, so that they keep up with the code.
+# builds link them with replay_seeds.cpp instead, and run them as tests.
 set(fuzzers
   call_fuzzer.cpp
   cloudevents_fuzzer.cpp
@@ -21,7 +21,7 @@ set(fuzzers
 )
 
 # Clang 14 cannot compile the coroutines of eventd::runtime, so these are only
-# its parsers. Every build checks that the files exist.
+# its parsers.
 file(GLOB parsers CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/runtime/text/*.cpp
   ${CMAKE_SOURCE_DIR}/runtime/cloudevents/*.cpp)
 foreach(name access/identity access/jwt access/token_file api/protobuf
@@ -36,19 +36,24 @@ endforeach()
 add_library(eventd_fuzzed STATIC EXCLUDE_FROM_ALL ${parsers})
 target_link_libraries(eventd_fuzzed PUBLIC eventd::actors Boost::json Boost::url
   OpenSSL::Crypto PkgConfig::cjose simdjson::simdjson spdlog::spdlog yaml-cpp)
-eventd_unity(eventd_fuzzed)
+eventd_unity(eventd_fuzzed JOIN .)
 
 if(NOT EVENTD_SANITIZE MATCHES fuzzer)
-  add_library(eventd_fuzzers OBJECT ${fuzzers} routes.hpp)
-  target_link_libraries(eventd_fuzzers PRIVATE eventd::runtime)
-  target_compile_options(eventd_fuzzers PRIVATE -O0 -g0)
-  return()
+  add_library(eventd_replay_seeds OBJECT replay_seeds.cpp)
+  target_link_libraries(eventd_replay_seeds PRIVATE eventd_rules)
+  target_compile_options(eventd_fuzzed PUBLIC -O0 -g0)
 endif()
 
 foreach(source IN LISTS fuzzers)
-  string(REGEX REPLACE "(.*)_fuzzer.cpp" "fuzz_\\1" program ${source})
-  add_executable(${program} EXCLUDE_FROM_ALL ${source})
-  target_link_libraries(${program} PRIVATE eventd_fuzzed)
-  target_compile_options(${program} PRIVATE -fsanitize=fuzzer)
-  target_link_options(${program} PRIVATE -fsanitize=fuzzer)
+  string(REPLACE _fuzzer.cpp "" name ${source})
+  add_executable(fuzz_${name} ${source} routes.hpp)
+  target_link_libraries(fuzz_${name} PRIVATE eventd_fuzzed)
+  if(EVENTD_SANITIZE MATCHES fuzzer)
+    target_compile_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
+    target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
+  else()
+    target_link_libraries(fuzz_${name} PRIVATE eventd_replay_seeds)
+    add_test(NAME fuzz-seeds/${name}
+      COMMAND fuzz_${name} ${CMAKE_CURRENT_SOURCE_DIR}/seeds/${name})
+  endif()
 endforeach()
