@@ -172,7 +172,7 @@ private:
                                from.path_of("ports")
                                  + ": cannot have a hostPort: no container may "
                                    "reach its node",
-                               from.path_of("ports.hostPort")});
+                               from.path_of("ports") + ".hostPort"});
     if (made_.use != program_use::server)
       return;
     for_each_object(from, "ports", [&](strict_reader x) {
