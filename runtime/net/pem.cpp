@@ -30,8 +30,9 @@ std::optional<std::vector<certificate_ptr>>
 read_certificates(std::string_view pem) {
   auto from = reader_of(pem);
   std::vector<certificate_ptr> made;
+  // As OpenSSL's own loaders, this also reads a TRUSTED CERTIFICATE.
   while (auto* x
-         = PEM_read_bio_X509(from.get(), nullptr, &no_password, nullptr))
+         = PEM_read_bio_X509_AUX(from.get(), nullptr, &no_password, nullptr))
     made.emplace_back(x);
   auto why = ERR_peek_last_error();
   ERR_clear_error();

@@ -11,7 +11,7 @@ namespace eventd::runtime::engine::pubsub {
 result<json::object> api::call(const char* method, const std::string& path,
                                std::string body) {
   std::unique_lock lock{mutex_};
-  if (!access_.key_file.empty() && client_.needs_token(wall_ms())) {
+  if (!access_.key_file.empty() && client_.needs_token(steady_us() / 1000)) {
     lock.unlock();
     if (auto done = renew_token(); !done)
       return done.error();
@@ -28,11 +28,11 @@ result<json::object> api::call(const char* method, const std::string& path,
 }
 
 result<void> api::renew_token() {
-  auto now_ms = wall_ms();
+  auto now_ms = steady_us() / 1000;
   auto key = actors::read_google_key(access_.key_file);
   if (!key)
     return failure{ec::invalid_config, key.error().detail, "ConfigInvalid"};
-  auto answer = exchange(actors::ask_for_token(*key, now_ms));
+  auto answer = exchange(actors::ask_for_token(*key, wall_ms()));
   // OAuth answers 400 for a revoked key.
   if (!answer && answer.error().server_code != 400)
     return failure{ec::unreachable, answer.error().detail,

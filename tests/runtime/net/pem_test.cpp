@@ -21,4 +21,11 @@ TEST_CASE("one broken certificate spoils a PEM text", "[net][pem]") {
   CHECK(read_private_key(made.chain).get() == nullptr);
 }
 
+TEST_CASE("a certificate may be labelled as trusted", "[net][pem]") {
+  auto text = access::make_authority().chain;
+  for (std::string word : {"-BEGIN ", "-END "})
+    text.insert(text.find(word) + word.size(), "TRUSTED ");
+  CHECK(read_certificates(text).value().size() == 1);
+}
+
 } // namespace eventd::runtime
