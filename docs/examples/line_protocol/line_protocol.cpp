@@ -31,7 +31,8 @@ public:
 
   task<> run() override {
     while (is_open() && !shared().draining) {
-      auto room = net::dynamic_buffer(input_, bounds().body_bytes_max);
+      // Longer lines would have to be charged to `shared().session_bytes`.
+      auto room = net::dynamic_buffer(input_, limits::small_body_bytes_max);
       is_reading_ = true;
       auto read
         = co_await net::async_read_until(*socket_, room, '\n', no_throw);
@@ -49,7 +50,12 @@ public:
   }
 
   void pass_second() override {
-    if (++silent_s_ > bounds().idle_timeout_s
+    // A read may have begun again since the first `drain`.
+    if (shared().draining)
+      drain();
+    // The follower of a quiet channel gets only pings.
+    uint64_t quiet_s = follower_ ? limits::heartbeat_ms / 1000 : 0;
+    if (++silent_s_ > bounds().idle_timeout_s + quiet_s
         || (is_known_ && caller_->is_checked()
             && !caller_->check_again(logging_in)))
       close();
