@@ -32,15 +32,14 @@ uint64_t value(const actors::counter& x) {
 }
 
 void publishes(metrics_page& out, const publish_stats& x) {
-  out.family("eventd_publish_total", "counter",
+  out.family("eventd_publish_total",
              "Publish requests by channel and HTTP status.");
   for (const auto& [channel, counts] : x.snapshot()) {
     auto label = "channel=\"" + escape_label(channel) + "\",code=\"";
     for (size_t i = 0; i < channel_publishes::statuses.size(); ++i)
       if (auto n = counts->of(i); n > 0)
-        out.sample("eventd_publish_total",
-                   label + std::to_string(channel_publishes::statuses[i]) + '"',
-                   std::to_string(n));
+        out.sample(label + std::to_string(channel_publishes::statuses[i]) + '"',
+                   n);
   }
   out.durations("eventd_publish_duration_seconds",
                 "Duration of a publish request, from its header to its answer.",
@@ -48,128 +47,122 @@ void publishes(metrics_page& out, const publish_stats& x) {
 }
 
 void requests(metrics_page& out, const std::vector<request_stats::entry>& all) {
-  out.family("eventd_http_requests_total", "counter",
+  out.family("eventd_http_requests_total",
              "Requests that publish nothing, by route, verb and HTTP status.");
   for (const auto& x : all)
-    out.sample("eventd_http_requests_total",
-               "route=\"" + escape_label(x.route) + "\",verb=\""
+    out.sample("route=\"" + escape_label(x.route) + "\",verb=\""
                  + std::string{x.verb} + "\",code=\"" + std::to_string(x.status)
                  + '"',
-               std::to_string(x.count));
+               x.count);
 }
 
 void node_figures(metrics_page& out, const actors::node_stats& x) {
-  out.one("eventd_log_fsyncs_total", "counter", "Synced writes of the log.",
+  out.one("eventd_log_fsyncs_total", "Synced writes of the log.",
           value(x.fsyncs));
   out.durations("eventd_log_fsync_duration_seconds",
                 "Duration of one synced write of the log.", x.fsync_duration);
-  out.one("eventd_log_written_bytes_total", "counter",
+  out.one("eventd_log_written_bytes_total",
           "Bytes that the log writer gave to the database.",
           value(x.log_bytes));
-  out.one("eventd_log_entries_committed_total", "counter",
-          "Raft entries applied.", value(x.entries_committed));
-  out.one("eventd_events_committed_total", "counter", "Events applied.",
+  out.one("eventd_log_entries_committed_total", "Raft entries applied.",
+          value(x.entries_committed));
+  out.one("eventd_events_committed_total", "Events applied.",
           value(x.events_committed));
   out.durations("eventd_commit_duration_seconds",
                 "Time from proposing an entry to applying it.",
                 x.commit_duration);
-  out.one("eventd_actor_restarts_total", "counter",
+  out.one("eventd_actor_restarts_total",
           "Actors restarted after an unexpected end.", value(x.actor_restarts));
   // Failures are counted first, so that successes never seem to shrink.
   auto failed = value(x.deliveries_failed);
   auto all = std::max(value(x.deliveries), failed);
-  out.family("eventd_delivery_attempts_total", "counter",
+  out.family("eventd_delivery_attempts_total",
              "Delivery attempts by how they ended.");
-  out.sample("eventd_delivery_attempts_total", "result=\"success\"",
-             std::to_string(all - failed));
-  out.sample("eventd_delivery_attempts_total", "result=\"failure\"",
-             std::to_string(failed));
+  out.sample("result=\"success\"", all - failed);
+  out.sample("result=\"failure\"", failed);
   out.durations("eventd_delivery_duration_seconds",
                 "Duration of one delivery attempt.", x.delivery_duration);
-  out.one("eventd_dead_letters_total", "counter",
-          "Events handed to a dead letter sink.", value(x.dead_letters));
-  out.one("eventd_undelivered_total", "counter",
+  out.one("eventd_dead_letters_total", "Events handed to a dead letter sink.",
+          value(x.dead_letters));
+  out.one("eventd_undelivered_total",
           "Events given up without a dead letter sink.", value(x.undelivered));
-  out.one("eventd_events_trimmed_total", "counter",
-          "Events hidden by retention.", value(x.events_trimmed));
-  out.one("eventd_dedup_window_bytes", "gauge", "Memory of the dedup windows.",
+  out.one("eventd_events_trimmed_total", "Events hidden by retention.",
+          value(x.events_trimmed));
+  out.one("eventd_dedup_window_bytes", "Memory of the dedup windows.",
           value(x.dedup_bytes));
-  out.one("eventd_dedup_window_loads_total", "counter",
+  out.one("eventd_dedup_window_loads_total",
           "Dedup windows that were read from the log.", value(x.dedup_loads));
-  out.one("eventd_engine_flawed_messages_total", "counter",
+  out.one("eventd_engine_flawed_messages_total",
           "Flawed messages that channels have read from engines.",
           value(x.flawed_messages));
 }
 
 void damage_figures(metrics_page& out, const actors::node_stats& x) {
-  out.one("eventd_corrupt_records_total", "counter",
-          "Records that failed their check.", value(x.corrupt_records));
-  out.one("eventd_mended_records_total", "counter",
+  out.one("eventd_corrupt_records_total", "Records that failed their check.",
+          value(x.corrupt_records));
+  out.one("eventd_mended_records_total",
           "Damaged records and rows restored from another node.",
           value(x.mended_records));
-  out.one("eventd_scrubbed_bytes_total", "counter",
+  out.one("eventd_scrubbed_bytes_total",
           "Bytes checked for damage in the background.",
           value(x.scrubbed_bytes));
-  out.one("eventd_scrub_passes_total", "counter",
+  out.one("eventd_scrub_passes_total",
           "Completed checks of all logs for damage.", value(x.scrub_passes));
   out.one(
-    "eventd_damaged_families", "gauge",
+    "eventd_damaged_families",
     "Parts of the database that are not compacted because they are damaged.",
     value(x.damaged_families));
 }
 
 void health(metrics_page& out, const metrics_input& x) {
-  out.one("eventd_ready", "gauge", ready_help, x.is_ready ? 1 : 0);
-  out.one("eventd_metrics_complete", "gauge",
+  out.one("eventd_ready", ready_help, x.is_ready ? 1 : 0);
+  out.one("eventd_metrics_complete",
           "0 if a part of the node has not answered this scrape in time.",
           x.is_complete ? 1 : 0);
-  out.family("eventd_node_info", "gauge", "1, with the id of this node.");
-  out.sample("eventd_node_info", numbered("node", x.node), "1");
+  out.family("eventd_node_info", "1, with the id of this node.");
+  out.sample(numbered("node", x.node), "1");
   if (x.disk) {
-    out.one("eventd_disk_free_bytes", "gauge",
+    out.one("eventd_disk_free_bytes",
             "Free space of the file system with the data directory.",
             x.disk->free_bytes);
-    out.one("eventd_disk_size_bytes", "gauge", "Size of that file system.",
+    out.one("eventd_disk_size_bytes", "Size of that file system.",
             x.disk->size_bytes);
   }
-  out.family("eventd_disk_delay_seconds", "gauge",
+  out.family("eventd_disk_delay_seconds",
              "Time of the last sync, or of a write that is under way.");
-  out.sample("eventd_disk_delay_seconds", "",
+  out.sample("",
              std::to_string(x.stats.disk.delay_ms(steady_us() / 1'000) / 1e3));
-  out.one("eventd_disk_reserve_bytes", "gauge",
+  out.one("eventd_disk_reserve_bytes",
           "The node refuses events while less than this is free.",
           limits::disk_reserve_bytes);
-  const auto* name = "eventd_certificate_expiry_timestamp_seconds";
-  out.family(name, "gauge",
+  out.family("eventd_certificate_expiry_timestamp_seconds",
              "When the first certificate of a chain or of a list of "
              "authorities expires.");
   for (const auto& [use, end_s] : x.certificates)
-    out.sample(name, "certificate=\"" + use + '"', std::to_string(end_s));
-  out.family("eventd_peer_connected", "gauge",
+    out.sample("certificate=\"" + use + '"', std::to_string(end_s));
+  out.family("eventd_peer_connected",
              "1 while this node has a link to another member.");
   for (const auto& [node, is_connected] : x.cluster.peers)
-    out.sample("eventd_peer_connected", numbered("peer", node),
-               is_connected ? "1" : "0");
+    out.sample(numbered("peer", node), is_connected ? "1" : "0");
 }
 
 void shard_figures(metrics_page& out, const metrics_input& x) {
   const auto& leaders = x.cluster.leaders;
   auto each = [&](const char* name, const char* help, auto get) {
-    out.family(name, "gauge", help);
+    out.family(name, help);
     for (size_t i = 0; i < leaders.size(); ++i)
-      out.sample(name, numbered("shard", i), std::to_string(get(leaders[i])));
+      out.sample(numbered("shard", i), get(leaders[i]));
   };
   each("eventd_shard_has_leader", "1 while this node knows a leader.",
        [](uint64_t node) { return node != 0 ? 1 : 0; });
   each("eventd_shard_is_leader", "1 while this node leads the shard.",
        [&](uint64_t node) { return node == x.node ? 1 : 0; });
-  out.family("eventd_shard_term", "gauge",
+  out.family("eventd_shard_term",
              "The Raft term, which grows with each election.");
   for (const auto& shard : x.replicas)
-    out.sample("eventd_shard_term", numbered("shard", shard.shard.value),
-               std::to_string(shard.term.value));
+    out.sample(numbered("shard", shard.shard.value), shard.term.value);
   out.family(
-    "eventd_replica_lag_entries", "gauge",
+    "eventd_replica_lag_entries",
     "Committed entries that another node has not confirmed to this leader.");
   for (const auto& shard : x.replicas) {
     if (!shard.ready)
@@ -182,39 +175,33 @@ void shard_figures(metrics_page& out, const metrics_input& x) {
     }
     lags.erase(x.node);
     for (const auto& [node, lag] : lags)
-      out.sample("eventd_replica_lag_entries",
-                 numbered("shard", shard.shard.value) + ','
+      out.sample(numbered("shard", shard.shard.value) + ','
                    + numbered("peer", node),
-                 std::to_string(lag));
+                 lag);
   }
 }
 
 void process(metrics_page& out, const metrics_input& x) {
-  out.family("process_cpu_seconds_total", "counter",
-             "User and system CPU time.");
+  out.family("process_cpu_seconds_total", "User and system CPU time.");
   std::array<char, 32> text{};
   std::snprintf(text.data(), text.size(), "%.2f", x.process.cpu_seconds);
-  out.sample("process_cpu_seconds_total", {}, text.data());
-  out.one("process_resident_memory_bytes", "gauge", "Resident memory.",
+  out.sample({}, text.data());
+  out.one("process_resident_memory_bytes", "Resident memory.",
           x.process.resident_bytes);
-  out.one("process_open_fds", "gauge", "Open file descriptors.",
-          x.process.open_fds);
-  out.one("eventd_http_connections", "gauge", "Open HTTP connections.",
-          x.connections);
-  out.one("eventd_websocket_connections", "gauge",
-          "Open WebSocket connections.", x.websockets);
-  out.one("eventd_refusals_total", "counter",
+  out.one("process_open_fds", "Open file descriptors.", x.process.open_fds);
+  out.one("eventd_http_connections", "Open HTTP connections.", x.connections);
+  out.one("eventd_websocket_connections", "Open WebSocket connections.",
+          x.websockets);
+  out.one("eventd_refusals_total",
           "Tokens, rights, rates and targets that were refused.", x.refusals);
-  out.one("eventd_group_requests", "gauge",
+  out.one("eventd_group_requests",
           "Sessions, watches and calls that wait at groups.", x.group_requests);
-  out.family("eventd_connections_refused_total", "counter",
+  out.family("eventd_connections_refused_total",
              "Connections refused because there were too many, in total or "
              "from one address.");
-  out.sample("eventd_connections_refused_total", "reason=\"total\"",
-             std::to_string(x.refused_for_all));
-  out.sample("eventd_connections_refused_total", "reason=\"address\"",
-             std::to_string(x.refused_for_address));
-  out.one("eventd_http_in_flight_bytes", "gauge",
+  out.sample("reason=\"total\"", x.refused_for_all);
+  out.sample("reason=\"address\"", x.refused_for_address);
+  out.one("eventd_http_in_flight_bytes",
           "Bytes of request bodies being handled.", x.inflight_bytes);
 }
 
@@ -312,15 +299,14 @@ std::optional<disk_figures> read_disk_figures(const std::string& path) {
 
 std::string render_not_ready() {
   metrics_page out;
-  out.one("eventd_ready", "gauge", ready_help, 0);
+  out.one("eventd_ready", ready_help, 0);
   return out.take();
 }
 
 std::string render_metrics(const metrics_input& x) {
   metrics_page out;
-  out.family("eventd_build_info", "gauge", "1, with the version.");
-  out.sample("eventd_build_info", "version=\"" + escape_label(x.version) + '"',
-             "1");
+  out.family("eventd_build_info", "1, with the version.");
+  out.sample("version=\"" + escape_label(x.version) + '"', "1");
   health(out, x);
   shard_figures(out, x);
   publishes(out, x.publishes);

@@ -43,7 +43,7 @@ public:
   /// Of seconds, the other items get their maximum instead of their sum.
   template <class Get>
   void write(std::string_view name, std::string_view help, Get get) {
-    out_.family(name, name.ends_with("_total") ? "counter" : "gauge", help);
+    out_.family(name, help);
     uint64_t sum = 0;
     for (size_t i = 0; i < items_.size(); ++i) {
       std::optional<uint64_t> number = std::invoke(get, *items_[i]);
@@ -52,20 +52,20 @@ public:
       else if (i >= labels_.size())
         sum += std::min(number.value_or(0), UINT64_MAX - sum);
       else if (number)
-        out_.sample(name, labels_[i], std::to_string(*number));
+        out_.sample(labels_[i], *number);
     }
     if (left_out() > 0)
-      out_.sample(name, rest_, std::to_string(sum));
+      out_.sample(rest_, sum);
   }
 
   /// Writes a 1 with one more label for each named item that has a text for it.
   template <class Get>
   void write_label(std::string_view name, std::string_view help,
                    const std::string& label, Get get) {
-    out_.family(name, "gauge", help);
+    out_.family(name, help);
     for (size_t i = 0; i < labels_.size(); ++i)
       if (auto text = get(*items_[i]); !text.empty())
-        out_.sample(name, labels_[i] + ',' + text_label(label, text), "1");
+        out_.sample(labels_[i] + ',' + text_label(label, text), "1");
   }
 
   size_t left_out() const { return items_.size() - labels_.size(); }
@@ -287,11 +287,10 @@ void write_object_metrics(metrics_page& out, const metrics_input& x) {
     {"sources", source_metrics(out, x.sources)},
     {"engines", engine_metrics(out, objects.engines)},
     {"quotas", quota_metrics(out, objects.quotas)}};
-  out.family("eventd_metrics_left_out", "gauge",
+  out.family("eventd_metrics_left_out",
              "How many have no series of their own, and are summed as other.");
   for (const auto& [what, count] : left_out)
-    out.sample("eventd_metrics_left_out", text_label("what", what),
-               std::to_string(count));
+    out.sample(text_label("what", what), count);
 }
 
 } // namespace eventd::runtime
