@@ -42,6 +42,19 @@ inline failure unreachable(std::string why) {
   return {ec::unreachable, std::move(why), "Unreachable"};
 }
 
+/// Stands in for an inbox that cannot be opened.
+class refused_inbox final : public actors::engine_inbox {
+public:
+  explicit refused_inbox(failure why) : why_(std::move(why)) {}
+
+  void next(actors::engine_handler<actors::inbox_page> then) override {
+    then(why_);
+  }
+
+private:
+  failure why_;
+};
+
 using driver_maker = std::unique_ptr<actors::engine>(actors::engine_access,
                                                      const driver_wiring&);
 

@@ -114,18 +114,6 @@ private:
   group_member& member_;
 };
 
-class refused_inbox final : public actors::engine_inbox {
-public:
-  explicit refused_inbox(std::string why) : why_(std::move(why)) {}
-
-  void next(engine_handler<actors::inbox_page> then) override {
-    then(failure{ec::unreachable, why_, "TooManySources"});
-  }
-
-private:
-  std::string why_;
-};
-
 class kafka_driver final : public actors::engine {
 public:
   kafka_driver(actors::engine_access access, const driver_wiring& wiring)
@@ -179,7 +167,8 @@ public:
       why = "this node cannot start a thread for another KafkaSource";
     }
     --group_members_open;
-    return std::make_unique<refused_inbox>(std::move(why));
+    return std::make_unique<refused_inbox>(
+      failure{ec::unreachable, why, "TooManySources"});
   }
 
 private:

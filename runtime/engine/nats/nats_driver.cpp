@@ -200,14 +200,6 @@ private:
   std::shared_ptr<reader> reader_;
 };
 
-class missing_inbox final : public actors::engine_inbox {
-public:
-  void next(engine_handler<actors::inbox_page> then) override {
-    then(failure{ec::invalid_request, "eventd has no source for NATS",
-                 "ConfigInvalid"});
-  }
-};
-
 class jetstream final : public actors::engine {
 public:
   explicit jetstream(actors::engine_access access)
@@ -246,7 +238,8 @@ public:
 
   std::unique_ptr<actors::engine_inbox>
   open(const actors::inbox_plan&) override {
-    return std::make_unique<missing_inbox>();
+    return std::make_unique<refused_inbox>(failure{
+      ec::invalid_request, "eventd has no source for NATS", "ConfigInvalid"});
   }
 
 private:

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "actors/object/metadata.hpp"
 #include "runtime/engine/nats/reader.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -21,10 +22,8 @@ log_bounds bounds_in(const json::value& info) {
   auto end = number_at(info, "/state/last_seq");
   auto first = std::max<uint64_t>(number_at(info, "/state/first_seq"), 1);
   auto start = number_at(info, "/state/messages") == 0 ? end : first - 1;
-  // This is FNV-1a. All nodes and versions must get the same number.
-  uint64_t identity = 0xcbf29ce484222325;
-  for (unsigned char c : creation_of(info))
-    identity = (identity ^ c) * 0x100000001b3;
+  // All nodes and versions must get the same number.
+  auto identity = actors::stable_hash(creation_of(info));
   return {log_offset{start}, log_offset{end}, identity};
 }
 

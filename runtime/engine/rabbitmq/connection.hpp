@@ -73,6 +73,10 @@ public:
 
   /// Opens the connection and the channel, unless they are open.
   result<void> open();
+  result<void> open_and_call(amqp_method_number_t method, void* arguments) {
+    auto done = open();
+    return done ? call(method, arguments) : done;
+  }
   void close();
 
   bool is_connected() const { return state_ != nullptr; }

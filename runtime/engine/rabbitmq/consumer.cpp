@@ -78,9 +78,7 @@ private:
     amqp_basic_qos_t limit{0, plan_.prefetch, 0};
     amqp_basic_consume_t wish{};
     wish.queue = bytes_of(setup_->queue);
-    auto done = link_.open();
-    if (done)
-      done = link_.call(AMQP_BASIC_QOS_METHOD, &limit);
+    auto done = link_.open_and_call(AMQP_BASIC_QOS_METHOD, &limit);
     return done ? link_.call(AMQP_BASIC_CONSUME_METHOD, &wish) : done;
   }
 

@@ -57,9 +57,7 @@ result<void> prober::probe(const actors::topic_plan& plan, bool is_valid) {
   // The transaction undoes a message that the server takes.
   amqp_tx_select_t begin{};
   amqp_tx_rollback_t undo{};
-  auto done = link_.open();
-  if (done)
-    done = link_.call(AMQP_TX_SELECT_METHOD, &begin);
+  auto done = link_.open_and_call(AMQP_TX_SELECT_METHOD, &begin);
   if (done)
     done = link_.publish(plan, properties, "");
   if (done)

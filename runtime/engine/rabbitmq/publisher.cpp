@@ -186,11 +186,9 @@ private:
     if (clock::now() < retry_at_)
       return answer_all(problem_);
     auto done = check_names({plan_.name, plan_.subject});
-    if (done)
-      done = link_.open();
     amqp_confirm_select_t arguments{};
     if (done)
-      done = link_.call(AMQP_CONFIRM_SELECT_METHOD, &arguments);
+      done = link_.open_and_call(AMQP_CONFIRM_SELECT_METHOD, &arguments);
     last_tag_ = 0;
     safe_bytes_ = 0;
     if (done)

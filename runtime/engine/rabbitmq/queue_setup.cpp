@@ -32,11 +32,6 @@ queue_setup::queue_setup(const actors::inbox_plan& plan,
   : queue(plan.names.empty() ? "" : plan.names[0]), plan_(plan),
     link_(access, wiring) {}
 
-result<void> queue_setup::call(amqp_method_number_t method, void* arguments) {
-  auto done = link_.open();
-  return done ? link_.call(method, arguments) : done;
-}
-
 result<void> queue_setup::begin(actors::inbox_page& news) {
   if (queue.empty())
     return failure{ec::invalid_config, "the queue has no name",
@@ -116,7 +111,7 @@ result<void> queue_setup::create_queue(actors::inbox_page& news) {
 /// a stream accepts this consumer.
 result<void> queue_setup::refuse_stream() {
   amqp_basic_qos_t limit{0, 1, 0};
-  auto done = call(AMQP_BASIC_QOS_METHOD, &limit);
+  auto done = link_.open_and_call(AMQP_BASIC_QOS_METHOD, &limit);
   if (!done || !link_.is_at_least(3, 10))
     return done;
   auto offset = text_entry("x-stream-offset", "next");
@@ -141,7 +136,7 @@ result<void> queue_setup::inspect_exchange(actors::inbox_page& news) {
   x.exchange = bytes_of(plan_.group);
   x.type = bytes_of("headers");
   x.durable = 1;
-  auto done = call(AMQP_EXCHANGE_DECLARE_METHOD, &x);
+  auto done = link_.open_and_call(AMQP_EXCHANGE_DECLARE_METHOD, &x);
   if (!link_.is_connected())
     return done;
   exchange_type_ = done ? "headers" : exchange_type_in(done.error());
@@ -170,10 +165,11 @@ result<void> queue_setup::bind() {
   auto match = text_entry("x-match", "all");
   amqp_queue_bind_t binding{0, bytes_of(queue), bytes_of(plan_.group), {},
                             0, {1, &match}};
-  auto done = call(AMQP_QUEUE_BIND_METHOD, &binding);
+  auto done = link_.open_and_call(AMQP_QUEUE_BIND_METHOD, &binding);
   // It does no harm to other types, and the type can change behind our back.
   binding.routing_key = bytes_of("#");
-  return done && is_own_ ? call(AMQP_QUEUE_BIND_METHOD, &binding) : done;
+  return done && is_own_ ? link_.open_and_call(AMQP_QUEUE_BIND_METHOD, &binding)
+                         : done;
 }
 
 } // namespace eventd::runtime::engine::rabbitmq

@@ -30,7 +30,6 @@ public:
   const std::string queue;
 
 private:
-  result<void> call(amqp_method_number_t method, void* arguments);
   result<void> create_queue(actors::inbox_page& news);
   result<void> refuse_stream();
   result<void> inspect_exchange(actors::inbox_page& news);

@@ -45,18 +45,11 @@ private:
 
 class queue_inbox final : public actors::engine_inbox {
 public:
-  /// @param x is null if it could not be started
   explicit queue_inbox(std::shared_ptr<consumer> x) : worker_(std::move(x)) {}
-  ~queue_inbox() override {
-    if (worker_)
-      worker_->stop();
-  }
+  ~queue_inbox() override { worker_->stop(); }
 
   void next(actors::engine_handler<actors::inbox_page> then) override {
-    if (worker_)
-      worker_->next(std::move(then));
-    else
-      then(too_many_workers());
+    worker_->next(std::move(then));
   }
 
 private:
@@ -97,7 +90,9 @@ public:
   std::unique_ptr<actors::engine_inbox>
   open(const actors::inbox_plan& plan) override {
     auto made = make_consumer(plan, access_, wiring_);
-    return std::make_unique<queue_inbox>(start(made) ? made : nullptr);
+    if (!start(made))
+      return std::make_unique<refused_inbox>(too_many_workers());
+    return std::make_unique<queue_inbox>(made);
   }
 
 private:

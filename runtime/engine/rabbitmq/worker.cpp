@@ -16,19 +16,15 @@ namespace {
 result<void> look_or_declare(connection& link, amqp_method_number_t method,
                              void* arguments, amqp_boolean_t& is_passive,
                              bool may_create) {
-  auto attempt = [&] {
-    auto done = link.open();
-    return done ? link.call(method, arguments) : done;
-  };
   is_passive = 1;
-  auto done = attempt();
+  auto done = link.open_and_call(method, arguments);
   // The queue exists, but only one connection may read it.
   if (!done && done.error().server_code == AMQP_RESOURCE_LOCKED)
     return {};
   if (done || done.error() != ec::not_found || !may_create)
     return done;
   is_passive = 0;
-  return attempt();
+  return link.open_and_call(method, arguments);
 }
 
 } // namespace
