@@ -20,6 +20,12 @@
 
 namespace eventd::runtime {
 
+/// `result<T>`, unless `T` is a result already.
+template <class T>
+struct as_result : std::type_identity<result<T>> {};
+template <class T>
+struct as_result<result<T>> : std::type_identity<result<T>> {};
+
 /// Runs work that may block for ever, as on a network file system whose server
 /// is gone. A job gets an idle thread or a new one, so it does not wait for
 /// other jobs. If it never ends, it is left behind: not even the destructor
@@ -45,18 +51,18 @@ public:
   ///   other starts there, so that hanging threads do not add up
   /// @errors `ec::timeout`: it takes too long, or another job hangs there;
   ///   `ec::overloaded`: there is no thread for it
-  template <class Work>
-  task<result<std::invoke_result_t<Work&>>> run(std::string place, Work work) {
-    using answer = std::invoke_result_t<Work&>;
+  template <class Work, class Answer
+                        = typename as_result<std::invoke_result_t<Work&>>::type>
+  task<Answer> run(std::string place, Work work) {
     if (shared_->hanging.contains(place))
       co_return hangs(place);
-    auto x = std::make_shared<state<result<answer>>>();
+    auto x = std::make_shared<state<Answer>>();
     steady_timer timer{context_, timeout_};
     x->timer = &timer;
     begin([x, place, shared = shared_,
            work = std::move(work)](bool may_run) mutable {
-      auto made = std::make_shared<result<answer>>(
-        may_run ? result<answer>{work()} : no_thread(place));
+      auto made
+        = std::make_shared<Answer>(may_run ? Answer{work()} : no_thread(place));
       shared->post([x, place, shared, made] {
         x->made = std::move(*made);
         if (x->timer)

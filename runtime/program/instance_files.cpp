@@ -31,13 +31,13 @@ result<void> check_file_path(const std::string& path) {
 
 namespace {
 
-/// Returns why it has failed, or an empty text.
-std::string write_files_below(const std::string& directory,
-                              const std::vector<actors::program_file>& files) {
+result<void> write_files_below(const std::string& directory,
+                               const std::vector<actors::program_file>& files) {
   namespace fs = std::filesystem;
   std::error_code problem;
   auto failed = [&](const std::string& path) {
-    return "cannot write " + path + ": " + problem.message();
+    return failure{ec::io_error,
+                   "cannot write " + path + ": " + problem.message()};
   };
   fs::create_directories(directory, problem);
   if (!problem)
@@ -67,12 +67,7 @@ write_private_files(slow_work& work, std::string directory,
   auto write = [directory, files = std::move(files)] {
     return write_files_below(directory, files);
   };
-  auto problem = co_await work.run(place, std::move(write));
-  if (!problem)
-    co_return problem.error();
-  if (!problem->empty())
-    co_return failure{ec::io_error, *problem};
-  co_return result<void>{};
+  co_return co_await work.run(place, std::move(write));
 }
 
 void remove_private_files(const std::string& directory) {

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include <cstdint>
-#include <memory>
 #include <string>
 
 #include <spdlog/spdlog.h>
@@ -20,21 +19,6 @@ namespace {
 
 constexpr std::string_view without_majority_query = "withoutMajority=true";
 
-/// A `result` cannot hold another one.
-struct backup_piece {
-  result<std::string> bytes;
-};
-
-template <class Work>
-task<result<std::string>> backup_step(slow_work& threads, Work work) {
-  std::string place = "the data directory";
-  auto wrapped = [work] { return backup_piece{work()}; };
-  auto made = co_await threads.run(place, wrapped);
-  if (!made)
-    co_return made.error();
-  co_return std::move(made->bytes);
-}
-
 /// Sends all but the end of the answer, and returns the number of bytes.
 task<result<uint64_t>> send_backup(http_session& session, slow_work& threads) {
   auto& shared = session.shared();
@@ -42,7 +26,8 @@ task<result<uint64_t>> send_backup(http_session& session, slow_work& threads) {
   auto is_alone = session.request().query == without_majority_query;
   auto begin = [maker, is_alone] { return maker->begin(is_alone); };
   auto next = [maker] { return maker->next(); };
-  auto piece = co_await backup_step(threads, begin);
+  std::string place = "the data directory";
+  auto piece = co_await threads.run(place, begin);
   if (!piece)
     co_return piece.error();
   auto& head = session.begin(200);
@@ -59,7 +44,7 @@ task<result<uint64_t>> send_backup(http_session& session, slow_work& threads) {
     if (shared.draining)
       co_return failure{ec::shutting_down, "the node stops"};
     bytes += piece->size();
-    piece = co_await backup_step(threads, next);
+    piece = co_await threads.run(place, next);
     if (!piece)
       co_return piece.error();
   }
