@@ -43,11 +43,6 @@ failure backup_stopped() {
   return {ec::shutting_down, "the node stops"};
 }
 
-failure backup_file_error(const std::filesystem::path& path,
-                          const std::error_code& why) {
-  return {ec::io_error, path.string() + ": " + why.message()};
-}
-
 /// Returns where each channel is that has no events on the disk, by its name.
 result<std::map<std::string, std::string>>
 channels_elsewhere(const storage::database& db) {
@@ -121,7 +116,7 @@ result<std::string> backup_maker::begin(bool without_majority) {
 result<void> backup_maker::take_checkpoint(bool without_majority) {
   clean_up();
   if (auto why = make_directories(folder_, std::filesystem::perms::owner_all))
-    return backup_file_error(folder_, why);
+    return file_error(folder_, why);
   auto done = without_majority ? result<void>{} : catch_up();
   if (done)
     done = save_cursors();
@@ -240,7 +235,7 @@ result<void> backup_maker::save_cursors() {
       return ok;
   }
   if (!out.flush())
-    return backup_file_error(path, {errno, std::generic_category()});
+    return file_error(path, {errno, std::generic_category()});
   files_.emplace_back(earlier_cursors_name, size);
   return {};
 }
@@ -255,7 +250,7 @@ result<void> backup_maker::save_keys() {
   if (!why)
     fs::create_directory(folder_ / "access", why);
   if (why)
-    return backup_file_error(from, why);
+    return file_error(from, why);
   for (fs::directory_iterator x{from, why}; !why && x != fs::end(x);
        x.increment(why)) {
     auto name = "access/" + x->path().filename().string();
@@ -264,9 +259,9 @@ result<void> backup_maker::save_keys() {
     if (fs::copy_file(x->path(), folder_ / name, why))
       files_.emplace_back(name, fs::file_size(folder_ / name, why));
     if (why)
-      return backup_file_error(x->path(), why);
+      return file_error(x->path(), why);
   }
-  return why ? backup_file_error(from, why) : result<void>{};
+  return why ? file_error(from, why) : result<void>{};
 }
 
 result<std::string> backup_maker::describe(bool without_majority) const {

@@ -29,11 +29,6 @@ namespace {
 /// a mount point. No node starts while the folder exists.
 constexpr std::string_view restore_folder = "restore.partial";
 
-failure cannot_restore(const std::filesystem::path& path,
-                       const std::error_code& why) {
-  return {ec::io_error, path.string() + ": " + why.message()};
-}
-
 result<std::vector<std::string>>
 names_in_folder(const std::filesystem::path& folder) {
   std::vector<std::string> names;
@@ -42,7 +37,7 @@ names_in_folder(const std::filesystem::path& folder) {
        !why && x != std::filesystem::end(x); x.increment(why))
     names.push_back(x->path().filename().string());
   if (why)
-    return cannot_restore(folder, why);
+    return file_error(folder, why);
   return names;
 }
 
@@ -69,7 +64,7 @@ public:
     auto path = folder_ / payload;
     if (auto why = make_directories(path.parent_path(),
                                     std::filesystem::perms::owner_all))
-      return cannot_restore(path, why);
+      return file_error(path, why);
     return out_.open(path.string(), O_WRONLY | O_CREAT | O_EXCL);
   }
 
@@ -121,7 +116,7 @@ result<void> renew_unpacked(const std::filesystem::path& folder) {
       || read_whole_file(folder / earlier_cursors_name, cursors))
     return failure{ec::corrupt_record, "the backup has no database"};
   if (!std::filesystem::remove(folder / earlier_cursors_name, why))
-    return cannot_restore(folder, why);
+    return file_error(folder, why);
   storage::database::options options;
   options.path = folder.string();
   options.shards = 1; // It keeps those that it has.
@@ -147,13 +142,13 @@ result<void> move_up(const std::filesystem::path& folder,
     if (!why)
       std::filesystem::rename(folder / name, parent / name, why);
     if (why)
-      return cannot_restore(folder / name, why);
+      return file_error(folder / name, why);
     moved.push_back(parent / name);
   }
   why = sync_directory(parent);
   if (!why && std::filesystem::remove(folder, why))
     why = sync_directory(parent);
-  return why ? cannot_restore(parent, why) : result<void>{};
+  return why ? file_error(parent, why) : result<void>{};
 }
 
 /// Makes sure that the directory is empty, and that no other restore uses it.
@@ -186,7 +181,7 @@ result<void> restore(const std::string& file, const std::string& data_dir,
   std::error_code why;
   auto is_new = !std::filesystem::exists(data_dir, why);
   if (why = make_directories(data_dir); why)
-    return cannot_restore(data_dir, why);
+    return file_error(data_dir, why);
   synced_file lock;
   if (auto done = claim_directory(data_dir, lock); !done)
     return done;
@@ -194,8 +189,8 @@ result<void> restore(const std::string& file, const std::string& data_dir,
   std::filesystem::remove_all(folder, why); // Of a restore that was killed.
   if (!why)
     why = make_directories(folder, std::filesystem::perms::owner_all);
-  auto done = why ? cannot_restore(folder, why)
-                  : unpack_backup(in, folder, interrupted);
+  auto done
+    = why ? file_error(folder, why) : unpack_backup(in, folder, interrupted);
   if (done)
     done = renew_unpacked(folder);
   std::vector<std::filesystem::path> made;

@@ -43,12 +43,6 @@ failure salvage_of_member(const std::string& dir) {
                                   "--cluster-listen and --peers"};
 }
 
-result<void> salvage_outcome(const fs::path& path, const std::error_code& why) {
-  if (why)
-    return failure{ec::io_error, path.string() + ": " + why.message()};
-  return {};
-}
-
 /// Sound files may lack events, if an earlier start has not noticed damage.
 result<void> check_all_events(const std::string& dir,
                               const std::function<bool()>& interrupted) {
@@ -129,7 +123,7 @@ result<void> build_salvaged(const std::string& dir, const fs::path& draft,
     spdlog::warn("salvage: {}", x);
   reconcile_rescued(shards, files->is_state_damaged());
   if (auto why = make_directories(draft / salvage_old))
-    return salvage_outcome(draft, why);
+    return file_error(draft, why);
   auto db = storage::write_rescued(*files, shards, draft.string());
   if (!db)
     return db.error();
@@ -190,13 +184,15 @@ result<void> exchange_salvaged(const fs::path& dir) {
   if (!why)
     why = move_database_files(ready, dir);
   if (why)
-    return salvage_outcome(dir, why);
+    return file_error(dir, why);
   spdlog::warn(
     "salvage: done. The newest events and changes may be lost, so every "
     "channel has a new epoch. Deleted objects and rights may be back: check "
     "the ServiceAccounts, roles, bindings and Secrets");
   fs::remove_all(ready, why);
-  return salvage_outcome(ready, why ? why : sync_directory(dir));
+  if (!why)
+    why = sync_directory(dir);
+  return why ? file_error(ready, why) : result<void>{};
 }
 
 result<void> salvage_locked(const fs::path& dir,
@@ -207,7 +203,7 @@ result<void> salvage_locked(const fs::path& dir,
   std::error_code why;
   fs::remove_all(draft, why); // Of a salvage that was killed.
   if (why)
-    return salvage_outcome(draft, why);
+    return file_error(draft, why);
   spdlog::info("salvage: checking all files in {}", dir.string());
   auto done = check_all_files(dir, interrupted);
   if (done)
@@ -223,7 +219,7 @@ result<void> salvage_locked(const fs::path& dir,
                    done.error().detail + "; nothing has changed"};
   }
   fs::rename(draft, dir / salvage_result, why);
-  return why ? salvage_outcome(draft, why) : exchange_salvaged(dir);
+  return why ? file_error(draft, why) : exchange_salvaged(dir);
 }
 
 } // namespace

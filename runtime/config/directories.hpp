@@ -7,9 +7,16 @@
 #include <string>
 #include <system_error>
 
+#include "storage/model/error.hpp"
+
 /// Reads files, and makes directories that survive a loss of power.
 /// Threads: any. Blocking: all calls.
 namespace eventd::runtime {
+
+inline failure file_error(const std::filesystem::path& path,
+                          const std::error_code& why) {
+  return {ec::io_error, path.string() + ": " + why.message()};
+}
 
 /// Makes the names in a directory durable. A sync of a new or renamed file does
 /// not do that.
