@@ -47,8 +47,7 @@ std::string audit_line(const std::string& id, const audit_entry& x,
   std::string line;
   cloudevents::json_object_writer out{line};
   auto add = [&](std::string_view name, std::string_view text) {
-    if (!text.empty())
-      out.string(name, text.substr(0, audit_text_bytes_max));
+    out.string_if_set(name, text.substr(0, audit_text_bytes_max));
   };
   add("time", to_rfc3339(now_ms));
   add("id", id);

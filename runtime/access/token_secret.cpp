@@ -24,13 +24,10 @@ std::string token_in_secret(const json::object& secret) {
 } // namespace
 
 std::string account_to_fill(const json::object& secret) {
-  const auto* name = actors::object_at(secret, "metadata.annotations")
-                       .if_contains("kubernetes.io/service-account.name");
-  if (!is_token_secret(secret) || !name || !name->is_string()
-      || !string_at(secret, "data.token").empty()
+  if (!is_token_secret(secret) || !string_at(secret, "data.token").empty()
       || !string_at(secret, "stringData.token").empty())
     return {};
-  return std::string{std::string_view{name->get_string()}};
+  return actors::annotation_of(secret, "kubernetes.io/service-account.name");
 }
 
 std::string uid_in_secret(const json::object& secret) {

@@ -60,6 +60,15 @@ message named(std::string_view name, const message& value) {
   return message{}.add(1, name).add(2, value);
 }
 
+/// Makes a message with each member of an object in the repeated `field`.
+message all_named(uint32_t field, const json::value& members,
+                  message (*encode)(const json::object&)) {
+  message made;
+  for (const auto& x : members.as_object())
+    made.add(field, named(x.key(), encode(x.value().as_object())));
+  return made;
+}
+
 /// The field number for a member of a JSON object.
 struct plain_member {
   std::string_view name;
@@ -106,10 +115,7 @@ message schema_message(const json::object& x) {
     } else if (member.key() == "items") {
       made.add(23, message{}.add(1, schema_message(value.as_object())));
     } else if (member.key() == "properties") {
-      message all;
-      for (const auto& row : value.as_object())
-        all.add(1, named(row.key(), schema_message(row.value().as_object())));
-      made.add(25, all);
+      made.add(25, all_named(1, value, schema_message));
     } else {
       add_plain(made, member, plain, 31);
     }
@@ -171,10 +177,7 @@ message operation_message(const json::object& x) {
       for (const auto& row : value.as_array())
         made.add(8, parameter_message(row.as_object()));
     } else if (member.key() == "responses") {
-      message all;
-      for (const auto& row : value.as_object())
-        all.add(1, named(row.key(), response_message(row.value().as_object())));
-      made.add(9, all);
+      made.add(9, all_named(1, value, response_message));
     } else {
       add_plain(made, member, {}, 13);
     }
@@ -196,31 +199,21 @@ message path_message(const json::object& x) {
   return made;
 }
 
-std::string document_bytes(const json::object& document) {
-  const auto& info = document.at("info").as_object();
-  message paths;
-  for (const auto& row : document.at("paths").as_object())
-    paths.add(2, named(row.key(), path_message(row.value().as_object())));
-  message definitions;
-  for (const auto& row : document.at("definitions").as_object())
-    definitions.add(1,
-                    named(row.key(), schema_message(row.value().as_object())));
-  return message{}
-    .add(1, document.at("swagger").as_string())
-    .add(2, message{}
-              .add(1, info.at("title").as_string())
-              .add(2, info.at("version").as_string()))
-    .add(8, paths)
-    .add(9, definitions)
-    .take();
-}
-
 } // namespace gnostic
 
 } // namespace
 
 std::string openapi_v2_protobuf(const boost::json::object& document) {
-  return gnostic::document_bytes(document);
+  using namespace gnostic;
+  const auto& info = document.at("info").as_object();
+  return gnostic::message{}
+    .add(1, document.at("swagger").as_string())
+    .add(2, gnostic::message{}
+              .add(1, info.at("title").as_string())
+              .add(2, info.at("version").as_string()))
+    .add(8, all_named(2, document.at("paths"), path_message))
+    .add(9, all_named(1, document.at("definitions"), schema_message))
+    .take();
 }
 
 } // namespace eventd::runtime

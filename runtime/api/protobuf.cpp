@@ -15,6 +15,7 @@
 
 #include "actors/kind/kind.hpp"
 #include "actors/kind/workloads/pod_shapes.hpp"
+#include "actors/object/document.hpp"
 #include "actors/object/object_meta.hpp"
 #include "runtime/api/openapi_schema.hpp"
 #include "runtime/api/reviews.hpp"
@@ -247,17 +248,19 @@ result<void> read_field(const wire_field& x, const field& to, size_t depth,
     if (type.items->type == value_type::any)
       return {}; // Its fields have no effect, and their types are not known.
     return read_entry(x.bytes, *type.items, depth,
-                      part_of<json::object>(out, to.name));
+                      actors::ensure_object(out[to.name]));
   }
   auto is_list = type.type == value_type::list;
   auto read = read_value(x, is_list ? *type.items : type, depth);
   if (!read)
     return read.error();
   // An empty string in a list has a meaning, such as the core group.
-  if (is_list)
-    part_of<json::array>(out, to.name).push_back(std::move(*read));
-  else if (!is_unset(*read) || &type == &actors::pod_shapes::count)
+  if (is_list) {
+    auto& list = out.emplace(to.name, json::array{}).first->value();
+    list.get_array().push_back(std::move(*read));
+  } else if (!is_unset(*read) || &type == &actors::pod_shapes::count) {
     out[to.name] = std::move(*read);
+  }
   return {};
 }
 

@@ -152,8 +152,7 @@ void begin_table(std::string& out, const table_view& view,
   table.string("apiVersion", "meta.k8s.io/v1");
   auto metadata = table.object("metadata");
   metadata.string("resourceVersion", position.version);
-  if (!position.next_page.empty())
-    metadata.string("continue", position.next_page);
+  metadata.string_if_set("continue", position.next_page);
   if (position.remaining > 0)
     metadata.number("remainingItemCount", position.remaining);
   metadata.close();

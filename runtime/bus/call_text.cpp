@@ -204,8 +204,7 @@ std::string operation_json(std::string_view group, const call_view& x) {
   });
   if (x.has_ended() && x.state != call_state::cancelled) {
     auto outcome = outcome_of(x);
-    if (!outcome.member.empty())
-      out.string("member", outcome.member);
+    out.string_if_set("member", outcome.member);
     out.number("status", outcome.status);
     write_body(out, "data", outcome.body);
   }

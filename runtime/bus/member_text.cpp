@@ -83,8 +83,7 @@ void write_member(json_object_writer& out, const actors::group_member& x) {
   out.raw("meta", x.meta.empty() ? "{}" : x.meta);
   out.string("since", to_rfc3339(x.since_ms));
   out.number("leaseMs", x.lease_ms);
-  if (!x.url.empty())
-    out.string("url", x.url);
+  out.string_if_set("url", x.url);
   // Enough to tell sessions apart, and too little to act as one.
   if (x.has_connection())
     out.string("session", x.lease.substr(0, 8));
@@ -94,8 +93,7 @@ void write_member(json_object_writer& out, const actors::group_member& x) {
     out.raw("draining", "true");
   if (x.kept != 0)
     out.number("keptNumber", x.kept);
-  if (!x.kept_error.empty())
-    out.string("keptError", x.kept_error);
+  out.string_if_set("keptError", x.kept_error);
 }
 
 std::string snapshot_json(const actors::group_answer& x) {
@@ -203,8 +201,7 @@ std::vector<presence_note> notes_of(const actors::group_answer& x) {
       {words.at(static_cast<size_t>(change.kind)), change.mark.revision, {}});
     json_object_writer out{notes.back().json};
     write_member(out, change.member);
-    if (!change.reason.empty())
-      out.string("reason", change.reason);
+    out.string_if_set("reason", change.reason);
     write_mark(out, change.mark);
     out.close();
   }

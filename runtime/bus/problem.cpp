@@ -18,10 +18,8 @@ std::string problem_json(const failure& what, unsigned status) {
   std::replace(title.begin(), title.end(), '-', ' ');
   out.string("title", title);
   out.number("status", status);
-  if (!what.detail.empty())
-    out.string("detail", what.detail);
-  if (!what.field.empty())
-    out.string("field", what.field);
+  out.string_if_set("detail", what.detail);
+  out.string_if_set("field", what.field);
   if (what.partitions > 0) {
     out.number("partitions", what.partitions);
   } else if (what.offset) {

@@ -49,8 +49,7 @@ server_message::server_message(std::string_view op, const message_tag& tag) {
 
 server_message& server_message::string(std::string_view name,
                                        std::string_view value) {
-  if (!value.empty())
-    out_.string(name, value);
+  out_.string_if_set(name, value);
   return *this;
 }
 

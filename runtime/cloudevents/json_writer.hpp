@@ -28,6 +28,11 @@ public:
   void raw(std::string_view name, std::string_view json);
   void base64(std::string_view name, std::string_view bytes);
 
+  void string_if_set(std::string_view name, std::string_view value) {
+    if (!value.empty())
+      string(name, value);
+  }
+
   void number(std::string_view name, uint64_t x) {
     raw(name, std::to_string(x));
   }

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <iterator>
 #include <optional>
 #include <sstream>
 #include <string_view>
@@ -43,10 +42,9 @@ std::optional<std::string> read_text_file(const fs::path& path) {
 
 const json::object* entry_in(const json::object& part, std::string_view list,
                              const std::string& name) {
-  if (const auto* all = part.if_contains(list); all && all->is_array())
-    for (const auto& x : all->get_array())
-      if (x.is_object() && actors::string_at(x.get_object(), "name") == name)
-        return &x.get_object();
+  for (const auto* x : actors::objects_at(part, list))
+    if (actors::string_at(*x, "name") == name)
+      return x;
   return nullptr;
 }
 
@@ -154,9 +152,7 @@ private:
     auto text = text_in(part, key + "-data");
     std::erase_if(text, [](char c) { return c == '\n' || c == ' '; });
     if (!text.empty()) {
-      std::string room(text.size(), '\0');
-      auto bytes = decode_base64(text, room.data());
-      if (bytes)
+      if (auto bytes = from_base64(text))
         return with_line_feeds(*bytes);
       refuse(where_ + key + "-data", "is not base64");
     }
@@ -179,8 +175,8 @@ private:
     made.url.erase(made.url.find_last_not_of('/') + 1);
     if (auto why = actors::problem_of_url(made.url); !why.empty())
       refuse(where_ + "server", "is wrong: " + why);
-    const auto* unchecked = cluster.if_contains("insecure-skip-tls-verify");
-    made.trust.is_unchecked = unchecked && *unchecked == true;
+    made.trust.is_unchecked
+      = actors::is_true_at(cluster, "insecure-skip-tls-verify");
     made.trust.ca = pem_in(cluster, "certificate-authority");
   }
 

@@ -54,10 +54,8 @@ std::string_view without_field(std::string_view message,
 void append_details(std::string& out, const failure& what, unsigned status,
                     const api_request& request) {
   cloudevents::json_object_writer details{out};
-  if (!request.name.empty())
-    details.string("name", request.name);
-  if (!request.group.empty())
-    details.string("group", request.group);
+  details.string_if_set("name", request.name);
+  details.string_if_set("group", request.group);
   if (request.kind != nullptr)
     // Like Kubernetes, name the kind of an invalid object, and otherwise the
     // resource.

@@ -83,12 +83,6 @@ const char* read_field(std::string_view name, const json_value& x,
   return nullptr;
 }
 
-void write_if_set(json_object_writer& out, std::string_view name,
-                  std::string_view value) {
-  if (!value.empty())
-    out.string(name, value);
-}
-
 void write_or_null(json_object_writer& out, std::string_view name,
                    std::string_view value) {
   value.empty() ? out.raw(name, "null") : out.string(name, value);
@@ -96,7 +90,7 @@ void write_or_null(json_object_writer& out, std::string_view name,
 
 void write_extras(json_object_writer& out, const bus_event& x) {
   for (const auto& field : extra_fields)
-    write_if_set(out, field.name, x.*field.member);
+    out.string_if_set(field.name, x.*field.member);
   if (!x.progress.empty())
     out.raw("transitioningProgress", x.progress);
 }
@@ -143,8 +137,8 @@ std::string frame_of(const bus_event& x) {
     if (x.timeout_ms > 0)
       out.number("timeoutMillis", x.timeout_ms);
     // The Go client drops a frame that has the list `previousIds`.
-    write_if_set(out, "previousId", x.previous_id);
-    write_if_set(out, "lastEventId", x.place);
+    out.string_if_set("previousId", x.previous_id);
+    out.string_if_set("lastEventId", x.place);
     write_extras(out, x);
     out.raw("data", x.data);
   });
@@ -161,11 +155,11 @@ std::string cloud_event_of(const bus_event& x, std::string_view type) {
     out.string("source", "/rancher");
     out.string("type", type);
     out.string("time", to_rfc3339(x.time_ms));
-    write_if_set(out, "subject", subject);
+    out.string_if_set("subject", subject);
     // A type alone names no resource, so such events need no order.
     if (!subject.empty() && x.resource_id.empty())
       out.string("partitionkey", x.id);
-    write_if_set(out, "causationid", x.previous_id);
+    out.string_if_set("causationid", x.previous_id);
     if (extras != "{}")
       out.string("rancher", extras);
     out.string("datacontenttype", "application/json");

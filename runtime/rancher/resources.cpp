@@ -34,11 +34,9 @@ json::object annotating(json::object annotations) {
 /// Says in Rancher's words whether an object is ready.
 void add_state(json::object& x, bool is_gone) {
   json::object ready;
-  if (const auto* all = actors::find_path(x, "status.conditions");
-      all && all->is_array())
-    for (const auto& one : all->get_array())
-      if (one.is_object() && string_at(one.get_object(), "type") == "Ready")
-        ready = one.get_object();
+  for (const auto* one : actors::objects_at(x, "status.conditions"))
+    if (string_at(*one, "type") == "Ready")
+      ready = *one;
   auto set = [&](const char* state, const char* transitioning) {
     x["state"] = state;
     x["transitioning"] = transitioning;

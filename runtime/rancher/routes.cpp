@@ -93,8 +93,7 @@ std::string echo_of(const bus_event& x, std::string_view ignored = {}) {
   if (!x.previous_id.empty())
     out.raw("previousIds",
             json::serialize(json::array(1, json::string{x.previous_id})));
-  if (!ignored.empty())
-    out.string("ignored", ignored);
+  out.string_if_set("ignored", ignored);
   out.close_with(frame_of(x));
   return text;
 }
