@@ -4,9 +4,7 @@
 #include "runtime/api/protobuf.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>

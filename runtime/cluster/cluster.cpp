@@ -161,8 +161,7 @@ void cluster::stop() {
   link_ = {};
 }
 
-// -- who we are
-// ----------------------------------------------------------------
+// -- who we are ---------------------------------------------------------------
 
 hello cluster::own() const {
   std::lock_guard guard{mutex_};
@@ -288,8 +287,7 @@ void cluster::dial(bool again) {
   transport_->set_peers(std::move(xs));
 }
 
-// -- beginning
-// -----------------------------------------------------------------
+// -- beginning ----------------------------------------------------------------
 
 result<bool>
 cluster::form(const std::function<bool()>& stop,

@@ -166,8 +166,7 @@ void cluster::tell(uint64_t node, const std::string& line) {
       "{}; the connection is unstable, so it is not logged for a minute", line);
 }
 
-// -- who is there
-// --------------------------------------------------------------
+// -- who is there -------------------------------------------------------------
 
 result<void> cluster::may_dial(uint64_t node,
                                const std::string& address) const {

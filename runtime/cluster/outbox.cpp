@@ -3,8 +3,6 @@
 
 #include "runtime/cluster/outbox.hpp"
 
-#include <algorithm>
-
 #include "runtime/cluster/frame.hpp"
 #include "storage/model/assert.hpp"
 

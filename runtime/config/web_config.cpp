@@ -3,8 +3,6 @@
 
 #include "runtime/config/web_config.hpp"
 
-#include <algorithm>
-
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
 

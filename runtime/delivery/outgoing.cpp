@@ -3,9 +3,6 @@
 
 #include "runtime/delivery/outgoing.hpp"
 
-#include <algorithm>
-#include <optional>
-
 #include "actors/protocol/group_hints.hpp"
 #include "actors/protocol/workloads.hpp"
 #include "actors/registry/registry.hpp"

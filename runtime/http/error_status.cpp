@@ -3,8 +3,6 @@
 
 #include "runtime/http/error_status.hpp"
 
-#include <algorithm>
-
 #include "runtime/cloudevents/json_writer.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/net/status.hpp"

@@ -3,7 +3,6 @@
 
 #include "runtime/http/event_text.hpp"
 
-#include <algorithm>
 #include <optional>
 
 #include "runtime/bus/event_json.hpp"

@@ -4,7 +4,6 @@
 #include "runtime/net/clock.hpp"
 
 #include <chrono>
-#include <random>
 #include <utility>
 
 #include <boost/uuid/random_generator.hpp>

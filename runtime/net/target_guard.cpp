@@ -3,9 +3,6 @@
 
 #include "runtime/net/target_guard.hpp"
 
-#include <algorithm>
-#include <array>
-
 namespace eventd::runtime {
 
 namespace {

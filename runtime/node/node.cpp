@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <thread>
 
 #include <caf/actor_cast.hpp>
@@ -117,8 +116,10 @@ node::start(const config& settings, const std::function<bool()>& interrupted,
     = idle_connections_for(files, *connections, settings.io_threads);
   std::unique_ptr<node> self{new node(settings)};
   self->settings_.open_tables_max = open_tables_for(files, *connections);
-  if (auto done = self->find_kubernetes(); !done)
-    return done.error();
+  auto kubernetes = find_kube_access(settings.sources.kubeconfig);
+  if (!kubernetes)
+    return kubernetes.error();
+  self->kubernetes_ = std::move(*kubernetes);
   self->system_ = std::make_unique<caf::actor_system>(self->caf_config_);
   auto options = server_options_of(settings);
   options.bounds = bounds;
@@ -148,8 +149,7 @@ node::start(const config& settings, const std::function<bool()>& interrupted,
   return self;
 }
 
-// -- storage
-// -------------------------------------------------------------------
+// -- storage ------------------------------------------------------------------
 
 result<void> node::open(const std::function<bool()>& interrupted) {
   if (!settings_.cluster) {
@@ -282,16 +282,7 @@ result<void> node::recover_shards() {
   return {};
 }
 
-// -- serving
-// -------------------------------------------------------------------
-
-result<void> node::find_kubernetes() {
-  auto found = find_kube_access(settings_.sources.kubeconfig);
-  if (!found)
-    return found.error();
-  kubernetes_ = std::move(*found);
-  return {};
-}
+// -- serving ------------------------------------------------------------------
 
 result<void> node::is_ready() const {
   auto ok = has_its_shards();

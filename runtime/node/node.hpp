@@ -78,7 +78,6 @@ private:
   explicit node(const config& settings);
 
   std::vector<listener_spec> listeners() const;
-  result<void> find_kubernetes();
   /// Unlike `is_ready`, it may be called after the gateway is gone.
   result<void> has_its_shards() const;
 

@@ -3,13 +3,13 @@
 
 #include "runtime/program/container_command.hpp"
 
-#include <algorithm>
 #include <string_view>
 
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/workloads/workload_spec.hpp"
+#include "actors/text/parsing.hpp"
 #include "runtime/program/instance_files.hpp"
 #include "runtime/program/program_text.hpp"
 #include "runtime/text/unicode.hpp"

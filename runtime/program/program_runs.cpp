@@ -4,7 +4,6 @@
 #include "runtime/program/program_runs.hpp"
 
 #include <algorithm>
-#include <array>
 #include <csignal>
 #include <filesystem>
 #include <utility>
@@ -13,14 +12,13 @@
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
-#include <openssl/sha.h>
 #include <spdlog/spdlog.h>
 
 #include "actors/kind/workloads/workload_spec.hpp"
+#include "runtime/access/token_file.hpp"
 #include "runtime/program/instance_files.hpp"
 #include "runtime/program/port_probe.hpp"
 #include "runtime/program/program_launch.hpp"
-#include "storage/model/ascii.hpp"
 
 namespace eventd::runtime {
 
@@ -46,11 +44,8 @@ std::string instances_directory(const std::string& data_dir) {
 }
 
 std::string node_name_of(const std::string& directory) {
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
-  ::SHA256(reinterpret_cast<const unsigned char*>(directory.data()),
-           directory.size(), digest.data());
   constexpr size_t digits = 12;
-  return "eventd-" + ascii::hex(digest).substr(0, digits);
+  return "eventd-" + access::digest_of(directory).substr(0, digits);
 }
 
 /// An eventd in a container may have a data directory of the same name.

@@ -3,7 +3,6 @@
 
 #include "runtime/text/yaml_scalar.hpp"
 
-#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <string>
@@ -113,17 +112,13 @@ bool is_special_float(std::string_view x) {
          || is_one_of(x, ".nan", ".NaN", ".NAN");
 }
 
-json::value as_string(std::string_view x) {
-  return json::value(json::string_view{x.data(), x.size()});
-}
-
 std::optional<json::value> plain(std::string_view x) {
   for (auto read : {as_null, as_bool, as_integer, as_float})
     if (auto found = read(x))
       return found;
   if (is_special_float(x) || is_float(x))
     return {};
-  return as_string(x);
+  return json::value(x);
 }
 
 } // namespace
@@ -133,12 +128,12 @@ std::optional<json::value> yaml_scalar(std::string_view tag,
   if (tag == "?" || tag.empty())
     return plain(text);
   if (tag == "!")
-    return as_string(text);
+    return json::value(text);
   if (!tag.starts_with(core))
     return {};
   tag.remove_prefix(core.size());
   if (tag == "str")
-    return as_string(text);
+    return json::value(text);
   if (tag == "null")
     return as_null(text);
   if (tag == "bool")

@@ -3,8 +3,6 @@
 
 #include "runtime/engine/kafka/group_offsets.hpp"
 
-#include <algorithm>
-
 namespace eventd::runtime::engine::kafka {
 
 namespace {
