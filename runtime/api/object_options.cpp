@@ -316,15 +316,12 @@ result<void> read_removal(const boost::json::object& options,
                    "propagationPolicy: '" + std::string{policy}
                      + "' must be Background, Foreground or Orphan",
                    "propagationPolicy"};
-  if (const auto* x = actors::find_path(options, "orphanDependents");
-      x && x->is_bool() && x->get_bool())
+  if (actors::is_true_at(options, "orphanDependents"))
     out.dependents = actors::propagation::orphan;
   out.uid = actors::string_at(options, "preconditions.uid");
   out.version_wanted
     = actors::string_at(options, "preconditions.resourceVersion");
-  const auto* dry = actors::find_path(options, "dryRun");
-  out.dry_run
-    = out.dry_run || (dry && dry->is_array() && !dry->get_array().empty());
+  out.dry_run = out.dry_run || !actors::array_at(options, "dryRun").empty();
   return {};
 }
 

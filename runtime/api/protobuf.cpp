@@ -229,16 +229,6 @@ result<void> read_entry(std::string_view bytes, const schema& type,
   return {};
 }
 
-/// Returns the member as a list or an object, and creates it if necessary.
-template <class T>
-T& part_of(json::object& out, std::string_view name) {
-  auto [at, is_new] = out.emplace(name, T{});
-  if constexpr (std::is_same_v<T, json::array>)
-    return at->value().get_array();
-  else
-    return at->value().get_object();
-}
-
 result<void> read_field(const wire_field& x, const field& to, size_t depth,
                         json::object& out) {
   const auto& type = *to.type;

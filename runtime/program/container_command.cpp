@@ -26,13 +26,8 @@ failure unfit_for_container(const std::string& what, std::string_view text,
 
 /// Whether it has only letters, digits, '_' and, but not first, the `marks`.
 bool is_option_safe(std::string_view text, std::string_view marks) {
-  auto is_mark = [&](char c) { return marks.find(c) != marks.npos; };
-  auto fits = [&](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-           || (c >= '0' && c <= '9') || c == '_' || is_mark(c);
-  };
-  return !text.empty() && !is_mark(text.front())
-         && std::ranges::all_of(text, fits);
+  return actors::is_alnum_or(text, '_' + std::string{marks})
+         && marks.find(text.front()) == marks.npos;
 }
 
 /// Puts the variables into a file. On the command line, all users of the
