@@ -13,19 +13,16 @@ namespace group_parts {
 
 constexpr schema spec{value_type::object};
 
-constexpr auto status_fields = std::to_array<field>({
+constexpr object_schema status({
   {"conditions", &shapes::conditions,
    "Whether the Group is ready, and if not, why."},
   {"observedGeneration", &schemas::integer,
    "The newest metadata.generation that eventd has handled."},
 });
-constexpr schema status{value_type::object, status_fields};
 
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "Empty: members bring their own settings when they join."},
-  shapes::status(status),
-});
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status
+  whole(spec, "Empty: members bring their own settings when they join.",
+        status);
 
 constexpr auto categories = std::to_array<std::string_view>({"all"});
 constexpr auto columns

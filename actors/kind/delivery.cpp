@@ -77,7 +77,7 @@ result<void> admit_knative_ordering(const json::object& given,
 delivery_fields read_delivery(strict_reader fields,
                               std::string_view own_namespace) {
   delivery_fields made;
-  for (const auto& x : shapes::delivery_fields)
+  for (const auto& x : shapes::delivery.fields)
     made.any = made.any || (fields.has(x.name) && x.name != "backoffMax");
   if (auto sink = fields.object("deadLetterSink"); sink.present())
     made.dead_letter = read_destination(sink, own_namespace);

@@ -23,25 +23,20 @@ bool selects(const json::object& selector, const json::object& labels);
 
 namespace shapes {
 
-inline constexpr auto label_operators
-  = std::to_array<std::string_view>({"In", "NotIn", "Exists", "DoesNotExist"});
-inline constexpr schema label_operator{
-  value_type::text, {}, nullptr, {}, label_operators};
-inline constexpr auto label_rule_fields = std::to_array<field>({
+inline constexpr word_schema label_operator({"In", "NotIn", "Exists",
+                                             "DoesNotExist"});
+inline constexpr object_schema label_rule({
   {"key", &schemas::text, "Name of the label.", 1, true},
   {"operator", &label_operator, "How the label is compared.", 2, true},
   {"values", &schemas::texts,
    "The values with which In and NotIn compare the label.", 3},
 });
-inline constexpr schema label_rule{value_type::object, label_rule_fields};
 inline constexpr schema label_rules{value_type::list, {}, &label_rule};
-inline constexpr auto label_selector_fields = std::to_array<field>({
+inline constexpr object_schema label_selector({
   {"matchLabels", &schemas::text_map, "Labels that must have these values.", 1},
   {"matchExpressions", &label_rules, "Further rules. All of them must hold.",
    2},
 });
-inline constexpr schema label_selector{value_type::object,
-                                       label_selector_fields};
 
 } // namespace shapes
 

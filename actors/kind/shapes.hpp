@@ -6,11 +6,12 @@
 #include <array>
 
 #include "actors/kind/kind.hpp"
+#include "actors/object/schema_types.hpp"
 
 /// Schemas that several kinds share, as Knative defines them.
 namespace eventd::actors::shapes {
 
-inline constexpr auto reference_fields = std::to_array<field>({
+inline constexpr object_schema reference({
   {"apiVersion", &schemas::text,
    "API group and version of the object, such as v1.", 5, true},
   {"kind", &schemas::text, "Kind of the object, such as Service.", 1, true},
@@ -24,9 +25,8 @@ inline constexpr auto reference_fields = std::to_array<field>({
   {"address", &schemas::text,
    "Stored, but has no effect: each object has one address."},
 });
-inline constexpr schema reference{value_type::object, reference_fields};
 
-inline constexpr auto destination_fields = std::to_array<field>({
+inline constexpr object_schema destination({
   {"ref", &reference, "An object that receives the events."},
   {"uri", &schemas::uri,
    "An absolute URL. If ref is also set, a relative one, which is resolved "
@@ -37,18 +37,11 @@ inline constexpr auto destination_fields = std::to_array<field>({
   {"audience", &schemas::text,
    "The audience of an OIDC token. eventd does not support such tokens yet."},
 });
-inline constexpr schema destination{value_type::object, destination_fields};
 
-inline constexpr auto backoff_policies
-  = std::to_array<std::string_view>({"exponential", "linear"});
-inline constexpr schema backoff_policy{
-  value_type::text, {}, nullptr, {}, backoff_policies};
-inline constexpr auto delivery_formats
-  = std::to_array<std::string_view>({"binary", "json"});
-inline constexpr schema delivery_format{
-  value_type::text, {}, nullptr, {}, delivery_formats};
+inline constexpr word_schema backoff_policy({"exponential", "linear"});
+inline constexpr word_schema delivery_format({"binary", "json"});
 
-inline constexpr auto delivery_fields = std::to_array<field>({
+inline constexpr object_schema delivery({
   {"deadLetterSink", &destination,
    "Where to send the events that could not be delivered."},
   {"retry", &schemas::integer,
@@ -71,7 +64,6 @@ inline constexpr auto delivery_fields = std::to_array<field>({
    "How events are sent: binary for binary mode, json for structured mode. By "
    "default, each is sent as it was published."},
 });
-inline constexpr schema delivery{value_type::object, delivery_fields};
 
 /// A field in the spec of a channel.
 inline constexpr field subscribers{
@@ -79,7 +71,7 @@ inline constexpr field subscribers{
   "Leave this empty, and create Subscriptions instead. eventd drops the list "
   "from an object that was exported from a cluster."};
 
-inline constexpr auto condition_fields = std::to_array<field>({
+inline constexpr object_schema condition({
   {"type", &schemas::text, "Name of the condition.", 1, true},
   {"status", &schemas::text, "True, False or Unknown.", 2, true},
   {"severity", &schemas::text,
@@ -88,14 +80,12 @@ inline constexpr auto condition_fields = std::to_array<field>({
   {"reason", &schemas::text, "Why the status is not True, in one word."},
   {"message", &schemas::text, "Why the status is not True, in one sentence."},
 });
-inline constexpr schema condition{value_type::object, condition_fields};
 inline constexpr schema conditions{
   value_type::list, {}, &condition, {}, {}, "type"};
 
-inline constexpr auto address_fields = std::to_array<field>({
+inline constexpr object_schema address({
   {"url", &schemas::uri, "The URL to which you can POST events."},
 });
-inline constexpr schema address{value_type::object, address_fields};
 
 /// Several kinds have these fields in their status.
 inline constexpr field dead_letter_uri{
@@ -106,7 +96,7 @@ inline constexpr field applied_generation{
   "The latest metadata.generation that eventd has applied."};
 
 /// The status of an object that receives events.
-inline constexpr auto addressable_fields = std::to_array<field>({
+inline constexpr object_schema addressable({
   {"address", &address, "Where to send events for this object."},
   {"conditions", &conditions, "Whether the object is ready, and if not, why."},
   dead_letter_uri,
@@ -117,24 +107,21 @@ inline constexpr auto addressable_fields = std::to_array<field>({
   {"eventd", &schemas::open_object,
    "The state of the log: offsets, size and counters."},
 });
-inline constexpr schema addressable{value_type::object, addressable_fields};
 
-inline constexpr auto judged_fields = std::to_array<field>({
+/// The status of an object that has nothing but conditions.
+inline constexpr object_schema judged({
   {"conditions", &conditions, "Whether the object is ready, and if not, why."},
   {"observedGeneration", &schemas::integer,
    "The latest metadata.generation that eventd has seen."},
 });
-/// The status of an object that has nothing but conditions.
-inline constexpr schema judged{value_type::object, judged_fields};
 
 /// The status of a Subscription.
-inline constexpr auto physical_fields = std::to_array<field>({
+inline constexpr object_schema physical({
   {"subscriberUri", &schemas::uri, "The URL to which the events are sent."},
   {"replyUri", &schemas::uri, "The URL to which the replies are sent."},
   dead_letter_uri,
 });
-inline constexpr schema physical{value_type::object, physical_fields};
-inline constexpr auto followed_fields = std::to_array<field>({
+inline constexpr object_schema followed({
   {"conditions", &conditions,
    "Whether the Subscription is ready, and if not, why."},
   {"physicalSubscription", &physical,
@@ -143,7 +130,6 @@ inline constexpr auto followed_fields = std::to_array<field>({
   {"eventd", &schemas::open_object,
    "The progress of the delivery: offset, lag and counters."},
 });
-inline constexpr schema followed{value_type::object, followed_fields};
 
 /// Returns the field `status`, which only the server writes.
 constexpr field status(const schema& type, uint8_t number = 0) {
@@ -152,11 +138,12 @@ constexpr field status(const schema& type, uint8_t number = 0) {
     number,   false, true};
 }
 
-/// Returns the top-level fields of a kind that has a `spec` and a `status`.
-constexpr auto spec_and_status(const schema& spec, std::string_view about,
-                               const schema& state) {
-  return std::to_array<field>({{"spec", &spec, about}, status(state)});
-}
+/// The top-level fields of a kind that has a `spec` and a `status`.
+struct spec_and_status : object_schema<2> {
+  constexpr spec_and_status(const schema& spec, std::string_view about,
+                            const schema& state)
+    : object_schema({{"spec", &spec, about}, status(state)}) {}
+};
 
 inline constexpr auto knative_columns = std::to_array<column>(
   {name_column, age_column, ready_column, reason_column});

@@ -45,7 +45,7 @@ inline constexpr field sink{"sink", &destination, "Where the events go.", 0,
                             true};
 
 /// The sink in the kinds of 2019.
-inline constexpr auto old_sink_fields = std::to_array<field>({
+inline constexpr object_schema old_sink_shape({
   {"apiVersion", &schemas::text, "Version of the object, such as v1."},
   {"kind", &schemas::text, "Kind of the object, such as Channel."},
   {"name", &schemas::text, "Name of the object."},
@@ -54,16 +54,14 @@ inline constexpr auto old_sink_fields = std::to_array<field>({
   {"ref", &reference, "The object, as newer manifests name it."},
   {"uri", &schemas::uri, "An absolute URL that accepts events."},
 });
-inline constexpr schema old_sink_shape{value_type::object, old_sink_fields};
 inline constexpr field old_sink{"sink", &old_sink_shape, "Where the events go.",
                                 0, true};
 
-inline constexpr auto override_fields = std::to_array<field>({
+inline constexpr object_schema override_shape({
   {"extensions", &schemas::text_map,
    "Extensions to set on each event, by name. They replace those that the "
    "event has."},
 });
-inline constexpr schema override_shape{value_type::object, override_fields};
 inline constexpr field overrides{"ceOverrides", &override_shape,
                                  "What eventd changes in each event."};
 
@@ -76,15 +74,13 @@ inline constexpr field node_name{
 inline constexpr field unused_account{"serviceAccountName", &schemas::text,
                                       "Accepted, but has no effect."};
 
-inline constexpr auto event_attribute_fields = std::to_array<field>({
+inline constexpr object_schema event_attributes({
   {"type", &schemas::text, "Type of the events."},
   {"source", &schemas::text, "Source of the events."},
 });
-inline constexpr schema event_attributes{value_type::object,
-                                         event_attribute_fields};
 inline constexpr schema event_attribute_list{
   value_type::list, {}, &event_attributes};
-inline constexpr auto source_status_fields = std::to_array<field>({
+inline constexpr object_schema source_status({
   {"conditions", &conditions, "What is ready, and what is not."},
   {"observedGeneration", &schemas::integer,
    "The newest metadata.generation that eventd has applied."},
@@ -94,12 +90,12 @@ inline constexpr auto source_status_fields = std::to_array<field>({
   {"eventd", &schemas::open_object,
    "The position, the time of the last event, the last error, and counters."},
 });
-inline constexpr schema source_status{value_type::object, source_status_fields};
 
-/// Returns the top-level fields of a source: its `spec` and the usual status.
-constexpr auto source_document(const schema& spec, std::string_view about) {
-  return spec_and_status(spec, about, source_status);
-}
+/// The top-level fields of a source: its `spec` and the usual status.
+struct source_document : spec_and_status {
+  constexpr source_document(const schema& spec, std::string_view about)
+    : spec_and_status(spec, about, source_status) {}
+};
 
 inline constexpr auto source_columns = std::to_array<column>({
   name_column,

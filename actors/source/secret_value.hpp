@@ -3,7 +3,6 @@
 
 #pragma once
 
-#include <array>
 #include <string>
 #include <string_view>
 
@@ -31,11 +30,10 @@ result<std::string> secret_value(const source_context& in,
 
 namespace shapes {
 
-inline constexpr auto secret_key_fields = std::to_array<field>({
+inline constexpr object_schema secret_key({
   {"name", &schemas::text, "Name of the Secret.", 0, true},
   {"key", &schemas::text, "Key of the value in it.", 0, true},
 });
-inline constexpr schema secret_key{value_type::object, secret_key_fields};
 
 } // namespace shapes
 

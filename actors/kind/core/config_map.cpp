@@ -5,6 +5,7 @@
 #include <array>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/object/schema_types.hpp"
 
 namespace eventd::actors {
 
@@ -12,7 +13,7 @@ namespace {
 
 namespace config_map_parts {
 
-constexpr auto fields = std::to_array<field>({
+constexpr object_schema whole({
   {"data", &schemas::text_map,
    "The entries, as strings. A key may have letters, digits, '-', '_' and '.'.",
    2},
@@ -22,7 +23,6 @@ constexpr auto fields = std::to_array<field>({
    "If true, the entries cannot be changed, and this field cannot be unset.",
    4},
 });
-constexpr schema whole{value_type::object, fields};
 
 constexpr auto short_names = std::to_array<std::string_view>({"cm"});
 constexpr auto columns = std::to_array<column>({

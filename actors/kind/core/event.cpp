@@ -5,6 +5,7 @@
 #include <array>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/object/schema_types.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
@@ -13,7 +14,7 @@ namespace {
 
 namespace event_parts {
 
-constexpr auto object_fields = std::to_array<field>({
+constexpr object_schema object({
   {"kind", &schemas::text, "Kind of the object.", 1},
   {"namespace", &schemas::text, "Namespace of the object.", 2},
   {"name", &schemas::text, "Name of the object.", 3},
@@ -24,14 +25,12 @@ constexpr auto object_fields = std::to_array<field>({
   {"fieldPath", &schemas::text,
    "The field of the object that the Event is about.", 7},
 });
-constexpr schema object{value_type::object, object_fields};
-constexpr auto source_fields = std::to_array<field>({
+constexpr object_schema source({
   {"component", &schemas::text, "The program that reported the Event.", 1},
   {"host", &schemas::text, "The machine on which that program runs.", 2},
 });
-constexpr schema source{value_type::object, source_fields};
 
-constexpr auto fields = std::to_array<field>({
+constexpr object_schema whole({
   {"involvedObject", &object, "The object that the Event is about.", 2, true},
   {"reason", &schemas::text, "What happened, in one word.", 3},
   {"message", &schemas::text, "What happened, in a sentence.", 4},
@@ -50,7 +49,6 @@ constexpr auto fields = std::to_array<field>({
    "The controller that reported the Event.", 14},
   {"reportingInstance", &schemas::text, "The instance of that controller.", 15},
 });
-constexpr schema whole{value_type::object, fields};
 
 /// Returns a text such as "channel/orders".
 std::string show_object(const json::object& document) {

@@ -13,20 +13,17 @@ namespace {
 
 namespace namespace_parts {
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"finalizers", &schemas::texts, "Stored, but has no effect.", 1},
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto status_fields = std::to_array<field>({
+constexpr object_schema status({
   {"phase", &schemas::text,
    "Active, or Terminating while the namespace is being deleted.", 1},
 });
-constexpr schema status{value_type::object, status_fields};
-constexpr auto fields = std::to_array<field>({
+constexpr object_schema whole({
   {"spec", &spec, "Stored, but has no effect.", 2},
   shapes::status(status, 3),
 });
-constexpr schema whole{value_type::object, fields};
 
 constexpr auto short_names = std::to_array<std::string_view>({"ns"});
 constexpr auto columns = std::to_array<column>({

@@ -33,19 +33,17 @@ namespace quota_parts {
 constexpr schema quantity{value_type::text, {}, nullptr, "quantity"};
 constexpr schema quantities{value_type::map, {}, &quantity};
 
-constexpr auto term_fields = std::to_array<field>({
+constexpr object_schema term({
   {"scopeName", &schemas::text, "Stored, but has no effect.", 1},
   {"operator", &schemas::text, "Stored, but has no effect.", 2},
   {"values", &schemas::texts, "Stored, but has no effect.", 3},
 });
-constexpr schema term{value_type::object, term_fields};
 constexpr schema terms{value_type::list, {}, &term};
-constexpr auto selector_fields = std::to_array<field>({
+constexpr object_schema selector({
   {"matchExpressions", &terms, "Stored, but has no effect.", 1},
 });
-constexpr schema selector{value_type::object, selector_fields};
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"hard", &quantities,
    "The limits: requests.storage for the stored bytes of all channels and "
    "Brokers, count/RESOURCE.GROUP for the objects of one kind, and "
@@ -56,19 +54,16 @@ constexpr auto spec_fields = std::to_array<field>({
   {"scopeSelector", &selector,
    "Stored, but has no effect: the limits hold for the whole namespace.", 3},
 });
-constexpr schema spec{value_type::object, spec_fields};
 
-constexpr auto status_fields = std::to_array<field>({
+constexpr object_schema status({
   {"hard", &quantities, "The limits.", 1},
   {"used", &quantities, "How much of each limit the namespace uses.", 2},
 });
-constexpr schema status{value_type::object, status_fields};
 
-constexpr auto fields = std::to_array<field>({
+constexpr object_schema whole({
   {"spec", &spec, "What the namespace may use.", 2},
   shapes::status(status, 3),
 });
-constexpr schema whole{value_type::object, fields};
 
 constexpr auto short_names = std::to_array<std::string_view>({"quota"});
 constexpr auto columns = std::to_array<column>({

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/object/schema_types.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::actors {
@@ -13,7 +14,7 @@ namespace {
 
 namespace secret_parts {
 
-constexpr auto fields = std::to_array<field>({
+constexpr object_schema whole({
   {"data", &schemas::bytes_map, "The entries, with their values in base64.", 2},
   {"stringData", &schemas::text_map,
    "Entries with their values as plain strings. The server encodes them, and "
@@ -25,7 +26,6 @@ constexpr auto fields = std::to_array<field>({
    "If true, the entries cannot be changed, and this field cannot be unset.",
    5},
 });
-constexpr schema whole{value_type::object, fields};
 
 constexpr auto columns = std::to_array<column>({
   name_column,

@@ -14,10 +14,8 @@ namespace {
 namespace service_parts {
 
 constexpr schema target_port{value_type::number_or_text};
-constexpr auto protocols
-  = std::to_array<std::string_view>({"TCP", "UDP", "SCTP"});
-constexpr schema protocol{value_type::text, {}, nullptr, {}, protocols};
-constexpr auto port_fields = std::to_array<field>({
+constexpr word_schema protocol({"TCP", "UDP", "SCTP"});
+constexpr open_schema port({
   {"name", &schemas::text, "Name of the port.", 1},
   {"protocol", &protocol, "TCP, UDP or SCTP. The default is TCP.", 2},
   {"port", &schemas::integer, "Number of the port.", 3, true},
@@ -28,14 +26,11 @@ constexpr auto port_fields = std::to_array<field>({
   {"appProtocol", &schemas::text,
    "The application protocol of the port, such as http.", 6},
 });
-constexpr schema port{
-  .type = value_type::object, .fields = port_fields, .is_open = true};
 constexpr schema ports{value_type::list, {}, &port, {}, {}, "port"};
 
-constexpr auto types = std::to_array<std::string_view>(
-  {"ClusterIP", "NodePort", "LoadBalancer", "ExternalName"});
-constexpr schema type{value_type::text, {}, nullptr, {}, types};
-constexpr auto spec_fields = std::to_array<field>({
+constexpr word_schema type({"ClusterIP", "NodePort", "LoadBalancer",
+                            "ExternalName"});
+constexpr open_schema spec({
   {"ports", &ports, "Ports of the Service.", 1},
   {"selector", &schemas::text_map,
    "Labels of Pods. eventd sends to the first Deployment, by name, that it "
@@ -49,25 +44,21 @@ constexpr auto spec_fields = std::to_array<field>({
   {"externalName", &schemas::text,
    "The DNS name for which the Service is an alias.", 10},
 });
-constexpr schema spec{
-  .type = value_type::object, .fields = spec_fields, .is_open = true};
 
-constexpr auto status_fields = std::to_array<field>({
+constexpr object_schema status({
   {"address", &shapes::address,
    "Where eventd sends the events for this Service, if it knows."},
   {"loadBalancer", &schemas::open_object, "Always empty.", 1},
   {"eventd", &schemas::open_object,
    "The Deployment that it selects, or why eventd does not start that."},
 });
-constexpr schema status{value_type::object, status_fields};
-constexpr auto fields = std::to_array<field>({
+constexpr object_schema whole({
   {"spec", &spec,
    "Only the selector has an effect. For a program that runs somewhere else, "
    "set the annotation eventd.dev/url.",
    2},
   shapes::status(status, 3),
 });
-constexpr schema whole{value_type::object, fields};
 
 std::string text_or(std::string_view text, const char* otherwise) {
   return text.empty() ? otherwise : std::string{text};

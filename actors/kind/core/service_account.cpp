@@ -4,6 +4,7 @@
 #include <array>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/object/schema_types.hpp"
 
 namespace eventd::actors {
 
@@ -11,14 +12,12 @@ namespace {
 
 namespace service_account_parts {
 
-constexpr auto reference_fields = std::to_array<field>({
+constexpr open_schema reference({
   {"name", &schemas::text, "Name of a Secret.", 3},
 });
-constexpr schema reference{
-  .type = value_type::object, .fields = reference_fields, .is_open = true};
 constexpr schema secrets{value_type::list, {}, &reference, {}, {}, "name"};
 
-constexpr auto fields = std::to_array<field>({
+constexpr object_schema whole({
   {"secrets", &secrets,
    "The Secrets of the account. Sources that watch a Kubernetes API use the "
    "first one of type kubernetes.io/service-account-token.",
@@ -27,7 +26,6 @@ constexpr auto fields = std::to_array<field>({
   {"automountServiceAccountToken", &schemas::boolean,
    "Stored, but has no effect.", 4},
 });
-constexpr schema whole{value_type::object, fields};
 
 std::string count_secrets(const json::object& document) {
   return std::to_string(array_at(document, "secrets").size());

@@ -3,7 +3,6 @@
 
 #pragma once
 
-#include <array>
 #include <functional>
 #include <optional>
 #include <string>
@@ -40,12 +39,11 @@ result<std::string> read_sasl_mechanism(std::string_view text);
 
 namespace shapes {
 
-inline constexpr auto secret_name_fields = std::to_array<field>({
+inline constexpr object_schema secret_name({
   {"name", &schemas::text, "Name of a Secret in the same namespace."},
 });
-inline constexpr schema secret_name{value_type::object, secret_name_fields};
 
-inline constexpr auto rabbitmq_reference_fields = std::to_array<field>({
+inline constexpr object_schema rabbitmq_reference({
   {"name", &schemas::text,
    "Name of a RabbitmqCluster. eventd reads the Secret NAME-default-user, with "
    "the keys host, port, username and password."},
@@ -55,13 +53,8 @@ inline constexpr auto rabbitmq_reference_fields = std::to_array<field>({
    "A Secret with the keys uri, username and password, and optionally port, "
    "and ca.crt or caSecretName. It wins over name."},
 });
-inline constexpr schema rabbitmq_reference{value_type::object,
-                                           rabbitmq_reference_fields};
 
-inline constexpr auto queue_types
-  = std::to_array<std::string_view>({"classic", "quorum"});
-inline constexpr schema queue_type{
-  value_type::text, {}, nullptr, {}, queue_types};
+inline constexpr word_schema queue_type({"classic", "quorum"});
 
 } // namespace shapes
 

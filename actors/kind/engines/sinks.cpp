@@ -3,7 +3,6 @@
 
 #include "actors/kind/engines/sinks.hpp"
 
-#include <array>
 #include <string>
 
 #include "actors/kind/check.hpp"
@@ -17,25 +16,21 @@ namespace {
 
 namespace engine_sink_parts {
 
-constexpr auto modes
-  = std::to_array<std::string_view>({"binary", "structured"});
-constexpr schema mode{value_type::text, {}, nullptr, {}, modes};
+constexpr word_schema mode({"binary", "structured"});
 constexpr field content_mode{
   "contentMode", &mode,
   "How events are written: binary puts their attributes in headers, and "
   "structured writes JSON. The default is binary."};
 
-constexpr auto secret_fields = std::to_array<field>({
+constexpr object_schema secret({
   {"ref", &shapes::secret_name,
    "A Secret with the key protocol, and as needed sasl.mechanism, user, "
    "password, ca.crt, user.crt and user.key."},
 });
-constexpr schema secret{value_type::object, secret_fields};
-constexpr auto auth_fields = std::to_array<field>({
+constexpr object_schema auth({
   {"secret", &secret, "Where the credentials are."},
 });
-constexpr schema auth{value_type::object, auth_fields};
-constexpr auto kafka_spec_fields = std::to_array<field>({
+constexpr object_schema kafka_spec({
   {"topic", &schemas::text,
    "The topic that receives the events. It cannot be changed.", 0, true},
   {"bootstrapServers", &schemas::texts,
@@ -48,12 +43,10 @@ constexpr auto kafka_spec_fields = std::to_array<field>({
   content_mode,
   {"auth", &auth, "How to log in to Kafka."},
 });
-constexpr schema kafka_spec{value_type::object, kafka_spec_fields};
-constexpr auto kafka_fields = shapes::spec_and_status(
-  kafka_spec, "Where to write the events.", shapes::addressable);
-constexpr schema kafka{value_type::object, kafka_fields};
+constexpr shapes::spec_and_status
+  kafka(kafka_spec, "Where to write the events.", shapes::addressable);
 
-constexpr auto rabbitmq_spec_fields = std::to_array<field>({
+constexpr object_schema rabbitmq_spec({
   {"rabbitmqClusterReference", &shapes::rabbitmq_reference,
    "Where RabbitMQ is, and how to log in.", 0, true},
   {"vhost", &schemas::text, "The virtual host. The default is /."},
@@ -64,10 +57,8 @@ constexpr auto rabbitmq_spec_fields = std::to_array<field>({
    "The routing key of the messages. It cannot be changed."},
   content_mode,
 });
-constexpr schema rabbitmq_spec{value_type::object, rabbitmq_spec_fields};
-constexpr auto rabbitmq_fields = shapes::spec_and_status(
-  rabbitmq_spec, "Where to publish the events.", shapes::addressable);
-constexpr schema rabbitmq{value_type::object, rabbitmq_fields};
+constexpr shapes::spec_and_status
+  rabbitmq(rabbitmq_spec, "Where to publish the events.", shapes::addressable);
 
 /// AMQP's limit for a short string.
 constexpr size_t amqp_name_max = 255;

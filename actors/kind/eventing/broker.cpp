@@ -18,7 +18,7 @@ namespace {
 
 namespace broker_parts {
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"config", &shapes::reference,
    "For a Broker of class Kafka, the ConfigMap with its servers and the "
    "defaults for its topic. Other classes ignore it. It cannot be changed."},
@@ -30,10 +30,8 @@ constexpr auto spec_fields = std::to_array<field>({
    "Stored, but has no effect: the class says where the events are."},
   {"generation", &schemas::integer, "Not used.", 0, false, true},
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::spec_and_status(
-  spec, "The settings of the Broker.", shapes::addressable);
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status whole(spec, "The settings of the Broker.",
+                                        shapes::addressable);
 
 constexpr auto condition_names = std::to_array<resource_kind::renamed>({
   {"BackingChannelReady", "IngressReady"},
@@ -41,18 +39,16 @@ constexpr auto condition_names = std::to_array<resource_kind::renamed>({
   {"BackingChannelReady", "FilterReady"},
 });
 
-constexpr auto rabbitmq_spec_fields = std::to_array<field>({
+constexpr object_schema rabbitmq_spec({
   {"rabbitmqClusterReference", &schemas::open_object, "Where RabbitMQ is."},
   {"queueType", &shapes::queue_type, "The type of the queues."},
   {"vhost", &schemas::text, "The virtual host."},
 });
-constexpr schema rabbitmq_spec{value_type::object, rabbitmq_spec_fields};
-constexpr auto rabbitmq_fields = std::to_array<field>({
+constexpr object_schema rabbitmq({
   {"spec", &rabbitmq_spec,
    "Stored, but has no effect: a Broker of the class RabbitMQBroker keeps its "
    "events in eventd's own log."},
 });
-constexpr schema rabbitmq{value_type::object, rabbitmq_fields};
 constexpr auto rabbitmq_names
   = std::to_array<std::string_view>({"rmqbrokerconfig"});
 constexpr auto rabbitmq_columns

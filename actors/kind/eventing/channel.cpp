@@ -15,7 +15,7 @@ namespace {
 
 namespace old_channel_parts {
 
-constexpr auto provisioner_fields = std::to_array<field>({
+constexpr object_schema provisioner({
   {"apiVersion", &schemas::text, "eventing.knative.dev/v1alpha1."},
   {"kind", &schemas::text, "ClusterChannelProvisioner."},
   {"name", &schemas::text,
@@ -23,8 +23,7 @@ constexpr auto provisioner_fields = std::to_array<field>({
    "any other provisioner does not become ready.",
    0, true},
 });
-constexpr schema provisioner{value_type::object, provisioner_fields};
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"provisioner", &provisioner,
    "The backend that stores the events. eventd stores them itself if this is "
    "not set, or names in-memory-channel."},
@@ -35,10 +34,8 @@ constexpr auto spec_fields = std::to_array<field>({
   {"subscribable", &schemas::any, "Not used. Create Subscriptions instead.", 0,
    false, true},
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::spec_and_status(
-  spec, "The settings of the Channel.", shapes::addressable);
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status whole(spec, "The settings of the Channel.",
+                                        shapes::addressable);
 
 constexpr auto short_names = std::to_array<std::string_view>({"chan"});
 constexpr auto condition_names = std::to_array<resource_kind::renamed>({

@@ -18,18 +18,17 @@ namespace {
 
 namespace event_type_parts {
 
-constexpr auto attribute_fields = std::to_array<field>({
+constexpr object_schema attribute({
   {"name", &schemas::text, "Name of the attribute, such as type.", 0, true},
   {"required", &schemas::boolean,
    "Whether every event of this type has the attribute."},
   {"value", &schemas::text,
    "The value of the attribute, or a template such as /shops/{id}."},
 });
-constexpr schema attribute{value_type::object, attribute_fields};
 constexpr schema attributes{value_type::list, {}, &attribute};
 
 /// The fields of all API versions together.
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"type", &schemas::text,
    "The CloudEvents type of the events. Required, unless attributes lists it."},
   {"source", &schemas::text, "The CloudEvents source of the events."},
@@ -44,10 +43,9 @@ constexpr auto spec_fields = std::to_array<field>({
    "The name of the Broker that carries the events. Use this or reference."},
   {"description", &schemas::text, "What the events mean."},
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::spec_and_status(
-  spec, "Describes the events, and says where to find them.", shapes::judged);
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status
+  whole(spec, "Describes the events, and says where to find them.",
+        shapes::judged);
 
 /// Returns the value of an attribute from its own field at `path`, or else from
 /// the list `spec.attributes`.

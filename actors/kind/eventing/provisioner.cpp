@@ -12,9 +12,8 @@ namespace {
 
 namespace provisioner_parts {
 
-constexpr auto fields = shapes::spec_and_status(
-  schemas::open_object, "Stored, but has no effect.", shapes::judged);
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status
+  whole(schemas::open_object, "Stored, but has no effect.", shapes::judged);
 constexpr auto short_names = std::to_array<std::string_view>({"ccp"});
 /// `Ready` is its only condition.
 constexpr auto condition_names

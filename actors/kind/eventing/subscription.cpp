@@ -13,19 +13,17 @@ namespace {
 
 namespace old_subscription_parts {
 
-constexpr auto subscriber_fields = std::to_array<field>({
+constexpr object_schema subscriber({
   {"ref", &shapes::reference, "An object that receives the events."},
   {"dnsName", &schemas::text,
    "A host that receives the events on port 80, or an absolute URL."},
   {"uri", &schemas::uri, "An absolute URL that receives the events."},
 });
-constexpr schema subscriber{value_type::object, subscriber_fields};
-constexpr auto reply_fields = std::to_array<field>({
+constexpr object_schema reply({
   {"channel", &shapes::reference, "The Channel that receives the replies.", 0,
    true},
 });
-constexpr schema reply{value_type::object, reply_fields};
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"channel", &shapes::reference,
    "The Channel whose events are delivered. It cannot be changed.", 0, true},
   {"subscriber", &subscriber,
@@ -33,10 +31,8 @@ constexpr auto spec_fields = std::to_array<field>({
   {"reply", &reply, "Where the subscriber's replies are sent."},
   {"generation", &schemas::integer, "Not used.", 0, false, true},
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::spec_and_status(
-  spec, "Which events to deliver, and where.", shapes::followed);
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status
+  whole(spec, "Which events to deliver, and where.", shapes::followed);
 
 constexpr auto condition_names = std::to_array<resource_kind::renamed>({
   {"ReferencesResolved", "Resolved"},

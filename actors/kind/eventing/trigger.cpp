@@ -19,16 +19,12 @@ namespace {
 
 namespace trigger_parts {
 
-constexpr auto subscriber_fields = [] {
-  std::array<field, shapes::destination_fields.size() + 1> made{};
-  std::ranges::copy(shapes::destination_fields, made.begin());
-  made.back() = {"dnsName", &schemas::text,
-                 "The form of 2019: a host or a URL, instead of ref and uri."};
-  return made;
-}();
-constexpr schema subscriber{value_type::object, subscriber_fields};
+constexpr object_schema
+  subscriber(shapes::destination,
+             {{"dnsName", &schemas::text,
+               "The form of 2019: a host or a URL, instead of ref and uri."}});
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"broker", &schemas::text,
    "The name of the Broker whose events are delivered. If it is not set, the "
    "Broker named default is used. It cannot be changed."},
@@ -49,9 +45,8 @@ constexpr auto spec_fields = std::to_array<field>({
    "options apply."},
   {"generation", &schemas::integer, "Not used.", 0, false, true},
 });
-constexpr schema spec{value_type::object, spec_fields};
 
-constexpr auto status_fields = std::to_array<field>({
+constexpr object_schema status({
   {"conditions", &shapes::conditions,
    "Whether the Trigger is ready, and if not, why."},
   {"subscriberUri", &schemas::uri, "The URL to which the events are sent."},
@@ -60,11 +55,9 @@ constexpr auto status_fields = std::to_array<field>({
   {"eventd", &schemas::open_object,
    "The progress of the delivery: offset, lag and counters."},
 });
-constexpr schema status{value_type::object, status_fields};
 
-constexpr auto fields = shapes::spec_and_status(
-  spec, "Which events to deliver, and where.", status);
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status
+  whole(spec, "Which events to deliver, and where.", status);
 
 constexpr auto columns = std::to_array<column>({
   name_column,

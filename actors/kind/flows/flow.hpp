@@ -98,32 +98,28 @@ std::vector<reference> flow_references(const json::object& flow);
 
 namespace flow_shapes {
 
-inline constexpr auto template_spec_fields = std::to_array<field>({
+inline constexpr open_schema template_spec({
   {"delivery", &shapes::delivery,
    "The default delivery options for all steps or branches."},
 });
-inline constexpr schema template_spec{
-  .type = value_type::object, .fields = template_spec_fields, .is_open = true};
-inline constexpr auto template_fields = std::to_array<field>({
+inline constexpr object_schema template_type({
   {"apiVersion", &schemas::text,
    "API group and version of that kind of channel.", 0, true},
   {"kind", &schemas::text, "The kind of channel that Knative would create.", 0,
    true},
   {"spec", &template_spec, "The options for those channels."},
 });
-inline constexpr schema template_type{value_type::object, template_fields};
 inline constexpr field channel_template{
   "channelTemplate", &template_type,
   "A template for the channels of the flow. eventd creates objects of the kind "
   "Channel, which are in Kafka or NATS if the template names such a kind."};
 
-inline constexpr auto part_fields = std::to_array<field>({
+inline constexpr object_schema part({
   {"channel", &shapes::reference, "The Channel, if this part is a Channel."},
   {"subscription", &shapes::reference,
    "The Subscription, if this part is a Subscription."},
   {"ready", &shapes::condition, "Whether the part is ready, and if not, why."},
 });
-inline constexpr schema part{value_type::object, part_fields};
 
 inline constexpr auto categories
   = std::to_array<std::string_view>({"all", "knative", "flows"});

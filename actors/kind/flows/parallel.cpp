@@ -12,7 +12,7 @@ namespace {
 
 namespace parallel_parts {
 
-constexpr auto branch_fields = std::to_array<field>({
+constexpr object_schema branch({
   {"filter", &shapes::destination,
    "A service that gets each event first. Only its replies go on to the "
    "subscriber."},
@@ -22,19 +22,17 @@ constexpr auto branch_fields = std::to_array<field>({
    "Retries, timeouts and the dead letter sink, for both the filter and the "
    "subscriber."},
 });
-constexpr schema branch{value_type::object, branch_fields};
 constexpr schema branches{value_type::list, {}, &branch};
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"branches", &branches, "The branches. Each of them gets every event.", 0,
    true},
   {"reply", &shapes::destination,
    "Where replies are sent, for each branch that does not set its own reply."},
   flow_shapes::channel_template,
 });
-constexpr schema spec{value_type::object, spec_fields};
 
-constexpr auto branch_status_fields = std::to_array<field>({
+constexpr object_schema branch_status({
   {"filterSubscriptionStatus", &flow_shapes::part,
    "The Subscription that delivers to the filter."},
   {"filterChannelStatus", &flow_shapes::part,
@@ -42,12 +40,11 @@ constexpr auto branch_status_fields = std::to_array<field>({
   {"subscriberSubscriptionStatus", &flow_shapes::part,
    "The Subscription that delivers to the subscriber."},
 });
-constexpr schema branch_status{value_type::object, branch_status_fields};
 constexpr schema branch_statuses{value_type::list, {}, &branch_status};
-constexpr auto status_fields = std::to_array<field>({
+constexpr object_schema status({
   {"address", &shapes::address, "Where to send events for the Parallel."},
-  shapes::judged_fields[0],
-  shapes::judged_fields[1],
+  shapes::judged.fields[0],
+  shapes::judged.fields[1],
   {"ingressChannelStatus", &flow_shapes::part,
    "The Channel from which all branches read."},
   {"branchStatuses", &branch_statuses,
@@ -55,11 +52,9 @@ constexpr auto status_fields = std::to_array<field>({
   {"eventd", &schemas::open_object,
    "The position from which each branch began to read."},
 });
-constexpr schema status{value_type::object, status_fields};
 
-constexpr auto fields = shapes::spec_and_status(
-  spec, "The branches, and where their replies go.", status);
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status
+  whole(spec, "The branches, and where their replies go.", status);
 
 } // namespace parallel_parts
 

@@ -1,7 +1,6 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include <algorithm>
 #include <utility>
 
 #include "actors/kind/flows/flow.hpp"
@@ -14,17 +13,13 @@ namespace {
 namespace sequence_parts {
 
 /// A step is a Destination with one more field.
-constexpr auto step_fields = [] {
-  std::array<field, shapes::destination_fields.size() + 1> made{};
-  std::ranges::copy(shapes::destination_fields, made.begin());
-  made.back() = {"delivery", &shapes::delivery,
-                 "Retries, timeouts and the dead letter sink for this step."};
-  return made;
-}();
-constexpr schema step{value_type::object, step_fields};
+constexpr object_schema
+  step(shapes::destination,
+       {{"delivery", &shapes::delivery,
+         "Retries, timeouts and the dead letter sink for this step."}});
 constexpr schema steps{value_type::list, {}, &step};
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"steps", &steps,
    "The subscribers, in order. Each gets the replies of the previous one.", 0,
    true},
@@ -32,21 +27,18 @@ constexpr auto spec_fields = std::to_array<field>({
    "Where the replies of the last step are sent."},
   flow_shapes::channel_template,
 });
-constexpr schema spec{value_type::object, spec_fields};
 
 constexpr schema parts{value_type::list, {}, &flow_shapes::part};
-constexpr auto status_fields = std::to_array<field>({
+constexpr object_schema status({
   {"address", &shapes::address, "Where to send events for the Sequence."},
-  shapes::judged_fields[0],
-  shapes::judged_fields[1],
+  shapes::judged.fields[0],
+  shapes::judged.fields[1],
   {"channelStatuses", &parts, "The Channel of each step."},
   {"subscriptionStatuses", &parts, "The Subscription of each step."},
 });
-constexpr schema status{value_type::object, status_fields};
 
-constexpr auto fields = shapes::spec_and_status(
-  spec, "The steps, and where the last reply goes.", status);
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status
+  whole(spec, "The steps, and where the last reply goes.", status);
 
 } // namespace sequence_parts
 

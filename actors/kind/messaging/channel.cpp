@@ -23,16 +23,15 @@ namespace {
 /// The namespace has a name because a folder may be compiled as one unit.
 namespace channel_parts {
 
-constexpr auto template_fields = std::to_array<field>({
+constexpr object_schema channel_template({
   {"apiVersion", &schemas::text,
    "API group and version of that kind of channel.", 0, true},
   {"kind", &schemas::text, "The kind of channel, such as KafkaChannel.", 0,
    true},
   {"spec", &schemas::open_object, "The options for that channel."},
 });
-constexpr schema channel_template{value_type::object, template_fields};
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema channel_spec({
   {"channelTemplate", &channel_template,
    "Where the events are stored. A KafkaChannel or a NatsJetStreamChannel puts "
    "them in that engine, if it is configured. Otherwise eventd stores them "
@@ -42,11 +41,10 @@ constexpr auto spec_fields = std::to_array<field>({
    "The default delivery options for the Subscriptions of this Channel."},
   shapes::subscribers,
 });
-constexpr schema channel_spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::spec_and_status(
-  channel_spec, "The settings of the Channel. They cannot be changed.",
-  shapes::addressable);
-constexpr schema channel_fields{value_type::object, fields};
+constexpr shapes::spec_and_status
+  channel_fields(channel_spec,
+                 "The settings of the Channel. They cannot be changed.",
+                 shapes::addressable);
 
 constexpr auto short_names = std::to_array<std::string_view>({"ch"});
 

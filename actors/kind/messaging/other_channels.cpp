@@ -17,14 +17,12 @@ namespace other_channel_parts {
 constexpr field delivery{
   "delivery", &shapes::delivery,
   "The default delivery options for the Subscriptions of this channel."};
-constexpr auto in_memory_spec_fields
-  = std::to_array<field>({delivery, shapes::subscribers});
-constexpr schema in_memory_spec{value_type::object, in_memory_spec_fields};
-constexpr auto in_memory_fields = shapes::spec_and_status(
-  in_memory_spec, "The settings of the channel.", shapes::addressable);
-constexpr schema in_memory{value_type::object, in_memory_fields};
+constexpr object_schema in_memory_spec({delivery, shapes::subscribers});
+constexpr shapes::spec_and_status in_memory(in_memory_spec,
+                                            "The settings of the channel.",
+                                            shapes::addressable);
 
-constexpr auto kafka_spec_fields = std::to_array<field>({
+constexpr object_schema kafka_spec({
   {"numPartitions", &schemas::integer,
    "Number of partitions. The default is 1. It can be raised, but not "
    "lowered."},
@@ -35,13 +33,11 @@ constexpr auto kafka_spec_fields = std::to_array<field>({
   delivery,
   shapes::subscribers,
 });
-constexpr schema kafka_spec{value_type::object, kafka_spec_fields};
-constexpr auto kafka_fields = shapes::spec_and_status(
-  kafka_spec, "The settings of the channel and its topic.",
-  shapes::addressable);
-constexpr schema kafka{value_type::object, kafka_fields};
+constexpr shapes::spec_and_status
+  kafka(kafka_spec, "The settings of the channel and its topic.",
+        shapes::addressable);
 
-constexpr auto nats_spec_fields = std::to_array<field>({
+constexpr object_schema nats_spec({
   {"stream", &schemas::open_object,
    "The name of the stream in overrideName, and its options in config."},
   {"consumerConfigTemplate", &schemas::open_object,
@@ -51,11 +47,9 @@ constexpr auto nats_spec_fields = std::to_array<field>({
   delivery,
   shapes::subscribers,
 });
-constexpr schema nats_spec{value_type::object, nats_spec_fields};
-constexpr auto nats_fields = shapes::spec_and_status(
-  nats_spec, "The settings of the channel and its stream.",
-  shapes::addressable);
-constexpr schema nats{value_type::object, nats_fields};
+constexpr shapes::spec_and_status
+  nats(nats_spec, "The settings of the channel and its stream.",
+       shapes::addressable);
 
 constexpr auto in_memory_names = std::to_array<std::string_view>({"imc"});
 constexpr auto kafka_names = std::to_array<std::string_view>({"kc"});

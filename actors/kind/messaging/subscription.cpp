@@ -25,7 +25,7 @@ namespace {
 /// The namespace has a name because a folder may be compiled as one unit.
 namespace subscription_parts {
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"channel", &shapes::reference,
    "The Channel whose events are delivered. It cannot be changed.", 0, true},
   {"subscriber", &shapes::destination, "Where the events are sent.", 0, true},
@@ -34,11 +34,10 @@ constexpr auto spec_fields = std::to_array<field>({
    "Retries, timeouts and the dead letter sink. If it is not set, the "
    "Channel's options apply."},
 });
-constexpr schema spec{value_type::object, spec_fields};
 
-constexpr auto fields = shapes::spec_and_status(
-  spec, "Which events to deliver, and where.", shapes::followed);
-constexpr schema subscription_fields{value_type::object, fields};
+constexpr shapes::spec_and_status
+  subscription_fields(spec, "Which events to deliver, and where.",
+                      shapes::followed);
 
 constexpr auto short_names = std::to_array<std::string_view>({"sub"});
 

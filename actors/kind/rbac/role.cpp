@@ -4,6 +4,7 @@
 #include <array>
 
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/object/schema_types.hpp"
 
 namespace eventd::actors {
 
@@ -11,7 +12,7 @@ namespace {
 
 namespace role_parts {
 
-constexpr auto rule_fields = std::to_array<field>({
+constexpr object_schema rule({
   {"verbs", &schemas::texts,
    "The allowed verbs, such as get, list or create. * allows all.", 1, true},
   {"apiGroups", &schemas::texts,
@@ -25,20 +26,17 @@ constexpr auto rule_fields = std::to_array<field>({
    "them.",
    5},
 });
-constexpr schema rule{value_type::object, rule_fields};
 constexpr schema rules{value_type::list, {}, &rule};
 
-constexpr auto fields = std::to_array<field>({
+constexpr object_schema whole({
   {"rules", &rules, "What the Role allows.", 2},
 });
-constexpr schema whole{value_type::object, fields};
-constexpr auto cluster_fields = std::to_array<field>({
+constexpr object_schema cluster_whole({
   {"rules", &rules, "What the ClusterRole allows.", 2},
   {"aggregationRule", &schemas::open_object,
    "Selects other ClusterRoles by label. Their rules are added to this one.",
    3},
 });
-constexpr schema cluster_whole{value_type::object, cluster_fields};
 
 constexpr auto columns = std::to_array<column>({
   name_column,

@@ -5,6 +5,7 @@
 
 #include "actors/kind/check.hpp"
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/object/schema_types.hpp"
 
 namespace eventd::actors {
 
@@ -12,10 +13,8 @@ namespace {
 
 namespace role_binding_parts {
 
-constexpr auto subject_kinds
-  = std::to_array<std::string_view>({"User", "Group", "ServiceAccount"});
-constexpr schema subject_kind{value_type::text, {}, nullptr, {}, subject_kinds};
-constexpr auto subject_fields = std::to_array<field>({
+constexpr word_schema subject_kind({"User", "Group", "ServiceAccount"});
+constexpr object_schema subject({
   {"kind", &subject_kind, "User, Group or ServiceAccount.", 1, true},
   {"apiGroup", &schemas::text, "API group of the kind. Optional.", 2},
   {"name", &schemas::text, "Name of the user, group or ServiceAccount.", 3,
@@ -23,25 +22,20 @@ constexpr auto subject_fields = std::to_array<field>({
   {"namespace", &schemas::text,
    "The namespace, if the subject is a ServiceAccount.", 4},
 });
-constexpr schema subject{value_type::object, subject_fields};
 constexpr schema subjects{value_type::list, {}, &subject};
 
-constexpr auto role_kinds
-  = std::to_array<std::string_view>({"Role", "ClusterRole"});
-constexpr schema role_name{value_type::text, {}, nullptr, {}, role_kinds};
-constexpr auto role_fields = std::to_array<field>({
+constexpr word_schema role_name({"Role", "ClusterRole"});
+constexpr object_schema role({
   {"apiGroup", &schemas::text, "API group of the kind. Optional.", 1},
   {"kind", &role_name, "Role or ClusterRole.", 2, true},
   {"name", &schemas::text, "Name of the role.", 3, true},
 });
-constexpr schema role{value_type::object, role_fields};
 
-constexpr auto fields = std::to_array<field>({
+constexpr object_schema whole({
   {"subjects", &subjects,
    "The users, groups and ServiceAccounts that get the role.", 2},
   {"roleRef", &role, "The role to grant. It cannot be changed.", 3, true},
 });
-constexpr schema whole{value_type::object, fields};
 
 std::string show_role(const json::object& document) {
   return std::string{string_at(document, "roleRef.kind")} + '/'

@@ -23,16 +23,15 @@ namespace deployment_parts {
 
 using pod_shapes::no_effect;
 
-constexpr auto strategy_fields = std::to_array<field>({
+constexpr object_schema strategy({
   {"type", &schemas::text,
    "Has no effect: eventd always starts the new Pods before it stops the old "
    "ones.",
    1},
   {"rollingUpdate", &schemas::open_object, no_effect},
 });
-constexpr schema strategy{value_type::object, strategy_fields};
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"replicas", &pod_shapes::count,
    "How many Pods run. The default is 1, and more than 64 counts as 64.", 1},
   {"selector", &shapes::label_selector,
@@ -49,19 +48,17 @@ constexpr auto spec_fields = std::to_array<field>({
   {"revisionHistoryLimit", &schemas::integer, no_effect, 6},
   {"paused", &schemas::boolean, no_effect, 7},
 });
-constexpr schema spec{value_type::object, spec_fields};
 
-constexpr auto condition_fields = std::to_array<field>({
-  shapes::condition_fields[0],
-  shapes::condition_fields[1],
-  shapes::condition_fields[3],
-  shapes::condition_fields[4],
-  shapes::condition_fields[5],
+constexpr object_schema one_condition({
+  shapes::condition.fields[0],
+  shapes::condition.fields[1],
+  shapes::condition.fields[3],
+  shapes::condition.fields[4],
+  shapes::condition.fields[5],
   {"lastUpdateTime", &schemas::time, "When the condition last changed."},
 });
-constexpr schema one_condition{value_type::object, condition_fields};
 constexpr schema conditions = pod_shapes::list_by("type", one_condition);
-constexpr auto status_fields = std::to_array<field>({
+constexpr object_schema status({
   {"conditions", &conditions,
    "Whether the Deployment is available, and if not, why."},
   shapes::applied_generation,
@@ -73,12 +70,10 @@ constexpr auto status_fields = std::to_array<field>({
    "How many are missing, or not ready."},
   {"eventd", &schemas::open_object, "What eventd notes about the template."},
 });
-constexpr schema status{value_type::object, status_fields};
-constexpr auto fields = std::to_array<field>({
+constexpr object_schema whole({
   {"spec", &spec, "Which container runs, and how often.", 2},
   shapes::status(status, 3),
 });
-constexpr schema whole{value_type::object, fields};
 
 uint64_t replicas_of(const json::object& document) {
   const auto* given = find_path(document, "spec.replicas");

@@ -24,7 +24,7 @@ constexpr uint64_t deadline_s_default = 3'600;
 constexpr int64_t deadline_s_max = int64_t{7} * 24 * 3'600;
 constexpr std::string_view window_key = "eventd.dev/max-in-flight";
 
-constexpr auto job_spec_fields = std::to_array<field>({
+constexpr open_schema job_spec({
   {"template", &pod_shapes::pod_template,
    "What runs for each event. It finds the event in the file "
    "$K_EVENT_PATH/event.",
@@ -34,9 +34,7 @@ constexpr auto job_spec_fields = std::to_array<field>({
   {"activeDeadlineSeconds", &schemas::integer,
    "How long one run may take. The default is 3600, and the most is 604800."},
 });
-constexpr schema job_spec{
-  .type = value_type::object, .fields = job_spec_fields, .is_open = true};
-constexpr auto job_fields = std::to_array<field>({
+constexpr object_schema job({
   {"apiVersion", &schemas::text, pod_shapes::no_effect},
   {"kind", &schemas::text, pod_shapes::no_effect},
   {"metadata", &schemas::open_object, pod_shapes::no_effect},
@@ -44,25 +42,21 @@ constexpr auto job_fields = std::to_array<field>({
    "As in a Job of Kubernetes. Other fields of a Job have no effect.", 0, true},
   {"status", &schemas::open_object, pod_shapes::no_effect},
 });
-constexpr schema job{value_type::object, job_fields};
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"job", &job, "The job that each event starts.", 0, true},
 });
-constexpr schema spec{value_type::object, spec_fields};
 
-constexpr auto status_fields = std::to_array<field>({
+constexpr object_schema status({
   {"address", &shapes::address, "Where to send events for the JobSink."},
-  shapes::judged_fields[0],
-  shapes::judged_fields[1],
+  shapes::judged.fields[0],
+  shapes::judged.fields[1],
   {"channelStatus", &flow_shapes::part, "The Channel that stores the events."},
   {"subscriptionStatus", &flow_shapes::part,
    "The Subscription that starts the jobs."},
   {"eventd", &schemas::open_object, "What eventd notes about the template."},
 });
-constexpr schema status{value_type::object, status_fields};
-constexpr auto fields
-  = shapes::spec_and_status(spec, "What runs for each event.", status);
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status whole(spec, "What runs for each event.",
+                                        status);
 
 constexpr auto categories
   = std::to_array<std::string_view>({"all", "knative", "sink"});

@@ -15,7 +15,7 @@ namespace {
 namespace knative_service_parts {
 
 constexpr schema targets{value_type::list, {}, &schemas::open_object};
-constexpr auto spec_fields = std::to_array<field>({
+constexpr open_schema spec({
   {"template", &schemas::open_object,
    "The container, as in a Deployment, with containerConcurrency and "
    "timeoutSeconds in its spec. Annotations in its metadata say how it "
@@ -27,10 +27,8 @@ constexpr auto spec_fields = std::to_array<field>({
    "The format of 2019, with the template in configuration.revisionTemplate. "
    "eventd also reads it from release and pinned."},
 });
-constexpr schema spec{
-  .type = value_type::object, .fields = spec_fields, .is_open = true};
 
-constexpr auto status_fields = std::to_array<field>({
+constexpr object_schema status({
   {"address", &shapes::address,
    "Where eventd sends the events for this Service."},
   {"url", &schemas::uri, "Where the Service answers requests."},
@@ -45,13 +43,11 @@ constexpr auto status_fields = std::to_array<field>({
   {"observedGeneration", &schemas::integer,
    "The latest metadata.generation that eventd has seen."},
 });
-constexpr schema status{value_type::object, status_fields};
-constexpr auto fields = shapes::spec_and_status(
+constexpr shapes::spec_and_status whole(
   spec,
   "What eventd runs. For a program that runs elsewhere, set the annotation "
   "eventd.dev/url instead.",
   status);
-constexpr schema whole{value_type::object, fields};
 
 constexpr auto short_names
   = std::to_array<std::string_view>({"kservice", "ksvc"});

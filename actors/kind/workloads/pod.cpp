@@ -21,16 +21,14 @@ namespace pod_parts {
 
 constexpr schema objects{value_type::list, {}, &schemas::open_object};
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr open_schema spec({
   {"containers", &objects, "The one container, as its workload describes it."},
   {"nodeName", &schemas::text, "The number of the node that runs it."},
   {"restartPolicy", &schemas::text, "Never for a job, and else Always."},
   {"serviceAccountName", &schemas::text, "Has no effect."},
 });
-constexpr schema spec{
-  .type = value_type::object, .fields = spec_fields, .is_open = true};
 
-constexpr auto status_fields = std::to_array<field>({
+constexpr object_schema status({
   {"phase", &schemas::text,
    "Pending or Running. A job ends as Succeeded or Failed."},
   {"conditions", &shapes::conditions,
@@ -42,11 +40,9 @@ constexpr auto status_fields = std::to_array<field>({
   {"eventd", &schemas::open_object,
    "The revision of its template, and why it is not ready."},
 });
-constexpr schema status{value_type::object, status_fields};
 
-constexpr auto fields = shapes::spec_and_status(
-  spec, "What the instance runs. Only eventd writes it.", status);
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status
+  whole(spec, "What the instance runs. Only eventd writes it.", status);
 
 std::string show_ready(const json::object& pod) {
   return state_of_pod(pod).is_ready ? "1/1" : "0/1";

@@ -7,6 +7,7 @@
 #include <array>
 
 #include "actors/object/object_meta.hpp"
+#include "actors/object/schema_types.hpp"
 
 /// The schema of a pod template, with the merge keys and field numbers of
 /// Kubernetes. pod_template.hpp warns about the fields that have no effect.
@@ -25,22 +26,20 @@ constexpr schema list_by(std::string_view key, const schema& items = open) {
   return {value_type::list, {}, &items, {}, {}, key};
 }
 
-inline constexpr auto key_fields = std::to_array<field>({
+inline constexpr object_schema key_reference({
   {"name", &schemas::text, "Name of the object.", 0, true},
   {"key", &schemas::text, "Key of the value in it.", 0, true},
   {"optional", &schemas::boolean,
    "Whether the container may run without the value."},
 });
-inline constexpr schema key_reference{value_type::object, key_fields};
 
-inline constexpr auto path_fields = std::to_array<field>({
+inline constexpr object_schema path_reference({
   {"fieldPath", &schemas::text, "metadata.name or metadata.namespace.", 0,
    true},
   {"apiVersion", &schemas::text, no_effect},
 });
-inline constexpr schema path_reference{value_type::object, path_fields};
 
-inline constexpr auto origin_fields = std::to_array<field>({
+inline constexpr object_schema origin({
   {"secretKeyRef", &key_reference, "A value of a Secret."},
   {"configMapKeyRef", &key_reference, "A value of a ConfigMap."},
   {"fieldRef", &path_reference,
@@ -48,35 +47,31 @@ inline constexpr auto origin_fields = std::to_array<field>({
    "source."},
   {"resourceFieldRef", &open, "Not supported."},
 });
-inline constexpr schema origin{value_type::object, origin_fields};
 
-inline constexpr auto variable_fields = std::to_array<field>({
+inline constexpr object_schema variable({
   {"name", &schemas::text, "Name of the variable.", 1, true},
   {"value", &schemas::text,
    "Its value. eventd replaces $(NAME) in it with the value of that variable.",
    2},
   {"valueFrom", &origin, "Where to look up its value, instead of value.", 3},
 });
-inline constexpr schema variable{value_type::object, variable_fields};
 inline constexpr schema variables = list_by("name", variable);
 
-inline constexpr auto all_fields = std::to_array<field>({
+inline constexpr object_schema all_reference({
   {"name", &schemas::text, "Name of the object.", 0, true},
   {"optional", &schemas::boolean,
    "Whether the container may run without the object."},
 });
-inline constexpr schema all_reference{value_type::object, all_fields};
-inline constexpr auto group_fields = std::to_array<field>({
+inline constexpr object_schema group({
   {"prefix", &schemas::text, "Prefix for the names of the variables."},
   {"secretRef", &all_reference, "All values of a Secret."},
   {"configMapRef", &all_reference, "All values of a ConfigMap."},
 });
-inline constexpr schema group{value_type::object, group_fields};
 inline constexpr schema groups{value_type::list, {}, &group};
 
 inline constexpr schema quantity{value_type::text, {}, nullptr, "quantity"};
 inline constexpr schema quantities{value_type::map, {}, &quantity};
-inline constexpr auto resource_fields = std::to_array<field>({
+inline constexpr object_schema resources({
   {"limits", &quantities,
    "The key memory limits the container, or each process of a program, such as "
    "256Mi. By default, 512Mi. Other keys have no effect.",
@@ -84,25 +79,21 @@ inline constexpr auto resource_fields = std::to_array<field>({
   {"requests", &quantities, no_effect, 2},
   {"claims", &schemas::any, no_effect},
 });
-inline constexpr schema resources{value_type::object, resource_fields};
 
-inline constexpr auto port_fields = std::to_array<field>({
+inline constexpr object_schema port({
   {"containerPort", &schemas::integer, "Number of the port.", 3, true},
   {"name", &schemas::text, "A name by which a Service can choose the port.", 1},
   {"protocol", &schemas::text, "Has no effect: eventd connects with TCP.", 4},
   {"hostPort", &schemas::integer, "Not supported.", 2},
   {"hostIP", &schemas::text, no_effect, 5},
 });
-inline constexpr schema port{value_type::object, port_fields};
 inline constexpr schema ports = list_by("containerPort", port);
 
-inline constexpr auto mount_fields = std::to_array<field>({
+inline constexpr open_schema mount({
   {"name", &schemas::text, "Name of the volume.", 1, true},
   {"mountPath", &schemas::text, "Where the container sees it.", 3, true},
   {"subPath", &schemas::text, "One file of the volume, instead of all.", 4},
 });
-inline constexpr schema mount{
-  .type = value_type::object, .fields = mount_fields, .is_open = true};
 inline constexpr schema mounts = list_by("mountPath", mount);
 inline constexpr schema devices = list_by("devicePath");
 
@@ -166,7 +157,8 @@ inline constexpr schema containers = list_by("name", container);
 inline constexpr schema by_name = list_by("name");
 inline constexpr schema by_ip = list_by("ip");
 inline constexpr schema by_topology = list_by("topologyKey");
-inline constexpr auto pod_fields = std::to_array<field>({
+/// A pod has many more fields, which only choose or prepare its machine.
+inline constexpr open_schema pod({
   {"containers", &containers,
    "The container. eventd starts it only if the list has exactly one element.",
    2, true},
@@ -189,23 +181,17 @@ inline constexpr auto pod_fields = std::to_array<field>({
   {"hostAliases", &by_ip, no_effect},
   {"topologySpreadConstraints", &by_topology, no_effect},
 });
-/// A pod has many more fields, which only choose or prepare its machine.
-inline constexpr schema pod{
-  .type = value_type::object, .fields = pod_fields, .is_open = true};
 
-inline constexpr auto metadata_fields = std::to_array<field>({
+inline constexpr open_schema metadata({
   {"labels", &schemas::text_map, "Labels of each Pod.", 11},
   {"annotations", &schemas::text_map, "Annotations of each Pod.", 12},
 });
-inline constexpr schema metadata{
-  .type = value_type::object, .fields = metadata_fields, .is_open = true};
 
-inline constexpr auto template_fields = std::to_array<field>({
+inline constexpr object_schema pod_template({
   {"metadata", &metadata, "Labels and annotations of each Pod.", 1},
   {"spec", &pod, "What each Pod runs. Other fields of a pod have no effect.", 2,
    true},
 });
-inline constexpr schema pod_template{value_type::object, template_fields};
 
 /// Whether eventd cannot read this part of a pod from protobuf. Dropping it
 /// would change what runs, so such a request is refused.

@@ -30,26 +30,21 @@ constexpr field account{
   "account default. If that has no token and eventd does not check callers, "
   "the source uses the credentials that eventd is configured with."};
 
-constexpr auto resource_fields = std::to_array<field>({
+constexpr object_schema resource({
   api_version,
   kind,
   {"selector", &shapes::label_selector, "Labels that the objects must have."},
 });
-constexpr schema resource{value_type::object, resource_fields};
 constexpr schema resources{value_type::list, {}, &resource};
 
-constexpr auto owner_fields = std::to_array<field>({
+constexpr open_schema owner({
   {"apiVersion", &schemas::text, "Version of the owner, such as apps/v1."},
   {"kind", &schemas::text, "Kind of the owner, such as ReplicaSet."},
 });
-constexpr schema owner{
-  value_type::object, owner_fields, nullptr, {}, {}, {}, false, true};
 
-constexpr auto modes
-  = std::to_array<std::string_view>({"Reference", "Resource"});
-constexpr schema mode{value_type::text, {}, nullptr, {}, modes};
+constexpr word_schema mode({"Reference", "Resource"});
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"resources", &resources, "The kinds of objects to watch.", 0, true},
   {"mode", &mode,
    "The data of each event: the whole object (Resource), or only a reference "
@@ -64,28 +59,18 @@ constexpr auto spec_fields = std::to_array<field>({
   shapes::sink,
   shapes::overrides,
 });
-constexpr schema spec{value_type::object, spec_fields};
 
-constexpr auto status_fields = std::to_array<field>({
-  shapes::source_status_fields[0],
-  shapes::source_status_fields[1],
-  shapes::source_status_fields[2],
-  shapes::source_status_fields[3],
-  shapes::source_status_fields[4],
-  {"namespaces", &schemas::texts,
-   "The namespaces that the source watches. An empty name means all."},
-});
-constexpr schema status{value_type::object, status_fields};
-constexpr auto fields = std::to_array<field>({
-  {"spec", &spec, "Which objects to watch, and where the events go."},
-  shapes::status(status),
-});
-constexpr schema whole{value_type::object, fields};
+constexpr object_schema status(
+  shapes::source_status,
+  {{"namespaces", &schemas::texts,
+    "The namespaces that the source watches. An empty name means all."}});
+constexpr shapes::spec_and_status
+  whole(spec, "Which objects to watch, and where the events go.", status);
 constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
 
 // -- the form of 2019 ---------------------------------------------------------
 
-constexpr auto old_resource_fields = std::to_array<field>({
+constexpr object_schema old_resource({
   api_version,
   kind,
   {"labelSelector", &shapes::label_selector,
@@ -96,11 +81,9 @@ constexpr auto old_resource_fields = std::to_array<field>({
    "In the mode Ref: whether an event refers to the controller of the object "
    "instead."},
 });
-constexpr schema old_resource{value_type::object, old_resource_fields};
 constexpr schema old_resources{value_type::list, {}, &old_resource};
-constexpr auto old_modes = std::to_array<std::string_view>({"Ref", "Resource"});
-constexpr schema old_mode{value_type::text, {}, nullptr, {}, old_modes};
-constexpr auto old_spec_fields = std::to_array<field>({
+constexpr word_schema old_mode({"Ref", "Resource"});
+constexpr object_schema old_spec({
   {"resources", &old_resources, "The kinds of objects to watch.", 0, true},
   {"mode", &old_mode,
    "The data of each event: the whole object (Resource), or only a reference "
@@ -109,10 +92,8 @@ constexpr auto old_spec_fields = std::to_array<field>({
   shapes::old_sink,
   shapes::overrides,
 });
-constexpr schema old_spec{value_type::object, old_spec_fields};
-constexpr auto old_fields = shapes::source_document(
-  old_spec, "Which objects to watch, and where the events go.");
-constexpr schema old_whole{value_type::object, old_fields};
+constexpr shapes::source_document
+  old_whole(old_spec, "Which objects to watch, and where the events go.");
 
 } // namespace api_server_parts
 

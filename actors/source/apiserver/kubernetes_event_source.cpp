@@ -1,7 +1,6 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include <array>
 #include <utility>
 
 #include "actors/kind/sink.hpp"
@@ -16,7 +15,7 @@ namespace {
 
 namespace event_source_parts {
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"namespace", &schemas::text, "The namespace whose Events are sent.", 0,
    true},
   {"serviceAccountName", &schemas::text,
@@ -24,10 +23,8 @@ constexpr auto spec_fields = std::to_array<field>({
   shapes::old_sink,
   shapes::overrides,
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::source_document(
-  spec, "Which objects to watch, and where the events go.");
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::source_document
+  whole(spec, "Which objects to watch, and where the events go.");
 
 } // namespace event_source_parts
 

@@ -26,32 +26,27 @@ constexpr auto container_fields = [] {
 constexpr schema container{value_type::object, container_fields};
 constexpr schema containers = pod_shapes::list_by("name", container);
 
-constexpr auto pod_fields = std::to_array<field>({
+constexpr open_schema pod({
   {"containers", &containers,
    "The container. It also gets the variables K_SINK, the URL to send events "
    "to, and K_CE_OVERRIDES. The list must have exactly one element.",
    0, true},
 });
-constexpr schema pod{
-  .type = value_type::object, .fields = pod_fields, .is_open = true};
-constexpr auto template_fields = std::to_array<field>({
+constexpr object_schema pod_template({
   {"metadata", &schemas::open_object, "Labels and annotations of its Pod."},
   {"spec", &pod, "What its Pod runs, as in a Deployment.", 0, true},
 });
-constexpr schema pod_template{value_type::object, template_fields};
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"template", &pod_template, "The program that sends the events.", 0, true},
   shapes::sink,
   shapes::overrides,
   shapes::node_name,
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::source_document(
-  spec, "Which program sends events, and to which sink.");
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::source_document
+  whole(spec, "Which program sends events, and to which sink.");
 
-constexpr auto old_spec_fields = std::to_array<field>({
+constexpr object_schema old_spec({
   {"image", &schemas::text, pod_shapes::image.about},
   {"command", &schemas::texts,
    "The program, as an absolute path below --program-dir. Knative did not have "
@@ -69,10 +64,8 @@ constexpr auto old_spec_fields = std::to_array<field>({
   shapes::node_name,
   shapes::unused_account,
 });
-constexpr schema old_spec{value_type::object, old_spec_fields};
-constexpr auto old_fields = shapes::source_document(
-  old_spec, "Which program sends events, and to which sink.");
-constexpr schema old_whole{value_type::object, old_fields};
+constexpr shapes::source_document
+  old_whole(old_spec, "Which program sends events, and to which sink.");
 
 constexpr auto aliases
   = std::to_array<std::string_view>({"v1beta1", "v1alpha2"});

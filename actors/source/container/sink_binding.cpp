@@ -17,7 +17,7 @@ namespace {
 
 namespace binding_parts {
 
-constexpr auto subject_fields = std::to_array<field>({
+constexpr object_schema subject({
   {"apiVersion", &schemas::text, "Version of the object, such as apps/v1.", 0,
    true},
   {"kind", &schemas::text, "Kind of the object, such as Deployment.", 0, true},
@@ -27,16 +27,13 @@ constexpr auto subject_fields = std::to_array<field>({
   {"selector", &schemas::open_object,
    "Selects the objects by their labels, instead of by name."},
 });
-constexpr schema subject{value_type::object, subject_fields};
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"subject", &subject, "The workload that sends the events.", 0, true},
   shapes::sink,
   shapes::overrides,
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::source_document(
-  spec, "Which workload sends events, and to which sink.");
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::source_document
+  whole(spec, "Which workload sends events, and to which sink.");
 
 constexpr auto aliases
   = std::to_array<std::string_view>({"v1beta1", "v1alpha2"});

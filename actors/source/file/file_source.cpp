@@ -19,10 +19,9 @@ namespace {
 
 namespace file_parts {
 
-constexpr auto modes = std::to_array<std::string_view>({"Arrival", "Lines"});
-constexpr schema mode{value_type::text, {}, nullptr, {}, modes};
+constexpr word_schema mode({"Arrival", "Lines"});
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"directory", &schemas::text,
    "Absolute path of the directory to watch. It must be in a directory that "
    "--file-dir allows. eventd ignores its subdirectories.",
@@ -50,10 +49,8 @@ constexpr auto spec_fields = std::to_array<field>({
   shapes::overrides,
   shapes::node_name,
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::source_document(
-  spec, "Which files are read, and where the events go.");
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::source_document
+  whole(spec, "Which files are read, and where the events go.");
 
 constexpr auto columns = std::to_array<column>({
   name_column,

@@ -19,11 +19,10 @@ namespace {
 
 namespace github_parts {
 
-constexpr auto token_fields = std::to_array<field>({
+constexpr object_schema token({
   {"secretKeyRef", &shapes::secret_key,
    "The Secret and key that hold the token.", 0, true},
 });
-constexpr schema token{value_type::object, token_fields};
 
 /// The two forms differ only in their sink.
 constexpr auto fields_with(const field& sink) {
@@ -59,15 +58,13 @@ constexpr auto fields_with(const field& sink) {
 
 constexpr auto spec_fields = fields_with(shapes::sink);
 constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields
-  = shapes::source_document(spec, "Which events come in, and where they go.");
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::source_document
+  whole(spec, "Which events come in, and where they go.");
 
 constexpr auto old_spec_fields = fields_with(shapes::old_sink);
 constexpr schema old_spec{value_type::object, old_spec_fields};
-constexpr auto old_fields = shapes::source_document(
-  old_spec, "Which events come in, and where they go.");
-constexpr schema old_whole{value_type::object, old_fields};
+constexpr shapes::source_document
+  old_whole(old_spec, "Which events come in, and where they go.");
 
 } // namespace github_parts
 

@@ -44,17 +44,10 @@ inline constexpr field inbox_delivery{
   "retries until the sink takes or refuses the event. A Channel or a Broker is "
   "always retried."};
 
-inline constexpr auto inbox_status_fields = std::to_array<field>({
-  source_status_fields[0],
-  source_status_fields[1],
-  source_status_fields[2],
-  source_status_fields[3],
-  source_status_fields[4],
-  dead_letter_uri,
-  {"consumerGroup", &schemas::text, "The consumer group of a KafkaSource."},
-});
-static_assert(source_status_fields.size() == 5);
-inline constexpr schema inbox_status{value_type::object, inbox_status_fields};
+inline constexpr object_schema
+  inbox_status(source_status, {dead_letter_uri,
+                               {"consumerGroup", &schemas::text,
+                                "The consumer group of a KafkaSource."}});
 
 } // namespace shapes
 

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "actors/kind/engines/access.hpp"
@@ -20,20 +19,16 @@ namespace kafka_source_parts {
 /// Each topic has a row in the status. A source with more is refused.
 constexpr size_t topics_max = 100;
 
-constexpr auto selector_fields = std::to_array<field>({
-  shapes::secret_key_fields[0],
-  shapes::secret_key_fields[1],
-  {"optional", &schemas::boolean, "If true, the value may be missing."},
-});
-constexpr schema selector{value_type::object, selector_fields};
-constexpr auto secret_fields = std::to_array<field>({
+constexpr object_schema selector(shapes::secret_key,
+                                 {{"optional", &schemas::boolean,
+                                   "If true, the value may be missing."}});
+constexpr object_schema secret({
   {"secretKeyRef", &selector, "A value of a Secret in the same namespace."},
 });
-constexpr schema secret{value_type::object, secret_fields};
 
 constexpr std::string_view no_oauth
   = "Stored, but has no effect: eventd does not support OAUTHBEARER.";
-constexpr auto sasl_fields = std::to_array<field>({
+constexpr object_schema sasl({
   {"enable", &schemas::boolean, "Whether to log in with SASL."},
   {"user", &secret, "The name of the user."},
   {"password", &secret, "The password of the user."},
@@ -44,8 +39,7 @@ constexpr auto sasl_fields = std::to_array<field>({
   {"roleARN", &secret, no_oauth},
   {"awsRegion", &secret, no_oauth},
 });
-constexpr schema sasl{value_type::object, sasl_fields};
-constexpr auto tls_fields = std::to_array<field>({
+constexpr object_schema tls({
   {"enable", &schemas::boolean, "Whether to connect with TLS."},
   {"caCert", &secret,
    "The certificates to trust, in PEM form. The default is those of the "
@@ -53,21 +47,15 @@ constexpr auto tls_fields = std::to_array<field>({
   {"cert", &secret, "The client certificate, in PEM form."},
   {"key", &secret, "The private key of the client certificate, in PEM form."},
 });
-constexpr schema tls{value_type::object, tls_fields};
-constexpr auto net_fields = std::to_array<field>({
+constexpr object_schema net({
   {"sasl", &sasl, "How to log in."},
   {"tls", &tls, "How to encrypt the connections."},
 });
-constexpr schema net{value_type::object, net_fields};
 
-constexpr auto offsets
-  = std::to_array<std::string_view>({"earliest", "latest"});
-constexpr schema offset{value_type::text, {}, nullptr, {}, offsets};
-constexpr auto orders
-  = std::to_array<std::string_view>({"ordered", "unordered"});
-constexpr schema ordering{value_type::text, {}, nullptr, {}, orders};
+constexpr word_schema offset({"earliest", "latest"});
+constexpr word_schema ordering({"ordered", "unordered"});
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"bootstrapServers", &schemas::texts,
    "Kafka's servers, each as host:port. They must pass --allow-target.", 0,
    true},
@@ -89,10 +77,9 @@ constexpr auto spec_fields = std::to_array<field>({
   shapes::sink,
   shapes::overrides,
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::spec_and_status(
-  spec, "Which records come in, and where they go.", shapes::inbox_status);
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status
+  whole(spec, "Which records come in, and where they go.",
+        shapes::inbox_status);
 
 } // namespace kafka_source_parts
 

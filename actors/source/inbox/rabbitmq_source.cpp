@@ -18,7 +18,7 @@ namespace rabbitmq_source_parts {
 /// How many messages a source takes at once if its sink is a log.
 constexpr uint16_t log_prefetch = 256;
 
-constexpr auto config_fields = std::to_array<field>({
+constexpr object_schema config({
   {"queueName", &schemas::text, "The queue to read.", 0, true},
   {"queueType", &shapes::queue_type,
    "The type of the queue, if eventd creates it: classic or quorum. By "
@@ -34,9 +34,8 @@ constexpr auto config_fields = std::to_array<field>({
    "How many events a URL gets at once. With 1, the default, it gets them in "
    "their order. A number above 16 has the same effect as 16."},
 });
-constexpr schema config{value_type::object, config_fields};
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"rabbitmqClusterReference", &shapes::rabbitmq_reference,
    "Where RabbitMQ is, and how to log in. It must pass --allow-target.", 0,
    true},
@@ -46,10 +45,9 @@ constexpr auto spec_fields = std::to_array<field>({
   shapes::overrides,
   shapes::unused_account,
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::spec_and_status(
-  spec, "Which messages come in, and where they go.", shapes::inbox_status);
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::spec_and_status
+  whole(spec, "Which messages come in, and where they go.",
+        shapes::inbox_status);
 constexpr auto short_names = std::to_array<std::string_view>({"rmqsource"});
 
 } // namespace rabbitmq_source_parts

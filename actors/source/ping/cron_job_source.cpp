@@ -1,7 +1,6 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include <array>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
@@ -18,7 +17,7 @@ namespace {
 
 namespace cron_job_parts {
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"schedule", &schemas::text,
    "When events are sent, in UTC, as a cron expression: minute, hour, day of "
    "month, month, day of week.",
@@ -31,10 +30,8 @@ constexpr auto spec_fields = std::to_array<field>({
   shapes::unused_account,
   {"resources", &schemas::open_object, "Accepted, but has no effect."},
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::source_document(
-  spec, "What the source sends, when, and to which sink.");
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::source_document
+  whole(spec, "What the source sends, when, and to which sink.");
 
 } // namespace cron_job_parts
 

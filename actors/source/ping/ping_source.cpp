@@ -19,7 +19,7 @@ namespace ping_parts {
 
 constexpr std::string_view default_schedule = "* * * * *";
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"schedule", &schemas::text,
    "When events are sent, as a cron expression: minute, hour, day of month, "
    "month, day of week. An optional field in front gives the seconds. @hourly, "
@@ -40,10 +40,8 @@ constexpr auto spec_fields = std::to_array<field>({
   shapes::overrides,
   shapes::node_name,
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields = shapes::source_document(
-  spec, "What the source sends, when, and to which sink.");
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::source_document
+  whole(spec, "What the source sends, when, and to which sink.");
 
 constexpr auto columns = std::to_array<column>({
   name_column,

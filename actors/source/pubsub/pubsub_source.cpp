@@ -23,7 +23,7 @@ namespace pubsub_parts {
 
 constexpr std::string_view google_url = "https://pubsub.googleapis.com";
 
-constexpr auto spec_fields = std::to_array<field>({
+constexpr object_schema spec({
   {"googleCloudProject", &schemas::text,
    "ID of the project that has the topic, such as my-project-1234.", 0, true},
   {"topic", &schemas::text,
@@ -38,10 +38,8 @@ constexpr auto spec_fields = std::to_array<field>({
   shapes::overrides,
   shapes::unused_account,
 });
-constexpr schema spec{value_type::object, spec_fields};
-constexpr auto fields
-  = shapes::source_document(spec, "Which messages come in, and where they go.");
-constexpr schema whole{value_type::object, fields};
+constexpr shapes::source_document
+  whole(spec, "Which messages come in, and where they go.");
 
 constexpr auto condition_names = std::to_array<resource_kind::renamed>({
   {"Deployed", "Deployed"},
