@@ -8,6 +8,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/text/parsing.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -22,18 +23,11 @@ constexpr auto reserved = std::to_array<std::string_view>(
   {"v1", "v2-beta", "v3", "api", "apis", "openapi", "healthz", "livez",
    "readyz", "startupz", "metrics", "version", "console", "nats"});
 
-bool is_alphanumeric(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')
-         || (c >= 'A' && c <= 'Z');
-}
-
 /// Name part of a label's key, and a label's value: at most 63 characters.
 bool is_qualified(std::string_view x) {
-  return !x.empty() && x.size() <= 63 && is_alphanumeric(x.front())
-         && is_alphanumeric(x.back())
-         && std::all_of(x.begin(), x.end(), [](char c) {
-              return is_alphanumeric(c) || c == '-' || c == '_' || c == '.';
-            });
+  constexpr std::string_view marks = "-_.";
+  return is_alnum_or(x, marks, 63) && marks.find(x.front()) == marks.npos
+         && marks.find(x.back()) == marks.npos;
 }
 
 bool is_of_knative(std::string_view finalizer) {

@@ -12,13 +12,16 @@
 /// Helpers with which sources read their objects and their marks. Pure.
 namespace eventd::actors {
 
-/// Whether the text is not empty, and has only ASCII letters, digits and the
-/// characters in `others`.
-inline bool is_alnum_or(std::string_view text, std::string_view others) {
-  return !text.empty() && std::ranges::all_of(text, [others](char c) {
+/// Whether the text has 1 to `bytes_max` bytes, and only ASCII letters, digits
+/// and the characters in `others`.
+inline bool is_alnum_or(std::string_view text, std::string_view others,
+                        size_t bytes_max = SIZE_MAX) {
+  auto is_allowed = [others](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
            || (c >= '0' && c <= '9') || others.find(c) != others.npos;
-  });
+  };
+  return !text.empty() && text.size() <= bytes_max
+         && std::ranges::all_of(text, is_allowed);
 }
 
 /// Whether the text is 1 to `bytes_max` visible ASCII characters.

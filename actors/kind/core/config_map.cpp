@@ -6,6 +6,7 @@
 
 #include "actors/kind/core/core.hpp"
 #include "actors/object/schema_types.hpp"
+#include "actors/text/parsing.hpp"
 
 namespace eventd::actors {
 
@@ -46,12 +47,7 @@ constexpr auto of_knative = std::to_array<std::string_view>(
 
 /// Whether the key is a valid file name, as Kubernetes requires.
 bool is_entry_name(std::string_view x) {
-  return !x.empty() && x.size() <= 253 && x != "." && !x.starts_with("..")
-         && std::ranges::all_of(x, [](char c) {
-              return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-                     || (c >= '0' && c <= '9') || c == '-' || c == '_'
-                     || c == '.';
-            });
+  return is_alnum_or(x, "-_.", 253) && x != "." && !x.starts_with("..");
 }
 
 std::vector<std::string> warn_of_kafka_features(const json::object& document) {

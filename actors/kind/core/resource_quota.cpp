@@ -7,6 +7,7 @@
 
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/shapes.hpp"
+#include "actors/text/parsing.hpp"
 #include "actors/text/quantity.hpp"
 
 namespace eventd::actors {
@@ -75,13 +76,6 @@ constexpr auto columns = std::to_array<column>({
 
 } // namespace quota_parts
 
-bool is_quota_key(std::string_view x) {
-  return !x.empty() && x.size() <= 253
-         && x.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789"
-                                "ABCDEFGHIJKLMNOPQRSTUVWXYZ-_./")
-              == x.npos;
-}
-
 result<void> admit_quota(const json::object& given, const json::object*) {
   const auto& hard = object_at(given, "spec.hard");
   if (hard.size() > quota_keys_max)
@@ -89,7 +83,7 @@ result<void> admit_quota(const json::object& given, const json::object*) {
                                         + std::to_string(quota_keys_max)
                                         + " limits");
   for (const auto& [key, value] : hard) {
-    if (!is_quota_key(key))
+    if (!is_alnum_or(key, "-_./", 253))
       return invalid_field(path_to("spec.hard", key),
                            "must be the name of a resource, such as "
                            "requests.storage or count/secrets");

@@ -9,6 +9,7 @@
 #include <boost/url/url_view.hpp>
 
 #include "actors/kind/engines/entries.hpp"
+#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
@@ -24,9 +25,7 @@ bool is_engine_host(std::string_view host) {
   auto lower = ascii::lower(host);
   if (host.size() > 2 && host.front() == '[' && host.back() == ']')
     return lower.find_first_not_of("0123456789abcdef:.", 1) == host.size() - 1;
-  return !host.empty() && host.size() <= 253
-         && lower.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_")
-              == host.npos;
+  return is_alnum_or(host, ".-_", 253);
 }
 
 bool is_engine_port(std::string_view text) {

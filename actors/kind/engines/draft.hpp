@@ -61,10 +61,6 @@ std::string read_nats_stream(topic_draft& draft);
 void log_in_to_kafka(topic_draft& draft, std::string_view space,
                      std::string_view name);
 
-/// Whether it has 1 to `size_max` characters, each a letter, a digit or one of
-/// `marks`.
-bool is_made_of(std::string_view text, std::string_view marks, size_t size_max);
-
 /// Returns why Kafka refuses this name for a topic, or an empty text.
 std::string problem_of_kafka_topic(std::string_view name);
 

@@ -9,6 +9,7 @@
 #include "actors/kind/engines/draft.hpp"
 #include "actors/object/duration.hpp"
 #include "actors/protocol/partition.hpp"
+#include "actors/text/parsing.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors::engines {
@@ -327,7 +328,7 @@ void read_kafka_sink(topic_draft& draft) {
 } // namespace
 
 std::string problem_of_kafka_topic(std::string_view name) {
-  if (is_made_of(name, "._-", 249) && name != "." && name != "..")
+  if (is_alnum_or(name, "._-", 249) && name != "." && name != "..")
     return {};
   return "must give the name of a topic: 1 to 249 letters, digits, '.', '_' "
          "and '-'";

@@ -9,6 +9,7 @@
 
 #include "actors/kind/engines/draft.hpp"
 #include "actors/object/duration.hpp"
+#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/words.hpp"
@@ -123,7 +124,7 @@ std::string read_stream_option(topic_draft& draft, const std::string& path,
 void override_name(topic_draft& draft, const json::value& x,
                    const std::string& setting) {
   std::string name{x.is_string() ? x.get_string().subview() : ""};
-  if (!is_made_of(name, "_-", 255))
+  if (!is_alnum_or(name, "_-", 255))
     draft.refuse(setting + " must be 1 to 255 letters, digits, '_' and '-'");
   else if (!draft.in.is_by_administrator && name.starts_with("KN_")
            && name != draft.made.plan.name
@@ -142,7 +143,7 @@ void warn_of_others(topic_draft& draft, const json::object& all,
   for (const auto& x : all)
     if (!x.value().is_null() && !is_one_of(x.key(), known))
       draft.warn(
-        (is_made_of(x.key(), "", 32) ? std::string{x.key()} : "a field")
+        (is_alnum_or(x.key(), "", 32) ? std::string{x.key()} : "a field")
         + " in " + where + " has no effect");
 }
 

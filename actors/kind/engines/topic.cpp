@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/kind/engines/draft.hpp"
+#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
@@ -62,15 +63,6 @@ void topic_draft::choose_name(std::string topic, const std::string& setting) {
   made.plan.name = std::move(topic);
 }
 
-bool is_made_of(std::string_view text, std::string_view marks,
-                size_t size_max) {
-  return !text.empty() && text.size() <= size_max
-         && std::all_of(text.begin(), text.end(), [&](char c) {
-              return ascii::lower(c) != ascii::upper(c)
-                     || (c >= '0' && c <= '9') || marks.find(c) != marks.npos;
-            });
-}
-
 namespace {
 
 std::string read_pubsub_topic(topic_draft& draft) {
@@ -82,9 +74,9 @@ std::string read_pubsub_topic(topic_draft& draft) {
   plan.subject = "eventd-" + uid;
   if (flags.pubsub_project.empty())
     return "Pub/Sub is not configured: start eventd with --pubsub-project";
-  if (!is_made_of(plan.name, "-_.", 255))
+  if (!is_alnum_or(plan.name, "-_.", 255))
     draft.refuse("'" + plan.name + "' cannot be the name of a topic");
-  if (!is_made_of(flags.pubsub_project, "-_.:", 255))
+  if (!is_alnum_or(flags.pubsub_project, "-_.:", 255))
     draft.refuse("--pubsub-project is not the id of a project");
   plan.access.space = flags.pubsub_project;
   auto& url = plan.access.servers;
