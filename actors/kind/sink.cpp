@@ -64,6 +64,14 @@ result<source_manifest> read_sink(const json::object& document) {
   return made;
 }
 
+std::string path_of_source(const json::object& document,
+                           std::string_view plural) {
+  return "/apis/v1/namespaces/"
+         + std::string{string_at(document, "metadata.namespace")} + '/'
+         + std::string{plural} + '/'
+         + std::string{string_at(document, "metadata.name")};
+}
+
 result<void> admit_source(const json::object& given, const json::object*) {
   auto read = read_sink(given);
   return read ? result<void>{} : read.error();

@@ -26,6 +26,10 @@ struct source_manifest {
 /// @errors `ec::invalid_resource` with the path of the first wrong field
 result<source_manifest> read_sink(const json::object& document);
 
+/// Returns the path by which Knative names a source in its events.
+std::string path_of_source(const json::object& document,
+                           std::string_view plural);
+
 /// Checks the rules that hold for every kind of source. A kind with more rules
 /// uses `admit_after`, or calls this from its own `admit`.
 result<void> admit_source(const json::object& given,
@@ -108,5 +112,17 @@ inline constexpr auto source_categories
   = std::to_array<std::string_view>({"all", "knative", "sources"});
 
 } // namespace shapes
+
+/// Makes it a kind of source, with the usual categories and columns unless it
+/// has its own.
+constexpr resource_kind as_source(resource_kind x) {
+  x.role = kind_role::source;
+  x.since = std::max(x.since, sources_protocol);
+  if (x.categories.empty())
+    x.categories = shapes::source_categories;
+  if (x.columns.empty())
+    x.columns = shapes::source_columns;
+  return x;
+}
 
 } // namespace eventd::actors

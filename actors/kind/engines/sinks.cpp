@@ -125,7 +125,7 @@ result<void> admit_rabbitmq_sink(const json::object& given,
 
 } // namespace
 
-const resource_kind kafka_sink_kind{
+const resource_kind kafka_sink_kind = as_log({
   .group = "eventing.knative.dev",
   .version = "v1alpha1",
   .name = "KafkaSink",
@@ -133,18 +133,15 @@ const resource_kind kafka_sink_kind{
   .singular = "kafkasink",
   .about = "Writes the events that it receives to a topic of Apache Kafka.",
   .categories = shapes::eventing_categories,
-  .names = name_form::label,
   .since = engines_protocol,
   .fields = &engine_sink_parts::kafka,
-  .columns = shapes::channel_columns,
-  .role = kind_role::log,
   .has_own_names = true,
   .admit = admit_kafka_sink,
   .read_log = read_engine_sink,
   .address = log_address,
-};
+});
 
-const resource_kind rabbitmq_sink_kind{
+const resource_kind rabbitmq_sink_kind = as_log({
   .group = "eventd.dev",
   .version = "v1",
   .name = "RabbitmqSink",
@@ -152,15 +149,12 @@ const resource_kind rabbitmq_sink_kind{
   .singular = "rabbitmqsink",
   .about = "Publishes the events that it receives to an exchange of RabbitMQ.",
   .categories = std::span{shapes::eventing_categories}.first(1),
-  .names = name_form::label,
   .since = engines_protocol,
   .fields = &engine_sink_parts::rabbitmq,
-  .columns = shapes::channel_columns,
-  .role = kind_role::log,
   .has_own_names = true,
   .admit = admit_rabbitmq_sink,
   .read_log = read_engine_sink,
   .address = log_address,
-};
+});
 
 } // namespace eventd::actors

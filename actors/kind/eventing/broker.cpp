@@ -78,7 +78,7 @@ result<void> admit_broker(const json::object& given,
 
 } // namespace
 
-const resource_kind broker_kind{
+const resource_kind broker_kind = as_log({
   .group = "eventing.knative.dev",
   .version = "v1",
   .name = "Broker",
@@ -87,18 +87,15 @@ const resource_kind broker_kind{
   .about = "Receives and stores events. Its Triggers select and deliver them.",
   .categories = shapes::eventing_categories,
   .aliases = broker_aliases,
-  .names = name_form::label,
   .since = filters_protocol,
   .fields = &broker_parts::whole,
-  .columns = shapes::channel_columns,
-  .role = kind_role::log,
   .has_own_names = true,
   .admit = admit_broker,
   .warn = warn_of_backend,
   .read_log = read_channel,
   .condition_names = broker_parts::condition_names,
   .address = log_address,
-};
+});
 
 const resource_kind rabbitmq_broker_config_kind{
   .group = "eventing.knative.dev",

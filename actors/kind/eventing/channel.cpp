@@ -101,7 +101,7 @@ resolution old_channel_address(const json::object& document,
 
 } // namespace
 
-const resource_kind old_channel_kind{
+const resource_kind old_channel_kind = as_log({
   .group = "eventing.knative.dev",
   .version = "v1alpha1",
   .name = "Channel",
@@ -110,16 +110,13 @@ const resource_kind old_channel_kind{
   .about = "A Channel in Knative's format of 2019, which names a provisioner.",
   .short_names = old_channel_parts::short_names,
   .categories = shapes::eventing_categories,
-  .names = name_form::label,
   .fields = &old_channel_parts::whole,
-  .columns = shapes::channel_columns,
-  .role = kind_role::log,
   .rank = 2,
   .admit = admit_old_channel,
   .complete = drop_old_subscribers,
   .read_log = read_old_channel,
   .condition_names = old_channel_parts::condition_names,
   .address = old_channel_address,
-};
+});
 
 } // namespace eventd::actors

@@ -222,7 +222,7 @@ void drop_exported(json::object& given) {
     spec->get_object().erase("subscribers");
 }
 
-const resource_kind channel_kind{
+const resource_kind channel_kind = as_log({
   .group = "messaging.knative.dev",
   .version = "v1",
   .name = "Channel",
@@ -232,16 +232,13 @@ const resource_kind channel_kind{
   .short_names = channel_parts::short_names,
   .categories = shapes::channel_categories,
   .aliases = v1beta1_alias,
-  .names = name_form::label,
   .since = first_protocol,
   .fields = &channel_parts::channel_fields,
-  .columns = shapes::channel_columns,
-  .role = kind_role::log,
   .admit = admit_channel,
   .complete = drop_exported,
   .warn = warn_of_backend,
   .read_log = read_channel,
   .address = log_address,
-};
+});
 
 } // namespace eventd::actors

@@ -5,6 +5,8 @@
 
 #include "actors/kind/kind.hpp"
 
+#include "actors/kind/shapes.hpp"
+
 /// The kind Channel of `messaging.knative.dev/v1`.
 namespace eventd::actors {
 
@@ -41,5 +43,13 @@ void drop_exported(json::object& given);
 /// spec cannot list Subscriptions.
 /// @errors as `read_channel`; `ec::immutable_field` with the field's path
 result<void> admit_log(const json::object& given, const json::object* current);
+
+/// Makes it a kind whose objects have a log. Their names are parts of hosts.
+constexpr resource_kind as_log(resource_kind x) {
+  x.role = kind_role::log;
+  x.names = name_form::label;
+  x.columns = shapes::channel_columns;
+  return x;
+}
 
 } // namespace eventd::actors

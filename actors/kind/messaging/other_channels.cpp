@@ -81,7 +81,7 @@ result<channel_manifest> read_nats_channel(const json::object& document) {
 
 } // namespace
 
-const resource_kind in_memory_channel_kind{
+const resource_kind in_memory_channel_kind = as_log({
   .group = "messaging.knative.dev",
   .version = "v1",
   .name = "InMemoryChannel",
@@ -92,18 +92,15 @@ const resource_kind in_memory_channel_kind{
   .short_names = other_channel_parts::in_memory_names,
   .categories = shapes::channel_categories,
   .aliases = v1beta1_alias,
-  .names = name_form::label,
   .fields = &other_channel_parts::in_memory,
-  .columns = shapes::channel_columns,
-  .role = kind_role::log,
   .rank = 1,
   .admit = admit_log,
   .complete = drop_exported,
   .read_log = read_channel,
   .condition_names = other_channel_parts::condition_names,
-};
+});
 
-const resource_kind kafka_channel_kind{
+const resource_kind kafka_channel_kind = as_log({
   .group = "messaging.knative.dev",
   .version = "v1",
   .name = "KafkaChannel",
@@ -113,18 +110,15 @@ const resource_kind kafka_channel_kind{
   .short_names = other_channel_parts::kafka_names,
   .categories = shapes::channel_categories,
   .aliases = v1beta1_alias,
-  .names = name_form::label,
   .fields = &other_channel_parts::kafka,
-  .columns = shapes::channel_columns,
-  .role = kind_role::log,
   .rank = 3,
   .admit = admit_log,
   .complete = complete_kafka_channel,
   .read_log = read_kafka_channel,
   .address = log_address,
-};
+});
 
-const resource_kind nats_jet_stream_channel_kind{
+const resource_kind nats_jet_stream_channel_kind = as_log({
   .group = "messaging.knative.dev",
   .version = "v1alpha1",
   .name = "NatsJetStreamChannel",
@@ -133,15 +127,12 @@ const resource_kind nats_jet_stream_channel_kind{
   .about = "A channel whose events are in a stream of NATS JetStream.",
   .short_names = other_channel_parts::nats_names,
   .categories = shapes::channel_categories,
-  .names = name_form::label,
   .fields = &other_channel_parts::nats,
-  .columns = shapes::channel_columns,
-  .role = kind_role::log,
   .rank = 4,
   .admit = admit_log,
   .complete = drop_exported,
   .read_log = read_nats_channel,
   .address = log_address,
-};
+});
 
 } // namespace eventd::actors

@@ -66,7 +66,6 @@ constexpr object_schema status(
     "The namespaces that the source watches. An empty name means all."}});
 constexpr shapes::spec_and_status
   whole(spec, "Which objects to watch, and where the events go.", status);
-constexpr auto aliases = std::to_array<std::string_view>({"v1beta1"});
 
 // -- the form of 2019 ---------------------------------------------------------
 
@@ -181,37 +180,29 @@ read_old_api_server(const json::object& document, const source_context& in) {
 
 } // namespace
 
-const resource_kind api_server_source_kind{
+const resource_kind api_server_source_kind = as_source({
   .group = "sources.knative.dev",
   .version = "v1",
   .name = "ApiServerSource",
   .plural = "apiserversources",
   .singular = "apiserversource",
   .about = "Sends an event for each change of objects in a Kubernetes API.",
-  .categories = shapes::source_categories,
-  .aliases = api_server_parts::aliases,
-  .since = sources_protocol,
+  .aliases = v1beta1_alias,
   .fields = &api_server_parts::whole,
-  .columns = shapes::source_columns,
-  .role = kind_role::source,
   .admit = admit_api_server,
   .read_source = read_api_server,
-};
+});
 
-const resource_kind old_api_server_source_kind{
+const resource_kind old_api_server_source_kind = as_source({
   .group = "sources.eventing.knative.dev",
   .version = "v1alpha1",
   .name = "ApiServerSource",
   .plural = "apiserversources",
   .singular = "apiserversource",
   .about = "An ApiServerSource as Knative defined it in 2019.",
-  .categories = shapes::source_categories,
-  .since = sources_protocol,
   .fields = &api_server_parts::old_whole,
-  .columns = shapes::source_columns,
-  .role = kind_role::source,
   .admit = admit_api_server,
   .read_source = read_old_api_server,
-};
+});
 
 } // namespace eventd::actors

@@ -52,7 +52,7 @@ read_event_source(const json::object& document, const source_context& in) {
 
 } // namespace
 
-const resource_kind kubernetes_event_source_kind{
+const resource_kind kubernetes_event_source_kind = as_source({
   .group = "sources.eventing.knative.dev",
   .version = "v1alpha1",
   .name = "KubernetesEventSource",
@@ -60,13 +60,9 @@ const resource_kind kubernetes_event_source_kind{
   .singular = "kuberneteseventsource",
   .about = "Sends the Events of a namespace, which kubectl describe shows. "
            "Knative had this kind in 2019.",
-  .categories = shapes::source_categories,
-  .since = sources_protocol,
   .fields = &event_source_parts::whole,
-  .columns = shapes::source_columns,
-  .role = kind_role::source,
   .admit = admit_event_source,
   .read_source = read_event_source,
-};
+});
 
 } // namespace eventd::actors

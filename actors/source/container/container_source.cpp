@@ -119,40 +119,32 @@ std::vector<std::string> warn_of_container(const json::object& source) {
 
 } // namespace
 
-const resource_kind container_source_kind{
+const resource_kind container_source_kind = as_source({
   .group = "sources.knative.dev",
   .version = "v1",
   .name = "ContainerSource",
   .plural = "containersources",
   .singular = "containersource",
   .about = "Runs a container or a program that sends events.",
-  .categories = shapes::source_categories,
   .aliases = container_parts::aliases,
-  .since = sources_protocol,
   .fields = &container_parts::whole,
-  .columns = shapes::source_columns,
-  .role = kind_role::source,
   .admit = admit_container,
   .warn = warn_of_container,
   .read_workload = read_container_source,
   .condition_names = container_parts::condition_names,
-};
+});
 
-const resource_kind old_container_source_kind{
+const resource_kind old_container_source_kind = as_source({
   .group = "sources.eventing.knative.dev",
   .version = "v1alpha1",
   .name = "ContainerSource",
   .plural = "containersources",
   .singular = "containersource",
   .about = "A ContainerSource as Knative defined it in 2019.",
-  .categories = shapes::source_categories,
-  .since = sources_protocol,
   .fields = &container_parts::old_whole,
-  .columns = shapes::source_columns,
-  .role = kind_role::source,
   .admit = admit_container,
   .warn = warn_of_container,
   .read_workload = read_container_source,
-};
+});
 
 } // namespace eventd::actors

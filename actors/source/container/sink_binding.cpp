@@ -95,22 +95,18 @@ plan_binding(const json::object& document, const source_context& in) {
 
 } // namespace
 
-const resource_kind sink_binding_kind{
+const resource_kind sink_binding_kind = as_source({
   .group = "sources.knative.dev",
   .version = "v1",
   .name = "SinkBinding",
   .plural = "sinkbindings",
   .singular = "sinkbinding",
   .about = "Gives a Service, a Deployment or a JobSink the address of a sink.",
-  .categories = shapes::source_categories,
   .aliases = binding_parts::aliases,
-  .since = sources_protocol,
   .fields = &binding_parts::whole,
-  .columns = shapes::source_columns,
-  .role = kind_role::source,
   .admit = admit_sink_binding,
   .read_source = plan_binding,
   .condition_names = binding_parts::condition_names,
-};
+});
 
 } // namespace eventd::actors

@@ -159,11 +159,9 @@ plan_files(const json::object& document, const source_context&) {
   return std::make_shared<const file_plan>(std::move(*spec));
 }
 
-constexpr auto admit_files = admit_after<read_file_spec>;
-
 } // namespace
 
-const resource_kind file_source_kind{
+const resource_kind file_source_kind = as_source({
   .group = "eventd.dev",
   .version = "v1",
   .name = "FileSource",
@@ -172,12 +170,10 @@ const resource_kind file_source_kind{
   .about = "Sends an event for each file that arrives in a directory, or for "
            "each line of its files.",
   .categories = file_parts::categories,
-  .since = sources_protocol,
   .fields = &file_parts::whole,
   .columns = file_parts::columns,
-  .role = kind_role::source,
-  .admit = admit_files,
+  .admit = admit_after<read_file_spec>,
   .read_source = plan_files,
-};
+});
 
 } // namespace eventd::actors

@@ -200,36 +200,28 @@ constexpr auto admit_github = admit_after<read_github>;
 
 } // namespace
 
-const resource_kind github_source_kind{
+const resource_kind github_source_kind = as_source({
   .group = "sources.knative.dev",
   .version = "v1alpha1",
   .name = "GitHubSource",
   .plural = "githubsources",
   .singular = "githubsource",
   .about = "Sends an event for each call of a webhook at GitHub.",
-  .categories = shapes::source_categories,
-  .since = sources_protocol,
   .fields = &github_parts::whole,
-  .columns = shapes::source_columns,
-  .role = kind_role::source,
   .admit = admit_github,
   .read_source = plan_github,
-};
+});
 
-const resource_kind old_github_source_kind{
+const resource_kind old_github_source_kind = as_source({
   .group = "sources.eventing.knative.dev",
   .version = "v1alpha1",
   .name = "GitHubSource",
   .plural = "githubsources",
   .singular = "githubsource",
   .about = "A GitHubSource as Knative defined it in 2019.",
-  .categories = shapes::source_categories,
-  .since = sources_protocol,
   .fields = &github_parts::old_whole,
-  .columns = shapes::source_columns,
-  .role = kind_role::source,
   .admit = admit_github,
   .read_source = plan_github,
-};
+});
 
 } // namespace eventd::actors

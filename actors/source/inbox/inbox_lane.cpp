@@ -177,12 +177,4 @@ std::shared_ptr<const source_plan> plan_inbox(inbox_order order) {
   return std::make_shared<const inbox_source_plan>(std::move(order));
 }
 
-std::string path_of_source(const json::object& document,
-                           std::string_view plural) {
-  return "/apis/v1/namespaces/"
-         + std::string{string_at(document, "metadata.namespace")} + '/'
-         + std::string{plural} + '/'
-         + std::string{string_at(document, "metadata.name")};
-}
-
 } // namespace eventd::actors

@@ -32,10 +32,6 @@ struct inbox_order {
 
 std::shared_ptr<const source_plan> plan_inbox(inbox_order order);
 
-/// Returns the path by which Knative names a source in its events.
-std::string path_of_source(const json::object& document,
-                           std::string_view plural);
-
 namespace shapes {
 
 inline constexpr field inbox_delivery{

@@ -90,7 +90,7 @@ std::vector<std::string> read_source_topics(strict_reader& spec) {
     for (auto part : split_at(text, ", ")) {
       if (part.empty() || std::ranges::find(made, part) != made.end())
         continue;
-      if (part.size() > 249 || !is_alnum_or(part, "._-"))
+      if (!is_alnum_or(part, "._-", 249))
         spec.refuse("topics", "'" + std::string{part}
                                 + "' is not the name of a topic: use at most "
                                   "249 letters, digits, '.', '_' and '-'");
@@ -222,22 +222,19 @@ std::vector<std::string> warn_of_kafka_source(const json::object& document) {
 
 } // namespace
 
-const resource_kind kafka_source_kind{
+const resource_kind kafka_source_kind = as_source({
   .group = "sources.knative.dev",
   .version = "v1",
   .name = "KafkaSource",
   .plural = "kafkasources",
   .singular = "kafkasource",
   .about = "Sends an event for each record of some topics of Kafka.",
-  .categories = shapes::source_categories,
   .aliases = v1beta1_alias,
   .since = engines_protocol,
   .fields = &kafka_source_parts::whole,
-  .columns = shapes::source_columns,
-  .role = kind_role::source,
   .admit = admit_after<read_kafka_source>,
   .warn = warn_of_kafka_source,
   .read_source = plan_kafka_source,
-};
+});
 
 } // namespace eventd::actors

@@ -138,7 +138,7 @@ std::vector<std::string> warn_of_rabbitmq_source(const json::object& document) {
 
 } // namespace
 
-const resource_kind rabbitmq_source_kind{
+const resource_kind rabbitmq_source_kind = as_source({
   .group = "sources.knative.dev",
   .version = "v1alpha1",
   .name = "RabbitmqSource",
@@ -146,14 +146,11 @@ const resource_kind rabbitmq_source_kind{
   .singular = "rabbitmqsource",
   .about = "Sends an event for each message of a queue of RabbitMQ.",
   .short_names = rabbitmq_source_parts::short_names,
-  .categories = shapes::source_categories,
   .since = engines_protocol,
   .fields = &rabbitmq_source_parts::whole,
-  .columns = shapes::source_columns,
-  .role = kind_role::source,
   .admit = admit_after<read_rabbitmq_source>,
   .warn = warn_of_rabbitmq_source,
   .read_source = plan_rabbitmq_source,
-};
+});
 
 } // namespace eventd::actors

@@ -57,24 +57,18 @@ plan_cron_job(const json::object& document, const source_context&) {
   return plan_of(read_cron_job(document));
 }
 
-constexpr auto admit_cron_job = admit_after<read_cron_job>;
-
 } // namespace
 
-const resource_kind cron_job_source_kind{
+const resource_kind cron_job_source_kind = as_source({
   .group = "sources.eventing.knative.dev",
   .version = "v1alpha1",
   .name = "CronJobSource",
   .plural = "cronjobsources",
   .singular = "cronjobsource",
   .about = "A PingSource as Knative defined it in 2019.",
-  .categories = shapes::source_categories,
-  .since = sources_protocol,
   .fields = &cron_job_parts::whole,
-  .columns = shapes::source_columns,
-  .role = kind_role::source,
-  .admit = admit_cron_job,
+  .admit = admit_after<read_cron_job>,
   .read_source = plan_cron_job,
-};
+});
 
 } // namespace eventd::actors

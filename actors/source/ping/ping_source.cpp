@@ -96,8 +96,6 @@ plan_ping(const json::object& document, const source_context&) {
   return plan_of(read_ping(document));
 }
 
-constexpr auto admit_ping = admit_after<read_ping>;
-
 void complete_ping(json::object& given) {
   auto* spec = given.if_contains("spec");
   const auto* schedule = find_path(given, "spec.schedule");
@@ -107,22 +105,19 @@ void complete_ping(json::object& given) {
 
 } // namespace
 
-const resource_kind ping_source_kind{
+const resource_kind ping_source_kind = as_source({
   .group = "sources.knative.dev",
   .version = "v1",
   .name = "PingSource",
   .plural = "pingsources",
   .singular = "pingsource",
   .about = "Sends an event on a schedule.",
-  .categories = shapes::source_categories,
   .aliases = ping_parts::aliases,
-  .since = sources_protocol,
   .fields = &ping_parts::whole,
   .columns = ping_parts::columns,
-  .role = kind_role::source,
-  .admit = admit_ping,
+  .admit = admit_after<read_ping>,
   .complete = complete_ping,
   .read_source = plan_ping,
-};
+});
 
 } // namespace eventd::actors

@@ -33,10 +33,7 @@ tick_spec read_ticks(const json::object& document, strict_reader& spec,
                      std::string_view plural) {
   tick_spec made;
   made.uid = string_at(document, "metadata.uid");
-  made.event.source = "/apis/v1/namespaces/"
-                      + std::string{string_at(document, "metadata.namespace")}
-                      + '/' + std::string{plural} + '/'
-                      + std::string{string_at(document, "metadata.name")};
+  made.event.source = path_of_source(document, plural);
   auto whole = spec.string("schedule").value_or("");
   auto zone = spec.string("timezone").value_or("");
   std::string_view text{whole};

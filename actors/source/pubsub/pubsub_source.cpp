@@ -160,7 +160,7 @@ result<void> admit_pubsub(const json::object& given,
 
 } // namespace
 
-const resource_kind pubsub_source_kind{
+const resource_kind pubsub_source_kind = as_source({
   .group = "sources.eventing.knative.dev",
   .version = "v1alpha1",
   .name = "GcpPubSubSource",
@@ -168,14 +168,10 @@ const resource_kind pubsub_source_kind{
   .singular = "gcppubsubsource",
   .about
   = "Sends an event for each message of a topic of Google Cloud Pub/Sub.",
-  .categories = shapes::source_categories,
-  .since = sources_protocol,
   .fields = &pubsub_parts::whole,
-  .columns = shapes::source_columns,
-  .role = kind_role::source,
   .admit = admit_pubsub,
   .read_source = plan_pubsub,
   .condition_names = pubsub_parts::condition_names,
-};
+});
 
 } // namespace eventd::actors
