@@ -9,7 +9,6 @@
 #include "actors/group/group_kind.hpp"
 #include "actors/protocol/partition.hpp"
 #include "runtime/bus/group_client.hpp"
-#include "runtime/bus/problem.hpp"
 #include "runtime/net/offload.hpp"
 
 namespace eventd::runtime {

@@ -7,7 +7,6 @@
 
 #include "actors/channel/lineage.hpp"
 #include "actors/protocol/partition.hpp"
-#include "runtime/bus/problem.hpp"
 #include "storage/model/assert.hpp"
 
 namespace eventd::runtime {

@@ -7,7 +7,6 @@
 
 #include "actors/kind/kind.hpp"
 #include "runtime/bus/bus.hpp"
-#include "runtime/bus/problem.hpp"
 #include "storage/model/backoff.hpp"
 
 namespace eventd::runtime {

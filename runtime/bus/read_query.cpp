@@ -4,7 +4,6 @@
 #include "runtime/bus/read_query.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <string>
 #include <vector>
 
@@ -50,19 +49,12 @@ failure bad(const query_parameter& x, const std::string& what) {
           x.name};
 }
 
-result<position> take_position(const query_parameter& x) {
-  auto at = parse_position(x.value);
-  if (!at)
-    return failure{at.error().code,
-                   "parameter " + x.name + ": " + at.error().detail, x.name};
-  return at;
-}
-
 result<void> take(const query_parameter& x, read_query& out) {
   if (x.name == "from" || x.name == "to") {
-    auto at = take_position(x);
+    auto at = parse_position(x.value);
     if (!at)
-      return at.error();
+      return failure{at.error().code,
+                     "parameter " + x.name + ": " + at.error().detail, x.name};
     if (x.name == "from")
       out.from = *at;
     else
@@ -187,15 +179,12 @@ result<seek_query> parse_seek_query(std::string_view query) {
 }
 
 std::optional<event_id> parse_event_id(std::string_view text) {
-  auto colon = text.find(':');
-  if (colon == std::string_view::npos)
-    return std::nullopt;
-  auto epoch = parse_number(text.substr(0, colon));
-  auto last = text.substr(colon + 1);
+  auto last = text;
+  auto epoch = parse_number(take_word(last, ':'));
   if (epoch && last == "-1")
     return event_id{*epoch, 0};
   auto offset = parse_number(last);
-  if (!epoch || !offset || *offset == std::numeric_limits<uint64_t>::max())
+  if (!epoch || !offset || *offset == UINT64_MAX)
     return std::nullopt;
   return event_id{*epoch, *offset + 1};
 }

@@ -9,13 +9,11 @@
 #include <thread>
 #include <utility>
 
-#include <caf/send.hpp>
 #include <spdlog/spdlog.h>
 
 #include "runtime/cluster/formation.hpp"
 #include "runtime/config/node_address.hpp"
 #include "runtime/net/clock.hpp"
-#include "storage/raft/message_codec.hpp"
 #include "storage/raft/server_id.hpp"
 
 namespace eventd::runtime {
@@ -229,8 +227,7 @@ result<void> cluster::check_boot(const hello& theirs) {
   storage::peer_boot known;
   {
     std::lock_guard guard{mutex_};
-    auto found = boots_.find(theirs.server);
-    if (found != boots_.end())
+    if (auto found = boots_.find(theirs.server); found != boots_.end())
       known = found->second;
   }
   if (known.counter == 0) {

@@ -137,11 +137,9 @@ void cluster::hear(uint64_t node, bool begins) {
 
 /// What was asked, or what was answered, went over a connection that broke.
 void cluster::fail_calls(uint64_t node) {
-  actors::link_holder link;
-  {
-    std::lock_guard guard{mutex_};
-    link = link_;
-  }
+  std::unique_lock held{mutex_};
+  auto link = link_;
+  held.unlock();
   if (link)
     link->lost(node);
 }

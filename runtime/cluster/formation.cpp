@@ -21,9 +21,7 @@ std::vector<raft_server> founders_of(const hello& x) {
 }
 
 formation_step wait(std::string reason) {
-  formation_step x;
-  x.reason = std::move(reason);
-  return x;
+  return {kind::wait, {}, {}, std::move(reason)};
 }
 
 /// Where nodes lost their data to damage there was a cluster, and a new one
@@ -90,8 +88,7 @@ result<formation_step> next_step(const storage::identity& own, uint64_t node,
   }
   if (member != nullptr) {
     auto founders = founders_of(*member);
-    auto is_own = [&](const raft_server& x) { return x.id == own.server; };
-    if (std::any_of(founders.begin(), founders.end(), is_own))
+    if (std::ranges::count(founders, own.server, &raft_server::id) > 0)
       return formation_step{
         kind::begin, member->cluster_id, std::move(founders), {}};
     return formation_step{kind::join, member->cluster_id, {}, {}};

@@ -5,7 +5,6 @@
 
 #include "actors/protocol/group_hints.hpp"
 #include "actors/protocol/workloads.hpp"
-#include "actors/registry/registry.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/inheritance.hpp"
 #include "runtime/cloudevents/media_type.hpp"

@@ -16,7 +16,6 @@
 #include "actors/protocol/workloads.hpp"
 #include "runtime/net/connection.hpp"
 #include "runtime/net/deadline.hpp"
-#include "runtime/net/framing_guard.hpp"
 #include "storage/model/ascii.hpp"
 
 namespace eventd::runtime {
@@ -146,10 +145,8 @@ task<result<std::unique_ptr<client_answer>>> client::listen(connection& x,
       long_header.append(bytes);
       bytes = long_header;
     }
-    if (!bytes.empty()) {
-      auto used = parser->put(net::buffer(bytes), failed);
-      bytes.remove_prefix(used);
-    }
+    if (!bytes.empty())
+      bytes.remove_prefix(parser->put(net::buffer(bytes), failed));
     // Chunk headers and trailers count too, or they would have no end; what is
     // unread of them is looked at again with each read.
     if (failed == http::error::body_limit

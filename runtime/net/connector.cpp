@@ -3,7 +3,6 @@
 
 #include "runtime/net/connector.hpp"
 
-#include <algorithm>
 #include <array>
 #include <utility>
 
