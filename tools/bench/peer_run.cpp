@@ -9,7 +9,6 @@
 #include <thread>
 
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 
 #include "tools/bench/arrivals.hpp"
 #include "tools/bench/plan_flags.hpp"

@@ -4,7 +4,6 @@
 #include "tools/bench/commands.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <memory>
 
 #include "tools/bench/measurement.hpp"

@@ -3,7 +3,6 @@
 
 #include "tools/client/cloudevent.hpp"
 
-#include <array>
 #include <cstdint>
 #include <random>
 
@@ -50,10 +49,8 @@ std::string json_of(const event_fields& x) {
   event.string("id", x.id);
   event.string("source", x.source);
   event.string("type", x.type);
-  if (!x.subject.empty())
-    event.string("subject", x.subject);
-  if (!type.empty())
-    event.string("datacontenttype", type);
+  event.string_if_set("subject", x.subject);
+  event.string_if_set("datacontenttype", type);
   if (type_is_json && data_is_json)
     event.raw("data", data);
   else if (!type_is_json && data_is_text && !data.empty())

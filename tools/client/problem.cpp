@@ -4,6 +4,7 @@
 #include "tools/client/problem.hpp"
 
 #include <optional>
+#include <utility>
 
 #include <boost/json/parse.hpp>
 
@@ -19,40 +20,27 @@ namespace json = boost::json;
 /// What is quoted of an answer that is not a problem. Unit: bytes.
 constexpr size_t quoted_bytes_max = 200;
 
+constexpr std::pair<unsigned, ec> status_codes[] = {
+  {401, ec::unauthorized},
+  {403, ec::forbidden},
+  {404, ec::not_found},
+  {405, ec::method_not_allowed},
+  {408, ec::timeout},
+  {409, ec::conflict},
+  {410, ec::offset_trimmed},
+  {413, ec::payload_too_large},
+  {415, ec::unsupported_media},
+  {416, ec::offset_out_of_range},
+  {429, ec::overloaded},
+  {503, ec::shutting_down},
+  {504, ec::timeout},
+};
+
 ec code_of_status(unsigned status) {
-  switch (status) {
-  case 400:
-  case 422:
-    return ec::invalid_request;
-  case 401:
-    return ec::unauthorized;
-  case 403:
-    return ec::forbidden;
-  case 404:
-    return ec::not_found;
-  case 405:
-    return ec::method_not_allowed;
-  case 408:
-  case 504:
-    return ec::timeout;
-  case 409:
-    return ec::conflict;
-  case 410:
-    return ec::offset_trimmed;
-  case 413:
-    return ec::payload_too_large;
-  case 415:
-    return ec::unsupported_media;
-  case 416:
-    return ec::offset_out_of_range;
-  case 429:
-    return ec::overloaded;
-  case 503:
-    return ec::shutting_down;
-  default:
-    return status >= 400 && status < 500 ? ec::invalid_request
-                                         : ec::unreachable;
-  }
+  for (auto [known, code] : status_codes)
+    if (known == status)
+      return code;
+  return status / 100 == 4 ? ec::invalid_request : ec::unreachable;
 }
 
 /// What a `reason` of Kubernetes tells beyond the status.

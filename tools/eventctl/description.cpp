@@ -8,6 +8,7 @@
 
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
+#include "storage/model/words.hpp"
 #include "tools/eventctl/table.hpp"
 #include "tools/eventctl/yaml_text.hpp"
 
@@ -21,13 +22,10 @@ namespace json = boost::json;
 constexpr auto last_applied
   = "kubectl.kubernetes.io/last-applied-configuration";
 
-std::string indented(const std::string& text) {
+std::string indented(std::string_view text) {
   std::string out;
-  for (size_t begin = 0; begin < text.size();) {
-    auto end = text.find('\n', begin);
-    out += "  " + text.substr(begin, end - begin) + "\n";
-    begin = end == std::string::npos ? text.size() : end + 1;
-  }
+  while (!text.empty())
+    out.append("  ").append(take_word(text, '\n')).append("\n");
   return out;
 }
 

@@ -10,7 +10,6 @@
 #include "storage/model/calendar.hpp"
 #include "storage/model/words.hpp"
 #include "tools/client/partitions.hpp"
-#include "tools/client/problem.hpp"
 #include "tools/eventctl/fetch.hpp"
 #include "tools/eventctl/table.hpp"
 #include "tools/eventctl/yaml_text.hpp"

@@ -3,8 +3,6 @@
 
 #include "tools/eventctl/rows.hpp"
 
-#include <algorithm>
-
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"
 

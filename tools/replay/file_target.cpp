@@ -76,7 +76,6 @@ private:
     done_.events += waiting_;
     waiting_ = 0;
     first_open_.reset();
-    buffer_.clear();
     return {};
   }
 

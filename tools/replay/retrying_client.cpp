@@ -43,9 +43,8 @@ result<tools::http_answer> retrying_client::send(tools::http_request what) {
   what.is_repeatable = true;
   for (int attempt = 0;; ++attempt) {
     auto answer = client_.send(what);
-    if (answer && !is_retriable(answer->status))
-      return answer;
-    if (attempt + 1 >= how_.attempts_max)
+    auto is_final = answer && !is_retriable(answer->status);
+    if (is_final || attempt + 1 >= how_.attempts_max)
       return answer;
     auto asked = answer ? answer->header("Retry-After") : std::string_view{};
     if (!tools::pause_for(pause_after(how_, attempt, asked)))
