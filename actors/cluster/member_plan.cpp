@@ -21,8 +21,7 @@ bool is_of(const raft_server& x, uint64_t node) {
 }
 
 raft_server* find(std::vector<raft_server>& xs, uint64_t id) {
-  auto found = std::find_if(xs.begin(), xs.end(),
-                            [&](const auto& x) { return x.id == id; });
+  auto found = std::ranges::find(xs, id, &raft_server::id);
   return found == xs.end() ? nullptr : &*found;
 }
 
@@ -72,9 +71,8 @@ wanted_voters(const std::vector<raft_server>& now,
         x.role = raft_server_role::voter;
   auto was_there = wanted;
   for (const auto& node : nodes) {
-    auto knows
-      = std::any_of(was_there.begin(), was_there.end(),
-                    [&](const auto& x) { return is_of(x, node.node); });
+    auto knows = std::ranges::any_of(
+      was_there, [&](const auto& x) { return is_of(x, node.node); });
     auto added = asked && asked->what == member_change::kind::add
                  && asked->node == node.node;
     if ((knows || added) && node.connected && node.server != 0)
@@ -125,9 +123,7 @@ member_step next_member_step(const shard_status& now,
     return step;
   }
   for (const auto& x : step.servers) {
-    auto stays = std::any_of(wanted.begin(), wanted.end(),
-                             [&](const auto& y) { return y.id == x.id; });
-    if (stays)
+    if (std::ranges::count(wanted, x.id, &raft_server::id) > 0)
       continue;
     step.server = x.id;
     if (now.leader == x.id) {
@@ -167,10 +163,9 @@ bool has_heir(const shard_status& shard, const std::vector<node_view>& nodes,
               uint64_t self) {
   auto votes = [&](const node_view& x) {
     return shard.servers.empty()
-           || std::any_of(shard.servers.begin(), shard.servers.end(),
-                          [&](const server_status& y) {
-                            return is_voter(y) && y.server == x.server;
-                          });
+           || std::ranges::any_of(shard.servers, [&](const server_status& y) {
+                return is_voter(y) && y.server == x.server;
+              });
   };
   return std::any_of(nodes.begin(), nodes.end(), [&](const node_view& x) {
     return x.node != self && x.connected && !x.leaving

@@ -74,8 +74,7 @@ result<void> membership_state::admit_address(const member_change& x) const {
   for (const auto& y : wiring_.nodes())
     if (y.node != x.node && y.address == x.address && is_member(y.node))
       return failure{ec::invalid_request,
-                     x.address + " is the address of node "
-                       + std::to_string(y.node),
+                     x.address + " is the address of " + node_label(y.node),
                      "address"};
   return {};
 }
@@ -240,11 +239,10 @@ void membership_state::finish(const std::vector<shard_status>& shards,
   if (!asked_)
     return;
   const auto& x = asked_->what;
-  auto is_there = std::any_of(
-    shards[0].servers.begin(), shards[0].servers.end(), [&](const auto& y) {
-      return storage::node_of(y.server) == x.node
-             && (x.what == member_change::kind::remove || is_voter(y));
-    });
+  auto is_there = std::ranges::any_of(shards[0].servers, [&](const auto& y) {
+    return storage::node_of(y.server) == x.node
+           && (x.what == member_change::kind::remove || is_voter(y));
+  });
   // A node that is to be added must be reached first, and vote in the end.
   if (is_there == (x.what == member_change::kind::remove))
     return;

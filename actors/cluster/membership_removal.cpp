@@ -70,8 +70,7 @@ void membership_state::judge(shard_id shard, const shard_status& said) {
   if (belongs || own.out_since_ms == 0)
     own.out_since_ms = belongs ? 0 : now;
   own.is_out = !belongs && now >= own.out_since_ms + removal_sure_ms;
-  auto removed = std::all_of(standings_.begin(), standings_.end(),
-                             [](const standing& x) { return x.is_out; });
+  auto removed = std::ranges::all_of(standings_, &standing::is_out);
   if (removed != (place_ == belonging::removed))
     set_place(removed ? belonging::removed : belonging::member);
 }

@@ -38,7 +38,7 @@ const char* disk_state_name(disk_state x) {
 bool is_changing(const shard_status& x) {
   std::set<uint64_t> seen;
   for (const auto& server : x.servers)
-    if (server.role != static_cast<uint8_t>(storage::raft_server_role::voter)
+    if (!is_voter(server)
         || !seen.insert(storage::node_of(server.server)).second)
       return true;
   return x.changing;

@@ -3,7 +3,6 @@
 
 #include "actors/group/job_names.hpp"
 
-#include <algorithm>
 #include <cstring>
 
 #include "actors/object/document.hpp"

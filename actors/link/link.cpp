@@ -212,13 +212,11 @@ result<void> link_actor::take_answer(uint64_t node, std::string_view bytes) {
     return done;
   }
   auto why = read_failure(in);
-  if (kind != answer_kind::failure || !in.at_end()) {
+  auto is_readable = kind == answer_kind::failure && in.at_end();
+  if (!is_readable)
     why = unreadable_message("an answer");
-    fail(std::move(to), why);
-    return why;
-  }
   fail(std::move(to), why);
-  return {};
+  return is_readable ? result<void>{} : why;
 }
 
 void link_actor::deliver(pending to, caf::message what) {

@@ -83,24 +83,20 @@ const json::value* strict_reader::any(std::string_view key) {
 
 std::optional<std::string> strict_reader::string(std::string_view key) {
   auto* x = any(key);
-  if (!x)
-    return {};
-  if (!x->is_string()) {
+  if (x && x->is_string())
+    return std::string{x->get_string()};
+  if (x)
     refuse(key, mismatch("a string", *x));
-    return {};
-  }
-  return std::string{x->get_string()};
+  return {};
 }
 
 std::optional<int64_t> strict_reader::integer(std::string_view key) {
   auto* x = any(key);
-  if (!x)
-    return {};
-  if (!x->is_int64()) {
+  if (x && x->is_int64())
+    return x->get_int64();
+  if (x)
     refuse(key, mismatch("an integer", *x));
-    return {};
-  }
-  return x->get_int64();
+  return {};
 }
 
 strict_reader strict_reader::object(std::string_view key) {

@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "storage/model/ascii.hpp"
-
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

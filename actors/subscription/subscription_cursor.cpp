@@ -6,7 +6,6 @@
 #include "actors/protocol/group_target.hpp"
 #include "actors/subscription/subscription.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "actors/protocol/error.hpp"

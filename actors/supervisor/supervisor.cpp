@@ -29,6 +29,10 @@ std::string label_of(const subscription_spec& x) {
   return x.namespace_name + "/" + x.name;
 }
 
+failure not_here(const std::string& channel) {
+  return {ec::not_leader, "another node leads the shard of channel " + channel};
+}
+
 } // namespace
 
 void supervisor_state::init(pointer self, supervisor_wiring wiring) {
@@ -46,8 +50,7 @@ int64_t supervisor_state::now_ms() const {
     .count();
 }
 
-// -- starting
-// ------------------------------------------------------------------
+// -- starting -----------------------------------------------------------------
 
 void supervisor_state::start(channel_child& x) {
   auto actor = spawn_log(x);
@@ -131,8 +134,7 @@ void supervisor_state::tick() {
   start_due(due_subscriptions_, subscriptions_);
 }
 
-// -- ending
-// --------------------------------------------------------------------
+// -- ending -------------------------------------------------------------------
 
 void supervisor_state::end(const caf::actor_addr& address,
                            const caf::error& why) {
@@ -186,22 +188,13 @@ void supervisor_state::tell_restart(const std::string& what,
                + std::to_string(delay_ms) + " ms");
 }
 
-// -- requests
-// ------------------------------------------------------------------
-
-namespace {
-
-failure not_here(const std::string& what) {
-  return {ec::not_leader, "another node leads the shard of " + what};
-}
-
-} // namespace
+// -- requests -----------------------------------------------------------------
 
 caf::result<channel_actor>
 supervisor_state::open(const channel_info& info,
                        const channel_settings& settings) {
   if (stopping_ || !leads(info.shard))
-    return to_caf(not_here("channel " + label_of(info)));
+    return to_caf(not_here(label_of(info)));
   auto [found, fresh] = channels_.try_emplace(info.id);
   auto& x = found->second;
   auto has_new_topic = x.settings.topic != settings.topic;
@@ -265,13 +258,12 @@ supervisor_state::follow(const subscription_spec& spec) {
       self_->send(x.actor, atom::configure_v, x.spec);
     return x.actor;
   }
-  auto* owner = channel_named(spec.namespace_name + "/" + spec.channel);
+  auto channel = spec.namespace_name + "/" + spec.channel;
+  auto* owner = channel_named(channel);
   if (stopping_ || (owner == nullptr && wiring_.map))
-    return to_caf(
-      not_here("channel " + spec.namespace_name + "/" + spec.channel));
+    return to_caf(not_here(channel));
   if (owner == nullptr)
-    return to_caf(failure{ec::not_found, "no channel " + spec.namespace_name
-                                           + "/" + spec.channel});
+    return to_caf(failure{ec::not_found, "no channel " + channel});
   auto& x = subscriptions_[spec.uid];
   x.spec = spec;
   // Known before it runs, so that it ends with its channel all the same.
@@ -331,8 +323,7 @@ void supervisor_state::forget_cursor(leaving_child x) {
           [promise](const caf::error& why) mutable { promise.deliver(why); });
 }
 
-// -- the actor
-// -----------------------------------------------------------------
+// -- the actor ----------------------------------------------------------------
 
 supervisor_node_actor::behavior_type supervisor(supervisor_state::pointer self,
                                                 supervisor_wiring wiring) {

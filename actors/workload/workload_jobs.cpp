@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <csignal>
-#include <utility>
 
 #include "actors/workload/workload_core.hpp"
 

@@ -3,7 +3,6 @@
 
 #include "storage/state/lone_shard.hpp"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 

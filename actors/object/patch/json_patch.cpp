@@ -118,8 +118,10 @@ public:
     if (!path)
       return path.error();
     path_ = string_at(members, "path");
-    if (op_ == "remove")
-      return failed(take(*path));
+    if (op_ == "remove") {
+      auto taken = take(*path);
+      return taken ? result<void>{} : taken.error();
+    }
     if (op_ == "move" || op_ == "copy")
       return transfer(members, *path);
     if (op_ != "add" && op_ != "replace" && op_ != "test")
@@ -158,10 +160,6 @@ private:
   }
 
   failure missing() const { return unfit("there is no such field"); }
-
-  static result<void> failed(const result<json::value>& x) {
-    return x ? result<void>{} : x.error();
-  }
 
   result<pointer> read_pointer(const json::object& members,
                                std::string_view key) const {
