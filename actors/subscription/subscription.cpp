@@ -70,10 +70,8 @@ void subscription_state::on_cursor(const std::string& bytes,
     pump();
     return;
   }
-  if (from->epoch == channel.info.epoch && from->low <= channel.end) {
-    begin(*from, true);
-    return;
-  }
+  if (from->epoch == channel.info.epoch && from->low <= channel.end)
+    return begin(*from, true);
   // An in-memory channel begins again at 0 in each of its lives, and so does a
   // topic that was replaced.
   if (partition_in(spec.channel))
@@ -203,16 +201,13 @@ void subscription_state::seek_in(const channel_status& channel,
                        + std::to_string(limit.value),
                      limit.value}));
   };
-  if (request.offset < channel.earliest) {
-    refuse(ec::offset_trimmed, " was removed by retention; the earliest is ",
-           channel.earliest);
-    return;
-  }
-  if (request.offset > channel.end) {
-    refuse(ec::offset_out_of_range, " is beyond the channel's end ",
-           channel.end);
-    return;
-  }
+  if (request.offset < channel.earliest)
+    return refuse(ec::offset_trimmed,
+                  " was removed by retention; the earliest is ",
+                  channel.earliest);
+  if (request.offset > channel.end)
+    return refuse(ec::offset_out_of_range, " is beyond the channel's end ",
+                  channel.end);
   if (window.epoch() != channel.info.epoch)
     begin_epoch(channel.info.epoch);
   history.on_seek(window.to_cursor(0), window.touched().value,

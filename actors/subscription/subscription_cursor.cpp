@@ -119,10 +119,8 @@ void subscription_state::answer_rest(int64_t now) {
   auto is_durable
     = !placed
       || (window.in_flight() == 0 && commits.durable() >= window.version());
-  if (!is_durable && now < rest_deadline_ms) {
-    wake_at(rest_deadline_ms);
-    return;
-  }
+  if (!is_durable && now < rest_deadline_ms)
+    return wake_at(rest_deadline_ms);
   for (auto& x : std::exchange(rest_promises, {}))
     x.deliver(caf::unit);
 }

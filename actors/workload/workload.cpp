@@ -30,21 +30,12 @@ constexpr int64_t quiet_process_ms = 3'600'000;
 
 constexpr size_t tail_bytes_max = 1'024;
 
-/// Returns five of the characters that Kubernetes uses in generated names.
-std::string random_end(const std::string& uid) {
-  constexpr std::string_view letters = "bcdfghjklmnpqrstvwxz2456789";
-  std::string made;
-  for (auto x = stable_hash(uid); made.size() < 5; x /= letters.size())
-    made += letters[x % letters.size()];
-  return made;
-}
-
 } // namespace
 
 workload_impl::workload_impl(caf::actor_config& config, workload_wiring wiring,
                              workload_order order)
   : workload_actor::base(config), wiring_(std::move(wiring)),
-    core_([this] { return random_end(wiring_.new_uid()); },
+    core_([this] { return generated_name("", wiring_.new_uid()); },
           [this] { return *wiring_.processes > crowded_processes; }) {
   core_.configure(std::move(order));
 }

@@ -73,10 +73,9 @@ public:
   void merge(const schema& shape, json::object& target,
              const json::object& patch, const std::string& path) {
     if (auto* word = patch.if_contains(patch_word)) {
-      if (*word == "delete" || *word == "replace")
-        target.clear();
-      else
+      if (*word != "delete" && *word != "replace")
         return refuse(path, "$patch must be delete or replace");
+      target.clear();
       if (*word == "delete")
         return;
     }
@@ -222,7 +221,7 @@ private:
                             const json::array& order) {
     auto ranks = places_of(shape, order);
     std::vector<placed> others;
-    std::vector<std::pair<size_t, placed>> named;
+    std::multimap<size_t, placed> named;
     for (auto& x : list) {
       auto branch = branch_of(shape, x).value_or("");
       auto old = before.find(branch);
@@ -230,13 +229,10 @@ private:
       if (old != before.end())
         one.before = old->second;
       if (auto rank = ranks.find(branch); rank != ranks.end())
-        named.emplace_back(rank->second, std::move(one));
+        named.emplace(rank->second, std::move(one));
       else
         others.push_back(std::move(one));
     }
-    std::stable_sort(
-      named.begin(), named.end(),
-      [](const auto& a, const auto& b) { return a.first < b.first; });
     std::vector<placed> first;
     first.reserve(named.size());
     for (auto& [rank, one] : named)
