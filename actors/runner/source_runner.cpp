@@ -153,7 +153,7 @@ void source_runner::refresh(const std::string& key) {
   x.node = seen.node;
   // The shard may have been lost and won again.
   if (std::exchange(x.gone, false))
-    core.source_reports.put(key + ' ', x.report);
+    core.source_reports.put(key + ' ', std::exchange(x.report, {}));
   uids_[key] = uid;
   order(x, *row->object->kind, *document);
 }
@@ -310,6 +310,8 @@ void source_runner::remove(const std::string& uid) {
   if (auto known = uids_.find(x.key);
       known != uids_.end() && known->second == uid) {
     uids_.erase(known);
+    for (auto& last : core.source_reports.with_prefix(x.key + ' '))
+      x.report = std::move(last);
     core.source_reports.erase(x.key + ' ');
   }
   x.gone = true;
@@ -381,10 +383,12 @@ void source_runner::take(source_report report) {
     set_report(found->second, std::move(report));
 }
 
+/// A report is large, so the child keeps it only while the table does not.
 void source_runner::set_report(child& x, source_report report) {
-  x.report = std::move(report);
-  if (!x.gone)
-    core.source_reports.put(x.key + ' ', x.report);
+  if (x.gone)
+    x.report = std::move(report);
+  else
+    core.source_reports.put(x.key + ' ', std::move(report));
 }
 
 } // namespace eventd::actors

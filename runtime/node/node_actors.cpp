@@ -192,10 +192,10 @@ void node::spawn_services() {
   group_proxy_
     = actors::make_group_proxy(*system_, directory.forwarding, sending.check,
                                {hosts_, gateway_->service_check()});
+  // Each source and subscription has a copy of the router.
+  auto own = std::make_shared<const std::vector<std::string>>(sending.own_urls);
   router_ = {sending.http, channel_sender_, group_proxy_, hosts_,
-             [own = sending.own_urls](std::string_view url) {
-               return actors::may_be_channel(url, own);
-             }};
+             [own](auto url) { return actors::may_be_channel(url, *own); }};
   make_engines();
   actors::supervisor_wiring wiring;
   wiring.engines = engines_;

@@ -60,20 +60,17 @@ void with_crowd(const eventd_node& node, const std::string& verb) {
   }
 }
 
-/// Returns how many sources are ready.
-size_t ready_sources(const eventd_node& node) {
-  auto list = json::parse(node.get(crowd_path).body);
-  size_t n = 0;
-  for (const auto& source : list.at("items").as_array()) {
-    const auto* all
-      = source.as_object().contains("status")
-          ? source.at("status").as_object().if_contains("conditions")
-          : nullptr;
-    if (all)
-      for (const auto& x : all->as_array())
-        n += x.at("type") == "Ready" && x.at("status") == "True" ? 1 : 0;
-  }
-  return n;
+/// Asks for one source. A list of all would itself take a megabyte or two of
+/// the node's memory.
+bool is_source_ready(const eventd_node& node, size_t number) {
+  auto path = crowd_path + "/ping-" + std::to_string(number);
+  auto source = json::parse(node.get(path).body);
+  boost::system::error_code missing;
+  if (const auto* all = source.find_pointer("/status/conditions", missing))
+    for (const auto& x : all->as_array())
+      if (x.at("type") == "Ready")
+        return x.at("status") == "True";
+  return false;
 }
 
 } // namespace
@@ -89,15 +86,18 @@ TEST_CASE("1 000 sources share the threads and files of a node, and little "
   auto files = running.files_open();
   auto memory = running.resident_bytes();
   with_crowd(node, "apply");
-  REQUIRE(eventually([&] { return ready_sources(node) == crowd; }));
-  CHECK(running.threads() == threads);
+  for (size_t i = 0; i < crowd; ++i)
+    REQUIRE(eventually([&] { return is_source_ready(node, i); }));
+  CHECK(running.threads() <= threads); // An idle one may have ended.
   // A connection of the test may still be open, and the log grows by files.
   CHECK(running.files_open() < files + 20);
   auto grown = running.resident_bytes() - memory;
   INFO("grown by " << grown / crowd << " bytes a source");
   CHECK((is_sanitized || grown < crowd * bytes_a_source_max));
   with_crowd(node, "delete");
-  CHECK(eventually([&] { return ready_sources(node) == 0; }));
+  CHECK(eventually([&] {
+    return json::parse(node.get(crowd_path).body).at("items") == json::array{};
+  }));
 }
 
 } // namespace eventd::tests
