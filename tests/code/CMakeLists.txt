@@ -9,8 +9,8 @@ set(properties LABELS code RUN_SERIAL TRUE TIMEOUT 7200
 if(NOT EVENTD_SANITIZE)
   set(alone ${CMAKE_SOURCE_DIR}/tools/tidy/alone)
   add_test(NAME headers COMMAND ${alone} headers)
-  add_test(NAME single-files COMMAND ${alone} recent)
-  add_test(NAME soak/single-files COMMAND ${alone} sources)
+  add_test(NAME single-files COMMAND ${alone} sources)
+  add_test(NAME soak/single-files COMMAND ${alone} all)
   set_tests_properties(headers single-files soak/single-files
     PROPERTIES ${properties} SKIP_RETURN_CODE 77)
   set_property(TEST soak/single-files PROPERTY LABELS soak)
