@@ -91,7 +91,7 @@ endfunction()
 # With EVENTD_UNITY those of a folder are compiled as one. JOIN goes further:
 # each pattern makes one unit of all files whose paths it is the first to match.
 # Larger units build faster from nothing, but a change to one file compiles its
-# whole unit. So join only what a slow core compiles in about 45 seconds.
+# whole unit. So join only what a slow core compiles in less than a minute.
 # What is shipped keeps to folders, because GCC inlines less in a large unit.
 function(eventd_unity target)
   if(NOT EVENTD_UNITY)
