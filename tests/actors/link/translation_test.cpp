@@ -31,7 +31,8 @@ std::string wire_text(const std::vector<std::string>& parts) {
 struct wire_world : tests::actor_fixture {
   std::string bytes(call_part part, caf::message x, uint32_t version) {
     std::string made;
-    REQUIRE(put_message(system, made, call, part, std::move(x), version));
+    auto is_put = put_message(system, made, call, part, std::move(x), version);
+    REQUIRE(is_put);
     return made;
   }
 
@@ -39,8 +40,8 @@ struct wire_world : tests::actor_fixture {
   template <class... Ts>
   std::string released(Ts... xs) {
     std::string made;
-    REQUIRE(put_message(system, made, {}, call_part::request,
-                        caf::make_message(std::move(xs)...), 1));
+    auto x = caf::make_message(std::move(xs)...);
+    REQUIRE(put_message(system, made, {}, call_part::request, x, 1));
     return made;
   }
 

@@ -42,7 +42,7 @@ TEST_CASE("each waiter keeps its own time", "[net][wakeup]") {
     context.run_one();
   context.poll(); // It would not return if the last one kept waking up.
   CHECK(notes.find('c') == std::string::npos);
-  is_over = true;
+  is_over = true; // NOLINT(clang-analyzer-deadcode.*): the waiter reads it
   x.notify();
   context.run();
   CHECK(notes.ends_with('c'));
