@@ -21,9 +21,9 @@ eventd_module(NAME runtime
     PkgConfig::rdkafka PkgConfig::engines eventd_console_files
   PRECOMPILED gateway json log
   JOIN "(text|cloudevents|config|observe|api)/" "engine/"
-    "(schedule|net|delivery)/" "(access|backup|file|program)/"
+    "(schedule|net|delivery)/" "(access|backup)/"
     "(host|cluster)/" "(bus|server)/" "(http|serving|console)/"
-    "(websocket|session|rancher)/" "(rest|kube)/")
+    "(websocket|session|rancher)/" "(rest|kube)/" "(file|program)/")
 eventd_uses_asio(eventd_runtime)
 target_compile_definitions(eventd_runtime PRIVATE
   EVENTD_VERSION="${PROJECT_VERSION}")
