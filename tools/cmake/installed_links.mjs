@@ -4,8 +4,8 @@
 // usage: node installed_links.mjs DOCS DATA
 //
 // Makes the links in the installed pages below DOCS work. A link to a file of
-// tools/deploy follows it to DATA. The source code is not installed, so of a
-// link to it only the text stays.
+// tools/deploy follows it to DATA. The source code is not installed, so a
+// link to it becomes plain text.
 import fs from 'node:fs';
 import path from 'node:path';
 import process from 'node:process';
