@@ -35,10 +35,7 @@ void channel_state::begin_clocks(const channel_place& place) {
   clock_ = storage::log_clock{place.logged_at, wiring_.wall_ms(), steady_ms()};
   stored_at_ = place.stored_at;
   timed_ms_ = steady_ms();
-  // Without the steps, a search by time may start too early, but misses no
-  // event.
-  if (auto steps = storage::clock_steps::decode(place.clock_steps); steps)
-    clock_steps_ = std::move(*steps);
+  clock_steps_ = place.clock_steps;
 }
 
 /// Returns the wall time for the next entry, which begins at `first`.

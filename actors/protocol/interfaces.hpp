@@ -157,8 +157,8 @@ using shard_actor = replica_actor::extend<
   caf::replies_to<atom::stop>::with<caf::unit_t>,
   // Where the replica stands. Never fails.
   caf::replies_to<atom::status>::with<shard_status>,
-  // Changes the servers to this encoded configuration; answers when it is
-  // committed. Fails: not_leader, conflict, invalid_request.
+  // Appends a change of the servers, in libraft's encoding, to the log; answers
+  // when it is committed. Fails: not_leader, conflict, invalid_request.
   caf::replies_to<atom::change, std::string>::with<raft_index>,
   // Brings a server that does not vote up to date. Fails: not_leader.
   caf::replies_to<atom::promote, uint64_t>::with<raft_index>,

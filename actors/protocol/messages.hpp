@@ -14,6 +14,7 @@
 #include "actors/protocol/group_hints.hpp"
 #include "actors/protocol/resolved_destination.hpp"
 #include "actors/protocol/resource_calls.hpp"
+#include "storage/log/clock_steps.hpp"
 #include "storage/model/event.hpp"
 #include "storage/model/units.hpp"
 
@@ -207,7 +208,7 @@ struct channel_place {
   log_time logged_at;       ///< Log time of the last entry.
   log_time stored_at;       ///< Wall time of the last entry.
   raft_term term;           ///< Of the leader that says so.
-  std::string clock_steps;  ///< As `storage::clock_steps` encodes itself.
+  storage::clock_steps clock_steps;
 };
 
 /// Where retention puts a channel's start.

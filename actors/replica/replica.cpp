@@ -147,8 +147,10 @@ void replica_state::answer_places() {
       answer.bytes_end = row->bytes_end;
       answer.logged_at = row->logged_at;
       answer.stored_at = row->stored_at;
-      answer.clock_steps
-        = state_.cursor_of(storage::clock_steps::row_of(x.channel));
+      // Without them, a search by time may start too early, but misses nothing.
+      if (auto steps = storage::clock_steps::decode(
+            state_.cursor_of(storage::clock_steps::row_of(x.channel))))
+        answer.clock_steps = std::move(*steps);
       queue_.expect(x.channel, row->end);
     }
     x.promise.deliver(answer);
