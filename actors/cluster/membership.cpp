@@ -128,8 +128,8 @@ void membership_state::call(shard_id shard,
 // -- what operators ask
 // --------------------------------------------------------
 
-caf::result<std::string> membership_state::status() {
-  auto promise = self_->make_response_promise<std::string>();
+caf::result<cluster_view> membership_state::status() {
+  auto promise = self_->make_response_promise<cluster_view>();
   look(sources::leaders,
        [this, promise](std::vector<shard_status> shards) mutable {
          promise.deliver(render(shards));

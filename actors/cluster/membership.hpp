@@ -19,6 +19,7 @@
 
 #include "actors/cluster/member_plan.hpp"
 #include "actors/cluster/shard_map.hpp"
+#include "actors/protocol/cluster_view.hpp"
 #include "actors/protocol/interfaces.hpp"
 
 namespace eventd::actors {
@@ -62,20 +63,20 @@ public:
 
   void init(pointer self, membership_wiring wiring);
 
-  caf::result<std::string> status();
-  caf::result<std::string> change(const member_change& x);
+  caf::result<cluster_view> status();
+  caf::result<cluster_view> change(const member_change& x);
   void tick();
 
 private:
   struct asked_change {
     member_change what;
     /// Of all who asked for it, the first one first.
-    std::vector<caf::typed_response_promise<std::string>> promises;
+    std::vector<caf::typed_response_promise<cluster_view>> promises;
     int64_t deadline_ms = 0;
     bool changed = false;   ///< Something had to be done.
     bool handed_on = false; ///< Others may have done it.
 
-    void answer(const result<std::string>& done);
+    void answer(const result<cluster_view>& done);
   };
   /// What is known of this node's place in one shard.
   struct standing {
@@ -88,7 +89,7 @@ private:
   int64_t now_ms() const;
   void ask_coordinator(uint64_t owner, const member_change& x,
                        int64_t patience_ms,
-                       std::function<void(result<std::string>)> then);
+                       std::function<void(result<cluster_view>)> then);
   void take_on(asked_change x);
   void refuse_if_too_old(const std::vector<node_view>& nodes);
   void hand_on();
@@ -110,10 +111,8 @@ private:
   void call(shard_id shard, std::function<void(result<raft_index>)> then,
             Ts... xs);
   /// `changed` is of the answer to a change.
-  std::string render(const std::vector<shard_status>& shards,
-                     std::optional<bool> changed = {}) const;
-  /// An answer to a change without its `changed`.
-  static std::string without_changed(const std::string& answer);
+  cluster_view render(const std::vector<shard_status>& shards,
+                      std::optional<bool> changed = {}) const;
 
   void learn(const shard_status& first);
   void look_for_removal(const std::vector<shard_status>& shards);

@@ -45,7 +45,7 @@ failure busy_with(const member_change& x) {
 
 } // namespace
 
-void membership_state::asked_change::answer(const result<std::string>& done) {
+void membership_state::asked_change::answer(const result<cluster_view>& done) {
   for (auto& x : std::exchange(promises, {})) {
     if (done)
       x.deliver(*done);
@@ -125,7 +125,7 @@ void membership_state::refuse_if_too_old(const std::vector<node_view>& nodes) {
   asked_.reset();
 }
 
-caf::result<std::string> membership_state::change(const member_change& x) {
+caf::result<cluster_view> membership_state::change(const member_change& x) {
   auto owner = wiring_.map->owner(shard_id{0});
   if (owner == 0)
     return to_caf(
@@ -134,9 +134,9 @@ caf::result<std::string> membership_state::change(const member_change& x) {
                                 : std::string{why_outside(place_)}});
   if (owner != wiring_.map->self()) {
     // Its leader coordinates.
-    auto promise = self_->make_response_promise<std::string>();
+    auto promise = self_->make_response_promise<cluster_view>();
     ask_coordinator(owner, x, change_patience_ms,
-                    [this, x, promise](result<std::string> done) mutable {
+                    [this, x, promise](result<cluster_view> done) mutable {
                       if (done)
                         promise.deliver(std::move(*done));
                       else if (done.error() == ec::unreachable)
@@ -147,7 +147,7 @@ caf::result<std::string> membership_state::change(const member_change& x) {
     return promise;
   }
   if (asked_ && asked_->what == x && asked_->promises.size() < askers_max) {
-    asked_->promises.push_back(self_->make_response_promise<std::string>());
+    asked_->promises.push_back(self_->make_response_promise<cluster_view>());
     return asked_->promises.back();
   }
   if (auto ok = admit(x); !ok)
@@ -157,7 +157,7 @@ caf::result<std::string> membership_state::change(const member_change& x) {
   if (asked_)
     asked_->answer(failure{ec::conflict, "cancelled by remove"});
   asked_ = asked_change{x,
-                        {self_->make_response_promise<std::string>()},
+                        {self_->make_response_promise<cluster_view>()},
                         now_ms() + change_patience_ms};
   wiring_.note("cluster: " + describe(x));
   return asked_->promises.back();
@@ -165,14 +165,14 @@ caf::result<std::string> membership_state::change(const member_change& x) {
 
 void membership_state::ask_coordinator(
   uint64_t owner, const member_change& x, int64_t patience_ms,
-  std::function<void(result<std::string>)> then) {
+  std::function<void(result<cluster_view>)> then) {
   call_address to;
   to.node = owner;
   to.kind = call_target::membership;
   self_
     ->request(wiring_.link, std::chrono::milliseconds(patience_ms),
               atom::call_v, to, caf::make_message(atom::change_v, x))
-    .then([then](std::string& done) { then(std::move(done)); },
+    .then([then](cluster_view& done) { then(std::move(done)); },
           [then](const caf::error& why) { then(from_caf(why)); });
 }
 
@@ -200,9 +200,10 @@ void membership_state::hand_on() {
   asked_.reset();
   auto left_ms = std::max<int64_t>(x.deadline_ms - now_ms(), 1);
   ask_coordinator(owner, x.what, left_ms,
-                  [this, x](result<std::string> done) mutable {
+                  [this, x](result<cluster_view> done) mutable {
                     if (done) {
-                      x.answer(without_changed(*done));
+                      done->document.erase("changed");
+                      x.answer(done);
                     } else if (done.error() == ec::not_leader
                                || done.error() == ec::unreachable) {
                       // It moved once more, or cannot be reached.

@@ -4,7 +4,8 @@
 #include <algorithm>
 #include <set>
 
-#include <boost/json.hpp>
+#include <boost/json/array.hpp>
+#include <boost/json/value.hpp>
 
 #include "actors/cluster/membership.hpp"
 #include "storage/raft/server_id.hpp"
@@ -90,17 +91,8 @@ json::object shard_row(uint32_t shard, const shard_status& x,
 
 } // namespace
 
-std::string membership_state::without_changed(const std::string& answer) {
-  boost::system::error_code wrong;
-  auto made = json::parse(answer, wrong);
-  if (wrong || !made.is_object())
-    return answer;
-  made.get_object().erase("changed");
-  return json::serialize(made);
-}
-
-std::string membership_state::render(const std::vector<shard_status>& shards,
-                                     std::optional<bool> changed) const {
+cluster_view membership_state::render(const std::vector<shard_status>& shards,
+                                      std::optional<bool> changed) const {
   auto views = wiring_.nodes();
   json::array nodes;
   for (const auto& x : views) {
@@ -138,7 +130,7 @@ std::string membership_state::render(const std::vector<shard_status>& shards,
   };
   if (changed)
     made["changed"] = *changed;
-  return json::serialize(made);
+  return {std::move(made)};
 }
 
 } // namespace eventd::actors

@@ -170,6 +170,18 @@ result<void> read_payload(const std::string& text, append_report& x) {
   return {};
 }
 
+std::string payload_text(const cluster_view& x) {
+  return json::serialize(x.document);
+}
+
+result<void> read_payload(const std::string& text, cluster_view& x) {
+  auto document = parse_document(text);
+  if (!document)
+    return document.error();
+  x.document = std::move(*document);
+  return {};
+}
+
 /// Each report is a JSON object, so a newer version can add members.
 std::vector<std::string> payload_text(const std::vector<source_report>& all) {
   std::vector<std::string> texts;

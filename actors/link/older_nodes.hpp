@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/host/engine_driver.hpp"
+#include "actors/protocol/cluster_view.hpp"
 #include "actors/protocol/messages.hpp"
 #include "actors/protocol/node_requests.hpp"
 #include "actors/protocol/sources.hpp"
@@ -34,6 +35,8 @@ inline void from_older_node(report_query&) {}
 // Payloads whose text is older than named fields.
 std::string payload_text(const append_report& x);
 result<void> read_payload(const std::string& text, append_report& x);
+std::string payload_text(const cluster_view& x);
+result<void> read_payload(const std::string& text, cluster_view& x);
 std::vector<std::string> payload_text(const std::vector<source_report>& all);
 result<void> read_payload(const std::vector<std::string>& texts,
                           std::vector<source_report>& all);

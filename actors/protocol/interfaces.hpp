@@ -43,7 +43,8 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(eventd::actors::report_query)
 /// fail with `ec::shutting_down` and `ec::actor_died`.
 namespace eventd::actors {
 
-// sources.hpp has these, and brings Boost.JSON along.
+// The headers of these bring Boost.JSON along.
+struct cluster_view;
 struct hook_request;
 struct hook_response;
 struct source_report;
@@ -347,10 +348,10 @@ using controller_actor = store_actor::extend_with<shard_watcher_actor>::
 
 /// The interface of MEMBERSHIP. Thread: scheduler.
 using cluster_actor = caf::typed_actor<
-  // The cluster as this node sees it, as JSON. Never fails.
-  caf::replies_to<atom::status>::with<std::string>,
-  // Answers the cluster as JSON when the change is done.
+  // The cluster as this node sees it. Never fails.
+  caf::replies_to<atom::status>::with<cluster_view>,
+  // Answers the cluster when the change is done.
   // Fails: invalid_request, not_found, already_exists, conflict, timeout.
-  caf::replies_to<atom::change, member_change>::with<std::string>>;
+  caf::replies_to<atom::change, member_change>::with<cluster_view>>;
 
 } // namespace eventd::actors

@@ -5,8 +5,10 @@
 #include <string>
 #include <string_view>
 
+#include <boost/json/serialize.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/protocol/cluster_view.hpp"
 #include "runtime/config/node_address.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/rest/routes.hpp"
@@ -23,7 +25,7 @@ constexpr uint64_t change_timeout_s = 600;
 /// `{"id":4,"address":"HOST:PORT"}`, with the longest of names.
 constexpr size_t node_bytes_max = 4'096;
 
-using actors::member_change;
+using actors::cluster_view, actors::member_change;
 
 failure bad_field(std::string text, std::string field) {
   return {ec::invalid_request, std::move(text), std::move(field)};
@@ -77,7 +79,7 @@ task<result<member_change>> read_change(http_session& session) {
   co_return member_change{verb, *node, {}};
 }
 
-task<result<std::string>> carry_out(http_session& session) {
+task<result<cluster_view>> carry_out(http_session& session) {
   auto cluster = session.shared().wiring.cluster;
   if (!cluster)
     co_return failure{ec::not_found, "this node is not part of a cluster"};
@@ -90,7 +92,7 @@ task<result<std::string>> carry_out(http_session& session) {
   auto wanted = co_await read_change(session);
   if (!wanted)
     co_return wanted.error();
-  auto done = co_await find_owner<std::string>([&] {
+  auto done = co_await find_owner<cluster_view>([&] {
     return session.bus().asks().wait_for(change_timeout_s, cluster,
                                          actors::atom::change_v, *wanted);
   });
@@ -107,7 +109,8 @@ task<> handle_cluster(http_session& session) {
   auto answer = co_await carry_out(session);
   if (!answer)
     co_return co_await session.fail_as_node(answer.error());
-  co_await session.answer_uncached("application/json", *answer);
+  auto text = boost::json::serialize(answer->document);
+  co_await session.answer_uncached("application/json", text);
 }
 
 } // namespace eventd::runtime

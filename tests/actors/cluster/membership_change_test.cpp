@@ -128,7 +128,7 @@ TEST_CASE_METHOD(membership_world,
   cluster->calls.clear();
   auto x = change("add", 4, address_of(4));
   REQUIRE(x.code() == ec::none);
-  CHECK(x.value() == "the other's answer");
+  CHECK(x.value().document == cluster->answer);
   REQUIRE(cluster->calls.size() == 1);
   CHECK(cluster->calls[0].node == 2);
   CHECK(cluster->calls[0].kind == call_target::membership);
@@ -152,7 +152,7 @@ TEST_CASE_METHOD(membership_world,
     cluster->link_works = true;
     advance(1'000);
     REQUIRE(asked.code() == ec::none);
-    CHECK(asked.value() == "the other's answer");
+    CHECK(asked.value().document == cluster->answer);
     CHECK(std::any_of(
       cluster->calls.begin(), cluster->calls.end(), [](const auto& to) {
         return to.kind == call_target::membership && to.node == 3;
@@ -201,7 +201,7 @@ TEST_CASE_METHOD(membership_world,
   advance(1'000);
   REQUIRE(first.code() == ec::none);
   REQUIRE(second.code() == ec::none);
-  CHECK(first.value() == second.value());
+  CHECK(first.value().document == second.value().document);
   CHECK(change("remove", 3).code() == ec::not_found);
 }
 
@@ -248,7 +248,7 @@ TEST_CASE_METHOD(membership_world,
   advance(4'000);
   REQUIRE(x.code() == ec::none);
   CHECK_FALSE(cluster->steps.empty());
-  CHECK_FALSE(boost::json::parse(x.value()).at("changed").as_bool());
+  CHECK_FALSE(x.value().document.at("changed").as_bool());
 }
 
 TEST_CASE_METHOD(membership_world,
@@ -259,15 +259,15 @@ TEST_CASE_METHOD(membership_world,
   auto x = change("remove", 1);
   advance(1'000);
   CHECK_FALSE(x.answered());
-  cluster->answer = R"({"self":2,"changed":false})";
+  cluster->answer = {{"self", 2}, {"changed", false}};
   cluster->link_works = true;
   advance(1'000);
   REQUIRE(x.code() == ec::none);
-  CHECK(x.value() == R"({"self":2})");
+  CHECK(x.value().document == boost::json::object{{"self", 2}});
   // What it is told right away passes as it is.
   auto second = change("remove", 1);
   REQUIRE(second.code() == ec::none);
-  CHECK(second.value() == cluster->answer);
+  CHECK(second.value().document == cluster->answer);
 }
 
 TEST_CASE_METHOD(

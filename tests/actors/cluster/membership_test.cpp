@@ -137,9 +137,9 @@ TEST_CASE_METHOD(membership_world,
   cluster->nodes.push_back({4, address_of(4), server, true, "0.1.0"});
   advance(2'000);
   REQUIRE(x.code() == ec::none);
-  CHECK(boost::json::parse(x.value()).at("changed").as_bool());
-  CHECK(boost::json::parse(x.value())
-          .at("shards")
+  CHECK(x.value().document.at("changed").as_bool());
+  CHECK(x.value()
+          .document.at("shards")
           .at(1)
           .at("replicas")
           .as_array()
@@ -232,7 +232,7 @@ TEST_CASE_METHOD(membership_world,
   CHECK_FALSE(again.answered());
   advance(400);
   REQUIRE(again.code() == ec::none);
-  CHECK_FALSE(boost::json::parse(again.value()).at("changed").as_bool());
+  CHECK_FALSE(again.value().document.at("changed").as_bool());
   CHECK(cluster->steps.size() == did.size());
 }
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include <boost/json/object.hpp>
-#include <boost/json/parse.hpp>
+#include <boost/json/value.hpp>
 #include <caf/actor_cast.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/exit_reason.hpp>
@@ -48,7 +48,7 @@ struct member_cluster {
   std::optional<actors::shard_status> elsewhere_1; ///< And of shard 1.
   std::vector<actors::call_address> calls;   ///< That the link was to carry.
   std::deque<failure> refusals;              ///< Of the next promotions.
-  std::string answer = "the other's answer"; ///< Of another MEMBERSHIP.
+  boost::json::object answer{{"self", 2}}; ///< Of another MEMBERSHIP.
   bool link_works = true;
   ec link_trouble = ec::not_leader; ///< What a call fails with else.
   std::shared_ptr<actors::shard_map> map
@@ -145,7 +145,7 @@ inline caf::behavior run_fake_member_link(caf::event_based_actor* self,
       if (!x->link_works)
         return to_caf(failure{x->link_trouble, "the other side is away"});
       if (to.kind == call_target::membership)
-        return caf::make_message(x->answer);
+        return caf::make_message(cluster_view{x->answer});
       if (x->elsewhere && to.shard == shard_id{0})
         return caf::make_message(*x->elsewhere);
       if (x->elsewhere_1 && to.shard == shard_id{1})
@@ -217,23 +217,24 @@ public:
     return "127.0.0." + std::to_string(node) + ":7001";
   }
 
-  inquiry<std::string> change(const std::string& verb, uint64_t node,
-                              const std::string& address = {}) {
+  inquiry<actors::cluster_view> change(const std::string& verb, uint64_t node,
+                                       const std::string& address = {}) {
     using actors::member_verbs;
     auto kind = std::ranges::find(member_verbs, verb) - member_verbs.begin();
     actors::member_change x{static_cast<actors::member_change::kind>(kind),
                             node, address};
-    auto y
-      = inquire<std::string>(system, membership, actors::atom::change_v, x);
+    auto y = inquire<actors::cluster_view>(system, membership,
+                                           actors::atom::change_v, x);
     run();
     return y;
   }
 
   boost::json::object status() {
-    auto y = inquire<std::string>(system, membership, actors::atom::status_v);
+    auto y = inquire<actors::cluster_view>(system, membership,
+                                           actors::atom::status_v);
     run();
     REQUIRE(y.code() == ec::none);
-    return boost::json::parse(y.value()).as_object();
+    return y.value().document;
   }
 
   member_cluster_ptr cluster = std::make_shared<member_cluster>();

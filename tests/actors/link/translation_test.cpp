@@ -186,6 +186,17 @@ TEST_CASE_METHOD(wire_world, "a change of members is sent as three values",
         == ec::invalid_request);
 }
 
+TEST_CASE_METHOD(wire_world, "a view of the cluster is sent as JSON",
+                 "[actors][link][versions]") {
+  call = {call_target::membership, atom::change::value};
+  check_form(call_part::answer,
+             cluster_view{json::object{{"self", 2}, {"changed", true}}},
+             std::string{R"({"self":2,"changed":true})"});
+  auto cut = released(std::string{R"({"self":)"});
+  CHECK(payload<cluster_view>(call_part::answer, cut).error()
+        == ec::invalid_request);
+}
+
 TEST_CASE_METHOD(wire_world, "an older node is asked for reports by one prefix",
                  "[actors][link][versions]") {
   call = {call_target::supervisor, atom::subs::value};

@@ -7,6 +7,7 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/protocol/cluster_view.hpp"
 #include "actors/protocol/registration.hpp"
 #include "actors/protocol/sources.hpp"
 #include "runtime/http/http_protocol.hpp"
@@ -249,13 +250,15 @@ fake_supervisor(actors::supervisor_actor::pointer,
 actors::cluster_actor::behavior_type
 fake_cluster(actors::cluster_actor::pointer, no_arguments) {
   return {
-    [](atom::status) { return std::string{"{\"self\":1}"}; },
+    [](atom::status) {
+      return actors::cluster_view{boost::json::object{{"self", 1}}};
+    },
     [](atom::change,
-       const actors::member_change& x) -> caf::result<std::string> {
+       const actors::member_change& x) -> caf::result<actors::cluster_view> {
       if (x.node == 9)
         return to_caf(failure{ec::conflict, "node 9 is not in the cluster"});
-      return "{\"did\":\"" + verb_of(x) + ' ' + std::to_string(x.node) + ' '
-             + x.address + "\"}";
+      auto did = verb_of(x) + ' ' + std::to_string(x.node) + ' ' + x.address;
+      return actors::cluster_view{boost::json::object{{"did", did}}};
     },
   };
 }
