@@ -82,7 +82,8 @@ failure read_failure(byte_reader& in) {
 /// How long the answer may take. Unit: ms.
 int64_t patience_of(call_name call, const caf::message& what) {
   constexpr int64_t second = 1'000;
-  auto [whom, kind] = call;
+  auto whom = call.target;
+  auto kind = call.verb;
   if (kind == atom::await::value)
     return limits::wait_ms_max + 5 * second;
   // A member of a group has the Subscription's timeout, which progress extends.

@@ -10,8 +10,8 @@
 
 #include "actors/link/older_nodes.hpp"
 #include "actors/protocol/inquiry.hpp"
-#include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/named_fields.hpp"
+#include "actors/protocol/node_interfaces.hpp"
 #include "actors/protocol/workload_interfaces.hpp"
 #include "storage/model/bytes.hpp"
 
@@ -239,7 +239,9 @@ constexpr auto call_forms = std::to_array<call_form>({
 });
 
 const call_form* form_of(call_name call) {
-  const auto* found = std::ranges::find(call_forms, call, &call_form::name);
+  const auto* found = std::ranges::find_if(call_forms, [call](const auto& x) {
+    return x.name.target == call.target && x.name.verb == call.verb;
+  });
   return found == call_forms.end() ? nullptr : found;
 }
 
@@ -274,7 +276,10 @@ void each_with_tail(caf::message& x, auto f) {
 call_name name_call(call_target target, const caf::message& request) {
   if (request.empty() || !request.match_element<caf::atom_value>(0))
     return {target};
-  return {target, request.get_as<caf::atom_value>(0)};
+  auto verb = request.get_as<caf::atom_value>(0);
+  return {target, verb,
+          (verb == atom::subs::value || verb == atom::sources::value)
+            && payload_if<uint64_t>(request) != nullptr};
 }
 
 uint32_t version_for(call_name call) {
@@ -295,6 +300,11 @@ uint32_t version_for(call_name call) {
 
 std::string to_wire(call_name call, call_part part, caf::message& x,
                     uint32_t version) {
+  // These nodes can only be asked for all of their own reports.
+  if (version < effects_protocol && part == call_part::request
+      && (call.wants_news || payload_if<report_query>(x)))
+    x = call.verb == atom::sources::value ? caf::make_message(call.verb, false)
+                                          : caf::make_message(call.verb);
   std::string tail;
   each_with_tail(x, [&](auto& payload) {
     if (version >= tails_protocol)
@@ -312,6 +322,9 @@ result<void> from_wire(call_name call, call_part part, caf::message& x,
   if (auto codec = codec_of(call, part); codec.read != nullptr)
     if (auto done = codec.read(x); !done)
       return done;
+  // All reports come without a number. With 0, the caller asks for all again.
+  if (call.wants_news && part == call_part::answer && x.size() == 1)
+    x = caf::message::concat(caf::make_message(uint64_t{0}), x);
   storage::byte_reader in{tail};
   auto is_good = true;
   each_with_tail(x, [&](auto& payload) {

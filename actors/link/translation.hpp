@@ -29,8 +29,7 @@ namespace eventd::actors {
 struct call_name {
   call_target target = call_target::channel;
   caf::atom_value verb = {};
-
-  bool operator==(const call_name&) const = default;
+  bool wants_news = false; ///< It asks for the reports after a number.
 };
 
 enum class call_part : uint8_t { request, answer };

@@ -50,10 +50,7 @@ public:
         done({});
       };
       auto fail = [done](const caf::error&) { done({}); };
-      if (core_.speaks(node, effects_protocol))
-        core_.ask(node, whom, gather_patience, take, fail, Atom{}, asked);
-      else
-        ask_old_node(node, gather_patience, take, fail);
+      core_.ask(node, whom, gather_patience, take, fail, Atom{}, asked);
     }
     answers.close();
   }
@@ -123,15 +120,6 @@ private:
     return of_sources ? core_.reachable() : core_.leaders();
   }
 
-  template <class Then, class Fail>
-  void ask_old_node(uint64_t node, std::chrono::milliseconds patience,
-                    Then then, Fail fail) const {
-    if constexpr (of_sources)
-      core_.ask(node, whom, patience, then, fail, Atom{}, false);
-    else
-      core_.ask(node, whom, patience, then, fail, Atom{});
-  }
-
   void poll_node(uint64_t node, const news_handler& take) {
     auto [place, is_first] = feeds_.try_emplace(node);
     auto& x = place->second;
@@ -153,12 +141,7 @@ private:
           x.is_asking = false;
           x.wants_all = x.wants_all || after == 0;
         });
-    if (core_.speaks(node, effects_protocol))
-      core_.ask(node, whom, poll_patience, heard, fail, Atom{}, after);
-    else
-      ask_old_node(
-        node, poll_patience,
-        [heard](const std::vector<T>& all) mutable { heard(0, all); }, fail);
+    core_.ask(node, whom, poll_patience, heard, fail, Atom{}, after);
   }
 
   const controller_core& core_;

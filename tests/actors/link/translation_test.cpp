@@ -208,6 +208,45 @@ TEST_CASE_METHOD(wire_world, "an older node is asked for reports by one prefix",
   CHECK(*payload<uint64_t>(call_part::request, sent) == 7);
 }
 
+TEST_CASE_METHOD(wire_world, "a node before version 4 is asked for all reports",
+                 "[actors][link][versions]") {
+  auto sent = [this](call_target whom, uint32_t version, auto... xs) {
+    auto request = caf::make_message(xs...);
+    call = name_call(whom, request);
+    return bytes(call_part::request, request, version);
+  };
+  const report_query query{"a/"};
+  const uint64_t after = 7;
+  auto whom = call_target::supervisor;
+  CHECK(sent(whom, 1, atom::chans_v, query) == released(atom::chans_v));
+  CHECK(sent(whom, 3, atom::subs_v, query) == released(atom::subs_v));
+  CHECK(sent(whom, 3, atom::subs_v, after) == released(atom::subs_v));
+  CHECK(sent(whom, 4, atom::subs_v, after) == released(atom::subs_v, after));
+  whom = call_target::controller;
+  auto all = released(atom::sources_v, false);
+  CHECK(sent(whom, 3, atom::sources_v, query) == all);
+  CHECK(sent(whom, 3, atom::sources_v, after) == all);
+  CHECK(sent(whom, 3, atom::probe_v, after) == released(atom::probe_v, after));
+}
+
+TEST_CASE_METHOD(wire_world, "news that come without a number get the number 0",
+                 "[actors][link][versions]") {
+  using reports = std::vector<source_report>;
+  auto answer = [](auto asked, auto... xs) {
+    auto request = caf::make_message(atom::sources_v, asked);
+    auto x = caf::make_message(xs..., std::vector<std::string>{"{}"});
+    auto name = name_call(call_target::controller, request);
+    REQUIRE(from_wire(name, call_part::answer, x, "").has_value());
+    return x;
+  };
+  auto old = answer(uint64_t{7});
+  REQUIRE(old.match_elements<uint64_t, reports>());
+  CHECK(old.get_as<uint64_t>(0) == 0);
+  CHECK(old.get_as<reports>(1).size() == 1);
+  CHECK(answer(uint64_t{7}, uint64_t{9}).get_as<uint64_t>(0) == 9);
+  CHECK(answer(report_query{}).match_elements<reports>());
+}
+
 TEST_CASE("an older node finds the figures it knows after the channel's name",
           "[actors][link][versions]") {
   auto channel_for = [](subscription_status x, uint32_t version) {
