@@ -150,17 +150,17 @@ void link_actor::call(caf::mailbox_element& what) {
 
 result<void> link_actor::send_call(uint64_t id, const call_address& to,
                                    caf::message what) {
-  failure away{ec::not_leader, "node " + std::to_string(to.node)
-                                 + " cannot be reached at the moment"};
+  auto not_sent = [&to](const char* why) {
+    return failure{ec::not_leader, "node " + std::to_string(to.node) + why};
+  };
+  const auto* is_away = " cannot be reached at the moment";
   auto name = name_call(to.kind, what);
   auto version = wiring_.outlet->version(to.node);
-  if (auto needed = version_for(name); needed > 1 && version < needed) {
-    if (wiring_.outlet->connected(to.node))
-      away.detail = "node " + std::to_string(to.node)
-                    + " runs an older eventd, which does not know this "
-                      "request; upgrade it first";
-    return away;
-  }
+  if (version == 0)
+    return not_sent(is_away);
+  if (version < version_for(name))
+    return not_sent(" runs an older eventd, which does not know this request; "
+                    "upgrade it first");
   auto out = begin(peer_message::call, id);
   put_address(out, to);
   if (!put_message(home_system(), out, name, call_part::request,
@@ -168,7 +168,7 @@ result<void> link_actor::send_call(uint64_t id, const call_address& to,
     return failure{ec::internal, "a request cannot be sent to another node"};
   if (!wiring_.outlet->send(
         to.node, std::make_shared<const std::string>(std::move(out))))
-    return away;
+    return not_sent(is_away);
   return {};
 }
 

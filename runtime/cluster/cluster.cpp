@@ -125,7 +125,7 @@ void cluster::refused(uint64_t node, const std::string& why) {
     (why.starts_with(refused_us_text) ? x.of_us : x.of_it) = why;
     // What it said before may be of a directory that is no more: no cluster is
     // founded with it. While this node is connected to it, it is another's.
-    if (!who_.bootstrapped && !connected_.contains(node))
+    if (!who_.bootstrapped && !connected(node))
       seen_.erase(node);
   }
   // Only what it says of us: we refuse old copies with the same words.

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <functional>
@@ -20,6 +21,7 @@
 #include "runtime/cluster/disk_record.hpp"
 #include "runtime/cluster/transport.hpp"
 #include "runtime/config/cluster_config.hpp"
+#include "runtime/config/node_address.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/state/identity.hpp"
 
@@ -138,12 +140,15 @@ private:
   std::unique_ptr<cluster_transport> transport_;
   std::map<uint64_t, told_lines> told_; ///< The transport's thread only.
 
+  /// The agreed protocol version by node; 0: not connected. Each forwarded call
+  /// reads it, so it has no lock.
+  std::array<std::atomic<uint8_t>, node_id_max + 1> versions_{};
+
   mutable std::mutex mutex_;             ///< Guards what follows.
   storage::identity who_;                ///< Changes only before `serve`.
   std::map<uint64_t, hello> seen_;       ///< The newest of each node.
   std::map<uint64_t, refusal> refusals_; ///< Since it was seen.
   std::map<uint64_t, storage::peer_boot> boots_; ///< By server.
-  std::map<uint64_t, uint32_t> connected_; ///< With this protocol version.
   std::set<uint64_t> heard_; ///< Whose connection to this node can be used.
   bool leaves_ = false;      ///< This node stops.
   std::map<uint64_t, uint64_t> leaving_; ///< Others that do: their boot ids.

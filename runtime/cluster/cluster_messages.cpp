@@ -87,14 +87,11 @@ bool cluster::send(uint64_t node, std::shared_ptr<const std::string> message) {
 }
 
 bool cluster::connected(uint64_t node) const {
-  std::lock_guard guard{mutex_};
-  return connected_.contains(node);
+  return version(node) != 0;
 }
 
 uint32_t cluster::version(uint64_t node) const {
-  std::lock_guard guard{mutex_};
-  auto found = connected_.find(node);
-  return found == connected_.end() ? 0 : found->second;
+  return node < versions_.size() ? versions_[node].load() : 0;
 }
 
 void cluster::connect(uint64_t node, const hello& theirs, uint32_t version) {
@@ -104,7 +101,7 @@ void cluster::connect(uint64_t node, const hello& theirs, uint32_t version) {
   bool leaves = false;
   {
     std::lock_guard guard{mutex_};
-    connected_[node] = version;
+    versions_.at(node) = static_cast<uint8_t>(version);
     leaves = leaves_;
   }
   if (leaves)
@@ -114,10 +111,7 @@ void cluster::connect(uint64_t node, const hello& theirs, uint32_t version) {
 
 void cluster::disconnect(uint64_t node) {
   tell(node, "the connection to node " + std::to_string(node) + " is lost");
-  {
-    std::lock_guard guard{mutex_};
-    connected_.erase(node);
-  }
+  versions_.at(node) = 0;
   fail_calls(node);
 }
 
@@ -290,7 +284,7 @@ void cluster::add_what_is_seen(actors::node_view& x) const {
     x.server = seen->second.server;
     x.version = seen->second.eventd_version;
     x.protocol = seen->second.version_max;
-    x.connected = connected_.contains(x.node);
+    x.connected = connected(x.node);
     return;
   }
   auto member = members_.find(x.node);

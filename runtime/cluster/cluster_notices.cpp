@@ -21,11 +21,9 @@ std::shared_ptr<const std::string> cluster::notice(actors::peer_message kind,
 }
 
 void cluster::broadcast(const std::shared_ptr<const std::string>& message) {
-  std::unique_lock held{mutex_};
-  auto others = connected_;
-  held.unlock();
-  for (const auto& [node, version] : others)
-    send(node, message);
+  for (uint64_t node = 1; node <= node_id_max; ++node)
+    if (connected(node))
+      send(node, message);
 }
 
 void cluster::leave() {

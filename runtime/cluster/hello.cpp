@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "runtime/config/node_address.hpp"
 #include "storage/model/bytes.hpp"
 #include "storage/state/identity.hpp"
 
@@ -125,7 +126,7 @@ result<hello> decode_hello(std::string_view bytes) {
     return bad("it is cut off");
   if (empty > 1)
     return bad("a flag is neither 0 nor 1");
-  if (x.node == 0)
+  if (x.node == 0 || x.node > node_id_max)
     return bad("it names no node");
   if (x.version_min == 0 || x.version_min > x.version_max)
     return bad("it speaks versions " + versions(x));

@@ -138,12 +138,7 @@ TEST_CASE_METHOD(membership_world,
   advance(2'000);
   REQUIRE(x.code() == ec::none);
   CHECK(x.value().document.at("changed").as_bool());
-  CHECK(x.value()
-          .document.at("shards")
-          .at(1)
-          .at("replicas")
-          .as_array()
-          .size()
+  CHECK(x.value().document.at("shards").at(1).at("replicas").as_array().size()
         == 4);
   auto did = cluster->steps;
   std::erase_if(did, is_transfer);

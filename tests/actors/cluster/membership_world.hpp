@@ -48,7 +48,7 @@ struct member_cluster {
   std::optional<actors::shard_status> elsewhere_1; ///< And of shard 1.
   std::vector<actors::call_address> calls;   ///< That the link was to carry.
   std::deque<failure> refusals;              ///< Of the next promotions.
-  boost::json::object answer{{"self", 2}}; ///< Of another MEMBERSHIP.
+  boost::json::object answer{{"self", 2}};   ///< Of another MEMBERSHIP.
   bool link_works = true;
   ec link_trouble = ec::not_leader; ///< What a call fails with else.
   std::shared_ptr<actors::shard_map> map

@@ -132,6 +132,7 @@ TEST_CASE("a hello beyond its bounds is refused", "[runtime][hello]") {
   CHECK(is_refused([&](hello& x) { x.eventd_version = "\x1b[2J"; }));
   CHECK(is_refused([&](hello& x) { x.founders[1].address = longest + 'x'; }));
   CHECK(is_refused([&](hello& x) { x.node = 0; }));
+  CHECK(is_refused([&](hello& x) { x.node = 65'536; }));
   CHECK(is_refused([&](hello& x) { x.version_min = 0; }));
   CHECK(is_refused([&](hello& x) { x.version_min = x.version_max + 1; }));
   CHECK(!is_refused(
