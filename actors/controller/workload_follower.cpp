@@ -52,7 +52,7 @@ json::object job_sink_status(const status_frame& in,
     = startable(in.kind, document, core.wiring.allowed, core.wiring.services);
   if (!spec) {
     own["notStarted"] = spec.error().detail;
-    allowed = {allowed.type, condition_status::no, spec.error().field,
+    allowed = {allowed.type, condition_status::no, spec.error().reason,
                "eventd does not start its jobs: " + spec.error().detail};
   }
   for (const auto& x : pods_of_workload(core.table, document))

@@ -65,7 +65,7 @@ condition configurations_ready(const result<workload_spec>& spec,
                                const pod_summary& pods, bool was_ready) {
   constexpr auto type = "ConfigurationsReady";
   if (!spec)
-    return {type, condition_status::no, spec.error().field,
+    return {type, condition_status::no, spec.error().reason,
             "eventd does not start it: " + spec.error().detail};
   if (pods.failing && pods.updated_ready == 0)
     return failure_of_pod(type, *pods.failing);
@@ -80,7 +80,7 @@ condition progressing(const result<workload_spec>& spec,
                       const pod_summary& pods) {
   constexpr auto type = "Progressing";
   if (!spec)
-    return {type, condition_status::no, spec.error().field,
+    return {type, condition_status::no, spec.error().reason,
             "eventd does not start it: " + spec.error().detail};
   if (pods.failing)
     return failure_of_pod(type, *pods.failing);
@@ -134,7 +134,7 @@ json::object knative_service_status(const status_frame& in,
     // run, that is the reason of earlier releases.
     auto why = unknown_address(document, spec.error().detail);
     if (facts.allowed.runs_images || !facts.allowed.program_dirs.empty())
-      why.reason = spec.error().field;
+      why.reason = spec.error().reason;
     made.conditions = {
       {routes.type, condition_status::no, why.reason, why.message}, configured};
     made.status["eventd"] = std::move(own);

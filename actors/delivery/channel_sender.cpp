@@ -271,7 +271,7 @@ private:
                           : error);
     // These do not count as attempts, so the event is never given up for them.
     if (why == ec::shutting_down || is_over_quota(why)
-        || why.field == awaits_engine)
+        || why.reason == awaits_engine)
       return finish(x, why);
     if (why == ec::not_found && x->second.asks_directory)
       why = no_such_channel(x->second.to->channel->key);

@@ -39,7 +39,7 @@ private:
       return channel_status{};
     return to_caf(failure{ec::unreachable,
                           "events do not come back from the topic: " + why,
-                          "BridgeStuck"});
+                          because{"BridgeStuck"}});
   }
 
   void go_on() {

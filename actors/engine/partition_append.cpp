@@ -29,8 +29,8 @@ log_time partition_log::now() const {
 void partition_log::take(write x) {
   auto bytes = x.events.records().size();
   if (x.events.empty() && refusal_) {
-    x.answer.deliver(
-      to_caf(failure{ec::unreachable, refusal_->detail, refusal_->field}));
+    x.answer.deliver(to_caf(
+      failure{ec::unreachable, refusal_->detail, because{refusal_->reason}}));
   } else if (x.events.empty()) {
     x.answer.deliver(std::move(x.report));
   } else if (down_) {

@@ -110,11 +110,11 @@ void partition_log::configure(const channel_settings& settings) {
   unread_ = log_offset{0};
 }
 
-/// The reason for a condition would be taken for a field of the request.
+/// A client would take the reason for a field of its request.
 void partition_log::refuse(promise& answer, failure why) {
   if (!is_retryable(why) && !why.offset)
     why.code = ec::unreachable;
-  why.field.clear();
+  why.reason.clear();
   answer.deliver(to_caf(why));
 }
 

@@ -40,7 +40,7 @@ inline constexpr size_t engine_queue_bytes_max = size_t{24} << 20;
 /// before it returns, and also if the object is destroyed in the meantime. A
 /// handler must not block or call the driver.
 ///
-/// A failure's detail is a sentence for the user. Its `field` is the reason for
+/// A failure's detail is a sentence for the user. Its `reason` is for
 /// a condition, such as "Unreachable", "Unauthorized" or "TopicNotFound".
 namespace eventd::actors {
 

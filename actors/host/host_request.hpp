@@ -66,7 +66,7 @@ struct next_piece {
 };
 
 /// Asks for the next messages of a topic or queue. HOST answers with an
-/// `inbox_page`. The `field` of a failure is the reason.
+/// `inbox_page`. A failure has a `reason`.
 struct pull_inbox {
   /// With another pointer than last time, HOST opens a new inbox. So each run
   /// of a lane needs a copy of its own.

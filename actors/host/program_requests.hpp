@@ -28,7 +28,7 @@ struct program_file {
 /// empty news after its timeout. It ends with its lane. If the lane had another
 /// one, the new one starts once that has ended.
 ///
-/// If it cannot be started, the `field` of the failure is Kubernetes' reason:
+/// If it cannot be started, the `reason` of the failure is Kubernetes':
 /// ErrImagePull, CreateContainerError, RunContainerError or Unschedulable.
 struct run_program {
   /// An absolute path, and arguments. For an image it replaces the entry point,

@@ -144,7 +144,7 @@ struct resource_kind {
     = nullptr;
   /// Returns what a source has to do. `read_sink` reads where its events go.
   /// @errors `ec::invalid_resource`, which the source shows in its conditions.
-  ///   The failure's `field` is the reason, such as "SecretNotFound"
+  ///   It has a `reason`, such as "SecretNotFound"
   result<std::shared_ptr<const source_plan>> (*read_source)(
     const json::object& document, const source_context& in)
     = nullptr;
@@ -152,7 +152,7 @@ struct resource_kind {
   std::vector<flow_part> (*read_flow)(const json::object& document) = nullptr;
   /// Returns what its instances run. A source and a flow can have this, too.
   /// @errors `ec::invalid_resource` if eventd does not start such an object.
-  ///   The failure's `field` is the reason, such as "TrafficSplit"
+  ///   It has a `reason`, such as "TrafficSplit"
   result<workload_spec> (*read_workload)(const json::object& document)
     = nullptr;
   /// Returns the objects that its status depends on. If the kind has no role,

@@ -13,6 +13,7 @@
 #include <caf/make_actor.hpp>
 
 #include "actors/link/link_bytes.hpp"
+#include "actors/link/older_nodes.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/workloads.hpp"
@@ -57,7 +58,7 @@ call_address read_address(byte_reader& in) {
 void put_failure(std::string& out, const failure& x) {
   put_varint(out, static_cast<uint64_t>(x.code));
   put_string(out, x.detail);
-  put_string(out, x.field);
+  put_string(out, x.reason_or_field());
   // One number stands for both, and the field tells which it is.
   put_varint(out, x.offset || x.partitions > 0 ? 1 : 0);
   put_varint(out, x.offset.value_or(x.partitions));
@@ -69,7 +70,8 @@ failure read_failure(byte_reader& in) {
   // A newer node may know more of them.
   x.code = code < error_table.size() ? static_cast<ec>(code) : ec::internal;
   x.detail = in.string();
-  x.field = in.string();
+  auto word = in.string();
+  (is_reason(word) ? x.reason : x.field) = word;
   auto has_number = in.varint() != 0;
   auto number = in.varint();
   if (has_number && x.field == "partition")
@@ -156,11 +158,10 @@ result<void> link_actor::send_call(uint64_t id, const call_address& to,
   const auto* is_away = " cannot be reached at the moment";
   auto name = name_call(to.kind, what);
   auto version = wiring_.outlet->version(to.node);
-  if (version == 0)
-    return not_sent(is_away);
-  if (version < version_for(name))
-    return not_sent(" runs an older eventd, which does not know this request; "
-                    "upgrade it first");
+  if (auto needed = version_for(name); needed > 1 && version < needed)
+    return not_sent(version == 0 ? is_away
+                                 : " runs an older eventd, which does not know "
+                                   "this request; upgrade it first");
   auto out = begin(peer_message::call, id);
   put_address(out, to);
   if (!put_message(home_system(), out, name, call_part::request,

@@ -145,6 +145,15 @@ void from_older_node(delivery_outcome& x) {
   take_hints(x);
 }
 
+bool is_reason(std::string_view word) {
+  constexpr auto old = std::to_array<std::string_view>(
+    {"member", "members", "engine", "workload", "port", "connection",
+     "requests.storage"});
+  return std::ranges::find(old, word) != old.end()
+         || (!word.empty() && word[0] >= 'A' && word[0] <= 'Z'
+             && word.find('-') == std::string_view::npos);
+}
+
 std::string payload_text(const append_report& x) {
   std::string out;
   storage::put_string(out, x.problem);

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "actors/host/engine_driver.hpp"
@@ -14,7 +15,7 @@
 #include "actors/protocol/sources.hpp"
 
 /// What released nodes send and expect in place of named fields. Only
-/// translation.cpp calls these, and their bytes must never change. Pure.
+/// the link calls these, and their bytes must never change. Pure.
 namespace eventd::actors {
 
 /// The first version of the protocol between nodes whose messages have tails.
@@ -31,6 +32,10 @@ void from_older_node(delivery_outcome& x);
 
 inline void for_older_node(report_query&, uint32_t) {}
 inline void from_older_node(report_query&) {}
+
+/// A failure has one word on the wire: its reason, or else its field. A reason
+/// is in CamelCase, but for a few old ones.
+bool is_reason(std::string_view word);
 
 // Payloads whose text is older than named fields.
 std::string payload_text(const append_report& x);

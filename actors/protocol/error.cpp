@@ -21,20 +21,21 @@ constexpr uint64_t no_offset = ~uint64_t{0};
 caf::error to_caf(const failure& x) {
   return {static_cast<uint8_t>(x.code), category,
           caf::make_message(x.detail, x.field, x.offset.value_or(no_offset),
-                            x.partitions)};
+                            x.partitions, x.reason)};
 }
 
 failure from_caf(const caf::error& x) {
   if (x.category() == category) {
     failure y{static_cast<ec>(x.code())};
     const auto& context = x.context();
-    if (context.match_elements<std::string, std::string, uint64_t,
-                               uint32_t>()) {
+    if (context.match_elements<std::string, std::string, uint64_t, uint32_t,
+                               std::string>()) {
       y.detail = context.get_as<std::string>(0);
       y.field = context.get_as<std::string>(1);
       if (auto at = context.get_as<uint64_t>(2); at != no_offset)
         y.offset = at;
       y.partitions = context.get_as<uint32_t>(3);
+      y.reason = context.get_as<std::string>(4);
     }
     return y;
   }

@@ -45,17 +45,18 @@ struct outcome_hints {
 /// Returns the error for an event whose member has died or was cut off.
 inline failure member_was_lost(const std::string& id) {
   return {ec::no_responders,
-          "member " + id + " was lost while it had the event", "member"};
+          "member " + id + " was lost while it had the event",
+          because{"member"}};
 }
 
 /// Returns the error for an event that has waited in vain in an empty group.
 inline failure group_is_empty() {
   return {ec::no_responders, "the group has no member that takes events",
-          "members"};
+          because{"members"}};
 }
 
 inline bool is_loss_of_member(const failure& x) {
-  return x == ec::no_responders && x.field == "member";
+  return x == ec::no_responders && x.reason == "member";
 }
 
 } // namespace eventd::actors

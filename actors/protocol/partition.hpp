@@ -49,7 +49,7 @@ constexpr channel_id whole_id(channel_id x) {
   return channel_id{x.value & UINT32_MAX};
 }
 
-/// The `field` of a refusal by a log that has never reached its engine.
+/// The `reason` of a refusal by a log that has never reached its engine.
 inline constexpr const char* awaits_engine = "engine";
 
 /// The error for a request that must name a partition, and names none that

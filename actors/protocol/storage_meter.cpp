@@ -54,7 +54,7 @@ result<void> storage_meter::admit(const std::string& space,
                    + storage_key + '=' + quantity_of(most->second.bytes)
                    + "; lower the retention of a channel in the namespace "
                    + space + ", delete one, or ask for a higher quota",
-                 storage_key};
+                 because{storage_key}};
 }
 
 } // namespace eventd::actors

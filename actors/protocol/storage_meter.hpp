@@ -16,12 +16,12 @@
 
 namespace eventd::actors {
 
-/// The key of a ResourceQuota that limits stored bytes. It is also the `field`
+/// The key of a ResourceQuota that limits stored bytes. It is also the `reason`
 /// of the failure that refuses an event because of it.
 inline constexpr const char* storage_key = "requests.storage";
 
 inline bool is_over_quota(const failure& x) {
-  return x == ec::no_space && x.field == storage_key;
+  return x == ec::no_space && x.reason == storage_key;
 }
 
 /// The lowest limit on the stored bytes of a namespace.

@@ -16,14 +16,14 @@
 /// What a WORKLOAD is asked, and which hosts lead to one.
 namespace eventd::actors {
 
-/// The `field` of the failure if a request is given back because no instance
+/// The `reason` of the failure if a request is given back because no instance
 /// can start.
 inline constexpr const char* workload_is_broken = "workload";
 
 /// The longest that an instance may take for a request that is not an event.
 inline constexpr int64_t proxied_ms_max = 3'600'000;
 
-/// The `field` of an `ec::unreachable` if nothing listens on the port, so that
+/// The `reason` of an `ec::unreachable` if nothing listens on the port, so that
 /// no server has seen the request.
 inline constexpr const char* port_is_closed = "port";
 /// The same if the connection has failed in another way, as at the name or TLS.

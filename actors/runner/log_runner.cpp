@@ -172,10 +172,11 @@ channel_actor log_runner::make_partitioner(const log_part* log,
   if (log && !log->engine->has_offsets())
     made.topic = x.plan;
   if (!x.problem.empty())
-    made.refusal = {ec::unreachable, x.problem, x.is_open ? "" : awaits_engine};
+    made.refusal
+      = {ec::unreachable, x.problem, because{x.is_open ? "" : awaits_engine}};
   else if (!x.is_open) // The gateway tries again for a while.
     made.refusal
-      = {ec::not_leader, "the topic is being prepared", awaits_engine};
+      = {ec::not_leader, "the topic is being prepared", because{awaits_engine}};
   for (const auto& info : x.partitions) {
     call_address to{0,          call_target::channel,
                     info.shard, info.id.value,

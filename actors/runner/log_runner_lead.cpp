@@ -61,14 +61,14 @@ log_runner::twin_of(const resource_kind& kind,
 
 /// Returns the `status.eventd` of the log to share, or that of a new log in the
 /// engine, without its numbers.
-/// @errors why the object cannot have its engine. The field is the reason
+/// @errors why the object cannot have its engine. It has a `reason`
 result<json::object>
 log_runner::choose_engine(const resource_kind& kind,
                           const json::object& document,
                           const channel_manifest& wanted) const {
   auto twin = twin_of(kind, document);
   if (!twin)
-    return failure{ec::conflict, twin.error().detail, "NameTaken"};
+    return failure{ec::conflict, twin.error().detail, because{"NameTaken"}};
   if (!*twin)
     return topics_.bind(document, wanted.engine);
   const auto& engine = (*twin)->log->engine;
@@ -77,7 +77,7 @@ log_runner::choose_engine(const resource_kind& kind,
                    title_in(*(*twin)->object)
                      + " has a log of this name, which is not in "
                      + std::string{title_of(wanted.engine)},
-                   "NameTaken"};
+                   because{"NameTaken"}};
   return object_at(document_in(*twin).value(), "status.eventd");
 }
 
@@ -215,7 +215,7 @@ std::optional<json::object> log_runner::status(const status_frame& in,
     if (needs_engine(*manifest, document) && !has_engine) {
       auto own = choose_engine(in.kind, document, *manifest);
       facts.no_log = own ? "it is getting its engine" : own.error().detail;
-      facts.no_log_reason = own ? "Opening" : own.error().field;
+      facts.no_log_reason = own ? "Opening" : own.error().reason;
       if (!own && own.error() == ec::not_found)
         facts.no_log_reason = "EngineNotConfigured";
       facts.problem.clear();

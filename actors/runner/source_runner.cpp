@@ -249,8 +249,8 @@ void source_runner::order(child& x, const resource_kind& kind,
     x.plan = *plan;
     made.delivery = x.plan->delivery();
   } else if (sink.ok()) {
-    refuse(plan.error().field.empty() ? "Invalid" : plan.error().field,
-           plan.error().detail);
+    const auto& reason = plan.error().reason_or_field();
+    refuse(reason.empty() ? "Invalid" : reason, plan.error().detail);
   }
   if (const auto& to = made.delivery.dead_letter; to && sink.ok()) {
     auto found = find_dead_letter_sink(x, document, *to, mark);

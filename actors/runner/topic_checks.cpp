@@ -26,7 +26,7 @@ std::string topic_title(const topic_plan& x) {
 
 /// Adds what the user can do about it.
 failure explained(failure why, const topic_plan& plan) {
-  if (why.field == "TopicExists")
+  if (why.reason == "TopicExists")
     why.detail = topic_title(plan)
                  + " exists already, and only an administrator can adopt it: "
                    "ask one to create this object, or choose another name";
@@ -160,7 +160,7 @@ void topic_table::begin_check(const std::string& key) {
   if (is_new && !x.plan->is_sink && is_taken(key))
     then(failure{ec::conflict,
                  topic_title(*x.plan) + " belongs to another object",
-                 "TopicTaken"});
+                 because{"TopicTaken"}});
   else
     core_.wiring.engines->ensure(*x.plan, how, then);
 }
@@ -172,7 +172,7 @@ void topic_table::take_state(const std::string& key,
     found = failure{ec::invalid_resource,
                     topic_title(*x.plan) + " has more than "
                       + std::to_string(partitions_max) + " partitions",
-                    "TopicRefused"};
+                    because{"TopicRefused"}};
   if (found) {
     auto before = x.state.value_or(topic_state{0, {}});
     if (!found->is_own)
@@ -223,7 +223,7 @@ void topic_table::end_check(const std::string& key,
   if (!outcome) {
     const auto& why = outcome.error();
     now = {engine_ready, condition_status::no,
-           why.field.empty() ? "Unreachable" : why.field, why.detail};
+           why.reason.empty() ? "Unreachable" : why.reason, why.detail};
   }
   // The message may differ from check to check, and each change is a write.
   if (now.status == x.ready.status && now.reason == x.ready.reason)

@@ -107,10 +107,11 @@ result<json::object> topic_table::bind(const json::object& document,
   auto all = core_.wiring.members.all_speak(
     engines_protocol, "channels in " + std::string{title_of(engine)});
   if (!all)
-    return failure{ec::conflict, all.error().detail, "NodeTooOld"};
+    return failure{ec::conflict, all.error().detail, because{"NodeTooOld"}};
   // The topic and its servers stay for good, so they must be the right ones.
   if (!order->plan.problem.empty())
-    return failure{ec::invalid_resource, order->plan.problem, "ConfigInvalid"};
+    return failure{ec::invalid_resource, order->plan.problem,
+                   because{"ConfigInvalid"}};
   json::object made{{"engine", word_of(engine)},
                     {"topic", order->plan.name},
                     {"origin", order->origin},

@@ -124,7 +124,7 @@ void workload_runner::follow(child& x, const json::object& document) {
     if (!order) {
       report.standing = source_standing::broken;
       report.reason
-        = order.error().field.empty() ? "Invalid" : order.error().field;
+        = order.error().reason.empty() ? "Invalid" : order.error().reason;
       report.message = order.error().detail;
     }
     core.source_reports.put(x.key + ' ', readable(std::move(report)));

@@ -214,14 +214,15 @@ result<bound_sink>
 workload_runner::find_sink(child& x, const json::object& owner, bool as_image) {
   auto manifest = read_sink(owner);
   if (!manifest)
-    return failure{ec::invalid_resource, manifest.error().detail, "BadSink"};
+    return failure{ec::invalid_resource, manifest.error().detail,
+                   because{"BadSink"}};
   if (manifest->sink.ref)
     look_up(x, *manifest->sink.ref);
   else
     depend_on(x, start_of_host(manifest->sink.uri));
   auto sink = resolve(manifest->sink, core.finder(owner));
   if (!sink.ok())
-    return failure{ec::invalid_resource, sink.message, sink.reason};
+    return failure{ec::invalid_resource, sink.message, because{sink.reason}};
   const auto& node = core.wiring.outlets;
   bound_sink made{sink.uri, sink.uri, overrides_of(owner)};
   auto log = channel_target_of(sink.uri, {});

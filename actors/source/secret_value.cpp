@@ -22,7 +22,7 @@ result<std::string> secret_value(const source_context& in,
                                  std::string_view namespace_name,
                                  const secret_key& from) {
   auto refuse = [](const std::string& why) {
-    return failure{ec::invalid_resource, why, "SecretNotFound"};
+    return failure{ec::invalid_resource, why, because{"SecretNotFound"}};
   };
   auto name = "Secret '" + from.name + "'";
   auto secret

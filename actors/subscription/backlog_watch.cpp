@@ -21,10 +21,10 @@ constexpr int64_t obstacle_ms = 6'000;
 wait_reason reason_for(const failure& why, bool is_to_group) {
   if (is_over_quota(why))
     return wait_reason::quota_exceeded;
-  if (why.field == workload_is_broken)
+  if (why.reason == workload_is_broken)
     return wait_reason::service_down;
   if (is_to_group
-      && (why.field == group_is_empty().field || why == ec::not_leader
+      && (why.reason == group_is_empty().reason || why == ec::not_leader
           || why == ec::not_found))
     return wait_reason::no_members;
   if (why == ec::no_responders)

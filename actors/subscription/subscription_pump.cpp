@@ -357,7 +357,7 @@ void subscription_state::on_no_answer(uint64_t attempt_id,
   if (why != ec::no_responders)
     last_error = from_caf(why).detail;
   // These last until somebody acts, so the subscription must not look well.
-  auto is_broken = from_caf(why).field == workload_is_broken;
+  auto is_broken = from_caf(why).reason == workload_is_broken;
   if ((is_broken || is_over_quota(from_caf(why)))
       && window.is_current(sent.step)) {
     ++history.failures_in_row;

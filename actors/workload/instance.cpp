@@ -104,11 +104,11 @@ void instance::fail(const failure& why, moment now) {
   set_ready(false, now);
   // A full node says nothing about this workload, and may have room soon.
   failures
-    = why.field == "Unschedulable" ? std::min(failures + 1, 2U) : failures + 1;
+    = why.reason == "Unschedulable" ? std::min(failures + 1, 2U) : failures + 1;
   due_ms = now.ms + pause_after(failures);
   pod.phase = pod_phase::waiting;
   pod.started_ms = 0;
-  pod.reason = why.field.empty() ? "RunContainerError" : why.field;
+  pod.reason = why.reason.empty() ? "RunContainerError" : why.reason;
   if (pod.reason == "ErrImagePull" && failures > 1)
     pod.reason = "ImagePullBackOff";
   pod.message = why.detail;

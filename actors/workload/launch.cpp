@@ -33,7 +33,7 @@ failure missing_key(const reference& from, const std::string& key) {
   return {ec::invalid_resource,
           from.kind + ' ' + from.namespace_name + '/' + from.name
             + " has no key " + key,
-          from.kind + "KeyNotFound"};
+          because{from.kind + "KeyNotFound"}};
 }
 
 class launcher {
@@ -78,7 +78,7 @@ private:
       return failure{ec::invalid_resource,
                      from.kind + ' ' + from.namespace_name + '/' + from.name
                        + " does not exist",
-                     from.kind + "NotFound"};
+                     because{from.kind + "NotFound"}};
     variable_map made;
     auto add = [&](std::string_view member, bool is_encoded) {
       for (const auto& x : object_at(*document, member))
@@ -166,7 +166,7 @@ private:
 
   result<void> add_words() {
     auto refuse = [](const std::string& why) {
-      return failure{ec::invalid_resource, why, "BadVariable"};
+      return failure{ec::invalid_resource, why, because{"BadVariable"}};
     };
     // Only HOST knows where a program has its files, and replaces these itself.
     auto known = variables_;
@@ -227,7 +227,7 @@ private:
         return failure{ec::invalid_resource,
                        "the volumes of a container may have at most 256 files "
                        "and 4 MiB",
-                       "FilesTooLarge"};
+                       because{"FilesTooLarge"}};
       made_.files.push_back(
         {x.path + inner.substr(outer.size()), found->second});
     }

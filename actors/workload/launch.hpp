@@ -32,7 +32,7 @@ struct launch_context {
 /// Returns the request with which HOST starts an instance, without what differs
 /// between instances. It looks up Secrets and ConfigMaps. Its `port` is that of
 /// the container, or 8080 if the workload is `on_demand` and names none.
-/// @errors `ec::invalid_resource`; the field is the reason of a condition
+/// @errors `ec::invalid_resource`; `reason` is that of a condition
 result<run_program> make_launch(const workload_spec& x,
                                 const launch_context& in);
 

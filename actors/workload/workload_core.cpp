@@ -187,7 +187,7 @@ void workload_core::drive(instance& x, moment now) {
     // Only another blueprint can help, so there is no time to try again.
     if (x.failures == 0)
       x.fail({ec::invalid_resource, x.from->launch.error().detail,
-              "CreateContainerConfigError"},
+              because{"CreateContainerConfigError"}},
              now);
     return;
   }
@@ -228,7 +228,7 @@ void workload_core::expire(moment now) {
     why = {ec::unreachable, order_.title + " has 0 replicas"};
   auto is_hopeless = why == ec::unreachable;
   if (is_hopeless)
-    why.field = workload_is_broken;
+    why.reason = workload_is_broken;
   if (is_ending_ || is_hopeless || waiting_.front().end_ms <= now.ms)
     std::erase_if(waiting_, [&](const request& x) {
       if (!is_ending_ && now.ms < x.end_ms && (x.is_patient || !is_hopeless))

@@ -117,7 +117,7 @@ void workload_impl::finish_event(uint64_t id, delivery_outcome outcome) {
 }
 
 void workload_impl::fail_request(uint64_t id, failure why) {
-  if (why.field == port_is_closed) {
+  if (why.reason == port_is_closed) {
     core_.finish_unsent(id, now());
     why = {ec::no_responders, "its instance has closed its port"};
   } else {

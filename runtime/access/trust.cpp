@@ -62,7 +62,8 @@ result<identity> verified_identity(const trust& x, const signed_token& token,
       made->is_local = x.local_key && key == &*x.local_key;
     return made;
   }
-  failure why{ec::unauthorized, "the token's key is not known", unknown_key};
+  failure why{ec::unauthorized, "the token's key is not known",
+              because{unknown_key}};
   for (const auto& [issuer, keys] : x.issuer_keys)
     for (const auto& key : keys) {
       if (key.id() != token.key_id
@@ -73,7 +74,7 @@ result<identity> verified_identity(const trust& x, const signed_token& token,
         if (made || string_at(*claims, "iss") == issuer)
           return made;
         why = made.error();
-      } else if (why.field == unknown_key) {
+      } else if (why.reason == unknown_key) {
         why.detail = claims.error().detail; // A new key may have this id now.
       }
     }

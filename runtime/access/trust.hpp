@@ -24,7 +24,7 @@ inline constexpr size_t token_bytes_max = size_t{64} << 10;
 /// The issuer and default audience of eventd's own tokens.
 inline constexpr const char* own_issuer = "eventd";
 
-/// The `field` of a failure that new keys of an issuer could fix.
+/// The `reason` of a failure that new keys of an issuer could fix.
 inline constexpr const char* unknown_key = "kid";
 
 /// The certificates, tokens and keys that identify callers. It never changes

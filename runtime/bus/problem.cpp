@@ -19,7 +19,7 @@ std::string problem_json(const failure& what, unsigned status) {
   out.string("title", title);
   out.number("status", status);
   out.string_if_set("detail", what.detail);
-  out.string_if_set("field", what.field);
+  out.string_if_set("field", what.reason_or_field());
   if (what.partitions > 0) {
     out.number("partitions", what.partitions);
   } else if (what.offset) {

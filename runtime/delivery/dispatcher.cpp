@@ -33,7 +33,7 @@ unless_over_quota(const actors::delivery_request& request,
         problem && actors::string_at(*problem, "field") == actors::storage_key)
       return failure{ec::no_space,
                      std::string{actors::string_at(*problem, "detail")},
-                     actors::storage_key};
+                     because{actors::storage_key}};
   return x;
 }
 
@@ -193,7 +193,7 @@ dispatcher::judge(const actors::delivery_request& request,
   if (answer.error() == ec::overloaded)
     return answer.error();
   // WORKLOAD restarts such an instance.
-  if (request.is_to_instance && answer.error().field == actors::port_is_closed)
+  if (request.is_to_instance && answer.error().reason == actors::port_is_closed)
     return answer.error();
   if (answer.error() == ec::forbidden)
     return outcome_of(unsent(answer.error()));

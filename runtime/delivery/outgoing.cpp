@@ -169,8 +169,8 @@ delivery_outcome outcome_of(client_answer& answer, int64_t now_ms) {
 delivery_outcome outcome_of(const failure& why) {
   delivery_outcome out;
   out.error = why.detail.empty() ? std::string{name_of(why.code)} : why.detail;
-  if (why == ec::forbidden || why.field == actors::port_is_closed
-      || why.field == actors::no_connection)
+  if (why == ec::forbidden || why.reason == actors::port_is_closed
+      || why.reason == actors::no_connection)
     out.hints.is_unreachable = true;
   return out;
 }

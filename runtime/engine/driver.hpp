@@ -39,7 +39,7 @@ struct driver_wiring {
 
 /// Returns the failure that gives an object the reason `Unreachable`.
 inline failure unreachable(std::string why) {
-  return {ec::unreachable, std::move(why), "Unreachable"};
+  return {ec::unreachable, std::move(why), because{"Unreachable"}};
 }
 
 /// Stands in for an inbox that cannot be opened.

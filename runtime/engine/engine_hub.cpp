@@ -39,7 +39,7 @@ namespace {
 constexpr std::chrono::seconds driver_sweep{15};
 
 failure engines_stop() {
-  return {ec::unreachable, "the node is shutting down", "Unreachable"};
+  return {ec::unreachable, "the node is shutting down", because{"Unreachable"}};
 }
 
 /// Returns NS of "/apis/v1/namespaces/NS/…".
@@ -182,7 +182,7 @@ engine_hub::slot_of(const actors::engine_access& access,
                     const std::string& problem, std::string_view source) {
   auto* make = maker_of(access.kind);
   if (!problem.empty() || !make)
-    return failure{ec::unreachable, problem, "ConfigInvalid"};
+    return failure{ec::unreachable, problem, because{"ConfigInvalid"}};
   std::lock_guard lock{mutex_};
   if (is_stopped_)
     return engines_stop();
@@ -195,7 +195,7 @@ engine_hub::slot_of(const actors::engine_access& access,
     return failure{ec::unreachable,
                    "this node is connected to " + std::to_string(drivers_max)
                      + " engines, which is the limit",
-                   "TooManyEngines"};
+                   because{"TooManyEngines"}};
   auto payer = access.is_guarded ? namespace_in_source(source) : "";
   size_t share = 0;
   for (const auto& x : slots_)
@@ -205,7 +205,7 @@ engine_hub::slot_of(const actors::engine_access& access,
                    "the namespace '" + payer + "' is connected to "
                      + std::to_string(namespace_drivers_max)
                      + " engines on this node, which is the limit",
-                   "TooManyEngines"};
+                   because{"TooManyEngines"}};
   if (!sweeper_.joinable())
     sweeper_ = std::thread{[this] { sweep(); }};
   auto made = std::make_shared<slot>();

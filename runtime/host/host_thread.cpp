@@ -246,7 +246,7 @@ void host_loop::ask(const std::string& name, host_request what,
       failure{ec::invalid_request,
               "this node cannot connect to "
                 + std::string{actors::title_of(pull->plan->access.kind)},
-              "NotSupported"});
+              because{"NotSupported"}});
   auto found = lanes_.find(name);
   auto is_waiting = found != lanes_.end() && found->second->asked;
   if (is_waiting && std::holds_alternative<actors::end_program>(what)) {

@@ -59,14 +59,14 @@ void append_details(std::string& out, const failure& what, unsigned status,
     // resource.
     details.string("kind",
                    status == 422 ? request.kind->name : request.resource);
-  if (!what.field.empty()) {
+  if (const auto& field = what.reason_or_field(); !field.empty()) {
     details.name("causes");
     out += '[';
     cloudevents::json_object_writer cause{out};
     if (status == 422)
       cause.string("reason", "FieldValueInvalid");
-    cause.string("message", without_field(what.detail, what.field));
-    cause.string("field", what.field);
+    cause.string("message", without_field(what.detail, field));
+    cause.string("field", field);
     cause.close();
     out += ']';
   }

@@ -104,7 +104,7 @@ task<> http_session::handle_unidentified(failure why) {
       && !is_for_service())
     co_return co_await answer_uncached(metrics_media_type, render_not_ready());
   auto* updater = shared().updater;
-  if (why.field == access::unknown_key) {
+  if (why.reason == access::unknown_key) {
     auto has_news = co_await updater->issuers().await_news();
     auto known = has_news ? identify() : why;
     if (known)

@@ -238,8 +238,8 @@ client::talk(connection& x, std::shared_ptr<const std::string> request,
 }
 
 static failure before_request(failure why) {
-  if (why == ec::unreachable && why.field.empty())
-    why.field = actors::no_connection;
+  if (why == ec::unreachable && why.reason.empty())
+    why.reason = actors::no_connection;
   return why;
 }
 

@@ -71,9 +71,9 @@ public:
   /// @param is_once sends the request on a connection of its own, and never
   ///   repeats it
   /// @errors `ec::timeout`, `ec::unreachable` with the reason in words, and
-  ///   perhaps the field `port_is_closed` or `no_connection`; `ec::overloaded`:
-  ///   the answer was not read to its end, because `answers` or `own` is used
-  ///   up
+  ///   perhaps the reason `port_is_closed` or `no_connection`;
+  ///   `ec::overloaded`: the answer was not read to its end, because `answers`
+  ///   or `own` is used up
   task<result<std::unique_ptr<client_answer>>>
   exchange(const http_url& url, std::string request, int64_t timeout_ms,
            byte_budget& own,

@@ -137,7 +137,7 @@ task<result<void>> client::connect(connection& x, const http_url& url,
     auto why = x.broken("no connection to " + host + ':' + std::to_string(port),
                         refused);
     if (refused == net::error::connection_refused)
-      why.field = actors::port_is_closed;
+      why.reason = actors::port_is_closed;
     co_return why;
   }
   boost::system::error_code ignored;

@@ -33,7 +33,7 @@ result<void> check_engine_target(const target_guard& guard,
   // The guard records the reason, and names the server as if it spoke HTTP.
   auto why = guard.refuse(url, reason);
   why.detail.erase(0, why.detail.find(url.authority));
-  why.field = "Forbidden";
+  why.reason = "Forbidden";
   return why;
 }
 

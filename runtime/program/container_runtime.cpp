@@ -44,7 +44,7 @@ std::string last_line_of_runtime(std::string_view output) {
 }
 
 failure with_pod_reason(failure x, const char* reason) {
-  x.field = reason;
+  x.reason = reason;
   return x;
 }
 

@@ -239,8 +239,8 @@ task<> program_runs::live(instance_ptr x) {
     x->news = {"", "stopped before it had started", 128 + SIGTERM};
   } else {
     x->refusal = started.error();
-    if (x->refusal->field.empty())
-      x->refusal->field = "CreateContainerError";
+    if (x->refusal->reason.empty())
+      x->refusal->reason = "CreateContainerError";
   }
   co_await clean_up(*x);
   x->is_done = true;
@@ -271,7 +271,7 @@ result<void> program_runs::admit(instance& x) {
     return failure{ec::overloaded,
                    "this node runs " + std::to_string(limits_.instances_max)
                      + " programs already",
-                   "Unschedulable"};
+                   because{"Unschedulable"}};
   x.is_counted = true;
   if (x.is_container() || !what.files.empty() || !what.path_variables.empty()) {
     if (directory_.empty())
@@ -289,7 +289,7 @@ result<void> program_runs::admit(instance& x) {
       x.host_port = port;
   if (x.host_port == 0)
     return failure{ec::overloaded, "this node has no free port",
-                   "Unschedulable"};
+                   because{"Unschedulable"}};
   set_own_variable(what, "PORT",
                    std::to_string(x.is_container() ? what.port : x.host_port));
   return {};
@@ -311,7 +311,7 @@ task<result<void>> program_runs::start_process(instance& x) {
                            launch_program(x, allowed_.program_dirs), x.changed);
   if (!child)
     co_return failure{child.error().code, child.error().detail,
-                      "RunContainerError"};
+                      because{"RunContainerError"}};
   x.child = *child;
   if (!std::exchange(is_counting_, true))
     net::co_spawn(context_, count_processes(), net::detached);

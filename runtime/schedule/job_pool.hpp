@@ -43,7 +43,7 @@ public:
     add([then = std::move(then), job = std::move(job)](bool may_run) mutable {
       then(may_run ? result<T>{job()}
                    : failure{ec::unreachable, "the engine does not answer",
-                             "Unreachable"});
+                             because{"Unreachable"}});
     });
   }
 

@@ -45,7 +45,7 @@ task<result<void>> client_connection::log_in(std::string token,
   access::credentials shown;
   shown.bearer = token;
   auto known = caller_->identify(shown);
-  if (!known && known.error().field == access::unknown_key) {
+  if (!known && known.error().reason == access::unknown_key) {
     auto has_news = co_await shared().updater->issuers().await_news();
     if (has_news)
       known = caller_->identify(shown);

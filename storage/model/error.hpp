@@ -132,6 +132,11 @@ struct damaged_place {
   friend bool operator==(const damaged_place&, const damaged_place&) = default;
 };
 
+/// Marks a word as the `reason` of a failure.
+struct because {
+  std::string reason;
+};
+
 /// An error with what a person needs to mend it.
 struct failure {
   ec code = ec::internal;
@@ -142,6 +147,8 @@ struct failure {
   uint32_t partitions = 0;
   std::string detail = {}; ///< One sentence: what was wrong, and where.
   std::string field = {};  ///< The attribute, header or path, where it applies.
+  /// A word that code compares, or that a condition shows: "SecretNotFound".
+  std::string reason = {};
   std::optional<uint64_t> offset = {}; ///< Earliest, end or damaged offset.
   std::optional<damaged_place> damage = {}; ///< Another node may have it whole.
 
@@ -149,8 +156,15 @@ struct failure {
   failure(ec c) : code(c) {}
   failure(ec c, std::string text, std::string where = {})
     : code(c), detail(std::move(text)), field(std::move(where)) {}
+  failure(ec c, std::string text, because why)
+    : code(c), detail(std::move(text)), reason(std::move(why.reason)) {}
   failure(ec c, std::string text, uint64_t at)
     : code(c), detail(std::move(text)), offset(at) {}
+
+  /// Clients and other nodes have only one place for the two.
+  const std::string& reason_or_field() const {
+    return reason.empty() ? field : reason;
+  }
 
   friend bool operator==(const failure& x, ec code) { return x.code == code; }
 };

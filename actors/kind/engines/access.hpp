@@ -20,7 +20,7 @@ using object_finder
 
 /// Reads Knative's `rabbitmqClusterReference`, and its Secrets. They must be in
 /// `namespace_name`. An empty `vhost` means the one in the `uri`, or else "/".
-/// @errors `ec::invalid_resource`. The failure's `field` is the reason:
+/// @errors `ec::invalid_resource`. Its `reason` is
 ///   "SecretNotFound", "SecretKeyNotFound" or "ConfigInvalid"
 result<engine_access>
 read_rabbitmq_access(const json::object& cluster_reference,

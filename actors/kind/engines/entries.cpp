@@ -45,7 +45,7 @@ std::string_view trimmed(std::string_view text) {
 }
 
 failure invalid_config(std::string why) {
-  return {ec::invalid_resource, std::move(why), "ConfigInvalid"};
+  return {ec::invalid_resource, std::move(why), because{"ConfigInvalid"}};
 }
 
 std::string
@@ -59,7 +59,7 @@ entry_map::first_of(std::initializer_list<std::string_view> keys) const {
 failure entry_map::lacks(std::string_view key) const {
   return {ec::invalid_resource,
           title + " has no value for the key " + std::string{key},
-          "SecretKeyNotFound"};
+          because{"SecretKeyNotFound"}};
 }
 
 std::optional<entry_map> find_config_map(std::string_view namespace_name,
@@ -76,7 +76,7 @@ result<entry_map> find_secret(std::string_view namespace_name,
   return failure{ec::invalid_resource,
                  "the Secret " + std::string{namespace_name} + '/'
                    + std::string{name} + " does not exist",
-                 "SecretNotFound"};
+                 because{"SecretNotFound"}};
 }
 
 result<std::string> find_secret_entry(std::string_view namespace_name,

@@ -357,7 +357,7 @@ failure with_reason(failure why) {
      ".hostPath", ".hostPort", ".volumeDevices"});
   auto is_right = std::ranges::any_of(
     rights, [&](auto x) { return why.field.ends_with(x); });
-  why.field = is_right ? "PrivilegesRefused" : "TemplateRefused";
+  why.reason = is_right ? "PrivilegesRefused" : "TemplateRefused";
   return why;
 }
 

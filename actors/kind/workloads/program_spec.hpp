@@ -91,7 +91,7 @@ const json::object& container_in(const json::object& pod, std::string& path);
 result<program_spec> read_program(const json::object& document,
                                   const std::string& path, program_use use);
 
-/// Turns an error of `read_program` into one whose `field` is the reason of a
+/// Turns an error of `read_program` into one whose `reason` is that of a
 /// condition: PrivilegesRefused or TemplateRefused.
 failure with_reason(failure why);
 

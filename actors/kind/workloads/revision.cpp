@@ -50,18 +50,18 @@ result<void> check_author(const json::object& document) {
                    "whoever wrote its template may not create ContainerSources "
                    "in this namespace; "
                      + advice,
-                   "AuthorNotAllowed"};
+                   because{"AuthorNotAllowed"}};
   if (author.empty())
     return failure{ec::invalid_resource,
                    "an earlier version of eventd stored it, so the author of "
                    "its template is not known; "
                      + advice,
-                   "AuthorUnknown"};
+                   because{"AuthorUnknown"}};
   return failure{ec::invalid_resource,
                  "its template was written while a node ran an earlier version "
                  "of eventd; upgrade all nodes, and then "
                    + advice,
-                 "NodeTooOld"};
+                 because{"NodeTooOld"}};
 }
 
 } // namespace
@@ -98,7 +98,7 @@ result<workload_spec> startable(const resource_kind& kind,
                                 const service_map& services) {
   if (kind.address == service_address && !own_url(document, services).empty())
     return failure{ec::invalid_resource, "it has an address of its own",
-                   "RunsElsewhere"};
+                   because{"RunsElsewhere"}};
   auto made = kind.read_workload(document);
   if (!made)
     return made;

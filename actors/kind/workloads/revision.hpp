@@ -70,7 +70,7 @@ json::object template_notes(const json::object& document);
 /// if `read_workload` refuses it, or if the operator does not allow it. The
 /// author of a ContainerSource always has the right.
 /// @pre the kind has `read_workload`
-/// @errors `ec::invalid_resource`; its `field` is the reason of a condition
+/// @errors `ec::invalid_resource`; its `reason` is that of a condition
 result<workload_spec> startable(const resource_kind& kind,
                                 const json::object& document,
                                 const workload_policy& allowed,

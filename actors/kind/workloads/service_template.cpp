@@ -223,13 +223,13 @@ result<workload_spec> read_service(const json::object& service) {
   if (path.empty())
     return failure{ec::invalid_resource,
                    "spec.template is not set, so there is nothing to run",
-                   "TemplateMissing"};
+                   because{"TemplateMissing"}};
   if (auto field = other_revision(service); !field.empty())
     return failure{ec::invalid_resource,
                    field
                      + ": names another revision, but eventd runs only the "
                        "latest one; send 100 percent to that",
-                   "TrafficSplit"};
+                   because{"TrafficSplit"}};
   auto made = read_template(service, path, program_use::server);
   if (!made)
     return made;

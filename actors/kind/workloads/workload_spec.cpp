@@ -103,18 +103,18 @@ result<void> check_image(const workload_policy& allowed,
                    "this eventd runs programs, not images: start it with "
                    "--container-runtime and --allow-image, or set command to a "
                    "program below --program-dir",
-                   "ImageNotSupported"};
+                   because{"ImageNotSupported"}};
   if (image.empty())
     return failure{ec::invalid_resource,
                    "'" + x.image.substr(0, 200)
                      + "' is not the name of an image in a registry, such as "
                        "example.com/team/name:tag",
-                   "InvalidImageName"};
+                   because{"InvalidImageName"}};
   if (!is_allowed_image(allowed.images, image))
     return failure{ec::invalid_resource,
                    "eventd may not run this image: start it with --allow-image "
                      + image,
-                   "ImageNotAllowed"};
+                   because{"ImageNotAllowed"}};
   if (x.not_as_image)
     return with_reason(*x.not_as_image);
   return {};
@@ -166,7 +166,7 @@ result<void> check_allowed(const workload_policy& allowed,
         + (x.image.empty() ? ""
                            : ". To run the image, start eventd with "
                              "--container-runtime and --allow-image"),
-      "CommandNotAbsolute"};
+      because{"CommandNotAbsolute"}};
   if (x.not_as_program)
     return with_reason(*x.not_as_program);
   if (x.use != program_use::source && !is_in_program_dir(allowed, x))
@@ -174,7 +174,7 @@ result<void> check_allowed(const workload_policy& allowed,
                    "eventd may not run '" + program
                      + "': start it with a --program-dir that holds this "
                        "program",
-                   "ProgramNotAllowed"};
+                   because{"ProgramNotAllowed"}};
   return {};
 }
 

@@ -74,7 +74,7 @@ bool is_allowed_image(const std::vector<std::string>& prefixes,
 bool runs_as_image(const workload_policy& allowed, const program_spec& x);
 
 /// Checks that the operator allows the container. HOST checks again.
-/// @errors `ec::invalid_resource`. Its `field` is the reason of a condition,
+/// @errors `ec::invalid_resource`. Its `reason` is that of a condition,
 ///   and its detail names the flag that would allow it
 result<void> check_allowed(const workload_policy& allowed,
                            const program_spec& x);

@@ -116,7 +116,7 @@ result<api_access> access_of(const source_context& in,
                        "Secret of the type "
                      + std::string{token_secret}
                      + ", and list that Secret in the secrets of the account",
-                   "TokenNotFound"};
+                   because{"TokenNotFound"}};
   if (!secret) {
     made.account = "the account that eventd is configured with";
     return made;
@@ -126,7 +126,7 @@ result<api_access> access_of(const source_context& in,
     return failure{ec::invalid_resource,
                    "the Secret " + *secret + " of " + made.account
                      + " has no token",
-                   "SecretNotComplete"};
+                   because{"SecretNotComplete"}};
   made.api.token = std::move(*token);
   made.api.token_file.clear();
   if (auto ca = secret_value(in, namespace_name, {*secret, "ca.crt"}))

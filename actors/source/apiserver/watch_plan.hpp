@@ -21,7 +21,7 @@ inline constexpr std::string_view default_account = "default";
 /// get the rights of the configuration.
 /// @param account a ServiceAccount of this namespace. If empty, the source gets
 ///   the token of `default`, or else that of the configuration.
-/// @errors `ec::invalid_resource`; `field` is the reason of a condition
+/// @errors `ec::invalid_resource`; `reason` is that of a condition
 result<api_access> access_of(const source_context& in,
                              const std::string& namespace_name,
                              const std::string& account);

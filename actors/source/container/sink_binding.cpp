@@ -83,14 +83,14 @@ plan_binding(const json::object& document, const source_context& in) {
       && kind.ends_with("Source"))
     return failure{ec::invalid_resource,
                    who + " has a sink of its own, in spec.sink: set it there",
-                   "SubjectHasSink"};
+                   because{"SubjectHasSink"}};
   auto set = "K_SINK=" + in.sink_url;
   if (!object_at(document, "spec.ceOverrides.extensions").empty())
     set += " and K_CE_OVERRIDES=" + overrides_of(document);
   return failure{ec::invalid_resource,
                  "eventd does not run " + who
                    + ": create it here, or start it yourself with " + set,
-                 "SubjectNotRun"};
+                 because{"SubjectNotRun"}};
 }
 
 } // namespace

@@ -155,7 +155,8 @@ result<std::shared_ptr<const source_plan>>
 plan_files(const json::object& document, const source_context&) {
   auto spec = read_file_spec(document);
   if (!spec)
-    return failure{ec::invalid_resource, spec.error().detail, "InvalidSpec"};
+    return failure{ec::invalid_resource, spec.error().detail,
+                   because{"InvalidSpec"}};
   return std::make_shared<const file_plan>(std::move(*spec));
 }
 

@@ -46,7 +46,7 @@ public:
     if (auto news = changed_marks(); !news.empty())
       return emit_events{{}, std::move(news)};
     if (page_.problem)
-      return give_up{page_.problem->field, page_.problem->detail};
+      return give_up{page_.problem->reason, page_.problem->detail};
     if (emitted_ < page_.events.size())
       return emit();
     page_.events = {};
@@ -64,7 +64,7 @@ public:
   }
 
   bool recover(const failure& why, int64_t) override {
-    if (!why.field.empty())
+    if (!why.reason.empty())
       page_.problem = why;
     return page_.problem.has_value();
   }

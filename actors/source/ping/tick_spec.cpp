@@ -67,7 +67,8 @@ void check_data_size(strict_reader& spec, std::string_view key,
 result<std::shared_ptr<const source_plan>>
 plan_of(const result<tick_spec>& spec) {
   if (!spec)
-    return failure{ec::invalid_resource, spec.error().detail, "InvalidSpec"};
+    return failure{ec::invalid_resource, spec.error().detail,
+                   because{"InvalidSpec"}};
   return make_tick_plan(*spec);
 }
 

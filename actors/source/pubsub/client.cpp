@@ -69,7 +69,7 @@ cjose_jwk_t* read_rsa_key(const std::string& pem) {
 
 failure bad_key(const std::string& why) {
   return {ec::invalid_resource, "the key of the service account " + why,
-          "InvalidKey"};
+          because{"InvalidKey"}};
 }
 
 } // namespace

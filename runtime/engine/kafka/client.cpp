@@ -74,7 +74,7 @@ settings settings_for(const actors::engine_access& x) {
 
 failure unusable(const std::string& why) {
   return {ec::unreachable, "the settings for Kafka cannot be used: " + why,
-          "ConfigInvalid"};
+          because{"ConfigInvalid"}};
 }
 
 } // namespace
@@ -122,7 +122,7 @@ message_view view_of(const rd_kafka_message_t& record, std::string_view source,
 
 failure closed() {
   return {ec::unreachable, "eventd has closed its connection to Kafka",
-          "Unreachable"};
+          because{"Unreachable"}};
 }
 
 std::string the_topic(const std::string& name) {
@@ -140,7 +140,7 @@ bool cluster::allows(std::string_view broker, const sockaddr& address) {
   auto verdict = check_target_(std::string{host}, address, access.has_tls);
   std::lock_guard lock{mutex_};
   if (!verdict) {
-    refusal_ = {{ec::forbidden, verdict.error().detail, "Forbidden"},
+    refusal_ = {{ec::forbidden, verdict.error().detail, because{"Forbidden"}},
                 clock::now() + refusal_life};
     refused_broker_ = broker;
   } else if (broker == refused_broker_) {
@@ -169,14 +169,14 @@ void cluster::note_error(rd_kafka_resp_err_t code, std::string_view text) {
   if (is_login)
     error_ = {{ec::unauthorized,
                "eventd cannot log in to Kafka: " + stable_words(text),
-               "Unauthorized"},
+               because{"Unauthorized"}},
               now + error_life};
   else if ((code == RD_KAFKA_RESP_ERR__TRANSPORT
             || code == RD_KAFKA_RESP_ERR__RESOLVE)
            && (error_.what.code != ec::unauthorized || now >= error_.end))
     error_
       = {{ec::unreachable, "eventd cannot reach Kafka: " + stable_words(text),
-          "Unreachable"},
+          because{"Unreachable"}},
          now + error_life};
 }
 
@@ -192,15 +192,15 @@ failure cluster::explain(rd_kafka_resp_err_t code, const std::string& subject,
   case RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART:
   case RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC:
     return {ec::not_found, subject + " does not exist in Kafka",
-            "TopicNotFound"};
+            because{"TopicNotFound"}};
   case RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION:
     return {ec::unreachable, subject + " lacks a partition that eventd uses",
-            "TopicNotFound"};
+            because{"TopicNotFound"}};
   case RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED:
   case RD_KAFKA_RESP_ERR_GROUP_AUTHORIZATION_FAILED:
   case RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED:
     return {ec::unauthorized, "Kafka denies access to " + subject + ": " + said,
-            "Unauthorized"};
+            because{"Unauthorized"}};
   case RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION:
   case RD_KAFKA_RESP_ERR_INVALID_PARTITIONS:
   case RD_KAFKA_RESP_ERR_INVALID_REPLICATION_FACTOR:
@@ -210,7 +210,7 @@ failure cluster::explain(rd_kafka_resp_err_t code, const std::string& subject,
   case RD_KAFKA_RESP_ERR_TOPIC_DELETION_DISABLED:
   case RD_KAFKA_RESP_ERR_UNKNOWN:
     return {ec::invalid_config, "Kafka refuses " + subject + ": " + said,
-            "TopicRefused"};
+            because{"TopicRefused"}};
   case RD_KAFKA_RESP_ERR__TRANSPORT:
   case RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN:
   case RD_KAFKA_RESP_ERR__TIMED_OUT:
@@ -220,14 +220,14 @@ failure cluster::explain(rd_kafka_resp_err_t code, const std::string& subject,
     break;
   default:
     return {ec::unreachable, "Kafka cannot serve " + subject + ": " + said,
-            "Unreachable"};
+            because{"Unreachable"}};
   }
   std::lock_guard lock{mutex_};
   for (const auto* x : {&refusal_, &error_})
     if (clock::now() < x->end)
       return x->what;
   return {ec::unreachable, "Kafka does not answer for " + subject,
-          "Unreachable"};
+          because{"Unreachable"}};
 }
 
 // -- client -------------------------------------------------------------------

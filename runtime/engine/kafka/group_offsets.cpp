@@ -183,7 +183,7 @@ result<void> group_offsets::verify(client& member) {
       return failure{ec::not_found,
                      "the consumer group has lost its position; "
                        + the_topic(x.topic) + " may have been deleted",
-                     "TopicNotFound"};
+                     because{"TopicNotFound"}};
   return {};
 }
 

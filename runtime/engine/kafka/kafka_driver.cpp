@@ -168,7 +168,7 @@ public:
     }
     --group_members_open;
     return std::make_unique<refused_inbox>(
-      failure{ec::unreachable, why, "TooManySources"});
+      failure{ec::unreachable, why, because{"TooManySources"}});
   }
 
 private:

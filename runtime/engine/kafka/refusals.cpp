@@ -18,12 +18,12 @@ void refusal_table::note(const std::string& topic, int32_t partition,
   entry made{{ec::unreachable,
               "Kafka refuses writes to " + the_topic(topic) + ": "
                 + rd_kafka_err2str(code),
-              actors::write_refused},
+              because{actors::write_refused}},
              clock::now() + refused_write_life};
   switch (code) {
   case RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS:
   case RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS_AFTER_APPEND:
-    made.why.field = actors::too_few_replicas;
+    made.why.reason = actors::too_few_replicas;
     made.end = clock::now() + few_replicas_life;
     break;
   case RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED:

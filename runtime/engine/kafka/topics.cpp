@@ -152,7 +152,7 @@ void topic_admin::assess(const actors::topic_plan& plan,
              + " of " + std::to_string(x.all)
              + " replicas in sync, but min.insync.replicas is "
              + std::to_string(needed),
-           actors::too_few_replicas};
+           because{actors::too_few_replicas}};
   }
   if (!made.refusal)
     made.refusal = refusals.find(plan.name, RD_KAFKA_PARTITION_UA);
@@ -189,7 +189,7 @@ result<bool> topic_admin::check_mark(const actors::topic_plan& plan,
     return failure{ec::already_exists,
                    the_topic(plan.name)
                      + " exists in Kafka, and was not created for this object",
-                   "TopicExists"};
+                   because{"TopicExists"}};
   if (!is_own || !how.applies_settings)
     return is_own;
   auto wanted = wanted_settings(plan);
@@ -259,7 +259,7 @@ std::optional<failure> topic_admin::lacks_leader(const std::string& topic,
     return {};
   return failure{ec::unreachable,
                  the_partition(topic, partition) + " has no leader in Kafka",
-                 "Unreachable"};
+                 because{"Unreachable"}};
 }
 
 result<std::vector<int32_t>>

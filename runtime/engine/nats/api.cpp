@@ -27,22 +27,22 @@ result<json::value> read_api_reply(natsMsg* reply, const std::string& names) {
     return made;
   auto stream = "the stream " + names.substr(0, names.find('.'));
   failure why{ec::unreachable, "NATS refuses a request for " + stream + ": ",
-              "TopicRefused"};
+              because{"TopicRefused"}};
   why.detail += text_at(made, "/error/description");
   why.server_code = static_cast<uint16_t>(number_at(made, "/error/err_code"));
   auto code = error_of(why);
   if (code == api_error::no_stream) {
     why.detail = stream + " does not exist in NATS";
-    why.field = "TopicNotFound";
+    why.reason = "TopicNotFound";
   } else if (code == api_error::off || code == api_error::off_for_account) {
     why.detail = "JetStream is not enabled for this account of NATS";
-    why.field = "Unreachable";
+    why.reason = "Unreachable";
   } else if (code == api_error::unavailable) {
     why.detail = "JetStream has no leader for " + stream
                  + ": its servers are electing one, or have no quorum";
-    why.field = "Unreachable";
+    why.reason = "Unreachable";
   } else if (text_at(made, "/error/description").ends_with("offline")) {
-    why.field = "Unreachable";
+    why.reason = "Unreachable";
   }
   return why;
 }
@@ -57,7 +57,8 @@ void try_api(client& to, request what, const std::string& names, int tries,
     else if (tries > 1)
       try_api(to, again, names, tries - 1, then);
     else
-      then(failure{ec::unreachable, reply.error().detail, reply.error().field});
+      then(failure{ec::unreachable, reply.error().detail,
+                   because{reply.error().reason}});
   };
   to.send(std::move(what));
 }

@@ -45,7 +45,7 @@ failure silence(bool lacks_permission) {
   return {ec::unreachable,
           "NATS has denied a permission: eventd must publish to $JS.API.> and "
           "the channel's subject, and subscribe to _INBOX.>",
-          "Unauthorized"};
+          because{"Unauthorized"}};
 }
 
 } // namespace
@@ -215,7 +215,8 @@ void client::fail(uint64_t id, const failure& why) {
   auto count = found->second->what.count;
   auto sent = found->second->taken.exchange(count);
   result<natsMsg*> unsent = why;
-  result<natsMsg*> unknown = failure{ec::timeout, why.detail, why.field};
+  result<natsMsg*> unknown
+    = failure{ec::timeout, why.detail, because{why.reason}};
   for (size_t i = 0; i < count; ++i)
     answer(id, i, i < sent ? unknown : unsent);
 }
@@ -268,8 +269,8 @@ result<connection_ptr> client::connect() {
       return made;
     // The order of the servers must not change what the user reads.
     const auto& why = made.error();
-    if (std::pair{why.field != "Unreachable", why.detail.size()}
-        > std::pair{worst.field != "Unreachable", worst.detail.size()})
+    if (std::pair{why.reason != "Unreachable", why.detail.size()}
+        > std::pair{worst.reason != "Unreachable", worst.detail.size()})
       worst = why;
     std::lock_guard lock{mutex_};
     if (stops_sender_)

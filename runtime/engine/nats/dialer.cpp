@@ -80,7 +80,7 @@ failure connect_failure(natsStatus status, const std::string& addresses) {
   auto where = "NATS at " + addresses;
   if (status == NATS_CONNECTION_AUTH_FAILED)
     return {ec::unreachable, where + " refuses the credentials, or wants some",
-            "Unauthorized"};
+            because{"Unauthorized"}};
   if (status == NATS_NO_SERVER || status == NATS_TIMEOUT
       || status == NATS_SYS_ERROR || status == NATS_IO_ERROR)
     return unreachable(where + " does not answer");
@@ -160,7 +160,7 @@ result<connection_ptr> dialer::dial() {
   next_ %= servers_.size();
   const auto& x = servers_[next_++];
   auto invalid = [](std::string why) {
-    return failure{ec::unreachable, std::move(why), "ConfigInvalid"};
+    return failure{ec::unreachable, std::move(why), because{"ConfigInvalid"}};
   };
   // libnats cannot check the addresses that it dials.
   if (access_.is_guarded)

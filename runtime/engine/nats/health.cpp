@@ -43,7 +43,7 @@ std::optional<failure> lacks_quorum(const json::value& info) {
   return failure{ec::unreachable,
                  "has no quorum: " + std::to_string(away) + " of its "
                    + std::to_string(others->size() + 1) + " servers are away",
-                 actors::too_few_replicas};
+                 because{actors::too_few_replicas}};
 }
 
 /// Returns the limit that one more event would pass, or an empty text.
@@ -78,7 +78,7 @@ std::optional<failure> lacks_room(const json::value& info,
                    "is full: it has reached its " + limit + " of "
                      + std::to_string(number_at(info, "/config/" + limit))
                      + ", and discards new messages",
-                   "TopicFull"};
+                   because{"TopicFull"}};
   auto copies = number_at(info, "/config/num_replicas");
   // The event replaces an old one, which a single server takes into account.
   if (!limit.empty() && copies == 1)
@@ -96,7 +96,7 @@ std::optional<failure> lacks_room(const json::value& info,
   return failure{ec::unreachable,
                  "cannot grow: the account in NATS has used up its " + kind
                    + " of " + std::to_string(most) + " bytes",
-                 "EngineFull"};
+                 because{"EngineFull"}};
 }
 
 failure failure_in_ack(const json::value& ack, const std::string& stream) {
@@ -105,7 +105,7 @@ failure failure_in_ack(const json::value& ack, const std::string& stream) {
   if (code == api_error::no_resources || code == api_error::account_full)
     return {ec::unreachable,
             "NATS is out of storage for the stream " + stream + ": " + said,
-            "EngineFull"};
+            because{"EngineFull"}};
   if (said.starts_with("maximum "))
     return unreachable("the stream " + stream + " in NATS is full: " + said);
   auto is_large = code == api_error::message_too_large
@@ -132,7 +132,7 @@ result<actors::event_outcome> read_stream_ack(natsMsg* reply,
     return failure{ec::unreachable,
                    "the stream " + std::string{taker}
                      + " in NATS has taken over the subject of " + stream,
-                   "TopicRefused"};
+                   because{"TopicRefused"}};
   if (ack.is_object() && ack.get_object().contains("error"))
     return failure_in_ack(ack, stream);
   auto sequence = number_at(ack, "/seq");
@@ -150,7 +150,7 @@ std::optional<failure> refusal_in(const json::value& info,
   auto why = lacks_quorum(info);
   if (value_at(info, "/config/sealed") == true)
     why = failure{ec::unreachable, "is sealed, and takes no more messages",
-                  "TopicRefused"};
+                  because{"TopicRefused"}};
   if (!why)
     why = lacks_room(info, account, subject);
   if (why)
@@ -175,13 +175,13 @@ stream_health::entry_ptr stream_health::find(const actors::topic_plan& plan) {
 }
 
 void stream_health::note(entry& x, const failure& why) {
-  if (why.field == "TopicRefused") {
+  if (why.reason == "TopicRefused") {
     x.barrier = why;
-  } else if (why == ec::timeout && why.field == "Unauthorized") {
+  } else if (why == ec::timeout && why.reason == "Unauthorized") {
     x.barrier = failure{ec::unreachable,
                         "NATS denies the permission to publish to " + x.subject,
-                        why.field};
-  } else if (why.field == "EngineFull") {
+                        because{why.reason}};
+  } else if (why.reason == "EngineFull") {
     if (!std::exchange(x.shortage, why))
       account_due_ = {}; // Less usage than now will end it.
     x.shortage_end = clock::now() + health_memory;
@@ -239,7 +239,7 @@ void stream_health::refresh_account() {
     if (x && usage < std::exchange(usage_, usage))
       for (const auto& each : entries_)
         each.second->shortage.reset();
-    auto is_denied = !x && x.error().field == "Unauthorized";
+    auto is_denied = !x && x.error().reason == "Unauthorized";
     account_due_ = clock::now() + (is_denied ? health_memory : account_life);
   });
 }

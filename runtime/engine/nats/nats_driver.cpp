@@ -22,14 +22,14 @@ result<void> check_nats_names(const actors::topic_plan& plan) {
     return failure{ec::unreachable,
                    "the name of a stream in NATS must have 1 to 255 "
                    "characters, without spaces or any of . * > / \\",
-                   "ConfigInvalid"};
+                   because{"ConfigInvalid"}};
   const auto& x = plan.subject;
   if (x.size() > 1'024 || x.find_first_of("*>") != x.npos
       || ('.' + x + '.').find("..") != x.npos
       || std::ranges::any_of(x, [](unsigned char c) { return c <= ' '; }))
     return failure{ec::unreachable,
                    "the subject for the stream " + plan.name + " is not valid",
-                   "ConfigInvalid"};
+                   because{"ConfigInvalid"}};
   return {};
 }
 
@@ -238,8 +238,9 @@ public:
 
   std::unique_ptr<actors::engine_inbox>
   open(const actors::inbox_plan&) override {
-    return std::make_unique<refused_inbox>(failure{
-      ec::invalid_request, "eventd has no source for NATS", "ConfigInvalid"});
+    return std::make_unique<refused_inbox>(
+      failure{ec::invalid_request, "eventd has no source for NATS",
+              because{"ConfigInvalid"}});
   }
 
 private:

@@ -80,7 +80,7 @@ void reader::position_of(const std::string& consumer,
     return then(failure{ec::invalid_request,
                         "the name of a consumer in NATS must have 1 to 255 "
                         "characters, without spaces or any of . * > / \\",
-                        "ConfigInvalid"});
+                        because{"ConfigInvalid"}});
   ask(client_, "CONSUMER.INFO", stream_ + '.' + consumer, {}, 3,
       [this, self = shared_from_this(),
        then = std::move(then)](const result<json::value>& info) {

@@ -318,10 +318,10 @@ void reader::on_status(const cursor_ptr& x, const result<natsMsg*>& reply) {
     x->batch = is_empty ? 1 : x->batch;
   } else {
     x->problem
-      = reply
-          ? unreachable("NATS has ended a consumer of the stream " + stream_
-                        + (said.empty() ? "" : ": ") + std::string{said})
-          : failure{ec::unreachable, reply.error().detail, reply.error().field};
+      = reply ? unreachable("NATS has ended a consumer of the stream " + stream_
+                            + (said.empty() ? "" : ": ") + std::string{said})
+              : failure{ec::unreachable, reply.error().detail,
+                        because{reply.error().reason}};
     // `watch` makes the next consumer, so that this cannot spin.
     return stop_consumer(*x);
   }

@@ -45,7 +45,7 @@ bool has_stream_mark(const json::value& info, const topic_plan& plan) {
 
 failure stream_refusal(const topic_plan& plan, const std::string& why) {
   return {ec::unreachable, "the stream " + plan.name + ' ' + why,
-          "TopicRefused"};
+          because{"TopicRefused"}};
 }
 
 /// Says whether a subject fits a pattern, which may have `*` and `>`.
@@ -211,7 +211,7 @@ void check_stream(client& to, const topic_plan& plan,
                         "the stream " + plan.name
                           + " exists in NATS, and was not created for this "
                             "object",
-                        "TopicExists"});
+                        because{"TopicExists"}});
   const auto* found = info.get_object().if_contains("config");
   if (found == nullptr || !found->is_object())
     return then(unreachable("the answer of NATS is not that of JetStream"));

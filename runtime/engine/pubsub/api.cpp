@@ -31,17 +31,18 @@ result<void> api::renew_token() {
   auto now_ms = steady_us() / 1000;
   auto key = actors::read_google_key(access_.key_file);
   if (!key)
-    return failure{ec::invalid_config, key.error().detail, "ConfigInvalid"};
+    return failure{ec::invalid_config, key.error().detail,
+                   because{"ConfigInvalid"}};
   auto answer = exchange(actors::ask_for_token(*key, wall_ms()));
   // OAuth answers 400 for a revoked key.
   if (!answer && answer.error().server_code != 400)
     return failure{ec::unreachable, answer.error().detail,
-                   answer.error().field};
+                   because{answer.error().reason}};
   std::lock_guard lock{mutex_};
   if (!answer || !client_.take_token(*answer, now_ms))
     return failure{ec::unauthorized,
                    "Google does not accept the service account",
-                   "Unauthorized"};
+                   because{"Unauthorized"}};
   return {};
 }
 
@@ -52,25 +53,25 @@ result<json::object> api::exchange(actors::http_call what) {
   if (!reply)
     return failure{
       reply.error().code, "cannot call Pub/Sub: " + reply.error().detail,
-      reply.error() == ec::forbidden ? "Forbidden" : "Unreachable"};
+      because{reply.error() == ec::forbidden ? "Forbidden" : "Unreachable"}};
   if (actors::is_success(*reply)) {
     auto answer = actors::parse_document(reply->body);
     if (answer)
       return answer;
     return failure{ec::outcome_unknown, "the answer of Pub/Sub cannot be read",
-                   "Unreachable"};
+                   because{"Unreachable"}};
   }
   failure why{reply->status >= 500 ? ec::outcome_unknown : ec::unreachable,
-              "a call to Pub/Sub failed", "Unreachable"};
+              "a call to Pub/Sub failed", because{"Unreachable"}};
   if (reply->status == 401)
     why = {ec::unauthorized, "Google does not accept the service account",
-           "Unauthorized"};
+           because{"Unauthorized"}};
   else if (reply->status == 403)
     why = {ec::forbidden, "the service account lacks a right in Pub/Sub",
-           "Forbidden"};
+           because{"Forbidden"}};
   else if (reply->status == 404)
     why = {ec::not_found, "there is no such topic or subscription",
-           "TopicNotFound"};
+           because{"TopicNotFound"}};
   else if (reply->status == 504)
     why.code = ec::timeout;
   why.detail += actors::quoted_answer("Pub/Sub", *reply);

@@ -82,7 +82,7 @@ private:
     if (how.must_own && !is_marked(*topic, plan))
       return failure{ec::already_exists,
                      "the topic " + wanted + " exists, and is somebody else's",
-                     "TopicExists"};
+                     because{"TopicExists"}};
     auto is_orphan
       = found && actors::string_at(*found, "topic") == "_deleted-topic_";
     if (is_orphan) {
@@ -104,7 +104,7 @@ private:
       return failure{ec::already_exists,
                      "the subscription " + server_.full_name(path)
                        + " belongs to another topic",
-                     "TopicExists"};
+                     because{"TopicExists"}};
     // The next check succeeds. This one tells the user.
     if (is_lost)
       return failure{
@@ -112,7 +112,7 @@ private:
         "the subscription " + server_.full_name(path)
           + " or its topic was deleted, and eventd has created it again; "
             "events may be missing",
-        "SubscriptionLost"};
+        because{"SubscriptionLost"}};
     return actors::topic_state{1, is_marked(*topic, plan)};
   }
 

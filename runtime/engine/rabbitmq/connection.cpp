@@ -120,11 +120,11 @@ failure server_refusal(uint16_t code, amqp_bytes_t text, bool is_fatal) {
   auto made = unreachable("RabbitMQ answered: " + said);
   if (code == AMQP_ACCESS_REFUSED && is_fatal)
     made = {ec::unauthorized, "RabbitMQ does not accept the user and password",
-            "Unauthorized"};
+            because{"Unauthorized"}};
   else if (code == AMQP_ACCESS_REFUSED || code == AMQP_NOT_ALLOWED)
-    made = {ec::forbidden, made.detail, "Forbidden"};
+    made = {ec::forbidden, made.detail, because{"Forbidden"}};
   else if (code == AMQP_NOT_FOUND)
-    made = {ec::not_found, made.detail, "TopicNotFound"};
+    made = {ec::not_found, made.detail, because{"TopicNotFound"}};
   made.server_code = code;
   return made;
 }
@@ -142,7 +142,7 @@ result<void> check_names(std::initializer_list<std::string_view> names) {
     if (x.size() > name_bytes_max)
       return failure{ec::invalid_config,
                      "a name or routing key in RabbitMQ has at most 255 bytes",
-                     "ConfigInvalid"};
+                     because{"ConfigInvalid"}};
   return {};
 }
 
@@ -226,7 +226,8 @@ result<void> connection::call(amqp_method_number_t method, void* arguments) {
     if (x->method == 0)
       wait(-1, 100);
   }
-  return lose({ec::timeout, "RabbitMQ does not answer", "Unreachable"});
+  return lose(
+    {ec::timeout, "RabbitMQ does not answer", because{"Unreachable"}});
 }
 
 result<void> connection::publish(const actors::topic_plan& plan,

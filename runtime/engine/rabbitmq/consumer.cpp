@@ -137,7 +137,7 @@ private:
         return failure{ec::not_found,
                        "RabbitMQ has cancelled the consumer; the queue '"
                          + setup_->queue + "' may have been deleted",
-                       "TopicNotFound"};
+                       because{"TopicNotFound"}};
       if (got->method == AMQP_BASIC_DELIVER_METHOD) {
         setup_->note_message(page_);
         held_bytes_ += held_bytes_of(*got);

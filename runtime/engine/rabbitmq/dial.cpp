@@ -52,7 +52,7 @@ int keep_verdict(int is_good, X509_STORE_CTX* store) {
 
 result<void> load_pem(SSL_CTX* tls, const actors::engine_access& access) {
   auto bad = [](const char* why) {
-    return failure{ec::invalid_config, why, "ConfigInvalid"};
+    return failure{ec::invalid_config, why, because{"ConfigInvalid"}};
   };
   if (access.ca.empty())
     SSL_CTX_set_default_verify_paths(tls);
@@ -82,7 +82,7 @@ result<void> connection::dial() {
   if (colon == servers.npos || !port || *port > UINT16_MAX)
     return failure{ec::invalid_config,
                    "the address of RabbitMQ must have the form HOST:PORT",
-                   "ConfigInvalid"};
+                   because{"ConfigInvalid"}};
   auto host = servers.substr(0, colon);
   if (host.starts_with('[') && host.ends_with(']'))
     host = host.substr(1, host.size() - 2);
@@ -101,7 +101,7 @@ result<void> connection::dial() {
       auto allowed = wiring_.check_target(host, *x->ai_addr, access_.has_tls);
       if (!allowed) {
         problem = problem.value_or(
-          failure{ec::forbidden, allowed.error().detail, "Forbidden"});
+          failure{ec::forbidden, allowed.error().detail, because{"Forbidden"}});
         continue;
       }
     }

@@ -44,7 +44,7 @@ result<void> prober::check(const actors::topic_plan& plan, bool doubts_right) {
                    : clock::now() + alarm_pause;
   }
   if (!link_.blockage().empty())
-    return failure{ec::unreachable, link_.blockage(), "EngineFull"};
+    return failure{ec::unreachable, link_.blockage(), because{"EngineFull"}};
   return {};
 }
 

@@ -96,7 +96,8 @@ public:
       if (!is_busy)
         fail_unconfirmed(is_busy.error());
       if (!link_.blockage().empty()) {
-        remember(failure{ec::unreachable, link_.blockage(), "EngineFull"});
+        remember(
+          failure{ec::unreachable, link_.blockage(), because{"EngineFull"}});
         answer_all(link_.blockage());
       }
       while (!appends_.empty()
@@ -166,7 +167,7 @@ private:
       link_.close();
       failure late{ec::unreachable,
                    "RabbitMQ has not confirmed the event in time",
-                   actors::write_refused};
+                   because{actors::write_refused}};
       remember(late);
       return late;
     }
@@ -290,11 +291,11 @@ private:
           = failure{ec::unreachable,
                     "no queue in RabbitMQ takes the event (exchange '"
                       + plan_.name + "', routing key '" + plan_.subject + "')",
-                    actors::write_refused};
+                    because{actors::write_refused}};
       else if (x.method == AMQP_BASIC_NACK_METHOD)
         why = failure{ec::unreachable,
                       "RabbitMQ has refused the event; its queue may be full",
-                      actors::write_refused};
+                      because{actors::write_refused}};
       remember(why);
       sent.append->settle(sent.index, why ? why->code : ec::none,
                           why ? why->detail : "");

@@ -35,7 +35,7 @@ queue_setup::queue_setup(const actors::inbox_plan& plan,
 result<void> queue_setup::begin(actors::inbox_page& news) {
   if (queue.empty())
     return failure{ec::invalid_config, "the queue has no name",
-                   "ConfigInvalid"};
+                   because{"ConfigInvalid"}};
   auto done = check_names({queue, plan_.group});
   if (done && plan_.may_create)
     done = create_queue(news);
@@ -124,7 +124,7 @@ result<void> queue_setup::refuse_stream() {
                    "the queue '" + queue
                      + "' is a stream, which a RabbitmqSource cannot read; "
                        "use a classic or a quorum queue",
-                   "NotSupported"};
+                   because{"NotSupported"}};
   if (done.error().server_code == AMQP_PRECONDITION_FAILED)
     return {};
   return done;

@@ -31,9 +31,11 @@ struct fake_topic final : engine, engine_log {
     }
     void bounds(engine_handler<log_bounds> then) override {
       if (topic.is_away)
-        return then(failure{ec::unreachable, "it is away", "Unreachable"});
+        return then(
+          failure{ec::unreachable, "it is away", because{"Unreachable"}});
       if (topic.is_missing)
-        return then(failure{ec::not_found, "it is missing", "TopicNotFound"});
+        return then(
+          failure{ec::not_found, "it is missing", because{"TopicNotFound"}});
       then(log_bounds{log_offset{topic.start}, log_offset{topic.end}});
     }
     fake_topic& topic;

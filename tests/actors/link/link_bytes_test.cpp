@@ -161,6 +161,33 @@ TEST_CASE_METHOD(bytes_world,
   CHECK(x.code() == ec::not_leader);
 }
 
+TEST_CASE_METHOD(link_world, "a reason is sent in the place of the field",
+                 "[actors][link][versions]") {
+  spawn_channel();
+  const std::vector<failure> cases{
+    {ec::conflict, "no", because{"TopicNotFound"}},
+    {ec::conflict, "no", because{"requests.storage"}},
+    {ec::conflict, "no", because{"members"}},
+    {ec::conflict, "no", "spec.members"},
+    {ec::conflict, "no", "Content-Type"}};
+  for (const auto& sent : cases) {
+    refusal = sent;
+    auto x = call<append_result>(to_channel(), atom::append_v, event_batch{});
+    REQUIRE(two.take(1, one.outlet.take().bytes));
+    run();
+    auto answer = two.outlet.take().bytes;
+    std::string released;
+    storage::put_string(released, "no");
+    storage::put_string(released, sent.reason + sent.field);
+    CHECK(answer.ends_with(released + std::string(2, '\0')));
+    REQUIRE(one.take(2, answer));
+    run();
+    REQUIRE(x.code() == ec::conflict);
+    CHECK(x.answer().error().reason == sent.reason);
+    CHECK(x.answer().error().field == sent.field);
+  }
+}
+
 TEST_CASE_METHOD(bytes_world,
                  "an error that only a newer node knows is internal",
                  "[actors][link]") {

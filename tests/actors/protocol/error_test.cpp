@@ -19,12 +19,14 @@ TEST_CASE("every failure comes back from a CAF error as it was",
     if (row.code == ec::none)
       continue;
     failure x{row.code, "what was wrong", "where"};
+    x.reason = "Why";
     x.offset = 0;
     x.partitions = 3;
     auto y = from_caf(to_caf(x));
     CHECK(y.code == x.code);
     CHECK(y.detail == x.detail);
     CHECK(y.field == x.field);
+    CHECK(y.reason == x.reason);
     CHECK(y.offset == x.offset);
     CHECK(y.partitions == 3);
   }

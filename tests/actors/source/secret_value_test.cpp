@@ -35,7 +35,7 @@ TEST_CASE("a value of a Secret is read without the line end after it",
     INFO(space << ' ' << key.name << ' ' << key.key);
     auto value = secret_value(in, space, key);
     REQUIRE_FALSE(value.has_value());
-    CHECK(value.error().field == "SecretNotFound");
+    CHECK(value.error().reason == "SecretNotFound");
   }
 }
 

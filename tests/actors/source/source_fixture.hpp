@@ -136,7 +136,8 @@ inline host_actor::behavior_type fake_host(host_actor::pointer, world_ptr w) {
       if (std::holds_alternative<pull_inbox>(x)) {
         ++w->pulls;
         if (w->pages.empty())
-          return to_caf(failure{ec::not_found, "no topic", "TopicNotFound"});
+          return to_caf(
+            failure{ec::not_found, "no topic", because{"TopicNotFound"}});
         host_answer page{std::move(w->pages.front())};
         w->pages.pop_front();
         return page;

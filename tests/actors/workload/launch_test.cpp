@@ -116,7 +116,7 @@ TEST_CASE("variables come from Secrets, ConfigMaps and the source itself",
     auto refused = with(R"("env": [{"name": "A", "valueFrom": {)"
                         + std::string{from} + "}}]");
     REQUIRE(!refused);
-    CHECK(refused.error().field == reason);
+    CHECK(refused.error().reason == reason);
   }
 }
 

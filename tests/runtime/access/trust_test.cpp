@@ -14,7 +14,7 @@ TEST_CASE("a token of another node counts once its key is known", "[access]") {
   who.only_sink = "shop/orders";
   auto token = key.sign(claims_of(who));
   trust known;
-  CHECK(known.identify(token, 0).error().field == unknown_key);
+  CHECK(known.identify(token, 0).error().reason == unknown_key);
   known.node_keys.emplace(published_name(key), key);
   auto found = known.identify(token, 0).value();
   CHECK(found->user == "ann");

@@ -141,10 +141,10 @@ TEST_CASE("a container that fails says why", "[source][container]") {
   }
   what.command = {"/nothing"};
   auto refused = world.start(what).error();
-  CHECK(refused.field == "RunContainerError");
+  CHECK(refused.reason == "RunContainerError");
   CHECK(refused.detail.find("/nothing") != std::string::npos);
   what.image = "localhost/eventd-test/missing";
-  CHECK(world.start(what).error().field == "ErrImagePull");
+  CHECK(world.start(what).error().reason == "ErrImagePull");
   what.image = "localhost/other";
   CHECK(world.start(what).error().detail.starts_with("no --allow-image"));
   CHECK(world.containers().empty());
@@ -188,7 +188,7 @@ esac)");
   auto outcome = [&](const char* policy) {
     what.pull_policy = policy;
     auto why = world.start(what).error();
-    return why.field + ": " + why.detail;
+    return why.reason + ": " + why.detail;
   };
   CHECK(outcome("IfNotPresent") == "ErrImagePull: manifest unknown");
   CHECK(outcome("Never").find("is not on this node") != std::string::npos);

@@ -106,7 +106,7 @@ TEST_CASE(
   CHECK(std::filesystem::is_empty(world.data / "instances"));
   for (const auto* path : {"relative", "/../x", "/a/..", "/", "/a\n"}) {
     what.files = {{path, ""}};
-    CHECK(world.start(what).error().field == "CreateContainerError");
+    CHECK(world.start(what).error().reason == "CreateContainerError");
   }
 }
 
@@ -119,7 +119,7 @@ TEST_CASE("a full node starts no more until a program has ended",
   auto other = world.script("exit 0");
   auto refused = world.wait_for(world.runner->run("other", other));
   CHECK(refused.error() == ec::overloaded);
-  CHECK(refused.error().field == "Unschedulable");
+  CHECK(refused.error().reason == "Unschedulable");
   world.runner->terminate(world.lane, 0);
   world.finish();
   CHECK(world.wait_for(world.runner->run("other", other)));

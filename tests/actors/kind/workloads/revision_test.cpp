@@ -15,7 +15,7 @@ namespace {
 std::string start_of_service(const json::object& x,
                              const service_map& services = {}) {
   auto spec = startable(knative_service_kind, x, tests::allows_opt, services);
-  return spec ? spec->program.command.at(0) : spec.error().field;
+  return spec ? spec->program.command.at(0) : spec.error().reason;
 }
 
 } // namespace

@@ -57,7 +57,7 @@ inline result<actors::workload_spec> workload_in(const boost::json::object& x) {
 /// Returns the reason of a failure, or an empty text.
 template <class T>
 std::string refusal_of(const result<T>& x) {
-  return x ? "" : x.error().field;
+  return x ? "" : x.error().reason;
 }
 
 } // namespace eventd::tests

@@ -59,7 +59,7 @@ TEST_CASE("a ServiceAccount with a token is used in place of the configuration",
     // It does not get the rights of the configuration.
     auto named = access_of(context_of(objects), "shop", "a");
     REQUIRE(named.has_error());
-    CHECK(named.error().field == "TokenNotFound");
+    CHECK(named.error().reason == "TokenNotFound");
     auto own = access_of(context_of(objects), "shop", "");
     CHECK(own->api.token == "own");
     CHECK(own->api.trust.certificate == "certificate");
@@ -70,7 +70,7 @@ TEST_CASE("a ServiceAccount with a token is used in place of the configuration",
                              R"({"type": "kubernetes.io/service-account-token",
                      "metadata": {"name": "t"}})"}}),
                 "shop", "a");
-  CHECK(empty.error().field == "SecretNotComplete");
+  CHECK(empty.error().reason == "SecretNotComplete");
 }
 
 TEST_CASE("with no cluster configured, eventd's own API is watched",

@@ -56,7 +56,7 @@ TEST_CASE("a SinkBinding says what to set by hand",
   auto made
     = sink_binding_kind.read_source(object_of(sink_binding_kind, good), in);
   REQUIRE(!made);
-  CHECK(made.error().field == "SubjectNotRun");
+  CHECK(made.error().reason == "SubjectNotRun");
   CHECK(made.error().detail
         == "eventd does not run Deployment b: create it here, or start it "
            "yourself with K_SINK=http://a");
@@ -66,7 +66,7 @@ TEST_CASE("a SinkBinding says what to set by hand",
                  "kind": "ContainerSource", "name": "b"}})"),
     in);
   REQUIRE(!made);
-  CHECK(made.error().field == "SubjectHasSink");
+  CHECK(made.error().reason == "SubjectHasSink");
   in.runs_subject = [](const json::object&) { return true; };
   made = sink_binding_kind.read_source(object_of(sink_binding_kind, good), in);
   REQUIRE(made.has_value());

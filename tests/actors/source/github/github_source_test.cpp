@@ -164,7 +164,7 @@ TEST_CASE("a GitHubSource says which Secret it misses", "[source][github]") {
                   + std::string{x.name} + R"(","key":")" + x.key + R"("}})");
     auto plan = github_source_kind.read_source(object, context_of(""));
     REQUIRE_FALSE(plan.has_value());
-    CHECK(plan.error().field == "SecretNotFound");
+    CHECK(plan.error().reason == "SecretNotFound");
     CHECK(plan.error().detail.find(x.word) != std::string::npos);
   }
 }

@@ -309,7 +309,7 @@ TEST_CASE("what an inbox has seen reaches the next one on the same servers",
   CHECK(pull.plan->known == std::set<std::string>{"old"});
   inbox_page page;
   page.known = std::set<std::string>{"old", "new"};
-  page.problem = failure{ec::not_found, "no topic", "TopicNotFound"};
+  page.problem = failure{ec::not_found, "no topic", because{"TopicNotFound"}};
   lane->take(page);
   CHECK_FALSE(lane->is_at_work());
   CHECK(std::get<emit_events>(lane->next(0)).marks

@@ -82,7 +82,7 @@ TEST_CASE("a file that is no key of a service account is refused",
         without("private_key"), json::serialize(cut)}) {
     auto key = read_google_key(text);
     REQUIRE_FALSE(key.has_value());
-    CHECK(key.error().field == "InvalidKey");
+    CHECK(key.error().reason == "InvalidKey");
     CHECK(key.error().detail.find("secret") == std::string::npos);
   }
 }

@@ -73,7 +73,7 @@ TEST_CASE("a GcpPubSubSource reads the key of its account",
   auto first_url = [&](const std::string& key_file) {
     auto plan = pubsub_source_kind.read_source(object, context_of(key_file));
     if (!plan)
-      return plan.error().field;
+      return plan.error().reason;
     CHECK((*plan)->attributes().front().second
           == "//pubsub.googleapis.com/shop-1/topics/orders");
     auto lanes = (*plan)->begin({}, 0);
