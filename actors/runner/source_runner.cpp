@@ -249,7 +249,7 @@ void source_runner::order(child& x, const resource_kind& kind,
     x.plan = *plan;
     made.delivery = x.plan->delivery();
   } else if (sink.ok()) {
-    const auto& reason = plan.error().reason_or_field();
+    auto reason = plan.error().reason_or_field();
     refuse(reason.empty() ? "Invalid" : reason, plan.error().detail);
   }
   if (const auto& to = made.delivery.dead_letter; to && sink.ok()) {
