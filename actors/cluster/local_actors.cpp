@@ -17,36 +17,18 @@ void local_actors::erase_channel(channel_id id) {
   channels_.erase(id);
 }
 
-void local_actors::set_subscription(const std::string& name, caf::actor x) {
+void local_actors::set(call_target kind, const std::string& name,
+                       caf::actor x) {
   std::lock_guard guard{mutex_};
-  subscriptions_[name] = std::move(x);
+  named_[kind][name] = std::move(x);
 }
 
-void local_actors::erase_subscription(const std::string& name) {
+void local_actors::erase(call_target kind, const std::string& name,
+                         const std::optional<caf::actor>& only) {
   std::lock_guard guard{mutex_};
-  subscriptions_.erase(name);
-}
-
-void local_actors::set_group(const std::string& name, caf::actor x) {
-  std::lock_guard guard{mutex_};
-  groups_[name] = std::move(x);
-}
-
-void local_actors::erase_group(const std::string& name) {
-  std::lock_guard guard{mutex_};
-  groups_.erase(name);
-}
-
-void local_actors::set_workload(const std::string& key, caf::actor x) {
-  std::lock_guard guard{mutex_};
-  workloads_[key] = std::move(x);
-}
-
-void local_actors::erase_workload(const std::string& key, const caf::actor& x) {
-  std::lock_guard guard{mutex_};
-  if (auto found = workloads_.find(key);
-      found != workloads_.end() && found->second == x)
-    workloads_.erase(found);
+  auto& all = named_[kind];
+  if (auto x = all.find(name); x != all.end() && (!only || x->second == *only))
+    all.erase(x);
 }
 
 void local_actors::set(call_target kind, caf::actor x) {
@@ -62,9 +44,7 @@ void local_actors::set_replicas(std::vector<caf::actor> xs) {
 void local_actors::clear() {
   std::lock_guard guard{mutex_};
   channels_.clear();
-  subscriptions_.clear();
-  groups_.clear();
-  workloads_.clear();
+  named_.clear();
   singles_.clear();
   replicas_.clear();
 }
@@ -78,17 +58,13 @@ caf::actor local_actors::find(const call_address& x) const {
   switch (x.kind) {
   case call_target::channel:
     return find_in(channels_, channel_id{x.key});
-  case call_target::subscription:
-    return find_in(subscriptions_, x.name);
-  case call_target::group:
-    return find_in(groups_, x.name);
-  case call_target::workload:
-    return find_in(workloads_, x.name);
   case call_target::replica:
     return x.shard.value < replicas_.size() ? replicas_[x.shard.value]
                                             : nullptr;
   default:
-    return find_in(singles_, x.kind);
+    auto named = named_.find(x.kind);
+    return named == named_.end() ? find_in(singles_, x.kind)
+                                 : find_in(named->second, x.name);
   }
 }
 

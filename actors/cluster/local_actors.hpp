@@ -3,7 +3,9 @@
 
 #pragma once
 
+#include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -20,13 +22,11 @@ class local_actors {
 public:
   void set_channel(channel_id id, caf::actor x);
   void erase_channel(channel_id id);
-  void set_subscription(const std::string& name, caf::actor x);
-  void erase_subscription(const std::string& name);
-  void set_group(const std::string& name, caf::actor x);
-  void erase_group(const std::string& name);
-  void set_workload(const std::string& key, caf::actor x);
-  /// Does nothing if a newer actor has taken the place of `x`.
-  void erase_workload(const std::string& key, const caf::actor& x);
+  /// For subscriptions, groups and workloads.
+  void set(call_target kind, const std::string& name, caf::actor x);
+  /// Does nothing if `only` is given, and a newer actor has taken its place.
+  void erase(call_target kind, const std::string& name,
+             const std::optional<caf::actor>& only = {});
   void set_supervisor(const caf::actor& x) { set(call_target::supervisor, x); }
   /// Null: they run elsewhere.
   void set_resources(const caf::actor& x) { set(call_target::resources, x); }
@@ -46,9 +46,7 @@ private:
 
   mutable std::mutex mutex_;
   std::unordered_map<channel_id, caf::actor> channels_;
-  std::unordered_map<std::string, caf::actor> subscriptions_;
-  std::unordered_map<std::string, caf::actor> groups_;
-  std::unordered_map<std::string, caf::actor> workloads_;
+  std::map<call_target, std::unordered_map<std::string, caf::actor>> named_;
   /// The actors of which a node has only one.
   std::unordered_map<call_target, caf::actor> singles_;
   std::vector<caf::actor> replicas_;

@@ -55,8 +55,7 @@ int64_t membership_state::now_ms() const {
     .count();
 }
 
-// -- asking the replicas
-// -------------------------------------------------------
+// -- asking the replicas ------------------------------------------------------
 
 template <class T, class... Ts>
 void membership_state::ask(shard_id shard, uint64_t node, milliseconds patience,
@@ -68,10 +67,7 @@ void membership_state::ask(shard_id shard, uint64_t node, milliseconds patience,
       .then(take, fail);
     return;
   }
-  call_address to;
-  to.node = node;
-  to.kind = call_target::replica;
-  to.shard = shard;
+  call_address to{.node = node, .kind = call_target::replica, .shard = shard};
   self_
     ->request(wiring_.link, patience, atom::call_v, to,
               caf::make_message(std::move(xs)...))
@@ -125,8 +121,7 @@ void membership_state::call(shard_id shard,
       std::move(xs)...);
 }
 
-// -- what operators ask
-// --------------------------------------------------------
+// -- what operators ask -------------------------------------------------------
 
 caf::result<cluster_view> membership_state::status() {
   auto promise = self_->make_response_promise<cluster_view>();
@@ -137,8 +132,7 @@ caf::result<cluster_view> membership_state::status() {
   return promise;
 }
 
-// -- every moment
-// --------------------------------------------------------------
+// -- every moment -------------------------------------------------------------
 
 void membership_state::tick() {
   self_->delayed_send(self_, milliseconds(membership_tick_ms), atom::tick_v);

@@ -166,9 +166,7 @@ caf::result<cluster_view> membership_state::change(const member_change& x) {
 void membership_state::ask_coordinator(
   uint64_t owner, const member_change& x, int64_t patience_ms,
   std::function<void(result<cluster_view>)> then) {
-  call_address to;
-  to.node = owner;
-  to.kind = call_target::membership;
+  call_address to{.node = owner, .kind = call_target::membership};
   self_
     ->request(wiring_.link, std::chrono::milliseconds(patience_ms),
               atom::call_v, to, caf::make_message(atom::change_v, x))

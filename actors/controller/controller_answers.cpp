@@ -45,38 +45,31 @@ caf::result<object_response> controller_state::change(object_request request) {
   }
   const auto& w = core.wiring;
   auto leader = w.map->owner(shard_id{0});
-  call_address to;
-  to.shard = shard_id{0};
+  auto at_leader = [&](call_target whom) {
+    return core.self->spawn(forwarder, w.forwarding,
+                            call_address{.kind = whom, .shard = shard_id{0}});
+  };
   auto fail
     = [promise](const caf::error& why) mutable { promise.deliver(why); };
   if (leader == 0 || leader == w.map->self()
-      || w.members.version_of(leader) >= objects_protocol) {
-    to.kind = call_target::store;
+      || w.members.version_of(leader) >= objects_protocol)
     core.self
-      ->request(core.self->spawn(forwarder, w.forwarding, to), caf::infinite,
-                atom::change_v, forwarded_change{std::move(request)})
+      ->request(at_leader(call_target::store), caf::infinite, atom::change_v,
+                forwarded_change{std::move(request)})
+      .then([promise](
+              object_response& x) mutable { promise.deliver(std::move(x)); },
+            fail);
+  else if (auto old = as_old_call(request))
+    core.self
+      ->request(at_leader(call_target::resources), caf::infinite,
+                atom::resource_v, std::move(*old))
       .then(
-        [promise](object_response& answer) mutable {
-          promise.deliver(std::move(answer));
+        [promise](const resource_response& answer) mutable {
+          answer_to(promise)(from_old_answer(answer));
         },
         fail);
-    return promise;
-  }
-  auto old = as_old_call(request);
-  if (!old) {
-    promise.deliver(
-      to_caf(w.members.all_speak(objects_protocol, "this request").error()));
-    return promise;
-  }
-  to.kind = call_target::resources;
-  core.self
-    ->request(core.self->spawn(forwarder, w.forwarding, to), caf::infinite,
-              atom::resource_v, std::move(*old))
-    .then(
-      [promise](const resource_response& answer) mutable {
-        answer_to(promise)(from_old_answer(answer));
-      },
-      fail);
+  else
+    fail(to_caf(w.members.all_speak(objects_protocol, "this request").error()));
   return promise;
 }
 

@@ -158,9 +158,9 @@ enum class call_target : uint8_t {
 struct call_address {
   uint64_t node = 0; ///< Where the actor is.
   call_target kind = call_target::channel;
-  shard_id shard;
+  shard_id shard{};
   uint64_t key = 0;
-  std::string name;
+  std::string name{};
   /// The asker may ask again though the first call may have been carried out.
   bool repeatable = false;
 };

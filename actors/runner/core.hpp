@@ -197,10 +197,7 @@ struct controller_core {
         .then(std::move(then), std::move(fail));
       return;
     }
-    call_address to;
-    to.node = node;
-    to.kind = whom;
-    to.repeatable = true;
+    call_address to{.node = node, .kind = whom, .repeatable = true};
     self
       ->request(wiring.forwarding.link, patience, atom::call_v, to,
                 caf::make_message(std::move(xs)...))

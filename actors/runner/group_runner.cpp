@@ -50,14 +50,15 @@ void group_runner::refresh(const std::string& key) {
     = caf::actor_cast<caf::actor>(spawn_group(core.self->system(), made));
   watch(actor, key);
   groups_[key] = {uid, actor, made.home};
-  w.forwarding.locals->set_group(group_named_by(key), actor);
+  w.forwarding.locals->set(call_target::group, group_named_by(key), actor);
 }
 
 void group_runner::stop(const std::string& key) {
   auto x = groups_.extract(key);
   if (!x)
     return;
-  core.wiring.forwarding.locals->erase_group(group_named_by(x.key()));
+  core.wiring.forwarding.locals->erase(call_target::group,
+                                       group_named_by(x.key()));
   unwatch(x.mapped().actor);
   core.self->send_exit(x.mapped().actor, caf::exit_reason::user_shutdown);
 }

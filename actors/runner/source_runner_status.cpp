@@ -66,9 +66,7 @@ caf::result<hook_response> source_runner::hook(const std::string& key,
       || !core.wiring.forwarding.link)
     return to_caf(failure{ec::not_leader, "the source does not run now"});
   auto promise = make_promise();
-  call_address to;
-  to.node = node;
-  to.kind = call_target::controller;
+  call_address to{.node = node, .kind = call_target::controller};
   core.self
     ->request(core.wiring.forwarding.link, caf::infinite, atom::call_v, to,
               caf::make_message(atom::hook_v, key, std::move(request)))

@@ -130,9 +130,7 @@ void source_runner::tear_down(const table_row& row, const done_handler& then) {
       .then(done, failed);
     return;
   }
-  call_address to;
-  to.node = node;
-  to.kind = call_target::controller;
+  call_address to{.node = node, .kind = call_target::controller};
   core.self
     ->request(core.wiring.forwarding.link, retire_patience, atom::call_v, to,
               caf::make_message(atom::stop_v, uid))

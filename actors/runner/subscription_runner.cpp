@@ -300,10 +300,9 @@ void subscription_runner::find_actor(const stored_object& x,
   if (i.value_or(0) >= all.size() || (i && !log->engine))
     return fail(
       to_caf(failure{ec::not_found, "the subscription has no such partition"}));
-  call_address to;
-  to.kind = call_target::subscription;
-  to.shard = all[i.value_or(0)].shard;
-  to.name = log->engine && !i ? partition_name(name, 0) : name;
+  call_address to{.kind = call_target::subscription,
+                  .shard = all[i.value_or(0)].shard,
+                  .name = log->engine && !i ? partition_name(name, 0) : name};
   if (stage_of(to.shard) < lead_stage::behind) {
     promise.deliver(caf::actor_cast<subscription_actor>(
       core.self->spawn(forwarder, core.wiring.forwarding, std::move(to))));

@@ -167,7 +167,7 @@ void workload_runner::start(child& x) {
   x.is_ending = false;
   auto untyped = caf::actor_cast<caf::actor>(x.actor);
   watch(untyped, x.uid);
-  w.forwarding.locals->set_workload(x.key, untyped);
+  w.forwarding.locals->set(call_target::workload, x.key, untyped);
 }
 
 void workload_runner::halt(child& x, uint64_t drain_ms) {
@@ -191,8 +191,8 @@ void workload_runner::remove(const std::string& uid, uint64_t drain_ms) {
 
 void workload_runner::ended(const std::string& uid, const caf::error& why) {
   auto& x = workloads_.at(uid);
-  core.wiring.forwarding.locals->erase_workload(
-    x.key, caf::actor_cast<caf::actor>(x.actor));
+  core.wiring.forwarding.locals->erase(call_target::workload, x.key,
+                                       caf::actor_cast<caf::actor>(x.actor));
   x.actor = nullptr;
   if (x.is_gone) {
     workloads_.erase(uid);

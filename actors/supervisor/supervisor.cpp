@@ -77,7 +77,7 @@ void supervisor_state::leave(const channel_child& x) {
 
 void supervisor_state::leave(subscription_child& x) {
   if (wiring_.locals)
-    wiring_.locals->erase_subscription(label_of(x.spec));
+    wiring_.locals->erase(call_target::subscription, label_of(x.spec));
   subscription_reports_.erase(report_key(x.spec));
   if (x.awaited.pending())
     x.awaited.deliver(false);
@@ -112,8 +112,8 @@ void supervisor_state::start(subscription_child& x) {
   self_->monitor(x.actor);
   uids_[x.actor.address()] = x.spec.uid;
   if (wiring_.locals)
-    wiring_.locals->set_subscription(label_of(x.spec),
-                                     caf::actor_cast<caf::actor>(x.actor));
+    wiring_.locals->set(call_target::subscription, label_of(x.spec),
+                        caf::actor_cast<caf::actor>(x.actor));
   x.policy.started(now_ms());
 }
 

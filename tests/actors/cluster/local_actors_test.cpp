@@ -86,11 +86,11 @@ TEST_CASE_METHOD(locals_world, "channels are found by their ids",
 TEST_CASE_METHOD(locals_world, "subscriptions are found by their names",
                  "[actors][local_actors]") {
   auto one = an_actor();
-  locals.set_subscription("ns/a", one);
+  locals.set(call_target::subscription, "ns/a", one);
   CHECK(find(call_target::subscription, 0, "ns/a") == one);
   CHECK_FALSE(find(call_target::subscription, 0, "ns/b"));
   CHECK_FALSE(find(call_target::channel, 0, "ns/a"));
-  locals.erase_subscription("ns/a");
+  locals.erase(call_target::subscription, "ns/a");
   CHECK_FALSE(find(call_target::subscription, 0, "ns/a"));
 }
 
@@ -134,7 +134,7 @@ TEST_CASE_METHOD(locals_world, "what is cleared is let go of",
                  "[actors][local_actors]") {
   auto one = an_actor();
   locals.set_channel(channel_id{1}, one);
-  locals.set_subscription("ns/a", one);
+  locals.set(call_target::subscription, "ns/a", one);
   locals.set_replicas({one});
   locals.set_supervisor(one);
   locals.set_resources(one);

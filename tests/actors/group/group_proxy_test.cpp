@@ -28,8 +28,8 @@ TEST_CASE_METHOD(tests::actor_fixture,
   };
   auto map = std::make_shared<shard_map>(1, 1);
   auto locals = std::make_shared<local_actors>();
-  locals->set_group("shop/g", named("group"));
-  locals->set_workload("kind/shop/w", named("workload"));
+  locals->set(call_target::group, "shop/g", named("group"));
+  locals->set(call_target::workload, "kind/shop/w", named("workload"));
   auto hosts = std::make_shared<served_hosts>();
   hosts->set("w.shop.svc.cluster.local", "w", {"kind/shop/w", "shop", "w", ""});
   hosts->set("j.shop.svc.cluster.local", "j",
@@ -86,7 +86,7 @@ TEST_CASE_METHOD(tests::actor_fixture, "a batch never leaves its node",
   });
   auto map = std::make_shared<shard_map>(1, 1);
   auto locals = std::make_shared<local_actors>();
-  locals->set_group("shop/g", recorder);
+  locals->set(call_target::group, "shop/g", recorder);
   auto proxy = make_group_proxy(system, {map, locals, recorder});
   auto request = std::make_shared<group_request>(group_request{"shop/g"});
   group_batch batch{{{1, request}, {2, request}}};
