@@ -19,7 +19,7 @@ public:
   /// Blocking: never.
   virtual bool send(uint64_t node, std::shared_ptr<const std::string> message)
     = 0;
-  virtual bool connected(uint64_t node) const = 0;
+  virtual bool connected(uint64_t node) const { return version(node) != 0; }
 
   /// The protocol version that this node and another one have agreed on; 0:
   /// they are not connected. Here: a node of the same build, which knows

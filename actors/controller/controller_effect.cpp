@@ -6,7 +6,6 @@
 
 #include <chrono>
 #include <string>
-#include <utility>
 
 #include <caf/actor_cast.hpp>
 

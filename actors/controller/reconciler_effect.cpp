@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <chrono>
 #include <string>
-#include <utility>
 
 #include "actors/controller/reconciler.hpp"
 #include "actors/protocol/error.hpp"

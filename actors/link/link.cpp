@@ -84,7 +84,6 @@ failure read_failure(byte_reader& in) {
 /// How long the answer may take. Unit: ms.
 int64_t patience_of(call_name call, const caf::message& what) {
   constexpr int64_t second = 1'000;
-  auto whom = call.target;
   auto kind = call.verb;
   if (kind == atom::await::value)
     return limits::wait_ms_max + 5 * second;
@@ -93,11 +92,11 @@ int64_t patience_of(call_name call, const caf::message& what) {
     return what.get_as<delivery_request>(1).timeout_ms * job_extensions_max
            + 10 * second;
   // A request to a Service has the Service's own timeout.
-  if (whom == call_target::workload && kind == atom::hook::value)
+  if (call.target == call_target::workload && kind == atom::hook::value)
     return proxied_ms_max + 10 * second;
   // A change of the servers copies a shard; one of an object is a moment.
   if (kind == atom::promote::value
-      || (kind == atom::change::value && whom != call_target::store))
+      || (kind == atom::change::value && call.target != call_target::store))
     return 600 * second;
   return static_cast<int64_t>(limits::ask_timeout_s) * second;
 }

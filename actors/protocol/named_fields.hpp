@@ -8,7 +8,6 @@
 #include <string>
 #include <string_view>
 #include <type_traits>
-#include <vector>
 
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"

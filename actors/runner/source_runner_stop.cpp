@@ -4,7 +4,6 @@
 // How sources are stopped: for a moment, with their node, or for good.
 
 #include <chrono>
-#include <memory>
 #include <utility>
 
 #include <caf/actor_cast.hpp>
@@ -124,12 +123,10 @@ void source_runner::tear_down(const table_row& row, const done_handler& then) {
   // A node that is away has stopped it, or will when it hears of the deletion.
   auto failed = [go_on](const caf::error&) mutable { go_on(); };
   auto node = node_of(*document);
-  if (node == core.wiring.map->self() || !core.wiring.forwarding.link) {
-    core.self
+  if (node == core.wiring.map->self() || !core.wiring.forwarding.link)
+    return core.self
       ->request(controller_actor{core.self}, retire_patience, atom::stop_v, uid)
       .then(done, failed);
-    return;
-  }
   call_address to{.node = node, .kind = call_target::controller};
   core.self
     ->request(core.wiring.forwarding.link, retire_patience, atom::call_v, to,

@@ -3,7 +3,6 @@
 
 #include "actors/runner/subscription_reports.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace eventd::actors {

@@ -4,7 +4,6 @@
 #include "actors/runner/subscription_runner.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <memory>
 #include <utility>
 

@@ -3,7 +3,6 @@
 
 // How the leader of shard 0 creates, checks and deletes topics.
 
-#include <chrono>
 #include <utility>
 
 #include "actors/engine/driver_call.hpp"

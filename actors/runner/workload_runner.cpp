@@ -8,7 +8,6 @@
 
 #include <chrono>
 
-#include <boost/json/serialize.hpp>
 #include <caf/send.hpp>
 
 #include "actors/kind/core/core.hpp"

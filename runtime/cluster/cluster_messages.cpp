@@ -86,10 +86,6 @@ bool cluster::send(uint64_t node, std::shared_ptr<const std::string> message) {
   return transport_->send(node, std::move(message));
 }
 
-bool cluster::connected(uint64_t node) const {
-  return version(node) != 0;
-}
-
 uint32_t cluster::version(uint64_t node) const {
   return node < versions_.size() ? versions_[node].load() : 0;
 }
