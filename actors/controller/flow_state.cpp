@@ -86,10 +86,10 @@ json::object part_status(const flow_part& part, std::string_view space,
   json::object before;
   before["conditions"].emplace_array().push_back(object_at(old, "ready"));
   json::object made;
-  made[part.kind->singular] = {{"apiVersion", part.kind->api_version()},
-                               {"kind", part.kind->name},
-                               {"namespace", space},
-                               {"name", part.name}};
+  made[part.kind->singular()] = {{"apiVersion", part.kind->api_version()},
+                                 {"kind", part.kind->name},
+                                 {"namespace", space},
+                                 {"name", part.name}};
   made["ready"] = write_conditions({ready}, before, now_ms).front();
   return made;
 }

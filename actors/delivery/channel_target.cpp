@@ -141,7 +141,7 @@ failure no_such_channel(const std::string& key) {
   auto log = named_by(kind_role::log, key);
   if (!log.kind)
     return {ec::not_found, "there is no channel " + key};
-  return {ec::not_found, "there is no " + std::string{log.kind->singular} + ' '
+  return {ec::not_found, "there is no " + log.kind->singular() + ' '
                            + std::string{log.namespace_name} + '/'
                            + std::string{log.name}};
 }

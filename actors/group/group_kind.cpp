@@ -41,7 +41,6 @@ const resource_kind group_kind{
   .version = "v1",
   .name = "Group",
   .plural = "groups",
-  .singular = "group",
   .about = "A set of members that share events and answer calls.",
   .categories = group_parts::categories,
   .since = groups_protocol,

@@ -8,6 +8,7 @@
 #include "actors/kind/check.hpp"
 #include "actors/kind/service_address.hpp"
 #include "actors/object/metadata.hpp"
+#include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -66,6 +67,10 @@ void check_name(strict_reader& meta, name_form form, const std::string& name) {
 }
 
 } // namespace
+
+std::string resource_kind::singular() const {
+  return ascii::lower(name);
+}
 
 std::string resource_kind::api_version() const {
   return (group.empty() ? "" : std::string{group} + '/') + std::string{version};

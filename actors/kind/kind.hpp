@@ -98,8 +98,7 @@ struct resource_kind {
   std::string_view version; ///< "v1"
   std::string_view name;    ///< "Channel"
   std::string_view plural;  ///< "channels"
-  std::string_view singular; ///< "channel"
-  std::string_view about;    ///< What it is for: one sentence.
+  std::string_view about;   ///< What it is for: one sentence.
   std::span<const std::string_view> short_names = {}; ///< "ch"
   std::span<const std::string_view> categories = {};  ///< "all", "knative"
   /// Other versions in which the same objects are read and written: only
@@ -176,6 +175,8 @@ struct resource_kind {
                         const service_map& services)
     = nullptr;
 
+  /// "channel"
+  std::string singular() const;
   /// "messaging.knative.dev/v1"; "v1" for the core group.
   std::string api_version() const;
   /// Returns the start of all its keys: "channels.messaging.knative.dev/".

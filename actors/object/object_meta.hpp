@@ -3,14 +3,12 @@
 
 #pragma once
 
-#include <array>
-
-#include "actors/object/schema.hpp"
+#include "actors/object/schema_types.hpp"
 
 /// The fields that all objects have: Kubernetes' ObjectMeta.
 namespace eventd::actors::schemas {
 
-inline constexpr auto owner_fields = std::to_array<field>({
+inline constexpr object_schema owner({
   {"apiVersion", &text, "API group and version of the owner, such as v1.", 5,
    true},
   {"kind", &text, "Kind of the owner.", 1, true},
@@ -23,7 +21,6 @@ inline constexpr auto owner_fields = std::to_array<field>({
    "gone.",
    7},
 });
-inline constexpr schema owner{value_type::object, owner_fields};
 inline constexpr schema owners{value_type::list, {}, &owner, {}, {}, "uid"};
 
 inline constexpr schema finalizers{
@@ -31,7 +28,7 @@ inline constexpr schema finalizers{
 inline constexpr schema managers{value_type::list, {}, &open_object};
 inline constexpr schema long_integer{value_type::integer, {}, nullptr, "int64"};
 
-inline constexpr auto object_meta_fields = std::to_array<field>({
+inline constexpr object_schema object_meta({
   {"name", &text,
    "The name of the object. It is unique among the objects of its kind in its "
    "namespace.",
@@ -79,14 +76,11 @@ inline constexpr auto object_meta_fields = std::to_array<field>({
    "Records which client has set which field, for server-side apply.", 17,
    false, true},
 });
-inline constexpr schema object_meta{value_type::object, object_meta_fields};
 
-inline constexpr auto every_object_fields = std::to_array<field>({
+inline constexpr object_schema every_object({
   {"apiVersion", &text, "API group and version of the kind, such as v1."},
   {"kind", &text, "The kind of the object, such as Channel."},
   {"metadata", &object_meta, "Names, labels and annotations.", 1},
 });
-/// The fields that every object has, in addition to those of its kind.
-inline constexpr schema every_object{value_type::object, every_object_fields};
 
 } // namespace eventd::actors::schemas

@@ -8,6 +8,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/object/schema_types.hpp"
 #include "actors/registry/registry.hpp"
 
 namespace eventd::runtime {
@@ -20,11 +21,10 @@ namespace definition_parts {
 namespace json = boost::json;
 using actors::resource_kind;
 
-constexpr auto fields = std::to_array<actors::field>({
+constexpr actors::object_schema whole({
   {"spec", &actors::schemas::open_object, "The names and versions of a kind."},
   {"status", &actors::schemas::open_object, "It is always established."},
 });
-constexpr actors::schema whole{actors::value_type::object, fields};
 
 constexpr auto columns = std::to_array<actors::column>({
   actors::name_column,
@@ -64,7 +64,7 @@ json::object document_of(const resource_kind& x, const std::string& name) {
     {"kind", x.name},
     {"listKind", std::string{x.name} + "List"},
     {"plural", x.plural},
-    {"singular", x.singular},
+    {"singular", x.singular()},
     {"shortNames", json::array(x.short_names.begin(), x.short_names.end())},
     {"categories", json::array(x.categories.begin(), x.categories.end())}};
   json::array versions; // `kn` takes the first.
@@ -115,7 +115,6 @@ const actors::resource_kind definition_kind{
   .version = "v1",
   .name = "CustomResourceDefinition",
   .plural = "customresourcedefinitions",
-  .singular = "customresourcedefinition",
   .about = "Describes a kind that eventd has, and Kubernetes does not.",
   .short_names = definition_parts::short_names,
   .is_namespaced = false,

@@ -8,6 +8,7 @@
 
 #include "actors/kind/workloads/pod.hpp"
 #include "actors/kind/workloads/workloads.hpp"
+#include "actors/object/schema_types.hpp"
 #include "actors/registry/registry.hpp"
 #include "runtime/api/definitions.hpp"
 #include "runtime/api/reviews.hpp"
@@ -33,12 +34,11 @@ constexpr auto read = std::to_array<std::string_view>({"get", "list"});
 
 } // namespace verbs
 
-constexpr auto scale_fields = std::to_array<actors::field>({
+constexpr actors::object_schema scale_shape({
   {"spec", &actors::schemas::open_object, "Its replicas: how many should run."},
   {"status", &actors::schemas::open_object,
    "Its replicas and selector: how many there are, and their labels."},
 });
-constexpr actors::schema scale_shape{actors::value_type::object, scale_fields};
 
 api_version& version_of(std::vector<api_group>& groups, std::string_view group,
                         std::string_view version) {
@@ -61,7 +61,7 @@ void add_kind(api_version& to, const actors::resource_kind& kind) {
   api_resource made{
     .plural = kind.plural,
     .below = "",
-    .singular = kind.singular,
+    .singular = kind.singular(),
     .name = kind.name,
     .about = kind.about,
     .is_namespaced = kind.is_namespaced,

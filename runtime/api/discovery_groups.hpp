@@ -18,7 +18,7 @@ namespace eventd::runtime {
 struct api_resource {
   std::string_view plural; ///< "channels"
   std::string_view below;  ///< "status"; empty for the objects themselves.
-  std::string_view singular;
+  std::string singular;
   std::string_view name; ///< The kind of its bodies: "Channel".
   /// The group and version of its bodies, if they differ from those of the
   /// path.

@@ -11,6 +11,7 @@
 
 #include "actors/kind/shapes.hpp"
 #include "actors/object/object_meta.hpp"
+#include "actors/object/schema_types.hpp"
 #include "runtime/api/discovery.hpp"
 
 namespace eventd::runtime {
@@ -22,12 +23,12 @@ namespace json = boost::json;
 /// Named, because the files of a folder may be compiled as one.
 namespace openapi_parts {
 
-using actors::field;
+using actors::object_schema;
 using actors::schema;
 using actors::value_type;
 namespace schemas = actors::schemas;
 
-constexpr auto list_metadata_fields = std::to_array<field>({
+constexpr object_schema list_metadata({
   {"resourceVersion", &schemas::text,
    "Version of the list. A watch that begins there misses nothing."},
   {"continue", &schemas::text,
@@ -35,24 +36,21 @@ constexpr auto list_metadata_fields = std::to_array<field>({
   {"remainingItemCount", &schemas::integer,
    "How many objects follow on other pages."},
 });
-constexpr schema list_metadata{value_type::object, list_metadata_fields};
 
-constexpr auto every_list_fields = std::to_array<field>({
+constexpr object_schema every_list({
   {"apiVersion", &schemas::text, "Group and version of the kind."},
   {"kind", &schemas::text, "The kind of the objects, followed by List."},
   {"metadata", &list_metadata, "Version and pages."},
 });
-constexpr schema every_list{value_type::object, every_list_fields};
 
 // DeleteOptions can also come as protobuf, so its fields have numbers.
-constexpr auto precondition_fields = std::to_array<field>({
+constexpr object_schema preconditions({
   {"uid", &schemas::text, "The uid that the object must have.", 1},
   {"resourceVersion", &schemas::text, "The version that the object must have.",
    2},
 });
-constexpr schema preconditions{value_type::object, precondition_fields};
 
-constexpr auto delete_fields = std::to_array<field>({
+constexpr object_schema delete_options({
   {"apiVersion", &schemas::text, "v1"},
   {"kind", &schemas::text, "DeleteOptions"},
   {"propagationPolicy", &schemas::text,
@@ -65,9 +63,8 @@ constexpr auto delete_fields = std::to_array<field>({
   {"gracePeriodSeconds", &schemas::integer, "Accepted, but has no effect.", 1},
   {"orphanDependents", &schemas::boolean, "Use propagationPolicy instead.", 3},
 });
-constexpr schema delete_options{value_type::object, delete_fields};
 
-constexpr auto status_fields = std::to_array<field>({
+constexpr object_schema status({
   {"apiVersion", &schemas::text, "v1"},
   {"kind", &schemas::text, "Status"},
   {"metadata", &list_metadata, "Empty."},
@@ -78,7 +75,6 @@ constexpr auto status_fields = std::to_array<field>({
    "The object and the fields that the error is about."},
   {"code", &schemas::integer, "The HTTP status."},
 });
-constexpr schema status{value_type::object, status_fields};
 
 constexpr schema patch{value_type::map, {}, &schemas::any};
 

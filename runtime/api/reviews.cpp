@@ -8,13 +8,13 @@
 
 #include <boost/json/array.hpp>
 
+#include "actors/object/schema_types.hpp"
+
 namespace eventd::runtime {
 
 namespace {
 
-using actors::field;
-using actors::schema;
-using actors::value_type;
+using actors::object_schema;
 
 /// The fields of the questions, with the numbers that Kubernetes gave them.
 /// Named, because the files of a folder may be compiled as one.
@@ -25,7 +25,7 @@ using actors::schemas::text;
 constexpr std::string_view authorization = "authorization.k8s.io/v1";
 constexpr std::string_view authentication = "authentication.k8s.io/v1";
 
-constexpr auto resource_fields = std::to_array<field>({
+constexpr object_schema resource({
   {"namespace", &text, "Empty: all.", 1},
   {"verb", &text, "Such as get, list, create or delete.", 2},
   {"group", &text, "API group; * for all.", 3},
@@ -34,48 +34,43 @@ constexpr auto resource_fields = std::to_array<field>({
   {"subresource", &text, "Such as status.", 6},
   {"name", &text, "Empty: all.", 7},
 });
-constexpr schema resource{value_type::object, resource_fields};
-constexpr auto path_fields = std::to_array<field>({
+constexpr object_schema path({
   {"path", &text, "Such as /metrics.", 1},
   {"verb", &text, "HTTP method in lower case.", 2},
 });
-constexpr schema path{value_type::object, path_fields};
-constexpr auto access_fields = std::to_array<field>({
+constexpr object_schema access({
   {"resourceAttributes", &resource, "Asks about objects.", 1},
   {"nonResourceAttributes", &path, "Asks about another path.", 2},
 });
-constexpr schema access{value_type::object, access_fields};
-constexpr auto access_review_fields
-  = std::to_array<field>({{"spec", &access, "What the user wants to do.", 2}});
-constexpr schema access_review{value_type::object, access_review_fields};
+constexpr object_schema access_review({
+  {"spec", &access, "What the user wants to do.", 2},
+});
 
-constexpr auto rules_fields
-  = std::to_array<field>({{"namespace", &text, "Where.", 1}});
-constexpr schema rules{value_type::object, rules_fields};
-constexpr auto rules_review_fields
-  = std::to_array<field>({{"spec", &rules, "The namespace to ask about.", 2}});
-constexpr schema rules_review{value_type::object, rules_review_fields};
+constexpr object_schema rules({
+  {"namespace", &text, "Where.", 1},
+});
+constexpr object_schema rules_review({
+  {"spec", &rules, "The namespace to ask about.", 2},
+});
 
-constexpr auto status_fields = std::to_array<field>(
-  {{"status", &actors::schemas::open_object, "The answer.", 2}});
-constexpr schema subject_review{value_type::object, status_fields};
+constexpr object_schema subject_review({
+  {"status", &actors::schemas::open_object, "The answer.", 2},
+});
 
-constexpr auto bound_fields = std::to_array<field>({
+constexpr object_schema bound({
   {"kind", &text, "Kind of the object.", 1},
   {"apiVersion", &text, "Its version.", 2},
   {"name", &text, "Its name.", 3},
   {"uid", &text, "Its uid.", 4},
 });
-constexpr schema bound{value_type::object, bound_fields};
-constexpr auto token_fields = std::to_array<field>({
+constexpr object_schema token({
   {"audiences", &actors::schemas::texts, "Who should accept the token.", 1},
   {"boundObjectRef", &bound, "The token ends with this object.", 3},
   {"expirationSeconds", &actors::schemas::integer, "How long it is valid.", 4},
 });
-constexpr schema token{value_type::object, token_fields};
-constexpr auto token_request_fields
-  = std::to_array<field>({{"spec", &token, "What the token is for.", 2}});
-constexpr schema token_request{value_type::object, token_request_fields};
+constexpr object_schema token_request({
+  {"spec", &token, "What the token is for.", 2},
+});
 
 } // namespace questions
 

@@ -14,7 +14,6 @@
 #include "runtime/api/shown.hpp"
 #include "runtime/kube/object_answers.hpp"
 #include "runtime/net/offload.hpp"
-#include "storage/model/ascii.hpp"
 
 /// Changes of objects.
 namespace eventd::runtime {
@@ -72,7 +71,7 @@ void note_change(const api_request& request,
                        ? "deleted"
                      : answer.created ? "created"
                                       : "applied";
-  auto kind = ascii::lower(request.kind->name);
+  auto kind = request.kind->singular();
   std::string space{actors::string_at(*object, "metadata.namespace")};
   spdlog::info("{} {}{}{} {}", kind, space, space.empty() ? "" : "/",
                actors::string_at(*object, "metadata.name"), what);

@@ -144,7 +144,7 @@ void add_kind(std::ostream& out, const resource_kind& kind) {
   if (!kind.aliases.empty())
     out << ", also " << join(codes({}, kind.aliases), " and ");
   out << "\n- Names: "
-      << join(codes({kind.plural, kind.singular}, kind.short_names), " or ")
+      << join(codes({kind.plural, kind.singular()}, kind.short_names), " or ")
       << "\n- Columns: " << columns_of(kind) << '\n';
   if (!kind.is_namespaced)
     out << "- It belongs to no namespace.\n";

@@ -130,7 +130,6 @@ const resource_kind config_map_kind{
   .version = "v1",
   .name = "ConfigMap",
   .plural = "configmaps",
-  .singular = "configmap",
   .about
   = "Holds configuration as keys and values, which other objects can refer to.",
   .short_names = config_map_parts::short_names,

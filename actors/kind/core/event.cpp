@@ -81,7 +81,6 @@ const resource_kind event_kind{
   .version = "v1",
   .name = "Event",
   .plural = "events",
-  .singular = "event",
   .about
   = "Records something that happened to an object. kubectl describe shows it.",
   .short_names = event_parts::short_names,

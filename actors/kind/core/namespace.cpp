@@ -57,7 +57,6 @@ const resource_kind namespace_kind{
   .version = "v1",
   .name = "Namespace",
   .plural = "namespaces",
-  .singular = "namespace",
   .about = "A scope for names. eventd creates it with its first object.",
   .short_names = namespace_parts::short_names,
   .is_namespaced = false,

@@ -106,7 +106,6 @@ const resource_kind resource_quota_kind{
   .version = "v1",
   .name = "ResourceQuota",
   .plural = "resourcequotas",
-  .singular = "resourcequota",
   .about = "Limits the objects and the stored bytes of its namespace.",
   .short_names = quota_parts::short_names,
   .since = quotas_protocol,

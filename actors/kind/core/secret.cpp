@@ -75,7 +75,6 @@ const resource_kind secret_kind{
   .version = "v1",
   .name = "Secret",
   .plural = "secrets",
-  .singular = "secret",
   .about
   = "Holds passwords, tokens and keys, which other objects can refer to.",
   .fields = &secret_parts::whole,

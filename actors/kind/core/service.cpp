@@ -144,7 +144,6 @@ const resource_kind service_kind{
   .version = "v1",
   .name = "Service",
   .plural = "services",
-  .singular = "service",
   .about = "Gives a name to a program that receives events, so that other "
            "objects can refer to it.",
   .short_names = service_parts::short_names,

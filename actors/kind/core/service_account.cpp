@@ -47,7 +47,6 @@ const resource_kind service_account_kind{
   .version = "v1",
   .name = "ServiceAccount",
   .plural = "serviceaccounts",
-  .singular = "serviceaccount",
   .about = "An identity for a program that uses eventd.",
   .short_names = service_account_parts::short_names,
   .fields = &service_account_parts::whole,

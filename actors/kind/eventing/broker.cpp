@@ -83,7 +83,6 @@ const resource_kind broker_kind = as_log({
   .version = "v1",
   .name = "Broker",
   .plural = "brokers",
-  .singular = "broker",
   .about = "Receives and stores events. Its Triggers select and deliver them.",
   .categories = shapes::eventing_categories,
   .aliases = broker_aliases,
@@ -102,7 +101,6 @@ const resource_kind rabbitmq_broker_config_kind{
   .version = "v1alpha1",
   .name = "RabbitmqBrokerConfig",
   .plural = "rabbitmqbrokerconfigs",
-  .singular = "rabbitmqbrokerconfig",
   .about
   = "The settings of Knative's RabbitMQ Broker. eventd only stores them.",
   .short_names = broker_parts::rabbitmq_names,

@@ -106,7 +106,6 @@ const resource_kind old_channel_kind = as_log({
   .version = "v1alpha1",
   .name = "Channel",
   .plural = "channels",
-  .singular = "channel",
   .about = "A Channel in Knative's format of 2019, which names a provisioner.",
   .short_names = old_channel_parts::short_names,
   .categories = shapes::eventing_categories,

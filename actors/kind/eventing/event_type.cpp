@@ -158,7 +158,6 @@ const resource_kind event_type_kind{
   .version = "v1beta2",
   .name = "EventType",
   .plural = "eventtypes",
-  .singular = "eventtype",
   .about = "Describes one type of event that a Broker or Channel carries.",
   .categories = shapes::eventing_categories,
   .aliases = event_type_parts::aliases,

@@ -32,7 +32,6 @@ const resource_kind provisioner_kind{
   .version = "v1alpha1",
   .name = "ClusterChannelProvisioner",
   .plural = "clusterchannelprovisioners",
-  .singular = "clusterchannelprovisioner",
   .about = "Names a backend for Channels in Knative's format of 2019. It has "
            "no effect.",
   .short_names = provisioner_parts::short_names,

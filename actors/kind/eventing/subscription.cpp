@@ -97,7 +97,6 @@ const resource_kind old_subscription_kind{
   .version = "v1alpha1",
   .name = "Subscription",
   .plural = "subscriptions",
-  .singular = "subscription",
   .about = "A Subscription in Knative's format of 2019.",
   .categories = shapes::eventing_categories,
   .fields = &old_subscription_parts::whole,

@@ -168,7 +168,6 @@ const resource_kind trigger_kind{
   .version = "v1",
   .name = "Trigger",
   .plural = "triggers",
-  .singular = "trigger",
   .about = "Delivers the matching events of one Broker to one subscriber.",
   .categories = shapes::eventing_categories,
   .aliases = broker_aliases,

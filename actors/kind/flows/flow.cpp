@@ -82,7 +82,7 @@ const resource_kind& kind_of_flow(const json::object& flow) {
 
 std::string stem_of_parts(const json::object& flow) {
   return std::string{string_at(flow, "metadata.name")} + "-kn-"
-         + std::string{kind_of_flow(flow).singular};
+         + kind_of_flow(flow).singular();
 }
 
 bool has_engine_template(const json::object& flow) {

@@ -118,7 +118,6 @@ const resource_kind parallel_kind{
   .version = "v1",
   .name = "Parallel",
   .plural = "parallels",
-  .singular = "parallel",
   .about = "Sends each event to several branches, which run independently.",
   .categories = flow_shapes::categories,
   .aliases = v1beta1_alias,

@@ -78,7 +78,6 @@ const resource_kind sequence_kind{
   .version = "v1",
   .name = "Sequence",
   .plural = "sequences",
-  .singular = "sequence",
   .about = "Passes each event through several subscribers, one after another.",
   .categories = flow_shapes::categories,
   .aliases = v1beta1_alias,

@@ -227,7 +227,6 @@ const resource_kind channel_kind = as_log({
   .version = "v1",
   .name = "Channel",
   .plural = "channels",
-  .singular = "channel",
   .about = "A named, ordered stream of events.",
   .short_names = channel_parts::short_names,
   .categories = shapes::channel_categories,

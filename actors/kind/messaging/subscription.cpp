@@ -263,7 +263,6 @@ const resource_kind subscription_kind{
   .version = "v1",
   .name = "Subscription",
   .plural = "subscriptions",
-  .singular = "subscription",
   .about = "Delivers the events of one Channel to one subscriber.",
   .short_names = subscription_parts::short_names,
   .categories = shapes::eventing_categories,

@@ -87,7 +87,6 @@ const resource_kind role_kind{
   .version = "v1",
   .name = "Role",
   .plural = "roles",
-  .singular = "role",
   .about = "A set of permissions in one namespace.",
   .aliases = v1beta1_alias,
   .names = name_form::segment,
@@ -101,7 +100,6 @@ const resource_kind cluster_role_kind{
   .version = "v1",
   .name = "ClusterRole",
   .plural = "clusterroles",
-  .singular = "clusterrole",
   .about
   = "A set of permissions that can be granted in any namespace, or in all.",
   .aliases = v1beta1_alias,

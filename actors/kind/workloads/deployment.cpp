@@ -186,7 +186,6 @@ const resource_kind deployment_kind{
   .version = "v1",
   .name = "Deployment",
   .plural = "deployments",
-  .singular = "deployment",
   .about = "Keeps a number of instances of a container running.",
   .short_names = deployment_parts::short_names,
   .categories = deployment_parts::categories,

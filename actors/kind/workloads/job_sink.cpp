@@ -160,7 +160,6 @@ const resource_kind job_sink_kind{
   .version = "v1alpha1",
   .name = "JobSink",
   .plural = "jobsinks",
-  .singular = "jobsink",
   .about = "Runs a container once for each event.",
   .categories = job_sink_parts::categories,
   .names = name_form::label,

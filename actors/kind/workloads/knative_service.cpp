@@ -75,7 +75,6 @@ const resource_kind knative_service_kind{
   .version = "v1",
   .name = "Service",
   .plural = "services",
-  .singular = "service",
   .about = "Runs a container that takes events and requests, with as many "
            "instances as they need.",
   .short_names = knative_service_parts::short_names,

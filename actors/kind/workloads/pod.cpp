@@ -206,7 +206,6 @@ const resource_kind pod_kind{
   .version = "v1",
   .name = "Pod",
   .plural = "pods",
-  .singular = "pod",
   .about = "Shows one instance of a Service, Deployment, JobSink or "
            "ContainerSource. You can read it and its log, and delete it to "
            "restart it, but only eventd creates and changes it.",

@@ -82,7 +82,7 @@ private:
 
 document_schema::document_schema(const schema& fields)
   : fields_(fields.fields.begin(), fields.fields.end()) {
-  const auto& common_fields = schemas::every_object_fields;
+  auto common_fields = schemas::every_object.fields;
   fields_.insert(fields_.end(), common_fields.begin(), common_fields.end());
   all_ = {value_type::object, fields_};
 }

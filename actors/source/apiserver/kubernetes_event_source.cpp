@@ -57,7 +57,6 @@ const resource_kind kubernetes_event_source_kind = as_source({
   .version = "v1alpha1",
   .name = "KubernetesEventSource",
   .plural = "kuberneteseventsources",
-  .singular = "kuberneteseventsource",
   .about = "Sends the Events of a namespace, which kubectl describe shows. "
            "Knative had this kind in 2019.",
   .fields = &event_source_parts::whole,

@@ -100,7 +100,6 @@ const resource_kind sink_binding_kind = as_source({
   .version = "v1",
   .name = "SinkBinding",
   .plural = "sinkbindings",
-  .singular = "sinkbinding",
   .about = "Gives a Service, a Deployment or a JobSink the address of a sink.",
   .aliases = binding_parts::aliases,
   .fields = &binding_parts::whole,

@@ -167,7 +167,6 @@ const resource_kind file_source_kind = as_source({
   .version = "v1",
   .name = "FileSource",
   .plural = "filesources",
-  .singular = "filesource",
   .about = "Sends an event for each file that arrives in a directory, or for "
            "each line of its files.",
   .categories = file_parts::categories,

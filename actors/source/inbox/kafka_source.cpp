@@ -227,7 +227,6 @@ const resource_kind kafka_source_kind = as_source({
   .version = "v1",
   .name = "KafkaSource",
   .plural = "kafkasources",
-  .singular = "kafkasource",
   .about = "Sends an event for each record of some topics of Kafka.",
   .aliases = v1beta1_alias,
   .since = engines_protocol,

@@ -143,7 +143,6 @@ const resource_kind rabbitmq_source_kind = as_source({
   .version = "v1alpha1",
   .name = "RabbitmqSource",
   .plural = "rabbitmqsources",
-  .singular = "rabbitmqsource",
   .about = "Sends an event for each message of a queue of RabbitMQ.",
   .short_names = rabbitmq_source_parts::short_names,
   .since = engines_protocol,

@@ -64,7 +64,6 @@ const resource_kind cron_job_source_kind = as_source({
   .version = "v1alpha1",
   .name = "CronJobSource",
   .plural = "cronjobsources",
-  .singular = "cronjobsource",
   .about = "A PingSource as Knative defined it in 2019.",
   .fields = &cron_job_parts::whole,
   .admit = admit_after<read_cron_job>,

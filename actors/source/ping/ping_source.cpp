@@ -110,7 +110,6 @@ const resource_kind ping_source_kind = as_source({
   .version = "v1",
   .name = "PingSource",
   .plural = "pingsources",
-  .singular = "pingsource",
   .about = "Sends an event on a schedule.",
   .aliases = ping_parts::aliases,
   .fields = &ping_parts::whole,

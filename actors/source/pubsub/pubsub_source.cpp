@@ -165,7 +165,6 @@ const resource_kind pubsub_source_kind = as_source({
   .version = "v1alpha1",
   .name = "GcpPubSubSource",
   .plural = "gcppubsubsources",
-  .singular = "gcppubsubsource",
   .about
   = "Sends an event for each message of a topic of Google Cloud Pub/Sub.",
   .fields = &pubsub_parts::whole,

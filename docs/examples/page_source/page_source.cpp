@@ -83,7 +83,6 @@ const resource_kind page_source_kind{
   .version = "v1",
   .name = "PageSource",
   .plural = "pagesources",
-  .singular = "pagesource",
   .about = "Sends an event when a web page has changed.",
   .since = sources_protocol,
   .fields = &whole,

@@ -41,7 +41,6 @@ const actors::resource_kind thing_kind{
   .version = "v1",
   .name = "Thing",
   .plural = "things",
-  .singular = "thing",
   .about = "A thing.",
   .columns = thing_columns,
   .secret_field = "data",
