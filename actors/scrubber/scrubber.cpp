@@ -6,7 +6,7 @@
 #include <chrono>
 #include <utility>
 
-#include "storage/state/mend.hpp"
+#include "storage/log/records.hpp"
 #include "storage/state/scrub.hpp"
 #include "storage/state/shard_state.hpp"
 
@@ -48,7 +48,8 @@ void scrubber_state::begin_shard() {
   applied_ = {};
   channels_.clear();
   // Damaged rows of the state are found, and refused, by the next start.
-  if (auto applied = storage::load_applied(*wiring_.database, shard_))
+  if (auto applied = storage::load_index(*wiring_.database,
+                                         storage::state_row::applied, shard_))
     applied_ = *applied;
   auto rows = storage::shard_state::channel_rows(*wiring_.database, shard_);
   if (!rows)

@@ -47,23 +47,18 @@ failure backup_stopped() {
 result<std::map<std::string, std::string>>
 channels_elsewhere(const storage::database& db) {
   std::map<uint64_t, std::string> engines;
-  auto prefix = storage::state_key(storage::state_row::resource, shard_id{0});
-  auto walk = db.walk(storage::state_family, true);
-  for (walk.seek(prefix); walk.valid() && walk.key().starts_with(prefix);
-       walk.next()) {
-    auto body = storage::open_row(walk.value());
-    if (!body)
-      return body.error();
-    storage::byte_reader in{*body};
+  auto note = [&engines](const std::string&, storage::byte_reader in) {
     in.varint();
     auto text = in.string();
     if (text.find(R"("engine":)") == text.npos)
-      continue;
+      return;
     if (auto x = actors::parse_document(text))
       engines[actors::number_at(*x, "status.eventd.id")]
         = actors::string_at(*x, "status.eventd.engine");
-  }
-  if (auto ok = walk.status(); !ok)
+  };
+  if (auto ok = storage::each_row(db, storage::state_row::resource, shard_id{0},
+                                  note, true);
+      !ok)
     return ok.error();
   std::map<std::string, std::string> found;
   for (uint32_t i = 0; i < db.shards(); ++i) {

@@ -84,6 +84,21 @@ body_of_row(result<std::optional<std::string>> row) {
   return std::optional<std::string>{*body};
 }
 
+result<void> each_row(const database& from, state_row kind, shard_id shard,
+                      const std::function<void(std::string, byte_reader)>& take,
+                      bool is_in_use) {
+  auto prefix = state_key(kind, shard);
+  auto walk = from.walk(state_family, is_in_use);
+  for (walk.seek(prefix); walk.valid() && walk.key().starts_with(prefix);
+       walk.next()) {
+    auto body = open_row(walk.value());
+    if (!body)
+      return body.error();
+    take(std::string{walk.key().substr(prefix.size())}, byte_reader{*body});
+  }
+  return walk.status();
+}
+
 result<raft_index> load_index(const database& from, state_row kind,
                               shard_id shard) {
   auto body = body_of_row(from.get(state_family, state_key(kind, shard)));

@@ -3,12 +3,14 @@
 
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "storage/codec/key.hpp"
 #include "storage/log/write_job.hpp"
+#include "storage/model/bytes.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/units.hpp"
 #include "storage/rocks/database.hpp"
@@ -33,6 +35,13 @@ result<std::vector<log_record>> read_records(const database& from,
 /// @errors also as `open_row`
 result<std::optional<std::string>>
 body_of_row(result<std::optional<std::string>> row);
+
+/// Calls `take` with the rest of the key, and the body, of each row of a kind.
+/// @param is_in_use others write, so it takes a snapshot to see one moment
+/// @errors `ec::corrupt_store`, `ec::io_error`; also as `open_row`
+result<void> each_row(const database& from, state_row kind, shard_id shard,
+                      const std::function<void(std::string, byte_reader)>& take,
+                      bool is_in_use = false);
 
 /// Returns the position in the log that the shard's row `applied` or `copied`
 /// holds; 0 if there is no such row.

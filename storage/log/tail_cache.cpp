@@ -65,10 +65,8 @@ void tail_cache::read(channel_id channel, log_offset from, uint32_t events_max,
   const auto& tail = found->second;
   if (from < tail.front().first_offset || from >= tail.back().end_offset())
     return;
-  auto at = std::upper_bound(tail.begin(), tail.end(), from,
-                             [](log_offset x, const event_batch& batch) {
-                               return x < batch.first_offset;
-                             });
+  auto at
+    = std::ranges::upper_bound(tail, from, {}, &event_batch::first_offset);
   uint64_t bytes = 0;
   for (--at; at != tail.end() && events_max > 0; ++at) {
     auto first = from > at->first_offset ? from - at->first_offset : 0;

@@ -71,4 +71,12 @@ void stage(const write_job& job, write_batch& out) {
     stage_row(row, out);
 }
 
+result<void> write_changes(database& db, const std::vector<row_change>& rows,
+                           bool sync) {
+  write_batch batch{db};
+  for (const auto& row : rows)
+    stage_row(row, batch);
+  return db.write(batch, sync);
+}
+
 } // namespace eventd::storage

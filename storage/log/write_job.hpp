@@ -55,4 +55,9 @@ struct write_job {
 /// @pre `records` is empty or `first` follows `truncate` or `log_end`
 void stage(const write_job& job, write_batch& out);
 
+/// Writes the changes in one piece. Blocking.
+/// @errors as `database::write`
+result<void> write_changes(database& db, const std::vector<row_change>& rows,
+                           bool sync = false);
+
 } // namespace eventd::storage

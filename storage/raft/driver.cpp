@@ -353,9 +353,7 @@ std::optional<raft_term> raft_driver::known_term(raft_index index) const {
 }
 
 raft_term raft_driver::term_of(raft_index index) const {
-  auto after = std::upper_bound(
-    terms_.begin(), terms_.end(), index,
-    [](raft_index x, const term_row& row) { return x < row.first; });
+  auto after = std::ranges::upper_bound(terms_, index, {}, &term_row::first);
   EVENTD_ASSERT(after != terms_.begin());
   return std::prev(after)->term;
 }

@@ -15,6 +15,7 @@
 #include "storage/model/bytes.hpp"
 #include "storage/rocks/failure_of.hpp"
 #include "storage/rocks/wal_file_system.hpp"
+#include "storage/rocks/wal_frame.hpp"
 
 namespace eventd::storage {
 
@@ -31,10 +32,6 @@ constexpr uint8_t type_max = 4;
 
 uint32_t masked(uint32_t crc) {
   return ((crc >> 15) | (crc << 17)) + 0xa282ead8u;
-}
-
-bool all_zero(std::string_view bytes) {
-  return bytes.find_first_not_of('\0') == std::string_view::npos;
 }
 
 /// Whether the frame would be whole if its length were another: then the
@@ -63,8 +60,8 @@ verdict judge(std::string_view rest, size_t room, size_t& bytes) {
     return verdict::ended;
   bytes = header_bytes + length;
   // Space reserved and never written, or lost with the power.
-  if (all_zero(rest.substr(0, header_bytes)))
-    return all_zero(rest) ? verdict::ended : verdict::damaged;
+  if (is_only_zeros(rest.substr(0, header_bytes)))
+    return is_only_zeros(rest) ? verdict::ended : verdict::damaged;
   if (type == 0 || type > type_max || bytes > room)
     return verdict::damaged;
   if (bytes > rest.size())
@@ -106,7 +103,7 @@ result<void> check_file(rocksdb::FileSystem& files, const std::string& path) {
       return failure_of(s, path);
     if (block.empty())
       return {};
-    if (ended && !all_zero(block))
+    if (ended && !is_only_zeros(block))
       return damaged(path, begin);
     for (size_t at = 0;
          !ended && at + header_bytes <= block_bytes && at < block.size();) {

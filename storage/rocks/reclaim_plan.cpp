@@ -78,9 +78,7 @@ struct run {
 
 std::vector<reclaim_step> plan_reclaim(shard_id shard,
                                        std::vector<log_file> files) {
-  std::sort(
-    files.begin(), files.end(),
-    [](const log_file& x, const log_file& y) { return x.first < y.first; });
+  std::ranges::sort(files, {}, &log_file::first);
   std::vector<reclaim_step> steps;
   run open;
   auto close = [&] {

@@ -9,6 +9,7 @@
 #include <rocksdb/env.h>
 
 #include "storage/rocks/failure_of.hpp"
+#include "storage/rocks/on_disk.hpp"
 
 namespace eventd::storage {
 
@@ -133,10 +134,9 @@ result<std::string> set_aside(const std::string& path, const std::string& why) {
                      + folder
                      + ": when its files are no longer needed, remove them, "
                        "and start again"};
-  auto* env = rocksdb::Env::Default();
-  rocksdb::FileLock* lock = nullptr;
-  if (auto s = env->LockFile(path + "/" + lock_name, &lock); !s.ok())
-    return failure_of(s, path);
+  directory_lock lock;
+  if (auto taken = lock.take(path); !taken)
+    return taken.error();
   auto partial = fs::path{path} / partial_name;
   std::error_code code;
   if (fs::create_directory(partial, code))
@@ -148,7 +148,6 @@ result<std::string> set_aside(const std::string& path, const std::string& why) {
     done = write_text(partial.string(), reason_name, why);
   if (done)
     done = move_files(path, partial);
-  env->UnlockFile(lock);
   if (!done)
     return done.error();
   return folder;

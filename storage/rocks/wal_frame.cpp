@@ -49,10 +49,6 @@ uint32_t wal_checksum(std::string_view frame, uint32_t position) {
   return crc32c(frame.substr(wal_field::length), position);
 }
 
-bool is_only_zeros(std::string_view sector) {
-  return sector.find_first_not_of('\0') == std::string_view::npos;
-}
-
 /// A file of zeros counts as one in frames, so that its size shows no log.
 bool begins_with_frames(std::string_view file) {
   return file.size() > wal_field::tag

@@ -34,6 +34,10 @@ struct wal_extent {
   bool ends_at_damage = false;
 };
 
+inline bool is_only_zeros(std::string_view bytes) {
+  return bytes.find_first_not_of('\0') == std::string_view::npos;
+}
+
 /// Returns 12 for ".../000012.log", and 0 for a file that is not a log.
 uint32_t wal_number(std::string_view path);
 

@@ -246,17 +246,14 @@ result<void> store_peer_boot(database& db, uint64_t server,
   std::string body;
   put_fixed(body, x.counter);
   put_fixed(body, x.id);
-  write_batch batch{db};
-  batch.put(state_family, peer_key(state_row::peer_boot, server),
-            seal_row(body));
+  auto boot = put_row(peer_key(state_row::peer_boot, server), body);
   // A row of its own: an older eventd refuses the other one if it is longer.
   body.clear();
   put_fixed(body, x.counter);
   put_fixed(body, x.protocol);
   put_string(body, x.version);
-  batch.put(state_family, peer_key(state_row::peer_version, server),
-            seal_row(body));
-  return db.write(batch, true);
+  auto version = put_row(peer_key(state_row::peer_version, server), body);
+  return write_changes(db, {boot, version}, true);
 }
 
 } // namespace eventd::storage

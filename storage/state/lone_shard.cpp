@@ -32,32 +32,16 @@ result<void> remove_keys(const database& db, family where,
   return walk.status();
 }
 
-result<void> write_changes(database& db, std::vector<row_change> rows) {
-  write_job job;
-  job.rows = std::move(rows);
-  write_batch batch{db};
-  stage(job, batch);
-  return db.write(batch, false);
-}
-
 } // namespace
 
 result<void> each_cursor(const database& db, shard_id shard,
                          const std::function<void(put_cursors::row)>& take,
                          bool is_in_use) {
-  auto prefix = state_key(state_row::cursor, shard);
-  auto walk = db.walk(state_family, is_in_use);
-  for (walk.seek(prefix); walk.valid() && walk.key().starts_with(prefix);
-       walk.next()) {
-    auto body = open_row(walk.value());
-    if (!body)
-      return body.error();
-    byte_reader in{*body};
+  auto read = [&take](std::string uid, byte_reader in) {
     channel_id channel{in.varint()};
-    take({std::string{walk.key().substr(prefix.size())}, channel,
-          std::string{in.string()}});
-  }
-  return walk.status();
+    take({std::move(uid), channel, std::string{in.string()}});
+  };
+  return each_row(db, state_row::cursor, shard, read, is_in_use);
 }
 
 result<lone_shard> lone_shard::take_over(database& db, shard_id shard,
@@ -175,7 +159,7 @@ result<void> forget_cluster(database& db) {
   put_varint(node, lone_server);
   put_varint(node, db.shards());
   rows.push_back(put_row(state_key(state_row::node, shard_id{0}), node));
-  if (auto done = write_changes(db, std::move(rows)); !done)
+  if (auto done = write_changes(db, rows); !done)
     return done;
   identity alone;
   alone.server = lone_server;

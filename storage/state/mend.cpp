@@ -63,7 +63,7 @@ result<copied_entries> read_rows(const database& from,
         return row.error();
       if (!*row)
         break;
-      auto known = load_applied(from, x->row.shard);
+      auto known = load_index(from, state_row::applied, x->row.shard);
       if (!known)
         return known.error();
       applied = *known;
@@ -124,17 +124,13 @@ result<std::vector<row_change>> mended_rows(const damaged_place& place,
 
 } // namespace
 
-result<raft_index> load_applied(const database& from, shard_id shard) {
-  return load_index(from, state_row::applied, shard);
-}
-
 result<copied_entries> read_for_mending(const database& from,
                                         const damaged_place& place) {
   if (place.index.value == 0)
     return read_rows(from, place);
   if (place.shard.value >= from.shards())
     return failure{ec::invalid_request, "there is no such shard"};
-  auto applied = load_applied(from, place.shard);
+  auto applied = load_index(from, state_row::applied, place.shard);
   if (!applied)
     return applied.error();
   if (place.index > *applied)
@@ -176,7 +172,7 @@ result<std::vector<row_change>> rows_from_own_log(const database& db,
       return channel.error();
     if (!*channel)
       continue;
-    auto applied = load_applied(db, shard_id{i});
+    auto applied = load_index(db, state_row::applied, shard_id{i});
     if (!applied)
       return applied.error();
     auto found = follow_rows(db, shard_id{i}, **channel, *applied, place.first);

@@ -14,10 +14,6 @@
 /// How one replica writes anew what is damaged, from what another one has.
 namespace eventd::storage {
 
-/// How far the shard's state on the disk is applied; 0: not at all. Blocking.
-/// @errors `ec::corrupt_record`, `ec::corrupt_store`, `ec::io_error`
-result<raft_index> load_applied(const database& from, shard_id shard);
-
 /// What this node has of a place that is damaged on another: the record, or up
 /// to `limits::mend_rows_max` rows of `idx` from the one on that holds the
 /// offset. Only what is applied here, because that can be no other on any

@@ -45,16 +45,13 @@ recover(database& db, const raft_driver::options& options, int64_t now_ms) {
     return failure{ec::corrupt_store, "shard "
                                         + std::to_string(options.shard.value)
                                         + " was never bootstrapped"};
-  write_job mended;
-  auto state = shard_state::load(db, options.shard, &mended.rows);
+  std::vector<row_change> mended;
+  auto state = shard_state::load(db, options.shard, &mended);
   if (!state)
     return state.error();
-  if (!mended.rows.empty()) {
-    write_batch batch{db};
-    stage(mended, batch);
-    if (auto done = db.write(batch, false); !done)
+  if (!mended.empty())
+    if (auto done = write_changes(db, mended); !done)
       return done.error();
-  }
   auto copied = load_copied(db, options.shard);
   if (!copied)
     return copied.error();

@@ -73,16 +73,16 @@ result<void> write_rescued_events(remains& from, shard_id shard,
 
 result<void> write_rescued_state(shard_id shard, const rescued_shard& x,
                                  database& db) {
-  write_job job;
-  job.rows = {hard_state_row(shard, x.term, 0), terms_row(shard, {}),
-              log_end_row(shard, x.last),
-              put_index(state_key(state_row::applied, shard), x.last)};
+  std::vector<row_change> rows{
+    hard_state_row(shard, x.term, 0), terms_row(shard, {}),
+    log_end_row(shard, x.last),
+    put_index(state_key(state_row::applied, shard), x.last)};
   auto put = [&](std::string key, uint64_t number, std::string_view text) {
     std::string body;
     put_varint(body, number);
     if (!text.empty())
       put_string(body, text);
-    job.rows.push_back(put_row(std::move(key), body));
+    rows.push_back(put_row(std::move(key), body));
   };
   if (shard.value == 0)
     put(state_key(state_row::id_counter, shard), x.channel_ids_end, {});
@@ -97,12 +97,10 @@ result<void> write_rescued_state(shard_id shard, const rescued_shard& x,
     auto row = channel.row;
     row.start = channel.moved({});
     row.bytes_below = 0;
-    job.rows.push_back(
+    rows.push_back(
       put_row(state_key(state_row::channel, shard, id), channel_body(row)));
   }
-  write_batch batch{db};
-  stage(job, batch);
-  return db.write(batch, false);
+  return write_changes(db, rows);
 }
 
 } // namespace

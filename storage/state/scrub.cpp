@@ -8,7 +8,6 @@
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
-#include "storage/state/mend.hpp"
 #include "storage/state/shard_state.hpp"
 
 namespace eventd::storage {
@@ -87,7 +86,7 @@ result<scrubbed_rows> scrub_rows(const database& db, shard_id shard,
                                  uint64_t bytes_max) {
   // All rows up to here are in the walk. Behind them may be rows of entries
   // that are being copied, with a gap before them.
-  auto applied = load_applied(db, shard);
+  auto applied = load_index(db, state_row::applied, shard);
   if (!applied)
     return applied.error();
   // The walk is older than the start: what is below the end it knows is there.

@@ -59,33 +59,22 @@ result<void> shard_state::load_rows(const database& from) {
     return counter.error();
   if (*counter)
     channel_ids_end_ = byte_reader{**counter}.varint();
-  auto walk = from.walk(state_family);
-  auto each = [&](state_row kind, auto&& take) -> result<void> {
-    auto prefix = state_key(kind, shard_);
-    for (walk.seek(prefix); walk.valid() && walk.key().starts_with(prefix);
-         walk.next()) {
-      auto body = open_row(walk.value());
-      if (!body)
-        return body.error();
-      take(std::string{walk.key().substr(prefix.size())}, byte_reader{*body});
-    }
-    return walk.status();
-  };
-  auto done = each(state_row::cursor, [&](std::string uid, byte_reader in) {
+  auto take_cursor = [this](std::string uid, byte_reader in) {
     put_cursors::row row;
     row.subscription_uid = uid;
     row.channel = channel_id{in.varint()};
     row.cursor = in.string();
     cursors_.emplace(std::move(uid), std::move(row));
-  });
-  if (!done)
-    return done;
-  return each(state_row::resource, [&](std::string key, byte_reader in) {
+  };
+  auto take_resource = [this](std::string key, byte_reader in) {
     resource_row row;
     row.index = raft_index{in.varint()};
     row.document = std::make_shared<const std::string>(in.string());
     resources_.emplace(std::move(key), std::move(row));
-  });
+  };
+  auto done = each_row(from, state_row::cursor, shard_, take_cursor);
+  return done ? each_row(from, state_row::resource, shard_, take_resource)
+              : done;
 }
 
 result<std::vector<channel_row>> shard_state::channel_rows(const database& from,
