@@ -21,8 +21,7 @@ namespace {
 
 /// Removes `end` from `x` if it is there, in upper or lower case.
 bool remove_end(std::string_view& x, std::string_view end) {
-  if (x.size() < end.size()
-      || !ascii::iequals(x.substr(x.size() - end.size()), end))
+  if (!ascii::iends_with(x, end))
     return false;
   x.remove_suffix(end.size());
   return true;

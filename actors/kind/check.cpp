@@ -27,8 +27,7 @@ const field* find_field(const schema& shape, std::string_view name) {
 bool is_base64(std::string_view text) {
   std::string line{text};
   std::erase_if(line, [](char c) { return c == '\n' || c == '\r'; });
-  std::string buffer(line.size(), '\0');
-  return decode_base64(line, buffer.data()).has_value();
+  return from_base64(line).has_value();
 }
 
 /// Returns "linear or exponential", or "a, b or c".

@@ -35,22 +35,18 @@ struct component {
   char unit = 0;
 };
 
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-
 /// Takes the next component off `rest`; an empty unit says that there is none.
 component take_component(std::string_view& rest) {
   component taken;
   size_t i = 0;
-  for (; i < rest.size() && is_digit(rest[i]); ++i)
+  for (; i < rest.size() && ascii::is_digit(rest[i]); ++i)
     if (taken.whole <= duration_max_ms)
       taken.whole = taken.whole * 10 + (rest[i] - '0');
   if (i == 0)
     return {};
   if (i < rest.size() && (rest[i] == '.' || rest[i] == ',')) {
     auto begin = ++i;
-    while (i < rest.size() && is_digit(rest[i]))
+    while (i < rest.size() && ascii::is_digit(rest[i]))
       ++i;
     taken.fraction = rest.substr(begin, i - begin);
     if (taken.fraction.empty())

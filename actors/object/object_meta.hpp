@@ -77,6 +77,7 @@ inline constexpr object_schema object_meta({
    false, true},
 });
 
+/// The fields that every object has, in addition to those of its kind.
 inline constexpr object_schema every_object({
   {"apiVersion", &text, "API group and version of the kind, such as v1."},
   {"kind", &text, "The kind of the object, such as Channel."},

@@ -101,8 +101,7 @@ std::vector<actors::object_ptr> make_all() {
       std::make_shared<actors::stored_object>(actors::stored_object{
         definition_kind.key("", name), &definition_kind, std::move(text), 1}));
   }
-  std::ranges::sort(
-    made, [](const auto& x, const auto& y) { return x->key < y->key; });
+  std::ranges::sort(made, {}, &actors::stored_object::key);
   return made;
 }
 

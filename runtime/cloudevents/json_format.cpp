@@ -17,8 +17,7 @@ namespace {
 using attributes = std::vector<attribute_view>;
 
 std::string_view value_of(const attributes& xs, std::string_view name) {
-  auto at = std::find_if(xs.begin(), xs.end(),
-                         [&](const auto& x) { return x.name == name; });
+  auto at = std::ranges::find(xs, name, &attribute_view::name);
   return at == xs.end() ? std::string_view{} : at->value;
 }
 

@@ -54,9 +54,7 @@ std::optional<std::string_view> take_value(std::string_view& rest) {
 }
 
 bool has_suffix(std::string_view subtype, std::string_view lowered) {
-  return subtype.size() > lowered.size()
-         && ascii::iequals(subtype.substr(subtype.size() - lowered.size()),
-                           lowered);
+  return subtype.size() > lowered.size() && ascii::iends_with(subtype, lowered);
 }
 
 bool is_printable_ascii(std::string_view x) {

@@ -32,9 +32,7 @@ private:
   std::pmr::monotonic_buffer_resource memory_{first_.data(), first_.size()};
 };
 
-constexpr bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
+using ascii::is_digit;
 
 constexpr bool is_alpha(char c) {
   return ascii::lower(c) >= 'a' && ascii::lower(c) <= 'z';

@@ -58,8 +58,7 @@ std::span<const name_row> rows_of(spec_version version) {
 const name_row* find_row(spec_version version, std::string_view name_row::*key,
                          std::string_view value) {
   auto rows = rows_of(version);
-  auto row = std::find_if(rows.begin(), rows.end(),
-                          [&](const name_row& x) { return x.*key == value; });
+  auto row = std::ranges::find(rows, value, key);
   return row == rows.end() ? nullptr : &*row;
 }
 

@@ -25,9 +25,7 @@ std::vector<attribute_view> merged_attributes(const event_view& event,
                                               const extra_attributes& extra) {
   auto xs = event.attributes();
   for (const auto& [name, value] : extra) {
-    auto at = std::find_if(xs.begin(), xs.end(), [&name = name](const auto& x) {
-      return x.name == name;
-    });
+    auto at = std::ranges::find(xs, name, &attribute_view::name);
     attribute_view added;
     added.name = name;
     added.value = value;

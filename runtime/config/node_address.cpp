@@ -8,6 +8,7 @@
 
 #include <boost/asio/ip/address.hpp>
 
+#include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
@@ -36,13 +37,9 @@ std::optional<address> ip_of(const std::string& host) {
 /// Letters, digits and hyphens between dots. What ends in a number is an IPv4
 /// address that went wrong, and no name.
 bool is_name(std::string_view x) {
-  auto plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'
-           || c == '_' || c == '.';
-  };
   auto last = x.substr(std::min(x.rfind('.') + 1, x.size()));
-  return x.size() <= 253 && x.front() != '.' && x.front() != '-'
-         && x.find("..") == x.npos && std::all_of(x.begin(), x.end(), plain)
+  return actors::is_alnum_or(x, "-_.", 253) && x.front() != '.'
+         && x.front() != '-' && x.find("..") == x.npos
          && last.find_first_not_of("0123456789") != last.npos;
 }
 

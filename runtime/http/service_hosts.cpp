@@ -15,16 +15,11 @@ namespace {
 
 constexpr std::string_view cluster_domain = "svc.cluster.local";
 
-bool ends_in_any_case(std::string_view text, std::string_view end) {
-  return text.size() >= end.size()
-         && ascii::iequals(text.substr(text.size() - end.size()), end);
-}
-
 /// Returns the labels before the domain if there are exactly two, or else an
 /// empty text.
 std::string_view two_labels_before(std::string_view host,
                                    std::string_view domain) {
-  if (!ends_in_any_case(host, domain))
+  if (!ascii::iends_with(host, domain))
     return {};
   host.remove_suffix(domain.size());
   if (!host.ends_with('.') || std::ranges::count(host, '.') != 2)
@@ -36,7 +31,7 @@ bool is_name_of_log(std::string_view labels) {
   auto first = labels.substr(0, labels.find('.'));
   return actors::is_broker_ingress(labels)
          || std::ranges::any_of(actors::log_hosts, [&](const auto& x) {
-              return ends_in_any_case(first, x.suffix);
+              return ascii::iends_with(first, x.suffix);
             });
 }
 

@@ -161,10 +161,8 @@ tls_contexts::find(const actors::http_trust* trust) {
   if (!made)
     return made.error();
   if (known_.size() >= tls_contexts_max)
-    known_.erase(std::min_element(known_.begin(), known_.end(),
-                                  [](const auto& x, const auto& y) {
-                                    return x.second.used_at < y.second.used_at;
-                                  }));
+    known_.erase(std::ranges::min_element(
+      known_, {}, [](const auto& x) { return x.second.used_at; }));
   made->id = ++n_asked_;
   auto shared = std::make_shared<const tls_context>(std::move(*made));
   known_[std::move(key)] = {shared, shared->id};

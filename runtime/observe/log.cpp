@@ -3,6 +3,7 @@
 
 #include "runtime/observe/log.hpp"
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cerrno>
@@ -24,26 +25,10 @@ namespace eventd::runtime {
 
 namespace {
 
-struct level_row {
-  std::string_view name;
-  spdlog::level::level_enum level;
-};
-
-constexpr auto levels = std::to_array<level_row>({
-  {"trace", spdlog::level::trace},
-  {"debug", spdlog::level::debug},
-  {"info", spdlog::level::info},
-  {"warn", spdlog::level::warn},
-  {"error", spdlog::level::err},
-  {"off", spdlog::level::off},
-});
-
-std::string_view name_of_level(spdlog::level::level_enum level) {
-  for (const auto& row : levels)
-    if (row.level == level)
-      return row.name;
-  return "error"; // "critical" is not used apart.
-}
+/// In the order of spdlog's levels. Its "critical" is not used apart.
+constexpr auto level_names = std::to_array<std::string_view>(
+  {"trace", "debug", "info", "warn", "error", "error", "off"});
+static_assert(level_names.size() == spdlog::level::n_levels);
 
 /// It takes no lock of the C library, for which the exit would wait.
 void write_to_stderr(std::string_view text) {
@@ -67,7 +52,7 @@ public:
     auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(
                 what.time.time_since_epoch())
                 .count();
-    auto text = log_line(format_, ms, name_of_level(what.level),
+    auto text = log_line(format_, ms, level_names.at(what.level),
                          {what.payload.data(), what.payload.size()});
     auto dropped = dropped_.exchange(0);
     if (dropped > 0)
@@ -115,11 +100,8 @@ std::string log_line(log_format format, int64_t ms, std::string_view level,
 }
 
 result<void> set_up_log(const log_options& options) {
-  std::optional<spdlog::level::level_enum> level;
-  for (const auto& row : levels)
-    if (row.name == options.level)
-      level = row.level;
-  if (!level)
+  const auto* name = std::ranges::find(level_names, options.level);
+  if (name == level_names.end())
     return failure{ec::invalid_config,
                    "log level must be trace, debug, info, warn, error or off, "
                    "not \""
@@ -127,7 +109,8 @@ result<void> set_up_log(const log_options& options) {
                    "log-level"};
   auto sink = std::make_shared<line_sink>(options.format);
   auto logger = std::make_shared<spdlog::logger>("eventd", sink);
-  logger->set_level(*level);
+  logger->set_level(
+    static_cast<spdlog::level::level_enum>(name - level_names.begin()));
   spdlog::set_default_logger(std::move(logger));
   return {};
 }

@@ -59,16 +59,13 @@ public:
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     if (problem)
       return;
-    if (++aliases_ > limits::yaml_aliases_max) {
-      refuse(mark, "more than " + std::to_string(limits::yaml_aliases_max)
-                     + " aliases");
-      return;
-    }
+    if (++aliases_ > limits::yaml_aliases_max)
+      return refuse(mark, "more than "
+                            + std::to_string(limits::yaml_aliases_max)
+                            + " aliases");
     auto found = anchors_.find(anchor);
-    if (found == anchors_.end()) {
-      refuse(mark, "an alias is inside the value that it names");
-      return;
-    }
+    if (found == anchors_.end())
+      return refuse(mark, "an alias is inside the value that it names");
     const auto& named = found->second;
     if (waits_for_key())
       refuse(mark, "a key must be a string");
@@ -83,10 +80,8 @@ public:
                 YAML::anchor_t anchor, const std::string& text) override {
     if (problem)
       return;
-    if (waits_for_key()) {
-      take_key(mark, tag, text);
-      return;
-    }
+    if (waits_for_key())
+      return take_key(mark, tag, text);
     auto x = yaml_scalar(tag, text);
     if (!x)
       refuse(mark,
@@ -189,10 +184,8 @@ private:
            size_t text_bytes) {
     if (problem)
       return;
-    if (waits_for_key()) {
-      refuse(mark, "a key must be a string");
-      return;
-    }
+    if (waits_for_key())
+      return refuse(mark, "a key must be a string");
     extent size{1, text_bytes};
     if (!count(mark, size))
       return;
@@ -228,11 +221,10 @@ private:
     if (!x.is_array())
       x = json::array{std::move(x)};
     for (auto& each : x.get_array()) {
-      if (!each.is_object()) {
-        refuse(mark, "a merge key takes an object or a list of objects, as in "
-                     "<<: *name");
-        return;
-      }
+      if (!each.is_object())
+        return refuse(mark,
+                      "a merge key takes an object or a list of objects, as in "
+                      "<<: *name");
       for (auto& member : each.get_object())
         into.emplace(member.key(), std::move(member.value()));
     }
@@ -247,8 +239,7 @@ private:
     else if (waits_for_key())
       refuse(mark, "a key must be a string");
     else if (stack_.size() >= limits::json_depth_max)
-      refuse(mark,
-             "nested deeper than " + std::to_string(limits::json_depth_max));
+      refuse(mark, too_deep());
     else if (auto before = all_; count(mark, {1, 0}))
       stack_.push_back({std::move(empty), {}, anchor, 1, before, mark});
   }

@@ -7,6 +7,8 @@
 #include <cmath>
 #include <string>
 
+#include "storage/model/ascii.hpp"
+
 namespace eventd::runtime {
 
 namespace {
@@ -14,10 +16,6 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::string_view core = "tag:yaml.org,2002:";
-
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
 
 bool is_one_of(std::string_view x, std::string_view a, std::string_view b,
                std::string_view c) {
@@ -67,7 +65,7 @@ bool is_float(std::string_view x) {
   size_t i = 0;
   auto digits = [&] {
     auto begin = i;
-    while (i < x.size() && is_digit(x[i]))
+    while (i < x.size() && ascii::is_digit(x[i]))
       ++i;
     return i - begin;
   };

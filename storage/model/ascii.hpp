@@ -8,9 +8,13 @@
 #include <string>
 #include <string_view>
 
-/// Case and hex digits as protocols define them. No locale applies, and bytes
+/// Case and digits as protocols define them. No locale applies, and bytes
 /// outside ASCII stay as they are.
 namespace eventd::ascii {
+
+constexpr bool is_digit(char c) {
+  return c >= '0' && c <= '9';
+}
 
 constexpr char lower(char c) {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
@@ -38,6 +42,12 @@ inline std::string upper(std::string_view text) {
 constexpr bool iequals(std::string_view x, std::string_view y) {
   return std::equal(x.begin(), x.end(), y.begin(), y.end(),
                     [](char a, char b) { return lower(a) == lower(b); });
+}
+
+/// Whether `text` ends with `end` if case is ignored.
+constexpr bool iends_with(std::string_view text, std::string_view end) {
+  return text.size() >= end.size()
+         && iequals(text.substr(text.size() - end.size()), end);
 }
 
 enum class hex_case : uint8_t { lower, upper };

@@ -15,10 +15,6 @@ namespace eventd {
 
 namespace {
 
-constexpr bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
-
 /// Reads a text from left to right. After the first mismatch, `ok` is false.
 struct scanner {
   std::string_view rest;
@@ -27,7 +23,7 @@ struct scanner {
   int digits(size_t n) {
     int x = 0;
     for (size_t i = 0; i < n; ++i) {
-      if (i >= rest.size() || !is_digit(rest[i])) {
+      if (i >= rest.size() || !ascii::is_digit(rest[i])) {
         ok = false;
         return 0;
       }
@@ -51,9 +47,10 @@ struct scanner {
   int fraction_ms() {
     if (!accept('.'))
       return 0;
-    ok = ok && !rest.empty() && is_digit(rest.front());
+    ok = ok && !rest.empty() && ascii::is_digit(rest.front());
     int ms = 0;
-    for (int scale = 100; !rest.empty() && is_digit(rest.front()); scale /= 10)
+    for (int scale = 100; !rest.empty() && ascii::is_digit(rest.front());
+         scale /= 10)
       ms += scale * digits(1);
     return ms;
   }
@@ -128,7 +125,7 @@ bool typed_time::take(std::string_view word) {
     return true;
   if (word.front() == '+' || word.front() == '-')
     return take_zone(word);
-  if (!is_digit(word.front()))
+  if (!ascii::is_digit(word.front()))
     return take_name(word);
   if (word.size() >= 10 && word[4] == '-')
     return take_date(word);

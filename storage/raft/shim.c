@@ -204,6 +204,7 @@ int shim_installed(shim_raft *r, uint64_t now_ms,
                    struct shim_update *update) {
   struct raft_event event = {.time = now_ms, .type = RAFT_PERSISTED_SNAPSHOT};
   int rv;
+  event.persisted_snapshot.offset = 0;
   event.persisted_snapshot.last = true;
   rv = shim_decode_point(point, &event.persisted_snapshot.metadata);
   if (rv != 0)
