@@ -17,7 +17,6 @@ namespace eventd::actors {
 
 namespace {
 
-using std::chrono::duration_cast;
 using std::chrono::milliseconds;
 
 /// Between two looks at what goes by time, while there is something, and while

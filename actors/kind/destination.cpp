@@ -4,7 +4,6 @@
 #include "actors/kind/destination.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include <boost/url/parse.hpp>
 #include <boost/url/url.hpp>

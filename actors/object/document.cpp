@@ -7,7 +7,6 @@
 #include <utility>
 
 #include <boost/json/parser.hpp>
-#include <boost/json/serialize.hpp>
 
 #include "storage/model/limits.hpp"
 #include "storage/model/words.hpp"

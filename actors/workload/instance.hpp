@@ -7,7 +7,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "actors/host/program_requests.hpp"
 #include "actors/kind/workloads/pod.hpp"

@@ -8,7 +8,6 @@
 
 #include "actors/kind/label_selector.hpp"
 #include "actors/kind/workloads/variable_names.hpp"
-#include "actors/kind/workloads/workloads.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::actors {

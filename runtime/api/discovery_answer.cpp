@@ -3,7 +3,6 @@
 
 #include "runtime/api/discovery_answer.hpp"
 
-#include <algorithm>
 #include <functional>
 #include <map>
 #include <mutex>

@@ -4,7 +4,6 @@
 // Makes the objects, channels and cursors that a salvage has found fit each
 // other.
 
-#include <algorithm>
 #include <map>
 #include <memory>
 #include <set>

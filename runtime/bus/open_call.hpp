@@ -4,7 +4,6 @@
 #pragma once
 
 #include <functional>
-#include <string>
 
 #include "actors/group/group_batch.hpp"
 #include "runtime/net/net.hpp"

@@ -3,7 +3,6 @@
 
 #include "runtime/config/kube_access.hpp"
 
-#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <optional>

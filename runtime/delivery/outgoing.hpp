@@ -5,11 +5,9 @@
 
 #include <cstdint>
 #include <string>
-#include <string_view>
 
 #include "actors/protocol/messages.hpp"
 #include "runtime/access/webhook_keys.hpp"
-#include "runtime/cloudevents/cloudevents.hpp"
 #include "runtime/net/client.hpp"
 #include "runtime/net/url.hpp"
 

@@ -7,7 +7,6 @@
 #include <array>
 #include <cerrno>
 #include <span>
-#include <string_view>
 #include <system_error>
 
 #include <unistd.h>

@@ -3,8 +3,6 @@
 
 #include "runtime/http/http_session.hpp"
 
-#include "actors/registry/registry.hpp"
-
 #include <cstring>
 
 #include <boost/asio/buffer.hpp>

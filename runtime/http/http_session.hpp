@@ -9,13 +9,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "runtime/http/body_pace.hpp"
 #include "runtime/http/http_protocol.hpp"
 #include "runtime/net/framing_guard.hpp"
 #include "runtime/net/message_parser.hpp"
-#include "runtime/net/response.hpp"
 #include "runtime/server/client_connection.hpp"
 #include "storage/model/ascii.hpp"
 

@@ -11,11 +11,9 @@
 #include "actors/delivery/channel_target.hpp"
 #include "actors/kind/kind.hpp"
 #include "actors/object/metadata.hpp"
-#include "actors/protocol/workloads.hpp"
 #include "actors/registry/registry.hpp"
 #include "runtime/cloudevents/text.hpp"
 #include "runtime/net/url.hpp"
-#include "storage/model/ascii.hpp"
 #include "storage/model/assert.hpp"
 #include "storage/model/words.hpp"
 

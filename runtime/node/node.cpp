@@ -11,7 +11,6 @@
 
 #include <caf/actor_cast.hpp>
 #include <caf/atom.hpp>
-#include <caf/scoped_actor.hpp>
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 

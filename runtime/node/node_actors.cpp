@@ -9,7 +9,6 @@
 
 #include <caf/actor_cast.hpp>
 #include <caf/exit_reason.hpp>
-#include <caf/scoped_actor.hpp>
 #include <spdlog/spdlog.h>
 
 #include "actors/channel/channel.hpp"

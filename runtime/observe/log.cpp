@@ -9,7 +9,6 @@
 #include <cerrno>
 #include <chrono>
 #include <memory>
-#include <optional>
 #include <thread>
 
 #include <poll.h>

@@ -14,7 +14,6 @@
 #include "runtime/net/response.hpp"
 #include "runtime/rancher/project.hpp"
 #include "runtime/rancher/resources.hpp"
-#include "runtime/server/worker.hpp"
 #include "runtime/text/unicode.hpp"
 
 namespace eventd::runtime::rancher {

@@ -19,7 +19,6 @@
 #include "runtime/rancher/project.hpp"
 #include "runtime/rancher/resources.hpp"
 #include "runtime/rancher/routes.hpp"
-#include "runtime/server/worker.hpp"
 #include "runtime/websocket/websocket.hpp"
 #include "storage/model/words.hpp"
 

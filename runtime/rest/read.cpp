@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "runtime/bus/channel_follower.hpp"
-#include "runtime/bus/problem.hpp"
 #include "runtime/bus/read_query.hpp"
 #include "runtime/http/event_stream.hpp"
 #include "runtime/http/event_text.hpp"

@@ -3,7 +3,6 @@
 
 #include "runtime/serving/proxy_headers.hpp"
 
-#include <algorithm>
 #include <set>
 
 #include "runtime/cloudevents/text.hpp"

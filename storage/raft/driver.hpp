@@ -8,15 +8,12 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <utility>
 #include <vector>
 
-#include "storage/codec/entry.hpp"
 #include "storage/log/write_job.hpp"
 #include "storage/model/error.hpp"
 #include "storage/model/units.hpp"
-#include "storage/raft/configuration.hpp"
 #include "storage/raft/message.hpp"
 #include "storage/raft/rows.hpp"
 

@@ -6,7 +6,6 @@
 #include "storage/codec/entry.hpp"
 #include "storage/codec/key.hpp"
 #include "storage/log/records.hpp"
-#include "storage/model/bytes.hpp"
 #include "storage/model/limits.hpp"
 #include "storage/state/follow.hpp"
 #include "storage/state/shard_state.hpp"

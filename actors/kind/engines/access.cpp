@@ -3,8 +3,6 @@
 
 #include "actors/kind/engines/access.hpp"
 
-#include <algorithm>
-
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
 

@@ -4,7 +4,6 @@
 #include "actors/kind/engines/entries.hpp"
 
 #include <utility>
-#include <vector>
 
 #include "storage/model/base64.hpp"
 #include "storage/model/words.hpp"

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
@@ -12,7 +11,6 @@
 #include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/base64.hpp"
-#include "storage/model/words.hpp"
 
 namespace eventd::actors::engines {
 

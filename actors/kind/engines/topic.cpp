@@ -3,12 +3,10 @@
 
 #include "actors/kind/engines/topic.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "actors/kind/engines/draft.hpp"
 #include "actors/text/parsing.hpp"
-#include "storage/model/ascii.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {

@@ -4,7 +4,6 @@
 #include "actors/kind/workloads/pod_template.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "actors/kind/check.hpp"
 #include "actors/kind/warnings.hpp"
