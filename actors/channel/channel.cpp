@@ -90,16 +90,12 @@ void channel_state::find_place() {
 }
 
 void channel_state::begin_at(const channel_place& place) {
-  if (!place.known) {
-    end(to_caf(failure{ec::not_found, "the channel was deleted"}));
-    return;
-  }
+  if (!place.known)
+    return end(to_caf(failure{ec::not_found, "the channel was deleted"}));
   // What another leader stored in between, the window would not know.
-  if (begun_ && place.term != term_) {
-    end(to_caf(failure{ec::not_leader,
-                       "another node has led the shard in the meantime"}));
-    return;
-  }
+  if (begun_ && place.term != term_)
+    return end(to_caf(failure{
+      ec::not_leader, "another node has led the shard in the meantime"}));
   term_ = place.term;
   // The shard answers in order: all that was proposed before is settled.
   EVENTD_ASSERT(in_flight_.empty() && copies_.empty());

@@ -8,13 +8,16 @@
 
 #include "actors/filter/characters.hpp"
 #include "actors/filter/expression.hpp"
+#include "actors/object/schema_types.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
 constexpr schema nested_filters{value_type::list, {}, &schemas::open_object};
-constexpr auto dialect_fields = std::to_array<field>({
+// The schema is open, so that a misspelt field reaches this file and is
+// refused. If it were dropped, the filter would let more events through.
+constexpr open_schema one_dialect({
   {"exact", &schemas::text_map,
    "Matches if each of these attributes has exactly the given value."},
   {"prefix", &schemas::text_map,
@@ -27,13 +30,10 @@ constexpr auto dialect_fields = std::to_array<field>({
   {"cesql", &schemas::text, "A condition in CloudEvents SQL."},
   {"sql", &schemas::text, "Another name for cesql."},
 });
-constexpr auto source_and_type_fields = std::to_array<field>({
+constexpr open_schema source_and_type({
   {"source", &schemas::text, "The source. Any, or no value, matches all."},
   {"type", &schemas::text, "The type. Any, or no value, matches all."},
 });
-constexpr schema source_and_type{.type = value_type::object,
-                                 .fields = source_and_type_fields,
-                                 .is_open = true};
 constexpr auto attribute_filter_fields = std::to_array<field>({
   {"attributes", &schemas::text_map,
    "The attributes that an event must have, with their values. An empty value "
@@ -42,10 +42,6 @@ constexpr auto attribute_filter_fields = std::to_array<field>({
    "The form of 2019: the source and type that an event must have. It cannot "
    "be set together with attributes."},
 });
-// The schema is open, so that a misspelt field reaches this file and is
-// refused. If it were dropped, the filter would let more events through.
-constexpr schema one_dialect{
-  .type = value_type::object, .fields = dialect_fields, .is_open = true};
 
 /// Returns an expression whose value is exactly this text.
 std::string text_expression(std::string_view text) {
@@ -180,9 +176,9 @@ std::string translate_filter(strict_reader in, bool is_required) {
                    && *given != ""));
   };
   // As in Knative, an empty dialect beside a filled one does not count.
-  auto has_filled = std::ranges::any_of(dialect_fields, is_filled);
+  auto has_filled = std::ranges::any_of(one_dialect.fields, is_filled);
   std::string dialect;
-  for (const auto& x : dialect_fields) {
+  for (const auto& x : one_dialect.fields) {
     if (!in.any(x.name) || (has_filled && !is_filled(x)))
       continue;
     if (!dialect.empty())
