@@ -19,7 +19,7 @@
 namespace eventd::actors {
 
 // Defined in actors/source/plan.hpp, which only sources need.
-class source_plan;
+struct source_plan;
 struct source_context;
 // Defined in actors/kind/flows/flow.hpp.
 struct flow_part;

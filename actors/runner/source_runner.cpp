@@ -247,7 +247,7 @@ void source_runner::order(child& x, const resource_kind& kind,
   auto plan = kind.read_source(document, context);
   if (plan) {
     x.plan = *plan;
-    made.delivery = x.plan->delivery();
+    made.delivery = x.plan->delivery;
   } else if (sink.ok()) {
     auto reason = plan.error().reason_or_field();
     refuse(reason.empty() ? "Invalid" : reason, plan.error().detail);

@@ -87,8 +87,9 @@ void source_runner::clean_up(child x, std::function<void()> then) {
               x.uid)
     .then(
       [this, x, then, skip, host](const std::string& place) {
-        auto call
-          = x.plan->farewell(source_position{place}.marks(), core.now());
+        std::optional<http_call> call;
+        if (x.plan->farewell)
+          call = x.plan->farewell(source_position{place}.marks(), core.now());
         if (!call)
           return then();
         core.self

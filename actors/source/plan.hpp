@@ -188,43 +188,39 @@ struct hook_answer {
 
 // -- the whole source ---------------------------------------------------------
 
-/// What a source does, according to its object. Threads share a plan, so it
-/// never changes. A changed object gets a new plan.
-class source_plan {
-public:
-  virtual ~source_plan() = default;
+using source_lanes = std::vector<std::unique_ptr<source_lane>>;
 
-  /// Returns lanes that start at `marks`. After a failure, SOURCE calls this
+inline source_lanes one_lane(std::unique_ptr<source_lane> x) {
+  source_lanes made;
+  made.push_back(std::move(x));
+  return made;
+}
+
+/// What a source does, according to its object. Threads share a plan, so its
+/// functions must change nothing. A changed object gets a new plan.
+struct source_plan {
+  /// Returns lanes that start at the marks. After a failure, SOURCE calls this
   /// again and replaces only the lane that has failed. So the number and order
   /// of the lanes must always be the same.
-  virtual std::vector<std::unique_ptr<source_lane>>
-  begin(const source_marks& marks, int64_t now_ms) const = 0;
+  std::function<source_lanes(const source_marks&, int64_t now_ms)> begin
+    = [](const source_marks&, int64_t) { return source_lanes{}; };
 
-  /// Answers a webhook. Only sources that have an address override this.
-  virtual hook_answer receive(const hook_request&, const source_marks&,
-                              int64_t /*now_ms*/) const {
-    return {404, "this source does not accept requests", {}};
-  }
-
-  /// Returns the types and sources of its events for `status.ceAttributes`, as
-  /// far as they are known in advance.
-  virtual std::vector<std::pair<std::string, std::string>> attributes() const {
-    return {};
-  }
-
-  /// Returns more members of the status, such as {"namespaces": ["default"]}.
-  /// They are stored, so they must change only with the object.
-  virtual json::object status() const { return {}; }
-
-  /// Returns `spec.delivery`, if the kind has that field.
-  virtual delivery_fields delivery() const { return {}; }
+  /// Answers a webhook. It is empty unless the source has an address.
+  std::function<hook_answer(const hook_request&, const source_marks&,
+                            int64_t now_ms)>
+    receive;
 
   /// Returns a call that cleans up when the object is deleted, for example by
-  /// removing a webhook. eventd tries it once.
-  virtual std::optional<http_call> farewell(const source_marks&,
-                                            int64_t) const {
-    return {};
-  }
+  /// removing a webhook. eventd tries it once. It may be empty.
+  std::function<std::optional<http_call>(const source_marks&, int64_t now_ms)>
+    farewell;
+
+  /// The types and sources of its events for `status.ceAttributes`, as far as
+  /// they are known in advance.
+  std::vector<std::pair<std::string, std::string>> attributes;
+  /// More members of the status, such as {"namespaces": ["default"]}.
+  json::object status;
+  delivery_fields delivery; ///< `spec.delivery`, if the kind has that field.
 };
 
 /// Where a Kubernetes API is, and how to call it.

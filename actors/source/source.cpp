@@ -287,7 +287,10 @@ caf::result<hook_answer> source_state::hook(const hook_request& request) {
   if (!has_position_ || stop_due_ms_)
     return to_caf(
       failure{ec::not_leader, "the source is starting or stopping"});
-  auto answer = order_.plan->receive(request, position_.marks(), wall_ms());
+  auto answer
+    = order_.plan->receive
+        ? order_.plan->receive(request, position_.marks(), wall_ms())
+        : hook_answer{404, "this source does not accept requests", {}};
   if (answer.status >= 400)
     warn({1, "a request was refused: " + answer.message});
   else if (!answer.warning.empty())

@@ -120,12 +120,12 @@ source_report source_state::standing() const {
     fails("PositionNotStored", keep_problem_);
   else if (refusals_ >= sink_failures_max)
     fails("SinkRefuses", sink_problem_);
-  made.status = order_.plan->status();
+  made.status = order_.plan->status;
   made.status["observedGeneration"] = order_.generation;
   if (!order_.dead_letter_uri.empty())
     made.status["deadLetterSinkUri"] = order_.dead_letter_uri;
   json::array attributes;
-  for (const auto& [type, source] : order_.plan->attributes())
+  for (const auto& [type, source] : order_.plan->attributes)
     attributes.push_back(json::object{{"type", type}, {"source", source}});
   if (!attributes.empty())
     made.status["ceAttributes"] = std::move(attributes);

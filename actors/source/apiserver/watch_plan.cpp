@@ -4,7 +4,7 @@
 #include "actors/source/apiserver/watch_plan.hpp"
 
 #include <algorithm>
-#include <array>
+#include <functional>
 #include <utility>
 
 #include "actors/source/apiserver/watch_lane.hpp"
@@ -17,51 +17,27 @@ namespace {
 
 constexpr std::string_view token_secret = "kubernetes.io/service-account-token";
 
-class watch_plan : public source_plan {
-public:
-  watch_plan(std::vector<std::shared_ptr<const watch_order>> orders,
-             json::object status)
-    : orders_(std::move(orders)), status_(std::move(status)) {}
+using watch_orders = std::vector<std::shared_ptr<const watch_order>>;
 
-  std::vector<std::unique_ptr<source_lane>>
-  begin(const source_marks& marks, int64_t now_ms) const override {
-    std::vector<std::unique_ptr<source_lane>> lanes;
-    for (const auto& order : orders_) {
-      auto lane = std::make_unique<watch_lane>(order, marks, now_ms);
-      // Removes the marks of resources that the object no longer names.
-      if (lanes.empty())
-        for (const auto& [name, value] : marks)
-          if (!has_owner(name))
-            lane->drop_mark(name);
-      lanes.push_back(std::move(lane));
-    }
-    return lanes;
-  }
-
-  /// A `KubernetesEventSource` has none, because the source of each event is
-  /// the object that the Event is about.
-  std::vector<std::pair<std::string, std::string>> attributes() const override {
-    const auto& pattern = orders_.front()->pattern;
-    std::vector<std::pair<std::string, std::string>> made;
-    if (pattern.form != event_form::kubernetes_event)
-      for (auto change :
-           {change_type::add, change_type::update, change_type::remove})
-        made.emplace_back(type_of(pattern.form, change), pattern.source);
-    return made;
-  }
-
-  json::object status() const override { return status_; }
-
-private:
-  bool has_owner(std::string_view mark) const {
-    return std::ranges::any_of(orders_, [&](const auto& x) {
+source_lanes begin_watches(const watch_orders& orders,
+                           const source_marks& marks, int64_t now_ms) {
+  auto has_owner = [&](std::string_view mark) {
+    return std::ranges::any_of(orders, [&](const auto& x) {
       return watch_position::owns(x->lane, mark);
     });
+  };
+  source_lanes lanes;
+  for (const auto& order : orders) {
+    auto lane = std::make_unique<watch_lane>(order, marks, now_ms);
+    // Removes the marks of resources that the object no longer names.
+    if (lanes.empty())
+      for (const auto& [name, value] : marks)
+        if (!has_owner(name))
+          lane->drop_mark(name);
+    lanes.push_back(std::move(lane));
   }
-
-  std::vector<std::shared_ptr<const watch_order>> orders_; ///< Not empty.
-  json::object status_;
-};
+  return lanes;
+}
 
 /// Returns the name of the Secret with the account's token, if it has one.
 std::optional<std::string> token_of(const source_context& in,
@@ -147,7 +123,7 @@ make_watch_plan(std::vector<watch_order> orders, const json::object& document,
     return access.error();
   auto source = source_of(in);
   std::map<std::string, int> lanes;
-  std::vector<std::shared_ptr<const watch_order>> made;
+  watch_orders all;
   for (auto& x : orders) {
     x.access = *access;
     x.is_own_api = in.cluster.url.empty();
@@ -157,10 +133,18 @@ make_watch_plan(std::vector<watch_order> orders, const json::object& document,
              + (x.namespace_name.empty() ? "*" : x.namespace_name);
     if (auto n = ++lanes[x.lane]; n > 1)
       x.lane += '#' + std::to_string(n);
-    made.push_back(std::make_shared<const watch_order>(std::move(x)));
+    all.push_back(std::make_shared<const watch_order>(std::move(x)));
   }
-  return std::shared_ptr<const source_plan>{
-    std::make_shared<watch_plan>(std::move(made), std::move(status))};
+  auto made = std::make_shared<source_plan>();
+  made->begin = std::bind_front(begin_watches, all);
+  made->status = std::move(status);
+  // The source of a Kubernetes Event is the object that it is about.
+  if (auto form = all.front()->pattern.form;
+      form != event_form::kubernetes_event)
+    for (auto change :
+         {change_type::add, change_type::update, change_type::remove})
+      made->attributes.emplace_back(type_of(form, change), source);
+  return made;
 }
 
 } // namespace eventd::actors

@@ -59,21 +59,13 @@ result<void> admit_sink_binding(const json::object& given,
   return admit_source(given, current);
 }
 
-/// WORKLOAD sets the variables, so the binding itself has nothing to do.
-class binding_plan : public source_plan {
-public:
-  std::vector<std::unique_ptr<source_lane>> begin(const source_marks&,
-                                                  int64_t) const override {
-    return {};
-  }
-};
-
 /// eventd cannot set variables in a workload that it does not run. The
 /// condition then tells the user what to do instead.
 result<std::shared_ptr<const source_plan>>
 plan_binding(const json::object& document, const source_context& in) {
+  // WORKLOAD sets the variables, so the binding itself has nothing to do.
   if (in.runs_subject && in.runs_subject(document))
-    return std::shared_ptr<const source_plan>{std::make_shared<binding_plan>()};
+    return std::make_shared<source_plan>();
   const auto& subject = object_at(document, "spec.subject");
   auto kind = std::string{string_at(subject, "kind")};
   auto name = std::string{string_at(subject, "name")};

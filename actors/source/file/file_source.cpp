@@ -129,35 +129,21 @@ result<file_spec> read_file_spec(const json::object& document) {
   return made;
 }
 
-class file_plan final : public source_plan {
-public:
-  explicit file_plan(file_spec spec)
-    : spec_(std::make_shared<const file_spec>(std::move(spec))) {}
-
-  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
-                                                  int64_t) const override {
-    std::vector<std::unique_ptr<source_lane>> lanes;
-    lanes.push_back(spec_->lines ? make_line_lane(spec_, marks)
-                                 : make_arrival_lane(spec_, marks));
-    return lanes;
-  }
-
-  std::vector<std::pair<std::string, std::string>> attributes() const override {
-    return {{std::string{spec_->lines ? line_event_type : arrival_event_type},
-             spec_->source}};
-  }
-
-private:
-  std::shared_ptr<const file_spec> spec_;
-};
-
 result<std::shared_ptr<const source_plan>>
 plan_files(const json::object& document, const source_context&) {
-  auto spec = read_file_spec(document);
-  if (!spec)
-    return failure{ec::invalid_resource, spec.error().detail,
+  auto read = read_file_spec(document);
+  if (!read)
+    return failure{ec::invalid_resource, read.error().detail,
                    because{"InvalidSpec"}};
-  return std::make_shared<const file_plan>(std::move(*spec));
+  auto spec = std::make_shared<const file_spec>(std::move(*read));
+  auto made = std::make_shared<source_plan>();
+  made->begin = [spec](const source_marks& marks, int64_t) {
+    return one_lane(spec->lines ? make_line_lane(spec, marks)
+                                : make_arrival_lane(spec, marks));
+  };
+  made->attributes.emplace_back(
+    spec->lines ? line_event_type : arrival_event_type, spec->source);
+  return made;
 }
 
 } // namespace

@@ -120,44 +120,6 @@ result<github_spec> read_github(const json::object& document) {
   return made;
 }
 
-class github_plan final : public source_plan {
-public:
-  github_plan(webhook_rules rules,
-              std::shared_ptr<const webhook_registration> registration)
-    : rules_(std::move(rules)), registration_(std::move(registration)) {}
-
-  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
-                                                  int64_t) const override {
-    std::vector<std::unique_ptr<source_lane>> lanes;
-    if (registration_)
-      lanes.push_back(make_registration(registration_, marks));
-    return lanes;
-  }
-
-  hook_answer receive(const hook_request& request, const source_marks& marks,
-                      int64_t now_ms) const override {
-    return answer_webhook(rules_, request, now_ms, marks);
-  }
-
-  std::vector<std::pair<std::string, std::string>> attributes() const override {
-    std::vector<std::pair<std::string, std::string>> made;
-    for (const auto& x : rules_.event_types)
-      if (x != "*")
-        made.emplace_back(github_event_type(x), github_event_source(rules_));
-    return made;
-  }
-
-  std::optional<http_call> farewell(const source_marks& marks,
-                                    int64_t) const override {
-    return registration_ ? remove_webhook(*registration_, marks)
-                         : std::optional<http_call>{};
-  }
-
-private:
-  webhook_rules rules_;
-  std::shared_ptr<const webhook_registration> registration_; ///< May be null.
-};
-
 /// Returns the URL that GitHub calls, or an empty text without a public URL.
 std::string webhook_url(const json::object& document, const source_context& in,
                         std::optional<bool> is_secure) {
@@ -183,17 +145,31 @@ plan_github(const json::object& document, const source_context& in) {
   if (!secret)
     return secret.error();
   spec->rules.secret = std::move(*secret);
-  std::shared_ptr<webhook_registration> registration;
+  auto made = std::make_shared<source_plan>();
   if (!spec->access_token.name.empty()) {
     auto token = secret_value(in, space, spec->access_token);
     if (!token)
       return token.error();
-    registration = std::make_shared<webhook_registration>(webhook_registration{
+    auto wanted = std::make_shared<webhook_registration>(webhook_registration{
       spec->api, std::move(*token), webhook_url(document, in, spec->is_secure),
       spec->rules});
+    made->begin = [wanted](const source_marks& marks, int64_t) {
+      return one_lane(make_registration(wanted, marks));
+    };
+    made->farewell = [wanted](const source_marks& marks, int64_t) {
+      return remove_webhook(*wanted, marks);
+    };
   }
-  return std::make_shared<const github_plan>(std::move(spec->rules),
-                                             std::move(registration));
+  made->receive
+    = [rules = spec->rules](const hook_request& request,
+                            const source_marks& marks, int64_t now_ms) {
+        return answer_webhook(rules, request, now_ms, marks);
+      };
+  for (const auto& x : spec->rules.event_types)
+    if (x != "*")
+      made->attributes.emplace_back(github_event_type(x),
+                                    github_event_source(spec->rules));
+  return made;
 }
 
 constexpr auto admit_github = admit_after<read_github>;

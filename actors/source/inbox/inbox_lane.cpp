@@ -147,34 +147,20 @@ private:
   bool is_at_work_ = false;
 };
 
-class inbox_source_plan final : public source_plan {
-public:
-  explicit inbox_source_plan(inbox_order order)
-    : order_(std::make_shared<const inbox_order>(std::move(order))) {}
-
-  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
-                                                  int64_t) const override {
-    std::vector<std::unique_ptr<source_lane>> lanes;
-    if (!order_->is_paused)
-      lanes.push_back(std::make_unique<inbox_lane>(order_, marks));
-    return lanes;
-  }
-
-  std::vector<std::pair<std::string, std::string>> attributes() const override {
-    return order_->attributes;
-  }
-  json::object status() const override { return order_->status; }
-  delivery_fields delivery() const override { return order_->delivery; }
-
-private:
-  std::shared_ptr<const inbox_order> order_;
-};
-
 } // namespace
 
 std::shared_ptr<const source_plan> plan_inbox(inbox_order order) {
   order.inbox.access.is_guarded = true;
-  return std::make_shared<const inbox_source_plan>(std::move(order));
+  auto made = std::make_shared<source_plan>();
+  made->attributes = order.attributes;
+  made->status = order.status;
+  made->delivery = order.delivery;
+  auto shared = std::make_shared<const inbox_order>(std::move(order));
+  if (!shared->is_paused)
+    made->begin = [shared](const source_marks& marks, int64_t) {
+      return one_lane(std::make_unique<inbox_lane>(shared, marks));
+    };
+  return made;
 }
 
 } // namespace eventd::actors

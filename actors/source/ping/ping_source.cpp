@@ -1,14 +1,16 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <algorithm>
 #include <array>
 #include <utility>
+
+#include <boost/json/serialize.hpp>
 
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/source/kinds.hpp"
-#include "actors/source/ping/tick_spec.hpp"
-#include "actors/source/plan.hpp"
+#include "actors/source/ping/tick_plan.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::actors {
@@ -55,6 +57,75 @@ constexpr auto aliases = std::to_array<std::string_view>({"v1beta2"});
 
 } // namespace ping_parts
 
+namespace cron_job_parts {
+
+constexpr object_schema spec({
+  {"schedule", &schemas::text,
+   "When events are sent, in UTC, as a cron expression: minute, hour, day of "
+   "month, month, day of week.",
+   0, true},
+  {"data", &schemas::text,
+   "Data of each event. A JSON object is sent as it is. Other text is sent as "
+   "{\"body\": \"text\"}."},
+  shapes::old_sink,
+  shapes::overrides,
+  shapes::unused_account,
+  {"resources", &schemas::open_object, "Accepted, but has no effect."},
+});
+constexpr shapes::source_document
+  whole(spec, "What the source sends, when, and to which sink.");
+
+} // namespace cron_job_parts
+
+/// Removes a prefix such as "CRON_TZ=Europe/Berlin", and returns the zone.
+std::optional<std::string_view> take_zone(std::string_view& text) {
+  for (std::string_view prefix : {"CRON_TZ=", "TZ="}) {
+    if (!text.starts_with(prefix))
+      continue;
+    auto end = std::min(text.find(' '), text.size());
+    auto name = text.substr(prefix.size(), end - prefix.size());
+    text.remove_prefix(end);
+    return name;
+  }
+  return {};
+}
+
+/// Reads what both kinds have in common. Reports wrong fields through `spec`.
+tick_spec read_ticks(const json::object& document, strict_reader& spec,
+                     std::string_view plural) {
+  tick_spec made;
+  made.uid = string_at(document, "metadata.uid");
+  made.event.source = path_of_source(document, plural);
+  auto whole = spec.string("schedule").value_or("");
+  auto zone = spec.string("timezone").value_or("");
+  std::string_view text{whole};
+  auto own_zone = take_zone(text);
+  if (own_zone && !zone.empty())
+    spec.refuse("timezone", "is in the schedule, too; set only one of them");
+  if (own_zone)
+    zone = *own_zone;
+  if (zone.empty())
+    zone = "UTC";
+  if (auto found = zone_clock::find(zone))
+    made.zone = *found;
+  else
+    spec.refuse(own_zone ? "schedule" : "timezone", found.error().detail);
+  if (auto times = parse_cron(text))
+    made.times = *times;
+  else
+    spec.refuse("schedule", times.error().detail);
+  made.schedule = "CRON_TZ=" + zone + ' ' + std::string{text};
+  return made;
+}
+
+void check_data_size(strict_reader& spec, std::string_view key,
+                     std::string_view data) {
+  if (data.size() > tick_data_max)
+    spec.refuse(key, "has " + std::to_string(data.size())
+                       + " bytes; it can have at most "
+                       + std::to_string(tick_data_max));
+}
+
 void read_data(strict_reader& spec, source_event& event) {
   auto type = spec.string("contentType").value_or("");
   auto text = spec.string("data").value_or("");
@@ -91,9 +162,31 @@ result<tick_spec> read_ping(const json::object& document) {
   return made;
 }
 
+result<tick_spec> read_cron_job(const json::object& document) {
+  std::optional<failure> problem;
+  auto spec = strict_reader{document, "", problem}.object("spec");
+  auto made = read_ticks(document, spec, "cronjobsources");
+  made.event.type = "dev.knative.cronjob.event";
+  auto data = spec.string("data").value_or("");
+  check_data_size(spec, "data", data);
+  if (!parse_document(data))
+    data = json::serialize(json::object{{"body", data}});
+  made.event.attributes.emplace_back("datacontenttype", "application/json");
+  made.event.kind = data_kind::binary;
+  made.event.data = std::move(data);
+  if (problem)
+    return *problem;
+  return made;
+}
+
+template <auto Read>
 result<std::shared_ptr<const source_plan>>
-plan_ping(const json::object& document, const source_context&) {
-  return plan_of(read_ping(document));
+plan_ticks(const json::object& document, const source_context&) {
+  auto spec = Read(document);
+  if (!spec)
+    return failure{ec::invalid_resource, spec.error().detail,
+                   because{"InvalidSpec"}};
+  return make_tick_plan(std::move(*spec));
 }
 
 void complete_ping(json::object& given) {
@@ -116,7 +209,18 @@ const resource_kind ping_source_kind = as_source({
   .columns = ping_parts::columns,
   .admit = admit_after<read_ping>,
   .complete = complete_ping,
-  .read_source = plan_ping,
+  .read_source = plan_ticks<read_ping>,
+});
+
+const resource_kind cron_job_source_kind = as_source({
+  .group = "sources.eventing.knative.dev",
+  .version = "v1alpha1",
+  .name = "CronJobSource",
+  .plural = "cronjobsources",
+  .about = "A PingSource as Knative defined it in 2019.",
+  .fields = &cron_job_parts::whole,
+  .admit = admit_after<read_cron_job>,
+  .read_source = plan_ticks<read_cron_job>,
 });
 
 } // namespace eventd::actors

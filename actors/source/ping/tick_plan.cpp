@@ -87,34 +87,20 @@ private:
   std::optional<int64_t> due_s_;
 };
 
-class tick_plan final : public source_plan {
-public:
-  explicit tick_plan(tick_spec spec)
-    : spec_(std::make_shared<const tick_spec>(std::move(spec))) {}
-
-  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
-                                                  int64_t) const override {
-    std::optional<int64_t> done_s;
-    if (mark_value(marks, schedule_mark) == spec_->schedule)
-      if (auto done_ms = parse_rfc3339(mark_value(marks, tick_mark)))
-        done_s = *done_ms / 1'000;
-    std::vector<std::unique_ptr<source_lane>> lanes;
-    lanes.push_back(std::make_unique<tick_lane>(spec_, done_s));
-    return lanes;
-  }
-
-  std::vector<std::pair<std::string, std::string>> attributes() const override {
-    return {{spec_->event.type, spec_->event.source}};
-  }
-
-private:
-  std::shared_ptr<const tick_spec> spec_;
-};
-
 } // namespace
 
-std::shared_ptr<const source_plan> make_tick_plan(tick_spec spec) {
-  return std::make_shared<const tick_plan>(std::move(spec));
+std::shared_ptr<const source_plan> make_tick_plan(tick_spec given) {
+  auto spec = std::make_shared<const tick_spec>(std::move(given));
+  auto made = std::make_shared<source_plan>();
+  made->begin = [spec](const source_marks& marks, int64_t) {
+    std::optional<int64_t> done_s;
+    if (mark_value(marks, schedule_mark) == spec->schedule)
+      if (auto done_ms = parse_rfc3339(mark_value(marks, tick_mark)))
+        done_s = *done_ms / 1'000;
+    return one_lane(std::make_unique<tick_lane>(spec, done_s));
+  };
+  made->attributes.emplace_back(spec->event.type, spec->event.source);
+  return made;
 }
 
 } // namespace eventd::actors

@@ -23,6 +23,9 @@ struct tick_spec {
   source_event event; ///< Each tick adds its `id` and `time` to this.
 };
 
+/// The most bytes of data in an event that a source sends on a schedule.
+inline constexpr size_t tick_data_max = size_t{512} << 10;
+
 /// A source misses ticks while no node runs it, or while its sink is down. If
 /// the oldest missed tick is at most this old, the source sends them all in
 /// order, so at most 600. Otherwise it sends only the newest.
@@ -36,6 +39,6 @@ inline constexpr int64_t clock_step_s = 86'400;
 /// sources do not all send at the same moment.
 inline constexpr int64_t tick_spread_ms = 500;
 
-std::shared_ptr<const source_plan> make_tick_plan(tick_spec spec);
+std::shared_ptr<const source_plan> make_tick_plan(tick_spec given);
 
 } // namespace eventd::actors

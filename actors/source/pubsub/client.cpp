@@ -72,6 +72,18 @@ failure bad_key(const std::string& why) {
           because{"InvalidKey"}};
 }
 
+/// Returns a token of the account with one more claim.
+std::string account_token(const google_key& key, std::string_view claim,
+                          std::string_view value, std::string_view audience,
+                          int64_t now_ms) {
+  json::object claims{{"iss", key.email},
+                      {claim, value},
+                      {"aud", audience},
+                      {"iat", now_ms / 1'000},
+                      {"exp", now_ms / 1'000 + token_life_s}};
+  return sign_token(key, json::serialize(claims)).value();
+}
+
 } // namespace
 
 result<google_key> read_google_key(std::string_view text) {
@@ -111,31 +123,19 @@ result<std::string> sign_token(const google_key& key, std::string_view claims) {
 
 std::string own_token(const google_key& key, std::string_view audience,
                       int64_t now_ms) {
-  auto now_s = now_ms / 1'000;
-  return sign_token(
-           key, json::serialize(json::object{{"iss", key.email},
-                                             {"sub", key.email},
-                                             {"aud", audience},
-                                             {"iat", now_s},
-                                             {"exp", now_s + token_life_s}}))
-    .value();
+  return account_token(key, "sub", key.email, audience, now_ms);
 }
 
 http_call ask_for_token(const google_key& key, int64_t now_ms) {
-  auto now_s = now_ms / 1'000;
-  auto claims = json::serialize(
-    json::object{{"iss", key.email},
-                 {"scope", "https://www.googleapis.com/auth/pubsub"},
-                 {"aud", key.token_url},
-                 {"iat", now_s},
-                 {"exp", now_s + token_life_s}});
   http_call made;
   made.method = "POST";
   made.url = key.token_url;
   made.headers = {{"Content-Type", "application/x-www-form-urlencoded"}};
-  made.body = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer"
-              "&assertion="
-              + sign_token(key, claims).value();
+  made.body
+    = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer"
+      "&assertion="
+      + account_token(key, "scope", "https://www.googleapis.com/auth/pubsub",
+                      key.token_url, now_ms);
   return made;
 }
 

@@ -100,31 +100,6 @@ result<pubsub_spec> read_pubsub(const json::object& document) {
   return made;
 }
 
-class pubsub_plan final : public source_plan {
-public:
-  explicit pubsub_plan(pull_order order)
-    : order_(std::make_shared<const pull_order>(std::move(order))) {}
-
-  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
-                                                  int64_t) const override {
-    std::vector<std::unique_ptr<source_lane>> lanes;
-    lanes.push_back(std::make_unique<pull_lane>(order_, marks));
-    return lanes;
-  }
-
-  std::vector<std::pair<std::string, std::string>> attributes() const override {
-    return {{std::string{pubsub_event_type}, order_->source}};
-  }
-
-  std::optional<http_call> farewell(const source_marks&,
-                                    int64_t now_ms) const override {
-    return remove_subscription(*order_, now_ms);
-  }
-
-private:
-  std::shared_ptr<const pull_order> order_;
-};
-
 result<std::shared_ptr<const source_plan>>
 plan_pubsub(const json::object& document, const source_context& in) {
   auto spec = read_pubsub(document);
@@ -141,7 +116,16 @@ plan_pubsub(const json::object& document, const source_context& in) {
     spec->order.key = std::move(*key);
   }
   spec->order.sink_is_log = in.sink_is_log;
-  return std::make_shared<const pubsub_plan>(std::move(spec->order));
+  auto order = std::make_shared<const pull_order>(std::move(spec->order));
+  auto made = std::make_shared<source_plan>();
+  made->begin = [order](const source_marks& marks, int64_t) {
+    return one_lane(std::make_unique<pull_lane>(order, marks));
+  };
+  made->farewell = [order](const source_marks&, int64_t now_ms) {
+    return remove_subscription(*order, now_ms);
+  };
+  made->attributes.emplace_back(pubsub_event_type, order->source);
+  return made;
 }
 
 /// The topic of a subscription cannot change.

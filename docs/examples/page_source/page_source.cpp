@@ -51,20 +51,15 @@ private:
   int64_t due_ms_ = 0;
 };
 
-class page_plan final : public source_plan {
-public:
-  explicit page_plan(std::string_view url) : url_(url) {}
-
-  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
-                                                  int64_t) const override {
-    std::vector<std::unique_ptr<source_lane>> lanes;
-    lanes.push_back(std::make_unique<page_lane>(url_, marks));
-    return lanes;
-  }
-
-private:
-  std::string url_;
-};
+result<std::shared_ptr<const source_plan>>
+plan_page(const json::object& document, const source_context&) {
+  std::string url{string_at(document, "spec.url")};
+  auto plan = std::make_shared<source_plan>();
+  plan->begin = [url](const source_marks& marks, int64_t) {
+    return one_lane(std::make_unique<page_lane>(url, marks));
+  };
+  return plan;
+}
 
 constexpr auto spec_fields = std::to_array<field>({
   {"url", &schemas::uri, "Address of the page.", 0, true},
@@ -89,11 +84,7 @@ const resource_kind page_source_kind{
   .columns = shapes::source_columns,
   .role = kind_role::source,
   .admit = admit_source,
-  .read_source
-  = [](const json::object& document,
-       const source_context&) -> result<std::shared_ptr<const source_plan>> {
-    return std::make_shared<page_plan>(string_at(document, "spec.url"));
-  },
+  .read_source = plan_page,
 };
 
 } // namespace eventd::examples

@@ -186,31 +186,22 @@ private:
   bool asked_ = false;
 };
 
-class counter_plan : public source_plan {
-public:
-  explicit counter_plan(int upto, std::string url = "http://origin/")
-    : upto_(upto), url_(std::move(url)) {}
-
-  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
-                                                  int64_t) const override {
+inline std::shared_ptr<const source_plan>
+counter_plan(int upto, const std::string& url = "http://origin/") {
+  auto made = std::make_shared<source_plan>();
+  made->begin = [upto, url](const source_marks& marks, int64_t) {
     auto found = marks.find("n");
     auto from = found == marks.end() ? 1 : std::stoi(found->second) + 1;
-    std::vector<std::unique_ptr<source_lane>> made;
-    made.push_back(std::make_unique<counter>(from, upto_, url_));
-    return made;
-  }
-
-  hook_answer receive(const hook_request& x, const source_marks&,
-                      int64_t) const override {
+    return one_lane(std::make_unique<counter>(from, upto, url));
+  };
+  made->receive
+    = [](const hook_request& x, const source_marks&, int64_t) -> hook_answer {
     if (x.body.empty())
       return {400, "a body is needed", {}};
     return {202, {}, {{"hook", "/test", "test.hook"}}};
-  }
-
-private:
-  int upto_;
-  std::string url_;
-};
+  };
+  return made;
+}
 
 class source_fixture : public actor_fixture {
 public:

@@ -46,15 +46,13 @@ private:
 };
 
 struct numbers_plan : source_plan {
-  std::vector<std::unique_ptr<source_lane>> begin(const source_marks& marks,
-                                                  int64_t) const override {
-    std::vector<std::unique_ptr<source_lane>> made;
-    made.push_back(std::make_unique<numbers_lane>(marks, &last, ballast));
-    return made;
-  }
-  hook_answer receive(const hook_request& x, const source_marks&,
-                      int64_t) const override {
-    return {202, {}, {{x.body, "/test", "test.hook"}}};
+  numbers_plan() {
+    begin = [this](const source_marks& marks, int64_t) {
+      return one_lane(std::make_unique<numbers_lane>(marks, &last, ballast));
+    };
+    receive = [](const hook_request& x, const source_marks&, int64_t) {
+      return hook_answer{202, {}, {{x.body, "/test", "test.hook"}}};
+    };
   }
 
   int last = 3;

@@ -48,21 +48,6 @@ private:
   script_ptr script_;
 };
 
-class scripted_plan : public source_plan {
-public:
-  explicit scripted_plan(script_ptr x) : script_(std::move(x)) {}
-
-  std::vector<std::unique_ptr<source_lane>> begin(const source_marks&,
-                                                  int64_t) const override {
-    std::vector<std::unique_ptr<source_lane>> made;
-    made.push_back(std::make_unique<scripted_lane>(script_));
-    return made;
-  }
-
-private:
-  script_ptr script_;
-};
-
 replica_actor::behavior_type empty_home(replica_actor::pointer) {
   return {
     [](atom::propose, const shared_bytes&) { return proposed{}; },
@@ -105,7 +90,11 @@ public:
     source_order order;
     order.uid = "1";
     order.sink_uri = "http://sink.example/";
-    order.plan = std::make_shared<scripted_plan>(world);
+    auto plan = std::make_shared<source_plan>();
+    plan->begin = [x = world](const source_marks&, int64_t) {
+      return one_lane(std::make_unique<scripted_lane>(x));
+    };
+    order.plan = plan;
     actor_ = system.spawn(actors::source, wiring, order);
   }
 

@@ -11,14 +11,14 @@ TEST_CASE_METHOD(source_fixture,
                  "a source goes on behind its last stored event, even if its "
                  "position was not stored since",
                  "[actors][source]") {
-  end(start(std::make_shared<counter_plan>(0)));
+  end(start(counter_plan(0)));
   auto before = world->cursors;
-  auto first = start(std::make_shared<counter_plan>(3));
+  auto first = start(counter_plan(3));
   CHECK(ids() == strings{"1", "2", "3"});
   end(first);
   // Reset the cursors, as if a crash had come before their next write.
   world->cursors = before;
-  auto second = start(std::make_shared<counter_plan>(5));
+  auto second = start(counter_plan(5));
   CHECK(ids() == strings{"1", "2", "3", "4", "5"});
   end(second);
 }
@@ -28,7 +28,7 @@ TEST_CASE_METHOD(
   "an event whose fate is unknown is neither lost nor sent twice",
   "[actors][source]") {
   world->store_and_forget = true;
-  auto x = start(std::make_shared<counter_plan>(2));
+  auto x = start(counter_plan(2));
   advance(5'000);
   CHECK(ids() == strings{"1", "2"});
   end(x);
@@ -38,7 +38,7 @@ TEST_CASE_METHOD(source_fixture,
                  "a full channel slows its source down, and loses nothing",
                  "[actors][source]") {
   world->refusals = {ec::overloaded, ec::no_space};
-  auto x = start(std::make_shared<counter_plan>(2));
+  auto x = start(counter_plan(2));
   CHECK(ids().empty());
   CHECK(world->asked.size() == 1);
   advance(5'000);
@@ -50,7 +50,7 @@ TEST_CASE_METHOD(source_fixture,
                  "a source whose origin is away says so, and tries again ever "
                  "more slowly",
                  "[actors][source]") {
-  auto x = start(std::make_shared<counter_plan>(1, "http://away/"));
+  auto x = start(counter_plan(1, "http://away/"));
   advance(2'000);
   CHECK(world->report.standing == source_standing::failing);
   CHECK(world->report.reason == "Unreachable");
@@ -65,7 +65,7 @@ TEST_CASE_METHOD(source_fixture,
 TEST_CASE_METHOD(source_fixture,
                  "a request to a source is answered when its event is stored",
                  "[actors][source]") {
-  auto x = start(std::make_shared<counter_plan>(0));
+  auto x = start(counter_plan(0));
   auto good
     = self->request(x, caf::infinite, atom::hook_v, hook_request{{}, "hello"});
   auto bad = self->request(x, caf::infinite, atom::hook_v, hook_request{});
@@ -90,7 +90,7 @@ TEST_CASE_METHOD(source_fixture,
   order.ca = std::make_shared<const std::string>("ours");
   order.overrides = {{"region", "eu"}, {"subject", "mine"}};
   world->statuses = {503, 202, 400};
-  auto x = start(std::make_shared<counter_plan>(3));
+  auto x = start(counter_plan(3));
   advance(5'000);
   strings sent;
   for (const auto& request : world->sent) {
@@ -111,7 +111,7 @@ TEST_CASE_METHOD(source_fixture,
                  "[actors][source]") {
   order.channel.clear();
   world->statuses = {401, 401, 401};
-  auto x = start(std::make_shared<counter_plan>(3));
+  auto x = start(counter_plan(3));
   advance(2'000);
   CHECK(world->report.reason == "SinkRefuses");
   CHECK(world->report.message == "the sink refused an event: HTTP status 401");
@@ -126,7 +126,7 @@ TEST_CASE_METHOD(source_fixture,
                  "a source says so if it cannot store its position, and waits",
                  "[actors][source]") {
   world->refuses_cursors = true;
-  auto x = start(std::make_shared<counter_plan>(1));
+  auto x = start(counter_plan(1));
   advance(4'000);
   CHECK(world->report.reason == "PositionNotStored");
   CHECK(ids().empty());

@@ -112,7 +112,7 @@ TEST_CASE("the status of an ApiServerSource has the namespaces that it watches",
     auto plan = api_server_source_kind.read_source(
       object_of(api_server_source_kind, watch_spec_of(both + more)), in);
     REQUIRE(plan);
-    CHECK(json::serialize((*plan)->status()) == status);
+    CHECK(json::serialize((*plan)->status) == status);
   }
 }
 

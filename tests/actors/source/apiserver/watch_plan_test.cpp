@@ -83,7 +83,7 @@ TEST_CASE("with no cluster configured, eventd's own API is watched",
     auto plan = make_watch_plan(
       {pods_in_shop()}, document(R"({"metadata": {"namespace": "shop"}})"), in);
     REQUIRE(plan);
-    return (*plan)->attributes().front().second;
+    return (*plan)->attributes.front().second;
   };
   auto own = context_of({}, "");
   CHECK(source(own) == "/apis");
@@ -120,7 +120,7 @@ TEST_CASE("each resource has a lane with marks of its own",
   CHECK(news.at("v1/Node *").empty());
   CHECK(news.at("v1/Node */a").empty());
   CHECK_FALSE(news.contains("v1/Pod shop#2"));
-  CHECK((*plan)->attributes().front()
+  CHECK((*plan)->attributes.front()
         == std::pair<std::string, std::string>{"dev.knative.apiserver.ref.add",
                                                "https://cluster"});
 }

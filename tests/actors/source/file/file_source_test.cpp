@@ -69,7 +69,7 @@ TEST_CASE("a FileSource says what its events look like", "[source][files]") {
     auto plan = file_source_kind.read_source(file_source_with(members), {});
     REQUIRE(plan.has_value());
     CHECK((*plan)->begin({}, 0).size() == 1);
-    return (*plan)->attributes().at(0);
+    return (*plan)->attributes.at(0);
   };
   std::string source = "/apis/eventd.dev/v1/namespaces/shop/filesources/in";
   CHECK(type_of(R"("directory": "/in")")

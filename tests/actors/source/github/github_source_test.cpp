@@ -115,7 +115,7 @@ TEST_CASE("a GitHubSource checks signatures with the value of its Secret",
   auto plan = github_source_kind.read_source(source_of(""), context_of(""));
   REQUIRE(plan.has_value());
   CHECK((*plan)->begin({}, 0).empty());
-  CHECK((*plan)->attributes()
+  CHECK((*plan)->attributes
         == std::vector<std::pair<std::string, std::string>>{
           {"dev.knative.source.github.push", "https://github.com/octo/hello"}});
   hook_request request{{{"X-GitHub-Event", "push"},

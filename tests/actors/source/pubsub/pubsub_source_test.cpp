@@ -74,7 +74,7 @@ TEST_CASE("a GcpPubSubSource reads the key of its account",
     auto plan = pubsub_source_kind.read_source(object, context_of(key_file));
     if (!plan)
       return plan.error().reason;
-    CHECK((*plan)->attributes().front().second
+    CHECK((*plan)->attributes.front().second
           == "//pubsub.googleapis.com/shop-1/topics/orders");
     auto lanes = (*plan)->begin({}, 0);
     REQUIRE(lanes.size() == 1);

@@ -1,12 +1,11 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/source/ping/tick_spec.hpp"
-
 #include <string>
 #include <vector>
 
 #include "actors/source/kinds.hpp"
+#include "actors/source/ping/tick_plan.hpp"
 #include "tests/actors/kind/admission.hpp"
 
 namespace eventd::actors {
