@@ -41,8 +41,7 @@ void driver_caller::end(const caf::error& why) {
   has_ended = true;
   // A handler may make another call.
   while (!calls_.empty())
-    calls_.extract(calls_.begin())
-      .mapped()({ec::not_leader, "the channel has stopped on this node"});
+    calls_.extract(calls_.begin()).mapped()(stopped());
   quit(why);
 }
 

@@ -58,6 +58,10 @@ protected:
   /// Fails the open calls with `ec::not_leader`, and quits.
   virtual void end(const caf::error& why);
 
+  static failure stopped() {
+    return {ec::not_leader, "the channel has stopped on this node"};
+  }
+
   int64_t steady_ms();
 
   bool has_ended = false;

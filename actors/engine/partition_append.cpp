@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/engine/partition_log.hpp"
+#include "actors/engine/partitioner.hpp"
 #include "storage/model/limits.hpp"
 
 namespace eventd::actors {
@@ -81,13 +82,7 @@ event_batch partition_log::sort_out(write& x) {
     else
       x.report.events[i] = {ec::none, true, *known};
   }
-  if (x.sent.size() == x.events.size())
-    return x.events;
-  auto records = std::make_shared<std::string>();
-  for (auto i : x.sent)
-    records->append(x.events.slice(i, i + 1).records());
-  return event_batch::reopen(records, 0, static_cast<uint32_t>(x.sent.size()))
-    .value();
+  return events_at(x.events, x.sent);
 }
 
 /// @param seen the end when the events were sent
@@ -116,10 +111,6 @@ void partition_log::written(write& x, append_report report, log_offset seen) {
     advance(end);
   if ((is_odd || down_) && !is_looking_)
     look([](const result<void>&) {});
-  answer_writes();
-}
-
-void partition_log::answer_writes() {
   for (; !writes_.empty() && writes_.front().is_back; writes_.pop_front())
     finish(writes_.front());
 }

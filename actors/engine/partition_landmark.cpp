@@ -28,11 +28,6 @@ failure partition_log::replaced() {
           "its topic was replaced, or has lost events at its end"};
 }
 
-void partition_log::note_missing() {
-  if (!std::exchange(was_missing_, true))
-    save_row([](const result<void>&) {});
-}
-
 void partition_log::note_page(const engine_page& page) {
   if (page.batches.empty())
     return;

@@ -123,8 +123,7 @@ void partition_log::refuse(promise& answer, failure why) {
 /// Calls `then` when the bounds are newer than this call.
 void partition_log::look(look_handler then) {
   if (has_ended)
-    return then(
-      failure{ec::not_leader, "the channel has stopped on this node"});
+    return then(stopped());
   if (next_lookers_.size() >= limits::channel_waiters_max)
     return then(
       failure{ec::overloaded, "too many readers are waiting for the channel"});
@@ -186,8 +185,8 @@ void partition_log::ask_bounds() {
   log_->bounds(later<log_bounds>([this, seen = end_](result<log_bounds> x) {
     if (!x) {
       short_ms_.reset();
-      if (x.error() == ec::not_found)
-        note_missing();
+      if (x.error() == ec::not_found && !std::exchange(was_missing_, true))
+        save_row([](const result<void>&) {});
       return end_look(x.error());
     }
     if (auto verdict = check_bounds(*x, seen); !verdict)
@@ -343,14 +342,13 @@ void partition_log::end(const caf::error& why) {
   if (has_bounds_ && end_ != saved_end_)
     save_row([](const result<void>&) {});
   driver_caller::end(why);
-  failure stopped{ec::not_leader, "the channel has stopped on this node"};
-  end_look(stopped);
-  end_recovery(stopped);
+  end_look(stopped());
+  end_recovery(stopped());
   for (auto& x : std::exchange(waiters_, {}))
-    refuse(x.answer, stopped);
+    refuse(x.answer, stopped());
   for (auto* all : {&blocked_, &stalled_})
     for (auto& x : std::exchange(*all, {}))
-      refuse(x.answer, stopped);
+      refuse(x.answer, stopped());
   // Others may keep the handle of this actor for a long time.
   pages_.expire(INT64_MAX);
   window_ = dedup_window{};

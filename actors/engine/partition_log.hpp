@@ -127,7 +127,6 @@ private:
   static void refuse(promise& answer, failure why);
 
   // -- recognizing a topic: partition_landmark.cpp
-  void note_missing();
   void note_page(const engine_page& page);
   void recognize(const log_bounds& x, const look_handler& then);
   result<void> check_landmark(const engine_page& page) const;
@@ -138,7 +137,6 @@ private:
   void start(write x);
   event_batch sort_out(write& x);
   void written(write& x, append_report report, log_offset seen);
-  void answer_writes();
   void recover();
   void refill_more(refill at);
   void refill_from(refill at, log_offset begin, log_offset from);

@@ -155,22 +155,10 @@ private:
       send_part({x, partition, std::move(indexes)});
   }
 
-  static event_batch events_of(const part& x) {
-    const auto& all = x.whole->events;
-    if (x.indexes.size() == all.size())
-      return all;
-    auto records = std::make_shared<std::string>();
-    for (auto i : x.indexes)
-      records->append(all.slice(i, i + 1).records());
-    return event_batch::reopen(records, 0,
-                               static_cast<uint32_t>(x.indexes.size()))
-      .value();
-  }
-
   void send_part(part what) {
     auto x = std::make_shared<part>(std::move(what));
     request(wiring_.partitions[x->partition], caf::infinite, atom::write_v,
-            events_of(*x))
+            events_at(x->whole->events, x->indexes))
       .then(
         [this, x](append_report& report) {
           // The outcome is unknown for what another node has left out.
@@ -233,6 +221,17 @@ private:
 };
 
 } // namespace
+
+event_batch events_at(const event_batch& all,
+                      const std::vector<uint32_t>& indexes) {
+  if (indexes.size() == all.size())
+    return all;
+  auto records = std::make_shared<std::string>();
+  for (auto i : indexes)
+    records->append(all.slice(i, i + 1).records());
+  return event_batch::reopen(records, 0, static_cast<uint32_t>(indexes.size()))
+    .value();
+}
 
 append_result sum_of(std::span<const event_outcome> events,
                      const std::string& problem) {

@@ -38,6 +38,10 @@ struct partitioner_wiring {
 channel_actor spawn_partitioner(caf::actor_system& system,
                                 partitioner_wiring wiring);
 
+/// Returns the events with these indexes, which must ascend.
+event_batch events_at(const event_batch& all,
+                      const std::vector<uint32_t>& indexes);
+
 /// Sums up the outcomes of the events of one request.
 append_result sum_of(std::span<const event_outcome> events,
                      const std::string& problem);

@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -26,6 +27,11 @@ struct http_reply;
 /// inbox are gone.
 namespace eventd::runtime::engine {
 
+using clock = std::chrono::steady_clock;
+using std::chrono::milliseconds;
+
+inline constexpr milliseconds patience{limits::engine_patience_ms};
+
 /// What a node gives its drivers. Any thread may call these functions.
 struct driver_wiring {
   /// Says whether eventd may connect to this address, which a user's host name
@@ -42,18 +48,32 @@ inline failure unreachable(std::string why) {
   return {ec::unreachable, std::move(why), because{"Unreachable"}};
 }
 
-/// Stands in for an inbox that cannot be opened.
-class refused_inbox final : public actors::engine_inbox {
-public:
-  explicit refused_inbox(failure why) : why_(std::move(why)) {}
+using inbox_handler = actors::engine_handler<actors::inbox_page>;
 
-  void next(actors::engine_handler<actors::inbox_page> then) override {
-    then(why_);
+/// The inbox of any driver. It stands for something that may outlive it, and
+/// calls `close` at its end.
+class inbox_handle final : public actors::engine_inbox {
+public:
+  explicit inbox_handle(std::function<void(inbox_handler)> next,
+                        std::function<void()> close = {})
+    : next_(std::move(next)), close_(std::move(close)) {}
+  ~inbox_handle() override {
+    if (close_)
+      close_();
   }
 
+  void next(inbox_handler then) override { next_(std::move(then)); }
+
 private:
-  failure why_;
+  std::function<void(inbox_handler)> next_;
+  std::function<void()> close_;
 };
+
+/// Stands in for an inbox that cannot be opened.
+inline std::unique_ptr<actors::engine_inbox> refused_inbox(const failure& why) {
+  return std::make_unique<inbox_handle>(
+    [why](const inbox_handler& then) { then(why); });
+}
 
 using driver_maker = std::unique_ptr<actors::engine>(actors::engine_access,
                                                      const driver_wiring&);

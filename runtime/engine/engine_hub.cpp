@@ -39,7 +39,7 @@ namespace {
 constexpr std::chrono::seconds driver_sweep{15};
 
 failure engines_stop() {
-  return {ec::unreachable, "the node is shutting down", because{"Unreachable"}};
+  return unreachable("the node is shutting down");
 }
 
 /// Returns NS of "/apis/v1/namespaces/NS/…".
@@ -49,30 +49,40 @@ std::string namespace_in_source(std::string_view source) {
   return std::string{source.substr(0, source.find('/'))};
 }
 
+using slot_result = result<std::shared_ptr<engine_hub::slot>>;
+
+/// Calls `use` with the driver, or else `fail` with the reason.
+template <class Fail, class Use>
+void with_driver(const slot_result& x, const Fail& fail, Use use) {
+  if (x) {
+    std::shared_lock lock{(*x)->mutex};
+    if ((*x)->driver)
+      return use(*(*x)->driver);
+  }
+  fail(x ? engines_stop() : x.error());
+}
+
 /// A log or an inbox of a slot, or the reason why there is none.
 template <class T>
 class held_part {
 public:
   template <class Open>
-  held_part(const result<std::shared_ptr<engine_hub::slot>>& x, Open open) {
-    if (!x) {
-      why_ = x.error();
+  held_part(slot_result x, Open open) : slot_(std::move(x)) {
+    if (!slot_)
       return;
-    }
-    slot_ = *x;
-    std::unique_lock lock{slot_->mutex};
-    if (!slot_->driver)
+    std::unique_lock lock{(*slot_)->mutex};
+    if (!(*slot_)->driver)
       return;
-    std::shared_ptr<T> made = open(*slot_->driver);
+    std::shared_ptr<T> made = open(*(*slot_)->driver);
     part_ = made.get();
-    slot_->parts.emplace(part_, std::move(made));
+    (*slot_)->parts.emplace(part_, std::move(made));
   }
 
   ~held_part() {
     if (!part_)
       return;
-    std::unique_lock lock{slot_->mutex};
-    slot_->parts.erase(part_);
+    std::unique_lock lock{(*slot_)->mutex};
+    (*slot_)->parts.erase(part_);
   }
 
   held_part(const held_part&) = delete;
@@ -81,18 +91,12 @@ public:
   /// Calls `use` with the part, or else `fail` with the reason.
   template <class Fail, class Use>
   void call(const Fail& fail, Use use) {
-    if (part_) {
-      std::shared_lock lock{slot_->mutex};
-      if (slot_->driver)
-        return use(*part_);
-    }
-    fail(why_);
+    with_driver(slot_, fail, [&](actors::engine&) { use(*part_); });
   }
 
 private:
-  std::shared_ptr<engine_hub::slot> slot_;
-  T* part_ = nullptr;
-  failure why_ = engines_stop();
+  const slot_result slot_;
+  T* part_ = nullptr; ///< Valid while the slot has its driver.
 };
 
 class held_log final : public actors::engine_log {
@@ -134,32 +138,6 @@ private:
   held_part<engine_log> log_;
 };
 
-class held_inbox final : public actors::engine_inbox {
-public:
-  template <class... Ts>
-  explicit held_inbox(const Ts&... xs) : inbox_(xs...) {}
-
-  void next(engine_handler<actors::inbox_page> then) override {
-    inbox_.call(then, [&](engine_inbox& x) { x.next(then); });
-  }
-
-private:
-  held_part<engine_inbox> inbox_;
-};
-
-/// Calls `use` with the driver, or else `fail` with the reason.
-template <class Fail, class Use>
-void with_driver(const result<std::shared_ptr<engine_hub::slot>>& x,
-                 const Fail& fail, Use use) {
-  if (!x)
-    return fail(x.error());
-  std::shared_lock lock{(*x)->mutex};
-  if ((*x)->driver)
-    use(*(*x)->driver);
-  else
-    fail(engines_stop());
-}
-
 driver_maker* maker_of(actors::engine_kind kind) {
   switch (kind) {
   case actors::engine_kind::kafka:
@@ -177,9 +155,9 @@ driver_maker* maker_of(actors::engine_kind kind) {
 
 } // namespace
 
-result<std::shared_ptr<engine_hub::slot>>
-engine_hub::slot_of(const actors::engine_access& access,
-                    const std::string& problem, std::string_view source) {
+slot_result engine_hub::slot_of(const actors::engine_access& access,
+                                const std::string& problem,
+                                std::string_view source) {
   auto* make = maker_of(access.kind);
   if (!problem.empty() || !make)
     return failure{ec::unreachable, problem, because{"ConfigInvalid"}};
@@ -265,8 +243,12 @@ engine_hub::open(const actors::topic_plan& plan,
 
 std::unique_ptr<actors::engine_inbox>
 engine_hub::open(const actors::inbox_plan& plan) {
-  return std::make_unique<held_inbox>(slot_of(plan.access, {}, plan.source),
-                                      [&](engine& x) { return x.open(plan); });
+  auto held = std::make_shared<held_part<actors::engine_inbox>>(
+    slot_of(plan.access, {}, plan.source),
+    [&](engine& x) { return x.open(plan); });
+  return std::make_unique<inbox_handle>([held](const inbox_handler& then) {
+    held->call(then, [&](actors::engine_inbox& x) { x.next(then); });
+  });
 }
 
 } // namespace eventd::runtime::engine

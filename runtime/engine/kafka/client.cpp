@@ -84,11 +84,11 @@ int ms_until(clock::time_point end) {
   return static_cast<int>(std::max<int64_t>(left.count(), 1));
 }
 
-rd_kafka_resp_err_t first_error(const rd_kafka_topic_partition_list_t& list) {
-  for (int i = 0; i < list.cnt; ++i)
-    if (list.elems[i].err)
-      return list.elems[i].err;
-  return RD_KAFKA_RESP_ERR_NO_ERROR;
+rd_kafka_resp_err_t first_error(rd_kafka_resp_err_t code,
+                                const rd_kafka_topic_partition_list_t* list) {
+  for (int i = 0; list && !code && i < list->cnt; ++i)
+    code = list->elems[i].err;
+  return code;
 }
 
 void discard(rd_kafka_queue_t* queue) {
@@ -121,8 +121,7 @@ message_view view_of(const rd_kafka_message_t& record, std::string_view source,
 }
 
 failure closed() {
-  return {ec::unreachable, "eventd has closed its connection to Kafka",
-          because{"Unreachable"}};
+  return unreachable("eventd has closed its connection to Kafka");
 }
 
 std::string the_topic(const std::string& name) {
@@ -174,10 +173,8 @@ void cluster::note_error(rd_kafka_resp_err_t code, std::string_view text) {
   else if ((code == RD_KAFKA_RESP_ERR__TRANSPORT
             || code == RD_KAFKA_RESP_ERR__RESOLVE)
            && (error_.what.code != ec::unauthorized || now >= error_.end))
-    error_
-      = {{ec::unreachable, "eventd cannot reach Kafka: " + stable_words(text),
-          because{"Unreachable"}},
-         now + error_life};
+    error_ = {unreachable("eventd cannot reach Kafka: " + stable_words(text)),
+              now + error_life};
 }
 
 void cluster::note_success() {
@@ -219,15 +216,13 @@ failure cluster::explain(rd_kafka_resp_err_t code, const std::string& subject,
   case RD_KAFKA_RESP_ERR__WAIT_COORD:
     break;
   default:
-    return {ec::unreachable, "Kafka cannot serve " + subject + ": " + said,
-            because{"Unreachable"}};
+    return unreachable("Kafka cannot serve " + subject + ": " + said);
   }
   std::lock_guard lock{mutex_};
   for (const auto* x : {&refusal_, &error_})
     if (clock::now() < x->end)
       return x->what;
-  return {ec::unreachable, "Kafka does not answer for " + subject,
-          because{"Unreachable"}};
+  return unreachable("Kafka does not answer for " + subject);
 }
 
 // -- client -------------------------------------------------------------------

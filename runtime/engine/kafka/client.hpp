@@ -4,7 +4,6 @@
 #pragma once
 
 #include <atomic>
-#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
@@ -21,11 +20,6 @@
 
 /// What all parts of the driver for Kafka need of librdkafka.
 namespace eventd::runtime::engine::kafka {
-
-using clock = std::chrono::steady_clock;
-using std::chrono::milliseconds;
-
-inline constexpr milliseconds patience{limits::engine_patience_ms};
 
 /// Returns the time until `end`, as librdkafka takes it. It is at least 1.
 int ms_until(clock::time_point end);
@@ -45,8 +39,9 @@ using owned = std::unique_ptr<T, deleter>;
 
 using offset_list = owned<rd_kafka_topic_partition_list_t>;
 
-/// Returns the error of the first partition that has one.
-rd_kafka_resp_err_t first_error(const rd_kafka_topic_partition_list_t& list);
+/// Returns the error of a call, or else of the first partition that has one.
+rd_kafka_resp_err_t first_error(rd_kafka_resp_err_t code,
+                                const rd_kafka_topic_partition_list_t* list);
 
 /// Empties the library's own queue of a partition that is no longer read. Late
 /// answers end up there. Before version 2.1, they keep the client from ending

@@ -79,7 +79,7 @@ result<offset_map> group_offsets::find_starts(client& member,
       rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), i)->offset
         = question;
     auto code = call(member.get(), list.get(), int{limits::engine_patience_ms});
-    return code ? code : first_error(*list);
+    return first_error(code, list.get());
   };
   offset_list stored;
   if (auto code = ask(stored, rd_kafka_committed, RD_KAFKA_OFFSET_INVALID))
@@ -148,10 +148,8 @@ result<bool> group_offsets::commit(client& member, const offset_map& offsets) {
     rd_kafka_queue_poll(queue.get(), int{limits::engine_patience_ms})};
   if (!answer)
     return explain(RD_KAFKA_RESP_ERR__TIMED_OUT);
-  code = rd_kafka_event_error(answer.get());
-  if (auto* each = rd_kafka_event_topic_partition_list(answer.get());
-      each && !code)
-    code = first_error(*each);
+  code = first_error(rd_kafka_event_error(answer.get()),
+                     rd_kafka_event_topic_partition_list(answer.get()));
   switch (code) {
   case RD_KAFKA_RESP_ERR_NO_ERROR:
     for (const auto& x : offsets)
@@ -176,8 +174,8 @@ result<void> group_offsets::verify(client& member) {
     rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), partition);
   auto code = rd_kafka_committed(member.get(), list.get(),
                                  int{limits::engine_patience_ms});
-  if (code || first_error(*list))
-    return explain(code ? code : first_error(*list));
+  if (auto error = first_error(code, list.get()))
+    return explain(error);
   for (const auto& x : items_of(*list))
     if (x.offset < 0)
       return failure{ec::not_found,

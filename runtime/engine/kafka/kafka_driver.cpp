@@ -98,22 +98,6 @@ private:
   std::shared_ptr<log_target> target_;
 };
 
-class kafka_inbox final : public actors::engine_inbox {
-public:
-  explicit kafka_inbox(group_member& member) : member_(member) {}
-  ~kafka_inbox() override {
-    member_.close();
-    --group_members_open;
-  }
-
-  void next(engine_handler<actors::inbox_page> then) override {
-    member_.next(std::move(then));
-  }
-
-private:
-  group_member& member_;
-};
-
 class kafka_driver final : public actors::engine {
 public:
   kafka_driver(actors::engine_access access, const driver_wiring& wiring)
@@ -160,15 +144,20 @@ public:
     auto why = "this node runs " + std::to_string(group_members_max)
                + " KafkaSources, which is the limit";
     try {
-      if (group_members_open++ < group_members_max)
-        return std::make_unique<kafka_inbox>(
-          parts_.members.emplace_back(*parts_.brokers, plan));
+      if (group_members_open++ < group_members_max) {
+        auto* x = &parts_.members.emplace_back(*parts_.brokers, plan);
+        return std::make_unique<inbox_handle>(
+          [x](inbox_handler then) { x->next(std::move(then)); },
+          [x] {
+            x->close();
+            --group_members_open;
+          });
+      }
     } catch (const std::system_error&) {
       why = "this node cannot start a thread for another KafkaSource";
     }
     --group_members_open;
-    return std::make_unique<refused_inbox>(
-      failure{ec::unreachable, why, because{"TooManySources"}});
+    return refused_inbox({ec::unreachable, why, because{"TooManySources"}});
   }
 
 private:

@@ -31,8 +31,7 @@ result<int64_t> topic_admin::offset_at(const std::string& topic,
     auto list = list_of(topic, partition, time);
     auto code
       = rd_kafka_offsets_for_times(client_.get(), list.get(), ms_until(end));
-    if (!code)
-      code = first_error(*list);
+    code = first_error(code, list.get());
     if (!code)
       return list->elems->offset;
     // The partition may have moved, or the topic may be gone.
@@ -87,8 +86,7 @@ topic_admin::position_of(const std::string& topic, int32_t partition,
   auto list = list_of(topic, partition, RD_KAFKA_OFFSET_INVALID);
   auto code = rd_kafka_committed(visitor.get(), list.get(),
                                  static_cast<int>(patience.count()));
-  if (!code)
-    code = first_error(*list);
+  code = first_error(code, list.get());
   if (code)
     return brokers_.explain(code, "the consumer group \"" + group + '"');
   std::optional<log_offset> made;

@@ -165,12 +165,10 @@ result<bool> topic_admin::remove(const actors::topic_plan& plan) {
     return false;
   if (!is_own || !*is_own)
     return is_own;
-  auto answer = ask([&](auto* options, auto* queue) {
-    auto* x = rd_kafka_DeleteTopic_new(plan.name.c_str());
-    rd_kafka_DeleteTopics(client_.get(), &x, 1, options, queue);
-    rd_kafka_DeleteTopic_destroy(x);
-  });
-  if (auto done = verdict(answer.get(), plan.name); !done)
+  auto* x = rd_kafka_DeleteTopic_new(plan.name.c_str());
+  auto done = verdict(
+    ask(rd_kafka_DeleteTopics, x, rd_kafka_DeleteTopic_destroy), plan.name);
+  if (!done)
     return done.error();
   std::lock_guard lock{mutex_};
   known_.erase(plan.name);
@@ -257,9 +255,8 @@ std::optional<failure> topic_admin::lacks_leader(const std::string& topic,
   if (x == known_.end() || index >= x->second.leaders.size()
       || x->second.leaders[index] >= 0)
     return {};
-  return failure{ec::unreachable,
-                 the_partition(topic, partition) + " has no leader in Kafka",
-                 because{"Unreachable"}};
+  return unreachable(the_partition(topic, partition)
+                     + " has no leader in Kafka");
 }
 
 result<std::vector<int32_t>>
@@ -276,7 +273,11 @@ topic_admin::await_leaders(const std::string& topic, size_t partitions) {
 
 // -- requests of the admin API ------------------------------------------------
 
-owned<rd_kafka_event_t> topic_admin::ask(const admin_call& call) {
+/// Sends a request about `subject`, destroys that, and waits for the answer.
+/// @param broker whom to ask, or -1 to let the library choose
+template <class Call, class T>
+owned<rd_kafka_event_t> topic_admin::ask(Call call, T* subject,
+                                         void (*destroy)(T*), int32_t broker) {
   auto wait_ms = static_cast<int>(patience.count());
   owned<rd_kafka_queue_t> queue{rd_kafka_queue_new(client_.get())};
   auto* options
@@ -284,14 +285,17 @@ owned<rd_kafka_event_t> topic_admin::ask(const admin_call& call) {
   rd_kafka_AdminOptions_set_request_timeout(options, wait_ms, nullptr, 0);
   rd_kafka_AdminOptions_set_operation_timeout(options, wait_ms - 1'000, nullptr,
                                               0);
-  call(options, queue.get());
+  if (broker >= 0)
+    rd_kafka_AdminOptions_set_broker(options, broker, nullptr, 0);
+  call(client_.get(), &subject, 1, options, queue.get());
+  destroy(subject);
   rd_kafka_AdminOptions_destroy(options);
   return owned<rd_kafka_event_t>{rd_kafka_queue_poll(queue.get(), 2 * wait_ms)};
 }
 
-result<void> topic_admin::verdict(rd_kafka_event_t* answer,
+result<void> topic_admin::verdict(owned<rd_kafka_event_t> answer,
                                   const std::string& topic) {
-  auto error = error_in(answer);
+  auto error = error_in(answer.get());
   // With this error, the controller has accepted the change and is still at it.
   if (!error.code || error.code == RD_KAFKA_RESP_ERR_REQUEST_TIMED_OUT)
     return {};
@@ -318,11 +322,8 @@ result<void> topic_admin::create(const actors::topic_plan& plan) {
     all.emplace("message.timestamp.type", "LogAppendTime");
   for (const auto& [name, value] : all)
     rd_kafka_NewTopic_set_config(x, name.c_str(), value.c_str());
-  auto answer = ask([&](auto* options, auto* queue) {
-    rd_kafka_CreateTopics(client_.get(), &x, 1, options, queue);
-  });
-  rd_kafka_NewTopic_destroy(x);
-  return verdict(answer.get(), plan.name);
+  return verdict(ask(rd_kafka_CreateTopics, x, rd_kafka_NewTopic_destroy),
+                 plan.name);
 }
 
 result<void> topic_admin::grow(const actors::topic_plan& plan) {
@@ -331,25 +332,19 @@ result<void> topic_admin::grow(const actors::topic_plan& plan) {
   if (!x)
     return brokers_.explain(RD_KAFKA_RESP_ERR_INVALID_PARTITIONS,
                             the_topic(plan.name));
-  auto answer = ask([&](auto* options, auto* queue) {
-    rd_kafka_CreatePartitions(client_.get(), &x, 1, options, queue);
-  });
-  rd_kafka_NewPartitions_destroy(x);
-  return verdict(answer.get(), plan.name);
+  return verdict(
+    ask(rd_kafka_CreatePartitions, x, rd_kafka_NewPartitions_destroy),
+    plan.name);
 }
 
 result<topic_admin::topic_settings>
 topic_admin::describe(const std::string& topic,
                       const std::vector<int32_t>& leaders) {
-  auto answer = ask([&](auto* options, auto* queue) {
-    // Any broker can answer, so we do not depend on the controller.
-    if (auto broker = std::ranges::max(leaders); broker >= 0)
-      rd_kafka_AdminOptions_set_broker(options, broker, nullptr, 0);
-    auto* x
-      = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str());
-    rd_kafka_DescribeConfigs(client_.get(), &x, 1, options, queue);
-    rd_kafka_ConfigResource_destroy(x);
-  });
+  // Any broker can answer, so we do not depend on the controller.
+  auto answer
+    = ask(rd_kafka_DescribeConfigs,
+          rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str()),
+          rd_kafka_ConfigResource_destroy, std::ranges::max(leaders));
   topic_settings made;
   // We can use a topic whose settings we cannot read. It just is not ours.
   auto error = error_in(answer.get());
@@ -375,15 +370,11 @@ topic_admin::describe(const std::string& topic,
 }
 
 result<void> topic_admin::alter(const std::string& topic, const settings& all) {
-  auto answer = ask([&](auto* options, auto* queue) {
-    auto* x
-      = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str());
-    for (const auto& [name, value] : all)
-      rd_kafka_ConfigResource_set_config(x, name.c_str(), value.c_str());
-    rd_kafka_AlterConfigs(client_.get(), &x, 1, options, queue);
-    rd_kafka_ConfigResource_destroy(x);
-  });
-  return verdict(answer.get(), topic);
+  auto* x = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_TOPIC, topic.c_str());
+  for (const auto& [name, value] : all)
+    rd_kafka_ConfigResource_set_config(x, name.c_str(), value.c_str());
+  return verdict(ask(rd_kafka_AlterConfigs, x, rd_kafka_ConfigResource_destroy),
+                 topic);
 }
 
 } // namespace eventd::runtime::engine::kafka

@@ -51,13 +51,13 @@ private:
     clock::time_point settings_end; ///< From then on, `all` is too old.
   };
 
-  using admin_call
-    = std::function<void(rd_kafka_AdminOptions_t*, rd_kafka_queue_t*)>;
-
   result<std::vector<int32_t>> leaders(const std::string& topic,
                                        milliseconds wait = patience);
-  owned<rd_kafka_event_t> ask(const admin_call& call);
-  result<void> verdict(rd_kafka_event_t* answer, const std::string& topic);
+  template <class Call, class T>
+  owned<rd_kafka_event_t> ask(Call call, T* subject, void (*destroy)(T*),
+                              int32_t broker = -1);
+  result<void> verdict(owned<rd_kafka_event_t> answer,
+                       const std::string& topic);
   result<void> create(const actors::topic_plan& plan);
   result<void> grow(const actors::topic_plan& plan);
   result<topic_settings> describe(const std::string& topic,

@@ -8,6 +8,8 @@
 #include <random>
 #include <utility>
 
+#include "storage/model/words.hpp"
+
 namespace eventd::runtime::engine::nats {
 
 namespace {
@@ -31,10 +33,9 @@ std::string random_inbox() {
 
 /// Removes the first token from a subject, and returns it as a number or 0.
 uint64_t take_token(std::string_view& subject) {
-  auto size = std::min(subject.find('.'), subject.size());
+  auto token = take_word(subject, '.');
   uint64_t number = 0;
-  std::from_chars(subject.data(), subject.data() + size, number);
-  subject.remove_prefix(std::min(size + 1, subject.size()));
+  std::from_chars(token.data(), token.data() + token.size(), number);
   return number;
 }
 

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <atomic>
-#include <chrono>
 #include <condition_variable>
 #include <deque>
 #include <functional>
@@ -19,9 +18,6 @@
 
 namespace eventd::runtime::engine::nats {
 
-using clock = std::chrono::steady_clock;
-using std::chrono::milliseconds;
-
 /// Messages that are sent in their order, and of which each gets one reply.
 struct request {
   size_t count = 1;
@@ -29,7 +25,7 @@ struct request {
   /// Its log has no other append open, so it may pass that limit. Otherwise a
   /// stream that does not answer would stop all others.
   bool is_alone = false;
-  milliseconds patience{limits::engine_patience_ms};
+  milliseconds patience = engine::patience;
   /// Makes a message. It runs on the thread that sends.
   std::function<result<message_ptr>(size_t index, const char* reply_to)> make;
   /// Is called once for each message, and never before `send` has returned.

@@ -231,7 +231,7 @@ void stream_health::probe(const entry_ptr& x, client::task then) {
 void stream_health::refresh_account() {
   if (clock::now() < account_due_)
     return;
-  account_due_ = clock::now() + milliseconds{limits::engine_patience_ms};
+  account_due_ = clock::now() + patience;
   ask(client_, "INFO", "", {}, 1, [this](const result<json::value>& x) {
     account_ = x ? *x : nullptr;
     auto usage

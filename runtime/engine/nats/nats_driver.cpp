@@ -238,9 +238,8 @@ public:
 
   std::unique_ptr<actors::engine_inbox>
   open(const actors::inbox_plan&) override {
-    return std::make_unique<refused_inbox>(
-      failure{ec::invalid_request, "eventd has no source for NATS",
-              because{"ConfigInvalid"}});
+    return refused_inbox({ec::invalid_request, "eventd has no source for NATS",
+                          because{"ConfigInvalid"}});
   }
 
 private:

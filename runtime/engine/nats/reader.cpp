@@ -137,7 +137,7 @@ void reader::watch(const cursor_ptr& x) {
     auto age = clock::now() - y->used;
     if (!y->then && age > cursor_life)
       drop(y);
-    else if (!y->then || age < milliseconds{limits::engine_patience_ms})
+    else if (!y->then || age < patience)
       advance(y);
     else if (y->follows && y->pull != 0 && !y->problem)
       finish(y, engine_page{{}, y->from});

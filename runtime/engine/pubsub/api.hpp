@@ -3,7 +3,6 @@
 
 #pragma once
 
-#include <chrono>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -15,7 +14,6 @@
 namespace eventd::runtime::engine::pubsub {
 
 namespace json = boost::json;
-using clock = std::chrono::steady_clock;
 
 /// Calls the REST API of Pub/Sub for one project. Threads: any.
 class api {

@@ -10,6 +10,7 @@
 #include "actors/source/pubsub/pulled_message.hpp"
 #include "runtime/engine/message.hpp"
 #include "runtime/engine/pubsub/api.hpp"
+#include "storage/model/backoff.hpp"
 #include "storage/model/base64.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -21,8 +22,8 @@ namespace {
 constexpr size_t pull_messages_max = 500;
 
 /// The least time that an empty pull takes. It grows while nothing comes.
-constexpr std::chrono::milliseconds empty_pull_min{20};
-constexpr std::chrono::milliseconds empty_pull_max{500};
+constexpr milliseconds empty_pull_min{20};
+constexpr milliseconds empty_pull_max{500};
 
 class puller {
 public:
@@ -68,7 +69,7 @@ public:
       return answer.error();
     if (page.events.empty())
       std::this_thread::sleep_until(began + pause_);
-    pause_ = page.events.empty() ? std::min(2 * pause_, empty_pull_max)
+    pause_ = page.events.empty() ? backoff(pause_, empty_pull_max, 1)
                                  : empty_pull_min;
     return page;
   }
@@ -115,29 +116,19 @@ private:
   bool has_begun_ = false;
   json::array ack_ids_;
   size_t messages_max_ = 8;
-  std::chrono::milliseconds pause_ = empty_pull_min;
-};
-
-class pull_inbox final : public actors::engine_inbox {
-public:
-  pull_inbox(const actors::inbox_plan& plan, api& server, job_pool& jobs)
-    : puller_(std::make_shared<puller>(plan, server)), jobs_(jobs) {}
-  ~pull_inbox() override { puller_->is_closed = true; }
-
-  void next(actors::engine_handler<actors::inbox_page> then) override {
-    jobs_.run(std::move(then), [x = puller_] { return x->next(); });
-  }
-
-private:
-  std::shared_ptr<puller> puller_;
-  job_pool& jobs_;
+  milliseconds pause_ = empty_pull_min;
 };
 
 } // namespace
 
 std::unique_ptr<actors::engine_inbox> make_inbox(const actors::inbox_plan& plan,
                                                  api& server, job_pool& jobs) {
-  return std::make_unique<pull_inbox>(plan, server, jobs);
+  auto x = std::make_shared<puller>(plan, server);
+  return std::make_unique<inbox_handle>(
+    [x, &jobs](inbox_handler then) {
+      jobs.run(std::move(then), [x] { return x->next(); });
+    },
+    [x] { x->is_closed = true; });
 }
 
 } // namespace eventd::runtime::engine::pubsub

@@ -58,10 +58,9 @@ public:
         count, {ec::unreachable, "too many events wait for Pub/Sub"}));
     }
     bytes_ += bytes;
-    arrived_.push_back(
-      {std::move(events), std::move(then),
-       clock::now() + std::chrono::milliseconds{limits::engine_patience_ms},
-       actors::refuse_all(count, ec::unreachable)});
+    arrived_.push_back({std::move(events), std::move(then),
+                        clock::now() + patience,
+                        actors::refuse_all(count, ec::unreachable)});
     auto was_busy = std::exchange(is_busy_, true);
     lock.unlock();
     if (!was_busy)

@@ -3,7 +3,6 @@
 
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <mutex>
 #include <optional>
@@ -17,10 +16,6 @@
 #include "runtime/engine/driver.hpp"
 
 namespace eventd::runtime::engine::rabbitmq {
-
-using clock = std::chrono::steady_clock;
-
-inline constexpr std::chrono::milliseconds patience{limits::engine_patience_ms};
 
 /// The limit of AMQP for names, routing keys and most properties.
 inline constexpr size_t name_bytes_max = 255;

@@ -43,19 +43,6 @@ private:
   std::shared_ptr<publisher> worker_;
 };
 
-class queue_inbox final : public actors::engine_inbox {
-public:
-  explicit queue_inbox(std::shared_ptr<consumer> x) : worker_(std::move(x)) {}
-  ~queue_inbox() override { worker_->stop(); }
-
-  void next(actors::engine_handler<actors::inbox_page> then) override {
-    worker_->next(std::move(then));
-  }
-
-private:
-  std::shared_ptr<consumer> worker_;
-};
-
 class rabbitmq_driver final : public actors::engine {
 public:
   rabbitmq_driver(actors::engine_access access, driver_wiring wiring)
@@ -91,8 +78,10 @@ public:
   open(const actors::inbox_plan& plan) override {
     auto made = make_consumer(plan, access_, wiring_);
     if (!start(made))
-      return std::make_unique<refused_inbox>(too_many_workers());
-    return std::make_unique<queue_inbox>(made);
+      return refused_inbox(too_many_workers());
+    return std::make_unique<inbox_handle>(
+      [made](inbox_handler then) { made->next(std::move(then)); },
+      [made] { made->stop(); });
   }
 
 private:
