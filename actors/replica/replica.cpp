@@ -1,49 +1,27 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+// What a replica does with requests, and with committed entries.
+
 #include "actors/replica/replica_state.hpp"
-
-#include <algorithm>
-#include <utility>
-
-#include "storage/log/clock_steps.hpp"
 
 namespace eventd::actors {
 
-replica_state::replica_state(shard_actor::pointer self, replica_wiring wiring)
-  : self_(self), wiring_(std::move(wiring)),
-    driver_(std::move(wiring_.recovered->driver)),
-    state_(std::move(wiring_.recovered->state)),
+replica_state::replica_state(shard_actor::pointer self, replica_wiring wiring,
+                             storage::recovered_shard& recovered)
+  : self_(self), host_(self, std::move(wiring)),
+    driver_(std::move(recovered.driver)),
+    applier_(host_, driver_, std::move(recovered.state), queue_, watchers_),
     log_(std::min(std::max(state_.applied(), driver_.start().index),
                   driver_.last()),
-         wiring_.outlet != nullptr) {
-  auto recovered = std::move(wiring_.recovered);
-  measure_channels();
-  copied_to_ = recovered->copied_to;
-  for (auto& record : recovered->unapplied)
+         wiring_.outlet != nullptr),
+    fetcher_(host_, driver_, log_, state_, recovered.copied_to,
+             std::bind_front(&replica_state::install, this)) {
+  for (auto& record : recovered.unapplied)
     log_.push({std::move(record)});
-  take(std::move(recovered->jobs));
+  take(std::move(recovered.jobs));
   check_role();
   arm_timer();
-}
-
-void replica_state::measure_channels() {
-  uint64_t live_bytes = 0;
-  for (const auto& [id, row] : state_.channels()) {
-    live_bytes += row.bytes_end - row.bytes_below;
-    meter(row);
-  }
-  start_.restart(live_bytes);
-}
-
-void replica_state::note(const std::string& what) const {
-  if (wiring_.note)
-    wiring_.note("shard " + std::to_string(shard_.value) + ": " + what);
-}
-
-void replica_state::fail(const failure& why) {
-  failed_ = true;
-  self_->quit(to_caf(why));
 }
 
 // -- proposing ----------------------------------------------------------------
@@ -53,7 +31,7 @@ caf::result<proposed> replica_state::propose(shared_bytes payload) {
     return to_caf(failure{ec::shutting_down, "the node stops"});
   if (!ready_)
     return to_caf(failure{ec::not_leader, "the shard has no leader yet"});
-  if (auto ok = queue_.admit(*payload.data, is_disk_full()); !ok)
+  if (auto ok = queue_.admit(*payload.data, host_.is_disk_full()); !ok)
     return to_caf(ok.error());
   auto promise = self_->make_response_promise<proposed>();
   queue_.push(std::move(payload), promise);
@@ -84,15 +62,16 @@ result<void> replica_state::submit(std::vector<entry> xs) {
   for (const auto& x : xs)
     records.push_back(x.record);
   storage::raft_driver::jobs jobs;
-  if (auto done = driver_.submit(std::move(records), now_ms(), jobs); !done) {
+  if (auto done = driver_.submit(std::move(records), host_.now_ms(), jobs);
+      !done) {
     auto why = done.error();
     if (why == ec::raft_failed)
-      fail(why);
+      host_.fail(why);
     for (auto& x : xs)
       queue_.refuse(x, why);
     return why;
   }
-  auto now = now_us();
+  auto now = host_.now_us();
   for (auto& x : xs) {
     x.record.term = driver_.term();
     x.proposed_us = now;
@@ -100,9 +79,24 @@ result<void> replica_state::submit(std::vector<entry> xs) {
   }
   EVENTD_ASSERT(driver_.last() == log_.last());
   write(std::move(jobs));
-  if (!failed_)
+  if (!host_.has_failed())
     sender_.send_messages();
   return {};
+}
+
+/// Answers when the entry is applied.
+void replica_state::propose_plain(storage::entry_type type, std::string payload,
+                                  std::vector<index_promise> whom) {
+  auto before = driver_.last();
+  auto done = submit(type, std::move(payload));
+  if (done)
+    requests_.on_overtaken(before);
+  for (auto& x : whom) {
+    if (done && driver_.last() > before)
+      requests_.add_own(before + 1, std::move(x));
+    else
+      x.deliver(to_caf(done ? failure{ec::internal} : done.error()));
+  }
 }
 
 caf::result<caf::unit_t> replica_state::commit_cursor(cursor_commit x) {
@@ -114,7 +108,62 @@ caf::result<caf::unit_t> replica_state::commit_cursor(cursor_commit x) {
   return cursors_.commit(std::move(x), ready_);
 }
 
-// -- channels -----------------------------------------------------------------
+// -- applying -----------------------------------------------------------------
+
+void replica_state::advance() {
+  if (host_.has_failed() || loading_)
+    return;
+  if (applier_.apply_committed(log_)) {
+    if (!ready_ && barrier_.value != 0 && state_.applied() >= barrier_) {
+      ready_ = true;
+      renew_lease();
+      publish();
+    }
+    if (ready_)
+      requests_.answer_places(state_, driver_.term(), queue_);
+    answer_indexes();
+    pump();
+  } else if (host_.has_failed()) {
+    return;
+  }
+  // Also if nothing is new: the disk may have become full since.
+  applier_.move_start_if_far(members_);
+}
+
+void replica_state::install(storage::raft_driver::jobs jobs,
+                            std::optional<raft_index> snapshot) {
+  if (!snapshot)
+    return write(std::move(jobs));
+  loading_ = true;
+  log_.restart_after(*snapshot);
+  auto last_job = std::move(jobs.back());
+  jobs.pop_back();
+  write(std::move(jobs));
+  applier_.write_held(); // Of the state that the snapshot's takes the place of.
+  host_.store(std::move(last_job), [this](uint64_t epoch) {
+    storage::raft_driver::jobs more;
+    if (!host_.check(driver_.written(epoch, host_.now_ms(), more)))
+      return;
+    take(std::move(more));
+    load_state();
+  });
+}
+
+void replica_state::load_state() {
+  self_->request(wiring_.reader, caf::infinite, atom::load_v, shard_)
+    .then(
+      [this](std::shared_ptr<storage::shard_state>& x) {
+        applier_.replace_state(std::move(*x), log_.below());
+        loading_ = false;
+        fetcher_.finish();
+        watchers_.tell_all_resources(state_);
+        answer_indexes();
+        advance();
+      },
+      [this](const caf::error& why) { host_.fail(from_caf(why)); });
+}
+
+// -- other requests -----------------------------------------------------------
 
 caf::result<channel_place> replica_state::place(channel_id channel) {
   // Nothing of the channel passes until it begins at the place answered.
@@ -125,37 +174,72 @@ caf::result<channel_place> replica_state::place(channel_id channel) {
   if (!ready_ && after < barrier_)
     after = barrier_;
   auto promise = self_->make_response_promise<channel_place>();
-  places_.push_back({after, channel, promise});
-  answer_places();
+  requests_.add_place({after, channel, promise});
+  if (ready_)
+    requests_.answer_places(state_, driver_.term(), queue_);
   return promise;
 }
 
-void replica_state::answer_places() {
+/// One barrier answers all that asked before it was proposed.
+caf::result<raft_index> replica_state::confirm() {
   if (!ready_)
+    return not_leading();
+  if (members_.is_alone())
+    return state_.applied();
+  auto promise = self_->make_response_promise<raft_index>();
+  confirms_.push_back(promise);
+  answer_indexes();
+  return promise;
+}
+
+caf::result<raft_index> replica_state::await(raft_index index) {
+  if (requests_.is_full())
+    return to_caf(failure{ec::overloaded,
+                          "too many requests are waiting for this replica"});
+  auto promise = self_->make_response_promise<raft_index>();
+  requests_.add_awaited(index, promise, host_.now_ms());
+  answer_indexes();
+  return promise;
+}
+
+void replica_state::answer_indexes() {
+  requests_.answer_indexes(state_.applied());
+  if (confirms_.empty() || is_handing_over() || state_.applied() < confirming_)
     return;
-  std::erase_if(places_, [this](place_request& x) {
-    if (state_.applied() < x.after)
-      return false;
-    channel_place answer;
-    answer.term = driver_.term();
-    if (auto* row = state_.channel(x.channel)) {
-      answer.known = true;
-      answer.epoch = row->epoch;
-      answer.start = row->start;
-      answer.end = row->end;
-      answer.bytes_below = row->bytes_below;
-      answer.bytes_end = row->bytes_end;
-      answer.logged_at = row->logged_at;
-      answer.stored_at = row->stored_at;
-      // Without them, a search by time may start too early, but misses nothing.
-      if (auto steps = storage::clock_steps::decode(
-            state_.cursor_of(storage::clock_steps::row_of(x.channel))))
-        answer.clock_steps = std::move(*steps);
-      queue_.expect(x.channel, row->end);
-    }
-    x.promise.deliver(answer);
-    return true;
-  });
+  propose_plain(storage::entry_type::barrier, {}, std::exchange(confirms_, {}));
+  confirming_ = driver_.last();
+}
+
+caf::result<raft_index>
+replica_state::change(const std::string& configuration) {
+  if (!ready_)
+    return not_leading();
+  auto promise = self_->make_response_promise<raft_index>();
+  propose_plain(storage::entry_type::change, configuration, {promise});
+  return promise;
+}
+
+/// A server that does not vote gets all entries like the others: libraft's own
+/// rounds of catching up add nothing but an end that an idle log never reaches.
+caf::result<raft_index> replica_state::promote(uint64_t server) {
+  if (!ready_)
+    return not_leading();
+  auto promise = self_->make_response_promise<raft_index>();
+  requests_.add_promotion(server, promise);
+  requests_.check_promotions(members_, driver_);
+  return promise;
+}
+
+/// A node that lacks objects cannot serve, even if it knows all leaders.
+void replica_state::tell_progress() {
+  if (shard_ != shard_id{0} || !wiring_.map || wiring_.outlet == nullptr)
+    return;
+  if (host_.is_stalled())
+    catch_up_to_.reset();
+  else if (ready_)
+    catch_up_to_ = state_.applied();
+  wiring_.map->note_objects(state_.applied(),
+                            !catch_up_to_ || state_.applied() < *catch_up_to_);
 }
 
 result<uint64_t> replica_state::term_of(raft_index index) const {
@@ -178,8 +262,8 @@ caf::result<caf::unit_t> replica_state::stop() {
     .then(
       [this, promise, fail](const channel_place&) {
         stopping_ = true;
-        auto job = new_job(true);
-        auto settle = take_held(job);
+        auto job = host_.new_job(driver_.last(), true);
+        auto settle = applier_.take_held(job);
         self_
           ->request(wiring_.log_writer, caf::infinite, atom::write_v,
                     std::move(job))
@@ -253,21 +337,22 @@ shard_actor::behavior_type replica_state::make_behavior() {
       probe_waits_ = false;
       probe();
     },
-    [this](atom::watch, const shard_watcher_actor& watcher) { watch(watcher); },
-    [this](atom::copy) { continue_copy(); },
+    [this](atom::watch, const shard_watcher_actor& watcher) {
+      watchers_.add(watcher, state_);
+    },
+    [this](atom::copy) { fetcher_.continue_copy(); },
     [this](atom::tick) { tick(); },
     [this](atom::flush) { cursors_.end_interval(ready_); },
-    [this](atom::write) {
-      row_wait_ = false;
-      write_held();
-    },
+    [this](atom::write) { applier_.on_timer(); },
   };
 }
 
 shard_actor::behavior_type
 replica(shard_actor::stateful_pointer<replica_holder> self,
         replica_wiring wiring) {
-  self->state.held = std::make_shared<replica_state>(self, std::move(wiring));
+  auto recovered = std::move(wiring.recovered);
+  self->state.held
+    = std::make_shared<replica_state>(self, std::move(wiring), *recovered);
   return self->state.held->make_behavior();
 }
 

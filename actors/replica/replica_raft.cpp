@@ -1,19 +1,31 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// What a replica does for Raft: jobs, and who leads.
+// What a replica does for Raft: steps of the driver, who leads, and handing the
+// lead over, on request or because its disk is stalled.
 
-#include <algorithm>
-#include <utility>
+#include <random>
 
+#include "actors/replica/raft_timer.hpp"
 #include "actors/replica/replica_state.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// A full follower answers messages with events no more often.
-constexpr int64_t full_follower_answer_ms = 100;
+/// Election time-outs that an heir may be silent.
+constexpr int64_t heir_patience_elections = 5;
+
+/// Between two probes of the followers. Connections that come about together
+/// ask for one each.
+constexpr int64_t probe_interval_ms = 10;
+
+/// The candidate and then a voter sync their votes, and each of them may first
+/// wait for a sync that is under way.
+constexpr int64_t syncs_per_election = 4;
+
+/// Syncs that keep taking this long are worth a change of leader.
+constexpr int64_t very_slow_ms = 1'000;
 
 } // namespace
 
@@ -26,14 +38,13 @@ void replica_state::take(storage::raft_driver::jobs jobs) {
     for (const auto& record : job.records)
       log_.push({record});
   }
-  if (failed_)
+  if (host_.has_failed())
     return;
   EVENTD_ASSERT(driver_.last() == log_.last());
-  if (copied_to_.value != 0 || copy_)
-    forget_copy(jobs);
+  fetcher_.forget_copy(jobs);
   write(std::move(jobs));
   sender_.send_messages();
-  look_for_offer();
+  fetcher_.look_for_offer();
 }
 
 void replica_state::end_step(storage::raft_driver::jobs&& jobs) {
@@ -45,39 +56,42 @@ void replica_state::end_step(storage::raft_driver::jobs&& jobs) {
 /// Another leader's entries take the place of these.
 void replica_state::drop_from(raft_index first) {
   if (first <= log_.below())
-    return fail({ec::raft_failed, "a leader tries to remove entry "
-                                    + std::to_string(first.value) + " of shard "
-                                    + std::to_string(shard_.value)
-                                    + ", which is committed"});
+    return host_.fail({ec::raft_failed, "a leader tries to remove entry "
+                                          + std::to_string(first.value)
+                                          + " of shard "
+                                          + std::to_string(shard_.value)
+                                          + ", which is committed"});
   log_.drop_from(first);
 }
 
 void replica_state::write(storage::raft_driver::jobs jobs) {
   for (auto& job : jobs) {
-    auto takes_rows = held_.has_commands() || !job.rows.empty();
-    auto settle = takes_rows ? take_held(job) : nullptr;
-    store(std::move(job), [this, settle = std::move(settle)](uint64_t epoch) {
-      if (settle)
-        settle();
-      storage::raft_driver::jobs more;
-      if (check(driver_.written(epoch, now_ms(), more)))
-        end_step(std::move(more));
-    });
+    auto settle = applier_.take_held_if_due(job);
+    host_.store(std::move(job),
+                [this, settle = std::move(settle)](uint64_t epoch) {
+                  if (settle)
+                    settle();
+                  storage::raft_driver::jobs more;
+                  if (host_.check(driver_.written(epoch, host_.now_ms(), more)))
+                    end_step(std::move(more));
+                });
   }
 }
 
 void replica_state::receive(storage::raft_packet packet) {
   // To or from another life of a data directory.
-  if (failed_ || packet.to != wiring_.server || packet.shard != shard_)
+  if (host_.has_failed() || packet.to != wiring_.server
+      || packet.shard != shard_)
     return;
   if (wiring_.reserve && wiring_.reserve->spent()
-      && !cut_events(packet.message))
+      && !gate_.cut_events(packet.message, host_.now_ms()))
     return;
-  if (is_too_early(packet.message))
+  if (packet.message.kind == storage::raft_message_kind::vote
+      && gate_.is_too_early(packet.message, host_.now_ms()))
     return;
   // Whoever asks has not heard yet that this node stops, and goes on to lead.
   if (packet.message.kind == storage::raft_message_kind::timeout_now) {
-    if (!members_.may_lead(wiring_.server, is_stalled()))
+    if (!members_.may_lead(wiring_.server, host_.is_stalled()))
       return;
     sender_.asked_to_lead(packet.message.term);
   }
@@ -85,7 +99,8 @@ void replica_state::receive(storage::raft_packet packet) {
   auto kind = packet.message.kind;
   auto committed = packet.message.commit;
   auto term = packet.message.term;
-  if (!check(driver_.receive(std::move(packet.message), now_ms(), jobs)))
+  if (!host_.check(
+        driver_.receive(std::move(packet.message), host_.now_ms(), jobs)))
     return;
   note_contact(kind, term, packet.from, packet.stamp_us);
   if (!catch_up_to_ && kind == storage::raft_message_kind::append)
@@ -94,13 +109,6 @@ void replica_state::receive(storage::raft_packet packet) {
   end_step(std::move(jobs));
   hand_over_when_equal();
   arm_timer();
-}
-
-/// Before it was started again it may have answered a leader, which now relies
-/// on its not voting for another. Whoever was asked to take over may.
-bool replica_state::is_too_early(const storage::raft_message& vote) const {
-  return vote.kind == storage::raft_message_kind::vote && !vote.flag
-         && now_ms() < started_ms_ + wiring_.election_ms;
 }
 
 /// What the read leases of leaders, this or another one, are made of.
@@ -126,50 +134,98 @@ void replica_state::renew_lease() {
     is_sure ? lease_.end_us(members_.servers(), wiring_.server) : 0);
 }
 
-/// A full follower takes entries up to the first with events, as if the network
-/// had lost the rest: it knows its leader, and what frees space passes as long
-/// as no events wait before it. The leader answers at once, so it hears of it
-/// no more often than by heartbeats.
-/// @returns false: the message is dropped
-bool replica_state::cut_events(storage::raft_message& x) {
-  auto first = std::find_if(x.records.begin(), x.records.end(),
-                            [](const storage::log_record& record) {
-                              return record.type == storage::entry_type::command
-                                     && storage::holds_events(*record.payload);
-                            });
-  if (first == x.records.end())
-    return true;
-  if (now_ms() < cut_again_ms_)
-    return false;
-  cut_again_ms_
-    = now_ms() + std::min(full_follower_answer_ms, wiring_.election_ms / 4);
-  x.records.erase(first, x.records.end());
-  x.n_records = static_cast<uint32_t>(x.records.size());
-  // What a cut message does not hold it can not commit.
-  x.commit = std::min(x.commit, x.index + x.n_records);
-  return true;
+/// On slow disks, an election gets the time that its syncs need. Otherwise the
+/// next one would always begin first. While the disk hangs, none begins.
+int64_t replica_state::deadline_ms() const {
+  auto due = driver_.deadline_ms();
+  if (leads())
+    return heartbeat_time_ms(due, wiring_.heartbeat_ms);
+  auto delay_ms = wiring_.stats->disk.delay_ms(host_.now_ms());
+  if (!driver_.is_electing() && delay_ms < disk_health::stall_ms)
+    return due;
+  if (wiring_.outlet != nullptr)
+    delay_ms = std::max(delay_ms, members_.majority_delay_ms());
+  if (disk_health::state_of(delay_ms, wiring_.election_ms) == disk_state::ok)
+    return due;
+  // libraft's random part is too short to keep two candidates apart now.
+  std::minstd_rand dice(wiring_.server * (driver_.term().value + 1));
+  return due
+         + (syncs_per_election + static_cast<int64_t>(dice() % 3)) * delay_ms;
+}
+
+void replica_state::arm_timer() {
+  auto now = host_.now_ms();
+  // A deadline that a slow disk has put off comes back when the disk recovers.
+  auto due = std::clamp(deadline_ms(), now + 1, now + 2 * wiring_.election_ms);
+  if (!leads())
+    due = election_check_ms(due, wiring_.heartbeat_ms, now);
+  if (timer_ms_ != 0 && timer_ms_ <= due)
+    return;
+  timer_ms_ = due;
+  self_->scheduled_send(
+    self_, caf::actor_clock::time_point{std::chrono::milliseconds(due)},
+    atom::tick_v);
+}
+
+void replica_state::tick() {
+  if (std::exchange(pump_waits_, false) && !host_.has_failed())
+    pump();
+  hand_over_when_equal();
+  // Timers that were armed before one was brought forward come late.
+  if (host_.has_failed() || host_.now_ms() < timer_ms_)
+    return;
+  timer_ms_ = 0;
+  if (host_.now_ms() >= deadline_ms()) {
+    // A leader's asks all followers, as a probe does.
+    probe_again_ms_ = host_.now_ms() + probe_interval_ms;
+    storage::raft_driver::jobs jobs;
+    if (!host_.check(driver_.tick(host_.now_ms(), jobs)))
+      return;
+    end_step(std::move(jobs));
+    requests_.check_promotions(members_, driver_);
+    pass_on_without_lease();
+  }
+  go_on();
+  leave_slow_disk();
+  tell_progress();
+  arm_timer();
+}
+
+/// Else what is lost shows at the next heartbeat only. Of two probes in less
+/// time than an answer takes, the second would make libraft take the follower
+/// for silent, and wait for it.
+void replica_state::probe() {
+  if (host_.has_failed() || probe_waits_ || !leads())
+    return;
+  if (auto wait_ms = probe_again_ms_ - host_.now_ms(); wait_ms > 0) {
+    probe_waits_ = true;
+    self_->delayed_send(self_, std::chrono::milliseconds(wait_ms),
+                        atom::probe_v, atom::tick_v);
+    return;
+  }
+  probe_again_ms_ = host_.now_ms() + probe_interval_ms;
+  storage::raft_driver::jobs jobs;
+  if (!host_.check(driver_.probe(host_.now_ms(), jobs)))
+    return;
+  end_step(std::move(jobs));
+  arm_timer();
 }
 
 /// What waited for a hand-over that came to nothing.
 void replica_state::go_on() {
-  std::erase_if(awaited_, [this](awaited_index& x) {
-    if (x.deadline_ms > now_ms())
-      return false;
-    x.promise.deliver(
-      to_caf(failure{ec::not_leader, "this replica is behind the others"}));
-    return true;
-  });
-  if (failed_ || !ready_)
+  requests_.expire(host_.now_ms());
+  if (host_.has_failed() || !ready_)
     return;
   pump();
-  answer_places();
+  if (ready_)
+    requests_.answer_places(state_, driver_.term(), queue_);
   answer_indexes();
 }
 
 // -- leadership ---------------------------------------------------------------
 
 void replica_state::check_role() {
-  if (failed_)
+  if (host_.has_failed())
     return;
   if (barrier_.value != 0 && (!leads() || driver_.term() != barrier_term_))
     step_down();
@@ -177,7 +233,7 @@ void replica_state::check_role() {
     lease_.restart();
     barrier_term_ = driver_.term();
     if (wiring_.outlet != nullptr)
-      note("elected in term " + std::to_string(barrier_term_.value));
+      host_.note("elected in term " + std::to_string(barrier_term_.value));
     barrier_ = driver_.last() + 1;
     submit(storage::entry_type::barrier, {});
     arm_timer();
@@ -195,15 +251,8 @@ void replica_state::step_down() {
   auto why
     = to_caf(failure{ec::not_leader, "another node leads the shard now"});
   queue_.refuse_all(why);
-  for (auto& x : std::exchange(places_, {}))
-    x.promise.deliver(why);
-  for (auto& x : std::exchange(confirms_, {}))
-    x.deliver(why);
-  for (auto& x : std::exchange(indexes_, {}))
-    x.promise.deliver(why);
+  requests_.refuse_all(why, std::exchange(confirms_, {}));
   confirming_ = {};
-  for (auto& [server, promise] : std::exchange(promotions_, {}))
-    promise.deliver(why);
   cursors_.refuse_all(why);
 }
 
@@ -218,136 +267,111 @@ void replica_state::publish() {
     owner = ready_ && !stopping_ ? wiring_.map->self() : 0;
   else if (auto leader = driver_.leader(); leader != 0)
     owner = storage::node_of(leader);
-  if (told_owner_ == owner)
+  watchers_.tell_owner(owner, *wiring_.map);
+}
+
+// -- handing over -------------------------------------------------------------
+
+raft_index replica_state::transfer(uint64_t server) {
+  if (server == 0)
+    server = members_.best_heir();
+  if (server == 0 || !members_.may_lead(server, host_.is_stalled())
+      || !can_hand_over() || is_handing_over()
+      || watchers_.are_coming_to_rest())
+    return driver_.last();
+  // Else what the subscribers have already is delivered again by the heir.
+  watchers_.rest([this, server] { begin_hand_over(server); });
+  return driver_.last();
+}
+
+void replica_state::begin_hand_over(uint64_t server) {
+  if (!members_.may_lead(server, host_.is_stalled()) || !can_hand_over()
+      || is_handing_over())
     return;
-  told_owner_ = owner;
-  wiring_.map->set(shard_, owner);
-  for (const auto& x : watchers_)
-    self_->send(x, atom::lead_v, shard_, owner);
+  heir_ = server;
+  heir_deadline_ms_ = host_.now_ms() + limits::hand_over_ms;
+  self_->delayed_send(self_, std::chrono::milliseconds(limits::hand_over_ms),
+                      atom::tick_v);
+  hand_over_when_equal();
 }
 
-void replica_state::watch(shard_watcher_actor watcher) {
-  watchers_.push_back(watcher);
-  // Who hears that it leads knows what is stored.
-  if (shard_ == shard_id{0})
-    tell_all_resources();
-  self_->send(watcher, atom::lead_v, shard_, told_owner_.value_or(0));
-}
-
-void replica_state::tell_all_resources() {
-  for (const auto& x : watchers_) {
-    self_->send(x, atom::reload_v);
-    for (const auto& [key, row] : state_.resources())
-      self_->send(x, atom::changed_v, key, shared_bytes{row.document},
-                  row.index);
-    // What was removed since the last change counts, too: no key, only an
-    // index.
-    self_->send(x, atom::changed_v, std::string{}, shared_bytes{},
-                state_.applied());
-    self_->send(x, atom::reload_v);
-  }
-}
-
-void replica_state::tell_resource(const storage::command& command,
-                                  raft_index index) {
-  if (auto* put = std::get_if<storage::put_resource>(&command))
-    for (const auto& x : watchers_)
-      self_->send(x, atom::changed_v, put->key,
-                  shared_bytes{state_.resources().at(put->key).document},
-                  index);
-  else if (auto* gone = std::get_if<storage::remove_resource>(&command))
-    for (const auto& x : watchers_)
-      self_->send(x, atom::changed_v, gone->key, shared_bytes{}, index);
-}
-
-/// One barrier answers all that asked before it was proposed.
-caf::result<raft_index> replica_state::confirm() {
-  if (!ready_)
-    return not_leading();
-  if (members_.is_alone())
-    return state_.applied();
-  auto promise = self_->make_response_promise<raft_index>();
-  confirms_.push_back(promise);
-  answer_indexes();
-  return promise;
-}
-
-caf::result<raft_index> replica_state::await(raft_index index) {
-  if (awaited_.size() >= limits::link_calls_max)
-    return to_caf(failure{ec::overloaded,
-                          "too many requests are waiting for this replica"});
-  auto promise = self_->make_response_promise<raft_index>();
-  awaited_.push_back({index, promise, now_ms() + limits::owner_patience_ms});
-  answer_indexes();
-  return promise;
-}
-
-void replica_state::answer_indexes() {
-  auto answer = [this](awaited_index& x) {
-    if (state_.applied() < x.at)
-      return false;
-    x.promise.deliver(x.at);
-    return true;
-  };
-  std::erase_if(indexes_, answer);
-  std::erase_if(awaited_, answer);
-  if (confirms_.empty() || is_handing_over() || state_.applied() < confirming_)
+/// libraft asks its heir once, and one that has not stored all by then ignores
+/// it: so nothing is proposed until it has.
+void replica_state::hand_over_when_equal() {
+  if (heir_ == 0)
     return;
-  propose_plain(storage::entry_type::barrier, {}, std::exchange(confirms_, {}));
-  confirming_ = driver_.last();
-}
-
-caf::result<raft_index>
-replica_state::change(const std::string& configuration) {
-  if (!ready_)
-    return not_leading();
-  auto promise = self_->make_response_promise<raft_index>();
-  propose_plain(storage::entry_type::change, configuration, {promise});
-  return promise;
-}
-
-/// A server that does not vote gets all entries like the others: libraft's own
-/// rounds of catching up add nothing but an end that an idle log never reaches.
-caf::result<raft_index> replica_state::promote(uint64_t server) {
-  if (!ready_)
-    return not_leading();
-  std::erase_if(promotions_, [server](auto& x) {
-    if (x.first == server)
-      x.second.deliver(
-        to_caf(failure{ec::timeout, "a newer request has replaced this one"}));
-    return x.first == server;
-  });
-  auto promise = self_->make_response_promise<raft_index>();
-  promotions_.emplace_back(server, promise);
-  check_promotions();
-  return promise;
-}
-
-void replica_state::check_promotions() {
-  std::erase_if(promotions_, [this](auto& x) {
-    if (!members_.is_up_to_date(x.first))
-      return false;
-    x.second.deliver(driver_.match_of(x.first));
-    return true;
-  });
-}
-
-/// Answers when the entry is applied.
-void replica_state::propose_plain(storage::entry_type type, std::string payload,
-                                  std::vector<index_promise> whom) {
-  auto before = driver_.last();
-  auto done = submit(type, std::move(payload));
-  // It went before what waits for room.
-  if (done)
-    for (auto& x : places_)
-      if (x.after > before)
-        x.after = x.after + 1;
-  for (auto& x : whom) {
-    if (done && driver_.last() > before)
-      indexes_.push_back({before + 1, std::move(x), 0});
-    else
-      x.deliver(to_caf(done ? failure{ec::internal} : done.error()));
+  if (!can_hand_over() || host_.now_ms() >= heir_deadline_ms_) {
+    heir_ = 0;
+    return go_on();
   }
+  if (driver_.match_of(heir_) != driver_.last())
+    return;
+  storage::raft_driver::jobs jobs;
+  auto to = std::exchange(heir_, 0);
+  lease_.asked_to_lead(to, host_.now_us());
+  renew_lease();
+  // A refusal means that there is nothing to hand over any more.
+  if (auto done = driver_.transfer(to, host_.now_ms(), jobs); !done)
+    return go_on();
+  take(std::move(jobs));
+  arm_timer();
+}
+
+/// Whoever was asked to take over, and neither does nor follows, may do so at
+/// any time: there is no lease until it is back. The term of another leader
+/// begins without it.
+void replica_state::pass_on_without_lease() {
+  auto asked_us = lease_.asked_us();
+  auto patience_ms = heir_patience_elections * wiring_.election_ms;
+  if (host_.has_failed() || !ready_ || asked_us == 0
+      || host_.now_us() < asked_us + patience_ms * 1'000
+      || host_.now_ms() < passed_on_ms_ + patience_ms)
+    return;
+  auto heir = members_.best_heir(&lease_);
+  if (heir == 0 || is_handing_over())
+    return;
+  passed_on_ms_ = host_.now_ms();
+  transfer(heir);
+}
+
+// -- a stalled disk -----------------------------------------------------------
+
+/// Whether this disk has been very slow for a while, and most others have not.
+bool replica_state::is_far_slower() {
+  auto now = host_.now_ms();
+  auto delay_ms = wiring_.stats->disk.delay_ms(now);
+  if (delay_ms < std::max(very_slow_ms, wiring_.election_ms)
+      || delay_ms < disk_trial::advantage_min * members_.majority_delay_ms())
+    kept_up_ms_ = now;
+  return now - kept_up_ms_ >= disk_health::stall_ms;
+}
+
+void replica_state::leave_slow_disk() {
+  if (wiring_.outlet == nullptr || !(is_far_slower() || host_.is_stalled())) {
+    trial_ = {};
+    return;
+  }
+  if (!leads())
+    return log_.abandon_all();
+  if (is_handing_over() || watchers_.are_coming_to_rest()
+      || members_.best_heir() == 0)
+    return;
+  auto step = trial_.next(
+    driver_.last(), driver_.visible(), members_.stored_by_others(),
+    wiring_.stats->disk.delay_ms(host_.now_ms()), host_.now_ms());
+  if (step == disk_trial::step::propose)
+    propose_plain(storage::entry_type::barrier, {}, {});
+  if (step != disk_trial::step::hand_over)
+    return;
+  host_.note(std::string{"giving up the lead, because the disk is "}
+             + (host_.is_stalled() ? "stalled" : "slow"));
+  wiring_.outlet->announce_disk(wiring_.stats->disk.delay_ms(host_.now_ms()));
+  transfer(members_.best_heir(&lease_));
+}
+
+/// A leader whose disk stalled just after its election never becomes ready.
+bool replica_state::can_hand_over() const {
+  return ready_ || (barrier_.value != 0 && host_.is_stalled());
 }
 
 } // namespace eventd::actors

@@ -5,6 +5,7 @@
 
 #include "actors/replica/held_rows.hpp"
 #include "actors/replica/log_copy.hpp"
+#include "actors/replica/raft_gate.hpp"
 #include "actors/replica/start_planner.hpp"
 
 namespace eventd::actors {
@@ -77,6 +78,17 @@ TEST_CASE("a copy joins only pieces of one state that is new enough",
   CHECK(copy.has_state());
   copy.catch_up(raft_index{}, raft_index{}, raft_index{13});
   CHECK_FALSE(copy.has_state());
+}
+
+TEST_CASE("a replica that has just started votes only for an heir",
+          "[replica]") {
+  raft_gate gate{1'000, 400};
+  storage::raft_message x;
+  x.kind = storage::raft_message_kind::vote;
+  CHECK(gate.is_too_early(x, 1'399));
+  CHECK(!gate.is_too_early(x, 1'400));
+  x.flag = true;
+  CHECK(!gate.is_too_early(x, 1'000));
 }
 
 } // namespace eventd::actors

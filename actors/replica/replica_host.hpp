@@ -1,0 +1,66 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/replica/replica.hpp"
+
+namespace eventd::actors {
+
+/// What the parts of a replica need of the actor that they run in: its clock,
+/// its disk, and its end.
+class replica_host {
+public:
+  replica_host(shard_actor::pointer self, replica_wiring wiring)
+    : self_(self), wiring_(std::move(wiring)) {}
+
+  shard_actor::pointer self() const { return self_; }
+  const replica_wiring& wiring() const { return wiring_; }
+  /// Whether the actor is about to end.
+  bool has_failed() const { return failed_; }
+  bool is_stalled() const { return wiring_.stats->disk.is_stalled(now_ms()); }
+  bool is_disk_full() const {
+    return wiring_.reserve && wiring_.reserve->low();
+  }
+  int64_t now_us() const { return clock_us(*self_); }
+  int64_t now_ms() const { return now_us() / 1'000; }
+
+  void note(const std::string& what) const {
+    if (wiring_.note)
+      wiring_.note("shard " + std::to_string(wiring_.shard.value) + ": "
+                   + what);
+  }
+
+  void fail(const failure& why) {
+    failed_ = true;
+    self_->quit(to_caf(why));
+  }
+
+  /// Ends the actor if `x` is a failure.
+  template <class T>
+  bool check(const result<T>& x) {
+    if (!x)
+      fail(x.error());
+    return static_cast<bool>(x);
+  }
+  /// Calls `then` with the job's epoch once it is written, or ends the actor.
+  template <class F>
+  void store(storage::write_job&& job, F then) {
+    self_
+      ->request(wiring_.log_writer, caf::infinite, atom::write_v,
+                std::move(job))
+      .then(std::move(then),
+            [this](const caf::error& why) { fail(from_caf(why)); });
+  }
+
+  storage::write_job new_job(raft_index log_end, bool sync = false) const {
+    return {wiring_.shard, 0, sync, {}, {}, log_end, {}, {}};
+  }
+
+private:
+  shard_actor::pointer self_;
+  replica_wiring wiring_;
+  bool failed_ = false;
+};
+
+} // namespace eventd::actors
