@@ -52,6 +52,9 @@ public:
     loss_ = cause;
   }
 
+  void on_error(std::string text) { last_error_ = std::move(text); }
+  const std::string& last_error() const { return last_error_; }
+
   /// Whether nothing gets through to the subscriber for now.
   bool is_stopped(int64_t now_ms) const;
 
@@ -85,6 +88,7 @@ private:
   std::optional<int64_t> filter_error_ms_;
   uint64_t lost_ = 0;
   std::string_view loss_;
+  std::string last_error_;
 };
 
 } // namespace eventd::actors

@@ -16,6 +16,9 @@ namespace eventd::actors {
 /// When a damaged event is looked at again: it may have been repaired.
 inline constexpr int64_t damaged_ms = 30'000;
 
+/// When an attempt that could not be made is tried again.
+inline constexpr int64_t put_back_ms = 500;
+
 /// Waits longer each time it is told of a failure: 0.1 s doubling to 5 s.
 struct error_backoff {
   int64_t not_before_ms = 0;

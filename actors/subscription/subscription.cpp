@@ -1,37 +1,71 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/subscription/subscription.hpp"
+// How SUBSCRIPTION finds its place in the channel, and goes on from there.
 
-#include <algorithm>
-#include <chrono>
-#include <utility>
-
-#include "actors/protocol/error.hpp"
-#include "actors/protocol/partition.hpp"
+#include "actors/subscription/subscription_state.hpp"
 
 namespace eventd::actors {
 
-namespace {
-
-/// No timer is longer: a sleeping subscription looks around now and then, and
-/// a timer that is out of date does not keep an ended actor's memory for long.
-constexpr int64_t timer_max_ms = 60'000;
-
-} // namespace
+void subscription_state::pump() {
+  auto now = host_.now_ms();
+  if (!placed_) {
+    if (now < start_backoff_.not_before_ms)
+      host_.wake_at(start_backoff_.not_before_ms);
+    else if (!starting_ && !reader_.damage().has_stopped())
+      start();
+    report_changes(now);
+    keeper_.answer_rest(now, placed_);
+    return;
+  }
+  sender_.give_up_waiting(now);
+  if (now < keeper_.rests_until_ms()) {
+    host_.wake_at(keeper_.rests_until_ms());
+  } else if (keeper_.is_ready() && spec_.is_complete) {
+    failures_.resend(now);
+    auto step = window_.next(now);
+    for (; step.what == delivery_step::kind::send; step = window_.next(now))
+      sender_.make_attempt(step);
+    if (step.what == delivery_step::kind::wait)
+      host_.wake_at(step.until_ms);
+    reader_.read_on(now);
+    sender_.ask_for_room(now);
+  }
+  sender_.wake_at_deadline();
+  keeper_.commit_changes(now);
+  report_changes(now);
+  keeper_.answer_rest(now, placed_);
+}
 
 // -- the way to ready ---------------------------------------------------------
 
 void subscription_state::start() {
-  starting = true;
+  starting_ = true;
   load_failures();
 }
 
+void subscription_state::load_failures() {
+  if (failures_.pages() == storage::failure_rows_max)
+    return load_cursor();
+  host_
+    .ask(wiring_.replica, atom::cursor_v,
+         storage::failure_row(spec_.uid, failures_.pages()))
+    .then(
+      [this](const std::string& bytes) {
+        if (bytes.empty())
+          return load_cursor();
+        if (auto ok = failures_.load(bytes); !ok)
+          watch_.on_error(ok.error().detail);
+        load_failures();
+      },
+      [this](const caf::error& why) { start_again(why); });
+}
+
 void subscription_state::load_cursor() {
-  self->request(wiring.replica, caf::infinite, atom::cursor_v, spec.uid)
+  host_.ask(wiring_.replica, atom::cursor_v, spec_.uid)
     .then(
       [this](std::string& bytes) {
-        ask_channel(atom::status_v)
+        host_.ask_channel(atom::status_v)
           .then([this, bytes = std::move(bytes)](
                   const channel_status& channel) { on_cursor(bytes, channel); },
                 [this](const caf::error& why) { start_again(why); });
@@ -40,51 +74,49 @@ void subscription_state::load_cursor() {
 }
 
 void subscription_state::start_again(const caf::error& why) {
-  starting = false;
-  last_error = from_caf(why).detail;
-  reports.on_change();
-  start_backoff.on_failure(now_ms());
+  starting_ = false;
+  watch_.on_error(from_caf(why).detail);
+  reports_.on_change();
+  start_backoff_.on_failure(host_.now_ms());
   pump();
 }
 
 void subscription_state::on_cursor(const std::string& bytes,
                                    const channel_status& channel) {
-  end = channel.end;
+  reader_.note_end(channel.end);
   if (bytes.empty()) {
-    forget_epoch();
-    resolve_start(channel);
-    return;
+    reader_.forget_epoch();
+    return resolve_start(channel);
   }
   auto from = decode_cursor(bytes);
   if (!from) {
     // To start anywhere else would skip or repeat in silence: a seek mends it.
-    starting = false;
-    last_error = from.error().detail;
-    damage.stop();
-    reports.on_change();
+    starting_ = false;
+    watch_.on_error(from.error().detail);
+    reader_.stop();
+    reports_.on_change();
     cursor nowhere;
     nowhere.epoch = channel.info.epoch;
-    window = delivery_window{spec, nowhere, now_ms()};
-    history.reached = channel.end.value;
-    history.filter_mark = filter.mark();
-    pump();
-    return;
+    window_ = delivery_window{spec_, nowhere, host_.now_ms()};
+    history_.reached = channel.end.value;
+    history_.filter_mark = reader_.filter().mark();
+    return pump();
   }
   if (from->epoch == channel.info.epoch && from->low <= channel.end)
     return begin(*from, true);
   // An in-memory channel begins again at 0 in each of its lives, and so does a
   // topic that was replaced.
-  if (partition_in(spec.channel))
-    last_error = "the topic was replaced; events that had not been delivered "
-                 "from it are lost";
-  forget_epoch();
+  if (partition_in(spec_.channel))
+    watch_.on_error("the topic was replaced; events that had not been "
+                    "delivered from it are lost");
+  reader_.forget_epoch();
   cursor anew;
   anew.epoch = channel.info.epoch;
   if (from->epoch == anew.epoch)
-    anew.low = partition_in(spec.channel) ? channel.earliest : channel.end;
-  history.mark(0, anew.low.value, event_state::unknown);
-  note_loss(from->waiting.size(), loss_by_new_start);
-  anew.history = encode(history);
+    anew.low = partition_in(spec_.channel) ? channel.earliest : channel.end;
+  history_.mark(0, anew.low.value, event_state::unknown);
+  reader_.note_loss(from->waiting.size(), loss_by_new_start);
+  anew.history = encode(history_);
   anew.given_up = from->given_up;
   anew.skipped = from->skipped + from->waiting.size();
   anew.last_given_up = from->last_given_up;
@@ -96,11 +128,11 @@ void subscription_state::resolve_start(const channel_status& channel) {
   cursor first;
   first.epoch = channel.info.epoch;
   first.low = channel.end;
-  auto value = static_cast<uint64_t>(std::max<int64_t>(spec.start_value, 0));
+  auto value = static_cast<uint64_t>(std::max<int64_t>(spec_.start_value, 0));
   auto locate = [this, &first](auto what) {
-    self
-      ->request(caf::actor_cast<caf::actor>(wiring.channel), caf::infinite,
-                atom::locate_v, std::move(what))
+    host_
+      .ask(caf::actor_cast<caf::actor>(wiring_.channel), atom::locate_v,
+           std::move(what))
       .then(
         [this, first](log_offset found) mutable {
           first.low = found;
@@ -110,12 +142,12 @@ void subscription_state::resolve_start(const channel_status& channel) {
           auto why = from_caf(error);
           if (why != ec::not_found || !why.offset)
             return start_again(error);
-          last_error = why.detail + ", so it begins at the earliest event";
+          watch_.on_error(why.detail + ", so it begins at the earliest event");
           first.low = log_offset{*why.offset};
           begin(first, false);
         });
   };
-  switch (spec.start) {
+  switch (spec_.start) {
   case start_kind::latest:
     break;
   case start_kind::earliest:
@@ -127,160 +159,124 @@ void subscription_state::resolve_start(const channel_status& channel) {
   case start_kind::time:
     return locate(log_time{value});
   case start_kind::group:
-    if (!spec.is_complete) // Another node has sent it, without the name.
+    if (!spec_.is_complete) // Another node has sent it, without the name.
       return start_again(to_caf(failure{ec::not_leader, "it is starting"}));
-    return locate(spec.start_group);
+    return locate(spec_.start_group);
   }
   begin(first, false);
 }
 
 void subscription_state::begin(const cursor& from, bool is_durable) {
-  window = delivery_window{spec, from, now_ms()};
+  window_ = delivery_window{spec_, from, host_.now_ms()};
   auto known = decode_history(from.history);
-  history = known.value_or(cursor_history{});
+  history_ = known.value_or(cursor_history{});
   if (!known) // The cursor is new, or an older eventd has written it.
-    history.filter_mark = filter.mark();
+    history_.filter_mark = reader_.filter().mark();
   // The list is shorter if it is damaged, or was stored just before a crash.
-  if (!known || failures.size() < history.listed) {
+  if (!known || failures_.size() < history_.listed) {
     auto state = is_durable ? event_state::unknown : event_state::before_start;
-    history.mark(0, window.touched().value, state);
+    history_.mark(0, window_.touched().value, state);
   }
-  starting = false;
-  placed = true;
+  starting_ = false;
+  placed_ = true;
   note_filter();
-  ready = is_durable;
-  reports.on_change();
-  if (is_durable)
-    commits.begin_at(window.version());
-  start_backoff.on_success();
+  keeper_.begin(is_durable);
+  reports_.on_change();
+  start_backoff_.on_success();
   pump();
 }
 
-// -- what others ask ----------------------------------------------------------
+/// A spec from another node has no filter, and nothing is delivered by it.
+void subscription_state::note_filter() {
+  if (!placed_ || !spec_.is_complete
+      || history_.filter_mark == reader_.filter().mark())
+    return;
+  history_.filter_mark = reader_.filter().mark();
+  history_.filter_from = window_.touched().value;
+}
+
+// -- changes ------------------------------------------------------------------
 
 void subscription_state::configure(subscription_spec changed) {
-  auto was_paused = spec.paused;
-  spec = std::move(changed);
-  warned_of_reply = false;
-  window.configure(spec, now_ms());
-  if (placed)
-    read_elsewhere();
-  if (filter.configure(spec.filter))
-    change_filter(was_paused);
+  auto was_paused = spec_.paused;
+  spec_ = std::move(changed);
+  sender_.on_new_spec();
+  window_.configure(spec_, host_.now_ms());
+  reader_.configure(placed_, was_paused);
   note_filter();
-  reports.on_change();
+  reports_.on_change();
   pump();
 }
 
 caf::result<log_offset> subscription_state::seek(log_offset offset) {
-  auto is_starting = !placed && !damage.has_stopped();
-  if (is_starting || seek_under_way)
+  auto is_starting = !placed_ && !reader_.damage().has_stopped();
+  if (is_starting || checks_seek_ || keeper_.is_seeking())
     return to_caf(failure{is_starting ? ec::not_leader : ec::overloaded,
-                          "subscription " + spec.namespace_name + "/"
-                            + std::string{whole_name(spec.name)}
+                          "subscription " + spec_.namespace_name + "/"
+                            + std::string{whole_name(spec_.name)}
                             + " is still starting"});
-  seek_under_way = true;
-  pending_seek request{self->make_response_promise<log_offset>(), offset, 0};
-  ask_channel(atom::status_v)
-    .then([this, request](
-            const channel_status& channel) { seek_in(channel, request); },
-          [this, request](caf::error& why) mutable {
-            seek_under_way = false;
-            request.promise.deliver(std::move(why));
-          });
-  return request.promise;
+  checks_seek_ = true;
+  auto promise = host_.promise<log_offset>();
+  host_.ask_channel(atom::status_v)
+    .then(
+      [this, offset, promise](const channel_status& channel) {
+        seek_in(channel, offset, promise);
+      },
+      [this, promise](caf::error& why) mutable {
+        checks_seek_ = false;
+        promise.deliver(std::move(why));
+      });
+  return promise;
 }
 
 void subscription_state::seek_in(const channel_status& channel,
-                                 pending_seek request) {
+                                 log_offset offset,
+                                 cursor_keeper::seek_promise promise) {
+  checks_seek_ = false;
   auto refuse = [&](ec code, const char* what, log_offset limit) {
-    seek_under_way = false;
-    request.promise.deliver(
-      to_caf(failure{code,
-                     "offset " + std::to_string(request.offset.value) + what
-                       + std::to_string(limit.value),
-                     limit.value}));
+    promise.deliver(to_caf(failure{code,
+                                   "offset " + std::to_string(offset.value)
+                                     + what + std::to_string(limit.value),
+                                   limit.value}));
   };
-  if (request.offset < channel.earliest)
+  if (offset < channel.earliest)
     return refuse(ec::offset_trimmed,
                   " was removed by retention; the earliest is ",
                   channel.earliest);
-  if (request.offset > channel.end)
+  if (offset > channel.end)
     return refuse(ec::offset_out_of_range, " is beyond the channel's end ",
                   channel.end);
-  if (window.epoch() != channel.info.epoch)
-    begin_epoch(channel.info.epoch);
-  history.on_seek(window.to_cursor(0), window.touched().value,
-                  request.offset.value);
-  window.reset(channel.info.epoch, request.offset);
-  failures.stop_resending(0, UINT64_MAX);
-  failures.forget_troubles();
-  filter.count_again();
-  buffer.clear();
-  read_elsewhere();
-  placed = true;
-  end = channel.end;
-  request.version = window.version();
-  seeking = std::move(request);
-  reports.on_change();
-  pump();
-}
-
-// -- time ---------------------------------------------------------------------
-
-int64_t subscription_state::now_us() const {
-  return std::chrono::duration_cast<std::chrono::microseconds>(
-           self->clock().now().time_since_epoch())
-    .count();
-}
-
-void subscription_state::wake_at(int64_t at_ms) {
-  // CAF's timers cannot be taken back: one that fires earlier will do.
-  auto has_timer = [&] { return !ticks.empty() && *ticks.begin() <= at_ms; };
-  if (has_timer()) // The usual case does not read the clock.
-    return;
-  auto now = now_ms();
-  at_ms = std::clamp(at_ms, now + 1, now + timer_max_ms);
-  if (has_timer())
-    return;
-  ticks.insert(at_ms);
-  self->delayed_send(self, std::chrono::milliseconds(at_ms - now),
-                     atom::tick_v);
-}
-
-void subscription_state::on_tick() {
-  ticks.erase(ticks.begin(), ticks.upper_bound(now_ms()));
+  reader_.seek(channel, offset);
+  placed_ = true;
+  keeper_.answer_when_durable(promise, offset);
+  reports_.on_change();
   pump();
 }
 
 // -- the actor ----------------------------------------------------------------
 
-subscription_self_actor::behavior_type
-subscription(subscription_self_actor::stateful_pointer<subscription_state> self,
-             subscription_wiring wiring, subscription_spec spec) {
-  auto& state = self->state;
-  state.self = self;
-  state.random.seed(static_cast<uint32_t>(wiring.seed));
-  state.wiring = std::move(wiring);
-  state.spec = std::move(spec);
-  state.key = state.spec.namespace_name + '/' + state.spec.name;
-  state.filter.configure(state.spec.filter);
-  state.filter.has_holes = partition_in(state.spec.channel).has_value();
-  if (!state.wiring.stats)
-    state.wiring.stats = std::make_shared<node_stats>();
-  state.start();
+subscription_self_actor::behavior_type subscription_state::make_behavior() {
+  start();
   return {
-    [self](atom::configure, subscription_spec& changed) {
-      self->state.configure(std::move(changed));
+    [this](atom::configure, subscription_spec& changed) {
+      configure(std::move(changed));
     },
-    [self](atom::seek, log_offset offset) { return self->state.seek(offset); },
-    [self](atom::find, const inquiry_request& x) {
-      return self->state.inquire(x);
-    },
-    [self](atom::status) { return self->state.status(); },
-    [self](atom::rest) { return self->state.rest(); },
-    [self](atom::tick) { self->state.on_tick(); },
+    [this](atom::seek, log_offset offset) { return seek(offset); },
+    [this](atom::find, const inquiry_request& x) { return inquire(x); },
+    [this](atom::status) { return status(); },
+    [this](atom::rest) { return keeper_.rest(); },
+    [this](atom::tick) { host_.on_tick(); },
   };
+}
+
+subscription_self_actor::behavior_type subscription(
+  subscription_self_actor::stateful_pointer<subscription_holder> self,
+  subscription_wiring wiring, subscription_spec spec) {
+  if (!wiring.stats)
+    wiring.stats = std::make_shared<node_stats>();
+  self->state.held = std::make_shared<subscription_state>(
+    self, std::move(wiring), std::move(spec));
+  return self->state.held->make_behavior();
 }
 
 } // namespace eventd::actors

@@ -1,54 +1,52 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// What SUBSCRIPTION reports: its figures, what waits, and what is lost.
+// What SUBSCRIPTION reports, and how it answers inquiries.
 
-#include <algorithm>
-#include <utility>
-
-#include "actors/subscription/subscription.hpp"
+#include "actors/subscription/subscription_state.hpp"
 
 namespace eventd::actors {
 
 /// Returns a literal, which is empty if the subscription is not paused.
 std::string_view subscription_state::paused_reason() const {
-  if (spec.paused)
+  if (spec_.paused)
     return "Requested";
-  if (window.gone())
+  if (window_.gone())
     return "Gone";
-  return damage.has_stopped() ? "CorruptRecord" : "";
+  return reader_.damage().has_stopped() ? "CorruptRecord" : "";
 }
 
 subscription_status subscription_state::status() const {
   subscription_status x;
-  x.uid = spec.uid;
-  x.namespace_name = spec.namespace_name;
-  x.name = spec.name;
-  x.channel = spec.channel;
-  x.ready = ready;
+  x.uid = spec_.uid;
+  x.namespace_name = spec_.namespace_name;
+  x.name = spec_.name;
+  x.channel = spec_.channel;
+  x.ready = keeper_.is_ready();
   x.paused_reason = paused_reason();
   x.paused = !x.paused_reason.empty();
-  x.low = window.low();
-  x.end = end;
-  x.in_flight = window.in_flight();
-  x.waiting = static_cast<uint32_t>(window.waiting());
-  x.delivered = window.totals().delivered;
-  x.attempts_failed = window.totals().attempts_failed;
-  x.dead_lettered = window.totals().dead_lettered;
-  x.given_up = window.given_up();
-  x.skipped = window.skipped();
-  x.last_given_up = window.last_given_up();
-  x.last_error = last_error;
-  filter.add_figures(x);
-  x.failed = failures.size();
-  x.failed_lacking = history.lacking;
-  x.failures_in_row = history.failures_in_row;
-  x.last_status = history.failures_in_row > 0 ? history.last_status : 0;
-  if (!placed)
+  x.low = window_.low();
+  x.end = reader_.end();
+  x.in_flight = window_.in_flight();
+  x.waiting = static_cast<uint32_t>(window_.waiting());
+  x.delivered = window_.totals().delivered;
+  x.attempts_failed = window_.totals().attempts_failed;
+  x.dead_lettered = window_.totals().dead_lettered;
+  x.given_up = window_.given_up();
+  x.skipped = window_.skipped();
+  x.last_given_up = window_.last_given_up();
+  x.last_error = watch_.last_error();
+  reader_.filter().add_figures(x);
+  x.failed = failures_.size();
+  x.failed_lacking = history_.lacking;
+  x.failures_in_row = history_.failures_in_row;
+  x.last_status = history_.failures_in_row > 0 ? history_.last_status : 0;
+  if (!placed_)
     return x;
-  x.oldest = watch.describe({window, spec, end, now_ms(), wiring.wall_ms(),
-                             history.lost_ms, damage.offset() == x.low,
-                             failures.error_of(x.low).value_or(last_error)});
+  x.oldest = watch_.describe(
+    {window_, spec_, reader_.end(), host_.now_ms(), wiring_.wall_ms(),
+     history_.lost_ms, reader_.damage().offset() == x.low,
+     failures_.error_of(x.low).value_or(watch_.last_error())});
   // They are with the group, but nobody works on them.
   if (x.oldest.reason == wait_reason::no_members)
     x.waiting += std::exchange(x.in_flight, 0);
@@ -56,105 +54,141 @@ subscription_status subscription_state::status() const {
 }
 
 void subscription_state::report_changes(int64_t now) {
-  if (!wiring.supervisor)
+  if (!wiring_.supervisor)
     return;
-  std::pair condition{ready, paused_reason()};
-  auto due_ms = reports.due_ms(condition, now);
+  std::pair condition{keeper_.is_ready(), paused_reason()};
+  auto due_ms = reports_.due_ms(condition, now);
   if (!due_ms)
     return;
   if (now < *due_ms)
-    return wake_at(*due_ms);
+    return host_.wake_at(*due_ms);
   date_oldest();
   auto made = status();
-  auto again_ms = watch.next_change_ms(made.oldest, now, wiring.wall_ms());
-  reports.on_report(condition, now, again_ms);
+  auto again_ms = watch_.next_change_ms(made.oldest, now, wiring_.wall_ms());
+  reports_.on_report(condition, now, again_ms);
   if (again_ms)
-    wake_at(*again_ms);
-  self->send(wiring.supervisor, atom::report_v, std::move(made));
+    host_.wake_at(*again_ms);
+  host_.self()->send(wiring_.supervisor, atom::report_v, std::move(made));
 }
 
 /// Finds out when the oldest unfinished event was stored.
 void subscription_state::date_oldest() {
-  auto& known = watch.oldest;
-  auto low = window.low();
-  if (!placed || low >= end)
+  auto& known = watch_.oldest;
+  auto low = window_.low();
+  if (!placed_ || low >= reader_.end())
     return known.reset();
   auto is_same = known && known->offset == low;
   if (is_same && !known->is_guessed)
     return;
   auto date = [this, low](const event_batch& event) {
     auto ms = static_cast<int64_t>(event.stored_at.value);
-    watch.oldest = {low, ms > 0 ? ms : wiring.wall_ms()};
+    watch_.oldest = {low, ms > 0 ? ms : wiring_.wall_ms()};
   };
-  if (auto event = buffer.find(low); !event.empty())
+  if (auto event = reader_.find(low); !event.empty())
     return date(event);
   // A read that is under way may show that the filter wants none of them.
-  auto is_unread = (reading || !ready) && !window.find(low);
+  auto is_unread
+    = (reader_.is_reading() || !keeper_.is_ready()) && !window_.find(low);
   // Until the answer is here, the time of the event before is the best guess.
   if (!known || (is_unread && !is_same))
-    known = {low, wiring.wall_ms(), true};
-  if (is_unread || damage.offset() == low || std::exchange(is_dating, true))
+    known = {low, wiring_.wall_ms(), true};
+  if (is_unread || reader_.damage().offset() == low
+      || std::exchange(is_dating_, true))
     return;
-  ask_channel(atom::read_v, read_request{low, 1, 1})
+  host_.ask_channel(atom::read_v, read_request{low, 1, 1})
     .then(
       [this, date](const read_result& read) {
-        is_dating = false;
-        if (read.batches.empty() || read.epoch != window.epoch())
+        is_dating_ = false;
+        if (read.batches.empty() || read.epoch != window_.epoch())
           return;
         date(read.batches.front());
-        reports.on_change();
+        reports_.on_change();
         pump();
       },
-      [this](const caf::error&) { is_dating = false; });
+      [this](const caf::error&) { is_dating_ = false; });
 }
 
-// -- retention ----------------------------------------------------------------
+// -- inquiries ----------------------------------------------------------------
 
-/// A subscription that does not read would not notice that events are removed.
-void subscription_state::ask_for_earliest(std::function<void()> then) {
-  ask_channel(atom::status_v)
-    .then(
-      [this, then](const channel_status& channel) {
-        if (channel.info.epoch == window.epoch()) {
-          earliest = channel.earliest;
-          // A read leaves out the events that the filter does not want.
-          auto plan = window.wants_more();
-          skip_removed(plan ? std::min(earliest, plan->from) : earliest);
-        }
-        then();
-      },
-      [this, then](const caf::error&) {
-        read_backoff.on_failure(now_ms());
-        then();
-      });
-}
-
-/// Counts the unfinished events below this offset as lost. Those in the buffer
-/// are still delivered, unless they would have to wait there.
-void subscription_state::skip_removed(log_offset up_to) {
-  if (window.low() >= up_to)
-    return;
-  if (spec.paused || window.gone() || window.probing()
-      || watch.is_stopped(now_ms()))
-    buffer.clear();
-  if (auto lost = window.on_trimmed(up_to, buffer.first()); lost > 0) {
-    note_loss(lost, loss_by_retention);
-    last_error = std::to_string(lost) + " events below offset "
-                 + std::to_string(up_to.value)
-                 + " were removed by retention before they were delivered";
-    failures.forget_ended();
+/// After a restart, the events must be read to learn their names.
+void subscription_state::answer_with_names(inquiry_promise promise,
+                                           const inquiry_request& x) {
+  auto list = [this, x] {
+    return failures_.list_waiting(x, spec_.paused, host_.now_ms(),
+                                  wiring_.wall_ms());
+  };
+  auto open = std::make_shared<size_t>(1);
+  auto ended = [list, open, promise]() mutable {
+    if (--*open == 0)
+      promise.deliver(list());
+  };
+  for (const auto& event : list().events) {
+    if (event.id.empty()) {
+      ++*open;
+      reader_.read_name(log_offset{event.offset}, ended);
+    }
   }
-  failures.stop_resending(0, up_to.value);
-  if (damage.offset() && *damage.offset() < up_to)
-    clear_damage();
+  ended();
 }
 
-void subscription_state::note_loss(uint64_t events, std::string_view cause) {
-  if (events == 0)
-    return;
-  watch.on_loss(events, cause);
-  history.lost_ms = wiring.wall_ms();
-  reports.on_change();
+/// An event that waits for another attempt is changed only if it is named
+/// alone.
+result<inquiry_answer>
+subscription_state::change_failures(const inquiry_request& x) {
+  auto drops = x.verb == inquiry_verb::drop;
+  inquiry_answer made;
+  if (!x.is_only_waiting)
+    made = drops ? failures_.drop(x) : failures_.retry(x, reader_.earliest());
+  log_offset offset{x.first};
+  const auto* event = x.end - x.first == 1 ? window_.find(offset) : nullptr;
+  if (!event || !event->has_failed() || event->is_abandoned)
+    return made;
+  if (!drops)
+    window_.try_now(offset);
+  else if (auto ok = sender_.give_up(offset); !ok)
+    return ok.error();
+  made.changed = 1;
+  made.state = event_state::retrying;
+  return made;
+}
+
+caf::result<inquiry_answer>
+subscription_state::inquire(const inquiry_request& x) {
+  if (!placed_ && reader_.damage().has_stopped())
+    return to_caf(failure{ec::corrupt_record, watch_.last_error()});
+  if (!placed_ || !spec_.is_complete)
+    return to_caf(
+      failure{ec::not_leader, "the subscription is still starting"});
+  if (x.verb == inquiry_verb::trace)
+    return failures_.trace(x, spec_, reader_.filter().mark());
+  if (x.verb == inquiry_verb::list)
+    return failures_.list_failures(x);
+  if (x.verb == inquiry_verb::list_waiting) {
+    auto promise = host_.promise<inquiry_answer>();
+    answer_with_names(promise, x);
+    return promise;
+  }
+  if (x.verb > inquiry_verb::retry_period)
+    return to_caf(failure{ec::invalid_request, "this needs a newer eventd"});
+  if (keeper_.is_full())
+    return to_caf(
+      failure{ec::overloaded, "too many changes wait for the disk"});
+  auto promise = host_.promise<inquiry_answer>();
+  host_.ask_channel(atom::status_v)
+    .then(
+      [this, promise, what = x](const channel_status& channel) mutable {
+        reader_.note_earliest(channel.earliest);
+        auto done = change_failures(what);
+        if (!done) {
+          promise.deliver(to_caf(done.error()));
+          return;
+        }
+        keeper_.answer_when_durable(promise, *done);
+        reports_.on_change();
+        pump();
+      },
+      [promise](const caf::error& why) mutable { promise.deliver(why); });
+  return promise;
 }
 
 } // namespace eventd::actors

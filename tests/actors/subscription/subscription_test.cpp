@@ -1,6 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include "actors/subscription/inheritance.hpp"
 #include "actors/subscription/subscription.hpp"
 
 #include <algorithm>

@@ -1,0 +1,384 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/subscription/channel_reader.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/engine/driver_call.hpp"
+#include "actors/protocol/partition.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// How long one wait at the channel's end lasts. Then it asks again.
+constexpr int64_t await_ms = 30'000;
+
+/// How often it asks for the end while it reads nothing, to update its status.
+constexpr int64_t look_interval_ms = 1'000;
+
+} // namespace
+
+channel_reader::channel_reader(subscription_host& host,
+                               const subscription_spec& spec,
+                               delivery_window& window, cursor_history& history,
+                               failure_tracker& failures, backlog_watch& watch,
+                               report_schedule& reports)
+  : host_(host), spec_(spec), window_(window), history_(history),
+    failures_(failures), watch_(watch), reports_(reports) {
+  filter_.configure(spec.filter);
+  filter_.has_holes = partition_in(spec.channel).has_value();
+}
+
+void channel_reader::configure(bool is_placed, bool was_paused) {
+  if (is_placed)
+    read_elsewhere();
+  if (filter_.configure(spec_.filter))
+    change_filter(was_paused);
+}
+
+void channel_reader::seek(const channel_status& channel, log_offset offset) {
+  if (window_.epoch() != channel.info.epoch)
+    begin_epoch(channel.info.epoch);
+  history_.on_seek(window_.to_cursor(0), window_.touched().value, offset.value);
+  window_.reset(channel.info.epoch, offset);
+  failures_.stop_resending(0, UINT64_MAX);
+  failures_.forget_troubles();
+  filter_.count_again();
+  buffer_.clear();
+  read_elsewhere();
+  end_ = channel.end;
+}
+
+void channel_reader::read_on(int64_t now) {
+  if (reading_)
+    return;
+  if (now < read_backoff_.not_before_ms)
+    return host_.wake_at(read_backoff_.not_before_ms);
+  auto plan = window_.wants_more();
+  if (plan && !damage_.admit(plan->from, plan->events_max, now)) {
+    if (damage_.stop())
+      reports_.on_change();
+    host_.wake_at(damage_.look_ms());
+    plan.reset();
+  }
+  if (!plan || plan->from >= end_) {
+    if (!awaiting_ && (plan || now >= look_again_ms_))
+      await_end(plan.has_value());
+    else if (!awaiting_)
+      host_.wake_at(look_again_ms_);
+    return;
+  }
+  reading_ = true;
+  auto from = plan->from;
+  auto request = filter_.request_for(*plan);
+  if (damage_.offset()) // Exactly up to the damage.
+    request = {from, plan->events_max, request.bytes_max};
+  host_.ask_channel(atom::read_v, std::move(request))
+    .then(
+      [this, asked = *plan, turn = read_turn_](const read_result& read) {
+        reading_ = false;
+        if (turn == read_turn_)
+          on_read(read, asked);
+        host_.pump();
+      },
+      [this, from, turn = read_turn_](const caf::error& why) {
+        reading_ = false;
+        if (turn == read_turn_)
+          on_read_failed(why, from);
+        host_.pump();
+      });
+}
+
+/// The new filter applies to all events that have not been tried. But events
+/// that the index has skipped with the old filter, while the subscription
+/// waited, stay skipped.
+void channel_reader::change_filter(bool was_paused) {
+  window_.drop_untried();
+  if (!awaiting_ || !awaited_)
+    return;
+  awaiting_ = false;
+  ++await_turn_;
+  if (reading_ || was_paused)
+    return;
+  reading_ = true;
+  host_.ask_channel(atom::read_v, read_request{end_, 1, 1, awaited_})
+    .then(
+      [this, from = end_, turn = read_turn_](const read_result& read) {
+        reading_ = false;
+        if (turn == read_turn_) {
+          window_.pass(from, read.batches.empty()
+                               ? read.next
+                               : read.batches.front().first_offset);
+          history_.filter_from = window_.touched().value;
+        }
+        end_ = read.end;
+        host_.pump();
+      },
+      [this](const caf::error&) {
+        reading_ = false;
+        host_.pump();
+      });
+}
+
+void channel_reader::await_end(bool wants_events) {
+  awaiting_ = true;
+  awaited_ = wants_events ? filter_.interest() : nullptr;
+  auto heard = [this, turn = await_turn_] {
+    if (turn == await_turn_)
+      awaiting_ = false;
+    look_again_ms_ = host_.now_ms() + look_interval_ms;
+  };
+  await_request wait{end_, await_ms, awaited_};
+  if (window_.low() < end_)
+    wait.needed = std::max(window_.low(), earliest_);
+  host_.ask_channel(atom::await_v, std::move(wait))
+    .then(
+      [this, heard, wants_events](log_offset now_end) {
+        auto has_grown = std::exchange(end_, now_end) != now_end;
+        if (has_grown)
+          reports_.on_change();
+        auto go_on = [this, heard] {
+          heard();
+          host_.pump();
+        };
+        if (window_.low() < end_ && !(wants_events && has_grown))
+          ask_for_earliest(go_on);
+        else
+          go_on();
+      },
+      [this, heard](const caf::error&) {
+        heard();
+        read_backoff_.on_failure(host_.now_ms());
+        host_.pump();
+      });
+}
+
+void channel_reader::on_read(const read_result& read,
+                             const delivery_window::read_plan& plan) {
+  auto from = plan.from;
+  reports_.on_change();
+  end_ = read.end;
+  if (read.epoch != window_.epoch())
+    return begin_epoch(read.epoch);
+  if (std::exchange(earliest_, read.earliest) != read.earliest)
+    skip_removed(std::min(earliest_, from));
+  // It got no event, but there are more.
+  if (read.batches.empty() && read.next <= from && read.next < read.end)
+    return read_backoff_.on_failure(host_.now_ms());
+  read_backoff_.on_success();
+  if (damage_.offset() == from)
+    clear_damage();
+  else if (damage_.offset() && *damage_.offset() < from)
+    damage_.put_off(host_.now_ms()); // That event's retry will tell.
+  take_read(read, plan);
+}
+
+void channel_reader::take_read(const read_result& read,
+                               const delivery_window::read_plan& plan) {
+  auto errors = filter_.errors();
+  if (auto job = filter_.take(plan, read, window_, buffer_))
+    run_filter(std::move(*job), read);
+  if (filter_.errors() != errors)
+    watch_.on_filter_error(host_.now_ms());
+}
+
+/// It reads nothing until the job has ended, but deliveries go on.
+/// Then it goes on with the same events, which the log may have lost by then.
+void channel_reader::run_filter(filter_job job, const read_result& read) {
+  auto go_on = [this, read, from = job.from](filter_findings found) {
+    filter_.learn(std::move(found));
+    reports_.on_change();
+    auto plan = window_.wants_more();
+    if (plan && plan->from >= from && plan->from < read.next)
+      take_read(read, *plan);
+  };
+  if (!wiring_.compute)
+    return go_on(job.run());
+  reading_ = true;
+  auto done = answer_in<filter_findings>(
+    *host_.self(),
+    [this, go_on, turn = read_turn_](result<filter_findings> found) {
+      reading_ = false;
+      if (!found)
+        read_backoff_.not_before_ms = host_.now_ms() + filter_retry_ms;
+      else if (turn == read_turn_)
+        go_on(std::move(*found));
+      host_.pump();
+    });
+  if (!wiring_.compute(job.steps(), job.bytes(),
+                       [job, done] { done(job.run()); }))
+    done(failure{ec::overloaded});
+}
+
+void channel_reader::on_read_failed(const caf::error& why, log_offset from) {
+  auto failed = from_caf(why);
+  reports_.on_change();
+  if (failed == ec::offset_trimmed && failed.offset.value_or(0) > from.value) {
+    earliest_ = log_offset{*failed.offset};
+    skip_removed(earliest_);
+    ++read_turn_;
+    return;
+  }
+  watch_.on_error(failed.detail.empty() ? std::string{name_of(failed.code)}
+                                        : failed.detail);
+  watch_.on_obstacle(delivery_leg::subscriber,
+                     {ec::internal, watch_.last_error()}, false,
+                     host_.now_ms());
+  if (failed == ec::corrupt_record)
+    damage_.note(log_offset{failed.offset.value_or(from.value)}, from,
+                 host_.now_ms());
+  read_backoff_.on_failure(host_.now_ms());
+}
+
+void channel_reader::clear_damage() {
+  damage_ = {};
+  reports_.on_change();
+}
+
+void channel_reader::begin_epoch(incarnation epoch) {
+  auto lost = window_.waiting();
+  window_.count_skipped(lost);
+  window_.reset(epoch, log_offset{0});
+  buffer_.clear();
+  read_elsewhere();
+  filter_.count_again();
+  forget_epoch();
+  note_loss(lost, loss_by_new_start);
+}
+
+/// The offsets in the list and in the history mean nothing any more.
+void channel_reader::forget_epoch() {
+  failures_.forget_list();
+  failures_.forget_troubles();
+  watch_.oldest.reset();
+  history_ = {};
+  history_.filter_mark = filter_.mark();
+  earliest_ = {};
+}
+
+void channel_reader::read_elsewhere() {
+  ++read_turn_;
+  failures_.resend_from_start();
+  read_backoff_.on_success();
+  clear_damage();
+}
+
+// -- single events ------------------------------------------------------------
+
+event_batch channel_reader::on_fetched(const delivery_step& step,
+                                       const read_result& read, bool may_send) {
+  auto is_current = window_.is_current(step);
+  auto has_event = !read.batches.empty()
+                   && read.batches.front().first_offset == step.offset
+                   && read.epoch == window_.epoch();
+  if (has_event && is_current && may_send) {
+    if (damage_.offset() == step.offset)
+      clear_damage();
+    if (step.is_next_in_line && buffer_.find(step.offset).empty())
+      for (const auto& batch : read.batches)
+        buffer_.add(batch, window_.low());
+    return read.batches.front().slice(0, 1);
+  }
+  if (!has_event && is_current && read.epoch == window_.epoch()
+      && read.next > step.offset) {
+    window_.skip(step);
+    failures_.stop_resending(step.offset.value, step.offset.value + 1);
+    note_loss(1, loss_by_retention);
+    watch_.on_error("the event at offset " + std::to_string(step.offset.value)
+                    + " was removed from the topic before it was delivered");
+  } else {
+    window_.put_back(step, host_.now_ms() + put_back_ms);
+  }
+  if (is_current && window_.epoch() != read.epoch)
+    begin_epoch(read.epoch);
+  return {};
+}
+
+void channel_reader::on_fetch_failed(const delivery_step& step,
+                                     const caf::error& why) {
+  auto is_current = window_.is_current(step);
+  auto is_damaged = from_caf(why) == ec::corrupt_record;
+  window_.put_back(step,
+                   host_.now_ms() + (is_damaged ? damaged_ms : put_back_ms));
+  if (buffer_.first() < step.offset) // It must not count as held.
+    buffer_.clear();
+  if (is_current)
+    on_read_failed(why, step.offset);
+}
+
+/// A cursor has no names, and an attempt to pass a reply on has another event.
+/// If the event cannot be read, it is listed by its offset alone.
+void channel_reader::read_name(log_offset offset, std::function<void()> then) {
+  host_.ask_channel(atom::read_v, read_request{offset, 1, 1})
+    .then(
+      [this, offset, then](const read_result& read) {
+        if (!read.batches.empty() && read.batches[0].first_offset == offset)
+          failures_.name(offset, read.batches[0][0]);
+        then();
+      },
+      [then](const caf::error&) { then(); });
+}
+
+// -- retention ----------------------------------------------------------------
+
+/// A subscription that does not read would not notice that events are removed.
+void channel_reader::ask_for_earliest(std::function<void()> then) {
+  host_.ask_channel(atom::status_v)
+    .then(
+      [this, then](const channel_status& channel) {
+        if (channel.info.epoch == window_.epoch()) {
+          earliest_ = channel.earliest;
+          // A read leaves out the events that the filter does not want.
+          auto plan = window_.wants_more();
+          skip_removed(plan ? std::min(earliest_, plan->from) : earliest_);
+        }
+        then();
+      },
+      [this, then](const caf::error&) {
+        read_backoff_.on_failure(host_.now_ms());
+        then();
+      });
+}
+
+void channel_reader::note_earliest(log_offset earliest) {
+  earliest_ = earliest;
+  skip_removed(std::min(earliest, window_.touched()));
+}
+
+void channel_reader::skip_if_removed(log_offset offset) {
+  if (offset < earliest_)
+    skip_removed(offset + 1);
+}
+
+/// Counts the unfinished events below this offset as lost. Those in the buffer
+/// are still delivered, unless they would have to wait there.
+void channel_reader::skip_removed(log_offset up_to) {
+  if (window_.low() >= up_to)
+    return;
+  if (spec_.paused || window_.gone() || window_.probing()
+      || watch_.is_stopped(host_.now_ms()))
+    buffer_.clear();
+  if (auto lost = window_.on_trimmed(up_to, buffer_.first()); lost > 0) {
+    note_loss(lost, loss_by_retention);
+    watch_.on_error(std::to_string(lost) + " events below offset "
+                    + std::to_string(up_to.value)
+                    + " were removed by retention before they were delivered");
+    failures_.forget_ended();
+  }
+  failures_.stop_resending(0, up_to.value);
+  if (damage_.offset() && *damage_.offset() < up_to)
+    clear_damage();
+}
+
+void channel_reader::note_loss(uint64_t events, std::string_view cause) {
+  if (events == 0)
+    return;
+  watch_.on_loss(events, cause);
+  history_.lost_ms = wiring_.wall_ms();
+  reports_.on_change();
+}
+
+} // namespace eventd::actors

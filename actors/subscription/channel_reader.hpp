@@ -1,0 +1,89 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/subscription/backlog_watch.hpp"
+#include "actors/subscription/failure_tracker.hpp"
+#include "actors/subscription/schedules.hpp"
+#include "actors/subscription/subscription_filter.hpp"
+#include "actors/subscription/subscription_host.hpp"
+
+namespace eventd::actors {
+
+/// Reads a subscription's channel through its filter into the window. It
+/// notices what the channel has lost, and what is damaged.
+class channel_reader {
+public:
+  channel_reader(subscription_host& host, const subscription_spec& spec,
+                 delivery_window& window, cursor_history& history,
+                 failure_tracker& failures, backlog_watch& watch,
+                 report_schedule& reports);
+
+  /// The channel's, as last heard.
+  log_offset end() const { return end_; }
+  log_offset earliest() const { return earliest_; }
+  const subscription_filter& filter() const { return filter_; }
+  const known_damage& damage() const { return damage_; }
+  bool is_reading() const { return reading_; }
+  event_batch find(log_offset offset) const { return buffer_.find(offset); }
+
+  void note_end(log_offset end) { end_ = end; }
+  void note_earliest(log_offset earliest);
+  /// Until a seek, because the cursor is damaged.
+  void stop() { damage_.stop(); }
+  void drop_buffer() { buffer_.clear(); }
+  /// Call it after the spec has changed.
+  void configure(bool is_placed, bool was_paused);
+  void seek(const channel_status& channel, log_offset offset);
+  void forget_epoch();
+  void note_loss(uint64_t events, std::string_view cause);
+  void skip_if_removed(log_offset offset);
+
+  void read_on(int64_t now);
+  /// For an attempt whose event is not in the buffer.
+  /// @returns the event, or none if the window has got the step back
+  event_batch on_fetched(const delivery_step& step, const read_result& read,
+                         bool may_send);
+  void on_fetch_failed(const delivery_step& step, const caf::error& why);
+  void read_name(log_offset offset, std::function<void()> then);
+
+private:
+  void await_end(bool wants_events);
+  void change_filter(bool was_paused);
+  void on_read(const read_result& read, const delivery_window::read_plan& plan);
+  void take_read(const read_result& read,
+                 const delivery_window::read_plan& plan);
+  void run_filter(filter_job job, const read_result& read);
+  void on_read_failed(const caf::error& why, log_offset from);
+  void clear_damage();
+  void read_elsewhere();
+  void begin_epoch(incarnation epoch);
+  void ask_for_earliest(std::function<void()> then);
+  void skip_removed(log_offset up_to);
+
+  subscription_host& host_;
+  const subscription_wiring& wiring_ = host_.wiring();
+  const subscription_spec& spec_;
+  delivery_window& window_;
+  cursor_history& history_;
+  failure_tracker& failures_;
+  backlog_watch& watch_;
+  report_schedule& reports_;
+  event_buffer buffer_;
+  subscription_filter filter_;
+  log_offset end_;
+  log_offset earliest_;
+  bool reading_ = false;
+  /// Grows when reading goes on elsewhere; older answers are not taken.
+  uint64_t read_turn_ = 0;
+  bool awaiting_ = false;
+  /// What that wait is for; null: any event.
+  std::shared_ptr<const event_interest> awaited_;
+  uint64_t await_turn_ = 0;   ///< Grows when a wait is given up.
+  int64_t look_again_ms_ = 0; ///< For the end, when there is no need to read.
+  known_damage damage_;
+  error_backoff read_backoff_;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,239 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/protocol/group_target.hpp"
+#include "actors/protocol/partition.hpp"
+#include "actors/subscription/backlog_watch.hpp"
+#include "actors/subscription/failure_tracker.hpp"
+#include "actors/subscription/schedules.hpp"
+#include "actors/subscription/subscription_host.hpp"
+#include "storage/state/failure_rows.hpp"
+
+namespace eventd::actors {
+
+/// Stores the cursor and the list of failed events, and answers all who wait
+/// for a change to be durable.
+class cursor_keeper {
+public:
+  using inquiry_promise = caf::typed_response_promise<inquiry_answer>;
+  using seek_promise = caf::typed_response_promise<log_offset>;
+
+  cursor_keeper(subscription_host& host, const subscription_spec& spec,
+                delivery_window& window, cursor_history& history,
+                failure_tracker& failures, backlog_watch& watch,
+                report_schedule& reports)
+    : host_(host), spec_(spec), window_(window), history_(history),
+      failures_(failures), watch_(watch), reports_(reports) {}
+
+  /// Whether the place in the channel is durable.
+  bool is_ready() const { return ready_; }
+  bool is_seeking() const { return seeking_.has_value(); }
+  bool is_full() const {
+    return pending_answers_.size() >= pending_answers_max;
+  }
+  /// No attempt is made before.
+  int64_t rests_until_ms() const { return rests_until_ms_; }
+
+  void begin(bool is_durable) {
+    ready_ = is_durable;
+    if (is_durable)
+      commits_.begin_at(window_.version());
+  }
+  void answer_when_durable(const seek_promise& promise, log_offset offset) {
+    seeking_ = {promise, offset, window_.version()};
+  }
+  void answer_when_durable(const inquiry_promise& promise,
+                           inquiry_answer answer) {
+    pending_answers_.push_back({promise, std::move(answer), window_.touch()});
+  }
+
+  void note_receipts(const open_attempt& sent, const std::string& token,
+                     event_fate fate) {
+    // Beyond it, we drop the oldest receipt, and its GROUP reports a timeout.
+    constexpr size_t receipts_max = 16'384;
+    if (fate == event_fate::forgotten)
+      return;
+    if (auto to = group_target_of(sent.url); to && !token.empty())
+      receipts_.push_back({sent.step.offset, std::string{to->group}, token});
+    if (receipts_.size() > receipts_max)
+      receipts_.erase(receipts_.begin());
+    if (fate == event_fate::goes_on)
+      return;
+    for (auto& x : receipts_)
+      if (x.offset == sent.step.offset)
+        x.version = window_.hurry();
+  }
+
+  void commit_changes(int64_t now) {
+    auto version = window_.version();
+    if (version <= commits_.durable())
+      return;
+    auto is_awaited = !rest_promises_.empty() || !pending_answers_.empty()
+                      || seeking_ || !receipts_.empty();
+    auto due_ms = commits_.due_ms(
+      is_awaited, window_.has_only_retried_since(commits_.durable()));
+    if (now < due_ms)
+      return host_.wake_at(due_ms);
+    auto urgent = !rest_promises_.empty() || failures_.has_changes()
+                  || !commits_.has_sent(window_.urgent_version());
+    if (!commits_.may_send(urgent))
+      return;
+    auto here = window_.to_cursor(now);
+    history_.listed = failures_.size();
+    here.history = encode(history_);
+    cursor_commit x{spec_.uid, whole_id(wiring_.info.id), encode(here), urgent};
+    commits_.on_sent(urgent, version, x.cursor.size(), now);
+    if (failures_.has_changes())
+      store_failures(std::move(x), version);
+    else
+      store_cursor(x, version);
+  }
+
+  caf::result<caf::unit_t> rest() {
+    auto promise = host_.promise<caf::unit_t>();
+    rest_promises_.push_back(promise);
+    rests_until_ms_ = host_.now_ms() + rest_ms;
+    rest_deadline_ms_ = host_.now_ms() + rest_ms_max;
+    host_.pump();
+    return promise;
+  }
+
+  void answer_rest(int64_t now, bool is_placed) {
+    if (rest_promises_.empty())
+      return;
+    auto is_durable = !is_placed
+                      || (window_.in_flight() == 0
+                          && commits_.durable() >= window_.version());
+    if (!is_durable && now < rest_deadline_ms_)
+      return host_.wake_at(rest_deadline_ms_);
+    for (auto& x : std::exchange(rest_promises_, {}))
+      x.deliver(caf::unit);
+  }
+
+private:
+  /// Changes of the list that wait to be stored. Past it: `ec::overloaded`.
+  static constexpr size_t pending_answers_max = 256;
+
+  /// A member waits to hear that its event is finished for good.
+  struct receipt {
+    log_offset offset;
+    std::string group;
+    std::string token;
+    uint64_t version = 0; ///< Of the cursor; 0: its reply is still on its way.
+  };
+
+  /// A seek whose place is not durable yet.
+  struct pending_seek {
+    seek_promise promise;
+    log_offset offset;
+    uint64_t version = 0;
+  };
+
+  /// A change of the list of failed events that is not durable yet.
+  struct pending_answer {
+    inquiry_promise promise;
+    inquiry_answer answer;
+    uint64_t version = 0;
+  };
+
+  /// In CAF 0.17, an answer of `unit_t` is an empty message. Only the
+  /// continuation of an untyped request accepts that.
+  template <class Commit>
+  auto ask_to_store(Commit&& x) {
+    return host_.ask(caf::actor_cast<caf::actor>(wiring_.replica),
+                     atom::commit_v, std::forward<Commit>(x));
+  }
+
+  /// They go first: a cursor must not pass an event that the list does not
+  /// have.
+  void store_failures(cursor_commit then, uint64_t version) {
+    struct progress {
+      size_t open = 0;
+      caf::error problem;
+    };
+    auto changes = failures_.take_changes();
+    auto all = std::make_shared<progress>(progress{changes.size(), {}});
+    auto ended = [this, all, then = std::move(then), version] {
+      if (--all->open > 0)
+        return;
+      if (all->problem)
+        on_commit_failed(true, all->problem);
+      else
+        store_cursor(then, version);
+    };
+    for (auto& x : changes)
+      ask_to_store(cursor_commit{storage::failure_row(spec_.uid, x.first),
+                                 whole_id(wiring_.info.id), std::move(x.second),
+                                 &x == &changes.back()})
+        .then([ended] { ended(); },
+              [this, all, ended, number = x.first](const caf::error& why) {
+                failures_.put_back(number);
+                all->problem = why;
+                ended();
+              });
+  }
+
+  void store_cursor(const cursor_commit& x, uint64_t version) {
+    ask_to_store(x).then(
+      [this, urgent = x.urgent, version] {
+        commits_.on_stored(urgent, version);
+        on_committed(version);
+        host_.pump();
+      },
+      [this, urgent = x.urgent](const caf::error& why) {
+        on_commit_failed(urgent, why);
+      });
+  }
+
+  void on_commit_failed(bool was_urgent, const caf::error& why) {
+    commits_.on_failed(was_urgent, host_.now_ms());
+    watch_.on_error("the cursor was not stored: " + from_caf(why).detail);
+    reports_.on_change();
+    host_.pump();
+  }
+
+  void on_committed(uint64_t version) {
+    window_.on_committed(version);
+    std::erase_if(receipts_, [&](const receipt& x) {
+      if (x.version == 0 || x.version > version)
+        return false;
+      host_
+        .ask(wiring_.groups, atom::call_v,
+             group_request{x.group, group_verb::receipt{x.token}})
+        .then([](const group_answer&) {}, [](const caf::error&) {});
+      return true;
+    });
+    std::erase_if(pending_answers_, [version](pending_answer& x) {
+      if (x.version <= version)
+        x.promise.deliver(x.answer);
+      return x.version <= version;
+    });
+    ready_ = true;
+    reports_.on_change();
+    if (seeking_ && version >= seeking_->version) {
+      seeking_->promise.deliver(seeking_->offset);
+      seeking_.reset();
+    }
+  }
+
+  subscription_host& host_;
+  const subscription_wiring& wiring_ = host_.wiring();
+  const subscription_spec& spec_;
+  delivery_window& window_;
+  cursor_history& history_;
+  failure_tracker& failures_;
+  backlog_watch& watch_;
+  report_schedule& reports_;
+  commit_schedule commits_;
+  bool ready_ = false;
+  std::vector<receipt> receipts_;
+  std::vector<pending_answer> pending_answers_;
+  std::optional<pending_seek> seeking_;
+  std::vector<caf::typed_response_promise<caf::unit_t>> rest_promises_;
+  int64_t rests_until_ms_ = 0;
+  int64_t rest_deadline_ms_ = 0;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,354 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/subscription/event_sender.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "actors/channel/lineage.hpp"
+#include "actors/protocol/group_hints.hpp"
+#include "actors/protocol/storage_meter.hpp"
+#include "actors/protocol/workloads.hpp"
+#include "actors/subscription/dead_letter.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// What the dispatcher gets on top of the attempt's own timeout.
+constexpr int64_t answer_grace_ms = 5'000;
+
+/// A group gives back several events at once; they go out again in their order.
+constexpr int64_t regroup_ms = 10;
+
+/// How long a group may keep a request for room, and the pause after an answer
+/// that has brought none.
+constexpr int64_t room_wait_ms = 5'000;
+constexpr int64_t room_pause_ms = 20;
+
+/// Who signs the certificate of the server that a leg leads to; null: that is
+/// not known.
+std::shared_ptr<const std::string> ca_for(const subscription_spec& spec,
+                                          delivery_leg leg) {
+  if (!spec.cas)
+    return nullptr;
+  const auto& x = *spec.cas;
+  const auto* text = leg == delivery_leg::reply         ? &x.reply
+                     : leg == delivery_leg::dead_letter ? &x.dead_letter
+                                                        : &x.subscriber;
+  return {spec.cas, text}; // It lives as long as the spec's.
+}
+
+/// Empty if no reply to this request would be passed on.
+header_list inherited_by_reply(const subscription_spec& spec,
+                               const delivery_request& request) {
+  if (request.leg != delivery_leg::subscriber || spec.reply_uri.empty())
+    return {};
+  auto made = headers_for_reply(request.event[0]);
+  made.insert(made.end(), request.headers.begin(), request.headers.end());
+  return made;
+}
+
+/// A GROUP tells its senders apart by this name.
+std::string name_in_group(const subscription_spec& spec, std::string_view uri) {
+  auto to = group_target_of(uri);
+  return to && !to->is_in(spec.namespace_name)
+           ? spec.namespace_name + ':' + spec.name
+           : spec.name;
+}
+
+} // namespace
+
+void event_sender::make_attempt(const delivery_step& step) {
+  reports_.on_change();
+  if (step.leg == delivery_leg::reply)
+    dispatch(step, window_.at(step).reply);
+  else if (auto event = reader_.find(step.offset); !event.empty())
+    dispatch(step, std::move(event));
+  else
+    fetch(step);
+}
+
+void event_sender::fetch(const delivery_step& step) {
+  // The search for probes has pushed the next events out of the buffer.
+  auto count = step.is_next_in_line ? limits::read_ahead_events_max : 1;
+  host_
+    .ask_channel(atom::read_v,
+                 read_request{step.offset, count, limits::read_ahead_bytes_max})
+    .then(
+      [this, step](const read_result& read) {
+        auto may_send = host_.now_ms() >= keeper_.rests_until_ms();
+        if (auto event = reader_.on_fetched(step, read, may_send);
+            !event.empty())
+          dispatch(step, std::move(event));
+        host_.pump();
+      },
+      [this, step](const caf::error& why) {
+        reader_.on_fetch_failed(step, why);
+        host_.pump();
+      });
+}
+
+/// The lineage and the cause are only stored with an event in a channel. No
+/// subscriber sees them. A member of a group may be a channel.
+bool event_sender::needs_lineage(const delivery_request& x) const {
+  return x.leg != delivery_leg::subscriber || !spec_.reply_uri.empty()
+         || std::holds_alternative<channel_destination>(x.to)
+         || std::holds_alternative<group_destination>(x.to);
+}
+
+delivery_request event_sender::request_for(const delivery_step& step,
+                                           event_batch event) const {
+  const auto& tracked = window_.at(step);
+  delivery_request request;
+  request.namespace_name = spec_.namespace_name;
+  request.leg = step.leg;
+  request.format = spec_.delivery.format;
+  request.event = std::move(event);
+  request.timeout_ms = spec_.delivery.timeout_ms;
+  request.target = step.leg == delivery_leg::subscriber ? spec_.subscriber_uri
+                   : step.leg == delivery_leg::reply    ? spec_.reply_uri
+                                                        : spec_.dead_letter_uri;
+  request.to = wiring_.router.resolve(spec_.namespace_name, request.target);
+  if (step.leg == delivery_leg::reply) {
+    request.headers = tracked.reply_headers;
+  } else if (needs_lineage(request)) {
+    request.headers.push_back(
+      lineage_after(spec_, wiring_.info, step.offset, request.event[0]));
+    request.headers.emplace_back(
+      cause_header,
+      event_cause{step.offset.value, request.event.stored_at.value, key_}
+        .text());
+  }
+  if (step.leg == delivery_leg::dead_letter)
+    request.error = tracked.error;
+  if (step.leg == delivery_leg::subscriber && !spec_.secrets.empty()) {
+    request.secrets = spec_.secrets;
+    request.signed_id = spec_.uid + '_' + std::to_string(window_.epoch().value)
+                        + '_' + std::to_string(step.offset.value);
+    std::ranges::replace(request.signed_id, ' ', '_'); // Before a partition.
+  }
+  request.ca = ca_for(spec_, step.leg);
+  return request;
+}
+
+void event_sender::dispatch(const delivery_step& step, event_batch event) {
+  auto request = request_for(step, std::move(event));
+  if (step.leg == delivery_leg::dead_letter)
+    failures_.trouble_of(step.offset, window_.at(step));
+  auto patience_ms = request.timeout_ms;
+  if (std::holds_alternative<group_destination>(request.to)) {
+    tell_group_about(step, request);
+    patience_ms *= job_extensions_max;
+  }
+  auto id = next_attempt_id_++;
+  auto began_us = host_.now_us();
+  attempts_[id]
+    = {step,
+       request.target,
+       began_us,
+       began_us / 1'000 + patience_ms + answer_grace_ms,
+       inherited_by_reply(spec_, request),
+       step.leg == delivery_leg::reply ? event_batch{} : request.event};
+  if (request.target.empty()) {
+    // The leg's URL was taken away while the event was on it.
+    delivery_outcome none;
+    none.error = "the subscription has no URL for this any more";
+    on_answer(id, none);
+    return;
+  }
+  const auto& receiver = wiring_.router.receiver_of(request.to);
+  host_.ask(receiver, atom::deliver_v, std::move(request))
+    .then(
+      [this, id](delivery_outcome& outcome) {
+        on_answer(id, std::move(outcome));
+        host_.pump();
+      },
+      [this, id](const caf::error& why) {
+        on_no_answer(id, why);
+        host_.pump();
+      });
+}
+
+void event_sender::tell_group_about(const delivery_step& step,
+                                    delivery_request& request) {
+  const auto& tracked = window_.at(step);
+  request.origin = {name_in_group(spec_, request.target), window_.epoch(),
+                    step.offset, step.attempt, tracked.key};
+  request.origin.shard = wiring_.info.shard;
+  request.origin.term = wiring_.map->lead_term(wiring_.info.shard);
+  request.flow = {tracked.is_suspect && step.leg != delivery_leg::dead_letter,
+                  spec_.max_in_flight, window_.backlog_for(step)};
+}
+
+/// The events of one member can fill the window while another has none.
+void event_sender::ask_for_room(int64_t now) {
+  if (asks_for_room_ || !wiring_.groups || !window_.is_full())
+    return;
+  auto to = group_target_of(spec_.subscriber_uri);
+  if (!to || to->mode == group_mode::exclusive)
+    return;
+  if (now < ask_again_ms_)
+    return host_.wake_at(ask_again_ms_);
+  auto has_own_window = spec_.max_in_flight != window_of_members;
+  group_request x{std::string{to->group},
+                  group_verb::room{name_in_group(spec_, spec_.subscriber_uri),
+                                   room_wait_ms, has_own_window}};
+  asks_for_room_ = true;
+  host_.ask(wiring_.groups, atom::call_v, std::move(x))
+    .then(
+      [this](const group_answer& answer) {
+        asks_for_room_ = false;
+        window_.excuse(answer.after);
+        if (window_.is_full())
+          ask_again_ms_ = host_.now_ms() + room_pause_ms;
+        host_.pump();
+      },
+      [this](const caf::error&) {
+        // The attempts tell of the same error, unless the node is an older one.
+        asks_for_room_ = false;
+        ask_again_ms_ = host_.now_ms() + put_back_ms;
+        host_.pump();
+      });
+}
+
+void event_sender::on_answer(uint64_t attempt_id, delivery_outcome outcome) {
+  auto entry = attempts_.find(attempt_id);
+  if (entry == attempts_.end())
+    return; // It was not waited for any more.
+  auto sent = std::move(entry->second);
+  attempts_.erase(entry);
+  // An answer that a poller may never have got is no reason to give up.
+  if (outcome.hints.is_unconfirmed
+      && window_.spare(sent.step, host_.now_ms())) {
+    watch_.on_error(describe(sent.url, outcome));
+    reports_.on_change();
+    return;
+  }
+  if (auto member = outcome.hints.busy_member)
+    return window_.park(sent.step, *member);
+  auto ended_us = host_.now_us();
+  ++wiring_.stats->deliveries;
+  wiring_.stats->delivery_duration.record(
+    static_cast<uint64_t>(std::max<int64_t>(ended_us - sent.began_us, 0)));
+  if (!sent.inherited.empty() && !outcome.reply.empty())
+    replies_.mark(whole_name(spec_.uid), sent.inherited, outcome, sent.event);
+  if (outcome.hints.is_broken)
+    window_.suspect(sent.step, false);
+  auto has_failed = window_.is_current(sent.step)
+                    && window_.is_failure(sent.step.leg, outcome);
+  if (has_failed)
+    failures_.note_failure(sent, outcome, wiring_.wall_ms());
+  watch_.on_outcome(sent.step.leg);
+  auto fate = window_.on_outcome(sent.step, outcome, ended_us / 1'000,
+                                 static_cast<uint32_t>(random_() % 1'001));
+  note_fate(sent, outcome.receipt, fate);
+  if (has_failed) {
+    ++wiring_.stats->deliveries_failed;
+    watch_.on_error(describe(sent.url, outcome));
+    if (sent.step.leg == delivery_leg::subscriber
+        && !outcome.reply_error.empty())
+      warn_of_reply();
+  }
+  if (fate == event_fate::dead_lettered)
+    ++wiring_.stats->dead_letters;
+  if (has_failed && window_.health(delivery_leg::subscriber).seems_down())
+    reader_.drop_buffer();
+  if (has_failed)
+    reader_.skip_if_removed(sent.step.offset);
+  reports_.on_change();
+}
+
+/// Said once: a subscriber mostly makes all its replies the same way.
+void event_sender::warn_of_reply() {
+  if (std::exchange(warned_of_reply_, true) || !wiring_.warn)
+    return;
+  wiring_.warn(
+    "subscription " + key_ + ": " + watch_.last_error()
+    + "; each event with such a reply becomes a dead letter or is given up");
+}
+
+void event_sender::on_no_answer(uint64_t attempt_id, const caf::error& why) {
+  auto entry = attempts_.find(attempt_id);
+  if (entry == attempts_.end())
+    return;
+  const auto& sent = entry->second;
+  auto lost = from_caf(why);
+  if (is_loss_of_member(lost) && window_.suspect(sent.step)) {
+    delivery_outcome none;
+    none.error = lost.detail;
+    none.hints.is_of_one_member = true;
+    return on_answer(attempt_id, std::move(none));
+  }
+  // Otherwise the event is not to blame, so nothing is counted.
+  if (why != ec::no_responders)
+    watch_.on_error(lost.detail);
+  // These last until somebody acts, so the subscription must not look well.
+  auto is_broken = lost.reason == workload_is_broken;
+  if ((is_broken || is_over_quota(lost)) && window_.is_current(sent.step)) {
+    ++history_.failures_in_row;
+    history_.last_status = is_broken ? 503 : 507;
+  }
+  auto is_to_group = group_target_of(sent.url).has_value();
+  watch_.on_obstacle(sent.step.leg, lost, is_to_group, host_.now_ms());
+  if (is_to_group)
+    window_.hold(sent.step,
+                 host_.now_ms()
+                   + (why == ec::no_responders ? regroup_ms : put_back_ms));
+  else
+    window_.put_back(sent.step, host_.now_ms() + put_back_ms);
+  reader_.skip_if_removed(sent.step.offset);
+  attempts_.erase(entry);
+  reports_.on_change();
+}
+
+void event_sender::note_fate(const open_attempt& sent, const std::string& token,
+                             event_fate fate) {
+  keeper_.note_receipts(sent, token, fate);
+  if (failures_.note_fate(sent, fate, reader_.earliest()))
+    reader_.read_name(sent.step.offset, [this] { host_.pump(); });
+  if (fate == event_fate::given_up)
+    ++wiring_.stats->undelivered;
+}
+
+void event_sender::give_up_waiting(int64_t now) {
+  while (!attempts_.empty() && attempts_.begin()->second.deadline_ms <= now) {
+    delivery_outcome none;
+    none.error = "no answer within the timeout";
+    on_answer(attempts_.begin()->first, none);
+  }
+}
+
+/// Ends the attempts of an event that has failed some.
+result<void> event_sender::give_up(log_offset offset) {
+  const auto& event = *window_.find(offset);
+  if (event.attempts == 0) // It is on its way to the dead letter sink.
+    return {};
+  if (event.in_flight) {
+    auto open = std::ranges::find_if(attempts_, [&](const auto& x) {
+      return x.second.step.offset == offset
+             && window_.is_current(x.second.step);
+    });
+    if (open == attempts_.end())
+      return failure{ec::not_leader, "the event is being read for an attempt"};
+    window_.put_back(open->second.step, host_.now_ms());
+    attempts_.erase(open);
+  }
+  const auto& cause = failures_.trouble_of(offset, event).cause;
+  delivery_outcome last;
+  last.status = event.last_status;
+  last.body = cause.answer;
+  last.error = "given up on request";
+  open_attempt sent;
+  sent.step.offset = offset;
+  sent.step.leg = event.leg;
+  auto fate = window_.give_up(offset, last, host_.now_ms());
+  note_fate(sent, {}, fate);
+  failures_.forget_ended();
+  return {};
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,69 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <random>
+
+#include "actors/subscription/channel_reader.hpp"
+#include "actors/subscription/cursor_keeper.hpp"
+#include "actors/subscription/inheritance.hpp"
+
+namespace eventd::actors {
+
+/// Makes the attempts that the window asks for, and tells it how they ended.
+class event_sender {
+public:
+  event_sender(subscription_host& host, const subscription_spec& spec,
+               delivery_window& window, cursor_history& history,
+               failure_tracker& failures, backlog_watch& watch,
+               report_schedule& reports, channel_reader& reader,
+               cursor_keeper& keeper)
+    : host_(host), spec_(spec), window_(window), history_(history),
+      failures_(failures), watch_(watch), reports_(reports), reader_(reader),
+      keeper_(keeper) {}
+
+  void make_attempt(const delivery_step& step);
+  void ask_for_room(int64_t now);
+  void give_up_waiting(int64_t now);
+  void wake_at_deadline() {
+    if (!attempts_.empty())
+      host_.wake_at(attempts_.begin()->second.deadline_ms);
+  }
+  result<void> give_up(log_offset offset);
+  void on_new_spec() { warned_of_reply_ = false; }
+
+private:
+  void fetch(const delivery_step& step);
+  delivery_request request_for(const delivery_step& step,
+                               event_batch event) const;
+  bool needs_lineage(const delivery_request& x) const;
+  void dispatch(const delivery_step& step, event_batch event);
+  void tell_group_about(const delivery_step& step, delivery_request& request);
+  void on_answer(uint64_t attempt_id, delivery_outcome outcome);
+  void warn_of_reply();
+  void on_no_answer(uint64_t attempt_id, const caf::error& why);
+  void note_fate(const open_attempt& sent, const std::string& token,
+                 event_fate fate);
+
+  subscription_host& host_;
+  const subscription_wiring& wiring_ = host_.wiring();
+  const subscription_spec& spec_;
+  delivery_window& window_;
+  cursor_history& history_;
+  failure_tracker& failures_;
+  backlog_watch& watch_;
+  report_schedule& reports_;
+  channel_reader& reader_;
+  cursor_keeper& keeper_;
+  std::string key_ = spec_.namespace_name + '/' + spec_.name;
+  std::minstd_rand random_{static_cast<uint32_t>(wiring_.seed)};
+  reply_marker replies_;
+  bool warned_of_reply_ = false; ///< Since the last change of the spec.
+  std::map<uint64_t, open_attempt> attempts_; ///< Bounded by the window.
+  uint64_t next_attempt_id_ = 0;
+  bool asks_for_room_ = false;
+  int64_t ask_again_ms_ = 0; ///< For room, after an answer that brought none.
+};
+
+} // namespace eventd::actors

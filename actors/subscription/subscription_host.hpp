@@ -1,0 +1,80 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+
+#include "actors/protocol/error.hpp"
+#include "actors/subscription/subscription.hpp"
+
+namespace eventd::actors {
+
+/// What the parts of a subscription need of the actor that they run in: its
+/// clock, its timers and its requests.
+class subscription_host {
+public:
+  subscription_host(subscription_self_actor::pointer self,
+                    subscription_wiring wiring, std::function<void()> pump)
+    : self_(self), wiring_(std::move(wiring)), pump_(std::move(pump)) {}
+
+  subscription_self_actor::pointer self() const { return self_; }
+  const subscription_wiring& wiring() const { return wiring_; }
+  /// Begins the next round. A part calls it when it has taken an answer.
+  void pump() const { pump_(); }
+
+  template <class Actor, class... Ts>
+  auto ask(const Actor& whom, Ts&&... xs) {
+    return self_->request(whom, caf::infinite, std::forward<Ts>(xs)...);
+  }
+  template <class... Ts>
+  auto ask_channel(Ts&&... xs) {
+    return ask(wiring_.channel, std::forward<Ts>(xs)...);
+  }
+  template <class T>
+  auto promise() {
+    return self_->make_response_promise<T>();
+  }
+
+  int64_t now_us() const {
+    return std::chrono::duration_cast<std::chrono::microseconds>(
+             self_->clock().now().time_since_epoch())
+      .count();
+  }
+  int64_t now_ms() const { return now_us() / 1'000; }
+
+  void wake_at(int64_t at_ms) {
+    // CAF's timers cannot be taken back: one that fires earlier will do.
+    auto has_timer
+      = [&] { return !ticks_.empty() && *ticks_.begin() <= at_ms; };
+    if (has_timer()) // The usual case does not read the clock.
+      return;
+    auto now = now_ms();
+    at_ms = std::clamp(at_ms, now + 1, now + timer_max_ms);
+    if (has_timer())
+      return;
+    ticks_.insert(at_ms);
+    self_->delayed_send(self_, std::chrono::milliseconds(at_ms - now),
+                        atom::tick_v);
+  }
+
+  void on_tick() {
+    ticks_.erase(ticks_.begin(), ticks_.upper_bound(now_ms()));
+    pump_();
+  }
+
+private:
+  /// No timer is longer: a sleeping subscription looks around now and then, and
+  /// a timer that is out of date does not keep an ended actor's memory for
+  /// long.
+  static constexpr int64_t timer_max_ms = 60'000;
+
+  subscription_self_actor::pointer self_;
+  subscription_wiring wiring_;
+  std::function<void()> pump_;
+  std::set<int64_t> ticks_; ///< When the timers fire.
+};
+
+} // namespace eventd::actors

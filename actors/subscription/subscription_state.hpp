@@ -1,0 +1,66 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include "actors/subscription/event_sender.hpp"
+
+namespace eventd::actors {
+
+/// Follows one channel for one subscriber. It finds its place in the channel,
+/// takes requests, and lets the parts carry out what `delivery_window` decides.
+class subscription_state {
+public:
+  subscription_state(subscription_self_actor::pointer self,
+                     subscription_wiring wiring, subscription_spec spec)
+    : host_(self, std::move(wiring), [this] { pump(); }),
+      spec_(std::move(spec)) {}
+  subscription_self_actor::behavior_type make_behavior();
+
+private:
+  using inquiry_promise = cursor_keeper::inquiry_promise;
+
+  void start();
+  void load_failures();
+  void load_cursor();
+  void on_cursor(const std::string& bytes, const channel_status& channel);
+  void resolve_start(const channel_status& channel);
+  void begin(const cursor& from, bool is_durable);
+  void start_again(const caf::error& why);
+  void note_filter();
+  void pump();
+  std::string_view paused_reason() const;
+  subscription_status status() const;
+  void report_changes(int64_t now);
+  void date_oldest();
+  void configure(subscription_spec changed);
+  caf::result<log_offset> seek(log_offset offset);
+  void seek_in(const channel_status& channel, log_offset offset,
+               cursor_keeper::seek_promise promise);
+  caf::result<inquiry_answer> inquire(const inquiry_request& x);
+  void answer_with_names(inquiry_promise promise, const inquiry_request& x);
+  result<inquiry_answer> change_failures(const inquiry_request& x);
+
+  subscription_host host_;
+  const subscription_wiring& wiring_ = host_.wiring();
+  subscription_spec spec_;
+  delivery_window window_;
+  cursor_history history_;
+  failure_tracker failures_{window_, history_};
+  backlog_watch watch_;
+  report_schedule reports_;
+  channel_reader reader_{host_,     spec_,  window_, history_,
+                         failures_, watch_, reports_};
+  cursor_keeper keeper_{host_,     spec_,  window_, history_,
+                        failures_, watch_, reports_};
+  event_sender sender_{host_,  spec_,    window_, history_, failures_,
+                       watch_, reports_, reader_, keeper_};
+
+  bool starting_ = false; ///< The cursor and the channel's end are asked for.
+  bool placed_ = false;   ///< `window_` stands at a place in the channel.
+  bool checks_seek_ = false; ///< Its offset may not be in the channel.
+  bool is_dating_ = false;   ///< The oldest event is read for its time.
+  error_backoff start_backoff_;
+};
+
+} // namespace eventd::actors
