@@ -65,7 +65,7 @@ public:
 
   /// Starts the container, and sets the instance's `child`. It gives up if the
   /// instance has to end. Whatever it returns, `remove` must follow.
-  /// @errors with Kubernetes' reason as the field
+  /// @errors with Kubernetes' word as the `reason`
   task<result<void>> start(instance& x);
 
   /// Sends SIGTERM, or SIGKILL if SIGTERM would have no effect.
