@@ -23,7 +23,8 @@
 #include "storage/model/bytes.hpp"
 #include "storage/model/calendar.hpp"
 #include "storage/model/limits.hpp"
-#include "storage/rocks/file_check.hpp"
+#include "storage/rocks/frame_check.hpp"
+#include "storage/rocks/table_rows.hpp"
 #include "storage/state/lone_shard.hpp"
 
 namespace eventd::runtime {

@@ -25,7 +25,7 @@
 #include "runtime/net/clock.hpp"
 #include "runtime/net/url.hpp"
 #include "runtime/node/file_limit.hpp"
-#include "runtime/observe/expiry.hpp"
+#include "runtime/observe/metrics.hpp"
 #include "runtime/schedule/scheduler.hpp"
 #include "storage/raft/server_id.hpp"
 #include "storage/rocks/set_aside.hpp"

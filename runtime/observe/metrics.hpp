@@ -15,6 +15,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include <openssl/types.h>
+
 #include "actors/protocol/messages.hpp"
 #include "actors/protocol/sources.hpp"
 #include "actors/protocol/stats.hpp"
@@ -154,5 +156,11 @@ std::string render_not_ready();
 
 /// A label's value with backslash, quote and line end escaped.
 std::string escape_label(std::string_view text);
+
+/// Adds when the first certificate of a context's own chain expires, and when
+/// the first of the authorities does that it trusts. Threads: any.
+/// @param context may be null
+void add_expiry(certificate_ends& out, SSL_CTX* context, const std::string& own,
+                const std::string& trusted);
 
 } // namespace eventd::runtime

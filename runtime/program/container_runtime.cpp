@@ -14,8 +14,8 @@
 
 #include "actors/kind/workloads/workload_spec.hpp"
 #include "actors/text/parsing.hpp"
-#include "runtime/program/container_process.hpp"
 #include "runtime/program/instance_files.hpp"
+#include "runtime/program/instance_probes.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {

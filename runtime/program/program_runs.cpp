@@ -17,7 +17,7 @@
 #include "actors/kind/workloads/workload_spec.hpp"
 #include "runtime/access/token_file.hpp"
 #include "runtime/program/instance_files.hpp"
-#include "runtime/program/port_probe.hpp"
+#include "runtime/program/instance_probes.hpp"
 #include "runtime/program/program_launch.hpp"
 
 namespace eventd::runtime {

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 #include "runtime/http/http_session.hpp"
-#include "runtime/observe/expiry.hpp"
+#include "runtime/observe/metrics.hpp"
 #include "runtime/rest/routes.hpp"
 
 /// Health, metrics and version.

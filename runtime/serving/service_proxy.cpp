@@ -3,23 +3,97 @@
 //
 // Passes a request on to a Service, and its answer back.
 
+#include <set>
+
+#include "runtime/cloudevents/text.hpp"
 #include "runtime/http/http_session.hpp"
-#include "runtime/serving/proxy_headers.hpp"
 #include "runtime/serving/routes.hpp"
+#include "storage/model/ascii.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::runtime {
 
 namespace {
 
+using header_names = std::set<std::string, std::less<>>;
+
+/// Returns the names of the headers that concern only one connection, in lower
+/// case (RFC 9110 7.6.1).
+template <class Fields>
+header_names names_for_one_hop(const Fields& fields) {
+  header_names made{"connection",
+                    "keep-alive",
+                    "proxy-authenticate",
+                    "proxy-authorization",
+                    "proxy-connection",
+                    "te",
+                    "trailer",
+                    "transfer-encoding",
+                    "upgrade"};
+  for (const auto& x : fields)
+    if (ascii::iequals(x.name, "connection"))
+      for (std::string_view list = x.value; !list.empty();)
+        made.insert(ascii::lower(cloudevents::trimmed(take_word(list, ','))));
+  return made;
+}
+
+/// A page that was opened with a token in its URL names that URL as `Referer`.
+bool is_credential(std::string_view name, std::string_view value) {
+  return name == "authorization" || name == "sec-websocket-protocol"
+         || name.starts_with("impersonate-")
+         || (name == "referer" && value.find("access_token=") != value.npos);
+}
+
+/// Returns the headers that the Service gets.
+std::vector<actors::http_header> headers_for_service(http_session& session) {
+  std::span<const cloudevents::field> fields = session.fields();
+  const auto& caller = *session.caller();
+  // On a node that checks nobody, credentials can only be for the Service.
+  auto is_checked = caller.is_checked();
+  auto dropped = names_for_one_hop(fields);
+  // A Service must be able to trust those that eventd writes.
+  dropped.insert({"content-length", "expect", "host", "forwarded",
+                  "x-forwarded-host", "x-forwarded-proto", "kn-namespace"});
+  std::string host{session.host()};
+  std::vector<actors::http_header> made{{"Host", host}};
+  std::string senders;
+  for (const auto& x : fields) {
+    auto name = ascii::lower(x.name);
+    if (name == "x-forwarded-for")
+      senders.append(x.value).append(", ");
+    else if (!dropped.contains(name) && !name.starts_with("eventd-")
+             && !(is_checked && is_credential(name, x.value)))
+      made.push_back({std::string{x.name}, std::string{x.value}});
+  }
+  made.push_back({"X-Forwarded-For", senders.append(caller.address())});
+  made.push_back({"X-Forwarded-Host", host});
+  auto is_tls = session.socket()->tls() != nullptr;
+  made.push_back({"X-Forwarded-Proto", is_tls ? "https" : "http"});
+  return made;
+}
+
+/// Returns the headers of the Service's answer that the client gets.
+/// @param keeps_length true if the answer tells the length of a body that it
+///   does not have
+std::vector<actors::http_header>
+headers_for_client(std::vector<actors::http_header> headers,
+                   bool keeps_length) {
+  auto dropped = names_for_one_hop(headers);
+  dropped.insert("date"); // The gateway writes its own.
+  if (!keeps_length)
+    dropped.insert("content-length");
+  std::erase_if(headers, [&](const actors::http_header& x) {
+    return dropped.contains(ascii::lower(x.name));
+  });
+  return headers;
+}
+
 actors::proxied_request request_for_service(http_session& session,
                                             std::string_view body) {
-  const auto& caller = *session.caller();
-  proxy_client client{session.host(), caller.address(),
-                      session.socket()->tls() != nullptr, caller.is_checked()};
-  actors::proxied_request made{
-    std::string{session.method()}, std::string{session.target()},
-    headers_for_service(session.fields(), client), std::string{body}};
-  if (client.is_checked) {
+  actors::proxied_request made{std::string{session.method()},
+                               std::string{session.target()},
+                               headers_for_service(session), std::string{body}};
+  if (session.caller()->is_checked()) {
     // The session has taken the token out of this query.
     const auto& asked = session.request();
     made.target = asked.path;

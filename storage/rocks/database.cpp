@@ -4,6 +4,7 @@
 #include "storage/rocks/database.hpp"
 
 #include <array>
+#include <filesystem>
 #include <mutex>
 
 #include <rocksdb/db.h>
@@ -289,6 +290,36 @@ bool write_batch::empty() const {
 }
 void write_batch::clear() {
   impl_->rows.Clear();
+}
+
+/// RocksDB's own `Checkpoint` would copy and sync the write-ahead log, which
+/// delays publishers and needs room on the disk. Links need neither.
+result<std::vector<std::pair<std::string, uint64_t>>>
+database::checkpoint(const std::string& folder) {
+  auto& db = *impl_->db;
+  if (auto s = db.DisableFileDeletions(); !s.ok())
+    return failure_of(s, db.GetName());
+  rocksdb::LiveFilesStorageInfoOptions options;
+  options.wal_size_for_flush = UINT64_MAX;
+  std::vector<rocksdb::LiveFileStorageInfo> live;
+  auto s = db.GetLiveFilesStorageInfo(options, &live);
+  std::vector<std::pair<std::string, uint64_t>> files;
+  for (const auto& x : live) {
+    if (!s.ok())
+      break;
+    auto name = std::filesystem::path{x.relative_filename}.filename().string();
+    auto to = (std::filesystem::path{folder} / name).string();
+    s = x.replacement_contents.empty()
+          ? db.GetEnv()->LinkFile(x.directory + '/' + name, to)
+          : rocksdb::WriteStringToFile(db.GetEnv(), x.replacement_contents, to);
+    auto size = impl_->logs->stored_bytes(name).value_or(x.size);
+    files.emplace_back(std::move(name), size);
+  }
+  if (auto enabled = db.EnableFileDeletions(false); s.ok())
+    s = enabled;
+  if (!s.ok())
+    return failure_of(s, folder);
+  return files;
 }
 
 } // namespace eventd::storage

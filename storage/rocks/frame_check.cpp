@@ -198,4 +198,9 @@ result<void> check_frames(rocksdb::FileSystem& files, const std::string& dir,
   return {};
 }
 
+result<void> check_logs(const std::string& folder,
+                        const std::map<std::string, uint64_t>& sizes) {
+  return check_frames(*rocksdb::FileSystem::Default(), folder, sizes);
+}
+
 } // namespace eventd::storage

@@ -39,4 +39,9 @@ result<void> check_frames(rocksdb::FileSystem& files, const std::string& dir,
 bool each_record(std::string_view bytes,
                  const std::function<void(const std::string&)>& take);
 
+/// Calls `check_frames` for a checkpoint, whose logs may be growing: `sizes`
+/// has those that `database::checkpoint` returned.
+result<void> check_logs(const std::string& folder,
+                        const std::map<std::string, uint64_t>& sizes);
+
 } // namespace eventd::storage

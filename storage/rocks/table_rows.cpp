@@ -5,13 +5,17 @@
 
 #include <algorithm>
 #include <array>
+#include <memory>
 #include <utility>
 #include <vector>
 
+#include <rocksdb/iterator.h>
+#include <rocksdb/sst_file_reader.h>
 #include <rocksdb/table.h>
 
 #include "storage/codec/entry.hpp"
 #include "storage/model/bytes.hpp"
+#include "storage/rocks/failure_of.hpp"
 
 namespace rocksdb {
 
@@ -108,6 +112,30 @@ size_t each_table_row(std::string_view bytes, bool is_log,
     bytes.remove_prefix(x.bytes);
   }
   return sound_bytes;
+}
+
+/// The checksums of the blocks are not enough: a read corrects them if only
+/// values are damaged (block_seal.hpp).
+result<void> check_table(const std::string& path) {
+  rocksdb::SstFileReader table{rocksdb::Options{}};
+  if (auto s = table.Open(path); !s.ok())
+    return failure_of(s, path);
+  if (!table.GetTableProperties())
+    return failure{ec::corrupt_store, path + ": its properties cannot be read"};
+  auto is_log
+    = table.GetTableProperties()->column_family_name.starts_with("log-");
+  rocksdb::ReadOptions options;
+  options.fill_cache = false;
+  options.ignore_range_deletions = true; // See database_cursor.cpp.
+  std::unique_ptr<rocksdb::Iterator> rows{table.NewIterator(options)};
+  for (rows->SeekToFirst(); rows->Valid(); rows->Next()) {
+    auto value = rows->value().ToStringView();
+    if (is_log ? !decode_record(value) : !open_row(value))
+      return failure{ec::corrupt_store, path + ": a value fails its checksum"};
+  }
+  if (auto s = rows->status(); !s.ok())
+    return failure_of(s, path);
+  return {};
 }
 
 } // namespace eventd::storage

@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "storage/model/error.hpp"
+
 namespace eventd::storage {
 
 /// One version of a row, as it stands in a file.
@@ -24,5 +26,10 @@ struct table_row {
 /// @returns how many bytes were blocks without damage
 size_t each_table_row(std::string_view bytes, bool is_log,
                       const std::function<void(const table_row&)>& take);
+
+/// Checks every block and every value of a table file. It reads the file,
+/// because the database may answer from its memory. Threads: any. Blocks.
+/// @errors `ec::corrupt_store` naming the file, `ec::io_error`
+result<void> check_table(const std::string& path);
 
 } // namespace eventd::storage

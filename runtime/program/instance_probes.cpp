@@ -1,10 +1,14 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/program/port_probe.hpp"
+#include "runtime/program/instance_probes.hpp"
 
 #include <algorithm>
+#include <csignal>
+#include <cstdlib>
+#include <fstream>
 #include <optional>
+#include <sstream>
 #include <string>
 
 #include <boost/asio/read.hpp>
@@ -12,13 +16,51 @@
 
 #include "runtime/net/deadline.hpp"
 #include "runtime/net/request_head.hpp"
-#include "runtime/program/container_process.hpp"
 
 namespace eventd::runtime {
 
 using namespace std::chrono_literals;
 
 namespace {
+
+constexpr int proc_hex = 16;
+
+std::ifstream open_proc_file(pid_t process, const std::string& name) {
+  return std::ifstream{"/proc/" + std::to_string(process) + '/' + name};
+}
+
+/// Reads a table of proc_net(5), in which the listeners come first.
+bool has_listener(std::ifstream& table, uint16_t port) {
+  std::string line;
+  std::getline(table, line);
+  while (std::getline(table, line)) {
+    std::string number;
+    std::string local;
+    std::string remote;
+    std::string state;
+    std::istringstream{line} >> number >> local >> remote >> state;
+    auto colon = local.find(':');
+    if (state != "0A" || colon == local.npos)
+      return false;
+    auto host = local.substr(0, colon);
+    auto is_loopback = host.ends_with("0100007F")
+                       || host == "00000000000000000000000001000000";
+    if (!is_loopback
+        && std::strtol(local.c_str() + colon + 1, nullptr, proc_hex) == port)
+      return true;
+  }
+  return false;
+}
+
+/// Whether the container listens on the port, and not only on its loopback
+/// address. Returns none if eventd cannot see the process.
+std::optional<bool> listens_in_container(pid_t process, uint16_t port) {
+  auto v4 = open_proc_file(process, "net/tcp");
+  if (!v4)
+    return std::nullopt;
+  auto v6 = open_proc_file(process, "net/tcp6");
+  return has_listener(v4, port) || has_listener(v6, port);
+}
 
 constexpr auto probe_timeout = 5s;
 
@@ -121,6 +163,30 @@ task<> await_listening(std::shared_ptr<instance> x, slow_work& work) {
     auto pause = std::clamp<duration>((now - begin) / share, least, 2s);
     co_await x->changed->wait_for(is_over, now + pause);
   }
+}
+
+bool would_die_of_sigterm(pid_t process) {
+  auto status = open_proc_file(process, "status");
+  std::string threads;
+  for (std::string word; status >> word;) {
+    if (word == "Threads:")
+      status >> threads;
+    if ((word == "SigBlk:" || word == "SigIgn:" || word == "SigCgt:")
+        && status >> word
+        && (std::strtoull(word.c_str(), nullptr, proc_hex)
+            & (1ULL << (SIGTERM - 1)))
+             != 0)
+      return false;
+  }
+  // A process that waits in sigwait(3) looks the same. That is what an init
+  // process with children does, and a server with threads, but no shell.
+  std::string name;
+  std::getline(open_proc_file(process, "cmdline"), name, '\0');
+  auto children
+    = open_proc_file(process, "task/" + std::to_string(process) + "/children");
+  std::string child;
+  return threads == "1"
+         && (name.ends_with("sh") || (children && !(children >> child)));
 }
 
 } // namespace eventd::runtime
