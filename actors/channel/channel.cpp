@@ -152,7 +152,7 @@ void channel_state::free_idle_memory() {
 
 /// A tick comes when this time is over, a grain later at most, or before.
 void channel_state::tick_in(int64_t wait_ms) {
-  auto now = steady_ms();
+  auto now = clock_ms(self_);
   auto at = (now + wait_ms + tick_grain_ms - 1) / tick_grain_ms * tick_grain_ms;
   if (!ticks_.empty() && ticks_.back() <= at)
     return;
@@ -194,7 +194,7 @@ int64_t channel_state::next_tick_ms(int64_t now_ms) const {
 }
 
 void channel_state::tick() {
-  auto now = steady_ms();
+  auto now = clock_ms(self_);
   bool due = false;
   for (; !ticks_.empty() && ticks_.back() <= now; due = true)
     ticks_.pop_back();
@@ -233,7 +233,7 @@ void channel_state::check_retention() {
   // Without any limit there is nothing to look for.
   bool limited = every != 0 || settings_.retention_age_ms != 0;
   retention_due_ms_
-    = steady_ms()
+    = clock_ms(self_)
       + std::clamp(limited ? every : retention_check_ms_max,
                    retention_check_ms_min, retention_check_ms_max);
   if (start_ == end_ || !limited)

@@ -26,6 +26,7 @@
 #include "actors/channel/memory_log.hpp"
 #include "actors/channel/source_claims.hpp"
 #include "actors/cluster/shard_map.hpp"
+#include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
 #include "storage/log/clock_steps.hpp"
@@ -204,7 +205,6 @@ private:
   channel_status standing() const;
   void report(bool at_once);
   log_time log_now() const;
-  int64_t steady_ms() const;
   void begin_clocks(const channel_place& place);
   log_time wall_now(log_offset first);
   void keep_clock_steps();

@@ -142,7 +142,7 @@ append_result channel_state::place_part(request& x,
 
 /// @returns whether any of its events is new
 bool channel_state::place_events(request& x) {
-  published_ms_ = steady_ms();
+  published_ms_ = clock_ms(self_);
   auto now = clock_.now(published_ms_);
   boost::container::small_vector<fingerprint, 64> room(x.batch.size());
   std::span prints{room.data(), room.size()};

@@ -92,7 +92,7 @@ void channel_state::when_sure(caf::typed_response_promise<T> promise,
 void channel_state::answer_read(
   read_request x, caf::typed_response_promise<read_result> promise) {
   // First of all, so that unwanted events may have left retention.
-  auto is_indexed = x.wanted && index_.keep(*x.wanted, steady_ms());
+  auto is_indexed = x.wanted && index_.keep(*x.wanted, clock_ms(self_));
   if (is_indexed) {
     x.from = index_.first(*x.wanted, x.from);
     x.events_max = index_.span(*x.wanted, x.from, x.events_max);
@@ -187,7 +187,7 @@ caf::result<log_offset> channel_state::await(const await_request& x) {
 
 void channel_state::answer_await(
   const await_request& x, caf::typed_response_promise<log_offset> promise) {
-  auto is_indexed = x.wanted && index_.keep(*x.wanted, steady_ms());
+  auto is_indexed = x.wanted && index_.keep(*x.wanted, clock_ms(self_));
   auto next = is_indexed ? index_.first(*x.wanted, x.seen) : x.seen;
   if (end_ > next || x.wait_ms <= 0 || x.needed.value_or(start_) < start_) {
     promise.deliver(end_);
@@ -199,7 +199,7 @@ void channel_state::answer_await(
     return;
   }
   auto wait = std::min(x.wait_ms, limits::wait_ms_max);
-  waiter made{x.seen, steady_ms() + wait, promise, x.wanted, x.needed};
+  waiter made{x.seen, clock_ms(self_) + wait, promise, x.wanted, x.needed};
   if (is_indexed) {
     for (auto key : x.wanted->keys)
       sleepers_by_key_.emplace(key, next_sleeper_);

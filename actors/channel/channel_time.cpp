@@ -21,27 +21,22 @@ constexpr uint64_t clock_slack_ms = 1'000;
 
 } // namespace
 
-int64_t channel_state::steady_ms() const {
-  return duration_cast<std::chrono::milliseconds>(
-           self_->clock().now().time_since_epoch())
-    .count();
-}
-
 log_time channel_state::log_now() const {
-  return clock_.now(steady_ms());
+  return clock_.now(clock_ms(self_));
 }
 
 void channel_state::begin_clocks(const channel_place& place) {
-  clock_ = storage::log_clock{place.logged_at, wiring_.wall_ms(), steady_ms()};
+  clock_
+    = storage::log_clock{place.logged_at, wiring_.wall_ms(), clock_ms(self_)};
   stored_at_ = place.stored_at;
-  timed_ms_ = steady_ms();
+  timed_ms_ = clock_ms(self_);
   clock_steps_ = place.clock_steps;
 }
 
 /// Returns the wall time for the next entry, which begins at `first`.
 log_time channel_state::wall_now(log_offset first) {
   log_time now{static_cast<uint64_t>(wiring_.wall_ms())};
-  auto steady = steady_ms();
+  auto steady = clock_ms(self_);
   auto ran = static_cast<uint64_t>(steady - std::exchange(timed_ms_, steady));
   auto last = std::exchange(stored_at_, now);
   log_time since{now.value - std::min(now.value, ran)};

@@ -16,7 +16,6 @@ namespace eventd::actors {
 
 namespace {
 
-using std::chrono::duration_cast;
 using std::chrono::milliseconds;
 
 constexpr int64_t membership_tick_ms = 200;
@@ -48,11 +47,6 @@ void membership_state::init(pointer self, membership_wiring wiring) {
   wiring_ = std::move(wiring);
   standings_.resize(wiring_.shards.size());
   self_->delayed_send(self_, milliseconds(membership_tick_ms), atom::tick_v);
-}
-
-int64_t membership_state::now_ms() const {
-  return duration_cast<milliseconds>(self_->clock().now().time_since_epoch())
-    .count();
 }
 
 // -- asking the replicas ------------------------------------------------------
@@ -136,7 +130,7 @@ caf::result<cluster_view> membership_state::status() {
 
 void membership_state::tick() {
   self_->delayed_send(self_, milliseconds(membership_tick_ms), atom::tick_v);
-  if (asked_ && now_ms() > asked_->deadline_ms) {
+  if (asked_ && clock_ms(self_) > asked_->deadline_ms) {
     asked_->answer(failure{ec::timeout,
                            "the change was not finished in time, but may still "
                            "be in progress; check with eventctl cluster"});
@@ -224,7 +218,7 @@ void membership_state::balance(const std::vector<shard_status>& shards) {
   // And who is not in all shards yet does not know who leads them.
   if (asked_ || !are_alike(shards))
     return;
-  auto now = now_ms();
+  auto now = clock_ms(self_);
   for (const auto& x : shards) {
     if (!wiring_.map->is_own(x.shard) || !x.ready) {
       led_since_ms_.erase(x.shard.value);

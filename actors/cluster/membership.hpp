@@ -19,6 +19,7 @@
 
 #include "actors/cluster/member_plan.hpp"
 #include "actors/cluster/shard_map.hpp"
+#include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/cluster_view.hpp"
 #include "actors/protocol/interfaces.hpp"
 
@@ -86,7 +87,6 @@ private:
     bool is_out = false; ///< They have said so for a while.
   };
 
-  int64_t now_ms() const;
   void ask_coordinator(uint64_t owner, const member_change& x,
                        int64_t patience_ms,
                        std::function<void(result<cluster_view>)> then);

@@ -140,7 +140,8 @@ caf::result<cluster_view> membership_state::change(const member_change& x) {
                       if (done)
                         promise.deliver(std::move(*done));
                       else if (done.error() == ec::unreachable)
-                        take_on({x, {promise}, now_ms() + change_patience_ms});
+                        take_on(
+                          {x, {promise}, clock_ms(self_) + change_patience_ms});
                       else
                         promise.deliver(to_caf(done.error()));
                     });
@@ -158,7 +159,7 @@ caf::result<cluster_view> membership_state::change(const member_change& x) {
     asked_->answer(failure{ec::conflict, "cancelled by remove"});
   asked_ = asked_change{x,
                         {self_->make_response_promise<cluster_view>()},
-                        now_ms() + change_patience_ms};
+                        clock_ms(self_) + change_patience_ms};
   wiring_.note("cluster: " + describe(x));
   return asked_->promises.back();
 }
@@ -196,7 +197,7 @@ void membership_state::hand_on() {
     return;
   auto x = std::move(*asked_);
   asked_.reset();
-  auto left_ms = std::max<int64_t>(x.deadline_ms - now_ms(), 1);
+  auto left_ms = std::max<int64_t>(x.deadline_ms - clock_ms(self_), 1);
   ask_coordinator(owner, x.what, left_ms,
                   [this, x](result<cluster_view> done) mutable {
                     if (done) {

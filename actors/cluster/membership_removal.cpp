@@ -34,7 +34,7 @@ void membership_state::look_for_removal(
     term = std::max(term, shards[i].term);
     judge(shard_id{i}, shards[i]);
   }
-  auto now = now_ms();
+  auto now = clock_ms(self_);
   auto belonged = std::any_of(shards.begin(), shards.end(),
                               [](const auto& x) { return !x.servers.empty(); });
   auto silent = std::any_of(shards.begin(), shards.end(), [](const auto& x) {
@@ -66,7 +66,7 @@ void membership_state::judge(shard_id shard, const shard_status& said) {
   auto belongs
     = std::any_of(said.servers.begin(), said.servers.end(),
                   [&](const auto& x) { return x.server == wiring_.server; });
-  auto now = now_ms();
+  auto now = clock_ms(self_);
   if (belongs || own.out_since_ms == 0)
     own.out_since_ms = belongs ? 0 : now;
   own.is_out = !belongs && now >= own.out_since_ms + removal_sure_ms;

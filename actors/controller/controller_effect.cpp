@@ -21,8 +21,7 @@ namespace {
 constexpr std::chrono::milliseconds uptake_patience{3'000};
 
 bool is_disk_stalled(const controller_core& core) {
-  auto now_ms = core.self->clock().now().time_since_epoch()
-                / std::chrono::milliseconds{1};
+  auto now_ms = clock_ms(core.self);
   return core.wiring.stats && core.wiring.stats->disk.is_stalled(now_ms);
 }
 

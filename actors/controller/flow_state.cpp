@@ -8,7 +8,7 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/object/owner.hpp"
+#include "actors/object/metadata.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::actors {

@@ -10,7 +10,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/eventing/event_type.hpp"
-#include "actors/object/owner.hpp"
+#include "actors/object/metadata.hpp"
 #include "actors/protocol/partition.hpp"
 #include "actors/text/utf8.hpp"
 

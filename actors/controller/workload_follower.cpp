@@ -10,7 +10,7 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/service_address.hpp"
 #include "actors/kind/workloads/workloads.hpp"
-#include "actors/object/owner.hpp"
+#include "actors/object/metadata.hpp"
 
 namespace eventd::actors {
 

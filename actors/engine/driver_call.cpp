@@ -45,10 +45,4 @@ void driver_caller::end(const caf::error& why) {
   quit(why);
 }
 
-int64_t driver_caller::steady_ms() {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
-           clock().now().time_since_epoch())
-    .count();
-}
-
 } // namespace eventd::actors

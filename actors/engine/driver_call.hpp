@@ -12,6 +12,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/host/engine_driver.hpp"
+#include "actors/protocol/actor_time.hpp"
 
 /// Drivers answer on threads of their own. These bring the answer back to the
 /// actor that has asked.
@@ -62,7 +63,7 @@ protected:
     return {ec::not_leader, "the channel has stopped on this node"};
   }
 
-  int64_t steady_ms();
+  int64_t steady_ms() { return clock_ms(this); }
 
   bool has_ended = false;
 

@@ -5,7 +5,6 @@
 // remembers the time of one record, which never changes, and reads it again.
 
 #include <algorithm>
-#include <utility>
 
 #include "actors/engine/partition_log.hpp"
 

@@ -9,6 +9,7 @@
 #include <caf/event_based_actor.hpp>
 
 #include "actors/group/group_core.hpp"
+#include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/error.hpp"
 #include "storage/state/command.hpp"
 
@@ -60,9 +61,7 @@ private:
   /// Handles one message, and then sends all that it has brought about.
   template <class Work>
   void turn(Work work) {
-    now_ms_ = std::chrono::duration_cast<std::chrono::milliseconds>(
-                clock().now().time_since_epoch())
-                .count();
+    now_ms_ = clock_ms(this);
     work();
     core_.flush();
     for (auto& [asker, x] : unsent_)

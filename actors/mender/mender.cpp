@@ -32,24 +32,18 @@ void mender_state::init(pointer self, mender_wiring wiring) {
   wiring_ = std::move(wiring);
 }
 
-int64_t mender_state::now_ms() const {
-  return std::chrono::duration_cast<milliseconds>(
-           self_->clock().now().time_since_epoch())
-    .count();
-}
-
 void mender_state::say(const std::string& line) {
   if (!wiring_.note)
     return;
   say_left_out();
-  if (lines_.take(now_ms()))
+  if (lines_.take(clock_ms(self_)))
     wiring_.note(line);
   else
     arm_timer();
 }
 
 void mender_state::say_left_out() {
-  if (auto n = lines_.left_out(now_ms()); n && wiring_.note)
+  if (auto n = lines_.left_out(clock_ms(self_)); n && wiring_.note)
     wiring_.note("damage: " + std::to_string(*n)
                  + " lines were left out in the last minute");
 }
@@ -103,7 +97,7 @@ caf::result<uint64_t> mender_state::mend(const damaged_place& place) {
   }
   auto& x = works_[k];
   x.place = place;
-  x.deadline_ms = now_ms() + limits::mend_patience_ms;
+  x.deadline_ms = clock_ms(self_) + limits::mend_patience_ms;
   x.promises.push_back(promise);
   if (place.index.value != 0)
     ask_term(k);
@@ -144,7 +138,7 @@ void mender_state::begin_round(const key& k) {
 void mender_state::ask_next(const key& k) {
   auto& x = works_.at(k);
   if (x.nodes.empty()) {
-    if (x.may_change && now_ms() < x.deadline_ms) {
+    if (x.may_change && clock_ms(self_) < x.deadline_ms) {
       x.resting = true;
       arm_timer();
       return;

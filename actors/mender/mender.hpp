@@ -17,6 +17,7 @@
 
 #include "actors/cluster/local_actors.hpp"
 #include "actors/mender/line_budget.hpp"
+#include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/stats.hpp"
 #include "storage/model/limits.hpp"
@@ -80,7 +81,6 @@ private:
   void arm_timer();
   void say(const std::string& line);
   void say_left_out();
-  int64_t now_ms() const;
 
   pointer self_ = nullptr;
   mender_wiring wiring_;

@@ -61,4 +61,12 @@ std::string generated_name(std::string_view prefix, std::string_view seed);
 /// sources store it in their positions.
 uint64_t stable_hash(std::string_view text);
 
+/// Returns a new manifest that has only `metadata.ownerReferences`. They link
+/// an object that the server creates to its owner, which Kubernetes calls its
+/// controller.
+json::object controlled_by(const json::object& owner);
+
+/// Returns the owner reference with `controller: true`, or an empty object.
+const json::object& controller_of(const json::object& document);
+
 } // namespace eventd::actors

@@ -43,12 +43,6 @@ void reclaimer_state::init(pointer self, reclaimer_wiring wiring) {
     self_->send(self_, atom::tick_v);
 }
 
-int64_t reclaimer_state::now_ms() const {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
-           self_->clock().now().time_since_epoch())
-    .count();
-}
-
 bool reclaimer_state::is_full() {
   if (!wiring_.reserve)
     return false;
@@ -63,7 +57,7 @@ bool reclaimer_state::want(shard_id shard) {
 }
 
 void reclaimer_state::look() {
-  auto now = now_ms();
+  auto now = clock_ms(self_);
   if (wiring_.reserve && now >= next_look_ms_) {
     next_look_ms_ = now + look_ms;
     self_->delayed_send(self_, std::chrono::milliseconds(look_ms),
@@ -156,7 +150,7 @@ void reclaimer_state::give_back() {
     // There is more room for what did not fit.
     self_->send(self_, atom::tick_v);
   } else {
-    next_try_ms_ = now_ms() + retry_ms;
+    next_try_ms_ = clock_ms(self_) + retry_ms;
     if (lacking_ != 0)
       report("giving space back waits for " + storage::in_mib(lacking_)
              + " of free disk");

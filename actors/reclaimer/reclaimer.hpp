@@ -12,6 +12,7 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/disk_reserve.hpp"
@@ -45,7 +46,6 @@ public:
 
 private:
   bool is_full();
-  int64_t now_ms() const;
   void note_fullness();
   void write_memory();
   void give_back();

@@ -8,12 +8,10 @@
 
 #include "actors/group/group_kind.hpp"
 #include "actors/kind/core/core.hpp"
-#include "actors/kind/engines/sinks.hpp"
 #include "actors/kind/eventing/event_type.hpp"
 #include "actors/kind/eventing/eventing.hpp"
 #include "actors/kind/flows/flow.hpp"
 #include "actors/kind/messaging/channel.hpp"
-#include "actors/kind/messaging/other_channels.hpp"
 #include "actors/kind/messaging/subscription.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/kind/workloads/pod.hpp"

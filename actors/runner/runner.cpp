@@ -4,7 +4,6 @@
 #include "actors/runner/runner.hpp"
 
 #include <algorithm>
-#include <chrono>
 
 namespace eventd::actors {
 
@@ -31,6 +30,11 @@ void runner::lead(shard_id shard, lead_stage stage) {
 bool runner::leads_any() const {
   return std::ranges::any_of(
     stages_, [this](const auto& x) { return x.second >= needs_; });
+}
+
+bool runner::is_ours(shard_id home, const std::string& node) const {
+  return node.empty() ? leads(home)
+                      : node == std::to_string(core.wiring.map->self());
 }
 
 void runner::take_over(const table_row& row) {
@@ -64,12 +68,6 @@ void runner::tick() {
   auto now = steady_ms();
   while (!restarts_.empty() && restarts_.begin()->first <= now)
     restart(restarts_.extract(restarts_.begin()).value().second);
-}
-
-int64_t runner::steady_ms() const {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
-           core.self->clock().now().time_since_epoch())
-    .count();
 }
 
 } // namespace eventd::actors

@@ -17,6 +17,7 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/kind/status.hpp"
+#include "actors/protocol/actor_time.hpp"
 #include "actors/runner/core.hpp"
 
 namespace eventd::actors {
@@ -135,6 +136,8 @@ protected:
   lead_stage stage_of(shard_id shard) const;
   bool leads(shard_id shard) const { return stage_of(shard) >= needs_; }
   bool leads_any() const;
+  /// Whether an object runs here. `node` is empty unless it is bound to one.
+  bool is_ours(shard_id home, const std::string& node) const;
 
   /// Starts, changes or stops what runs for the object with this key.
   virtual void refresh(const std::string& key) = 0;
@@ -151,7 +154,7 @@ protected:
   /// Calls `restart` with `id` once `steady_ms` has reached `due_ms`.
   void restart_at(int64_t due_ms, std::string id);
   virtual void restart(const std::string& id) { refresh(id); }
-  int64_t steady_ms() const;
+  int64_t steady_ms() const { return clock_ms(core.self); }
 
   controller_core& core;
 

@@ -66,15 +66,10 @@ source_context context_for(const std::string& sink_uri, const std::string& key,
 
 } // namespace
 
-bool source_runner::is_ours(const child& x) const {
-  return x.node.empty() ? leads(x.home)
-                        : x.node == std::to_string(core.wiring.map->self());
-}
-
 void source_runner::let_go(shard_id) {
   std::vector<std::string> gone;
   for (const auto& [uid, x] : sources_)
-    if (!is_ours(x))
+    if (!is_ours(x.home, x.node))
       gone.push_back(uid);
   for (const auto& uid : gone)
     remove(uid);
@@ -144,7 +139,7 @@ void source_runner::refresh(const std::string& key) {
   child seen;
   seen.home = core.home_of(*row->object);
   seen.node = string_at(*document, "spec.nodeName");
-  if (!is_ours(seen))
+  if (!is_ours(seen.home, seen.node))
     return remove(uid);
   auto& x = sources_[uid];
   x.uid = uid;

@@ -85,7 +85,6 @@ private:
   void let_go(shard_id shard) override;
   void ended(const std::string& uid, const caf::error& why) override;
   void restart(const std::string& uid) override;
-  bool is_ours(const child& x) const;
   void refresh_bindings(const stored_object& x, const table_row& before);
   bool runs_subject(const json::object& binding) const;
   void order(child& x, const resource_kind& kind, const json::object& document);

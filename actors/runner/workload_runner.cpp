@@ -41,11 +41,6 @@ constexpr std::chrono::milliseconds instances_end_patience{2'500};
 
 } // namespace
 
-bool workload_runner::is_ours(const child& x) const {
-  return x.node.empty() ? leads(x.home)
-                        : x.node == std::to_string(core.wiring.map->self());
-}
-
 void workload_runner::changed(const stored_object& x, const table_row& before) {
   if (x.kind == &pod_kind)
     return pod_changed(x);
@@ -72,7 +67,7 @@ void workload_runner::take_over(const table_row& row) {
 void workload_runner::let_go(shard_id) {
   std::vector<std::string> moved;
   for (const auto& [uid, x] : workloads_)
-    if (!is_ours(x))
+    if (!is_ours(x.home, x.node))
       moved.push_back(uid);
   for (const auto& uid : moved)
     remove(uid, moved_drain_ms);
@@ -93,7 +88,7 @@ void workload_runner::refresh(const std::string& key) {
   if (!row || !document)
     return;
   seen.home = core.home_of(*row->object);
-  if (!is_ours(seen))
+  if (!is_ours(seen.home, seen.node))
     return remove(uid, moved_drain_ms);
   auto& x = workloads_[uid];
   x.home = seen.home;

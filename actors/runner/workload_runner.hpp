@@ -65,7 +65,6 @@ private:
   void let_go(shard_id shard) override;
   void ended(const std::string& uid, const caf::error& why) override;
   void restart(const std::string& uid) override;
-  bool is_ours(const child& x) const;
   void follow(child& x, const json::object& document);
   void start(child& x);
   void halt(child& x, uint64_t drain_ms);

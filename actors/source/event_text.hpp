@@ -8,7 +8,6 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "actors/source/plan.hpp"
 #include "storage/state/source_rows.hpp"

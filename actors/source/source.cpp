@@ -48,12 +48,6 @@ void source_state::init(pointer self, source_wiring wiring,
   take_turn();
 }
 
-int64_t source_state::now() const {
-  return std::chrono::duration_cast<std::chrono::milliseconds>(
-           self_->clock().now().time_since_epoch())
-    .count();
-}
-
 // -- stopping -----------------------------------------------------------------
 
 void source_state::stop() {

@@ -21,6 +21,7 @@
 
 #include "actors/cluster/member_versions.hpp"
 #include "actors/host/host_actor.hpp"
+#include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/delivery_router.hpp"
 #include "actors/protocol/interfaces.hpp"
 #include "actors/protocol/sources.hpp"
@@ -243,7 +244,7 @@ private:
   void tick();
   int64_t wall_ms() const { return wiring_.wall_ms(); }
   /// Returns the monotonic time in ms, which all pauses use.
-  int64_t now() const;
+  int64_t now() const { return clock_ms(self_); }
 
   pointer self_ = nullptr;
   source_wiring wiring_;

@@ -10,8 +10,8 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/object/metadata.hpp"
+#include "actors/object/patch/json_patch.hpp"
 #include "actors/object/patch/managers.hpp"
-#include "actors/object/patch/merge_patch.hpp"
 #include "actors/object/patch/parts.hpp"
 #include "storage/model/calendar.hpp"
 

@@ -10,7 +10,6 @@
 
 #include "actors/kind/check.hpp"
 #include "actors/object/patch/json_patch.hpp"
-#include "actors/object/patch/merge_patch.hpp"
 #include "actors/object/patch/parts.hpp"
 #include "actors/object/patch/strategic_patch.hpp"
 #include "actors/store/edit.hpp"

@@ -18,7 +18,6 @@ namespace eventd::actors {
 
 namespace {
 
-using std::chrono::duration_cast;
 using std::chrono::milliseconds;
 
 std::string label_of(const channel_info& x) {
@@ -45,11 +44,6 @@ void supervisor_state::init(pointer self, supervisor_wiring wiring) {
     self_->monitor(x.address);
 }
 
-int64_t supervisor_state::now_ms() const {
-  return duration_cast<milliseconds>(self_->clock().now().time_since_epoch())
-    .count();
-}
-
 // -- starting -----------------------------------------------------------------
 
 void supervisor_state::start(channel_child& x) {
@@ -58,7 +52,7 @@ void supervisor_state::start(channel_child& x) {
   x.actor = caf::actor_cast<channel_actor>(actor);
   start_bridge(x);
   channel_ids_[actor.address()] = x.info.id;
-  x.policy.started(now_ms());
+  x.policy.started(clock_ms(self_));
   if (wiring_.locals)
     wiring_.locals->set_channel(x.info.id, actor);
   self_->send(wiring_.directory, atom::route_v, label_of(x.info), x.actor);
@@ -91,7 +85,8 @@ void supervisor_state::start(subscription_child& x) {
   auto* owner = channel_named(x.spec.namespace_name + "/" + x.spec.channel);
   if (owner == nullptr || !owner->actor) {
     // Its channel is about to be started again, or is gone.
-    due_subscriptions_.emplace(now_ms() + restart_policy::first_ms, x.spec.uid);
+    due_subscriptions_.emplace(clock_ms(self_) + restart_policy::first_ms,
+                               x.spec.uid);
     arm(restart_policy::first_ms);
     return;
   }
@@ -114,7 +109,7 @@ void supervisor_state::start(subscription_child& x) {
   if (wiring_.locals)
     wiring_.locals->set(call_target::subscription, label_of(x.spec),
                         caf::actor_cast<caf::actor>(x.actor));
-  x.policy.started(now_ms());
+  x.policy.started(clock_ms(self_));
 }
 
 void supervisor_state::arm(int64_t delay_ms) {
@@ -124,7 +119,7 @@ void supervisor_state::arm(int64_t delay_ms) {
 void supervisor_state::tick() {
   if (stopping_)
     return;
-  auto start_due = [this, now = now_ms()](auto& due, auto& children) {
+  auto start_due = [this, now = clock_ms(self_)](auto& due, auto& children) {
     while (!due.empty() && due.begin()->first <= now)
       if (auto x = children.find(due.extract(due.begin()).mapped());
           x != children.end() && !x->second.actor)
@@ -155,8 +150,8 @@ void supervisor_state::end(const caf::actor_addr& address,
 
 void supervisor_state::restart(channel_child& x, const caf::error& why) {
   x.actor = nullptr;
-  auto delay = x.policy.died(now_ms());
-  due_channels_.emplace(now_ms() + delay, x.info.id);
+  auto delay = x.policy.died(clock_ms(self_));
+  due_channels_.emplace(clock_ms(self_) + delay, x.info.id);
   tell_restart("channel " + label_of(x.info), why, delay);
   arm(delay);
   // They do not monitor it themselves, because CAF keeps the monitor of an
@@ -173,8 +168,8 @@ void supervisor_state::restart(subscription_child& x, const caf::error& why) {
   auto status = subscription_reports_.at(report_key(x.spec));
   status.ready = false;
   subscription_reports_.put(report_key(x.spec), std::move(status));
-  auto delay = x.policy.died(now_ms());
-  due_subscriptions_.emplace(now_ms() + delay, x.spec.uid);
+  auto delay = x.policy.died(clock_ms(self_));
+  due_subscriptions_.emplace(clock_ms(self_) + delay, x.spec.uid);
   tell_restart("subscription " + label_of(x.spec), why, delay);
   arm(delay);
 }

@@ -20,6 +20,7 @@
 #include "actors/cluster/local_actors.hpp"
 #include "actors/cluster/shard_map.hpp"
 #include "actors/host/engine_driver.hpp"
+#include "actors/protocol/actor_time.hpp"
 #include "actors/protocol/delivery_router.hpp"
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/node_interfaces.hpp"
@@ -141,7 +142,6 @@ private:
   void arm(int64_t delay_ms);
   void tell_restart(const std::string& what, const caf::error& why,
                     int64_t delay_ms);
-  int64_t now_ms() const;
   channel_child* channel_named(const std::string& name);
 
   pointer self_ = nullptr;

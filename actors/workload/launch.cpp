@@ -7,7 +7,7 @@
 #include <set>
 
 #include "actors/kind/label_selector.hpp"
-#include "actors/kind/workloads/variable_names.hpp"
+#include "actors/kind/workloads/program_spec.hpp"
 #include "storage/model/base64.hpp"
 
 namespace eventd::actors {

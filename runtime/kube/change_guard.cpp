@@ -6,7 +6,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/core/core.hpp"
-#include "actors/kind/engines/sinks.hpp"
+#include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/source/kinds.hpp"
 #include "actors/store/edit_wanted.hpp"

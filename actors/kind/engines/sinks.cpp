@@ -1,8 +1,6 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/kind/engines/sinks.hpp"
-
 #include <string>
 
 #include "actors/kind/check.hpp"

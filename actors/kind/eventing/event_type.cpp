@@ -9,7 +9,6 @@
 
 #include "actors/kind/shapes.hpp"
 #include "actors/object/metadata.hpp"
-#include "actors/object/owner.hpp"
 #include "actors/text/utf8.hpp"
 
 namespace eventd::actors {

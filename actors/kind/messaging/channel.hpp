@@ -7,10 +7,22 @@
 
 #include "actors/kind/shapes.hpp"
 
-/// The kind Channel of `messaging.knative.dev/v1`.
+/// Channel, the kinds that name a backend, and the rules for all logs.
 namespace eventd::actors {
 
 extern const resource_kind channel_kind;
+
+/// The name is Knative's. eventd stores its events just like those of a
+/// Channel, and just as durably.
+extern const resource_kind in_memory_channel_kind;
+
+/// These have no log until their engine is configured.
+extern const resource_kind kafka_channel_kind;
+extern const resource_kind nats_jet_stream_channel_kind;
+
+/// These pass events on to an engine. Each is a log that cannot be read.
+extern const resource_kind kafka_sink_kind;
+extern const resource_kind rabbitmq_sink_kind;
 
 /// Reads an object of any kind that is a log. With the annotation
 /// `eventd.dev/retention-age: PT1H`, the log keeps events for an hour; without

@@ -1,8 +1,6 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/kind/messaging/other_channels.hpp"
-
 #include <array>
 
 #include "actors/kind/messaging/channel.hpp"

@@ -5,7 +5,6 @@
 
 #include "actors/kind/service_address.hpp"
 #include "actors/kind/shapes.hpp"
-#include "actors/kind/workloads/service_template.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 
 namespace eventd::actors {

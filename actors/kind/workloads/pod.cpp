@@ -8,7 +8,6 @@
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/status.hpp"
 #include "actors/object/metadata.hpp"
-#include "actors/object/owner.hpp"
 #include "actors/text/utf8.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"

@@ -11,7 +11,6 @@
 
 #include "actors/kind/warnings.hpp"
 #include "actors/kind/workloads/pod_shapes.hpp"
-#include "actors/kind/workloads/variable_names.hpp"
 #include "actors/text/parsing.hpp"
 #include "actors/text/quantity.hpp"
 #include "storage/model/words.hpp"

@@ -97,4 +97,9 @@ failure with_reason(failure why);
 /// Returns the value of `K_CE_OVERRIDES`: {"extensions": {…}}.
 std::string overrides_of(const json::object& document);
 
+/// Returns why a container cannot have this variable, or an empty text if it
+/// can. A program runs as eventd's own user, so it may have fewer than an
+/// image.
+std::string problem_of_variable(std::string_view name, bool as_image = false);
+
 } // namespace eventd::actors

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/kind/workloads/variable_names.hpp"
+#include "actors/kind/workloads/program_spec.hpp"
 
 #include <algorithm>
 #include <array>

@@ -303,4 +303,20 @@ result<void> apply_json_patch(json::value& document,
   return {};
 }
 
+void apply_merge_patch(boost::json::value& target,
+                       const boost::json::value& patch) {
+  if (!patch.is_object()) {
+    target = patch;
+    return;
+  }
+  if (!target.is_object())
+    target.emplace_object();
+  auto& members = target.get_object();
+  for (const auto& [key, x] : patch.get_object())
+    if (x.is_null())
+      members.erase(key);
+    else
+      apply_merge_patch(members[key], x);
+}
+
 } // namespace eventd::actors

@@ -24,4 +24,10 @@ namespace eventd::actors {
 result<void> apply_json_patch(boost::json::value& document,
                               const boost::json::value& operations);
 
+/// Applies a JSON Merge Patch (RFC 7396) to `target`. Objects are merged, null
+/// removes a member, and everything else is replaced. The patch {"a": null,
+/// "b": {"c": 1}} turns {"a": 3, "b": {"d": 2}} into {"b": {"c": 1, "d": 2}}.
+void apply_merge_patch(boost::json::value& target,
+                       const boost::json::value& patch);
+
 } // namespace eventd::actors

@@ -1,7 +1,6 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include <array>
 #include <utility>
 
 #include "actors/filter/dialects.hpp"

@@ -4,11 +4,10 @@
 #include "actors/source/apiserver/object_event.hpp"
 
 #include <array>
-#include <utility>
 
 #include <boost/json/serialize.hpp>
 
-#include "actors/object/owner.hpp"
+#include "actors/object/metadata.hpp"
 #include "actors/source/event_text.hpp"
 #include "storage/model/ascii.hpp"
 #include "storage/model/calendar.hpp"

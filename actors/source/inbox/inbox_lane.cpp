@@ -4,7 +4,6 @@
 #include "actors/source/inbox/inbox_lane.hpp"
 
 #include <algorithm>
-#include <optional>
 
 #include "actors/source/event_text.hpp"
 #include "storage/model/ascii.hpp"

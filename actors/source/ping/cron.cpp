@@ -9,7 +9,6 @@
 #include <chrono>
 #include <span>
 #include <string>
-#include <vector>
 
 #include "actors/text/parsing.hpp"
 #include "storage/model/ascii.hpp"

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/object/owner.hpp"
+#include "actors/object/metadata.hpp"
 
 #include "tests/actors/kind/manifests.hpp"
 

@@ -4,9 +4,8 @@
 #include "actors/kind/engines/topic.hpp"
 
 #include "actors/kind/core/core.hpp"
-#include "actors/kind/engines/sinks.hpp"
 #include "actors/kind/eventing/eventing.hpp"
-#include "actors/kind/messaging/other_channels.hpp"
+#include "actors/kind/messaging/channel.hpp"
 #include "tests/actors/kind/admission.hpp"
 
 namespace eventd::actors {

@@ -4,7 +4,7 @@
 #include "actors/kind/eventing/event_type.hpp"
 
 #include "actors/kind/eventing/eventing.hpp"
-#include "actors/object/owner.hpp"
+#include "actors/object/metadata.hpp"
 #include "tests/actors/filter/samples.hpp"
 #include "tests/actors/kind/admission.hpp"
 

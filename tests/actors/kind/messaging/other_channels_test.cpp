@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/kind/messaging/other_channels.hpp"
+#include "actors/kind/messaging/channel.hpp"
 
 #include "tests/actors/kind/admission.hpp"
 

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/kind/workloads/service_template.hpp"
+#include "actors/kind/workloads/workloads.hpp"
 
 #include "tests/actors/kind/workloads/templates.hpp"
 

@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/object/patch/merge_patch.hpp"
+#include "actors/object/patch/json_patch.hpp"
 
 #include <vector>
 
