@@ -84,7 +84,7 @@ void type_discovery::ask(const watched_ptr& x,
       },
       [&core = core_, x](const caf::error& error) {
         x->busy = false;
-        if constexpr (std::is_same_v<T, object_response>)
+        if (std::is_same_v<T, object_response>)
           if (auto why = from_caf(error);
               std::exchange(x->refusal, why.code) != why.code)
             core.note("no EventType can be created for " + x->log.namespace_name
