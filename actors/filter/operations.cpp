@@ -105,8 +105,8 @@ value ordered(evaluation& run, const node& x) {
   auto as = left.is == type::decimal || right.is == type::decimal
               ? type::decimal
               : type::integer;
-  return truth(
-    Compare{}(run.cast(left, as).number, run.cast(right, as).number));
+  auto second = run.cast(right, as).number; // Only the first error counts.
+  return truth(Compare{}(run.cast(left, as).number, second));
 }
 
 value like(evaluation& run, const node& x) {

@@ -260,8 +260,8 @@ private:
       from.refuse(name_key, "is required");
     made.is_optional = asks(from.any("optional"));
     for_each_object(from, "items", [&](strict_reader x) {
-      made.items.emplace_back(x.string("key").value_or(""),
-                              x.string("path").value_or(""));
+      auto path = x.string("path").value_or("");
+      made.items.emplace_back(x.string("key").value_or(""), std::move(path));
       if (!is_plain_path(made.items.back().second))
         x.refuse("path", "must be a relative path without '..'");
     });
