@@ -2,10 +2,9 @@ eventd_module(NAME actors
   PUBLIC eventd::storage CAF::core
   PRIVATE Boost::json Boost::url date::date-tz OpenSSL::Crypto
     PkgConfig::cjose simdjson::simdjson
-  PRECOMPILED caf json
-  JOIN "(text|object|filter|source/.*)/" "(kind|registry|store)/"
-    "(protocol|host|cluster|link)/"
-    "(log_writer|replica|reader|mender|scrubber|reclaimer)/"
-    "(directory|channel)/"
-    "(subscription|supervisor)/" "(engine|source|delivery)/"
-    "(group|workload)/")
+  PRECOMPILED
+  HOT "(channel|log_writer|reader|replica)/"
+  JOIN "(text|object|filter|kind|registry|store|source/.*)/"
+    "(protocol|host|cluster|link|directory|mender|scrubber|reclaimer)/"
+    "(subscription|supervisor|delivery)/" "(engine|source|group|workload)/"
+    "(controller|runner)/")

@@ -19,18 +19,20 @@ eventd_module(NAME runtime
   PUBLIC eventd::actors OpenSSL::SSL Boost::headers Boost::json Boost::url spdlog::spdlog Threads::Threads
   PRIVATE CAres::cares PkgConfig::cjose simdjson::simdjson yaml-cpp CLI11::CLI11 OpenSSL::Crypto eventd::rocksdb
     PkgConfig::rdkafka PkgConfig::engines eventd_console_files
-  PRECOMPILED gateway json log
-  JOIN "(text|cloudevents|config|observe|api)/" "engine/"
-    "(schedule|net|delivery)/" "(access|backup)/"
-    "(host|cluster)/" "(bus|server)/" "(http|serving|console)/"
-    "(websocket|session|rancher)/" "(rest|kube)/" "(file|program)/")
-eventd_uses_asio(eventd_runtime)
+  PRECOMPILED
+  HOT "(text|cloudevents)/|bus/(append_joiner|bridge|bus)\\.cpp"
+    "(http|server)/|net/(server_socket|request_head|response|framing|io_actor)"
+  JOIN "(config|observe|api|access|backup)/" "(engine|file|program)/"
+    "(schedule|net|delivery|host|cluster)/"
+    "(bus|serving|console|websocket|session|rancher)/" "(rest|kube)/")
 target_compile_definitions(eventd_runtime PRIVATE
   EVENTD_VERSION="${PROJECT_VERSION}")
 
 # The tests link it into their own variants of eventd.
 add_library(eventd_main OBJECT main.cpp)
 target_link_libraries(eventd_main PUBLIC eventd::runtime)
+eventd_precompiled(plain eventd_main)
+eventd_hot_first(eventd_main storage actors runtime)
 
 add_executable(eventd)
 target_link_libraries(eventd PRIVATE eventd_main)

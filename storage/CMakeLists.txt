@@ -1,8 +1,7 @@
 eventd_module(NAME storage
   PUBLIC Boost::headers Boost::system
   PRIVATE eventd::rocksdb Raft::raft
-  PRECOMPILED std
-  JOIN .)
+  HOT "(raft|state)/" .)
 
 # Debian builds RocksDB for any x86-64, and its CRC32C then never uses the
 # processor's instruction. Where RocksDB is linked in, it calls ours instead.

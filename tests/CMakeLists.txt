@@ -13,6 +13,7 @@ target_link_libraries(eventd_fixtures PUBLIC eventd::actors
   eventd::rocksdb)
 set_source_files_properties(fixtures/golden.cpp PROPERTIES COMPILE_DEFINITIONS
   EVENTD_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/storage/codec/golden")
+eventd_precompiled(plain eventd_fixtures)
 
 add_library(eventd_simulation STATIC
   simulation/actor_client.cpp
@@ -43,7 +44,8 @@ add_library(eventd_simulation STATIC
 )
 target_link_libraries(eventd_simulation PUBLIC eventd_rules eventd_fixtures
   eventd::actors eventd::storage)
-eventd_precompiled(eventd_simulation caf)
+eventd_precompiled(plain eventd_simulation)
+eventd_hot_first(eventd_simulation storage)
 eventd_unity(eventd_simulation)
 
 eventd_test(NAME test_storage
@@ -68,8 +70,7 @@ eventd_test(NAME test_simulation
     simulation/workload_group.cpp
     simulation/workload_source.cpp
     simulation/workload_watch.cpp
-  LINK eventd_simulation Boost::json
-  PRECOMPILED caf)
+  LINK eventd_simulation Boost::json)
 
 eventd_test(NAME test_scenario
   FOLDERS scenario
@@ -80,14 +81,12 @@ target_compile_definitions(test_scenario PRIVATE
 eventd_test(NAME test_actors
   FOLDERS actors
   LINK eventd_fixtures eventd_simulation eventd::actors Boost::json eventd::rocksdb
-  PRECOMPILED caf
   JOIN "actors/(channel|cluster|controller|delivery|directory|group|link|protocol|runner|source)/[^/]*$"
     "actors/(log_writer|mender|reader|reclaimer|replica|scrubber|subscription|supervisor)/")
 
 eventd_test(NAME test_runtime
   FOLDERS runtime
   LINK OpenSSL::SSL eventd::runtime simdjson::simdjson yaml-cpp OpenSSL::Crypto CLI11::CLI11
-  PRECOMPILED gateway
   JOIN "runtime/(access|cluster|delivery|file|host|net|program)/"
     "runtime/(bus|http|kube|node|rancher|rest|server|websocket)/")
 set_source_files_properties(runtime/text/samples_test.cpp PROPERTIES
@@ -97,14 +96,7 @@ set_source_files_properties(runtime/text/samples_test.cpp PROPERTIES
 eventd_test(NAME test_tools
   FOLDERS tools/client tools/eventctl tools/replay tools/bench
   SOURCES tools/fake_server.hpp
-  LINK eventd::eventctl_tool eventd::replay_tool eventd::bench_tool eventd::client yaml-cpp
-  PRECOMPILED asio)
-
-# These take longer to compile than to run. The simulations, and the clients
-# that put load on a cluster, need their speed.
-foreach(target test_actors test_runtime test_tools)
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Dev>:-O0>)
-endforeach()
+  LINK eventd::eventctl_tool eventd::replay_tool eventd::bench_tool eventd::client yaml-cpp)
 
 # What tools/bench/compare measures beside eventd. It stands here because only
 # the tests of the tools may know RocksDB.
@@ -138,25 +130,17 @@ target_link_libraries(eventd_faulty PRIVATE eventd_rules eventd_fixtures
 target_link_options(eventd_faulty PRIVATE
   LINKER:--wrap=_ZN6eventd7storage8database4openERKNS1_7optionsE)
 
-# The clients that put load on a node need their speed; the tests do not.
 eventd_files(system_files system)
-set(system_tests ${system_files})
-list(FILTER system_tests INCLUDE REGEX "_test\\.cpp$")
-list(REMOVE_ITEM system_files ${system_tests})
-add_library(eventd_system STATIC ${system_files})
-target_link_libraries(eventd_system PUBLIC
-  eventd_rules eventd::client eventd::runtime Catch2::Catch2)
-target_compile_definitions(eventd_system PRIVATE
-  EVENTD_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
-add_executable(test_system ${system_tests})
-target_link_libraries(test_system PRIVATE eventd_system Catch2::Catch2WithMain)
+add_executable(test_system ${system_files})
+target_link_libraries(test_system PRIVATE
+  eventd_rules eventd::client eventd::runtime Catch2::Catch2WithMain)
 target_compile_definitions(test_system PRIVATE
+  EVENTD_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}"
   EVENTD_SAMPLES_DIR="${CMAKE_SOURCE_DIR}/docs/examples/sources")
-target_compile_options(test_system PRIVATE $<$<CONFIG:Dev>:-O0>)
-foreach(target eventd_system test_system)
-  eventd_precompiled(${target} test)
-  eventd_unity(${target})
-endforeach()
+eventd_precompiled(test test_system)
+eventd_unity(test_system JOIN ".*_test\\.cpp")
+# Its clients put load on a node, and need their speed.
+eventd_hot_first(test_system storage actors runtime)
 add_dependencies(test_system eventd eventd_faulty eventd_before eventd_next
   eventd_next_only eventctl replay eventd-bench)
 # Each trial tells what was acknowledged and lost; the last test sums it.
@@ -188,6 +172,7 @@ add_test(NAME service-exposure
 # When schedules come due, for tests/e2e/sources/ticks.test.mjs.
 add_executable(print_ticks e2e/sources/print_ticks.cpp)
 target_link_libraries(print_ticks PRIVATE eventd_rules eventd::actors)
+eventd_precompiled(plain print_ticks raw_rocksdb eventd_faulty)
 
 if(EVENTD_SANITIZE STREQUAL "thread")
   target_sources(eventd PRIVATE tsan/c11_threads.c)

@@ -82,7 +82,7 @@ struct optional_field {
   }
 };
 
-/// Clang 14, which builds the fuzzers, does not deduce it of the aggregate.
+/// clang-tidy 14 does not deduce it of the aggregate.
 template <class T>
 optional_field(std::optional<T>&) -> optional_field<T>;
 

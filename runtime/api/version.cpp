@@ -36,7 +36,7 @@ boost::json::object version_body() {
     {"gitTreeState", ""},
     {"buildDate", "1970-01-01T00:00:00Z"},
     {"goVersion", ""},
-    {"compiler", "g++ " __VERSION__},
+    {"compiler", __VERSION__},
     {"platform", platform},
   };
   for (auto& [key, value] : own)

@@ -161,7 +161,7 @@ task<result<actors::http_reply>> http_calls::call(const actors::http_call& what,
                 : exchange(what, *url, std::move(*request), own);
   auto reply = co_await std::move(work);
   if (!reply)
-    co_return with_server(std::move(reply.error()), *url);
+    co_return with_server(reply.error(), *url);
   if (what.is_stream && !is_head) {
     reply->is_last = false;
     lane.stream = std::move(opened);
@@ -210,7 +210,7 @@ task<result<actors::http_reply>> http_calls::next(http_lane& lane,
                                                   int64_t timeout_ms) {
   auto piece = co_await lane.stream->next(checked_timeout(timeout_ms));
   if (!piece)
-    co_return with_server(std::move(piece.error()), lane.server);
+    co_return with_server(piece.error(), lane.server);
   actors::http_reply out;
   out.status = static_cast<int32_t>(lane.stream->status());
   out.is_last = piece->empty();

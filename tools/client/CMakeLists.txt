@@ -1,5 +1,4 @@
 eventd_module(NAME client
   PUBLIC eventd::runtime
   PRIVATE CLI11::CLI11
-  PRECOMPILED asio)
-eventd_uses_asio(eventd_client)
+  PRECOMPILED)

@@ -1,6 +1,7 @@
 eventd_module(NAME replay_tool
   PUBLIC eventd::client eventd::runtime
-  PRECOMPILED asio)
+  PRECOMPILED)
 
 add_executable(replay main.cpp)
 target_link_libraries(replay PRIVATE eventd::replay_tool)
+eventd_precompiled(plain replay)
