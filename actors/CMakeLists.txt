@@ -3,8 +3,8 @@ eventd_module(NAME actors
   PRIVATE Boost::json Boost::url date::date-tz OpenSSL::Crypto
     PkgConfig::cjose simdjson::simdjson
   PRECOMPILED
-  HOT "(channel|log_writer|reader|replica)/"
-  JOIN "(text|object|filter|kind|registry|store|source/.*)/"
+  HOT "(channel|log_writer|reader|text)/" "replica/"
+  JOIN "(object|filter|kind|registry|store|source/.*)/"
     "(protocol|host|cluster|link|directory|mender|scrubber|reclaimer)/"
     "(subscription|supervisor|delivery)/" "(engine|source|group|workload)/"
     "(controller|runner)/")

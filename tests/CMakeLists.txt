@@ -148,6 +148,7 @@ set(trials ${CMAKE_BINARY_DIR}/trials.tsv)
 set(acknowledged_min 60000)
 if(EVENTD_SANITIZE)
   set(acknowledged_min 0)
+  target_compile_definitions(test_system PRIVATE EVENTD_SANITIZED)
 endif()
 # A cluster under load keeps two cores busy, so it runs alone. One node mostly
 # waits, and other tests can run beside it.

@@ -23,7 +23,7 @@ inline constexpr std::chrono::milliseconds patience{30'000};
 
 /// Whether this build, and so eventd's too, runs under a sanitizer, whose own
 /// memory hides the program's.
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#ifdef EVENTD_SANITIZED
 inline constexpr bool is_sanitized = true;
 #else
 inline constexpr bool is_sanitized = false;

@@ -5,7 +5,7 @@
 
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:https';
 import { join } from 'node:path';
 import test from 'node:test';
@@ -141,7 +141,7 @@ test('only the log is written on a shared thread', async (t) => {
   const log = /\/data\/(\d+\.log|SYNCED)/; // Both belong to the LOG WRITER's guarded write.
   const byMalloc = /overcommit_memory|\/sys\/devices\/system\/cpu|\/proc\/\w+\/maps/; // Once, and no disk.
   has(calls.some((x) => log.test(x)), true);
-  if (textOf(`/proc/${threads[0]}/maps`).includes('/libtsan.')) {
+  if (readFileSync(join(binDir, 'eventd')).includes('__tsan_init')) {
     t.skip('NOT RUN: ThreadSanitizer reads symbols from files on any thread');
     return;
   }
