@@ -30,6 +30,12 @@ if(EVENTD_SANITIZE)
   target_link_options(eventd_rules INTERFACE -fsanitize=${EVENTD_SANITIZE})
 endif()
 
+# A unit brings much that a tool never calls. What is shipped leaves that out.
+target_compile_options(eventd_rules INTERFACE
+  $<$<CONFIG:Release>:-ffunction-sections -fdata-sections>)
+target_link_options(eventd_rules INTERFACE
+  LINKER:--as-needed $<$<CONFIG:Release>:LINKER:--gc-sections>)
+
 # ThreadSanitizer does not know the fences that Asio puts around handlers. They
 # only serve handlers that share memory without a lock or an atomic, which none
 # of ours does.
