@@ -81,7 +81,8 @@ target_compile_definitions(test_scenario PRIVATE
 eventd_test(NAME test_actors
   FOLDERS actors
   LINK eventd_fixtures eventd_simulation eventd::actors Boost::json eventd::rocksdb
-  JOIN "actors/(channel|cluster|controller|delivery|directory|group|link|protocol|runner|source)/[^/]*$"
+  JOIN "actors/(channel|cluster|directory|link|protocol)/"
+    "actors/(controller|delivery|group|runner|source)/[^/]*$"
     "actors/(log_writer|mender|reader|reclaimer|replica|scrubber|subscription|supervisor)/")
 
 eventd_test(NAME test_runtime

@@ -247,7 +247,7 @@ process::wait_for_line(const std::string& begin,
 }
 
 uint64_t process::resident_bytes() const {
-  return status_kib(state_->pid, "VmRSS") * 1'024;
+  return status_kib(state_->pid, "RssAnon") * 1'024;
 }
 
 uint64_t process::resident_bytes_max() const {

@@ -69,8 +69,10 @@ public:
                                            std::chrono::milliseconds limit
                                            = patience);
 
-  /// Unit: bytes. Resident memory now, and the most there ever was.
+  /// Resident memory now, without the program's code, of which a page is
+  /// loaded whenever it first runs.
   uint64_t resident_bytes() const;
+  /// The most there ever was, with the code.
   uint64_t resident_bytes_max() const;
 
   /// How many file descriptors it has open, and how many threads.

@@ -77,13 +77,13 @@ eventd_hot(eventd_headers_hot)
 target_precompile_headers(eventd_headers_test PRIVATE
   <catch2/catch_test_macros.hpp> <catch2/generators/catch_generators.hpp>
   <catch2/matchers/catch_matchers_string.hpp>)
-# Tests may move what they need not.
 # CAF 0.17 dereferences an empty pointer to no arguments when an actor is
 # spawned without any, as test doubles often are; it then reads nothing.
 # AddressSanitizer still reports any read through null.
 target_compile_options(eventd_headers_test PUBLIC -U_GLIBCXX_ASSERTIONS
-  -Wno-pessimizing-move
   $<$<BOOL:${EVENTD_SANITIZE}>:-fno-sanitize=null>)
+# A needless std::move does no harm in a test.
+target_compile_options(eventd_headers_test PUBLIC -Wno-pessimizing-move)
 
 # eventd_precompiled(plain|hot|test TARGET…)
 function(eventd_precompiled flags)
