@@ -81,7 +81,7 @@ target_precompile_headers(eventd_headers_test PRIVATE
 # spawned without any, as test doubles often are; it then reads nothing.
 # AddressSanitizer still reports any read through null.
 target_compile_options(eventd_headers_test PUBLIC -U_GLIBCXX_ASSERTIONS
-  $<$<BOOL:${EVENTD_SANITIZE}>:-fno-sanitize=null>)
+  -fno-sanitize=null)
 # A needless std::move does no harm in a test.
 target_compile_options(eventd_headers_test PUBLIC -Wno-pessimizing-move)
 
