@@ -176,13 +176,14 @@ add_executable(print_ticks e2e/sources/print_ticks.cpp)
 target_link_libraries(print_ticks PRIVATE eventd_rules eventd::actors)
 eventd_precompiled(plain print_ticks raw_rocksdb eventd_faulty)
 
-if(EVENTD_SANITIZE STREQUAL "thread")
-  target_sources(eventd PRIVATE tsan/c11_threads.c)
-endif()
-
 # A mock cluster of Kafka, and the administration of a real one, for tests/e2e.
 add_executable(kafka_tool e2e/support/kafka_tool.cpp)
 target_link_libraries(kafka_tool PRIVATE eventd_rules PkgConfig::rdkafka)
+
+if(EVENTD_SANITIZE STREQUAL "thread")
+  target_sources(eventd PRIVATE tsan/c11_threads.c)
+  target_sources(kafka_tool PRIVATE tsan/c11_threads.c)
+endif()
 
 # Real clients. Without a network they cannot be installed, and are skipped.
 # COST starts these long tests first, so that they do not run alone at the end.
