@@ -18,9 +18,9 @@ target_compile_options(eventd_rules INTERFACE
     -Wno-mismatched-new-delete
     # It takes the sources in a unit for headers.
     -Wno-subobject-linkage>
-  # Clang 19 warns of what std::stable_sort calls inside GCC 12's library. And
-  # ccache can store a precompiled header only if that has no date.
+  # Clang 19 warns of what std::stable_sort calls inside GCC 12's library.
   $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations>
+  # ccache can store a precompiled header only if that has no date.
   "$<$<COMPILE_LANG_AND_ID:CXX,Clang>:SHELL:-Xclang -fno-pch-timestamp>")
 target_compile_definitions(eventd_rules INTERFACE
   _GLIBCXX_ASSERTIONS BOOST_ASIO_NO_DEPRECATED)

@@ -69,7 +69,8 @@ file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/nothing.cpp CONTENT "")
 foreach(flags plain hot test)
   set(name eventd_headers_${flags})
   add_library(${name} STATIC EXCLUDE_FROM_ALL ${CMAKE_BINARY_DIR}/nothing.cpp)
-  target_link_libraries(${name} PRIVATE
+  # Who uses them needs the same macros.
+  target_link_libraries(${name} PUBLIC
     eventd_rules Boost::json CAF::core spdlog::spdlog)
   target_precompile_headers(${name} PRIVATE ${eventd_shared_headers})
 endforeach()
