@@ -108,10 +108,14 @@ int shim_start(shim_raft *r, uint64_t now_ms, uint64_t term, uint64_t voted_for,
                const struct shim_start_point *start,
                const struct shim_entry *entries, unsigned n_entries,
                struct shim_update *update) {
-  struct raft_snapshot_metadata metadata = {.index = 0};
-  struct raft_event event = {.time = now_ms, .type = RAFT_START};
+  struct raft_snapshot_metadata metadata;
+  struct raft_event event;
   struct raft_entry *copy;
   int rv;
+  memset(&metadata, 0, sizeof(metadata));
+  memset(&event, 0, sizeof(event));
+  event.time = now_ms;
+  event.type = RAFT_START;
   event.start.term = term;
   event.start.voted_for = voted_for;
   event.start.start_index = start->index + 1;
@@ -134,7 +138,10 @@ int shim_start(shim_raft *r, uint64_t now_ms, uint64_t term, uint64_t voted_for,
 }
 
 int shim_timeout(shim_raft *r, uint64_t now_ms, struct shim_update *update) {
-  struct raft_event event = {.time = now_ms, .type = RAFT_TIMEOUT};
+  struct raft_event event;
+  memset(&event, 0, sizeof(event));
+  event.time = now_ms;
+  event.type = RAFT_TIMEOUT;
   return shim_step(r, &event, update);
 }
 
@@ -149,11 +156,14 @@ int shim_probe(shim_raft *r, uint64_t now_ms, struct shim_update *update) {
 
 int shim_submit(shim_raft *r, uint64_t now_ms, const struct shim_entry *entries,
                 unsigned n_entries, struct shim_update *update) {
-  struct raft_event event = {.time = now_ms, .type = RAFT_SUBMIT};
+  struct raft_event event;
   void *token = raft_malloc(8);
   int rv;
   if (token == NULL)
     return RAFT_NOMEM;
+  memset(&event, 0, sizeof(event));
+  event.time = now_ms;
+  event.type = RAFT_SUBMIT;
   event.submit.entries = shim_copy_entries(entries, n_entries, token);
   if (event.submit.entries == NULL) {
     raft_free(token);
@@ -169,7 +179,10 @@ int shim_submit(shim_raft *r, uint64_t now_ms, const struct shim_entry *entries,
 
 int shim_persisted(shim_raft *r, uint64_t now_ms, uint64_t index,
                    struct shim_update *update) {
-  struct raft_event event = {.time = now_ms, .type = RAFT_PERSISTED_ENTRIES};
+  struct raft_event event;
+  memset(&event, 0, sizeof(event));
+  event.time = now_ms;
+  event.type = RAFT_PERSISTED_ENTRIES;
   event.persisted_entries.index = index;
   return shim_step(r, &event, update);
 }
@@ -177,8 +190,11 @@ int shim_persisted(shim_raft *r, uint64_t now_ms, uint64_t index,
 int shim_move_start(shim_raft *r, uint64_t now_ms,
                     const struct shim_start_point *start,
                     struct shim_update *update) {
-  struct raft_event event = {.time = now_ms, .type = RAFT_SNAPSHOT};
+  struct raft_event event;
   int rv;
+  memset(&event, 0, sizeof(event));
+  event.time = now_ms;
+  event.type = RAFT_SNAPSHOT;
   event.snapshot.trailing = 0;
   /* The configuration passes to the core. */
   rv = shim_decode_point(start, &event.snapshot.metadata);
@@ -190,8 +206,11 @@ int shim_move_start(shim_raft *r, uint64_t now_ms,
 int shim_apply_configuration(shim_raft *r, uint64_t now_ms, uint64_t index,
                              const void *data, size_t size,
                              struct shim_update *update) {
-  struct raft_event event = {.time = now_ms, .type = RAFT_CONFIGURATION};
+  struct raft_event event;
   int rv;
+  memset(&event, 0, sizeof(event));
+  event.time = now_ms;
+  event.type = RAFT_CONFIGURATION;
   event.configuration.index = index;
   rv = shim_decode_configuration(data, size, &event.configuration.conf);
   if (rv != 0)
@@ -202,9 +221,11 @@ int shim_apply_configuration(shim_raft *r, uint64_t now_ms, uint64_t index,
 int shim_installed(shim_raft *r, uint64_t now_ms,
                    const struct shim_start_point *point,
                    struct shim_update *update) {
-  struct raft_event event = {.time = now_ms, .type = RAFT_PERSISTED_SNAPSHOT};
+  struct raft_event event;
   int rv;
-  event.persisted_snapshot.offset = 0;
+  memset(&event, 0, sizeof(event));
+  event.time = now_ms;
+  event.type = RAFT_PERSISTED_SNAPSHOT;
   event.persisted_snapshot.last = true;
   rv = shim_decode_point(point, &event.persisted_snapshot.metadata);
   if (rv != 0)
@@ -214,7 +235,10 @@ int shim_installed(shim_raft *r, uint64_t now_ms,
 
 int shim_transfer(shim_raft *r, uint64_t now_ms, uint64_t id,
                   struct shim_update *update) {
-  struct raft_event event = {.time = now_ms, .type = RAFT_TRANSFER};
+  struct raft_event event;
+  memset(&event, 0, sizeof(event));
+  event.time = now_ms;
+  event.type = RAFT_TRANSFER;
   event.transfer.server_id = id;
   return shim_step(r, &event, update);
 }

@@ -215,10 +215,11 @@ int shim_receive(shim_raft *r, uint64_t now_ms,
                  const struct shim_entry *entries,
                  struct shim_update *update) {
   struct raft_message received;
-  struct raft_event event = {.time = now_ms, .type = RAFT_RECEIVE};
+  struct raft_event event;
   struct raft_entry *copy = NULL;
   int rv;
   memset(&received, 0, sizeof(received));
+  memset(&event, 0, sizeof(event));
   if (message->type == SHIM_APPEND && message->n_entries > 0) {
     /* The core ends the token, or shim_step() does. */
     void *token = raft_malloc(8);
@@ -232,6 +233,8 @@ int shim_receive(shim_raft *r, uint64_t now_ms,
   }
   rv = write_message(message, copy, &received);
   if (rv == 0) {
+    event.time = now_ms;
+    event.type = RAFT_RECEIVE;
     event.receive.message = &received;
     rv = message->type == SHIM_VOTE ? step_as_voter(r, &event, update)
                                     : shim_step(r, &event, update);
