@@ -84,14 +84,14 @@ TEST_CASE("1 000 sources share the threads and files of a node, and little "
   auto& running = node.running();
   auto threads = running.threads();
   auto files = running.files_open();
-  auto memory = running.resident_bytes();
+  auto memory = running.data_bytes();
   with_crowd(node, "apply");
   for (size_t i = 0; i < crowd; ++i)
     REQUIRE(eventually([&] { return is_source_ready(node, i); }));
   CHECK(running.threads() <= threads); // An idle one may have ended.
   // A connection of the test may still be open, and the log grows by files.
   CHECK(running.files_open() < files + 20);
-  auto grown = running.resident_bytes() - memory;
+  auto grown = running.data_bytes() - memory;
   INFO("grown by " << grown / crowd << " bytes a source");
   CHECK((is_sanitized || grown < crowd * bytes_a_source_max));
   with_crowd(node, "delete");

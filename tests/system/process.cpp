@@ -247,6 +247,10 @@ process::wait_for_line(const std::string& begin,
 }
 
 uint64_t process::resident_bytes() const {
+  return status_kib(state_->pid, "VmRSS") * 1'024;
+}
+
+uint64_t process::data_bytes() const {
   return status_kib(state_->pid, "RssAnon") * 1'024;
 }
 

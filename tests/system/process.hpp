@@ -69,11 +69,11 @@ public:
                                            std::chrono::milliseconds limit
                                            = patience);
 
-  /// Resident memory now, without the program's code, of which a page is
-  /// loaded whenever it first runs.
+  /// Unit: bytes. Resident memory now, and the most there ever was.
   uint64_t resident_bytes() const;
-  /// The most there ever was, with the code.
   uint64_t resident_bytes_max() const;
+  /// Resident memory without the code, which is loaded when it first runs.
+  uint64_t data_bytes() const;
 
   /// How many file descriptors it has open, and how many threads.
   size_t files_open() const;
