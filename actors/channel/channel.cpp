@@ -238,9 +238,19 @@ void channel_state::check_retention() {
                    retention_check_ms_min, retention_check_ms_max);
   if (start_ == end_ || !limited)
     return;
+  auto rules = settings_;
+  if (rules.keep_from) {
+    if (consumed_ <= start_)
+      return;
+    rules.keep_from = consumed_;
+    // Consumed messages must not keep new ones out.
+    if ((wiring_.reserve && wiring_.reserve->low())
+        || !wiring_.stats->storage.admit(info_.namespace_name, 0))
+      rules.retention_age_ms = 1;
+  }
   trimming_ = true;
   self_
-    ->request(wiring_.reader, caf::infinite, atom::retain_v, info_, settings_,
+    ->request(wiring_.reader, caf::infinite, atom::retain_v, info_, rules,
               log_now())
     .then([this](const trim_plan& plan) { trim(plan); },
           [this](const caf::error&) { trimming_ = false; });
@@ -338,6 +348,7 @@ channel_whole_actor::behavior_type channel(channel_state::pointer self,
     [self](atom::release, const std::string& uid, uint64_t token) {
       self->state.release(uid, token);
     },
+    [self](atom::retain, log_offset end) { self->state.note_consumed(end); },
   };
 }
 

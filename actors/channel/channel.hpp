@@ -45,7 +45,10 @@ inline constexpr uint64_t dedup_bytes_max = uint64_t{512} << 20;
 namespace eventd::actors {
 
 /// All that CHANNEL takes.
-using channel_whole_actor = channel_self_actor::extend_with<source_sink_actor>;
+using channel_whole_actor
+  = channel_self_actor::extend_with<source_sink_actor>::extend<
+    // From its QUEUE: retention may remove the events below this offset.
+    caf::reacts_to<atom::retain, log_offset>>;
 
 struct channel_wiring {
   shard_actor shard; ///< Of the channel.
@@ -79,6 +82,7 @@ public:
   caf::result<log_offset> await(const await_request& x);
   caf::result<channel_status> status();
   void configure(const channel_settings& settings);
+  void note_consumed(log_offset end) { consumed_ = end; }
   /// What goes by time: waits that are over, retention, reports.
   void tick();
 
@@ -258,6 +262,7 @@ private:
   /// others later than the one behind it.
   std::vector<int64_t> ticks_;
   bool trimming_ = false;
+  log_offset consumed_; ///< By its QUEUE, if it has one.
   uint64_t published_ = 0;
   uint64_t duplicates_ = 0;
   std::optional<uint64_t> corrupt_offset_;

@@ -20,6 +20,9 @@ void controller_state::init(controller_self self, controller_wiring wiring) {
   core.self = self;
   core.wiring = std::move(wiring);
   const auto& w = core.wiring;
+  if (!w.queues)
+    core.wiring.queues = std::make_shared<queue_hub>(
+      self->system(), w.forwarding, w.members, w.wall_ms);
   for (uint32_t i = 0; i < w.shards.size(); ++i) {
     call_address to;
     to.shard = shard_id{i};
@@ -184,8 +187,11 @@ caf::result<bool> controller_state::stop(const std::string& uid) {
   auto promise = core.self->make_response_promise<bool>();
   answer_counter pending{
     [promise](const result<void>&) mutable { promise.deliver(true); }};
-  if (uid.empty())
+  if (uid.empty()) {
     workloads.stop(pending);
+    for (const auto& [shard, x] : led_)
+      queues.rest(shard, pending);
+  }
   sources.stop(uid, pending);
   pending.close();
   return promise;

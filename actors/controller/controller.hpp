@@ -17,6 +17,7 @@
 #include "actors/runner/core.hpp"
 #include "actors/runner/group_runner.hpp"
 #include "actors/runner/log_runner.hpp"
+#include "actors/runner/queue_runner.hpp"
 #include "actors/runner/source_runner.hpp"
 #include "actors/runner/subscription_runner.hpp"
 #include "actors/runner/workload_runner.hpp"
@@ -85,6 +86,7 @@ public:
   subscription_runner subscriptions{core};
   source_runner sources{core};
   group_runner groups{core};
+  queue_runner queues{core, logs};
 
 private:
   struct waiting_watch {

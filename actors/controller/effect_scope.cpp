@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/queues/queues.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/kind/service_address.hpp"
 #include "actors/kind/workloads/pod.hpp"
@@ -50,7 +51,8 @@ void effect_scope::add(const controller_core& core, const std::string& key,
   const auto* kind = kind_of_key(key);
   if (!kind)
     return;
-  if (const auto* row = core.table.find(key)) {
+  const auto* row = core.table.find(key);
+  if (row) {
     add_place(*this, core, *row->object);
     for (const auto& other : dependents_at_work(core, *row->object))
       if (const auto* user = core.table.find(other))
@@ -63,6 +65,9 @@ void effect_scope::add(const controller_core& core, const std::string& key,
     everywhere = kind->group == role_kind.group || kind == &service_account_kind
                  || kind == &secret_kind || kind == &resource_quota_kind;
   else if (is_looked_up(core, *kind))
+    everywhere = true;
+  // Each node routes messages by these.
+  if (kind == &queue_kind || (row && may_be_exchange(*row->object)))
     everywhere = true;
 }
 

@@ -14,6 +14,7 @@
 #include "actors/controller/quotas.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/flows/flow.hpp"
+#include "actors/kind/queues/queues.hpp"
 #include "actors/kind/workloads/pod.hpp"
 #include "actors/kind/workloads/revision.hpp"
 #include "actors/object/metadata.hpp"
@@ -303,6 +304,8 @@ result<void> reconciler::prepare_new(const resource_kind& kind,
 
 /// Refuses or removes the fields that an older member would lose.
 result<void> reconciler::fit_members(json::object& document) const {
+  if (!annotation_of(document, exchange_key("type")).empty())
+    return core_.wiring.members.all_speak(queue_kind.since, "exchanges");
   if (auto form = newer_form_in(document); !form.empty())
     return core_.wiring.members.all_speak(engines_protocol, form);
   if (annotation_of(document, "eventd.dev/start").starts_with("group:")

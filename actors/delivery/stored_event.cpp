@@ -9,6 +9,7 @@
 
 #include "actors/channel/lineage.hpp"
 #include "actors/kind/eventing/eventing.hpp"
+#include "actors/queue/message.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/subscription/dead_letter.hpp"
 #include "actors/subscription/inheritance.hpp"
@@ -22,14 +23,16 @@ namespace {
 
 /// Returns the headers that a reply was given, or else those of the publisher.
 /// The lineage and the cause are those from the subscription. The dead letter
-/// of a source has none, and keeps its own lineage.
+/// of a source has none, and keeps its own lineage. An AMQP message loses its
+/// envelope, so that the next exchange routes it anew.
 header_list headers_to_store(const delivery_request& request) {
   if (request.leg == delivery_leg::reply)
     return request.headers;
   header_list out;
   for (const auto& x : request.event[0].headers())
-    if (x.name == lineage_header ? header_value(request.headers, x.name).empty()
-                                 : x.name != cause_header)
+    if (x.name == lineage_header
+          ? header_value(request.headers, x.name).empty()
+          : x.name != cause_header && !x.name.starts_with(envelope_header))
       out.emplace_back(x.name, x.value);
   out.insert(out.end(), request.headers.begin(), request.headers.end());
   return out;

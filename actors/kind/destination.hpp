@@ -89,6 +89,7 @@ struct log_host {
 
 /// The first row that fits counts. The last is Knative's older form.
 inline constexpr log_host log_hosts[]{{"brokers/", "-kn-broker"},
+                                      {"queues/", "-kn-queue"},
                                       {"kafkasinks/", "-kn-kafkasink"},
                                       {"rabbitmqsinks/", "-kn-rabbitmqsink"},
                                       {"", "-kn-channel"},

@@ -12,6 +12,7 @@
 #include "actors/protocol/inquiry.hpp"
 #include "actors/protocol/named_fields.hpp"
 #include "actors/protocol/node_interfaces.hpp"
+#include "actors/protocol/queues.hpp"
 #include "actors/protocol/workload_interfaces.hpp"
 #include "storage/model/bytes.hpp"
 
@@ -236,6 +237,10 @@ constexpr auto call_forms = std::to_array<call_form>({
    4,
    as_text<end_request>,
    as_text<end_answer>},
+  {{call_target::queue, atom::call::value},
+   queues_protocol,
+   as_text<queue_request>,
+   as_text<queue_answer>},
 });
 
 const call_form* form_of(call_name call) {

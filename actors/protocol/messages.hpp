@@ -44,6 +44,9 @@ struct channel_settings {
   int64_t dedup_window_ms = 120'000;
   /// Set if an engine has the events. Never sent to another node.
   std::shared_ptr<const topic_plan> topic = nullptr;
+  /// Set for the log of a queue: retention keeps the events from here on, until
+  /// the QUEUE has consumed them. Never sent either.
+  std::optional<log_offset> keep_from = {};
 
   bool operator==(const channel_settings&) const = default;
 };
@@ -153,6 +156,7 @@ enum class call_target : uint8_t {
   controller, ///< Of the node itself, whatever it leads.
   group,      ///< `name` is "namespace/name".
   workload,   ///< `name` is the key of its object.
+  queue,      ///< A QUEUE or an EXCHANGE. `name` is the uid of its object.
 };
 
 struct call_address {

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <type_traits>
+#include <vector>
 
 #include "storage/model/error.hpp"
 #include "storage/model/event.hpp"
@@ -62,6 +63,9 @@ void put_field(std::string& out, std::string_view name, const T& x) {
     put_text_field(out, name, x ? std::to_string(*x) : "");
   else if constexpr (requires { x.second; })
     put_text_field(out, name, x.first + ':' + x.second);
+  else if constexpr (std::is_same_v<T, std::vector<uint64_t>>)
+    for (auto item : x) // In a list, a zero counts too.
+      put_text_field(out, name, std::to_string(item));
   else if constexpr (requires { x.begin(); })
     for (const auto& item : x)
       put_field(out, name, item);

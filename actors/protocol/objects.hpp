@@ -152,6 +152,7 @@ struct object_figures {
   std::map<channel_id, channel_status> channels;
   std::map<std::string, subscription_status> subscriptions; ///< By uid.
   std::map<std::string, std::string> sources; ///< By uid; each as JSON.
+  std::map<std::string, std::string> queues;  ///< The same.
 };
 
 struct object_list {

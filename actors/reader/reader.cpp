@@ -67,7 +67,7 @@ result<trim_plan> reader_state::retain(const channel_info& channel,
                                channel_label(channel)};
   storage::retention_limits keep{
     static_cast<uint64_t>(settings.retention_age_ms), settings.retention_bytes,
-    settings.retention_events};
+    settings.retention_events, settings.keep_from};
   auto point = from.retain(keep, now);
   if (!point)
     return point.error();

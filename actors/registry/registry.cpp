@@ -13,6 +13,7 @@
 #include "actors/kind/flows/flow.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/messaging/subscription.hpp"
+#include "actors/kind/queues/queues.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/kind/workloads/pod.hpp"
 #include "actors/kind/workloads/workloads.hpp"
@@ -66,6 +67,7 @@ constexpr auto table = std::to_array<const resource_kind*>({
   &old_container_source_kind,
   &file_source_kind,
   &group_kind,
+  &queue_kind,
   &rabbitmq_sink_kind,
   &github_source_kind,
   &old_github_source_kind,

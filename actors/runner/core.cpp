@@ -66,10 +66,9 @@ void controller_core::index_by_shard(const stored_object& x,
 }
 
 runner* controller_core::runner_of(const resource_kind& kind) const {
-  for (auto* x : runners)
-    if (x->runs(&kind))
-      return x;
-  return nullptr;
+  auto found = std::find_if(runners.rbegin(), runners.rend(),
+                            [&](const auto* x) { return x->runs(&kind); });
+  return found == runners.rend() ? nullptr : *found;
 }
 
 std::vector<std::string> controller_core::users_of(const stored_object& x,

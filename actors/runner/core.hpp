@@ -62,11 +62,14 @@ struct source_outlets {
   std::function<std::string(const event_view&)> event_json;
 };
 
+struct queue_hub; // actors/queue/hub.hpp
+
 struct controller_wiring {
   std::vector<shard_actor> shards; ///< The replicas of this node, by number.
   supervisor_self_actor supervisor;
   directory_actor directory;
   group_proxy_actor groups;
+  std::shared_ptr<queue_hub> queues; ///< If null, CONTROLLER makes one.
   std::shared_ptr<shard_map> map;
   std::shared_ptr<node_stats> stats = std::make_shared<node_stats>();
   forwarder_wiring forwarding;
@@ -145,7 +148,8 @@ struct controller_core {
   /// Brings `keys_by_shard` up to date with a change in the table.
   void index_by_shard(const stored_object& x, const table_row& before);
 
-  /// Returns null if nothing runs the objects of this kind.
+  /// Returns null if nothing runs the objects of this kind. If two runners do,
+  /// the later one builds on the other, and speaks for both.
   runner* runner_of(const resource_kind& kind) const;
 
   int64_t now() const { return wiring.wall_ms(); }

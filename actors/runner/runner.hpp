@@ -50,7 +50,7 @@ public:
   runner(const runner&) = delete;
   runner& operator=(const runner&) = delete;
 
-  bool runs(const resource_kind* kind) const {
+  virtual bool runs(const resource_kind* kind) const {
     return kind && kind->role == role_;
   }
 

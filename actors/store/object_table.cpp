@@ -56,10 +56,10 @@ object_targets targets_of(const resource_kind* kind,
   } else if (kind && kind->role == kind_role::source) {
     if (auto x = read_sink(document))
       add_target(found, x->sink);
-  } else if (kind && kind->refers_to) {
+  }
+  if (kind && kind->refers_to)
     for (const auto& x : kind->refers_to(document))
       add_target(found, x);
-  }
   return made;
 }
 

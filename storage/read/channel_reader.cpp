@@ -270,6 +270,8 @@ result<trim_point> channel_reader::retain(const retention_limits& limits,
     return found ? result<trim_point>{trim_point{}} : found.error();
   auto bytes_end = last.row.bytes_below + last.row.bytes;
   auto expired = [&](const idx_place& x) {
+    if (limits.keep_from && x.end() > *limits.keep_from)
+      return false;
     return (limits.age_ms != 0
             && x.row.logged_at.value + limits.age_ms <= now.value)
            || (limits.bytes != 0
@@ -279,7 +281,7 @@ result<trim_point> channel_reader::retain(const retention_limits& limits,
   if (expired(last) && limits.age_ms != 0
       && last.row.logged_at.value + limits.age_ms <= now.value)
     return trim_point{last.end(), bytes_end};
-  // All three limits are monotone in the offset: bisect for the first kept.
+  // All limits are monotone in the offset: bisect for the first kept.
   idx_place place;
   log_offset low{0};
   auto high = last.first;

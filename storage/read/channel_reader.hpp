@@ -22,6 +22,7 @@ struct retention_limits {
   uint64_t age_ms = 0;
   uint64_t bytes = 0;
   uint64_t events = 0;
+  std::optional<log_offset> keep_from = {}; ///< No limit removes these events.
 };
 
 /// Where a trim to a new start would leave a channel.

@@ -11,6 +11,7 @@
 
 #include "actors/kind/annotations.hpp"
 #include "actors/kind/check.hpp"
+#include "actors/kind/queues/queues.hpp"
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/warnings.hpp"
 #include "actors/protocol/partition.hpp"
@@ -156,6 +157,8 @@ result<void> admit_log(const json::object& given, const json::object* current) {
   auto wanted = read_channel(given);
   if (!wanted)
     return wanted.error();
+  if (auto exchange = read_exchange(given); !exchange)
+    return exchange.error();
   if (auto ok = admit_knative_ordering(given, current); !ok)
     return ok;
   if (const auto* x = find_path(given, "spec.subscribers");

@@ -1,0 +1,127 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The annotations that make a Channel an exchange.
+
+#include <algorithm>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/queues/queues.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// Older versions refuse a Channel with an unknown "eventd.dev/" annotation.
+constexpr std::string_view exchange_prefix = "amqp.eventd.dev/";
+
+exchange_spec exchange_in(strict_reader& own, std::string_view object_name) {
+  auto flag = [&](std::string_view name, const char* absent) {
+    auto text = own.string(exchange_key(name)).value_or(absent);
+    if (text != "true" && text != "false")
+      own.refuse(exchange_key(name), "must be true or false");
+    return text == "true";
+  };
+  exchange_spec made;
+  const auto* type = std::ranges::find(
+    exchange_types, own.string(exchange_key("type")).value_or(""));
+  if (type == exchange_types.end())
+    own.refuse(exchange_key("type"),
+               "must be direct, fanout, topic or headers");
+  made.type = static_cast<exchange_type>(type - exchange_types.begin());
+  made.name = read_short_string(own, exchange_key("name"))
+                .value_or(std::string{object_name});
+  if (made.name.empty())
+    own.refuse(exchange_key("name"), "must not be empty");
+  if (auto name = object_name_for(made.name); name != object_name)
+    own.refuse(invalid_field("metadata.name",
+                             "must be " + name + " for this exchange's name"));
+  made.is_durable = flag("durable", "true");
+  made.auto_deletes = flag("auto-delete", "false");
+  made.is_internal = flag("internal", "false");
+  made.owns_channel = flag("owns-channel", "false");
+  made.alternate = read_short_string(own, exchange_key("alternate-exchange"));
+  auto key = exchange_key("bindings");
+  auto list = parse_json(own.string(key).value_or("[]"));
+  if (!list || !list->is_array())
+    own.refuse(key, "must be a list in JSON");
+  else if (auto all = read_bindings(list->get_array(), own.path_of(key)))
+    made.bindings = std::move(*all);
+  else
+    own.refuse(all.error());
+  own.done();
+  return made;
+}
+
+} // namespace
+
+std::string exchange_key(std::string_view name) {
+  return std::string{exchange_prefix}.append(name);
+}
+
+bool may_be_exchange(const stored_object& x) {
+  return x.kind == &channel_kind && x.text
+         && x.document().find(exchange_prefix) != std::string::npos;
+}
+
+result<std::optional<exchange_spec>>
+read_exchange(const json::object& document) {
+  json::object annotations;
+  for (const auto& [key, x] : object_at(document, "metadata.annotations"))
+    if (key.starts_with(exchange_prefix))
+      annotations[key] = x;
+  if (annotations.empty())
+    return std::nullopt;
+  std::optional<failure> problem;
+  strict_reader own{annotations, "metadata.annotations", problem};
+  auto log = read_channel(document);
+  if (kind_of_manifest(string_at(document, "apiVersion"),
+                       string_at(document, "kind"))
+      != &channel_kind)
+    own.refuse(exchange_key("type"), "only a Channel can be an exchange");
+  else if (log && log->engine != engine_kind::none)
+    own.refuse(exchange_key("type"),
+               "a Channel in an engine cannot be an exchange");
+  auto made = exchange_in(own, string_at(document, "metadata.name"));
+  if (problem)
+    return *problem;
+  return std::optional{std::move(made)};
+}
+
+json::object exchange_annotations(const exchange_spec* given) {
+  auto x = given ? *given : exchange_spec{};
+  json::object made;
+  auto put = [&](std::string_view name, bool is_needed, std::string_view text) {
+    auto& place = made[exchange_key(name)];
+    if (given && is_needed)
+      place = text;
+  };
+  put("type", true, exchange_types.at(static_cast<size_t>(x.type)));
+  put("name", object_name_for(x.name) != x.name, to_stored(x.name));
+  put("durable", !x.is_durable, "false");
+  put("auto-delete", x.auto_deletes, "true");
+  put("internal", x.is_internal, "true");
+  put("owns-channel", x.owns_channel, "true");
+  put("alternate-exchange", x.alternate.has_value(),
+      to_stored(x.alternate.value_or("")));
+  put("bindings", !x.bindings.empty(),
+      json::serialize(bindings_to_json(x.bindings)));
+  return made;
+}
+
+std::optional<exchange_spec> built_in_exchange(std::string_view name) {
+  if (!name.starts_with("amq."))
+    return {};
+  const auto* type = std::ranges::find(
+    exchange_types, name == "amq.match" ? "headers" : name.substr(4));
+  if (type == exchange_types.end())
+    return {};
+  exchange_spec made;
+  made.name = name;
+  made.type = static_cast<exchange_type>(type - exchange_types.begin());
+  return made;
+}
+
+} // namespace eventd::actors

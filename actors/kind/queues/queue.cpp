@@ -1,0 +1,260 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <algorithm>
+#include <set>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/check.hpp"
+#include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/queues/queues.hpp"
+#include "actors/protocol/queues.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+namespace queue_parts {
+
+constexpr object_schema binding({
+  {"exchange", &schemas::text, "The name of the exchange, as in AMQP.", 0,
+   true},
+  {"routingKey", &schemas::text,
+   "The key that a message must have, or a pattern for a topic exchange."},
+  {"arguments", &schemas::open_object,
+   "For a headers exchange: the headers to match, and x-match."},
+});
+constexpr schema bindings{value_type::list, {}, &binding};
+
+constexpr object_schema memory({
+  {"node", &schemas::text, "The node that has the messages.", 0, true},
+  {"run", &schemas::text, "The queue ends with this run of the node.", 0, true},
+  {"connection", &schemas::text, "The connection of an exclusive queue."},
+});
+
+constexpr object_schema spec({
+  {"name", &schemas::text,
+   "The name in AMQP, if it does not fit metadata.name."},
+  {"durable", &schemas::boolean,
+   "True by default. Only a client can declare a queue that is not durable."},
+  {"autoDelete", &schemas::boolean,
+   "Whether the queue is deleted when its last consumer has gone."},
+  {"arguments", &schemas::open_object,
+   "The arguments of queue.declare, such as x-message-ttl."},
+  {"bindings", &bindings, "Which messages of which exchanges the queue gets."},
+  {"memory", &memory, "eventd sets this for a transient or exclusive queue."},
+});
+
+constexpr object_schema status({
+  {"address", &shapes::address, "Where to send events for a durable queue."},
+  {"conditions", &shapes::conditions,
+   "Whether the Queue is ready, and if not, why."},
+  shapes::applied_generation,
+  {"eventd", &schemas::open_object,
+   "The numbers of messages and consumers, and why the oldest message waits."},
+});
+
+constexpr shapes::spec_and_status whole(spec, "The settings of the Queue.",
+                                        status);
+
+constexpr auto categories = std::to_array<std::string_view>({"all"});
+
+constexpr auto columns = std::to_array<column>({
+  name_column,
+  {"Messages", "status.eventd.messages", "Messages that wait for a consumer."},
+  {"Unacked", "status.eventd.unacknowledged",
+   "Messages that consumers have, and have not acknowledged."},
+  {"Consumers", "status.eventd.consumers", "The number of consumers."},
+  {"Delivery", "status.eventd.delivery", "OK, or why messages wait."},
+  age_column,
+  ready_column,
+  reason_column,
+  {"Queue", "spec.name", "The name in AMQP, if it differs.", true},
+});
+
+/// Consumed messages stay for a replay: this long, and up to this size.
+constexpr int64_t consumed_age_ms = 3'600'000;
+constexpr uint64_t consumed_bytes = uint64_t{256} << 20;
+
+constexpr auto in_memory_text = "a transient or exclusive queue has no log; "
+                                "publish to one of its exchanges";
+
+result<channel_manifest> read_log(const json::object& document) {
+  auto made = read_channel(document);
+  if (!made)
+    return made;
+  if (made->in_memory)
+    return invalid_field("metadata.annotations[eventd.dev/durability]",
+                         "must be fsync for a Queue");
+  if (find_path(document, "spec.memory.node"))
+    made->no_log = in_memory_text;
+  if (annotation_of(document, "eventd.dev/retention-age").empty())
+    made->settings.retention_age_ms = consumed_age_ms;
+  if (annotation_of(document, "eventd.dev/retention-bytes").empty())
+    made->settings.retention_bytes = consumed_bytes;
+  made->settings.keep_from = log_offset{0};
+  return made;
+}
+
+result<void> admit_queue(const json::object& given,
+                         const json::object* current) {
+  if (auto x = read_queue(given); !x)
+    return x.error();
+  if (auto x = read_log(given); !x)
+    return x.error();
+  const auto& is = object_at(given, "spec.memory");
+  const auto& was = current ? object_at(*current, "spec.memory") : is;
+  if (was != is)
+    return immutable("spec.memory", json::serialize(was), json::serialize(is));
+  return admit_log(given, current);
+}
+
+std::vector<std::string> warn(const json::object& document) {
+  std::vector<std::string> made;
+  for (const auto& x : object_at(document, "spec.arguments"))
+    if (std::string_view key = x.key();
+        std::ranges::count(queue_arguments, key) == 0 && key != "x-queue-type")
+      made.push_back(path_to("spec.arguments", key) + " has no effect");
+  return made;
+}
+
+std::vector<reference> refers_to(const json::object& document) {
+  auto x = read_queue(document);
+  if (!x)
+    return {};
+  std::set<std::string> names{x->rules.dead_letter_exchange.value_or("")};
+  for (const auto& each : x->bindings)
+    names.insert(each.exchange);
+  std::vector<reference> made;
+  for (const auto& name : names)
+    if (!name.empty())
+      made.push_back({channel_kind.api_version(), "Channel",
+                      std::string{string_at(document, "metadata.namespace")},
+                      object_name_for(name)});
+  return made;
+}
+
+resolution address(const json::object& document, const service_map& services) {
+  if (find_path(document, "spec.memory.node"))
+    return {{}, "AddressUnknown", in_memory_text};
+  return log_address(document, services);
+}
+
+void refuse_unsupported(strict_reader& from) {
+  for (const auto* key :
+       {"x-max-priority", "x-max-age", "x-stream-max-segment-size-bytes",
+        "x-message-deduplication"})
+    if (from.has(key))
+      from.refuse(key, "is not supported by eventd");
+  auto type = from.string("x-queue-type").value_or("classic");
+  if (type != "classic" && type != "quorum")
+    from.refuse("x-queue-type", "eventd has no queues of the type '" + type
+                                  + "'; use classic or quorum");
+}
+
+} // namespace queue_parts
+
+} // namespace
+
+result<queue_rules> read_queue_rules(const json::object& arguments,
+                                     const std::string& path) {
+  std::optional<failure> problem;
+  strict_reader from{arguments, path, problem};
+  auto number = [&](std::string_view key, int64_t least, int64_t most) {
+    auto x = from.integer(key);
+    if (x && (*x < least || *x > most))
+      from.refuse(key, *x < least ? "must be at least " + std::to_string(least)
+                                  : "must be at most " + std::to_string(most));
+    return x >= 0 ? std::optional<uint64_t>{x} : std::nullopt;
+  };
+  queue_parts::refuse_unsupported(from);
+  queue_rules made;
+  made.ttl_ms = number("x-message-ttl", 0, limits::ttl_ms_max);
+  made.expires_ms = number("x-expires", 1, limits::ttl_ms_max);
+  made.length_max = number("x-max-length", 0, INT64_MAX);
+  made.bytes_max = number("x-max-length-bytes", 0, INT64_MAX);
+  made.delivery_limit = number("x-delivery-limit", -1, INT64_MAX);
+  made.consumer_timeout_ms
+    = number("x-consumer-timeout", 1, limits::ttl_ms_max);
+  auto overflow = from.string("x-overflow").value_or("drop-head");
+  if (overflow == "reject-publish")
+    made.overflow = queue_overflow::reject;
+  else if (overflow == "reject-publish-dlx")
+    made.overflow = queue_overflow::reject_to_exchange;
+  else if (overflow != "drop-head")
+    from.refuse("x-overflow",
+                "must be drop-head, reject-publish or reject-publish-dlx");
+  made.dead_letter_exchange = read_short_string(from, "x-dead-letter-exchange");
+  made.dead_letter_key = read_short_string(from, "x-dead-letter-routing-key");
+  if (made.dead_letter_key && !made.dead_letter_exchange)
+    from.refuse("x-dead-letter-routing-key", "needs x-dead-letter-exchange");
+  const auto* single = from.any("x-single-active-consumer");
+  if (single && !single->is_bool())
+    from.refuse("x-single-active-consumer", "must be true or false");
+  made.has_single_consumer = single && *single == true;
+  made.shows_delivery_count
+    = made.delivery_limit || from.string("x-queue-type") == "quorum";
+  if (problem)
+    return *problem;
+  return made;
+}
+
+result<queue_spec> read_queue(const json::object& document) {
+  std::optional<failure> problem;
+  auto spec = strict_reader{document, "", problem}.object("spec");
+  std::string own{string_at(document, "metadata.name")};
+  queue_spec made;
+  made.name = read_short_string(spec, "name").value_or(own);
+  if (auto name = object_name_for(made.name); name != own)
+    spec.refuse(invalid_field("metadata.name",
+                              "must be " + name + " for this spec.name"));
+  made.is_durable
+    = !spec.has("durable") || is_true_at(document, "spec.durable");
+  made.auto_deletes = is_true_at(document, "spec.autoDelete");
+  auto memory = spec.object("memory");
+  made.node = parse_number(memory.string("node").value_or("")).value_or(0);
+  made.run = memory.string("run").value_or("");
+  made.connection = memory.string("connection").value_or("");
+  if (memory.present() && made.node == 0)
+    memory.refuse("node", "must be the number of a node");
+  if (!made.is_durable && made.node == 0)
+    spec.refuse("durable", "must be true in a manifest, because a transient "
+                           "queue ends with its node");
+  if (problem)
+    return *problem;
+  made.arguments = object_at(document, "spec.arguments");
+  auto rules = read_queue_rules(made.arguments, "spec.arguments");
+  if (!rules)
+    return rules.error();
+  made.rules = std::move(*rules);
+  auto all
+    = read_bindings(array_at(document, "spec.bindings"), "spec.bindings");
+  if (!all)
+    return all.error();
+  made.bindings = std::move(*all);
+  return made;
+}
+
+const resource_kind queue_kind{
+  .group = "eventd.dev",
+  .version = "v1",
+  .name = "Queue",
+  .plural = "queues",
+  .about = "Keeps messages until a consumer acknowledges them over AMQP.",
+  .categories = queue_parts::categories,
+  .names = name_form::label,
+  .since = queues_protocol,
+  .fields = &queue_parts::whole,
+  .columns = queue_parts::columns,
+  .role = kind_role::log,
+  .has_own_names = true,
+  .admit = queue_parts::admit_queue,
+  .warn = queue_parts::warn,
+  .read_log = queue_parts::read_log,
+  .refers_to = queue_parts::refers_to,
+  .address = queue_parts::address,
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,136 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/kind/kind.hpp"
+#include "actors/object/stored_object.hpp"
+
+namespace eventd::limits {
+
+/// The bindings that lead to one queue or exchange. Each new one writes all of
+/// them again. More are refused.
+inline constexpr size_t bindings_max = 4'096;
+
+/// Ten years, as in RabbitMQ.
+inline constexpr uint64_t ttl_ms_max = 315'360'000'000;
+
+} // namespace eventd::limits
+
+/// The kind Queue, and the annotations that make a Channel an exchange. The
+/// names and keys in these structs are AMQP's: up to 255 bytes of anything.
+/// Pure.
+namespace eventd::actors {
+
+extern const resource_kind queue_kind;
+
+/// Returns the name of the object for a queue or exchange. That is the name
+/// itself if it fits, and otherwise a readable part of it with a hash.
+std::string object_name_for(std::string_view amqp_name);
+
+/// Makes bytes fit for JSON. Those that are not UTF-8 become "base64:…".
+std::string to_stored(std::string_view bytes);
+std::string from_stored(std::string_view text);
+
+/// Leads the messages of an exchange to the object that has the binding.
+struct queue_binding {
+  std::string exchange;
+  std::string key = {};
+  json::object arguments = {};
+
+  bool operator==(const queue_binding&) const = default;
+};
+
+json::array bindings_to_json(const std::vector<queue_binding>& all);
+
+/// @errors `ec::invalid_resource` with a field below `path`
+result<std::vector<queue_binding>> read_bindings(const json::array& list,
+                                                 const std::string& path);
+
+/// Reads a name or key. @errors through `from`
+std::optional<std::string> read_short_string(strict_reader& from,
+                                             std::string_view key);
+
+enum class queue_overflow : uint8_t { drop_head, reject, reject_to_exchange };
+
+/// What the arguments of a queue mean.
+struct queue_rules {
+  std::optional<uint64_t> ttl_ms = {};
+  std::optional<uint64_t> expires_ms = {};
+  std::optional<uint64_t> length_max = {};
+  std::optional<uint64_t> bytes_max = {};
+  std::optional<uint64_t> delivery_limit = {};
+  std::optional<uint64_t> consumer_timeout_ms = {};
+  queue_overflow overflow = queue_overflow::drop_head;
+  std::optional<std::string> dead_letter_exchange = {};
+  std::optional<std::string> dead_letter_key = {};
+  bool has_single_consumer = false;
+  bool shows_delivery_count = false; ///< In the header x-delivery-count.
+};
+
+/// The arguments that have an effect. A queue that is declared again must have
+/// the same values for them.
+inline constexpr auto queue_arguments = std::to_array<std::string_view>(
+  {"x-message-ttl", "x-expires", "x-max-length", "x-max-length-bytes",
+   "x-overflow", "x-dead-letter-exchange", "x-dead-letter-routing-key",
+   "x-delivery-limit", "x-single-active-consumer", "x-consumer-timeout"});
+
+/// @errors `ec::invalid_resource` with a field below `path`
+result<queue_rules> read_queue_rules(const json::object& arguments,
+                                     const std::string& path);
+
+/// What queues and exchanges have in common.
+struct amqp_spec {
+  std::string name;
+  bool is_durable = true;
+  bool auto_deletes = false;
+  std::vector<queue_binding> bindings = {};
+};
+
+struct queue_spec : amqp_spec {
+  json::object arguments;
+  queue_rules rules;
+  uint64_t node = 0;      ///< It has the messages in memory. 0: a log has them.
+  std::string run;        ///< The queue ends with this run of that node.
+  std::string connection; ///< Set if the queue is exclusive.
+};
+
+/// @errors `ec::invalid_resource`
+result<queue_spec> read_queue(const json::object& document);
+
+enum class exchange_type : uint8_t { direct, fanout, topic, headers };
+
+inline constexpr auto exchange_types
+  = std::to_array<std::string_view>({"direct", "fanout", "topic", "headers"});
+
+struct exchange_spec : amqp_spec {
+  exchange_type type = exchange_type::direct;
+  bool is_internal = false;
+  bool owns_channel = false; ///< Deleting the exchange deletes the Channel.
+  std::optional<std::string> alternate;
+};
+
+/// Returns the key of an annotation: "amqp.eventd.dev/type" for "type".
+std::string exchange_key(std::string_view name);
+
+/// A quick check that needs no parser.
+bool may_be_exchange(const stored_object& x);
+
+/// Returns none if the object is not an exchange.
+/// @errors `ec::invalid_resource`
+result<std::optional<exchange_spec>>
+read_exchange(const json::object& document);
+
+/// Returns the annotations for an exchange, as a merge patch: those that it
+/// does not need are null. Without an exchange, all are.
+json::object exchange_annotations(const exchange_spec* x);
+
+/// Returns the exchange if every namespace has it, like "amq.topic".
+std::optional<exchange_spec> built_in_exchange(std::string_view name);
+
+} // namespace eventd::actors

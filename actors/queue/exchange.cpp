@@ -1,0 +1,170 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/queue/field_table.hpp"
+#include "actors/queue/message.hpp"
+#include "actors/queue/target_actor.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// To pass messages that were routed already costs only a read after a restart,
+/// so that progress is stored seldom.
+constexpr int64_t skip_store_ms = 10'000;
+
+constexpr int64_t exchange_retry_ms = 500;
+
+/// A headers exchange sees the attributes of an event with and without "ce-".
+std::string headers_to_match(const event_view& event, const envelope& x) {
+  std::string made{x.parsed().get(property::headers)};
+  for (const auto& each : event.attributes())
+    if (each.type == attribute_type::integer)
+      add_number(made, each.name,
+                 std::strtoll(std::string{each.value}.c_str(), nullptr, 10));
+    else if (each.type == attribute_type::boolean)
+      add_field(made, {each.name, 't', {each.value == "true" ? "\1" : "", 1}});
+    else
+      add_field(made, {each.name, 'S', each.value});
+  return made;
+}
+
+class exchange_impl final : public target_actor {
+public:
+  using target_actor::target_actor;
+
+  const char* name() const override { return "eventd.exchange"; }
+
+private:
+  void begin(const channel_status& log, std::optional<cursor> stored) override {
+    end_ = log.end;
+    next_ = stored ? std::min(stored->low, end_) : end_;
+    if (stored)
+      return;
+    // What the Channel had before it became an exchange is not routed.
+    is_busy_ = true;
+    auto start = [this](const result<log_offset>& x) {
+      if (x)
+        next_ = std::min(*x, next_);
+      is_busy_ = false;
+      store_urgently();
+    };
+    ask<log_offset>(log_, start, atom::locate_v, born_at_);
+  }
+
+  uint64_t known_end() const override { return end_.value; }
+  void grow(uint64_t end) override { end_.value = std::max(end_.value, end); }
+
+  cursor position() const override {
+    cursor made;
+    made.low = next_;
+    return made;
+  }
+
+  void serve(queue_request& x, ticket number) override {
+    if (x.verb != queue_verb::publish)
+      return answer(number, queue_answer{.report = report()});
+    auto stored = [this, number](const result<append_result>& done) {
+      if (!done)
+        return answer(number, done.error());
+      grow(done->first.value + done->stored);
+      if (!is_busy_ && next_ == done->first)
+        advance(next_ + done->stored, skip_store_ms);
+      answer(number, queue_answer{});
+    };
+    ask<append_result>(log_, stored, atom::append_v, joined(x.events));
+  }
+
+  queue_report report() const {
+    auto made = losses_;
+    const auto& why = read_problem_.empty() ? forward_problem_ : read_problem_;
+    if (!why.empty()) {
+      made.reason = "RoutingFails";
+      made.message = "events of " + target_->log_key + " wait: " + why;
+      made.offset = next_.value;
+      made.since_ms = static_cast<int64_t>(next_stored_at_.value);
+    }
+    return made;
+  }
+
+  void advance(log_offset next, int64_t store_ms) {
+    is_busy_ = false;
+    next_ = next;
+    grow(next.value);
+    store_later(store_ms);
+  }
+
+  void work() override {
+    if (next_ >= end_ || is_resting() || std::exchange(is_busy_, true))
+      return;
+    auto go_on = [this](const result<read_result>& x) {
+      read_problem_.clear();
+      x ? route(*x) : fail(x.error());
+    };
+    ask<read_result>(log_, go_on, atom::read_v,
+                     read_request{next_, limits::read_ahead_events_max,
+                                  limits::read_ahead_bytes_max});
+  }
+
+  void fail(const failure& why) {
+    if (why == ec::offset_trimmed && why.offset > next_.value) {
+      losses_.loss = "the retention of " + target_->log_key
+                     + " has removed up to "
+                     + std::to_string(*why.offset - next_.value)
+                     + " events before they were routed";
+      losses_.lost_ms = hub().wall_ms();
+      return advance(log_offset{*why.offset}, 0);
+    }
+    read_problem_ = why.detail;
+    after(exchange_retry_ms, [this] { is_busy_ = false; });
+  }
+
+  void route(const read_result& read) {
+    parcels all;
+    auto store_ms = skip_store_ms;
+    for (const auto& batch : read.batches)
+      for (size_t i = 0; i < batch.size(); ++i)
+        if (auto event = batch[i]; !envelope::of(event)) {
+          route(event, batch.first_offset + i, all);
+          store_ms = limits::owner_retry_ms;
+        }
+    if (all.empty())
+      return advance(read.next, store_ms);
+    next_stored_at_ = read.batches.front().stored_at;
+    forward(std::move(all),
+            [this, next = read.next, store_ms] { advance(next, store_ms); });
+  }
+
+  void route(const event_view& event, log_offset at, parcels& all) {
+    std::string memory;
+    auto x = envelope::of(event, memory);
+    x.exchange = target_->spec().name;
+    auto targets = hub().routes.route(target_->namespace_name, x.exchange,
+                                      x.key, headers_to_match(event, x));
+    std::erase_if(targets,
+                  [&](const auto& y) { return y->uid == target_->uid; });
+    if (targets.empty())
+      return;
+    auto copy = with_envelope(event, x, event.data(), token_for(at));
+    for (const auto& to : targets)
+      add_to(all, to, copy);
+  }
+
+  const log_time born_at_{static_cast<uint64_t>(hub().wall_ms())};
+  log_offset next_; ///< All events below it are routed.
+  log_offset end_;
+  log_time next_stored_at_;
+  bool is_busy_ = false;
+  std::string read_problem_;
+  queue_report losses_;
+};
+
+} // namespace
+
+caf::actor spawn_exchange(caf::actor_system& system, queue_wiring wiring,
+                          target_ptr target) {
+  return system.spawn<exchange_impl>(std::move(wiring), std::move(target));
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,47 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <string>
+
+#include "actors/cluster/forwarder.hpp"
+#include "actors/cluster/member_versions.hpp"
+#include "actors/protocol/queues.hpp"
+#include "actors/queue/topology.hpp"
+
+namespace eventd::actors {
+
+/// What all users of queues on one node share. Threads: any.
+struct queue_hub {
+  queue_hub(caf::actor_system& system, forwarder_wiring forwarding,
+            member_versions cluster, std::function<int64_t()> clock);
+
+  uint64_t node() const { return wiring.map->self(); }
+  bool is_away(uint64_t other) const;
+
+  /// Whether the queue was in the memory of this node before it restarted.
+  bool has_ended(const route_target& x) const {
+    return x.queue && x.object && x.node() == node() && x.queue->run != run;
+  }
+
+  /// Returns an id for a `holder_sync`.
+  uint64_t new_holder();
+
+  const forwarder_wiring wiring;
+  const member_versions members;
+  const std::function<int64_t()> wall_ms;
+  const std::string run; ///< Differs each time that the node starts.
+  /// QUEUE PROXY: passes a request to the actor of its target, on any node. It
+  /// keeps the order of one sender's requests.
+  const queue_actor proxy;
+  topology routes;
+  std::atomic<uint64_t> memory{0}; ///< Bytes in the queues without a log.
+
+private:
+  std::atomic<uint64_t> last_holder_us_{0};
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,230 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/queue/message.hpp"
+
+#include "actors/channel/lineage.hpp"
+#include "actors/kind/queues/queues.hpp"
+#include "actors/queue/field_table.hpp"
+#include "storage/state/source_rows.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// For each property: a short string, a table, or so many bytes.
+constexpr std::string_view property_forms = "ssF11ssss8ssss";
+
+std::string_view text_in(std::string_view table, std::string_view name) {
+  auto x = find_field(table, name);
+  return x && x->type == 'S' ? x->value : "";
+}
+
+std::vector<table_field> array_in(std::string_view table, std::string_view name,
+                                  char item_type) {
+  auto x = find_field(table, name);
+  auto all = items_of(x && x->type == 'A' ? x->value : "");
+  std::erase_if(all, [&](const auto& item) { return item.type != item_type; });
+  return all;
+}
+
+/// Returns an entry of x-death, without its count.
+std::string new_death(const envelope& old, std::string_view queue,
+                      std::string_view reason, int64_t now_ms) {
+  auto properties = old.parsed();
+  std::string keys;
+  for (auto key : routing_keys(old.key, properties.get(property::headers)))
+    add_item(keys, 'S', key);
+  std::string made;
+  add_field(made, {"reason", 'S', reason});
+  add_field(made, {"queue", 'S', queue});
+  add_number(made, "time", now_ms / 1'000, 'T');
+  add_field(made, {"exchange", 'S', old.exchange});
+  add_field(made, {"routing-keys", 'A', keys});
+  if (auto x = properties[property::expiration])
+    add_field(made, {"original-expiration", 'S', *x});
+  return made;
+}
+
+/// Returns x-death with this death first. It has one entry for each pair of a
+/// queue and a reason.
+std::string deaths_after(std::string_view headers, std::string death) {
+  uint64_t count = 1;
+  std::string others;
+  for (const auto& x : array_in(headers, "x-death", 'F')) {
+    if (text_in(x.value, "queue") != text_in(death, "queue")
+        || text_in(x.value, "reason") != text_in(death, "reason")) {
+      add_item(others, 'F', x.value);
+      continue;
+    }
+    auto before = find_field(x.value, "count");
+    count += before ? before->number().value_or(1) : 1;
+    death = without_field(x.value, "count");
+  }
+  std::string entry;
+  add_number(entry, "count", count);
+  std::string made;
+  add_item(made, 'F', entry + death);
+  return made + others;
+}
+
+} // namespace
+
+std::optional<message_properties>
+message_properties::parse(std::string_view bytes) {
+  storage::byte_reader in{bytes};
+  auto flags = in.big_endian<uint16_t>();
+  message_properties made;
+  for (size_t i = 0; i < property_forms.size(); ++i)
+    if (auto form = property_forms[i]; (flags & 0x8000U >> i) != 0)
+      made.values_.at(i) = form == 's'   ? take_short(in)
+                           : form == 'F' ? take_long(in)
+                                         : in.take(form - '0');
+  if (!in.at_end() || (flags & 3U) != 0)
+    return {};
+  return made;
+}
+
+std::string message_properties::encode() const {
+  std::string out(2, '\0');
+  for (size_t i = 0; i < property_forms.size(); ++i) {
+    const auto& x = values_.at(i);
+    if (!x)
+      continue;
+    out[i / 8] |= static_cast<char>(0x80U >> i % 8);
+    if (property_forms[i] == 's')
+      put_short(out, *x);
+    else if (property_forms[i] == 'F')
+      put_long(out, *x);
+    else
+      out.append(*x);
+  }
+  return out;
+}
+
+std::string envelope::encode() const {
+  std::string out;
+  out.reserve(2 + exchange.size() + key.size() + properties.size());
+  put_short(out, exchange);
+  put_short(out, key);
+  out.append(properties);
+  return out;
+}
+
+std::optional<envelope> envelope::of(const event_view& event) {
+  auto header = event.find_header(envelope_header);
+  if (!header)
+    return {};
+  storage::byte_reader in{header->value};
+  return envelope{take_short(in), take_short(in), in.rest()};
+}
+
+envelope envelope::of(const event_view& event, std::string& memory) {
+  if (auto stored = of(event))
+    return *stored;
+  message_properties made;
+  if (event.kind() == data_kind::json)
+    made[property::content_type] = "application/json";
+  std::string headers;
+  add_field(headers, {"ce-specversion", 'S', "1.0"});
+  for (const auto& x : event.attributes())
+    if (x.name == "datacontenttype")
+      made[property::content_type] = x.value;
+    else
+      add_field(headers, {"ce-" + std::string{x.name}, 'S', x.value});
+  for (const auto& x : event.headers())
+    if (!x.name.starts_with("eventd-"))
+      add_field(headers, {x.name, 'S', x.value});
+  made[property::headers] = headers;
+  made[property::message_id] = event.id();
+  made[property::delivery_mode] = "\2";
+  memory = made.encode();
+  return {"", event.type(), memory};
+}
+
+std::vector<std::string_view> routing_keys(std::string_view key,
+                                           std::string_view headers) {
+  std::vector<std::string_view> made{key};
+  for (const auto* name : {"CC", "BCC"})
+    for (const auto& x : array_in(headers, name, 'S'))
+      made.push_back(x.value);
+  return made;
+}
+
+event_batch lone_event(std::string record) {
+  auto bytes = std::make_shared<const std::string>(std::move(record));
+  return event_batch::reopen(std::move(bytes), 0, 1).value();
+}
+
+std::string_view body_of(const event_view& event) {
+  auto own = event.find_header(body_header);
+  return own ? own->value : event.data();
+}
+
+event_batch with_envelope(const event_view& event, const envelope& x,
+                          std::string_view body, uint64_t token) {
+  auto headers = event.headers();
+  std::erase_if(headers, [](const auto& y) {
+    return y.name.starts_with(envelope_header)
+           || y.name == storage::position_header;
+  });
+  auto encoded = x.encode();
+  headers.push_back({envelope_header, encoded, attribute_type::header, {}});
+  if (body != event.data())
+    headers.push_back({body_header, body, attribute_type::header, {}});
+  std::string lineage_text;
+  add_digest(token, headers, lineage_text);
+  auto all = event.attributes();
+  all.insert(all.end(), headers.begin(), headers.end());
+  std::string record;
+  event_writer out{record, event.version(), event.kind(), all.size()};
+  for (const auto& each : all)
+    out.attribute(each);
+  out.data(event.data());
+  return lone_event(std::move(record));
+}
+
+std::string_view word_of(death_reason x) {
+  constexpr auto words = std::to_array<std::string_view>(
+    {"rejected", "expired", "maxlen", "delivery_limit"});
+  return words.at(static_cast<size_t>(x));
+}
+
+event_batch dead_letter_of(const event_view& event, const queue_spec& queue,
+                           death_reason why, int64_t now_ms, uint64_t token) {
+  std::string memory;
+  auto old = envelope::of(event, memory);
+  auto properties = old.parsed();
+  auto given = properties.get(property::headers);
+  auto headers = without_field(given, "x-death");
+  if (queue.rules.dead_letter_key)
+    headers = without_field(headers, "CC");
+  auto death = new_death(old, queue.name, word_of(why), now_ms);
+  add_field(headers, {"x-death", 'A', deaths_after(given, std::move(death))});
+  if (!find_field(given, "x-first-death-reason")) {
+    add_field(headers, {"x-first-death-exchange", 'S', old.exchange});
+    add_field(headers, {"x-first-death-queue", 'S', queue.name});
+    add_field(headers, {"x-first-death-reason", 'S', word_of(why)});
+  }
+  properties[property::headers] = headers;
+  properties[property::expiration].reset();
+  return with_envelope(
+    event,
+    {queue.rules.dead_letter_exchange.value_or(""),
+     queue.rules.dead_letter_key.value_or(std::string{old.key}),
+     properties.encode()},
+    body_of(event), token);
+}
+
+bool closes_cycle(std::string_view headers, std::string_view queue) {
+  for (const auto& x : array_in(headers, "x-death", 'F')) {
+    auto reason = text_in(x.value, "reason");
+    if (reason == word_of(death_reason::rejected))
+      return false;
+    if (text_in(x.value, "queue") == queue)
+      return true;
+  }
+  return false;
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,113 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <array>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/model/event.hpp"
+
+/// An AMQP message is an event whose data is the body. All else that a consumer
+/// gets is in a private header, the envelope. Pure.
+namespace eventd::actors {
+
+struct queue_spec;
+
+inline constexpr std::string_view envelope_header = "eventd-amqp";
+
+/// Has the body if that is not the data, as for an event in structured mode.
+inline constexpr std::string_view body_header = "eventd-amqp-body";
+
+std::string_view body_of(const event_view& event);
+
+/// In the order of AMQP's class basic.
+enum class property : uint8_t {
+  content_type,
+  content_encoding,
+  headers,
+  delivery_mode,
+  priority,
+  correlation_id,
+  reply_to,
+  expiration,
+  message_id,
+  timestamp,
+  type,
+  user_id,
+  app_id,
+  cluster_id,
+};
+
+/// The bytes of each property, without their length.
+class message_properties {
+public:
+  /// Reads the flags and the list of a content header. It does not look into
+  /// the table of headers. @returns none if they are malformed
+  static std::optional<message_properties> parse(std::string_view bytes);
+
+  std::string encode() const;
+
+  std::optional<std::string_view>& operator[](property x) {
+    return values_.at(static_cast<size_t>(x));
+  }
+
+  /// Returns an empty text if the message lacks it.
+  std::string_view get(property x) const {
+    return values_.at(static_cast<size_t>(x)).value_or("");
+  }
+
+private:
+  std::array<std::optional<std::string_view>, 14> values_;
+};
+
+struct envelope {
+  std::string_view exchange;
+  std::string_view key;
+  std::string_view properties; ///< Encoded, as they came.
+
+  /// [exchange][key], each after a byte with its length, and the properties.
+  std::string encode() const;
+
+  /// Returns none if the event has not come as a message.
+  static std::optional<envelope> of(const event_view& event);
+
+  /// The same, but any other event gets its type as the key, and its attributes
+  /// as "ce-" headers. The result may point into `memory`.
+  static envelope of(const event_view& event, std::string& memory);
+
+  message_properties parsed() const {
+    return message_properties::parse(properties).value_or(message_properties{});
+  }
+};
+
+/// Returns the routing key, and those in the headers CC and BCC.
+std::vector<std::string_view> routing_keys(std::string_view key,
+                                           std::string_view headers);
+
+/// Returns one event that `event_writer` has written.
+event_batch lone_event(std::string record);
+
+/// Returns a copy of the event with this envelope and body.
+/// @param token unless it is 0, a log takes the copy for a duplicate only of
+///   one with the same token
+event_batch with_envelope(const event_view& event, const envelope& x,
+                          std::string_view body, uint64_t token);
+
+enum class death_reason : uint8_t { rejected, expired, maxlen, delivery_limit };
+
+std::string_view word_of(death_reason x);
+
+/// Returns the message for the queue's dead letter exchange, with RabbitMQ's
+/// headers x-death and x-first-death-*.
+event_batch dead_letter_of(const event_view& event, const queue_spec& queue,
+                           death_reason why, int64_t now_ms, uint64_t token);
+
+/// Whether a dead letter has died in this queue before, and no consumer has
+/// rejected it since. It would go round for ever.
+bool closes_cycle(std::string_view headers, std::string_view queue);
+
+} // namespace eventd::actors

@@ -1,0 +1,140 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/queue/message_line.hpp"
+
+#include "actors/queue/message.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// A queue with a log keeps so much of its bodies, and one read more.
+constexpr uint64_t cached_bodies_bytes = uint64_t{512} << 10;
+
+uint64_t memory_of(const event_batch& x) {
+  constexpr uint64_t overhead_bytes = 256;
+  return x.records().size() + overhead_bytes;
+}
+
+} // namespace
+
+void message_line::restore(const cursor& at, uint64_t start, uint64_t end) {
+  auto skip_to = [&](log_offset x) {
+    end_ = std::clamp(x.value, std::max(end_, start), end);
+  };
+  skip_to(at.low);
+  for (const auto& done : at.done) {
+    grow(std::min(done.first.value, end));
+    skip_to(done.end);
+  }
+  grow(end);
+}
+
+cursor message_line::position() const {
+  cursor made;
+  auto from = made.low = log_offset{unfinished_.first().value_or(end_)};
+  for (auto [end, first] : unfinished_.ranges()) {
+    if (from.value < first)
+      made.done.push_back({from, log_offset{first}});
+    from = log_offset{end};
+  }
+  if (from.value < end_)
+    made.done.push_back({from, log_offset{end_}});
+  return made;
+}
+
+const message_line::body* message_line::find(uint64_t offset) const {
+  auto found = bodies_.find(offset);
+  return found == bodies_.end() ? nullptr : &found->second;
+}
+
+void message_line::grow(uint64_t end) {
+  ready_.add(end_, end);
+  unfinished_.add(end_, end);
+  end_ = std::max(end_, end);
+}
+
+void message_line::load(event_batch event, bool is_new) {
+  auto offset = event.first_offset.value;
+  auto view = event[0];
+  if (unmeasured() == offset) {
+    ready_bytes_ += view.data().size();
+    measured_ = offset + 1;
+  }
+  auto is_far
+    = memory_ >= cached_bodies_bytes || ready_.size() > bodies_.size() + 1;
+  if ((has_log_ && is_new && is_far) || bodies_.contains(offset))
+    return;
+  memory_ += memory_of(event);
+  body made{std::move(event), view.data().size()};
+  if (auto x = envelope::of(view))
+    made.expiration_ms = parse_number(x->parsed().get(property::expiration));
+  bodies_.emplace_hint(bodies_.end(), offset, std::move(made));
+}
+
+void message_line::erase_bodies(uint64_t begin, uint64_t end) {
+  for (auto i = bodies_.lower_bound(begin);
+       i != bodies_.end() && i->first < end; i = bodies_.erase(i))
+    memory_ -= memory_of(i->second.event);
+}
+
+void message_line::make_room() {
+  if (has_log_ && memory_ >= cached_bodies_bytes)
+    erase_bodies(0, end_);
+}
+
+void message_line::shed() {
+  if (!has_log_)
+    return;
+  auto head = ready_.first().value_or(end_);
+  erase_bodies(0, head);
+  erase_bodies(head + 1, end_);
+  // It would keep the buffer of its whole entry alive.
+  for (auto& [offset, x] : bodies_) {
+    auto copy = lone_event(std::string{x.event.records()});
+    copy.first_offset = x.event.first_offset;
+    copy.stored_at = x.event.stored_at;
+    x.event = std::move(copy);
+  }
+}
+
+void message_line::forget_body(uint64_t offset) {
+  if (has_log_)
+    erase_bodies(offset, offset + 1);
+}
+
+std::optional<uint64_t> message_line::take(uint64_t offset) {
+  ready_.remove(offset, offset + 1);
+  const auto* x = find(offset);
+  if (offset < measured_ && x)
+    ready_bytes_ -= x->bytes;
+  else if (offset < measured_)
+    measure_again();
+  return x ? std::optional{x->bytes} : std::nullopt;
+}
+
+void message_line::put_back(uint64_t offset, std::optional<uint64_t> bytes) {
+  ready_.add(offset, offset + 1);
+  if (offset < measured_ && bytes)
+    ready_bytes_ += *bytes;
+  else if (offset < measured_)
+    measure_again();
+}
+
+void message_line::finish(uint64_t offset) {
+  unfinished_.remove(offset, offset + 1);
+  erase_bodies(offset, offset + 1);
+}
+
+void message_line::purge() {
+  for (auto [end, first] : ready_.ranges()) {
+    unfinished_.remove(first, end);
+    erase_bodies(first, end);
+  }
+  ready_ = {};
+  ready_bytes_ = 0;
+}
+
+} // namespace eventd::actors

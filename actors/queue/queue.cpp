@@ -1,0 +1,402 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/queue/queue.hpp"
+
+#include <algorithm>
+
+#include "actors/queue/queue_core.hpp"
+#include "actors/queue/target_actor.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// A holder gets an empty answer after its poll, and is dropped if it has not
+/// asked again within its lease. On this node, that hardly ever happens.
+struct holder_times {
+  int64_t poll_ms;
+  int64_t lease_ms;
+};
+constexpr holder_times near_holder{20'000, 60'000};
+constexpr holder_times far_holder{2'000, 5'000};
+
+/// In a cluster, a new QUEUE gives holders this long to say what they have.
+constexpr int64_t attach_grace_ms = 1'000;
+
+/// The REPLICA adds up to `limits::cursor_interval_ms`.
+constexpr int64_t ack_store_ms = 25;
+
+/// The pause after a read or a removal has failed.
+constexpr int64_t queue_retry_ms = 500;
+
+/// So long after a read or a publish, the bodies in a log leave the memory.
+constexpr int64_t shed_after_ms = 5'000;
+
+class queue_impl final : public target_actor {
+public:
+  using target_actor::target_actor;
+
+  const char* name() const override { return "eventd.queue"; }
+
+  void on_exit() override {
+    hub().memory -= counted_memory_;
+    core_ = {{}, has_log()};
+    target_actor::on_exit();
+  }
+
+private:
+  struct lease {
+    uint64_t node = 0;
+    ticket waiting = 0;
+    int64_t end_ms = 0; ///< Of the wait, or if there is none, of the lease.
+  };
+
+  /// The messages of one publish that are being stored.
+  struct arrival {
+    std::vector<event_batch> events = {};
+    std::vector<bool> is_surplus = {};
+    uint64_t count = 0; ///< Without the surplus.
+    uint64_t bytes = 0;
+    queue_answer answer = {};
+  };
+
+  const queue_spec& spec() const { return target_->queue.value(); }
+  uint64_t ready() const { return core_.line().ready().size(); }
+
+  void begin(const channel_status& log, std::optional<cursor> stored) override {
+    core_.restore(stored.value_or(cursor{}), log.earliest.value, log.end.value);
+    if (hub().wiring.link && log.end.value > 0
+        && (ready() > 0 || spec().rules.has_single_consumer)) {
+      is_in_grace_ = true;
+      after(attach_grace_ms, [this] { is_in_grace_ = false; });
+    }
+  }
+
+  void reconfigure() override { core_.configure(spec().rules); }
+  uint64_t known_end() const override { return core_.line().end(); }
+  void grow(uint64_t end) override { core_.grow(end); }
+  cursor position() const override { return core_.line().position(); }
+
+  void serve(queue_request& x, ticket number) override {
+    if (is_retired_)
+      return answer(number, failure{ec::not_leader, "it is being deleted"});
+    queue_answer made{.count = ready()};
+    switch (x.verb) {
+    case queue_verb::publish:
+      return publish(admit(std::move(x.events)), number);
+    case queue_verb::sync:
+      return sync(x.sync, number);
+    case queue_verb::purge:
+      // Open deliveries are not purged, but they are not known yet.
+      if (is_in_grace_)
+        return answer(number, failure{ec::not_leader, "it is starting"});
+      core_.purge();
+      return store_now(number, made);
+    case queue_verb::retire:
+      if (x.if_unused && core_.consumers() > 0)
+        return answer(number, failure{ec::conflict, "in use"});
+      if (x.if_empty && ready() + arriving_ > 0)
+        return answer(number, failure{ec::conflict, "not empty"});
+      retire();
+      break;
+    case queue_verb::declare:
+      used_ms_ = now_ms();
+      [[fallthrough]];
+    case queue_verb::inspect:
+    case queue_verb::trace:
+      made.state = core_.state_of(x.offset);
+      made.report = report();
+    }
+    answer(number, std::move(made));
+  }
+
+  queue_report report() {
+    auto made = core_.report();
+    auto say = [&](const char* reason, const std::string& message) {
+      made.reason = reason;
+      made.message = message;
+    };
+    if (read_problem_)
+      say(*read_problem_ == ec::corrupt_record ? "Damaged" : "Unavailable",
+          read_problem_->detail);
+    else if (!forward_problem_.empty())
+      say("DeadLetterFails", forward_problem_);
+    else if (made.reason.empty() && now_ms() < full_until_ms_)
+      say("PublishFails", why_full_);
+    return made;
+  }
+
+  // -- publishes --------------------------------------------------------------
+
+  arrival admit(std::vector<event_batch> events) {
+    auto lacks_memory = !has_log()
+                        && (counted_memory_ >= limits::queue_memory_max
+                            || hub().memory >= limits::queues_memory_max);
+    auto keeps_surplus
+      = !lacks_memory && spec().rules.dead_letter_exchange
+        && spec().rules.overflow == queue_overflow::reject_to_exchange
+        && core_.has_room();
+    arrival made;
+    for (size_t i = 0; i < events.size(); ++i) {
+      auto bytes = spec().rules.bytes_max ? events[i][0].data().size() : 0;
+      auto fits = !lacks_memory
+                  && core_.admits(arriving_ + made.count + 1,
+                                  arriving_bytes_ + made.bytes + bytes);
+      if (fits) {
+        ++made.count;
+        made.bytes += bytes;
+      } else {
+        made.answer.refused.push_back(i);
+        core_.note_refusal(lacks_memory
+                             ? "a message was refused for lack of memory"
+                             : "a message was refused at the length limit",
+                           hub().wall_ms());
+      }
+      if (fits || keeps_surplus) {
+        made.events.push_back(std::move(events[i]));
+        made.is_surplus.push_back(!fits);
+      }
+    }
+    return made;
+  }
+
+  void publish(arrival x, ticket number) {
+    if (!has_log() || x.events.empty()) {
+      enter(x, log_offset{known_end()});
+      return answer(number, std::move(x.answer));
+    }
+    arriving_ += x.count;
+    arriving_bytes_ += x.bytes;
+    auto batch = joined(x.events);
+    auto stored = [this, number, own = std::move(x)](
+                    const result<append_result>& done) mutable {
+      arriving_ -= own.count;
+      arriving_bytes_ -= own.bytes;
+      if (!done && done.error() == ec::no_space) {
+        why_full_ = done.error().detail;
+        full_until_ms_ = now_ms() + 4 * queue_retry_ms;
+      }
+      if (!done)
+        return answer(number, done.error());
+      if (done->duplicates == 0)
+        enter(own, done->first);
+      else
+        grow(done->first.value + done->stored);
+      answer(number, std::move(own.answer));
+    };
+    ask<append_result>(log_, std::move(stored), atom::append_v, batch);
+  }
+
+  void enter(arrival& x, log_offset first) {
+    log_time now{static_cast<uint64_t>(hub().wall_ms())};
+    for (size_t i = 0; i < x.events.size(); ++i) {
+      x.events[i].first_offset = first + i;
+      x.events[i].stored_at = now;
+      core_.add(std::move(x.events[i]), x.is_surplus[i]);
+    }
+    shed_later();
+  }
+
+  // -- holders ----------------------------------------------------------------
+
+  const holder_times& times_of(const lease& x) const {
+    return x.node == hub().node() ? near_holder : far_holder;
+  }
+
+  void set_end(lease& x, int64_t wait_ms) {
+    x.end_ms = now_ms() + wait_ms;
+    leases_due_ms_ = std::min(leases_due_ms_, x.end_ms);
+  }
+
+  void sync(const holder_sync& x, ticket number) {
+    if (auto old = leases_.find(x.id); old != leases_.end())
+      answer(std::exchange(old->second.waiting, 0),
+             queue_answer{.count = ready()});
+    // The holder keeps its acks for the next QUEUE.
+    if (is_resting())
+      return answer(number, failure{ec::not_leader, "it is moving"});
+    auto had_consumers = core_.consumers() > 0;
+    auto ok = core_.sync(x);
+    if (!ok && ok.error() == ec::forbidden) {
+      // The exclusive consumer may be coming back through another node.
+      drop_holders([this](const lease& y) { return hub().is_away(y.node); });
+      ok = core_.sync(x);
+    }
+    if (!ok)
+      return answer(number, ok.error());
+    auto& own = leases_[x.id] = {x.node, number};
+    set_end(own, times_of(own).poll_ms);
+    if (x.wish == holder_wish::one)
+      used_ms_ = now_ms();
+    if (had_consumers)
+      check_last_consumer();
+    if (x.is_urgent || x.wish == holder_wish::leave)
+      end_wait(x.id, own);
+    if (x.wish == holder_wish::leave)
+      leases_.erase(x.id);
+  }
+
+  void end_wait(uint64_t id, lease& x) {
+    if (x.waiting == 0)
+      return;
+    answer(std::exchange(x.waiting, 0),
+           queue_answer{core_.take(id), {}, ready(), is_retired_});
+    set_end(x, times_of(x).lease_ms);
+  }
+
+  void drop_holders(const std::function<bool(const lease&)>& which) {
+    std::erase_if(leases_, [&](const auto& x) {
+      if (!which(x.second))
+        return false;
+      answer(x.second.waiting, failure{ec::not_leader, "the lease has ended"});
+      core_.drop(x.first);
+      return true;
+    });
+  }
+
+  void check_leases(int64_t now) {
+    auto had_consumers = core_.consumers() > 0;
+    drop_holders(
+      [now](const lease& x) { return x.waiting == 0 && x.end_ms <= now; });
+    leases_due_ms_ = INT64_MAX;
+    for (auto& [id, x] : leases_) {
+      if (x.end_ms <= now)
+        end_wait(id, x);
+      // Many consumers share one pass.
+      leases_due_ms_ = std::min(leases_due_ms_, std::max(x.end_ms, now + 250));
+    }
+    if (had_consumers)
+      check_last_consumer();
+  }
+
+  void check_last_consumer() {
+    if (core_.consumers() > 0)
+      return;
+    used_ms_ = now_ms();
+    if (spec().auto_deletes)
+      retire();
+  }
+
+  /// The runner ends the actor as soon as the object is marked for deletion.
+  void retire() {
+    is_retired_ = true;
+    for (auto& [id, x] : leases_)
+      end_wait(id, x);
+    auto again = [this](const result<object_response>&) {
+      after(queue_retry_ms, [this] { retire(); });
+    };
+    if (wiring_.store)
+      ask<object_response>(wiring_.store, again, atom::change_v,
+                           removal_of(*target_));
+  }
+
+  // -- work -------------------------------------------------------------------
+
+  void work() override {
+    auto now = now_ms();
+    if (now >= leases_due_ms_)
+      check_leases(now);
+    if (!leases_.empty())
+      wake_at(leases_due_ms_);
+    if (is_retired_ || is_resting())
+      return;
+    if (!is_in_grace_)
+      step(now);
+    read_missing();
+    if (core_.take_change())
+      store_later(ack_store_ms);
+    if (!has_log())
+      hub().memory += core_.line().memory()
+                      - std::exchange(counted_memory_, core_.line().memory());
+  }
+
+  void step(int64_t now) {
+    auto wall_ms = hub().wall_ms();
+    if (auto due_ms = core_.step(wall_ms))
+      wake_at(now + *due_ms - wall_ms);
+    for (auto id : core_.take_due())
+      if (auto x = leases_.find(id); x != leases_.end())
+        end_wait(id, x->second);
+    send_dead_letters(wall_ms);
+    if (auto idle_ms = spec().rules.expires_ms; idle_ms && !core_.consumers()) {
+      auto end_ms = used_ms_ + static_cast<int64_t>(*idle_ms);
+      now >= end_ms ? retire() : wake_at(end_ms);
+    }
+  }
+
+  void read_missing() {
+    auto from = core_.missing();
+    if (!from)
+      read_problem_.reset();
+    if (!from || std::exchange(is_reading_, true))
+      return;
+    // An idle queue needs only its head. Damage may lie behind the head.
+    auto wants_one = read_problem_ || (leases_.empty() && !will_shed_);
+    read_request what{log_offset{*from},
+                      wants_one ? 1 : limits::read_ahead_events_max,
+                      limits::read_ahead_bytes_max};
+    auto load = [this](const result<read_result>& x) {
+      if (!x) {
+        auto wait_ms = read_problem_ ? queue_retry_ms : 0;
+        read_problem_ = x.error();
+        return after(wait_ms, [this] { is_reading_ = false; });
+      }
+      is_reading_ = false;
+      read_problem_.reset();
+      core_.load(x->batches);
+      shed_later();
+    };
+    ask<read_result>(log_, load, atom::read_v, what);
+  }
+
+  void shed_later() {
+    if (has_log() && !std::exchange(will_shed_, true))
+      after(shed_after_ms, [this] {
+        will_shed_ = false;
+        core_.shed();
+      });
+  }
+
+  void send_dead_letters(int64_t wall_ms) {
+    auto dead = core_.take_dead();
+    if (dead.empty())
+      return;
+    parcels all;
+    auto unrouted = dead.size();
+    for (const auto& x : dead) {
+      auto letter = dead_letter_of(x.event[0], spec(), x.why, wall_ms,
+                                   token_for(x.event.first_offset));
+      auto targets = hub().routes.route_dead_letter(*target_, letter[0]);
+      for (const auto& to : targets)
+        add_to(all, to, letter);
+      unrouted -= !targets.empty() && targets.front()->queue ? 1 : 0;
+    }
+    forward(std::move(all), [this, unrouted] { core_.buried(unrouted); });
+  }
+
+  queue_core core_{spec().rules, has_log()};
+  std::map<uint64_t, lease> leases_; ///< By holder.
+  int64_t leases_due_ms_ = INT64_MAX;
+  int64_t used_ms_ = now_ms();
+  uint64_t arriving_ = 0;
+  uint64_t arriving_bytes_ = 0;
+  uint64_t counted_memory_ = 0; ///< Its part of `queue_hub::memory`.
+  std::optional<failure> read_problem_;
+  std::string why_full_;
+  int64_t full_until_ms_ = 0;
+  bool is_in_grace_ = false;
+  bool is_reading_ = false;
+  bool is_retired_ = false;
+  bool will_shed_ = false;
+};
+
+} // namespace
+
+caf::actor spawn_queue(caf::actor_system& system, queue_wiring wiring,
+                       target_ptr target) {
+  return system.spawn<queue_impl>(std::move(wiring), std::move(target));
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,163 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <vector>
+
+#include "actors/kind/queues/queues.hpp"
+#include "actors/protocol/queues.hpp"
+#include "actors/queue/message.hpp"
+#include "actors/queue/message_line.hpp"
+
+namespace eventd::limits {
+
+/// The open deliveries and unsent dead letters of a queue. Each may be a gap in
+/// its cursor. Beyond it, the queue hands out nothing.
+inline constexpr uint64_t queue_open_max = 131'072;
+
+/// The consumers of a queue, with the channels that use basic.get. More are
+/// refused.
+inline constexpr size_t queue_holders_max = 16'384;
+
+/// One batch to or from a queue ends when it has reached one of these.
+inline constexpr size_t queue_batch_max = 512;
+inline constexpr size_t queue_batch_bytes = size_t{256} << 10;
+
+} // namespace eventd::limits
+
+namespace eventd::actors {
+
+struct dead_message {
+  event_batch event; ///< With its offset.
+  death_reason why = death_reason::rejected;
+};
+
+/// All decisions of a queue: who gets which message, and which messages die.
+/// Tell it what has happened, call `step`, and do what it then asks for. Times
+/// are those of the wall clock. Pure.
+class queue_core {
+public:
+  queue_core(queue_rules rules, bool has_log)
+    : rules_(std::move(rules)), line_(has_log) {}
+
+  void configure(queue_rules rules);
+
+  /// Nobody knows who has seen these messages, so all count as redelivered.
+  void restore(const cursor& at, uint64_t start, uint64_t end);
+
+  const message_line& line() const { return line_; }
+  void shed() { line_.shed(); }
+
+  // -- messages ---------------------------------------------------------------
+
+  /// Whether x-overflow lets so many more messages in, with these bytes in all.
+  bool admits(uint64_t count, uint64_t bytes) const;
+
+  /// Whether it is below `limits::queue_open_max`.
+  bool has_room() const;
+
+  /// Counts a publish that was refused.
+  void note_refusal(std::string why, int64_t now_ms);
+
+  /// The log has a new end.
+  void grow(uint64_t end);
+
+  /// One message was stored. It has its offset and time.
+  /// @param is_surplus it only goes to the dead letter exchange
+  void add(event_batch event, bool is_surplus = false);
+
+  /// Returns the offset from which it needs a read of the log.
+  std::optional<uint64_t> missing() const;
+  void load(const std::vector<event_batch>& batches);
+
+  void purge();
+
+  // -- holders ----------------------------------------------------------------
+
+  /// @errors `ec::not_leader` if the holder has to attach; `ec::forbidden`
+  ///   because of an exclusive consumer; `ec::payload_too_large`
+  result<void> sync(const holder_sync& x);
+
+  /// All that the holder has goes back to the queue.
+  void drop(uint64_t id);
+
+  /// Returns the holders for which `take` has news.
+  std::set<uint64_t> take_due() { return std::exchange(due_, {}); }
+  std::vector<queue_delivery> take(uint64_t id);
+
+  size_t consumers() const { return consumers_.size(); }
+
+  // -- the rest ---------------------------------------------------------------
+
+  /// Hands messages out, and lets them expire or overflow.
+  /// @returns when the first message expires, if it does
+  std::optional<int64_t> step(int64_t now_ms);
+
+  /// Returns the next dead letters. Until `buried`, there are no more.
+  std::vector<dead_message> take_dead();
+  /// @param unrouted how many of them no queue has got
+  void buried(uint64_t unrouted);
+
+  /// Whether messages were finished since the last call.
+  bool take_change() { return std::exchange(has_changed_, false); }
+
+  message_state state_of(uint64_t offset) const;
+  queue_report report() const;
+
+private:
+  struct open_message {
+    std::optional<uint64_t> bytes;
+    int64_t stored_ms = 0;
+  };
+
+  struct holder {
+    holder_wish wish = holder_wish::nothing;
+    uint64_t limit = 0;
+    std::map<uint64_t, open_message> held; ///< With those in the outbox.
+    std::vector<queue_delivery> outbox;
+    size_t outbox_bytes = 0;
+  };
+
+  enum class outcome : uint8_t { acked, rejected, requeued, unseen };
+
+  result<void> check(const holder_sync& x) const;
+  void attach(holder& x, std::vector<uint64_t> held);
+  void hold(holder& x, uint64_t offset);
+  void settle(holder& x, uint64_t offset, outcome how);
+  void empty_outbox(holder& x);
+  void set_consumer(uint64_t id, bool is_consumer);
+  void check_credit(uint64_t id);
+  uint64_t credit_up_to(uint64_t enough) const;
+  bool hand_out(const message_line::body& x);
+  std::optional<int64_t> expiry_of(const message_line::body& x) const;
+  bool is_too_long(uint64_t more, uint64_t more_bytes) const;
+  void kill(uint64_t offset, death_reason why);
+  void finish(uint64_t offset);
+
+  queue_rules rules_;
+  message_line line_;
+  std::map<uint64_t, holder> holders_;
+  std::set<uint64_t> consumers_;
+  std::set<uint64_t> with_credit_;
+  std::set<uint64_t> getters_; ///< They wish for `one`.
+  std::set<uint64_t> due_;
+  uint64_t exclusive_ = 0;
+  uint64_t active_ = 0;                  ///< The single active consumer.
+  uint64_t served_ = 0;                  ///< Who has got the last message.
+  std::map<uint64_t, uint64_t> returns_; ///< By offset; none is 0.
+  uint64_t restored_end_ = 0;
+  /// The messages below it found a waiting consumer, so they do not expire on
+  /// their way to it.
+  uint64_t awaited_end_ = 0;
+  std::map<uint64_t, death_reason> dying_;
+  std::vector<uint64_t> burying_;
+  bool has_changed_ = false;
+  bool has_lost_ = false; ///< The next step notes the time.
+  queue_report counts_;
+};
+
+} // namespace eventd::actors

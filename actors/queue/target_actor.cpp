@@ -1,0 +1,237 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/queue/target_actor.hpp"
+
+#include "actors/channel/lineage.hpp"
+#include "storage/model/backoff.hpp"
+#include "storage/model/limits.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// While the actor's own appends tell it the end of the log, it asks only this
+/// often whether others have appended too.
+constexpr int64_t follow_pause_ms = 20;
+
+/// A timer keeps an actor in memory, even one that has ended.
+constexpr int64_t target_sleep_ms_max = 30'000;
+
+/// If the shard has not moved after this long, the actor goes on.
+constexpr int64_t target_rest_ms = 1'500;
+
+failure target_is_moving() {
+  return {ec::not_leader, "it is starting, or moving to another node"};
+}
+
+} // namespace
+
+caf::behavior target_actor::make_behavior() {
+  has_begun_ = !has_log();
+  if (has_log())
+    open_log();
+  turn();
+  return {
+    [this](atom::call, queue_request& x) {
+      auto number = take_ticket();
+      if (has_begun_)
+        serve(x, number);
+      else
+        answer(number, target_is_moving());
+      turn();
+      return caf::delegated<queue_answer>{};
+    },
+    [this](atom::configure, target_ptr& x) {
+      target_ = std::move(x);
+      reconfigure();
+      turn();
+    },
+    [this](atom::rest) {
+      rest_end_ms_ = now_ms() + target_rest_ms;
+      after(target_rest_ms, [] {});
+      store_now(take_ticket());
+      return caf::delegated<queue_answer>{};
+    },
+    [this](atom::tick) { run_timers(); },
+  };
+}
+
+void target_actor::on_exit() {
+  while (!promises_.empty())
+    answer(promises_.begin()->first, target_is_moving());
+  timers_.clear();
+  after_parcels_ = nullptr;
+  wiring_ = {};
+  log_ = nullptr;
+}
+
+target_actor::ticket target_actor::take_ticket() {
+  promises_.emplace(++tickets_, make_response_promise());
+  return tickets_;
+}
+
+void target_actor::answer(ticket number, result<queue_answer> x) {
+  auto promise = promises_.extract(number);
+  if (promise && x)
+    promise.mapped().deliver(std::move(*x));
+  else if (promise)
+    promise.mapped().deliver(to_caf(x.error()));
+}
+
+void target_actor::turn() {
+  if (!has_begun_)
+    return;
+  work();
+  if (store_ms_ && *store_ms_ <= now_ms())
+    store_now();
+  else if (store_ms_)
+    wake_at(*store_ms_);
+}
+
+// -- time ---------------------------------------------------------------------
+
+void target_actor::after(int64_t wait_ms, std::function<void()> then) {
+  timers_.emplace(now_ms() + wait_ms, std::move(then));
+  delayed_send(this, std::chrono::milliseconds{wait_ms}, atom::tick_v);
+}
+
+void target_actor::wake_at(int64_t due_ms) {
+  if (!wakes_.empty() && *wakes_.begin() <= due_ms)
+    return;
+  auto now = now_ms();
+  due_ms = std::clamp(due_ms, now + 1, now + target_sleep_ms_max);
+  if (wakes_.insert(due_ms).second)
+    after(due_ms - now, [this, due_ms] { wakes_.erase(due_ms); });
+}
+
+void target_actor::run_timers() {
+  auto now = now_ms();
+  while (!timers_.empty() && timers_.begin()->first <= now)
+    timers_.extract(timers_.begin()).mapped()();
+  turn();
+}
+
+// -- the log ------------------------------------------------------------------
+
+void target_actor::open_log() {
+  log_ = caf::actor_cast<channel_actor>(
+    hub().wiring.locals->find({.key = target_->channel.value}));
+  auto again
+    = [this] { after(limits::owner_retry_ms, [this] { open_log(); }); };
+  if (!log_)
+    return again();
+  ask<channel_status>(
+    log_,
+    [this, again](const result<channel_status>& x) {
+      x ? read_cursor(*x) : again();
+    },
+    atom::status_v);
+}
+
+/// With a cursor that cannot be read, all that the log has comes again.
+void target_actor::read_cursor(const channel_status& log) {
+  auto go_on = [this, log](const result<std::string>& text) {
+    if (!text)
+      return quit(to_caf(text.error()));
+    std::optional<cursor> stored;
+    if (auto x = decode_cursor(*text); !text->empty())
+      stored = x && x->epoch == log.info.epoch ? std::move(*x) : cursor{};
+    epoch_ = log.info.epoch;
+    has_begun_ = true;
+    send(caf::actor_cast<caf::actor>(log_), atom::retain_v,
+         stored ? stored->low : log_offset{});
+    begin(log, std::move(stored));
+    follow();
+  };
+  ask<std::string>(wiring_.replica, go_on, atom::cursor_v, target_->uid);
+}
+
+void target_actor::follow() {
+  auto go_on = [this](const result<log_offset>& end) {
+    if (!end && end.error() != ec::overloaded)
+      return quit(to_caf(end.error()));
+    if (!end || end->value <= known_end())
+      return after(follow_pause_ms, [this] { follow(); });
+    grow(end->value);
+    follow();
+  };
+  ask<log_offset>(log_, go_on, atom::await_v,
+                  await_request{log_offset{known_end()}, limits::wait_ms_max});
+}
+
+event_batch target_actor::joined(const std::vector<event_batch>& events) {
+  if (events.size() == 1)
+    return events.front();
+  auto bytes = std::make_shared<std::string>();
+  for (const auto& x : events)
+    bytes->append(x.records());
+  return event_batch::reopen(bytes, 0, events.size()).value();
+}
+
+uint64_t target_actor::token_for(log_offset x) const {
+  return lineage_hash(lineage_hash(epoch_.value, {target_->uid}) + x.value, {});
+}
+
+void target_actor::store_later(int64_t wait_ms) {
+  if (has_log())
+    store_ms_ = std::min(store_ms_.value_or(INT64_MAX), now_ms() + wait_ms);
+}
+
+void target_actor::store_now(ticket number, queue_answer x) {
+  store_ms_.reset();
+  if (!has_log() || !has_begun_)
+    return answer(number, std::move(x));
+  auto at = position();
+  at.epoch = epoch_;
+  // CAF 0.17 needs an untyped handle for an answer without a value.
+  request(
+    caf::actor_cast<caf::actor>(wiring_.replica), caf::infinite, atom::commit_v,
+    cursor_commit{target_->uid, target_->channel, encode(at), number != 0})
+    .then(
+      [this, number, x, low = at.low] {
+        send(caf::actor_cast<caf::actor>(log_), atom::retain_v, low);
+        answer(number, x);
+      },
+      [this, number](const caf::error& why) {
+        answer(number, from_caf(why));
+        store_later(limits::cursor_interval_ms);
+        turn();
+      });
+}
+
+// -- other targets ------------------------------------------------------------
+
+void target_actor::add_to(parcels& all, const target_ptr& to,
+                          event_batch event) {
+  all.try_emplace(to->uid, queue_request{to, queue_verb::publish})
+    .first->second.events.push_back(std::move(event));
+}
+
+void target_actor::forward(parcels all, std::function<void()> then) {
+  if (all.empty())
+    return after(0, std::move(then));
+  open_parcels_ = all.size();
+  after_parcels_ = std::move(then);
+  for (auto& [uid, x] : all)
+    send_parcel(std::move(x), 0);
+}
+
+/// A queue that refuses a message counts that in its own status.
+void target_actor::send_parcel(queue_request x, uint64_t tries) {
+  auto go_on = [this, x, tries](const result<queue_answer>& done) {
+    if (!done && hub().routes.newest(*x.to)) {
+      forward_problem_
+        = x.to->log_key + " takes no messages: " + done.error().detail;
+      return after(backoff<int64_t>(10, 500, tries),
+                   [this, x, tries] { send_parcel(x, tries + 1); });
+    }
+    if (--open_parcels_ > 0)
+      return;
+    forward_problem_.clear();
+    std::exchange(after_parcels_, nullptr)();
+  };
+  ask<queue_answer>(hub().proxy, std::move(go_on), atom::call_v, std::move(x));
+}
+
+} // namespace eventd::actors

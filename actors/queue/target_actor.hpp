@@ -1,0 +1,117 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <functional>
+#include <map>
+#include <set>
+
+#include <caf/event_based_actor.hpp>
+
+#include "actors/protocol/actor_time.hpp"
+#include "actors/protocol/error.hpp"
+#include "actors/queue/queue.hpp"
+#include "actors/subscription/cursor.hpp"
+
+namespace eventd::actors {
+
+/// What QUEUE and EXCHANGE have in common: they fill and follow a log, store a
+/// cursor under the uid of their object, and pass messages to other targets.
+/// The actor ends with the CHANNEL of its log.
+class target_actor : public caf::event_based_actor {
+public:
+  target_actor(caf::actor_config& config, queue_wiring wiring,
+               target_ptr target)
+    : caf::event_based_actor(config), wiring_(std::move(wiring)),
+      target_(std::move(target)) {}
+
+  caf::behavior make_behavior() override;
+  void on_exit() override;
+
+protected:
+  /// Stands for a request that is not answered yet. 0 stands for none.
+  using ticket = uint64_t;
+  /// Messages for other targets, by their uids.
+  using parcels = std::map<std::string, queue_request>;
+
+  /// @param stored none if the actor has never run
+  virtual void begin(const channel_status& log, std::optional<cursor> stored)
+    = 0;
+  virtual void serve(queue_request& x, ticket number) = 0;
+  virtual void reconfigure() {}
+  virtual uint64_t known_end() const = 0;
+  virtual void grow(uint64_t end) = 0;
+  /// Returns what to store. Its epoch is set later.
+  virtual cursor position() const = 0;
+  /// Does what is due. It runs after each message, once the actor has begun.
+  virtual void work() = 0;
+
+  queue_hub& hub() const { return *wiring_.hub; }
+  int64_t now_ms() { return clock_ms(this); }
+  bool has_log() const { return target_->node() == 0; }
+  bool is_resting() { return now_ms() < rest_end_ms_; }
+
+  /// Returns a token that is the same whenever this message is passed on again.
+  uint64_t token_for(log_offset x) const;
+
+  void answer(ticket number, result<queue_answer> x);
+  void after(int64_t wait_ms, std::function<void()> then);
+  /// Lets `work` run at this time of the steady clock, or before.
+  void wake_at(int64_t due_ms);
+
+  /// Calls `then` with the `result`, and then does the work.
+  template <class T, class Handle, class F, class... Ts>
+  void ask(const Handle& whom, F then, Ts... xs) {
+    auto done = std::make_shared<F>(std::move(then));
+    request(whom, caf::infinite, std::move(xs)...)
+      .then(
+        [this, done](T& x) {
+          (*done)(result<T>{std::move(x)});
+          turn();
+        },
+        [this, done](const caf::error& why) {
+          (*done)(result<T>{from_caf(why)});
+          turn();
+        });
+  }
+
+  static event_batch joined(const std::vector<event_batch>& events);
+
+  /// Stores the position soon.
+  void store_later(int64_t wait_ms);
+  /// Answers `number` with `x` once the position is durable.
+  void store_now(ticket number = 0, queue_answer x = {});
+  void store_urgently() { store_now(++tickets_); }
+
+  /// Publishes until each target has taken its messages, or is gone.
+  void forward(parcels all, std::function<void()> then);
+  static void add_to(parcels& all, const target_ptr& to, event_batch event);
+
+  queue_wiring wiring_;
+  target_ptr target_;
+  channel_actor log_;
+  std::string forward_problem_; ///< Why `forward` waits, if it does.
+
+private:
+  ticket take_ticket();
+  void open_log();
+  void read_cursor(const channel_status& log);
+  void follow();
+  void turn();
+  void run_timers();
+  void send_parcel(queue_request x, uint64_t tries);
+
+  bool has_begun_ = false;
+  incarnation epoch_;
+  std::map<ticket, caf::response_promise> promises_;
+  ticket tickets_ = 0;
+  std::multimap<int64_t, std::function<void()>> timers_;
+  std::set<int64_t> wakes_;
+  std::optional<int64_t> store_ms_;
+  int64_t rest_end_ms_ = 0;
+  size_t open_parcels_ = 0;
+  std::function<void()> after_parcels_;
+};
+
+} // namespace eventd::actors

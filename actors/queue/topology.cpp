@@ -1,0 +1,326 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/queue/topology.hpp"
+
+#include <algorithm>
+#include <mutex>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/queue/field_table.hpp"
+#include "actors/queue/message.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// The words of a key. An empty key has none, and "." has two.
+struct key_words {
+  std::string_view rest;
+  bool has_more = !rest.empty();
+
+  std::string_view take() {
+    has_more = rest.find('.') != rest.npos;
+    return take_word(rest, '.');
+  }
+};
+
+object_request request_about(const stored_object& x, object_verb verb) {
+  object_request made;
+  made.verb = verb;
+  made.group = x.kind->group;
+  made.version = x.kind->version;
+  made.plural = x.kind->plural;
+  made.namespace_name = x.namespace_name();
+  made.name = x.name();
+  return made;
+}
+
+void drop_repeats(std::vector<target_ptr>& all) {
+  std::sort(all.begin(), all.end());
+  all.erase(std::unique(all.begin(), all.end()), all.end());
+}
+
+} // namespace
+
+target_ptr read_target(const object_ptr& x) {
+  if (x->kind != &queue_kind && !may_be_exchange(*x))
+    return nullptr;
+  auto document = parse_document(x->document());
+  if (!document)
+    return nullptr;
+  auto made = std::make_shared<route_target>();
+  if (x->kind == &queue_kind) {
+    if (auto spec = read_queue(*document))
+      made->queue = std::move(*spec);
+  } else if (auto spec = read_exchange(*document)) {
+    made->exchange = std::move(*spec);
+  }
+  made->object = x;
+  made->uid = string_at(*document, "metadata.uid");
+  made->namespace_name = x->namespace_name();
+  made->log_key = run_key(*x->kind, x->namespace_name(), x->name());
+  made->channel = channel_id{number_at(*document, "status.eventd.id")};
+  made->shard = shard_id{number_at(*document, "status.eventd.shard")};
+  return made->queue || made->exchange ? made : nullptr;
+}
+
+object_request patch_of(const stored_object& x, const json::object& patch) {
+  auto made = request_about(x, object_verb::patch);
+  made.patch = patch_kind::merge;
+  made.body = json::serialize(patch);
+  made.version_wanted = std::to_string(x.version);
+  return made;
+}
+
+object_request removal_of(const route_target& x) {
+  if (x.exchange && !x.exchange->owns_channel) {
+    json::object patch;
+    ensure_object(patch["metadata"])["annotations"]
+      = exchange_annotations(nullptr);
+    return patch_of(*x.object, patch);
+  }
+  auto made = request_about(*x.object, object_verb::remove);
+  made.uid = x.uid;
+  return made;
+}
+
+/// After a mismatch, only the last "#" has to take one more word.
+bool matches_topic(std::string_view pattern, std::string_view key) {
+  key_words wanted{pattern};
+  key_words given{key};
+  std::optional<std::pair<key_words, key_words>> after_hash;
+  while (wanted.has_more || given.has_more) {
+    if (wanted.has_more) {
+      auto word = wanted.take();
+      if (word == "#") {
+        after_hash = {wanted, given};
+        continue;
+      }
+      if (given.has_more && (given.take() == word || word == "*"))
+        continue;
+    }
+    if (!after_hash || !after_hash->second.has_more)
+      return false;
+    after_hash->second.take();
+    std::tie(wanted, given) = *after_hash;
+  }
+  return true;
+}
+
+bool matches_headers(const json::object& wanted, const json::object& headers) {
+  auto mode = string_at(wanted, "x-match");
+  auto needs_one = mode.starts_with("any");
+  for (const auto& [name, value] : wanted) {
+    if (name == "x-match" || (name.starts_with("x-") && !mode.ends_with("-x")))
+      continue;
+    const auto* given = headers.if_contains(name);
+    if ((given && (value.is_null() || *given == value)) == needs_one)
+      return needs_one;
+  }
+  return !needs_one;
+}
+
+// -- the table ----------------------------------------------------------------
+
+topology::binding_key topology::key_of(const route_target& x,
+                                       const queue_binding& one) {
+  return {{x.namespace_name, one.exchange},
+          one.key.find_first_of("*#") != std::string::npos,
+          one.key,
+          &one};
+}
+
+void topology::replace(const target_ptr& before, const target_ptr& after) {
+  std::lock_guard guard{mutex_};
+  if (before) {
+    (before->queue ? queues_ : exchanges_)
+      .erase({before->namespace_name, before->spec().name});
+    if (abandoned_.erase(before) > 0 && after && after->uid == before->uid
+        && after->spec().auto_deletes)
+      abandoned_.insert(after);
+    for (const auto& x : before->spec().bindings) {
+      auto key = key_of(*before, x);
+      bindings_.erase(key);
+      if (auto source = find_exchange(key.exchange);
+          source && source->spec().auto_deletes && !has_bindings(key.exchange))
+        abandoned_.insert(source);
+    }
+  }
+  if (!after)
+    return;
+  (after->queue ? queues_ : exchanges_)
+    .emplace(full_name{after->namespace_name, after->spec().name}, after);
+  for (const auto& x : after->spec().bindings) {
+    auto key = key_of(*after, x);
+    bindings_.emplace(key, after);
+    abandoned_.erase(find_exchange(key.exchange));
+  }
+}
+
+bool topology::has_bindings(full_name exchange) const {
+  auto found = bindings_.lower_bound({exchange});
+  return found != bindings_.end() && found->first.exchange == exchange;
+}
+
+target_ptr topology::find_queue(full_name name) const {
+  auto [space, own] = name;
+  if (!own.starts_with(reply_queue)) {
+    auto found = queues_.find(name);
+    return found == queues_.end() ? nullptr : found->second;
+  }
+  auto rest = own.substr(reply_queue.size());
+  take_word(rest, '.');
+  auto made = std::make_shared<route_target>();
+  made->namespace_name = space;
+  made->uid = made->namespace_name + '/' + std::string{own};
+  auto& spec = made->queue.emplace();
+  spec.name = own;
+  spec.node = parse_number(take_word(rest, '.')).value_or(0);
+  return spec.node == 0 ? nullptr : made;
+}
+
+target_ptr topology::find_exchange(full_name name) const {
+  if (auto found = exchanges_.find(name); found != exchanges_.end())
+    return found->second;
+  auto spec = built_in_exchange(name.second);
+  if (!spec)
+    return nullptr;
+  auto made = std::make_shared<route_target>();
+  made->namespace_name = name.first;
+  made->log_key = made->namespace_name + '/' + object_name_for(name.second);
+  made->exchange = std::move(spec);
+  return made;
+}
+
+target_ptr topology::queue(std::string_view space,
+                           std::string_view name) const {
+  std::shared_lock guard{mutex_};
+  return find_queue({space, name});
+}
+
+target_ptr topology::exchange(std::string_view space,
+                              std::string_view name) const {
+  std::shared_lock guard{mutex_};
+  return find_exchange({space, name});
+}
+
+target_ptr topology::newest(const route_target& x) const {
+  auto found = x.queue ? queue(x.namespace_name, x.spec().name)
+                       : exchange(x.namespace_name, x.spec().name);
+  return found && found->object && found->uid == x.uid ? found : nullptr;
+}
+
+std::vector<target_ptr> topology::bound_to(std::string_view space,
+                                           std::string_view exchange) const {
+  std::shared_lock guard{mutex_};
+  std::vector<target_ptr> made;
+  full_name name{space, exchange};
+  for (auto i = bindings_.lower_bound({name});
+       i != bindings_.end() && i->first.exchange == name; ++i)
+    made.push_back(i->second);
+  drop_repeats(made);
+  return made;
+}
+
+std::vector<target_ptr> topology::abandoned() const {
+  std::shared_lock guard{mutex_};
+  return {abandoned_.begin(), abandoned_.end()};
+}
+
+// -- routing ------------------------------------------------------------------
+
+/// One message on its way through the exchanges.
+struct topology::routing {
+  std::vector<std::string_view> keys;
+  std::string_view table;
+  std::optional<json::object> headers = {}; ///< Made at the first need.
+  std::vector<target_ptr> queues = {};
+  std::map<std::string_view, target_ptr> visited = {};
+  std::vector<std::string_view> ahead = {};
+
+  bool matches(exchange_type type, const queue_binding& x) {
+    if (type == exchange_type::headers) {
+      if (!headers)
+        headers = table_to_json(table);
+      return matches_headers(x.arguments, *headers);
+    }
+    return type == exchange_type::fanout
+           || std::ranges::any_of(keys, [&](std::string_view key) {
+                return type == exchange_type::topic ? matches_topic(x.key, key)
+                                                    : x.key == key;
+              });
+  }
+};
+
+void topology::visit(full_name exchange, routing& x) const {
+  if (exchange.second.empty()) {
+    for (auto key : x.keys)
+      if (auto found = find_queue({exchange.first, key}))
+        x.queues.push_back(std::move(found));
+    return;
+  }
+  auto found = find_exchange(exchange);
+  if (!found || !x.visited.emplace(exchange.second, found).second)
+    return;
+  const auto& spec = found->exchange.value();
+  auto has_matched = false;
+  auto take = [&](const target_ptr& to) {
+    has_matched = true;
+    if (to->queue)
+      x.queues.push_back(to);
+    else
+      x.ahead.push_back(to->spec().name);
+  };
+  auto is_own = [&](auto i) {
+    return i != bindings_.end() && i->first.exchange == exchange;
+  };
+  // Where keys count, only the patterns have to be tried one by one.
+  auto uses_keys
+    = spec.type == exchange_type::direct || spec.type == exchange_type::topic;
+  if (uses_keys)
+    for (auto key : x.keys)
+      for (auto i = bindings_.lower_bound({exchange, false, key});
+           is_own(i) && i->first.key == key; ++i)
+        take(i->second);
+  for (auto i = bindings_.lower_bound({exchange, uses_keys}); is_own(i); ++i)
+    if (x.matches(spec.type, *i->first.binding))
+      take(i->second);
+  if (!has_matched && spec.alternate)
+    x.ahead.push_back(*spec.alternate);
+}
+
+std::vector<target_ptr> topology::route(std::string_view space,
+                                        std::string_view exchange,
+                                        std::string_view key,
+                                        std::string_view headers) const {
+  routing x{routing_keys(key, headers), headers};
+  std::shared_lock guard{mutex_};
+  visit({space, exchange}, x);
+  for (size_t i = 0; i < x.ahead.size(); ++i)
+    visit({space, x.ahead[i]}, x);
+  drop_repeats(x.queues);
+  for (auto& [name, target] : x.visited)
+    if (target->object)
+      x.queues.push_back(std::move(target));
+  return std::move(x.queues);
+}
+
+std::vector<target_ptr>
+topology::route_dead_letter(const route_target& queue,
+                            const event_view& letter) const {
+  auto x = envelope::of(letter);
+  // A manifest may have taken the exchange away since the message died.
+  if (!x || !queue.queue.value().rules.dead_letter_exchange)
+    return {};
+  auto headers = x->parsed().get(property::headers);
+  auto made = route(queue.namespace_name, x->exchange, x->key, headers);
+  std::erase_if(made, [&](const target_ptr& to) {
+    return to->queue && closes_cycle(headers, to->queue->name);
+  });
+  return made;
+}
+
+} // namespace eventd::actors

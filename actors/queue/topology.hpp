@@ -1,0 +1,122 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <shared_mutex>
+#include <string>
+#include <vector>
+
+#include "actors/kind/queues/queues.hpp"
+#include "actors/protocol/objects.hpp"
+
+namespace eventd::actors {
+
+/// A client consumes this to get replies without a queue of its own. Replies go
+/// to "amq.rabbitmq.reply-to.NODE.TOKEN".
+inline constexpr std::string_view reply_queue = "amq.rabbitmq.reply-to";
+
+/// One version of a queue or an exchange. It never changes.
+struct route_target {
+  /// Null for a reply queue, and for a built-in exchange before its first use.
+  object_ptr object;
+  std::string uid;
+  std::string namespace_name;
+  std::string log_key; ///< "shop/queues/jobs", also if it has no log.
+  channel_id channel;
+  shard_id shard;
+  std::optional<queue_spec> queue; ///< Exactly one of these two is set.
+  std::optional<exchange_spec> exchange;
+
+  const amqp_spec& spec() const {
+    return queue ? static_cast<const amqp_spec&>(*queue) : exchange.value();
+  }
+
+  /// The node that has its messages in memory; 0 if they are in a log.
+  uint64_t node() const { return queue ? queue->node : 0; }
+};
+
+using target_ptr = std::shared_ptr<const route_target>;
+
+/// Returns null if the object is neither a queue nor an exchange.
+target_ptr read_target(const object_ptr& x);
+
+/// Returns the request that deletes the object. An exchange that has adopted
+/// its Channel only loses its annotations.
+object_request removal_of(const route_target& x);
+
+/// Returns the request for a merge patch of exactly this version.
+object_request patch_of(const stored_object& x, const json::object& patch);
+
+/// In a pattern, "*" is one word, and "#" any number of words.
+bool matches_topic(std::string_view pattern, std::string_view key);
+
+/// Whether the headers fit the arguments of a binding to a headers exchange.
+bool matches_headers(const json::object& wanted, const json::object& headers);
+
+/// All queues, exchanges and bindings, as this node knows them.
+/// Threads: any. Blocking: a mutex that is held for one call.
+class topology {
+public:
+  /// Either may be null.
+  void replace(const target_ptr& before, const target_ptr& after);
+
+  /// These return null if there is none.
+  target_ptr queue(std::string_view space, std::string_view name) const;
+  target_ptr exchange(std::string_view space, std::string_view name) const;
+
+  /// Returns the newest version of the same object, or null if it is gone.
+  target_ptr newest(const route_target& x) const;
+
+  /// Returns the queues and exchanges that have a binding to this exchange.
+  std::vector<target_ptr> bound_to(std::string_view space,
+                                   std::string_view exchange) const;
+
+  /// Returns the auto-delete exchanges that have lost their last binding.
+  std::vector<target_ptr> abandoned() const;
+
+  /// Returns the queues that a message reaches, and then the exchanges on its
+  /// way that have a Channel. Each is there once.
+  /// @param exchange empty for the default exchange
+  /// @param headers a valid table
+  std::vector<target_ptr> route(std::string_view space,
+                                std::string_view exchange, std::string_view key,
+                                std::string_view headers) const;
+
+  /// The same for a dead letter of `queue`. It does not enter a cycle.
+  std::vector<target_ptr> route_dead_letter(const route_target& queue,
+                                            const event_view& letter) const;
+
+private:
+  /// A namespace and a name. Those in maps point into their values.
+  using full_name = std::pair<std::string_view, std::string_view>;
+
+  struct binding_key {
+    full_name exchange;
+    bool is_pattern = false;
+    std::string_view key = {};
+    const queue_binding* binding = nullptr;
+
+    auto operator<=>(const binding_key&) const = default;
+  };
+
+  struct routing;
+
+  static binding_key key_of(const route_target& x, const queue_binding& one);
+  target_ptr find_queue(full_name name) const;
+  target_ptr find_exchange(full_name name) const;
+  bool has_bindings(full_name exchange) const;
+  void visit(full_name exchange, routing& x) const;
+
+  mutable std::shared_mutex mutex_;
+  std::map<full_name, target_ptr> queues_;
+  std::map<full_name, target_ptr> exchanges_;
+  std::map<binding_key, target_ptr> bindings_;
+  std::set<target_ptr> abandoned_;
+};
+
+} // namespace eventd::actors

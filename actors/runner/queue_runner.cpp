@@ -1,0 +1,285 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/runner/queue_runner.hpp"
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/queue/queue.hpp"
+#include "actors/queue/queue_status.hpp"
+#include "actors/store/edit.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+constexpr int64_t queue_restart_ms = 200;
+constexpr std::chrono::milliseconds queue_patience{1'000};
+
+/// The queues in the memory of a node are deleted when it is away this long.
+constexpr uint64_t lost_node_ticks = 10 * ticks_a_second;
+
+/// So that queues cannot use up the objects of all other kinds.
+constexpr size_t queues_max = limits::resources_max / 2;
+
+condition log_condition(const json::object& document,
+                        const std::string& problem) {
+  constexpr auto type = "StoreReady";
+  if (is_deleting(document))
+    return {type, condition_status::no, "Deleting", "it is being deleted"};
+  if (!problem.empty())
+    return {type, condition_status::no, "OpenFailed", problem};
+  if (find_path(document, "status.eventd.id")
+      && !is_true_at(document, "status.eventd.opened"))
+    return {type, condition_status::unknown, "Opening",
+            "its log is being opened"};
+  return {type, condition_status::yes};
+}
+
+condition exchanges_condition(const topology& routes, std::string_view space,
+                              const queue_spec& spec) {
+  condition made{"ExchangesExist", condition_status::yes};
+  auto need = [&](const std::string& name, const char* reason) {
+    if (!name.empty() && !routes.exchange(space, name))
+      made = {made.type, condition_status::no, reason,
+              "there is no exchange '" + to_stored(name)
+                + "'; declare it, or give the Channel " + object_name_for(name)
+                + " the annotation " + exchange_key("type")};
+  };
+  need(spec.rules.dead_letter_exchange.value_or(""),
+       "DeadLetterExchangeNotFound");
+  for (const auto& x : spec.bindings)
+    need(x.exchange, "ExchangeNotFound");
+  return made;
+}
+
+/// The reports of some queues, and of the exchanges that they are bound to.
+struct queue_survey {
+  object_figures figures;
+  std::map<std::string, result<queue_report>> reports;    ///< By uid.
+  std::map<std::string, std::set<std::string>> exchanges; ///< Of each queue.
+
+  void sum_up(int64_t now_ms) {
+    for (const auto& [uid, sources] : exchanges) {
+      const queue_report* worst = nullptr;
+      for (const auto& source : sources)
+        if (const auto& x = reports.at(source);
+            x && (!x->reason.empty() || (!worst && x->lost_ms > 0)))
+          worst = &*x;
+      figures.queues[uid]
+        = json::serialize(queue_figures(reports.at(uid), worst, now_ms));
+    }
+  }
+};
+
+} // namespace
+
+target_ptr queue_runner::target_at(const std::string& key) const {
+  auto found = targets_.find(key);
+  return found == targets_.end() ? nullptr : found->second;
+}
+
+void queue_runner::changed(const stored_object& x, const table_row&) {
+  auto before = target_at(x.key);
+  const auto* row = core.table.find_live(x.key);
+  auto after = row ? read_target(row->object) : nullptr;
+  if (!before && !after)
+    return;
+  hub().routes.replace(before, after);
+  if (before && before->node() != 0)
+    in_memory_[{before->node(), before->queue->run}].erase(x.key);
+  if (after && after->node() != 0)
+    in_memory_[{after->node(), after->queue->run}].insert(x.key);
+  if (after)
+    targets_[x.key] = after;
+  else
+    targets_.erase(x.key);
+  refresh(x.key);
+  // If the Channel becomes an exchange again, it must not begin there.
+  if (row && !after && before->exchange && leads(before->shard))
+    core.command(core.wiring.shards.at(before->shard.value), caf::infinite, {},
+                 atom::commit_v,
+                 cursor_commit{before->uid, before->channel, "", true});
+}
+
+// -- actors -------------------------------------------------------------------
+
+bool queue_runner::should_run(const route_target& x) const {
+  if (x.node() != 0)
+    return x.node() == hub().node() && !hub().has_ended(x);
+  const auto* row = core.table.find(x.object->key);
+  return row && row->log && row->log->opened && leads(x.shard);
+}
+
+void queue_runner::refresh(const std::string& key) {
+  auto x = target_at(key);
+  if (!x || !should_run(*x))
+    return stop(key);
+  if (auto old = children_.find(key);
+      old != children_.end() && old->second.target->uid == x->uid) {
+    old->second.target = x;
+    return core.self->anon_send(old->second.actor, atom::configure_v, x);
+  }
+  stop(key);
+  if (x->node() != 0)
+    return start(key);
+  // By then, its CHANNEL runs.
+  core.after_supervisor([this, key] { start(key); });
+}
+
+void queue_runner::start(const std::string& key) {
+  auto x = target_at(key);
+  if (!x || !should_run(*x) || children_.contains(key))
+    return;
+  queue_wiring made{core.wiring.queues, {}, controller_actor{core.self}};
+  if (x->node() == 0)
+    made.replica = core.wiring.shards.at(x->shard.value);
+  auto actor
+    = (x->queue ? spawn_queue : spawn_exchange)(core.self->system(), made, x);
+  watch(actor, key);
+  children_[key] = {x, actor};
+  hub().wiring.locals->set(call_target::queue, x->uid, actor);
+}
+
+void queue_runner::stop(const std::string& key) {
+  auto x = children_.extract(key);
+  if (!x)
+    return;
+  hub().wiring.locals->erase(call_target::queue, x.mapped().target->uid);
+  unwatch(x.mapped().actor);
+  core.self->send_exit(x.mapped().actor, caf::exit_reason::user_shutdown);
+}
+
+void queue_runner::let_go(shard_id shard) {
+  for (const auto& key : core.keys_by_shard[shard])
+    stop(key);
+}
+
+void queue_runner::ended(const std::string& key, const caf::error&) {
+  stop(key);
+  restart_at(steady_ms() + queue_restart_ms, key);
+}
+
+void queue_runner::rest(shard_id shard, answer_counter& pending) {
+  for (const auto& [key, x] : children_) {
+    if (x.target->node() != 0 || x.target->shard != shard)
+      continue;
+    auto done = pending.expect();
+    core.self->request(x.actor, queue_patience, atom::rest_v)
+      .then([done](const queue_answer&) { done({}); },
+            [done](const caf::error&) { done({}); });
+  }
+}
+
+void queue_runner::end() {
+  while (!children_.empty())
+    stop(children_.begin()->first);
+}
+
+// -- objects that nobody else deletes -----------------------------------------
+
+void queue_runner::tick() {
+  runner::tick();
+  if (core.table.is_reloading())
+    return;
+  remove_orphans();
+  if (core.leader)
+    for (const auto& x : hub().routes.abandoned())
+      remove(*x);
+}
+
+void queue_runner::remove_orphans() {
+  std::erase_if(in_memory_, [](const auto& x) { return x.second.empty(); });
+  auto before = std::exchange(away_ticks_, {});
+  for (const auto& [place, keys] : in_memory_) {
+    const auto& [node, run] = place;
+    if (core.leader && hub().is_away(node))
+      away_ticks_[node] = before[node] + 1;
+    if (node == hub().node() ? run != hub().run
+                             : away_ticks_[node] > lost_node_ticks)
+      for (const auto& key : keys)
+        remove(*targets_.at(key));
+  }
+}
+
+/// After a failure, the next tick tries again.
+void queue_runner::remove(const route_target& x) {
+  if (removing_.size() >= 4 * limits::reconciles_inflight_max
+      || !removing_.insert(x.uid).second)
+    return;
+  core.self
+    ->request(controller_actor{core.self}, caf::infinite, atom::change_v,
+              removal_of(x))
+    .then([this, uid = x.uid](const object_response&) { removing_.erase(uid); },
+          [this, uid = x.uid](const caf::error&) { removing_.erase(uid); });
+}
+
+// -- status -------------------------------------------------------------------
+
+result<void> queue_runner::prepare(const resource_kind& kind,
+                                   json::object& document) {
+  if (core.table.rows(kind.key_prefix()).size() >= queues_max)
+    return failure{ec::payload_too_large,
+                   "there are " + std::to_string(queues_max)
+                     + " queues already; remove some first"};
+  return logs_.prepare(kind, document);
+}
+
+std::optional<json::object> queue_runner::status(const status_frame& in,
+                                                 const json::object& document,
+                                                 const std::string& problem) {
+  auto spec = read_queue(document);
+  standing made{{log_condition(document, spec ? problem : spec.error().detail)},
+                {}};
+  if (spec)
+    made.conditions.push_back(exchanges_condition(
+      hub().routes, string_at(document, "metadata.namespace"), *spec));
+  if (const auto& own = object_at(document, "status.eventd"); !own.empty())
+    made.status["eventd"] = own;
+  return status_of(in, std::move(made),
+                   in.kind.address(document, core.wiring.services));
+}
+
+/// It asks the actors, so the figures are exact, and an idle queue costs
+/// nothing.
+void queue_runner::reports(const object_query& what,
+                           const figures_handler& then) {
+  auto all = std::make_shared<queue_survey>();
+  answer_counter answers{[this, all, then](const result<void>&) {
+    all->sum_up(core.now());
+    then({all, &all->figures});
+  }};
+  auto ask = [&](const target_ptr& x) {
+    auto [place, is_new] = all->reports.try_emplace(x->uid);
+    if (!is_new)
+      return;
+    auto take = [to = place, done = answers.expect()](result<queue_report> y) {
+      to->second = std::move(y);
+      done({});
+    };
+    core.self
+      ->request(hub().proxy, queue_patience, atom::call_v, queue_request{x})
+      .then([take](const queue_answer& y) { take(y.report); },
+            [take](const caf::error& why) { take(from_caf(why)); });
+  };
+  for (const auto& x :
+       what.chosen.empty() ? core.table.list(what) : what.chosen) {
+    auto queue = target_at(x->key);
+    if (!queue)
+      continue;
+    ask(queue);
+    auto& sources = all->exchanges[queue->uid];
+    for (const auto& binding : queue->spec().bindings)
+      if (auto source
+          = hub().routes.exchange(x->namespace_name(), binding.exchange);
+          source && source->object && sources.insert(source->uid).second)
+        ask(source);
+  }
+  logs_.reports(what, [all, done = answers.expect()](const auto& logs) {
+    all->figures = *logs;
+    done({});
+  });
+  answers.close();
+}
+
+} // namespace eventd::actors

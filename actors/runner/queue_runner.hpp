@@ -1,0 +1,80 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "actors/queue/hub.hpp"
+#include "actors/runner/runner.hpp"
+
+namespace eventd::actors {
+
+/// Keeps this node's routing table, and runs the QUEUEs and EXCHANGEs of the
+/// shards that it leads, and the QUEUEs in its memory. It leaves the log of a
+/// Queue to the runner of logs.
+class queue_runner : public runner {
+public:
+  queue_runner(controller_core& shared, runner& logs)
+    : runner(shared, kind_role::log, lead_stage::current), logs_(logs) {}
+
+  bool runs(const resource_kind* kind) const override {
+    return kind == &queue_kind;
+  }
+
+  void changed(const stored_object& x, const table_row& before) override;
+  void tick() override;
+  void rest(shard_id shard, answer_counter& pending) override;
+  void reports(const object_query& what, const figures_handler& then) override;
+  void end() override;
+
+  result<void> prepare(const resource_kind& kind,
+                       json::object& document) override;
+
+  bool advance(const table_row& row, const json::object& document,
+               const step_handler& then) override {
+    return logs_.advance(row, document, then);
+  }
+
+  placement where(const stored_object& x) const override {
+    return logs_.where(x);
+  }
+
+  std::optional<json::object> status(const status_frame& in,
+                                     const json::object& document,
+                                     const std::string& problem) override;
+
+  void tear_down(const table_row& row, const done_handler& then) override {
+    logs_.tear_down(row, then);
+  }
+
+private:
+  struct child {
+    target_ptr target;
+    caf::actor actor;
+  };
+
+  queue_hub& hub() const { return *core.wiring.queues; }
+  target_ptr target_at(const std::string& key) const;
+  bool should_run(const route_target& x) const;
+  void refresh(const std::string& key) override;
+  void start(const std::string& key);
+  void stop(const std::string& key);
+  void take_over(const table_row& row) override { refresh(row.object->key); }
+  void let_go(shard_id shard) override;
+  void ended(const std::string& key, const caf::error& why) override;
+  void remove_orphans();
+  void remove(const route_target& x);
+
+  runner& logs_;
+  std::map<std::string, target_ptr> targets_; ///< By key.
+  std::map<std::string, child> children_;     ///< By key.
+  /// The keys of the queues in memory, by their node and its run.
+  std::map<std::pair<uint64_t, std::string>, std::set<std::string>> in_memory_;
+  std::map<uint64_t, uint64_t> away_ticks_; ///< By node.
+  std::set<std::string> removing_;          ///< Uids.
+};
+
+} // namespace eventd::actors
