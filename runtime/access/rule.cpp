@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/kind/core/core.hpp"
+#include "actors/kind/queues/queues.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/kind/workloads/pod.hpp"
 #include "actors/registry/registry.hpp"
@@ -37,7 +38,9 @@ bool names_path(std::string_view x, std::string_view path) {
 rule rule_for(const actors::resource_kind& kind,
               const std::vector<std::string>& verbs) {
   std::vector<const char*> parts{"", "/status"};
-  if (kind.role == actors::kind_role::log)
+  if (&kind == &actors::queue_kind)
+    parts.insert(parts.end(), {"/events", "/consumers"});
+  else if (kind.role == actors::kind_role::log)
     parts.push_back("/events");
   else if (kind.role == actors::kind_role::subscription)
     parts.insert(parts.end(), {"/pause", "/resume", "/seek"});

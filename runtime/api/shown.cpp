@@ -61,6 +61,17 @@ void add_partitions_of_subscription(json::object& document,
     actors::add_figures(ensure_object(document["status"]), all);
 }
 
+void add_figures_of_queue(json::object& document,
+                          const actors::object_figures& figures) {
+  auto found = figures.queues.find(
+    std::string{actors::string_at(document, "metadata.uid")});
+  if (found == figures.queues.end())
+    return;
+  auto& own = ensure_object(ensure_object(document["status"])["eventd"]);
+  if (auto more = actors::parse_document(found->second))
+    own.insert(more->begin(), more->end());
+}
+
 void add_figures(json::object& document, kind_role role,
                  const actors::object_figures& figures) {
   if (role == kind_role::log) {
@@ -69,6 +80,7 @@ void add_figures(json::object& document, kind_role role,
       actors::add_figures(ensure_object(document["status"]), found->second);
     else
       add_partitions_of_log(document, id, figures);
+    add_figures_of_queue(document, figures);
   } else if (role == kind_role::subscription) {
     auto uid = std::string{actors::string_at(document, "metadata.uid")};
     if (auto found = figures.subscriptions.find(uid);

@@ -37,6 +37,10 @@ inline constexpr size_t service_answers_bytes_max = size_t{128} << 20;
 
 } // namespace eventd::limits
 
+namespace eventd::actors {
+struct queue_hub;
+}
+
 namespace eventd::runtime {
 
 class backup_maker;
@@ -54,6 +58,7 @@ struct bus_wiring {
   actors::store_actor store; ///< All objects.
   sources_actor sources;
   actors::group_proxy_actor groups;
+  std::shared_ptr<actors::queue_hub> queues; ///< Null in some tests.
   actors::delivery_router router;
   actors::resources_actor resources;   ///< Pauses and resumes subscriptions.
   actors::supervisor_actor supervisor; ///< Of this node.

@@ -44,6 +44,8 @@ void add_options(CLI::App& app, config& x) {
   add_setting(app, "--listen", x.listen, "HOST:PORT of the HTTP gateway");
   add_setting(app, "--plain-listen", x.plain_listen,
               "HOST:PORT on loopback for plain HTTP, beside TLS");
+  add_setting(app, "--amqp-listen", x.amqp_listen,
+              "HOST:PORT for clients of RabbitMQ; with TLS if --listen has it");
   add_setting(app, "--data-dir", x.data_dir, "Where the log is kept");
   add_setting(app, "--log-level", x.log_level,
               "trace, debug, info, warn, error, off")
@@ -168,6 +170,18 @@ result<bool> read_listen(const std::string& flag, const std::string& text,
   return address.is_loopback();
 }
 
+result<void> check_amqp_listen(config& x) {
+  auto is_local
+    = read_listen("amqp-listen", x.amqp_listen, x.amqp_host, x.amqp_port);
+  if (!is_local)
+    return is_local.error();
+  if (!*is_local && !x.insecure && !x.access.tls)
+    return bad_option(
+      "amqp-listen", "this is not a loopback address; add --tls, or --tls-cert "
+                     "and --tls-key, or let everybody in with --insecure");
+  return {};
+}
+
 result<void> check_listen(config& x) {
   if (auto sinks = read_listen("sink-listen", x.sources.sink_listen,
                                x.sources.sink_host, x.sources.sink_port);
@@ -176,6 +190,8 @@ result<void> check_listen(config& x) {
   auto is_local = read_listen("listen", x.listen, x.host, x.port);
   auto ok = is_local ? check_access(x.access, *is_local, x.insecure)
                      : is_local.error();
+  if (ok && !x.amqp_listen.empty())
+    ok = check_amqp_listen(x);
   if (!ok || x.plain_listen.empty())
     return ok;
   is_local

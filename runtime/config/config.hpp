@@ -24,6 +24,7 @@ namespace eventd::runtime {
 struct config {
   std::string listen = "127.0.0.1:8080";
   std::string plain_listen; ///< Beside a `listen` with TLS.
+  std::string amqp_listen;  ///< Empty: no AMQP.
   std::string data_dir = "./eventd-data";
   std::string log_level = "info";  ///< trace debug info warn error
   std::string log_format = "text"; ///< text json
@@ -38,11 +39,13 @@ struct config {
   actors::engine_flags engines; ///< The same on all nodes. Never log it.
   uint32_t io_threads = 1;
   uint32_t open_tables_max = 0; ///< From the limit of open files.
-  // From `listen` and `plain_listen`:
+  // From `listen`, `plain_listen` and `amqp_listen`:
   std::string host;
   uint16_t port = 0;
   std::string plain_host = "127.0.0.1";
   uint16_t plain_port = 0;
+  std::string amqp_host;
+  uint16_t amqp_port = 0;
   std::optional<cluster_config> cluster; ///< None: a node of its own.
 };
 

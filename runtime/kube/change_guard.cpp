@@ -10,6 +10,7 @@
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/source/kinds.hpp"
 #include "actors/store/edit_wanted.hpp"
+#include "runtime/access/route_rights.hpp"
 #include "runtime/access/token_secret.hpp"
 #include "runtime/kube/object_answers.hpp"
 
@@ -102,6 +103,7 @@ bool needs_preview(http_session& session, const actors::object_request& x) {
       || x.verb == actors::object_verb::remove)
     return false;
   return kind.group == actors::role_kind.group
+         || access::may_lack_route_rights(caller, kind, x.namespace_name)
          || (&kind == &actors::secret_kind
              && !caller.may(creating_token(session, "")))
          || (actors::has_manifest(x) && !caller.may(creation_by(session)))
@@ -201,6 +203,10 @@ change_after_preview(http_session& session, actors::object_request change) {
   auto is_dry = std::exchange(change.dry_run, true);
   auto preview = co_await session.bus().change_object(change);
   if (auto ok = preview ? check_preview(session, *preview) : preview.error();
+      !ok)
+    co_return ok.error();
+  if (auto ok = access::check_routes(*session.caller(), *session.request().kind,
+                                     preview->body, current.get());
       !ok)
     co_return ok.error();
   if (session.request().kind == &actors::secret_kind) {

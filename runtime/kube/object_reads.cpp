@@ -10,6 +10,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/kind/queues/queues.hpp"
 #include "actors/kind/workloads/pod.hpp"
 #include "runtime/api/definitions.hpp"
 #include "runtime/api/shown.hpp"
@@ -249,10 +250,11 @@ actors::object_query query_of(const api_request& request,
   auto runs = x.kind->role == actors::kind_role::log
               || x.kind->role == actors::kind_role::subscription
               || x.kind->role == actors::kind_role::source;
-  // Only the columns of subscriptions show figures.
+  // Only the columns of subscriptions and queues show figures.
   x.figures
     = !options.watch
       && (options.is_table ? x.kind->role == actors::kind_role::subscription
+                               || x.kind == &actors::queue_kind
                            : runs);
   return x;
 }

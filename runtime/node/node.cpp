@@ -60,8 +60,8 @@ server_options server_options_of(const config& settings) {
   // If the files cannot be used, the cluster says so when it starts.
   if (const auto& x = settings.cluster; x && !x->tls_cert.empty())
     if (auto tls = load_tls({x->tls_cert, x->tls_key, x->tls_ca}))
-      add_expiry(options.cluster_certificates, tls->get(),
-                 "cluster", "cluster-ca");
+      add_expiry(options.cluster_certificates, tls->get(), "cluster",
+                 "cluster-ca");
   options.access = settings.access;
   for (const auto& [name, text] : settings.services)
     if (auto url = parse_http_url(text); url && settings.access.checks_targets)
@@ -320,6 +320,7 @@ void node::serve() {
   wiring.store = caf::actor_cast<actors::store_actor>(controller_);
   wiring.sources = caf::actor_cast<sources_actor>(controller_);
   wiring.groups = group_proxy_;
+  wiring.queues = queues_;
   wiring.router = router_;
   wiring.resources = resources_;
   wiring.supervisor = supervisor_;

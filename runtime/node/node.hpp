@@ -138,6 +138,7 @@ private:
   actors::supervisor_self_actor supervisor_;
   actors::channel_sender_actor channel_sender_;
   actors::group_proxy_actor group_proxy_;
+  std::shared_ptr<actors::queue_hub> queues_;
   actors::delivery_router router_;
   actors::controller_actor controller_;
   actors::resources_actor resources_; ///< A FORWARDER to them.

@@ -290,6 +290,8 @@ void node::spawn_controller() {
   if (cluster_)
     wiring.members
       = actors::member_versions{[x = cluster_.get()] { return x->nodes(); }};
+  wiring.queues = queues_ = std::make_shared<actors::queue_hub>(
+    *system_, forwarding, wiring.members, wall_ms);
   controller_ = system_->spawn(actors::controller, std::move(wiring));
   watch(controller_, "the controller");
   caf::anon_send(directory_, actors::atom::confirm_v,
@@ -343,6 +345,7 @@ void node::end_actors() {
     link_->close();
   link_ = {};
   group_proxy_ = nullptr;
+  queues_ = nullptr;
   router_ = {};
   end(membership_);
   end(controller_);

@@ -5,6 +5,7 @@
 
 #include <unistd.h>
 
+#include "runtime/amqp/protocol.hpp"
 #include "runtime/config/host_pattern.hpp"
 #include "runtime/http/http_protocol.hpp"
 #include "runtime/net/url.hpp"
@@ -49,6 +50,9 @@ std::vector<listener_spec> node::listeners() const {
     rows.push_back({x.plain_host, x.plain_port, plain, web});
   if (!x.sources.container_runtime.empty())
     rows.push_back({x.sources.sink_host, x.sources.sink_port, containers, web});
+  if (!x.amqp_listen.empty())
+    rows.push_back({x.amqp_host, x.amqp_port, x.access.tls ? tls : plain,
+                    amqp::make_protocol()});
   return rows;
 }
 

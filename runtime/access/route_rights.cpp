@@ -1,0 +1,106 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/access/route_rights.hpp"
+
+#include <set>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/messaging/channel.hpp"
+#include "actors/kind/queues/queues.hpp"
+
+namespace eventd::runtime::access {
+
+namespace {
+
+/// A right on the events of an object, and the route that needs it.
+struct route_right {
+  std::string_view verb;
+  const actors::resource_kind* kind = nullptr;
+  std::string name; ///< Empty: all objects of the kind.
+  std::string route = {};
+
+  auto operator<=>(const route_right&) const = default;
+
+  action in(std::string_view space) const {
+    return {verb, kind->group, kind->plural, "events", space, name};
+  }
+};
+
+std::set<route_right> route_rights_in(const actors::resource_kind& kind,
+                                      const json::object& document) {
+  using actors::channel_kind, actors::queue_kind, actors::object_name_for;
+  std::set<route_right> made;
+  std::string own{actors::string_at(document, "metadata.name")};
+  auto add_bindings = [&](const actors::amqp_spec& spec) {
+    for (const auto& x : spec.bindings) {
+      auto route = json::serialize(actors::bindings_to_json({x}));
+      made.insert({"watch", &channel_kind, object_name_for(x.exchange), route});
+      if (&kind == &channel_kind)
+        made.insert({"create", &kind, own, route});
+    }
+  };
+  auto add_exit = [&](const std::string& exchange,
+                      const std::optional<std::string>& key, bool is_private) {
+    auto route = exchange + '\n' + key.value_or("");
+    if (!is_private)
+      made.insert({"watch", &kind, own, route});
+    if (exchange.empty())
+      made.insert({"create", &queue_kind, key ? object_name_for(*key) : ""});
+    else
+      made.insert({"create", &channel_kind, object_name_for(exchange), route});
+  };
+  if (&kind == &queue_kind) {
+    if (auto x = actors::read_queue(document)) {
+      add_bindings(*x);
+      if (const auto& to = x->rules.dead_letter_exchange)
+        add_exit(*to, x->rules.dead_letter_key, !x->connection.empty());
+    }
+  } else if (auto x = actors::read_exchange(document); x && *x) {
+    add_bindings(**x);
+    if (const auto& to = (*x)->alternate)
+      add_exit(*to, {}, false);
+  }
+  return made;
+}
+
+bool has_routes(const actors::resource_kind& kind) {
+  return &kind == &actors::channel_kind || &kind == &actors::queue_kind;
+}
+
+} // namespace
+
+bool may_lack_route_rights(const caller& who, const actors::resource_kind& kind,
+                           std::string_view namespace_name) {
+  if (!has_routes(kind))
+    return false;
+  for (const auto* other : {&actors::channel_kind, &actors::queue_kind})
+    for (const auto* verb : {"watch", "create"})
+      if (!who.may(route_right{verb, other, ""}.in(namespace_name)))
+        return true;
+  return false;
+}
+
+result<void> check_routes(caller& who, const actors::resource_kind& kind,
+                          std::string_view document,
+                          const actors::stored_object* before) {
+  if (!who.is_checked() || !has_routes(kind))
+    return {};
+  auto now = actors::parse_document(document);
+  if (!now)
+    return now.error();
+  auto needed = route_rights_in(kind, *now);
+  if (before)
+    for (const auto& x : route_rights_in(
+           kind, actors::parse_document(before->document()).value()))
+      needed.erase(x);
+  for (const auto& x : needed)
+    if (auto ok
+        = who.check(x.in(actors::string_at(*now, "metadata.namespace")));
+        !ok)
+      return ok;
+  return {};
+}
+
+} // namespace eventd::runtime::access

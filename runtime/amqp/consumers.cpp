@@ -1,0 +1,345 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/amqp/consumers.hpp"
+
+#include <algorithm>
+
+#include <caf/send.hpp>
+
+#include "actors/queue/message.hpp"
+#include "actors/queue/queue.hpp"
+#include "actors/text/token.hpp"
+
+namespace eventd::runtime::amqp {
+
+namespace {
+
+/// The open deliveries of a channel that has set no lower prefetch. Beyond it,
+/// consumers wait, and basic.get is refused.
+constexpr uint64_t channel_open_max = 65'535;
+
+constexpr size_t channel_holders_max = 4'096;
+
+/// As in RabbitMQ: a delivery without an answer closes its channel then.
+constexpr uint64_t ack_timeout_ms = 1'800'000;
+
+/// Returns x-consumer-timeout, if it is there.
+outcome<std::optional<uint64_t>>
+read_consumer_arguments(std::string_view table) {
+  std::optional<uint64_t> timeout_ms;
+  for (const auto& x : actors::fields_of(table)) {
+    if (x.name.starts_with("x-stream-")
+        || (x.name == "x-priority" && x.number() != 0))
+      return refusal{reply_code::precondition_failed,
+                     std::string{x.name} + " is not supported by eventd"};
+    if (x.name == "x-consumer-timeout" && x.number() > 0)
+      timeout_ms = x.number();
+  }
+  return timeout_ms;
+}
+
+std::string with_delivery_count(const actors::envelope& x, uint64_t count) {
+  constexpr std::string_view name = "x-delivery-count";
+  auto properties = x.parsed();
+  auto headers
+    = actors::without_field(properties.get(actors::property::headers), name);
+  actors::add_number(headers, name, count);
+  properties[actors::property::headers] = headers;
+  return properties.encode();
+}
+
+} // namespace
+
+// -- consumers ----------------------------------------------------------------
+
+outcome<consumers::holder_ptr> consumers::add_holder(actors::target_ptr queue) {
+  if (holders_.size() >= channel_holders_max
+      || client_.node.holders >= limits::amqp_holders_max)
+    return refusal{reply_code::precondition_failed,
+                   "too many consumers: a channel may have "
+                     + std::to_string(channel_holders_max) + ", and a node "
+                     + std::to_string(limits::amqp_holders_max)};
+  holder_owner& owner = *this;
+  auto made = std::make_shared<holder>(client_, owner, std::move(queue));
+  made->timeout_ms = made->target->queue.value().rules.consumer_timeout_ms;
+  return holders_.emplace_back(std::move(made));
+}
+
+consumers::holder_ptr consumers::find(std::string_view tag) const {
+  auto found = std::ranges::find(holders_, tag, &holder::tag);
+  return found == holders_.end() || tag.empty() ? nullptr : *found;
+}
+
+void consumers::remove(holder& x) {
+  x.leave();
+  if (x.target == replies_)
+    close_replies();
+  std::erase(holders_, x.shared_from_this());
+}
+
+refusal consumers::give_up(holder& x) {
+  auto why = x.problem.value_or(failure{ec::timeout, "does not answer"});
+  remove(x);
+  auto title = client_.title("queue", x.target->spec().name);
+  if (why == ec::not_found || x.saw_retirement)
+    return {reply_code::not_found, "no " + title};
+  why.detail = title + (is_retryable(why) ? ": " : " ") + why.detail;
+  return refusal::of(why);
+}
+
+task<outcome<>> consumers::consume(const method& x, actors::target_ptr queue) {
+  auto tag = x.consumer_tag.empty() ? "amq.ctag-" + client_.new_id()
+                                    : std::string{x.consumer_tag};
+  if (find(tag))
+    co_return refusal{reply_code::not_allowed,
+                      "attempt to reuse consumer tag '" + tag + "'"};
+  auto timeout_ms = read_consumer_arguments(x.table);
+  auto made = timeout_ms ? add_holder(std::move(queue)) : timeout_ms.error();
+  if (!made)
+    co_return made.error();
+  auto& own = **made;
+  own.is_consumer = true;
+  own.is_exclusive = x.exclusive;
+  own.no_ack = x.no_ack;
+  own.prefetch = prefetch_;
+  own.timeout_ms = *timeout_ms ? *timeout_ms : own.timeout_ms;
+  own.ask_for_receipt();
+  co_await client_.wait_until([&] { return !own.awaits_receipt(); });
+  if (own.awaits_receipt() || own.has_ended() || !own.is_consumer)
+    co_return give_up(own);
+  own.tag = std::move(tag);
+  own.flush();
+  if (!x.no_wait)
+    client_.send(channel_, method_id::basic_consume_ok, own.tag);
+  co_return outcome<>{};
+}
+
+task<outcome<>> consumers::consume_replies(const method& x) {
+  if (!x.no_ack || replies_)
+    co_return refusal{reply_code::precondition_failed,
+                      replies_ ? "reply consumer already set"
+                               : "reply consumer cannot acknowledge"};
+  auto& hub = client_.hub();
+  replies_ = hub.routes.queue(
+    client_.space, std::string{actors::reply_queue} + '.'
+                     + std::to_string(hub.node()) + '.' + actors::new_token());
+  replies_actor_ = actors::spawn_queue(
+    hub.proxy.home_system(), {client_.shared().wiring.queues}, replies_);
+  hub.wiring.locals->set(actors::call_target::queue, replies_->uid,
+                         replies_actor_);
+  co_return co_await consume(x, replies_);
+}
+
+void consumers::close_replies() {
+  if (auto x = std::exchange(replies_, nullptr)) {
+    client_.hub().wiring.locals->erase(actors::call_target::queue, x->uid);
+    caf::anon_send_exit(std::exchange(replies_actor_, nullptr),
+                        caf::exit_reason::user_shutdown);
+  }
+}
+
+task<consumers::holder_ptr> consumers::cancel(std::string_view tag) {
+  auto x = find(tag);
+  if (!x)
+    co_return x;
+  // What is on its way still arrives, as it does from RabbitMQ.
+  x->is_consumer = false;
+  x->ask_for_receipt();
+  co_await client_.wait_until([&] { return !x->awaits_receipt(); });
+  x->tag.clear();
+  if (x->open == 0)
+    remove(*x);
+  co_return x;
+}
+
+task<outcome<>> consumers::get(const method& x, actors::target_ptr queue) {
+  if (open_.size() + uncommitted_.size() >= channel_open_max)
+    co_return refusal{reply_code::precondition_failed,
+                      "the channel has " + std::to_string(channel_open_max)
+                        + " unacknowledged messages"};
+  auto found = std::ranges::find_if(holders_, [&](const auto& y) {
+    return !y->is_consumer && y->target->uid == queue->uid;
+  });
+  auto made = found == holders_.end() ? add_holder(queue) : *found;
+  if (!made)
+    co_return made.error();
+  auto& own = **made;
+  own.no_ack = x.no_ack;
+  own.is_getting = true;
+  own.has_got = false;
+  own.flush();
+  co_await client_.wait_until(
+    [&] { return !own.is_getting || own.has_ended(); });
+  if (own.is_getting)
+    co_return give_up(own);
+  own.used_s = client_.bus().now_s();
+  if (!own.has_got)
+    client_.send(channel_, method_id::basic_get_empty, "");
+  co_return outcome<>{};
+}
+
+void consumers::ended(holder& x) {
+  if (x.is_consumer && !x.tag.empty() && client_.hears_cancel)
+    client_.send(channel_, method_id::basic_cancel, x.tag, true);
+  remove(x);
+}
+
+std::vector<consumers::holder_ptr> consumers::end() {
+  for (const auto& x : holders_)
+    x->leave();
+  close_replies();
+  open_.clear();
+  uncommitted_.clear();
+  return std::exchange(holders_, {});
+}
+
+// -- deliveries ---------------------------------------------------------------
+
+void consumers::set_prefetch(uint16_t count, bool is_global) {
+  (is_global ? global_prefetch_ : prefetch_) = count;
+  if (client_.qos_changes_consumers)
+    for (const auto& x : holders_)
+      x->prefetch = prefetch_;
+  poke_all();
+}
+
+void consumers::poke_all() {
+  for (const auto& x : holders_)
+    x->poke();
+}
+
+uint64_t consumers::room() const {
+  auto most = global_prefetch_ == 0 ? channel_open_max : global_prefetch_;
+  return most - std::min(most, consumed_);
+}
+
+void consumers::state_wish(const holder& x, actors::holder_sync& out) {
+  using enum actors::holder_wish;
+  out.limit = x.no_ack || x.prefetch == 0 ? channel_open_max : x.prefetch;
+  if (!x.no_ack && global_prefetch_ != 0)
+    out.limit = std::min(out.limit, x.open + room());
+  auto is_hungry = x.is_consumer && !x.tag.empty() && (x.no_ack || room() > 0)
+                   && client_.wants_deliveries();
+  out.wish = x.is_getting ? one : is_hungry ? messages : nothing;
+}
+
+bool consumers::deliver(holder& x, const actors::queue_delivery& what,
+                        uint64_t ready) {
+  auto is_got = std::exchange(x.is_getting, false);
+  if (!is_got
+      && (x.tag.empty() || (!x.no_ack && room() == 0)
+          || !client_.takes_deliveries()))
+    return false;
+  auto event = what.event[0];
+  std::string memory;
+  auto message = actors::envelope::of(event, memory);
+  if (what.returns > 0 && x.target->queue.value().rules.shows_delivery_count)
+    message.properties = memory = with_delivery_count(message, what.returns);
+  x.has_got = is_got;
+  if (is_got)
+    client_.send(channel_, method_id::basic_get_ok, ++tags_,
+                 what.is_redelivered, message.exchange, message.key,
+                 static_cast<uint32_t>(ready));
+  else
+    client_.send(channel_, method_id::basic_deliver, x.tag, ++tags_,
+                 what.is_redelivered, message.exchange, message.key);
+  client_.send_content(channel_, message.properties, actors::body_of(event));
+  if (x.no_ack) {
+    x.settle(what.offset, verdict::ack);
+    return true;
+  }
+  ++x.open;
+  consumed_ += is_got ? 0 : 1;
+  auto from = x.shared_from_this();
+  if (room() == 0
+      && holders_.back() != from) { // The others ask first next time.
+    std::erase(holders_, from);
+    holders_.push_back(from);
+  }
+  open_.emplace_hint(
+    open_.end(), tags_,
+    delivery{std::move(from), what.offset, client_.bus().now_s(), is_got});
+  return true;
+}
+
+std::vector<uint64_t> consumers::offsets_of(const holder& x) const {
+  std::vector<uint64_t> made;
+  for (const auto* all : {&open_, &uncommitted_})
+    for (auto i = all->begin(); i != all->end() && made.size() < x.open; ++i)
+      if (i->second.from.get() == &x)
+        made.push_back(i->second.offset);
+  return made;
+}
+
+outcome<> consumers::settle(uint64_t tag, bool multiple, verdict how,
+                            bool waits) {
+  auto is_all = multiple && tag == 0;
+  auto found = open_.find(tag);
+  if (!is_all && found == open_.end())
+    return refusal{reply_code::precondition_failed,
+                   "unknown delivery tag " + std::to_string(tag)};
+  auto end = is_all ? open_.end() : std::next(found);
+  for (auto i = multiple ? open_.begin() : found; i != end;) {
+    auto x = open_.extract(i++);
+    x.mapped().how = how;
+    if (waits)
+      uncommitted_.insert(std::move(x));
+    else
+      pass_on(x.mapped());
+  }
+  return {};
+}
+
+void consumers::pass_on(const delivery& x) {
+  if (room() == 0)
+    poke_all();
+  --x.from->open;
+  consumed_ -= x.is_got ? 0 : 1;
+  x.from->settle(x.offset, x.how);
+}
+
+void consumers::commit() {
+  for (const auto& [tag, x] : std::exchange(uncommitted_, {}))
+    pass_on(x);
+}
+
+task<> consumers::flush() {
+  for (const auto& x : holders_)
+    x->flush();
+  co_await client_.wait_until(
+    [this] { return std::ranges::none_of(holders_, &holder::has_news); });
+}
+
+outcome<> consumers::pass_second() {
+  auto now_s = client_.bus().now_s();
+  auto shortest_ms = ack_timeout_ms;
+  for (const auto& x : std::vector{holders_}) {
+    x->pass_second();
+    shortest_ms = std::min(shortest_ms, x->timeout_ms.value_or(shortest_ms));
+    if (!x->is_consumer && x->open == 0 && !x->is_getting
+        && x->used_s + 1 < now_s)
+      remove(*x);
+    if (x->is_consumer && client_.caller()->is_checked() && x->target->object
+        && !client_.owns(*x->target))
+      if (auto ok = client_.check(action_on(*x->target, "create", "consumers"));
+          !ok)
+        return ok;
+  }
+  for (const auto* all : {&open_, &uncommitted_})
+    for (const auto& [tag, x] : *all) {
+      auto age_ms = (now_s - x.at_s) * 1'000;
+      auto most_ms = x.from->timeout_ms.value_or(ack_timeout_ms);
+      if (age_ms <= shortest_ms)
+        break;
+      if (age_ms >= most_ms + 1'000)
+        return refusal{reply_code::precondition_failed,
+                       "delivery acknowledgement on channel "
+                         + std::to_string(channel_) + " timed out after "
+                         + std::to_string(most_ms)
+                         + " ms; x-consumer-timeout sets this time"};
+    }
+  return {};
+}
+
+} // namespace eventd::runtime::amqp

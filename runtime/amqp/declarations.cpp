@@ -1,0 +1,366 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Changes of objects, exchanges and bindings.
+
+#include "runtime/amqp/declarations.hpp"
+
+#include <algorithm>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/messaging/channel.hpp"
+#include "runtime/access/route_rights.hpp"
+
+namespace eventd::runtime::amqp {
+
+namespace json = boost::json;
+
+using actors::channel_kind, actors::ensure_object, actors::target_ptr;
+
+namespace {
+
+/// Users of RabbitMQ expect consumed messages to free their room, so the
+/// Channel of a declared exchange keeps only so much.
+constexpr uint64_t durable_exchange_bytes = uint64_t{1} << 30;
+constexpr uint64_t transient_exchange_bytes = uint64_t{1} << 20;
+
+refusal default_exchange() {
+  return {reply_code::access_refused,
+          "operation not permitted on the default exchange"};
+}
+
+outcome<actors::exchange_spec> exchange_of(const method& x) {
+  const auto* type = std::ranges::find(actors::exchange_types, x.type);
+  if (type == actors::exchange_types.end())
+    return refusal{reply_code::precondition_failed,
+                   "unknown exchange type '" + std::string{x.type}
+                     + "'; eventd has direct, fanout, topic and headers"};
+  actors::exchange_spec made;
+  made.name = x.exchange;
+  made.type
+    = static_cast<actors::exchange_type>(type - actors::exchange_types.begin());
+  made.is_durable = x.durable;
+  made.auto_deletes = x.auto_delete;
+  made.is_internal = x.internal;
+  if (auto other = actors::find_field(x.table, "alternate-exchange")) {
+    if (other->type != 'S')
+      return refusal{reply_code::precondition_failed,
+                     "invalid arg 'alternate-exchange': must be a string"};
+    made.alternate = other->value;
+  }
+  return made;
+}
+
+json::object annotated(const actors::exchange_spec& x) {
+  json::object made;
+  ensure_object(made["metadata"])["annotations"] = exchange_annotations(&x);
+  return made;
+}
+
+/// Whether another change has come first, or the cluster needs a moment.
+bool is_worth_repeating(const actors::object_request& x, const failure& why) {
+  return (is_retryable(why) && why != ec::shutting_down && why != ec::no_space)
+         || why == ec::already_exists
+         || (x.verb != actors::object_verb::create
+             && (why == ec::conflict || why == ec::not_found));
+}
+
+} // namespace
+
+task<outcome<>> declarations::change(planner plan,
+                                     actors::object_query wanted) {
+  using enum actors::object_verb;
+  auto& bus = client_.bus();
+  auto end_ms = bus.now_ms() + limits::amqp_patience_ms;
+  for (uint64_t tries = 0;; ++tries) {
+    result<actors::object_list> found;
+    if (wanted.kind)
+      found = co_await bus.find_objects(wanted);
+    if (!found)
+      co_return refusal::of(found.error());
+    auto request = plan(found->objects.empty() ? nullptr : found->objects[0]);
+    if (!request || !*request)
+      co_return request ? outcome<>{} : request.error();
+    const auto& x = **request;
+    auto done = co_await bus.change_object(x);
+    if (done || done.error() == ec::timeout) // It may be stored then, too.
+      client_.caller()->note_change({x.verb == create  ? "create"
+                                     : x.verb == patch ? "update"
+                                                       : "delete",
+                                     x.group, x.plural, "", x.namespace_name,
+                                     x.name},
+                                    !done           ? 504
+                                    : done->created ? 201
+                                                    : 200,
+                                    "over AMQP");
+    if (done)
+      co_return outcome<>{};
+    if (!is_worth_repeating(x, done.error()) || bus.now_ms() >= end_ms)
+      co_return refusal::of(done.error());
+    co_await session::pause(tries);
+  }
+}
+
+outcome<> declarations::check(const actors::resource_kind& kind,
+                              std::string_view name, std::string_view verb,
+                              std::string_view subresource) {
+  return client_.check({verb, kind.group, kind.plural, subresource,
+                        client_.space, actors::object_name_for(name)});
+}
+
+/// Whoever may create it may also declare it again.
+outcome<> declarations::check_sight(const actors::resource_kind& kind,
+                                    std::string_view name) {
+  if (client_.caller()->may({"create", kind.group, kind.plural, "",
+                             client_.space, actors::object_name_for(name)}))
+    return {};
+  return check(kind, name, "get");
+}
+
+declarations::planned declarations::creation(const actors::resource_kind& kind,
+                                             std::string_view name,
+                                             json::object document) {
+  document["apiVersion"] = kind.api_version();
+  document["kind"] = kind.name;
+  auto& meta = ensure_object(document["metadata"]);
+  meta["name"] = actors::object_name_for(name);
+  meta["namespace"] = client_.space;
+  auto made = creation_of(kind, client_.space, json::serialize(document));
+  made.name = actors::object_name_for(name);
+  if (auto ok
+      = access::check_routes(*client_.caller(), kind, made.body, nullptr);
+      !ok)
+    return refusal::of(ok.error());
+  return std::optional{std::move(made)};
+}
+
+refusal declarations::inequivalent(const actors::route_target& x,
+                                   std::string_view what,
+                                   const json::value& given,
+                                   const json::value& current) const {
+  auto shown = [](const json::value& y) -> std::string {
+    if (y.is_null())
+      return "none";
+    return "'" + (y.is_string() ? std::string{y.get_string()} : serialize(y))
+           + "'";
+  };
+  return {reply_code::precondition_failed,
+          "inequivalent arg '" + std::string{what} + "' for "
+            + client_.title(x.queue ? "queue" : "exchange", x.spec().name)
+            + ": received " + shown(given) + " but current is "
+            + shown(current)};
+}
+
+task<outcome<>> declarations::remove_only(target_ptr x) {
+  return change([this, x](const auto&) -> planned {
+    auto now = routes().newest(*x);
+    return now ? std::optional{removal_of(*now)} : std::nullopt;
+  });
+}
+
+/// The CONTROLLER would do it too, but only after the client has its answer.
+task<outcome<>> declarations::remove_abandoned() {
+  for (std::set<std::string> tried;;) {
+    auto all = routes().abandoned();
+    auto next = std::ranges::find_if(all, [&](const target_ptr& x) {
+      return x->namespace_name == client_.space && tried.insert(x->uid).second;
+    });
+    if (next == all.end())
+      co_return outcome<>{};
+    if (auto done = co_await remove_only(*next); !done)
+      co_return done;
+  }
+}
+
+task<outcome<>> declarations::remove(target_ptr x) {
+  auto done = co_await remove_only(std::move(x));
+  co_return done ? co_await remove_abandoned() : done;
+}
+
+// -- exchanges ----------------------------------------------------------------
+
+outcome<target_ptr> declarations::find_exchange(std::string_view name) const {
+  if (name.empty())
+    return default_exchange();
+  if (auto found = routes().exchange(client_.space, name))
+    return found;
+  return refusal{reply_code::not_found,
+                 "no " + client_.title("exchange", name)};
+}
+
+outcome<> declarations::compare(const actors::route_target& x,
+                                const actors::exchange_spec& wanted) const {
+  auto traits = [](const actors::exchange_spec& y) {
+    return json::object{
+      {"type", actors::exchange_types.at(static_cast<size_t>(y.type))},
+      {"durable", y.is_durable},
+      {"auto_delete", y.auto_deletes},
+      {"internal", y.is_internal},
+      {"alternate-exchange",
+       y.alternate ? json::value(*y.alternate) : json::value()}};
+  };
+  auto current = traits(x.exchange.value());
+  for (const auto& [name, value] : traits(wanted))
+    if (value != current[name])
+      return inequivalent(x, name, value, current[name]);
+  return {};
+}
+
+declarations::planned
+declarations::plan_exchange(actors::exchange_spec wanted,
+                            const actors::object_ptr& channel) {
+  auto known = routes().exchange(client_.space, wanted.name);
+  if (known && known->object) {
+    auto same = compare(*known, wanted);
+    return same ? planned{} : same.error();
+  }
+  if (auto other = channel ? read_target(channel) : nullptr;
+      other && routes().newest(*other))
+    return refusal{reply_code::precondition_failed,
+                   "the Channel " + other->log_key + " is another exchange"};
+  if (channel || !known)
+    if (auto ok
+        = check(channel_kind, wanted.name, channel ? "update" : "create");
+        !ok)
+      return ok.error();
+  wanted.owns_channel = !channel;
+  json::object document;
+  auto& notes
+    = ensure_object(ensure_object(document["metadata"])["annotations"]);
+  for (const auto& [key, value] : exchange_annotations(&wanted))
+    if (!value.is_null())
+      notes[key] = value;
+  notes["eventd.dev/durability"] = wanted.is_durable ? "fsync" : "memory";
+  notes["eventd.dev/retention-bytes"] = std::to_string(
+    wanted.is_durable ? durable_exchange_bytes : transient_exchange_bytes);
+  // The default of the namespace may be an engine.
+  ensure_object(document["spec"])["channelTemplate"] = actors::plain_template();
+  auto made = creation(channel_kind, wanted.name, std::move(document));
+  if (made && channel)
+    *made = patch_of(*channel, annotated(wanted));
+  return made;
+}
+
+task<outcome<>> declarations::ensure_exchange(actors::exchange_spec wanted) {
+  return change(
+    std::bind_front(&declarations::plan_exchange, this, wanted),
+    {&channel_kind, client_.space, actors::object_name_for(wanted.name)});
+}
+
+task<outcome<>> declarations::realize(target_ptr exchange) {
+  if (exchange->object)
+    co_return outcome<>{};
+  co_return co_await ensure_exchange(exchange->exchange.value());
+}
+
+task<outcome<>> declarations::declare_exchange(const method& x) {
+  if (x.exchange.empty())
+    co_return default_exchange();
+  auto ok = check_sight(channel_kind, x.exchange);
+  if (ok)
+    ok = co_await remove_abandoned();
+  if (!ok)
+    co_return ok;
+  auto found = find_exchange(x.exchange);
+  if (x.passive)
+    co_return found ? outcome<>{} : found.error();
+  auto wanted = exchange_of(x);
+  if (!wanted)
+    co_return wanted.error();
+  if (found)
+    co_return compare(**found, *wanted);
+  if (x.exchange.starts_with("amq."))
+    co_return refusal{reply_code::access_refused,
+                      "exchange name '" + wanted->name
+                        + "' contains reserved prefix 'amq.*'"};
+  co_return co_await ensure_exchange(*wanted);
+}
+
+task<outcome<>> declarations::delete_exchange(const method& x) {
+  auto title = client_.title("exchange", x.exchange);
+  if (x.exchange.empty())
+    co_return default_exchange();
+  if (x.exchange.starts_with("amq."))
+    co_return refusal{reply_code::access_refused,
+                      "deletion of system " + title + " not allowed"};
+  auto found = find_exchange(x.exchange);
+  if (auto ok = check(channel_kind, x.exchange, "delete"); !ok || !found)
+    co_return ok;
+  auto bound = routes().bound_to(client_.space, x.exchange);
+  if (x.if_unused && !bound.empty())
+    co_return refusal{reply_code::precondition_failed, title + " in use"};
+  binding_edit drop = [&](auto& all) {
+    std::erase_if(all, [&](const auto& y) { return y.exchange == x.exchange; });
+  };
+  for (const auto& each : bound)
+    if (auto done = co_await edit_bindings(each, drop); !done)
+      co_return done;
+  co_return co_await remove(*found);
+}
+
+// -- bindings -----------------------------------------------------------------
+
+task<outcome<>> declarations::edit_bindings(target_ptr x, binding_edit edit) {
+  return change([this, x, edit](const auto&) -> planned {
+    // A built-in exchange has just got its object.
+    auto now = x->object ? routes().newest(*x)
+                         : routes().exchange(client_.space, x->spec().name);
+    if (!now || !now->object)
+      return {};
+    auto all = now->spec().bindings;
+    edit(all);
+    if (all.size() == now->spec().bindings.size())
+      return {};
+    json::object patch;
+    if (auto exchange = now->exchange) {
+      exchange->bindings = std::move(all);
+      patch = annotated(*exchange);
+    } else {
+      ensure_object(patch["spec"])["bindings"] = bindings_to_json(all);
+    }
+    return std::optional{patch_of(*now->object, patch)};
+  });
+}
+
+outcome<target_ptr> declarations::destination_of(const method& x, bool binds) {
+  if (x.exchange.empty())
+    return default_exchange();
+  auto ok
+    = binds ? check(channel_kind, x.exchange, "watch", "events") : outcome<>{};
+  if (ok && (x.id == method_id::queue_bind || x.id == method_id::queue_unbind))
+    return find_queue(x.queue, "update");
+  if (ok)
+    ok = check(channel_kind, x.destination, "create", "events");
+  if (ok)
+    ok = check(channel_kind, x.destination, "update");
+  return ok ? find_exchange(x.destination) : ok.error();
+}
+
+task<outcome<>> declarations::bind(const method& x) {
+  auto binds
+    = x.id == method_id::queue_bind || x.id == method_id::exchange_bind;
+  auto to = destination_of(x, binds);
+  if (!to && to.error().code != reply_code::not_found)
+    co_return to.error();
+  actors::queue_binding one{std::string{x.exchange}, std::string{x.key},
+                            actors::table_to_json(x.table)};
+  outcome<> done;
+  if (!binds) {
+    if (to)
+      done
+        = co_await edit_bindings(*to, [&](auto& all) { std::erase(all, one); });
+    co_return done ? co_await remove_abandoned() : done;
+  }
+  for (const auto& each : {find_exchange(x.exchange), to})
+    if (done)
+      done = each ? co_await realize(*each) : each.error();
+  if (!done)
+    co_return done;
+  co_return co_await edit_bindings(*to, [&](auto& all) {
+    if (std::ranges::count(all, one) == 0)
+      all.push_back(one);
+  });
+}
+
+} // namespace eventd::runtime::amqp

@@ -1,0 +1,166 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/amqp/handshake.hpp"
+
+#include "actors/object/metadata.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::runtime::amqp {
+
+using enum method_id;
+
+namespace {
+
+constexpr uint16_t proposed_heartbeat_s = 60;
+constexpr uint32_t frame_bytes_min = 4'096;
+
+/// Shorter than the silence after which nodes close their link.
+constexpr int64_t routes_lease_ms = 500;
+
+std::string server_properties() {
+  std::string capabilities;
+  for (const auto* name :
+       {"publisher_confirms", "exchange_exchange_bindings", "basic.nack",
+        "consumer_cancel_notify", "connection.blocked",
+        "authentication_failure_close", "per_consumer_qos", "direct_reply_to"})
+    actors::add_field(capabilities, {name, 't', "\1"});
+  std::string made;
+  actors::add_field(made, {"capabilities", 'F', capabilities});
+  for (auto [name, value] : {std::pair{"product", "eventd"},
+                             {"version", EVENTD_VERSION},
+                             {"platform", "C++"},
+                             {"cluster_name", "eventd"},
+                             {"copyright", "The eventd authors"},
+                             {"information", "Licensed under Apache-2.0"}})
+    actors::add_field(made, {name, 'S', value});
+  return made;
+}
+
+} // namespace
+
+void handshake::begin() {
+  auto takes_certificates = !client_.shared().options.access.client_ca.empty();
+  client_.send(0, connection_start, uint8_t{0}, uint8_t{9},
+               long_bytes{server_properties()},
+               long_bytes{takes_certificates ? "PLAIN AMQPLAIN EXTERNAL"
+                                             : "PLAIN AMQPLAIN"},
+               long_bytes{"en_US"});
+}
+
+task<outcome<>> handshake::take(const method& x) {
+  if (x.id != next_)
+    co_return refusal{reply_code::command_invalid,
+                      "this method is not expected on channel 0 now"};
+  if (x.id == connection_start_ok)
+    co_return co_await start(x);
+  if (x.id == connection_tune_ok)
+    co_return tune(x);
+  if (x.id == connection_open)
+    co_return co_await open(x);
+  auto before = client_.user;
+  auto done = co_await log_in({before, std::string{x.secret}});
+  if (done && client_.user != before)
+    co_return refusal{reply_code::not_allowed,
+                      "the new token is that of another user"};
+  if (done)
+    client_.send(0, connection_update_secret_ok);
+  co_return done;
+}
+
+task<outcome<>> handshake::log_in(login given) {
+  auto& caller = *client_.caller();
+  auto known = co_await find_owner<void>(
+    [&] { return client_.log_in(given.password, logging_in); });
+  if (known && caller.is_checked() && caller.who().is_anonymous())
+    known = caller.refuse(logging_in, access::unknown_caller("no password"));
+  if (known) {
+    client_.user = caller.is_checked() ? caller.who().user : given.user;
+    co_return outcome<>{};
+  }
+  auto why = refusal::of(known.error());
+  if (why.code == reply_code::access_refused)
+    why.detail
+      = "Login was refused. The password must be a token: " + why.detail;
+  co_return why;
+}
+
+task<outcome<>> handshake::start(const method& x) {
+  auto given = decode_login(x.type, x.secret);
+  auto done = given ? co_await log_in(*given) : given.error();
+  if (!done)
+    co_return done;
+  auto properties = actors::table_to_json(x.table);
+  auto can = actors::object_at(properties, "capabilities");
+  client_.hears_cancel = can["consumer_cancel_notify"] == true;
+  client_.hears_blocked = can["connection.blocked"] == true;
+  // Celery expects this of every server that does not call itself RabbitMQ.
+  client_.qos_changes_consumers = properties["product"] == "py-amqp";
+  client_.send(0, connection_tune, limits::amqp_channels_max,
+               limits::amqp_frame_bytes_max, proposed_heartbeat_s);
+  next_ = connection_tune_ok;
+  co_return done;
+}
+
+/// Zero means that the client has no limit of its own.
+outcome<> handshake::tune(const method& x) {
+  channels_max = x.count == 0 ? limits::amqp_channels_max : x.count;
+  auto bytes = x.size == 0 ? limits::amqp_frame_bytes_max : x.size;
+  if (channels_max > limits::amqp_channels_max)
+    return refusal{reply_code::not_allowed,
+                   "channel_max must be at most "
+                     + std::to_string(limits::amqp_channels_max)};
+  if (bytes < frame_bytes_min || bytes > limits::amqp_frame_bytes_max)
+    return refusal{reply_code::not_allowed,
+                   "frame_max must be from " + std::to_string(frame_bytes_min)
+                     + " to " + std::to_string(limits::amqp_frame_bytes_max)};
+  client_.frame_bytes_max = bytes;
+  heartbeat_s = x.heartbeat_s;
+  next_ = connection_open;
+  return {};
+}
+
+task<outcome<>> handshake::open(const method& x) {
+  client_.virtual_host = x.virtual_host;
+  // A URL that ends with its slash names the empty virtual host.
+  auto name = x.virtual_host.substr(x.virtual_host.starts_with('/') ? 1 : 0);
+  client_.space = name.empty() ? "default" : name;
+  if (!is_label(client_.space) || actors::is_reserved_namespace(client_.space))
+    co_return refusal{
+      reply_code::not_allowed,
+      "vhost " + client_.virtual_host
+        + " not found: it names a namespace, which "
+        + std::string{is_label(client_.space) ? "is reserved" : label_rule}};
+  if (auto done = co_await catch_up(); !done)
+    co_return done;
+  client_.send(0, connection_open_ok, "");
+  next_ = connection_update_secret;
+  co_return outcome<>{};
+}
+
+bool handshake::may_be_stale() const {
+  return is_done() && client_.hub().wiring.link
+         && (client_.bus().now_ms() - client_.node.current_at_ms
+               > routes_lease_ms
+             || client_.hub().wiring.map->is_behind());
+}
+
+task<outcome<>> handshake::catch_up() {
+  auto& bus = client_.bus();
+  auto end_ms = bus.now_ms() + limits::amqp_patience_ms;
+  for (uint64_t tries = 0;; ++tries) {
+    auto asked_ms = bus.now_ms();
+    // Any fresh read waits for all that shard 0 has stored.
+    auto read = co_await bus.find_objects({&actors::queue_kind, "-", "-"});
+    if (read) {
+      client_.node.current_at_ms = asked_ms;
+      co_return outcome<>{};
+    }
+    if (!client_.is_live() || !is_done() || bus.now_ms() >= end_ms)
+      co_return refusal{reply_code::connection_forced,
+                        "this node cannot serve: " + read.error().detail};
+    co_await session::pause(tries);
+  }
+}
+
+} // namespace eventd::runtime::amqp

@@ -1,0 +1,114 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <list>
+#include <memory>
+#include <optional>
+
+#include "runtime/amqp/session.hpp"
+
+namespace eventd::runtime::amqp {
+
+class holder;
+
+/// The channel of a holder.
+class holder_owner {
+public:
+  virtual ~holder_owner() = default;
+
+  /// Sets `wish` and `limit`.
+  virtual void state_wish(const holder& x, actors::holder_sync& out) = 0;
+  /// @returns false if the client cannot take it now
+  virtual bool deliver(holder& x, const actors::queue_delivery& what,
+                       uint64_t ready)
+    = 0;
+  /// Returns the offsets that the client has got from it, and not settled.
+  virtual std::vector<uint64_t> offsets_of(const holder& x) const = 0;
+  virtual void ended(holder& x) = 0;
+};
+
+enum class verdict : uint8_t { ack, reject, requeue };
+
+/// Stands for one consumer at its QUEUE, or for the basic.gets of a channel. It
+/// follows the QUEUE to other nodes, and the client does not notice.
+/// Threads: the I/O thread.
+class holder : public std::enable_shared_from_this<holder> {
+public:
+  holder(session& client, holder_owner& owner, actors::target_ptr queue);
+  ~holder() { --client_->node.holders; }
+
+  holder(const holder&) = delete;
+  holder& operator=(const holder&) = delete;
+
+  void settle(uint64_t offset, verdict how);
+
+  /// Tells the QUEUE what has changed, at the end of this turn or at once.
+  void poke();
+  void flush();
+
+  /// The same, and the QUEUE answers without waiting for messages.
+  void ask_for_receipt();
+  bool awaits_receipt() const { return awaits_receipt_ && !has_ended_; }
+
+  /// Whether a request to the QUEUE would overtake what `settle` was told.
+  bool has_news() const;
+
+  /// Gives all open deliveries back. It calls its owner no more.
+  void leave();
+
+  /// Notices a new leader, even if the old one never answers.
+  void pass_second();
+
+  bool has_ended() const { return has_ended_; }
+
+  const actors::target_ptr target;
+  std::string tag; ///< Set from consume-ok until the cancel.
+  bool is_consumer = false;
+  bool is_exclusive = false;
+  bool no_ack = false;
+  bool is_getting = false; ///< Until it has a message, or the queue is empty.
+  bool has_got = false;
+  uint64_t prefetch = 0;
+  uint64_t open = 0; ///< Deliveries that the client has not settled.
+  uint64_t used_s = 0;
+  std::optional<uint64_t> timeout_ms;
+  std::optional<failure> problem; ///< Why the last request has failed.
+  bool saw_retirement = false;    ///< The queue is deleting itself.
+
+private:
+  struct request {
+    uint64_t number = 0;
+    actors::holder_sync sync;
+    /// Its messages would overtake some that have gone back to the queue.
+    bool is_stale = false;
+  };
+
+  uint64_t queue_node() const;
+  void take(uint64_t number, const result<actors::queue_answer>& x);
+  void remember_acks(const std::vector<uint64_t>& offsets);
+  void fail(const failure& why);
+  task<> try_again();
+  void end();
+
+  const std::shared_ptr<session> client_;
+  holder_owner* owner_;
+  const uint64_t id_;
+  actors::holder_sync next_; ///< Collects the offsets.
+  std::list<request> sent_;  ///< One that waits, and one that ends that wait.
+  uint64_t requests_ = 0;
+  uint64_t asked_node_ = 0;
+  /// Acks that the QUEUE may not have stored yet; the older ones second.
+  std::array<std::vector<uint64_t>, 2> recent_acks_;
+  int64_t rotated_ms_ = 0;
+  int64_t left_ms_ = 0;
+  uint64_t failures_ = 0;
+  bool is_attached_ = false;
+  bool is_posted_ = false;
+  bool is_pausing_ = false;
+  bool awaits_receipt_ = false;
+  bool has_ended_ = false;
+};
+
+} // namespace eventd::runtime::amqp

@@ -1,0 +1,159 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/amqp/outlets.hpp"
+
+#include <algorithm>
+
+#include <boost/asio/post.hpp>
+#include <spdlog/spdlog.h>
+
+#include "actors/queue/queue_core.hpp"
+
+namespace eventd::runtime::amqp {
+
+namespace {
+
+/// What one connection may have on its way. Each copy of a message counts.
+constexpr size_t open_publishes_max = 8'192;
+constexpr size_t open_publish_bytes_max = size_t{4} << 20;
+
+size_t bytes_of_item(const event_batch& x) {
+  return x.records().size() + sizeof x;
+}
+
+} // namespace
+
+void outlets::publish(const std::shared_ptr<ledger>& from,
+                      const std::vector<actors::target_ptr>& targets,
+                      const message_events& events) {
+  auto number = from->first + from->entries.size();
+  from->entries.push_back({static_cast<uint32_t>(targets.size())});
+  ++entries_;
+  for (const auto& to : targets) {
+    auto& x = all_[to->uid];
+    const auto& event = to->queue ? events.for_queue : events.for_exchange;
+    x.items.push_back({event, from, number});
+    bytes_.set(bytes_.bytes() + bytes_of_item(event));
+    if (!std::exchange(x.target, to))
+      spawn(client_.bus().context(), run(x), client_.shared_from_this());
+  }
+  confirm(*from);
+}
+
+bool outlets::is_full() const {
+  return entries_ >= open_publishes_max
+         || bytes_.bytes() >= (client_.is_memory_short()
+                                 ? limits::small_body_bytes_max
+                                 : open_publish_bytes_max);
+}
+
+task<> outlets::finish() {
+  return client_.progress.wait_for(
+    [this] { return is_idle() || !client_.is_live(); });
+}
+
+task<> outlets::run(outlet& x) {
+  // The rest of what was read joins the batch.
+  co_await net::post(client_.bus().context(), use_task);
+  for (uint64_t tries = 0; !x.items.empty();) {
+    actors::queue_request batch{x.target, actors::queue_verb::publish};
+    size_t count = 0;
+    for (size_t bytes = 0;
+         count < x.items.size() && bytes < limits::queue_batch_bytes; ++count)
+      bytes += bytes_of_item(batch.events.emplace_back(x.items[count].event));
+    auto done = co_await client_.bus().asks().ask(
+      client_.hub().proxy, actors::atom::call_v, std::move(batch));
+    // A queue that is deleted takes its messages along.
+    if (!done && !client_.hub().routes.newest(*x.target))
+      done = actors::queue_answer{};
+    auto why = done ? failure{} : done.error();
+    set_blocked(x, why == ec::no_space ? &why : nullptr);
+    if (!done && should_repeat(x, why)) {
+      co_await session::pause(tries++);
+      continue;
+    }
+    tries = 0;
+    x.failing_since_ms.reset();
+    conclude(x, done ? count : x.items.size(), done);
+  }
+  set_blocked(x, nullptr);
+  all_.erase(all_.find(x.target->uid));
+}
+
+bool outlets::should_repeat(outlet& x, const failure& why) {
+  auto now_ms = client_.bus().now_ms();
+  auto since_ms = x.is_blocked && client_.is_live()
+                    ? now_ms
+                    : x.failing_since_ms.value_or(now_ms);
+  x.failing_since_ms = since_ms;
+  return is_retryable(why) && now_ms - since_ms < limits::amqp_patience_ms
+         && (client_.is_live() || !client_.shared().draining);
+}
+
+void outlets::set_blocked(outlet& x, const failure* why) {
+  if (std::exchange(x.is_blocked, why != nullptr) == (why != nullptr))
+    return;
+  auto is_news = why ? blocked_++ == 0 : --blocked_ == 0;
+  if (!is_news || !client_.hears_blocked || !client_.is_live())
+    return;
+  if (why)
+    client_.send(0, method_id::connection_blocked, why->detail);
+  else
+    client_.send(0, method_id::connection_unblocked);
+}
+
+void outlets::conclude(outlet& x, size_t count,
+                       const result<actors::queue_answer>& how) {
+  const auto& queue = x.target->queue;
+  // Whoever sets x-overflow wants the queue to drop what it has no room for.
+  auto is_by_rule
+    = how && queue
+      && (queue->rules.overflow != actors::queue_overflow::drop_head
+          || !x.target->object);
+  size_t unnoticed = 0;
+  size_t bytes = 0;
+  for (size_t i = 0; i < count; ++i) {
+    auto one = std::move(x.items.front());
+    x.items.pop_front();
+    bytes += bytes_of_item(one.event);
+    auto& from = *one.from;
+    auto& entry = from.entries[one.number - from.first];
+    --entry.open;
+    if (!how || std::ranges::binary_search(how->refused, i)) {
+      entry.has_failed = from.has_failed = true;
+      unnoticed += from.answers == ledger::mode::plain && !is_by_rule ? 1 : 0;
+    }
+    if (i + 1 == count || x.items.front().from != one.from)
+      confirm(from);
+  }
+  bytes_.set(bytes_.bytes() - bytes);
+  client_.progress.notify();
+  if (how && unnoticed == 0)
+    return;
+  auto why = how ? failure{ec::overloaded, "its memory is full"} : how.error();
+  why.detail = x.target->log_key + " has not taken "
+               + std::to_string(how ? unnoticed : count)
+               + " messages: " + why.detail;
+  spdlog::warn("AMQP client {}: {}", client_.caller()->address(), why.detail);
+  if (unnoticed > 0)
+    client_.abort(refusal::of(why), method_id::basic_publish);
+}
+
+void outlets::confirm(ledger& x) {
+  auto is_due = [&] { return !x.entries.empty() && x.entries[0].open == 0; };
+  while (is_due()) {
+    auto has_failed = x.entries[0].has_failed;
+    size_t count = 0;
+    for (; is_due() && x.entries[0].has_failed == has_failed; ++count)
+      x.entries.pop_front();
+    x.first += count;
+    entries_ -= count;
+    if (x.answers == ledger::mode::confirms && !x.is_closed)
+      client_.send(x.channel,
+                   has_failed ? method_id::basic_nack : method_id::basic_ack,
+                   x.first - 1, count > 1);
+  }
+}
+
+} // namespace eventd::runtime::amqp

@@ -1,0 +1,85 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <deque>
+#include <map>
+#include <memory>
+
+#include "runtime/amqp/message_event.hpp"
+#include "runtime/amqp/session.hpp"
+
+namespace eventd::runtime::amqp {
+
+/// The publishes of one channel that are not answered yet, in their order.
+struct ledger {
+  enum class mode : uint8_t { plain, confirms, transactions };
+
+  struct entry {
+    uint32_t open = 0; ///< Targets that have not answered.
+    bool has_failed = false;
+  };
+
+  uint16_t channel = 0;
+  mode answers = mode::plain;
+  bool is_closed = false;
+  bool has_failed = false; ///< Since the last commit.
+  uint64_t first = 1;      ///< The number of the first entry.
+  std::deque<entry> entries = {};
+};
+
+/// Carries the messages of one connection to their queues and exchanges, and
+/// confirms them. Each target has one batch on its way at a time, which is
+/// repeated until it is stored. So no message overtakes another.
+/// Threads: the I/O thread.
+class outlets {
+public:
+  explicit outlets(session& client)
+    : client_(client), bytes_(client.shared().session_bytes) {}
+
+  void publish(const std::shared_ptr<ledger>& from,
+               const std::vector<actors::target_ptr>& targets,
+               const message_events& events);
+
+  /// Whether the connection must stop reading.
+  bool is_full() const;
+
+  /// Whether messages wait for room on a disk or in a quota.
+  bool is_blocked() const { return blocked_ > 0; }
+
+  /// Returns when all messages are stored or have failed, or the client is
+  /// gone.
+  task<> finish();
+
+  bool is_idle() const { return all_.empty(); }
+
+private:
+  struct item {
+    event_batch event;
+    std::shared_ptr<ledger> from;
+    uint64_t number = 0;
+  };
+
+  struct outlet {
+    actors::target_ptr target;
+    std::deque<item> items = {};
+    std::optional<int64_t> failing_since_ms = {};
+    bool is_blocked = false;
+  };
+
+  task<> run(outlet& x);
+  bool should_repeat(outlet& x, const failure& why);
+  void set_blocked(outlet& x, const failure* why);
+  void conclude(outlet& x, size_t count,
+                const result<actors::queue_answer>& how);
+  void confirm(ledger& x);
+
+  session& client_;
+  std::map<std::string, outlet> all_; ///< By uid; those that have items.
+  charge bytes_;
+  size_t entries_ = 0;
+  size_t blocked_ = 0;
+};
+
+} // namespace eventd::runtime::amqp

@@ -1,0 +1,326 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// A connection: reads frames, and passes them to its handshake and channels.
+
+#include "runtime/amqp/protocol.hpp"
+
+#include <map>
+
+#include <boost/beast/core/flat_buffer.hpp>
+
+#include "runtime/amqp/channel.hpp"
+#include "runtime/amqp/handshake.hpp"
+
+namespace eventd::runtime::amqp {
+
+using enum method_id;
+
+namespace {
+
+/// A connection reads little at a time, unless its last read was that long.
+constexpr size_t quiet_read_bytes = size_t{4} << 10;
+constexpr size_t busy_read_bytes = size_t{64} << 10;
+
+/// With so many bytes waiting for the client, the connection stops reading.
+/// Deliveries stop much earlier, so acks still get in.
+constexpr size_t unsent_bytes_max = size_t{4} << 20;
+
+/// When the node stops: how long publishes may take, and the client's close-ok.
+constexpr std::chrono::milliseconds drain_publishes{2'000};
+constexpr std::chrono::milliseconds drain_farewell{300};
+
+class connection final : public session {
+public:
+  using session::session;
+
+  task<> run() override {
+    boost::system::error_code ignored; // Heartbeats may be off.
+    socket_->raw().set_option(net::socket_base::keep_alive{true}, ignored);
+    if (co_await greet())
+      do
+        co_await take_frames();
+      while (!is_over_ && co_await read());
+    begin_closing();
+    channels_.clear();
+    co_await wait_until([this] { return unsent() == 0; });
+    co_await objects_.release_queues();
+    // Clients take an end of the stream for an error until they have closed
+    // too.
+    if (!opening_.is_done() || method_.id != connection_close)
+      socket_->end_sending();
+    // With unread input, a close would reset the connection, and lose our
+    // words.
+    while (co_await read())
+      input_.clear();
+  }
+
+  void pass_second() override {
+    progress.notify();
+    auto now_s = bus().now_s();
+    if (is_closing_ || !opening_.is_done()) {
+      if (now_s > deadline_s_)
+        close();
+      return;
+    }
+    uint64_t beat_s = opening_.heartbeat_s;
+    if (beat_s > 0 && unsent() == 0 && now_s - sent_s_ >= beat_s / 2)
+      end_frame(output(), begin_frame(output(), frame_type::heartbeat, 0));
+    silent_s_ += is_reading_ || is_clogged() ? 1 : 0;
+    if ((beat_s > 0 && silent_s_ > 3 * beat_s)
+        || (out_.is_blocked() && !is_reading_
+            && (has_left_ || socket_->has_ended())))
+      return close();
+    if (unsent() > limits::small_body_bytes_max
+        && now_s - sent_s_ > slow_client_s
+        && shared().session_bytes.used() >= session_bytes_max) {
+      worker_.note_slow_client(caller_->address());
+      return close();
+    }
+    if (caller_->is_checked())
+      if (auto ok = caller_->check_again(logging_in); !ok)
+        return abort(refusal::of(ok.error()), none);
+    for (auto& [number, x] : channels_)
+      x.pass_second();
+  }
+
+  void drain() override {
+    if (!std::exchange(is_draining_, true))
+      spawn(bus().context(), say_goodbye(), shared_from_this());
+  }
+
+  void abort(const refusal& why, method_id cause) override {
+    if (!is_live())
+      return;
+    begin_closing();
+    send(0, connection_close, why.code, why.text(), cause);
+  }
+
+private:
+  void on_room() override {
+    for (auto& [number, x] : channels_)
+      x.on_room();
+  }
+
+  void begin_closing() {
+    is_closing_ = true;
+    deadline_s_ = bus().now_s() + limits::linger_timeout_s;
+    for (auto& [number, x] : channels_)
+      x.end();
+    progress.notify();
+  }
+
+  task<> say_goodbye() {
+    co_await progress.wait_for([this] { return out_.is_idle(); },
+                               wakeup::clock::now() + drain_publishes);
+    abort(refusal::of(node_stops()), none);
+    co_await progress.wait_for([this] { return !socket_->is_open(); },
+                               wakeup::clock::now() + drain_farewell);
+    close();
+  }
+
+  // -- reading ----------------------------------------------------------------
+
+  std::string_view unread() const {
+    return {static_cast<const char*>(input_.data().data()), input_.size()};
+  }
+
+  task<bool> read() {
+    if (!is_busy_ && input_.size() == 0 && input_.capacity() > quiet_read_bytes)
+      input_.shrink_to_fit();
+    is_reading_ = true;
+    auto [failed, bytes] = co_await socket_->async_read_some(
+      input_.prepare(is_busy_ ? busy_read_bytes : quiet_read_bytes), frameless);
+    is_reading_ = false;
+    is_busy_ = bytes >= quiet_read_bytes;
+    silent_s_ = 0;
+    input_.commit(bytes);
+    co_return !failed;
+  }
+
+  /// A client of another protocol or version gets our header, as AMQP asks.
+  task<bool> greet() {
+    while (input_.size() < protocol_header.size())
+      if (!co_await read())
+        co_return false;
+    // Older clients of Python write the same version in this way.
+    constexpr std::string_view older{"AMQP\1\1\0\x09", 8};
+    if (!unread().starts_with(protocol_header)
+        && !unread().starts_with(older)) {
+      output().append(protocol_header);
+      co_return false;
+    }
+    input_.consume(protocol_header.size());
+    opening_.begin();
+    co_return true;
+  }
+
+  bool is_clogged() const {
+    return unsent() > unsent_bytes_max + bounds().body_bytes_max;
+  }
+
+  bool may_go_on() const {
+    return !is_live() || !(out_.is_full() || is_clogged() || is_draining_);
+  }
+
+  /// Waits for room, for the rate limit, and for current routes.
+  task<> hold_back() {
+    co_await progress.wait_for([this] { return may_go_on(); });
+    for (; is_throttled_ && is_live();
+         is_throttled_ = !caller_->count(logging_in, 0))
+      co_await sleep_ms(100);
+    if (is_live() && opening_.may_be_stale())
+      if (auto done = co_await opening_.catch_up(); !done)
+        abort(done.error(), none);
+  }
+
+  task<> take_frames() {
+    auto rest = unread();
+    while (!is_over_ && socket_->is_open()) {
+      // Clients cannot split a header, and may send one beyond what they asked
+      // for.
+      auto next
+        = take_frame(rest, opening_.is_done() ? limits::amqp_frame_bytes_max
+                                              : limits::header_bytes_max);
+      if (!next) {
+        abort(next.error(), none);
+        is_over_ = true;
+      }
+      if (!next || !*next)
+        break;
+      const auto& x = **next;
+      if (x.type == frame_type::method
+          && (!may_go_on() || is_throttled_ || opening_.may_be_stale()))
+        co_await hold_back();
+      auto work = take(x);
+      auto done = !work ? work.error() : outcome<>{};
+      if (work && *work)
+        done = co_await std::move(**work);
+      if (auto own = channels_.find(x.channel);
+          !done && own != channels_.end() && !done.error().ends_connection())
+        own->second.refuse(done.error(), method_.id);
+      else if (!done)
+        abort(done.error(), method_.id);
+      else if (method_.id == channel_close)
+        channels_.erase(x.channel);
+    }
+    input_.consume(input_.size() - rest.size());
+  }
+
+  // -- frames -----------------------------------------------------------------
+
+  outcome<pending> take(const frame& x) {
+    method_.id = none;
+    if (x.type == frame_type::heartbeat)
+      return {};
+    if (x.type == frame_type::method) {
+      auto decoded = decode_method(x.payload);
+      if (!decoded)
+        return decoded.error();
+      method_ = *decoded;
+    }
+    if (x.channel == 0 && method_.id == connection_close)
+      return pending{answer_close()};
+    if (is_closing_) {
+      is_over_ = method_.id == connection_close_ok;
+      return {};
+    }
+    if (x.channel == 0 && x.type == frame_type::method)
+      return pending{opening_.take(method_)};
+    if (x.channel == 0 || !opening_.is_done())
+      return refusal{reply_code::unexpected_frame,
+                     "expected a method of the connection"};
+    return take_on_channel(x);
+  }
+
+  /// A channel that the server has closed stays until it is opened again. The
+  /// client may have sent more on it before it has heard of that.
+  outcome<pending> take_on_channel(const frame& x) {
+    if (method_.id == channel_open)
+      return open_channel(x.channel);
+    auto found = channels_.find(x.channel);
+    if (found == channels_.end() && method_.id != channel_close_ok)
+      return refusal{reply_code::channel_error, "expected 'channel.open'"};
+    if (found == channels_.end()
+        || (found->second.has_ended() && method_.id != channel_close))
+      return {};
+    if (x.type != frame_type::method) {
+      method_.id = basic_publish;
+      auto done = found->second.take_content(x);
+      return done ? outcome<pending>{} : outcome<pending>{done.error()};
+    }
+    auto work = found->second.take(method_);
+    if (method_.id == basic_publish || (work && *work))
+      is_throttled_ = !caller_->count(logging_in, 0);
+    return work;
+  }
+
+  outcome<pending> open_channel(uint16_t number) {
+    if (number > opening_.channels_max)
+      return refusal{reply_code::not_allowed,
+                     "channel " + std::to_string(number)
+                       + " is beyond channel_max, which is "
+                       + std::to_string(opening_.channels_max)};
+    if (auto x = channels_.find(number);
+        x != channels_.end() && !x->second.has_ended())
+      return refusal{reply_code::channel_error, "second 'channel.open' seen"};
+    channels_.erase(number);
+    channels_.try_emplace(number, *this, out_, objects_, number);
+    send(number, channel_open_ok, long_bytes{});
+    return {};
+  }
+
+  /// The answer tells the client that all it has sent is in effect.
+  task<outcome<>> answer_close() {
+    co_await out_.finish();
+    for (auto& [number, x] : channels_)
+      x.end();
+    for (auto& [number, x] : channels_)
+      co_await x.wait_for_queues();
+    co_await objects_.release_queues();
+    send(0, connection_close_ok);
+    is_over_ = true;
+    co_return outcome<>{};
+  }
+
+  handshake opening_{*this};
+  outlets out_{*this};
+  declarations objects_{*this};
+  std::map<uint16_t, channel> channels_;
+  boost::beast::flat_buffer input_;
+  method method_; ///< The one that is being carried out.
+  /// For the handshake, and later for the close.
+  uint64_t deadline_s_ = bus().now_s() + bounds().header_timeout_s;
+  uint64_t silent_s_ = 0;
+  bool is_reading_ = false;
+  bool is_busy_ = false;
+  bool is_throttled_ = false;
+  bool is_draining_ = false;
+  bool is_over_ = false;
+};
+
+class protocol final : public wire_protocol {
+public:
+  std::shared_ptr<client_connection> adopt(accepted_socket x) override {
+    return std::make_shared<connection>(std::move(x), node_);
+  }
+
+  std::string refusal(io_worker&, std::string_view,
+                      const failure& why) override {
+    amqp::refusal x{reply_code::not_allowed, why.detail};
+    std::string out;
+    put_method(out, 0, connection_close, x.code, x.text(), none);
+    return out;
+  }
+
+private:
+  node_state node_;
+};
+
+} // namespace
+
+std::shared_ptr<wire_protocol> make_protocol() {
+  return std::make_shared<protocol>();
+}
+
+} // namespace eventd::runtime::amqp

@@ -1,0 +1,15 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <memory>
+
+#include "runtime/server/listener.hpp"
+
+namespace eventd::runtime::amqp {
+
+/// Returns AMQP 0-9-1 as RabbitMQ speaks it, for one node.
+std::shared_ptr<wire_protocol> make_protocol();
+
+} // namespace eventd::runtime::amqp

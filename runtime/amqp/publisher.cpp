@@ -1,0 +1,250 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/amqp/publisher.hpp"
+
+#include "actors/kind/messaging/channel.hpp"
+#include "storage/model/words.hpp"
+
+namespace eventd::runtime::amqp {
+
+using actors::property;
+
+namespace {
+
+constexpr size_t transaction_bytes_max = size_t{64} << 20;
+
+/// The keys in each of the headers CC and BCC. Each is tried with each pattern.
+constexpr size_t extra_keys_max = 1'024;
+
+/// A channel keeps so much of a message without charging the node for it.
+constexpr size_t free_message_bytes = 1'024;
+
+refusal precondition(std::string detail) {
+  return {reply_code::precondition_failed, std::move(detail)};
+}
+
+refusal lack_of_memory() {
+  return {reply_code::resource_error,
+          "the node holds too many unfinished messages"};
+}
+
+} // namespace
+
+publisher::publisher(session& client, outlets& out, uint16_t channel)
+  : client_(client), out_(out), ledger_(std::make_shared<ledger>()),
+    message_charge_(client.shared().session_bytes),
+    uncommitted_charge_(client.shared().session_bytes) {
+  ledger_->channel = channel;
+}
+
+outcome<actors::target_ptr> publisher::begin(const method& x) {
+  if (x.immediate)
+    return refusal{reply_code::not_implemented, "immediate=true"};
+  next_ = frame_type::header;
+  key_ = x.key;
+  is_mandatory_ = x.mandatory;
+  if (x.exchange.empty())
+    return exchange_ = nullptr;
+  if (client_.caller()->is_checked())
+    if (auto ok = client_.check({"create", actors::channel_kind.group,
+                                 "channels", "events", client_.space,
+                                 actors::object_name_for(x.exchange)});
+        !ok)
+      return ok.error();
+  exchange_ = client_.hub().routes.exchange(client_.space, x.exchange);
+  if (!exchange_)
+    return refusal{reply_code::not_found,
+                   "no " + client_.title("exchange", x.exchange)};
+  if (exchange_->exchange.value().is_internal)
+    return refusal{reply_code::access_refused,
+                   "cannot publish to internal "
+                     + client_.title("exchange", x.exchange)};
+  return exchange_;
+}
+
+outcome<> publisher::take_header(std::string_view payload) {
+  auto x = decode_header(payload);
+  if (!x)
+    return x.error();
+  if (auto most = client_.bounds().body_bytes_max; x->body_bytes > most)
+    return precondition("message size " + std::to_string(x->body_bytes)
+                        + " is larger than max size " + std::to_string(most)
+                        + "; raise --body-bytes-max");
+  if (payload.size() > free_message_bytes
+      && !message_charge_.add(payload.size()))
+    return lack_of_memory();
+  properties_ = x->properties;
+  body_bytes_ = x->body_bytes;
+  next_ = frame_type::body;
+  return {};
+}
+
+outcome<> publisher::take(const frame& x, const actors::route_target* replies) {
+  if (x.type != next_)
+    return refusal{reply_code::unexpected_frame,
+                   next_ == frame_type::method   ? "expected a method"
+                   : next_ == frame_type::header ? "expected a content header"
+                                                 : "expected a content body"};
+  std::string_view body;
+  if (x.type == frame_type::header) {
+    if (auto ok = take_header(x.payload); !ok)
+      return ok;
+  } else if (body_.size() + x.payload.size() > body_bytes_) {
+    return refusal{reply_code::frame_error,
+                   "a body is longer than its header says"};
+  } else if (x.payload.size() == body_bytes_) {
+    body = x.payload;
+  } else if (message_charge_.add(x.payload.size())) {
+    body = body_.append(x.payload);
+  } else {
+    return lack_of_memory();
+  }
+  if (body.size() < body_bytes_)
+    return {};
+  auto done = finish(body, replies);
+  forget_message();
+  return done;
+}
+
+void publisher::forget_message() {
+  next_ = frame_type::method;
+  if (message_charge_.bytes() == 0)
+    return;
+  std::string{}.swap(body_);
+  std::string{}.swap(properties_);
+  message_charge_.set(0);
+}
+
+outcome<> publisher::check(actors::message_properties& x) const {
+  if (auto user = x[property::user_id]; user && *user != client_.user)
+    return precondition("user_id property set to '" + std::string{*user}
+                        + "' but authenticated user was '" + client_.user
+                        + "'");
+  if (auto text = x[property::expiration];
+      text && parse_number(*text).value_or(UINT64_MAX) > limits::ttl_ms_max)
+    return precondition("invalid expiration '" + std::string{*text}
+                        + "': must be a whole number of milliseconds");
+  auto headers = x.get(property::headers);
+  for (const auto* name : {"CC", "BCC"})
+    if (auto keys = actors::find_field(headers, name);
+        keys
+        && (keys->type != 'A'
+            || actors::items_of(keys->value).size() > extra_keys_max))
+      return precondition(std::string{"invalid message: "} + name
+                          + " must be an array of at most "
+                          + std::to_string(extra_keys_max) + " keys");
+  return exchange_ ? outcome<>{} : check_queues(headers);
+}
+
+/// Whoever knows a name that the server has chosen may reply to it.
+outcome<> publisher::check_queues(std::string_view headers) const {
+  if (!client_.caller()->is_checked())
+    return {};
+  for (auto name : actors::routing_keys(key_, headers)) {
+    auto queue = client_.hub().routes.queue(client_.space, name);
+    if (name.starts_with("amq.gen-") || name.starts_with(actors::reply_queue)
+        || (queue && client_.owns(*queue)))
+      continue;
+    if (auto ok
+        = client_.check({"create", actors::queue_kind.group, "queues", "events",
+                         client_.space, actors::object_name_for(name)});
+        !ok)
+      return ok;
+  }
+  return {};
+}
+
+outcome<> publisher::finish(std::string_view body,
+                            const actors::route_target* replies) {
+  actors::envelope message{{}, key_, properties_};
+  if (exchange_)
+    message.exchange = exchange_->spec().name;
+  auto properties = message.parsed();
+  if (auto ok = check(properties); !ok)
+    return ok;
+  auto headers = properties.get(property::headers);
+  routed made{
+    client_.hub().routes.route(client_.space, message.exchange, key_, headers),
+    {}};
+  made.is_returned
+    = is_mandatory_ && (made.targets.empty() || !made.targets.front()->queue);
+  std::string changed;
+  if (properties.get(property::reply_to) == actors::reply_queue) {
+    if (!replies)
+      return precondition("fast reply consumer does not exist");
+    properties[property::reply_to] = replies->spec().name;
+    message.properties = changed = properties.encode();
+  }
+  if (actors::find_field(headers, "BCC")) {
+    auto shown = actors::without_field(headers, "BCC");
+    properties[property::headers] = shown;
+    message.properties = changed = properties.encode();
+  }
+  const auto& origin
+    = exchange_ || made.targets.empty() ? exchange_ : made.targets[0];
+  made.events = events_of(message, body, client_.new_id(),
+                          '/' + (origin ? origin->log_key : ""));
+  client_.caller()->count_more(body.size());
+  if (mode() != ledger::mode::transactions) {
+    pass_on(made);
+    return {};
+  }
+  auto bytes = made.events.for_queue.records().size() + sizeof made
+               + made.targets.size() * sizeof(event_batch);
+  if (uncommitted_charge_.bytes() + bytes > transaction_bytes_max)
+    return precondition("a transaction may have "
+                        + std::to_string(transaction_bytes_max) + " bytes");
+  if (!uncommitted_charge_.add(bytes))
+    return lack_of_memory();
+  uncommitted_.push_back(std::move(made));
+  return {};
+}
+
+void publisher::pass_on(const routed& x) {
+  if (x.is_returned) {
+    auto event = x.events.for_queue[0];
+    auto message = actors::envelope::of(event).value_or(actors::envelope{});
+    client_.send(ledger_->channel, method_id::basic_return,
+                 reply_code::no_route, "NO_ROUTE", message.exchange,
+                 message.key);
+    client_.send_content(ledger_->channel, message.properties,
+                         actors::body_of(event));
+  }
+  out_.publish(ledger_, x.targets, x.events);
+}
+
+outcome<> publisher::select(ledger::mode wanted) {
+  if (mode() == wanted)
+    return {};
+  if (mode() != ledger::mode::plain)
+    return precondition(wanted == ledger::mode::confirms
+                          ? "cannot switch from tx to confirm mode"
+                          : "cannot switch from confirm to tx mode");
+  // The numbers begin at 1, whatever is still on its way.
+  ledger_ = std::make_shared<ledger>(ledger{ledger_->channel, wanted});
+  return {};
+}
+
+task<outcome<>> publisher::commit() {
+  for (const auto& x : uncommitted_)
+    pass_on(x);
+  rollback();
+  co_await out_.finish();
+  if (std::exchange(ledger_->has_failed, false) || !ledger_->entries.empty())
+    co_return precondition("partial tx completion");
+  co_return outcome<>{};
+}
+
+void publisher::rollback() {
+  uncommitted_ = std::vector<routed>{};
+  uncommitted_charge_.set(0);
+}
+
+void publisher::end() {
+  ledger_->is_closed = true;
+  forget_message();
+  rollback();
+}
+
+} // namespace eventd::runtime::amqp

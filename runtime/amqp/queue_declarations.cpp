@@ -1,0 +1,247 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// How a connection declares and deletes queues.
+
+#include <algorithm>
+
+#include "runtime/amqp/declarations.hpp"
+
+namespace eventd::runtime::amqp {
+
+namespace json = boost::json;
+
+using actors::queue_answer, actors::queue_kind, actors::target_ptr;
+
+namespace {
+
+/// Of one connection. They need no right, so they need a limit.
+constexpr size_t exclusive_queues_max = 4'096;
+
+/// A declare replaces a queue whose node is away for so many pauses: a second.
+constexpr uint64_t lost_node_pauses = 16;
+
+/// Returns the arguments to store. Like RabbitMQ, it ignores unknown ones.
+result<json::object> known_arguments(std::string_view table) {
+  auto given = actors::table_to_json(table);
+  if (auto rules = actors::read_queue_rules(given, ""); !rules)
+    return rules.error();
+  json::object made;
+  for (const auto& [key, value] : given)
+    if (!value.is_null()
+        && (std::ranges::count(actors::queue_arguments, std::string_view{key})
+              > 0
+            || key == "x-queue-type"))
+      made[key] = value;
+  return made;
+}
+
+} // namespace
+
+refusal declarations::locked(std::string_view name) const {
+  return {reply_code::resource_locked,
+          "cannot obtain exclusive access to locked "
+            + client_.title("queue", name)
+            + ". Another connection has declared it, or with another value for "
+              "exclusive"};
+}
+
+outcome<target_ptr> declarations::find_queue(std::string_view name,
+                                             std::string_view verb,
+                                             std::string_view subresource) {
+  auto found = routes().queue(client_.space, name);
+  if (found && client_.owns(*found))
+    return found;
+  // An auto-delete queue of its own may have just gone.
+  if (found || !exclusive_.contains(std::string{name}))
+    if (auto ok = verb == "get" ? check_sight(queue_kind, name)
+                                : check(queue_kind, name, verb, subresource);
+        !ok)
+      return ok.error();
+  if (!found || !found->object || client_.hub().has_ended(*found))
+    return refusal{reply_code::not_found, "no " + client_.title("queue", name)};
+  if (!found->queue.value().connection.empty())
+    return locked(name);
+  return found;
+}
+
+task<outcome<queue_answer>> declarations::ask(actors::queue_request what) {
+  auto end_ms = client_.bus().now_ms() + limits::amqp_patience_ms;
+  for (uint64_t tries = 0;; ++tries) {
+    auto answer = co_await client_.bus().asks().ask(client_.hub().proxy,
+                                                    actors::atom::call_v, what);
+    if (answer)
+      co_return std::move(*answer);
+    auto title = client_.title("queue", what.to->spec().name);
+    if (!routes().newest(*what.to))
+      co_return refusal{reply_code::not_found, "no " + title};
+    auto why = answer.error();
+    why.detail = title + (is_retryable(why) ? ": " : " ") + why.detail;
+    if (!is_retryable(why) || !client_.is_live()
+        || client_.bus().now_ms() >= end_ms)
+      co_return refusal::of(why);
+    co_await session::pause(tries);
+  }
+}
+
+outcome<> declarations::compare(const actors::route_target& x,
+                                const method& wanted,
+                                const json::object& arguments) const {
+  const auto& spec = x.queue.value();
+  if (wanted.exclusive != client_.owns(x))
+    return locked(spec.name);
+  if (wanted.durable != spec.is_durable && !wanted.exclusive)
+    return inequivalent(x, "durable", wanted.durable, spec.is_durable);
+  if (wanted.auto_delete != spec.auto_deletes)
+    return inequivalent(x, "auto_delete", wanted.auto_delete,
+                        spec.auto_deletes);
+  auto given = arguments;
+  auto current = spec.arguments;
+  for (auto key : actors::queue_arguments)
+    if (given[key] != current[key])
+      return inequivalent(x, key, given[key], current[key]);
+  return {};
+}
+
+/// Any right on channels or queues of the namespace is enough.
+outcome<> declarations::check_exclusive() {
+  if (exclusive_.size() >= exclusive_queues_max)
+    std::erase_if(exclusive_, [this](const std::string& name) {
+      return !routes().queue(client_.space, name);
+    });
+  if (exclusive_.size() >= exclusive_queues_max)
+    return refusal{reply_code::precondition_failed,
+                   "a connection may have "
+                     + std::to_string(exclusive_queues_max)
+                     + " exclusive queues"};
+  const auto& caller = *client_.caller();
+  for (const auto& rule : caller.rights().rules_of(caller.who(), client_.space))
+    for (const auto& x : rule.resources)
+      if (x.starts_with("channels") || x.starts_with("queues")
+          || x.starts_with('*'))
+        return {};
+  return client_.check(
+    {"create", queue_kind.group, queue_kind.plural, "", client_.space});
+}
+
+declarations::planned declarations::plan_queue(const method& x,
+                                               const std::string& name,
+                                               const json::object& arguments) {
+  if (routes().queue(client_.space, name))
+    return {};
+  if (auto ok
+      = x.exclusive ? check_exclusive() : check(queue_kind, name, "create");
+      !ok)
+    return ok.error();
+  json::object document;
+  auto& spec = actors::ensure_object(document["spec"]);
+  if (actors::object_name_for(name) != name)
+    spec["name"] = actors::to_stored(name);
+  spec["durable"] = x.durable && !x.exclusive;
+  spec["autoDelete"] = x.auto_delete;
+  if (!arguments.empty())
+    spec["arguments"] = arguments;
+  if (!x.durable || x.exclusive)
+    spec["memory"]
+      = json::object{{"node", std::to_string(client_.hub().node())},
+                     {"run", client_.hub().run}};
+  if (x.exclusive) {
+    spec["memory"].get_object()["connection"] = client_.id;
+    exclusive_.insert(name);
+  }
+  return creation(queue_kind, name, std::move(document));
+}
+
+/// A client that has lost its node need not wait until the lease has ended.
+task<outcome<>> declarations::remove_if_lost(target_ptr queue) {
+  auto& hub = client_.hub();
+  if (!queue || queue->node() == 0)
+    co_return outcome<>{};
+  for (uint64_t i = 0; i < lost_node_pauses && hub.is_away(queue->node()); ++i)
+    co_await session::pause(i);
+  if (!hub.has_ended(*queue) && !hub.is_away(queue->node()))
+    co_return outcome<>{};
+  auto ok = queue->queue.value().connection.empty()
+              ? check(queue_kind, queue->spec().name, "create")
+              : check_exclusive();
+  co_return ok ? co_await remove_only(queue) : ok;
+}
+
+task<outcome<queue_answer>>
+declarations::declare_once(const method& x, const std::string& name) {
+  auto arguments = known_arguments(x.passive ? "" : x.table);
+  if (!arguments)
+    co_return refusal{reply_code::precondition_failed,
+                      "invalid arg " + arguments.error().detail + ", for "
+                        + client_.title("queue", name)};
+  outcome<> ok;
+  if (!x.passive)
+    ok = co_await remove_if_lost(routes().queue(client_.space, name));
+  if (!x.passive && ok)
+    ok = co_await change(
+      [&](const auto&) { return plan_queue(x, name, *arguments); });
+  auto found = ok ? find_queue(name, "get") : ok.error();
+  if (!found)
+    co_return found.error();
+  if (auto same = x.passive ? ok : compare(**found, x, *arguments); !same)
+    co_return same.error();
+  co_return co_await ask({*found, actors::queue_verb::declare});
+}
+
+task<outcome<queue_answer>> declarations::declare_queue(const method& x,
+                                                        std::string name) {
+  if (name == actors::reply_queue)
+    co_return queue_answer{.report = {.consumers = 1}};
+  if (name.starts_with(actors::reply_queue))
+    if (auto replies = routes().queue(client_.space, name))
+      co_return co_await ask({replies});
+  if (!x.passive && x.queue.starts_with("amq."))
+    co_return refusal{reply_code::access_refused,
+                      "queue name '" + name
+                        + "' contains reserved prefix 'amq.*'"};
+  // The queue that it finds may just be deleting itself.
+  for (int tries = 0; tries < 3; ++tries) {
+    auto done = co_await declare_once(x, name);
+    if (done || x.passive || done.error().code != reply_code::not_found)
+      co_return done;
+  }
+  co_return queue_answer{}; // Its x-expires is shorter than its creation.
+}
+
+task<outcome<uint64_t>> declarations::empty_queue(const method& x) {
+  auto deletes = x.id == method_id::queue_delete;
+  auto found = deletes ? find_queue(x.queue, "delete")
+                       : find_queue(x.queue, "create", "consumers");
+  actors::queue_request what{.to = found ? *found : nullptr,
+                             .verb = deletes ? actors::queue_verb::retire
+                                             : actors::queue_verb::purge,
+                             .if_unused = x.if_unused,
+                             .if_empty = x.if_empty};
+  auto answer = found ? co_await ask(what) : found.error();
+  if (!answer && deletes && answer.error().code == reply_code::not_found)
+    co_return uint64_t{0};
+  if (!answer)
+    co_return answer.error();
+  client_.caller()->note_change(
+    action_on(**found, "delete", deletes ? "" : "events"), 200, "over AMQP");
+  if (!deletes)
+    co_return answer->count;
+  // The QUEUE has begun this. The answer tells that all nodes know of it.
+  co_await client_.bus().change_object(removal_of(**found));
+  auto done = co_await remove(*found);
+  co_return done ? outcome<uint64_t>{answer->count} : done.error();
+}
+
+task<> declarations::release_queues() {
+  for (const auto& name : std::exchange(exclusive_, {}))
+    for (uint64_t tries = 0;; ++tries) {
+      auto found = routes().queue(client_.space, name);
+      if (!found || !client_.owns(*found) || co_await remove(found))
+        break;
+      if (client_.shared().draining)
+        co_return; // They end with the node.
+      co_await session::pause(tries);
+    }
+}
+
+} // namespace eventd::runtime::amqp

@@ -1,0 +1,101 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "runtime/amqp/session.hpp"
+
+#include <boost/asio/post.hpp>
+#include <boost/asio/write.hpp>
+
+#include "actors/text/token.hpp"
+#include "storage/model/backoff.hpp"
+
+namespace eventd::runtime::amqp {
+
+namespace {
+
+constexpr size_t unsent_bytes_wanted = size_t{512} << 10;
+
+} // namespace
+
+access::action action_on(const actors::route_target& x, std::string_view verb,
+                         std::string_view subresource) {
+  auto made = access::on_events(verb, x.log_key);
+  made.subresource = subresource;
+  return made;
+}
+
+session::session(accepted_socket x, node_state& of_node)
+  : client_connection(std::move(x)), node(of_node),
+    id(actors::new_token().substr(0, 20)), progress(bus().context()),
+    output_charge_(shared().session_bytes) {}
+
+std::string& session::output() {
+  if (!std::exchange(is_writing_, true))
+    net::post(bus().context(), [self = shared_from_this()] { self->write(); });
+  return output_;
+}
+
+void session::write() {
+  writing_ = std::exchange(output_, {});
+  is_writing_ = !writing_.empty();
+  output_charge_.set(unsent());
+  if (!is_writing_)
+    return writing_.shrink_to_fit();
+  sent_s_ = bus().now_s();
+  net::async_write(*socket_, net::buffer(writing_),
+                   [self = shared_from_this()](auto failed, size_t) {
+                     // What the client has sent before it left still counts.
+                     self->has_left_ = self->has_left_ || failed;
+                     self->write();
+                     self->progress.notify();
+                     if (std::exchange(self->was_full_, false))
+                       self->on_room();
+                   });
+}
+
+bool session::is_memory_short() const {
+  return shared().session_bytes.used() > session_bytes_max / 2;
+}
+
+bool session::wants_deliveries() {
+  output_charge_.set(unsent());
+  auto has_room = unsent() < unsent_bytes_wanted && takes_deliveries();
+  was_full_ = was_full_ || !has_room;
+  return has_room;
+}
+
+bool session::takes_deliveries() const {
+  return !has_left_
+         && unsent() < (is_memory_short() ? limits::small_body_bytes_max
+                                          : 4 * unsent_bytes_wanted);
+}
+
+void session::close() {
+  client_connection::close();
+  progress.notify();
+}
+
+outcome<> session::check(const access::action& what) {
+  if (auto ok = caller_->check(what); !ok)
+    return refusal::of(ok.error());
+  return {};
+}
+
+std::string session::title(std::string_view kind, std::string_view name) const {
+  return std::string{kind} + " '" + std::string{name} + "' in vhost '"
+         + virtual_host + "'";
+}
+
+task<> session::pause(uint64_t tries) {
+  return sleep_ms(backoff<int64_t>(1, 100, tries));
+}
+
+task<bool> session::wait_until(std::function<bool()> is_over) {
+  // The connection notifies once a second, so no timer has to be set.
+  auto end_ms = bus().now_ms() + limits::amqp_patience_ms;
+  while (!is_over() && socket_->is_open() && bus().now_ms() < end_ms)
+    co_await progress.wait();
+  co_return is_over();
+}
+
+} // namespace eventd::runtime::amqp

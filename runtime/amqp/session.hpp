@@ -1,0 +1,161 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "actors/queue/hub.hpp"
+#include "runtime/amqp/frames.hpp"
+#include "runtime/net/wakeup.hpp"
+#include "runtime/server/client_connection.hpp"
+
+namespace eventd::limits {
+
+/// What the server proposes, as RabbitMQ does. A client may ask for less.
+inline constexpr uint16_t amqp_channels_max = 2'047;
+inline constexpr uint32_t amqp_frame_bytes_max = 131'072;
+
+/// The consumers of a node, with the channels that use basic.get. Each waits at
+/// its queue through the bus. More are refused.
+inline constexpr size_t amqp_holders_max = 24'576;
+
+/// How long a method or a publish waits for a queue that cannot be reached.
+inline constexpr int64_t amqp_patience_ms = 30'000;
+
+} // namespace eventd::limits
+
+namespace eventd::runtime::amqp {
+
+/// What the connections of a node share. Threads: any.
+struct node_state {
+  std::atomic<size_t> holders{0};
+  /// When the node last knew all bindings of the cluster, by `bus::now_ms`.
+  std::atomic<int64_t> current_at_ms{0};
+};
+
+/// Some bytes of `server_shared::session_bytes`.
+class charge {
+public:
+  explicit charge(byte_budget& from) : from_(from) {}
+  ~charge() { set(0); }
+
+  charge(const charge&) = delete;
+  charge& operator=(const charge&) = delete;
+
+  size_t bytes() const { return bytes_; }
+
+  /// Takes them even beyond the budget.
+  void set(size_t bytes) {
+    if (bytes > bytes_)
+      from_.take(bytes - bytes_, SIZE_MAX);
+    else if (bytes < bytes_)
+      from_.give_back(bytes_ - bytes);
+    bytes_ = bytes;
+  }
+
+  /// @returns false, and takes nothing, if the budget is used up
+  bool add(size_t bytes) {
+    auto fits = from_.take(bytes);
+    bytes_ += fits ? bytes : 0;
+    return fits;
+  }
+
+private:
+  byte_budget& from_;
+  size_t bytes_ = 0;
+};
+
+/// Returns an action on the object of a queue or exchange.
+access::action action_on(const actors::route_target& x, std::string_view verb,
+                         std::string_view subresource = {});
+
+/// The part of a connection that its channels use: the way out, and what was
+/// agreed in the handshake. Threads: the I/O thread.
+class session : public client_connection,
+                public std::enable_shared_from_this<session> {
+public:
+  session(accepted_socket x, node_state& of_node);
+
+  actors::queue_hub& hub() const { return *shared().wiring.queues; }
+
+  /// Whether neither side has begun to close the connection.
+  bool is_live() const { return !is_closing_ && socket_->is_open(); }
+
+  /// The frames of one turn of the thread leave together.
+  template <class... Ts>
+  void send(uint16_t channel, method_id what, const Ts&... fields) {
+    put_method(output(), channel, what, fields...);
+  }
+
+  void send_content(uint16_t channel, std::string_view properties,
+                    std::string_view body) {
+    put_content(output(), channel, properties, body, frame_bytes_max);
+  }
+
+  /// Whether so few bytes wait for the client that consumers ask for more.
+  bool wants_deliveries();
+  /// The same, with some room for the deliveries that were on their way.
+  bool takes_deliveries() const;
+
+  /// Whether the sessions of the node hold so much that each must hold little.
+  bool is_memory_short() const;
+
+  /// Sends connection.close, and ends all channels.
+  virtual void abort(const refusal& why, method_id cause = {}) = 0;
+
+  void close() override;
+
+  outcome<> check(const access::action& what);
+
+  /// "queue 'jobs' in vhost '/'"
+  std::string title(std::string_view kind, std::string_view name) const;
+
+  bool owns(const actors::route_target& x) const {
+    return x.queue && x.queue->connection == id;
+  }
+
+  /// Returns a text that no other call returns, on any connection.
+  std::string new_id() { return id + '-' + std::to_string(++ids_); }
+
+  /// Waits a little, and longer after more tries.
+  static task<> pause(uint64_t tries);
+
+  /// Waits until `is_over`, for at most `limits::amqp_patience_ms`.
+  task<bool> wait_until(std::function<bool()> is_over);
+
+  node_state& node;
+  const std::string id;
+  std::string space; ///< The namespace; empty until connection.open.
+  std::string virtual_host;
+  std::string user;
+  size_t frame_bytes_max = limits::amqp_frame_bytes_max;
+  bool hears_cancel = false;
+  bool hears_blocked = false;
+  bool qos_changes_consumers = false;
+  wakeup progress; ///< Notified whenever something that was open has ended.
+
+protected:
+  std::string& output();
+  size_t unsent() const { return output_.size() + writing_.size(); }
+
+  /// `wants_deliveries` has been false, and may be true now.
+  virtual void on_room() = 0;
+
+  bool is_closing_ = false;
+  bool has_left_ = false; ///< A write has failed.
+  uint64_t sent_s_ = 0;   ///< When the last write began, by `bus::now_s`.
+
+private:
+  void write();
+
+  std::string output_;
+  std::string writing_;
+  charge output_charge_;
+  uint64_t ids_ = 0;
+  bool is_writing_ = false;
+  bool was_full_ = false;
+};
+
+} // namespace eventd::runtime::amqp
