@@ -14,3 +14,7 @@ eventd_precompiled(plain filter-speed)
 # For tools/bench/engines.
 add_executable(engine-client engine_client/main.cpp)
 target_link_libraries(engine-client PRIVATE eventd_rules rdkafka nats)
+
+# For tools/bench/amqp.
+add_executable(amqp-client amqp_client/main.cpp)
+target_link_libraries(amqp-client PRIVATE eventd_rules rabbitmq)

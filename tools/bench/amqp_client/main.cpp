@@ -1,0 +1,332 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// The client of tools/bench/amqp, for eventd and RabbitMQ alike. It prints a
+// line of JSON for each phase of its work. Any error ends it, and so does a
+// message that is missing, repeated, changed or out of order.
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <cstdlib>
+#include <ctime>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <amqp.h>
+#include <amqp_tcp_socket.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+namespace amqp_client {
+
+constexpr auto usage
+  = "amqp-client queue|exchange|call|idle HOST PORT COUNT OPEN BODY_BYTES";
+constexpr int patience_s = 30;
+constexpr int idle_ms = 2'000;
+constexpr uint16_t prefetch = 100;
+constexpr amqp_channel_t channel = 1;
+constexpr size_t body_bytes_min = 20;      ///< Holds the message's number.
+constexpr size_t body_bytes_max = 100'000; ///< Fits into one frame.
+
+struct job {
+  const char* host = "";
+  int port = 0;
+  size_t count = 0; ///< Of messages, calls or connections.
+  size_t open = 0;  ///< The most publishes that wait for their confirms.
+  size_t body_bytes = 0;
+
+  std::string body(size_t n) const {
+    auto text = std::to_string(n);
+    text.resize(body_bytes, 'x');
+    return text;
+  }
+};
+
+void require(bool holds, std::string_view otherwise) {
+  if (holds)
+    return;
+  std::fprintf(stderr, "error: %s\n", std::string{otherwise}.c_str());
+  std::_Exit(1);
+}
+
+size_t checked(int status) {
+  require(status >= 0, amqp_error_string2(std::min(status, 0)));
+  return status;
+}
+
+std::string_view view(amqp_bytes_t x) {
+  return {static_cast<const char*>(x.bytes), x.len};
+}
+
+class stopwatch {
+public:
+  double seconds() const {
+    return std::chrono::duration<double>(clock::now() - begin_).count();
+  }
+
+  /// "busy" is the part of the time that this program spent on a processor.
+  void report(const char* phase, double value) const {
+    auto cpu_s = static_cast<double>(std::clock() - cpu_) / CLOCKS_PER_SEC;
+    std::printf("{\"phase\":\"%s\",\"value\":%f,\"busy\":%f}\n", phase, value,
+                cpu_s / seconds());
+  }
+
+private:
+  using clock = std::chrono::steady_clock;
+  clock::time_point begin_ = clock::now();
+  std::clock_t cpu_ = std::clock();
+};
+
+/// A connection with one channel. librabbitmq makes a system call for each
+/// frame that it sends, which would limit the rate. So this class collects the
+/// frames, and sends them when it has nothing left to read.
+class connection {
+public:
+  explicit connection(const job& x) {
+    checked(amqp_socket_open(amqp_tcp_socket_new(state_), x.host, x.port));
+    auto login = amqp_login(state_, "/", 0, AMQP_DEFAULT_FRAME_SIZE, 0,
+                            AMQP_SASL_METHOD_PLAIN, "guest", "guest");
+    require(login.reply_type == AMQP_RESPONSE_NORMAL, "cannot log in");
+    ask(AMQP_CHANNEL_OPEN_METHOD, amqp_channel_open_t{});
+  }
+  connection(const connection&) = delete;
+  ~connection() { amqp_destroy_connection(state_); }
+
+  int fd() const { return amqp_get_sockfd(state_); }
+
+  void tell(amqp_method_number_t method, auto fields) {
+    char bytes[512];
+    auto size
+      = checked(amqp_encode_method(method, &fields, {sizeof bytes, bytes}));
+    add_frame(AMQP_FRAME_METHOD, number(method, 4), {bytes, size});
+  }
+
+  /// Sends a method and waits for its "ok", which has the next number.
+  void ask(amqp_method_number_t method, auto fields) {
+    tell(method, fields);
+    expect(method + 1);
+  }
+
+  /// Returns the fields of the next method. They last until the next read.
+  template <class Fields = void>
+  const Fields* expect(amqp_method_number_t method) {
+    auto [id, fields] = read(AMQP_FRAME_METHOD).payload.method;
+    if (id == AMQP_CHANNEL_CLOSE_METHOD)
+      require(false,
+              view(static_cast<amqp_channel_close_t*>(fields)->reply_text));
+    if (id == AMQP_CONNECTION_CLOSE_METHOD)
+      require(false,
+              view(static_cast<amqp_connection_close_t*>(fields)->reply_text));
+    if (id != method)
+      require(false, std::string{"unexpected "} + amqp_method_name(id));
+    return static_cast<const Fields*>(fields);
+  }
+
+  void publish(amqp_bytes_t exchange, amqp_bytes_t key,
+               amqp_basic_properties_t properties, std::string_view body) {
+    tell(AMQP_BASIC_PUBLISH_METHOD,
+         amqp_basic_publish_t{0, exchange, key, false, false});
+    char bytes[512];
+    auto size = checked(amqp_encode_properties(AMQP_BASIC_CLASS, &properties,
+                                               {sizeof bytes, bytes}));
+    add_frame(AMQP_FRAME_HEADER,
+              number(AMQP_BASIC_CLASS << 16, 4) + number(body.size(), 8),
+              {bytes, size});
+    add_frame(AMQP_FRAME_BODY, {}, body);
+  }
+
+  /// Declares a quorum queue if it is durable, or else a classic one.
+  void declare(amqp_bytes_t queue, bool is_durable) {
+    amqp_table_entry_t type{amqp_cstring_bytes("x-queue-type"), {}};
+    type.value.kind = AMQP_FIELD_KIND_UTF8;
+    type.value.value.bytes
+      = amqp_cstring_bytes(is_durable ? "quorum" : "classic");
+    amqp_queue_declare_t fields{};
+    fields.queue = queue;
+    fields.durable = is_durable;
+    fields.arguments = {1, &type};
+    ask(AMQP_QUEUE_DECLARE_METHOD, fields);
+  }
+
+  void consume(amqp_bytes_t queue) {
+    ask(AMQP_BASIC_QOS_METHOD, amqp_basic_qos_t{0, prefetch, false});
+    amqp_basic_consume_t fields{};
+    fields.queue = queue;
+    fields.consumer_tag = queue;
+    ask(AMQP_BASIC_CONSUME_METHOD, fields);
+  }
+
+  /// Waits for a message, which must have this body, and acknowledges it.
+  void receive(std::string_view body) {
+    auto tag
+      = expect<amqp_basic_deliver_t>(AMQP_BASIC_DELIVER_METHOD)->delivery_tag;
+    read(AMQP_FRAME_HEADER);
+    require(view(read(AMQP_FRAME_BODY).payload.body_fragment) == body,
+            "a message is missing, repeated, changed or out of order");
+    tell(AMQP_BASIC_ACK_METHOD, amqp_basic_ack_t{tag, false});
+  }
+
+  /// Stops consuming a queue, and deletes it. It must be empty.
+  void remove(amqp_bytes_t queue) {
+    ask(AMQP_BASIC_CANCEL_METHOD, amqp_basic_cancel_t{queue, false});
+    tell(AMQP_BASIC_GET_METHOD, amqp_basic_get_t{0, queue, false});
+    expect(AMQP_BASIC_GET_EMPTY_METHOD);
+    ask(AMQP_QUEUE_DELETE_METHOD,
+        amqp_queue_delete_t{0, queue, false, false, false});
+  }
+
+  void flush() {
+    while (!out_.empty()) {
+      pollfd room{fd(), POLLOUT, 0};
+      require(poll(&room, 1, patience_s * 1'000) == 1,
+              "the server has stopped reading");
+      auto sent = send(fd(), out_.data(), out_.size(), MSG_NOSIGNAL);
+      require(sent > 0, "the server has closed the connection");
+      out_.erase(0, sent);
+    }
+  }
+
+private:
+  static std::string number(uint64_t x, size_t bytes) {
+    std::string big_endian;
+    while (bytes-- > 0)
+      big_endian += static_cast<char>(x >> 8 * bytes);
+    return big_endian;
+  }
+
+  void add_frame(char type, std::string_view head, std::string_view rest) {
+    out_ += type + number(channel, 2) + number(head.size() + rest.size(), 4);
+    out_.append(head).append(rest) += static_cast<char>(AMQP_FRAME_END);
+  }
+
+  amqp_frame_t read(uint8_t type) {
+    if (!amqp_data_in_buffer(state_))
+      flush();
+    amqp_maybe_release_buffers_on_channel(state_, channel);
+    amqp_frame_t frame{};
+    timeval patience{patience_s, 0};
+    checked(amqp_simple_wait_frame_noblock(state_, &frame, &patience));
+    require(frame.frame_type == type, "a frame has an unexpected type");
+    return frame;
+  }
+
+  amqp_connection_state_t state_ = amqp_new_connection();
+  std::string out_;
+};
+
+void publish_confirmed(const job& x, connection& link, amqp_bytes_t exchange,
+                       amqp_bytes_t key) {
+  link.ask(AMQP_CONFIRM_SELECT_METHOD, amqp_confirm_select_t{});
+  amqp_basic_properties_t properties{};
+  properties._flags = AMQP_BASIC_DELIVERY_MODE_FLAG;
+  properties.delivery_mode = AMQP_DELIVERY_PERSISTENT;
+  std::vector<uint64_t> open; // Sorted. Confirms may come in any order.
+  stopwatch watch;
+  for (size_t sent = 0; sent < x.count || !open.empty();) {
+    while (sent < x.count && open.size() < x.open) {
+      link.publish(exchange, key, properties, x.body(sent));
+      open.push_back(++sent);
+    }
+    auto ack = *link.expect<amqp_basic_ack_t>(AMQP_BASIC_ACK_METHOD);
+    auto [at, end]
+      = std::equal_range(open.begin(), open.end(), ack.delivery_tag);
+    open.erase(ack.multiple ? open.begin() : at, end);
+  }
+  watch.report("publish", x.count / watch.seconds());
+}
+
+/// Reports messages per second, into a durable queue and then out of it.
+void fill_and_drain(const job& x, bool has_exchange) {
+  auto queue = amqp_cstring_bytes("backlog");
+  auto exchange = amqp_cstring_bytes(has_exchange ? "bench" : "");
+  connection link{x};
+  link.declare(queue, true);
+  if (has_exchange) {
+    amqp_exchange_declare_t fields{};
+    fields.exchange = exchange;
+    fields.type = amqp_cstring_bytes("direct");
+    fields.durable = true;
+    link.ask(AMQP_EXCHANGE_DECLARE_METHOD, fields);
+    link.ask(AMQP_QUEUE_BIND_METHOD,
+             amqp_queue_bind_t{0, queue, exchange, queue, false, {}});
+  }
+  publish_confirmed(x, link, exchange, queue);
+  stopwatch watch;
+  link.consume(queue);
+  for (size_t n = 0; n < x.count; ++n)
+    link.receive(x.body(n));
+  watch.report("consume", x.count / watch.seconds());
+  link.remove(queue);
+}
+
+/// Reports the median of a call and its reply, in microseconds.
+void call(const job& x) {
+  auto calls = amqp_cstring_bytes("calls");
+  auto replies = amqp_cstring_bytes("replies");
+  connection caller{x};
+  connection worker{x};
+  worker.declare(calls, false);
+  worker.consume(calls);
+  caller.declare(replies, false);
+  caller.consume(replies);
+  std::vector<double> times_us;
+  stopwatch all;
+  for (size_t n = 0; n < x.count; ++n) {
+    auto body = x.body(n);
+    amqp_basic_properties_t reply{};
+    reply._flags = AMQP_BASIC_CORRELATION_ID_FLAG;
+    reply.correlation_id = {body_bytes_min, body.data()};
+    auto request = reply;
+    request._flags |= AMQP_BASIC_REPLY_TO_FLAG;
+    request.reply_to = replies;
+    auto begin_s = all.seconds();
+    caller.publish({}, calls, request, body);
+    caller.flush();
+    worker.receive(body);
+    worker.publish({}, replies, reply, body);
+    worker.flush();
+    caller.receive(body);
+    times_us.push_back((all.seconds() - begin_s) * 1e6);
+  }
+  std::sort(times_us.begin(), times_us.end());
+  all.report("call", times_us[x.count / 2]);
+  worker.remove(calls);
+  caller.remove(replies);
+}
+
+/// Holds connections for a while. It keeps only their sockets, to save memory.
+void idle(const job& x) {
+  std::vector<pollfd> sockets(x.count);
+  for (auto& one : sockets) {
+    one = {dup(connection{x}.fd()), POLLIN, 0};
+    require(one.fd >= 0, "too many open files");
+  }
+  require(poll(sockets.data(), sockets.size(), idle_ms) == 0,
+          "the server has closed an idle connection");
+}
+
+} // namespace amqp_client
+
+int main(int argc, char** argv) {
+  namespace client = amqp_client;
+  client::require(argc == 7, client::usage);
+  auto number = [&](int i) { return std::strtoul(argv[i], nullptr, 10); };
+  client::job x{argv[2], std::atoi(argv[3]), number(4), number(5), number(6)};
+  client::require(x.count > 0 && x.open > 0, "COUNT and OPEN must be above 0");
+  client::require(x.body_bytes >= client::body_bytes_min
+                    && x.body_bytes <= client::body_bytes_max,
+                  "BODY_BYTES must be from 20 to 100000");
+  std::string_view verb = argv[1];
+  if (verb == "queue" || verb == "exchange")
+    client::fill_and_drain(x, verb == "exchange");
+  else if (verb == "call")
+    client::call(x);
+  else if (verb == "idle")
+    client::idle(x);
+  else
+    client::require(false, client::usage);
+  return 0;
+}
