@@ -201,6 +201,10 @@ int main(int argc, char** argv) {
     notify("READY=1\nSTATUS=listening at " + (*node)->url());
     spdlog::info("ready at {0} with the console at {0}/console",
                  (*node)->url());
+    if (!settings.amqp_listen.empty())
+      spdlog::info("clients of RabbitMQ connect to {}://{}",
+                   settings.access.tls ? "amqps" : "amqp",
+                   settings.amqp_listen);
     std::printf("ready %s\n", (*node)->url().c_str());
     std::fflush(stdout);
     int signal = 0;

@@ -216,7 +216,8 @@ void channel_state::trim_memory() {
                  ? settings_.retention_bytes
                  : limits::memory_channel_bytes_default;
   memory_->trim({bytes, settings_.retention_events,
-                 static_cast<uint64_t>(settings_.retention_age_ms)},
+                 static_cast<uint64_t>(settings_.retention_age_ms),
+                 settings_.keep_from ? consumed_ : end_},
                 log_now());
   if (memory_->start() == start_)
     return;
@@ -243,9 +244,11 @@ void channel_state::check_retention() {
     if (consumed_ <= start_)
       return;
     rules.keep_from = consumed_;
-    // Consumed messages must not keep new ones out.
-    if ((wiring_.reserve && wiring_.reserve->low())
-        || !wiring_.stats->storage.admit(info_.namespace_name, 0))
+    // Consumed messages must not keep new ones out. But the Subscriptions of an
+    // exchange may still need its events.
+    if (info_.name.starts_with("queues/")
+        && ((wiring_.reserve && wiring_.reserve->low())
+            || !wiring_.stats->storage.admit(info_.namespace_name, 0)))
       rules.retention_age_ms = 1;
   }
   trimming_ = true;
@@ -349,6 +352,9 @@ channel_whole_actor::behavior_type channel(channel_state::pointer self,
       self->state.release(uid, token);
     },
     [self](atom::retain, log_offset end) { self->state.note_consumed(end); },
+    [self](atom::transfer, event_batch& batch) {
+      return self->state.append(std::move(batch), true);
+    },
   };
 }
 

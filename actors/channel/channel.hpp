@@ -40,6 +40,9 @@ namespace eventd::limits {
 /// events. Past it, a channel unloads its window after each publish.
 inline constexpr uint64_t dedup_bytes_max = uint64_t{512} << 20;
 
+/// The dead letters that one channel takes while its quota is full.
+inline constexpr uint64_t overdraft_bytes_max = uint64_t{16} << 20;
+
 } // namespace eventd::limits
 
 namespace eventd::actors {
@@ -47,8 +50,11 @@ namespace eventd::actors {
 /// All that CHANNEL takes.
 using channel_whole_actor
   = channel_self_actor::extend_with<source_sink_actor>::extend<
-    // From its QUEUE: retention may remove the events below this offset.
-    caf::reacts_to<atom::retain, log_offset>>;
+    // From its QUEUE or EXCHANGE: retention may remove what is below this.
+    caf::reacts_to<atom::retain, log_offset>,
+    // An append of dead letters. They free room elsewhere once they are stored,
+    // so they may exceed a quota by `limits::overdraft_bytes_max`.
+    caf::replies_to<atom::transfer, event_batch>::with<append_result>>;
 
 struct channel_wiring {
   shard_actor shard; ///< Of the channel.
@@ -75,7 +81,8 @@ public:
   void init(pointer self, channel_info info, channel_settings settings,
             channel_wiring wiring);
 
-  caf::result<append_result> append(event_batch batch);
+  caf::result<append_result> append(event_batch batch,
+                                    bool may_overdraw = false);
   caf::result<std::vector<append_result>> append(joined_append what);
   caf::result<read_result> read(const read_request& x);
   caf::result<log_offset> locate(log_time when);
@@ -117,6 +124,7 @@ private:
     log_offset first;          ///< Of the first new event.
     log_offset durable_at;     ///< Answered when the end is here or beyond.
     bool has_position = false; ///< Of a source, in its last event.
+    bool may_overdraw = false;
     std::variant<caf::typed_response_promise<append_result>,
                  caf::typed_response_promise<std::vector<append_result>>>
       promise;
@@ -262,7 +270,8 @@ private:
   /// others later than the one behind it.
   std::vector<int64_t> ticks_;
   bool trimming_ = false;
-  log_offset consumed_; ///< By its QUEUE, if it has one.
+  log_offset consumed_; ///< By its QUEUE or EXCHANGE, if it has one.
+  uint64_t overdraft_bytes_ = 0;
   uint64_t published_ = 0;
   uint64_t duplicates_ = 0;
   std::optional<uint64_t> corrupt_offset_;

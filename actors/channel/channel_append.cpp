@@ -29,11 +29,19 @@ result<void> channel_state::admit(const request& x) {
   if (!memory_ && wiring_.reserve && wiring_.reserve->low())
     return failure{ec::no_space, "the disk is nearly full"};
   // An empty batch only claims the channel for a source.
-  if (!memory_ && !x.batch.empty())
-    if (auto ok
-        = wiring_.stats->storage.admit(info_.namespace_name, queue_bytes_);
-        !ok)
+  if (!memory_ && !x.batch.empty()) {
+    auto ok = wiring_.stats->storage.admit(info_.namespace_name, queue_bytes_);
+    if (!ok
+        && (!x.may_overdraw || overdraft_bytes_ >= limits::overdraft_bytes_max))
       return ok;
+    overdraft_bytes_ = ok ? 0 : overdraft_bytes_ + x.batch.records().size();
+  }
+  if (memory_ && settings_.keep_from
+      && memory_->bytes()
+           > settings_.retention_bytes + limits::memory_channel_bytes_default)
+    return failure{ec::overloaded,
+                   "the exchange " + info_.namespace_name + "/" + info_.name
+                     + " is full of events that are not routed"};
   auto waiting = queue_requests_ + copy_requests_ + parked_requests_;
   if (waiting + x.count() > limits::channel_queue_requests_max
       || queue_bytes_ + x.batch.records().size()
@@ -44,11 +52,13 @@ result<void> channel_state::admit(const request& x) {
   return {};
 }
 
-caf::result<append_result> channel_state::append(event_batch batch) {
+caf::result<append_result> channel_state::append(event_batch batch,
+                                                 bool may_overdraw) {
   if (batch.empty())
     return append_result{next_, 0, 0};
   request x;
   x.batch = std::move(batch);
+  x.may_overdraw = may_overdraw;
   return accept<append_result>(std::move(x));
 }
 

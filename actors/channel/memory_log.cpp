@@ -16,6 +16,8 @@ void memory_log::append(event_batch batch, log_time logged_at) {
 
 void memory_log::trim(const limits& keep, log_time now) {
   auto goes = [&](const item& x) {
+    if (x.batch.end_offset() > keep.keep_from)
+      return false;
     if (keep.age_ms != 0 && x.logged_at.value + keep.age_ms <= now.value)
       return true;
     return items_.size() > 1

@@ -18,8 +18,9 @@ class memory_log {
 public:
   struct limits {
     uint64_t bytes_max;
-    uint64_t events_max; ///< 0: no limit.
-    uint64_t age_ms;     ///< 0: no limit.
+    uint64_t events_max;              ///< 0: no limit.
+    uint64_t age_ms;                  ///< 0: no limit.
+    log_offset keep_from{UINT64_MAX}; ///< No limit removes these events.
   };
 
   /// Adds a batch at the end; its offsets are set here.

@@ -55,6 +55,7 @@ struct holder_sync {
   std::vector<uint64_t> rejected = {};
   std::vector<uint64_t> requeued = {};
   std::vector<uint64_t> unseen = {}; ///< They never reached the client.
+  bool is_forced = false;            ///< It leaves only because its node stops.
 };
 
 struct queue_request {
@@ -65,6 +66,7 @@ struct queue_request {
   bool if_unused = false;
   bool if_empty = false;
   uint64_t offset = 0;
+  bool has_dead_letters = false;
 };
 
 struct queue_delivery {
@@ -106,6 +108,7 @@ struct queue_answer {
   bool is_retired = false;
   message_state state = message_state::done;
   queue_report report = {};
+  bool lacks_memory = false; ///< That, and not x-overflow, has refused them.
 };
 
 constexpr bool is_valid(queue_verb x) {
@@ -130,6 +133,7 @@ void each_field(auto& f, holder_sync& x) {
   f("rejected", x.rejected);
   f("requeued", x.requeued);
   f("unseen", x.unseen);
+  f("forced", x.is_forced);
 }
 
 void each_field(auto& f, queue_request& x) {
@@ -138,6 +142,7 @@ void each_field(auto& f, queue_request& x) {
   f("sync", x.sync);
   f("unused", x.if_unused);
   f("empty", x.if_empty);
+  f("dead", x.has_dead_letters);
   f("offset", x.offset);
 }
 
@@ -173,6 +178,7 @@ void each_field(auto& f, queue_answer& x) {
   f("retired", x.is_retired);
   f("state", x.state);
   f("report", x.report);
+  f("memory", x.lacks_memory);
 }
 
 /// QUEUE, EXCHANGE, and the QUEUE PROXY, which leads to all of them.

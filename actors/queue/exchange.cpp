@@ -12,7 +12,7 @@ namespace {
 
 /// To pass messages that were routed already costs only a read after a restart,
 /// so that progress is stored seldom.
-constexpr int64_t skip_store_ms = 10'000;
+constexpr int64_t skip_store_ms = 2'000;
 
 constexpr int64_t exchange_retry_ms = 500;
 
@@ -39,6 +39,7 @@ public:
 private:
   void begin(const channel_status& log, std::optional<cursor> stored) override {
     end_ = log.end;
+    is_in_memory_ = log.info.in_memory;
     next_ = stored ? std::min(stored->low, end_) : end_;
     if (stored)
       return;
@@ -64,7 +65,7 @@ private:
 
   void serve(queue_request& x, ticket number) override {
     if (x.verb != queue_verb::publish)
-      return answer(number, queue_answer{.report = report()});
+      return answer(number, queue_answer{.report = with_publishers(report())});
     auto stored = [this, number](const result<append_result>& done) {
       if (!done)
         return answer(number, done.error());
@@ -73,11 +74,11 @@ private:
         advance(next_ + done->stored, skip_store_ms);
       answer(number, queue_answer{});
     };
-    ask<append_result>(log_, stored, atom::append_v, joined(x.events));
+    append(joined(x.events), x.has_dead_letters, stored);
   }
 
   queue_report report() const {
-    auto made = losses_;
+    queue_report made;
     const auto& why = read_problem_.empty() ? forward_problem_ : read_problem_;
     if (!why.empty()) {
       made.reason = "RoutingFails";
@@ -92,6 +93,9 @@ private:
     is_busy_ = false;
     next_ = next;
     grow(next.value);
+    // A log in memory ends with its node, so its cursor need not be durable.
+    if (is_in_memory_)
+      release(next);
     store_later(store_ms);
   }
 
@@ -108,14 +112,9 @@ private:
   }
 
   void fail(const failure& why) {
-    if (why == ec::offset_trimmed && why.offset > next_.value) {
-      losses_.loss = "the retention of " + target_->log_key
-                     + " has removed up to "
-                     + std::to_string(*why.offset - next_.value)
-                     + " events before they were routed";
-      losses_.lost_ms = hub().wall_ms();
-      return advance(log_offset{*why.offset}, 0);
-    }
+    // Retention removes only what was routed, but the cursor may be older.
+    if (why == ec::offset_trimmed && why.offset > next_.value)
+      return advance(log_offset{why.offset.value_or(0)}, 0);
     read_problem_ = why.detail;
     after(exchange_retry_ms, [this] { is_busy_ = false; });
   }
@@ -132,8 +131,9 @@ private:
     if (all.empty())
       return advance(read.next, store_ms);
     next_stored_at_ = read.batches.front().stored_at;
-    forward(std::move(all),
-            [this, next = read.next, store_ms] { advance(next, store_ms); });
+    forward(std::move(all), [this, next = read.next, store_ms](uint64_t) {
+      advance(next, store_ms);
+    });
   }
 
   void route(const event_view& event, log_offset at, parcels& all) {
@@ -156,8 +156,8 @@ private:
   log_offset end_;
   log_time next_stored_at_;
   bool is_busy_ = false;
+  bool is_in_memory_ = false;
   std::string read_problem_;
-  queue_report losses_;
 };
 
 } // namespace

@@ -79,6 +79,14 @@ bool queue_hub::is_away(uint64_t other) const {
               == 0;
 }
 
+bool queue_hub::has_ended(const route_target& x) const {
+  if (!x.queue || x.node() != node())
+    return false;
+  return x.object
+           ? x.queue->run != run
+           : !wiring.locals->find({.kind = call_target::queue, .name = x.uid});
+}
+
 uint64_t queue_hub::new_holder() {
   constexpr uint64_t nodes = 1'021; // A prime, so that 1 000 and 2 000 differ.
   auto now_us = static_cast<uint64_t>(wall_ms()) * 1'000;

@@ -22,10 +22,9 @@ struct queue_hub {
   uint64_t node() const { return wiring.map->self(); }
   bool is_away(uint64_t other) const;
 
-  /// Whether the queue was in the memory of this node before it restarted.
-  bool has_ended(const route_target& x) const {
-    return x.queue && x.object && x.node() == node() && x.queue->run != run;
-  }
+  /// Whether the queue was in the memory of this node before it restarted, or
+  /// is a reply queue of this node whose consumer has gone.
+  bool has_ended(const route_target& x) const;
 
   /// Returns an id for a `holder_sync`.
   uint64_t new_holder();

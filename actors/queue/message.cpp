@@ -6,6 +6,7 @@
 #include "actors/channel/lineage.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "actors/queue/field_table.hpp"
+#include "storage/model/words.hpp"
 #include "storage/state/source_rows.hpp"
 
 namespace eventd::actors {
@@ -161,8 +162,14 @@ std::string_view body_of(const event_view& event) {
   return own ? own->value : event.data();
 }
 
+uint64_t deaths_of(const event_view& event) {
+  auto own = event.find_header(deaths_header);
+  return own ? parse_number(own->value).value_or(0) : 0;
+}
+
 event_batch with_envelope(const event_view& event, const envelope& x,
-                          std::string_view body, uint64_t token) {
+                          std::string_view body, uint64_t token,
+                          uint64_t deaths) {
   auto headers = event.headers();
   std::erase_if(headers, [](const auto& y) {
     return y.name.starts_with(envelope_header)
@@ -172,6 +179,9 @@ event_batch with_envelope(const event_view& event, const envelope& x,
   headers.push_back({envelope_header, encoded, attribute_type::header, {}});
   if (body != event.data())
     headers.push_back({body_header, body, attribute_type::header, {}});
+  auto count = std::to_string(deaths);
+  if (deaths > 0)
+    headers.push_back({deaths_header, count, attribute_type::header, {}});
   std::string lineage_text;
   add_digest(token, headers, lineage_text);
   auto all = event.attributes();
@@ -213,13 +223,14 @@ event_batch dead_letter_of(const event_view& event, const queue_spec& queue,
     {queue.rules.dead_letter_exchange.value_or(""),
      queue.rules.dead_letter_key.value_or(std::string{old.key}),
      properties.encode()},
-    body_of(event), token);
+    body_of(event), token, deaths_of(event) + 1);
 }
 
-bool closes_cycle(std::string_view headers, std::string_view queue) {
+bool closes_cycle(std::string_view headers, std::string_view queue,
+                  uint64_t deaths) {
   for (const auto& x : array_in(headers, "x-death", 'F')) {
     auto reason = text_in(x.value, "reason");
-    if (reason == word_of(death_reason::rejected))
+    if (deaths-- == 0 || reason == word_of(death_reason::rejected))
       return false;
     if (text_in(x.value, "queue") == queue)
       return true;

@@ -24,6 +24,12 @@ inline constexpr std::string_view body_header = "eventd-amqp-body";
 
 std::string_view body_of(const event_view& event);
 
+/// How often the message has died since a client published it. A client that
+/// retries a job may send its old x-death along.
+inline constexpr std::string_view deaths_header = "eventd-amqp-deaths";
+
+uint64_t deaths_of(const event_view& event);
+
 /// In the order of AMQP's class basic.
 enum class property : uint8_t {
   content_type,
@@ -95,7 +101,8 @@ event_batch lone_event(std::string record);
 /// @param token unless it is 0, a log takes the copy for a duplicate only of
 ///   one with the same token
 event_batch with_envelope(const event_view& event, const envelope& x,
-                          std::string_view body, uint64_t token);
+                          std::string_view body, uint64_t token,
+                          uint64_t deaths = 0);
 
 enum class death_reason : uint8_t { rejected, expired, maxlen, delivery_limit };
 
@@ -108,6 +115,8 @@ event_batch dead_letter_of(const event_view& event, const queue_spec& queue,
 
 /// Whether a dead letter has died in this queue before, and no consumer has
 /// rejected it since. It would go round for ever.
-bool closes_cycle(std::string_view headers, std::string_view queue);
+/// @param deaths only so many of the newest count
+bool closes_cycle(std::string_view headers, std::string_view queue,
+                  uint64_t deaths = UINT64_MAX);
 
 } // namespace eventd::actors

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "actors/queue/queue_core.hpp"
+#include "actors/queue/intake.hpp"
 #include "actors/queue/target_actor.hpp"
 #include "storage/model/limits.hpp"
 
@@ -24,6 +24,10 @@ constexpr holder_times far_holder{2'000, 5'000};
 
 /// In a cluster, a new QUEUE gives holders this long to say what they have.
 constexpr int64_t attach_grace_ms = 1'000;
+
+/// A durable auto-delete queue waits so long for a consumer whose node has
+/// gone.
+constexpr uint64_t deserted_ms = 60'000;
 
 /// The REPLICA adds up to `limits::cursor_interval_ms`.
 constexpr int64_t ack_store_ms = 25;
@@ -53,25 +57,23 @@ private:
     int64_t end_ms = 0; ///< Of the wait, or if there is none, of the lease.
   };
 
-  /// The messages of one publish that are being stored.
-  struct arrival {
-    std::vector<event_batch> events = {};
-    std::vector<bool> is_surplus = {};
-    uint64_t count = 0; ///< Without the surplus.
-    uint64_t bytes = 0;
-    queue_answer answer = {};
-  };
-
   const queue_spec& spec() const { return target_->queue.value(); }
   uint64_t ready() const { return core_.line().ready().size(); }
 
   void begin(const channel_status& log, std::optional<cursor> stored) override {
     core_.restore(stored.value_or(cursor{}), log.earliest.value, log.end.value);
-    if (hub().wiring.link && log.end.value > 0
-        && (ready() > 0 || spec().rules.has_single_consumer)) {
-      is_in_grace_ = true;
-      after(attach_grace_ms, [this] { is_in_grace_ = false; });
-    }
+    if (!hub().wiring.link)
+      return;
+    used_ms_ += attach_grace_ms;
+    const auto& x = spec().rules;
+    is_in_grace_ = log.end.value > 0
+                   && (ready() > 0 || x.has_single_consumer || x.ttl_ms
+                       || x.length_max || x.bytes_max || spec().auto_deletes);
+    if (is_in_grace_)
+      after(attach_grace_ms, [this] {
+        is_in_grace_ = false;
+        core_.spare_new_messages();
+      });
   }
 
   void reconfigure() override { core_.configure(spec().rules); }
@@ -85,7 +87,7 @@ private:
     queue_answer made{.count = ready()};
     switch (x.verb) {
     case queue_verb::publish:
-      return publish(admit(std::move(x.events)), number);
+      return publish(x, number);
     case queue_verb::sync:
       return sync(x.sync, number);
     case queue_verb::purge:
@@ -97,7 +99,7 @@ private:
     case queue_verb::retire:
       if (x.if_unused && core_.consumers() > 0)
         return answer(number, failure{ec::conflict, "in use"});
-      if (x.if_empty && ready() + arriving_ > 0)
+      if (x.if_empty && ready() + intake_.arriving() > 0)
         return answer(number, failure{ec::conflict, "not empty"});
       retire();
       break;
@@ -123,80 +125,28 @@ private:
           read_problem_->detail);
     else if (!forward_problem_.empty())
       say("DeadLetterFails", forward_problem_);
-    else if (made.reason.empty() && now_ms() < full_until_ms_)
-      say("PublishFails", why_full_);
-    return made;
+    return with_publishers(std::move(made));
   }
 
-  // -- publishes --------------------------------------------------------------
-
-  arrival admit(std::vector<event_batch> events) {
-    auto lacks_memory = !has_log()
-                        && (counted_memory_ >= limits::queue_memory_max
-                            || hub().memory >= limits::queues_memory_max);
-    auto keeps_surplus
-      = !lacks_memory && spec().rules.dead_letter_exchange
-        && spec().rules.overflow == queue_overflow::reject_to_exchange
-        && core_.has_room();
-    arrival made;
-    for (size_t i = 0; i < events.size(); ++i) {
-      auto bytes = spec().rules.bytes_max ? events[i][0].data().size() : 0;
-      auto fits = !lacks_memory
-                  && core_.admits(arriving_ + made.count + 1,
-                                  arriving_bytes_ + made.bytes + bytes);
-      if (fits) {
-        ++made.count;
-        made.bytes += bytes;
-      } else {
-        made.answer.refused.push_back(i);
-        core_.note_refusal(lacks_memory
-                             ? "a message was refused for lack of memory"
-                             : "a message was refused at the length limit",
-                           hub().wall_ms());
-      }
-      if (fits || keeps_surplus) {
-        made.events.push_back(std::move(events[i]));
-        made.is_surplus.push_back(!fits);
-      }
-    }
-    return made;
-  }
-
-  void publish(arrival x, ticket number) {
-    if (!has_log() || x.events.empty()) {
-      enter(x, log_offset{known_end()});
-      return answer(number, std::move(x.answer));
-    }
-    arriving_ += x.count;
-    arriving_bytes_ += x.bytes;
-    auto batch = joined(x.events);
-    auto stored = [this, number, own = std::move(x)](
-                    const result<append_result>& done) mutable {
-      arriving_ -= own.count;
-      arriving_bytes_ -= own.bytes;
-      if (!done && done.error() == ec::no_space) {
-        why_full_ = done.error().detail;
-        full_until_ms_ = now_ms() + 4 * queue_retry_ms;
-      }
-      if (!done)
-        return answer(number, done.error());
-      if (done->duplicates == 0)
-        enter(own, done->first);
-      else
-        grow(done->first.value + done->stored);
-      answer(number, std::move(own.answer));
+  void publish(queue_request& x, ticket number) {
+    auto lacks_memory
+      = !has_log()
+        && (hub().memory >= limits::queues_memory_max
+            || counted_memory_ >= (target_->object
+                                     ? limits::queue_memory_max
+                                     : limits::replies_memory_max));
+    auto taken = intake_.admit(std::move(x.events), spec().rules, lacks_memory,
+                               hub().wall_ms());
+    auto batch = has_log() ? joined(taken.events) : event_batch{};
+    auto finish = [this, number, own = std::move(taken)](
+                    const result<append_result>& stored) mutable {
+      answer(number, intake_.finish(std::move(own), stored, hub().wall_ms()));
+      shed_later();
     };
-    ask<append_result>(log_, std::move(stored), atom::append_v, batch);
-  }
-
-  void enter(arrival& x, log_offset first) {
-    log_time now{static_cast<uint64_t>(hub().wall_ms())};
-    for (size_t i = 0; i < x.events.size(); ++i) {
-      x.events[i].first_offset = first + i;
-      x.events[i].stored_at = now;
-      core_.add(std::move(x.events[i]), x.is_surplus[i]);
-    }
-    shed_later();
+    if (batch.empty())
+      finish(append_result{log_offset{known_end()}});
+    else
+      append(std::move(batch), x.has_dead_letters, std::move(finish));
   }
 
   // -- holders ----------------------------------------------------------------
@@ -231,7 +181,7 @@ private:
     if (x.wish == holder_wish::one)
       used_ms_ = now_ms();
     if (had_consumers)
-      check_last_consumer();
+      check_last_consumer(x.is_forced);
     if (x.is_urgent || x.wish == holder_wish::leave)
       end_wait(x.id, own);
     if (x.wish == holder_wish::leave)
@@ -268,14 +218,16 @@ private:
       leases_due_ms_ = std::min(leases_due_ms_, std::max(x.end_ms, now + 250));
     }
     if (had_consumers)
-      check_last_consumer();
+      check_last_consumer(true);
   }
 
-  void check_last_consumer() {
+  /// @param is_forced the client may come back through another node
+  void check_last_consumer(bool is_forced) {
     if (core_.consumers() > 0)
       return;
     used_ms_ = now_ms();
-    if (spec().auto_deletes)
+    is_deserted_ = spec().auto_deletes;
+    if (is_deserted_ && !is_in_grace_ && !(is_forced && has_log()))
       retire();
   }
 
@@ -320,7 +272,10 @@ private:
       if (auto x = leases_.find(id); x != leases_.end())
         end_wait(id, x->second);
     send_dead_letters(wall_ms);
-    if (auto idle_ms = spec().rules.expires_ms; idle_ms && !core_.consumers()) {
+    auto idle_ms = spec().rules.expires_ms;
+    if (is_deserted_ && spec().auto_deletes)
+      idle_ms = std::min(idle_ms.value_or(deserted_ms), deserted_ms);
+    if (idle_ms && core_.consumers() == 0) {
       auto end_ms = used_ms_ + static_cast<int64_t>(*idle_ms);
       now >= end_ms ? retire() : wake_at(end_ms);
     }
@@ -373,19 +328,19 @@ private:
         add_to(all, to, letter);
       unrouted -= !targets.empty() && targets.front()->queue ? 1 : 0;
     }
-    forward(std::move(all), [this, unrouted] { core_.buried(unrouted); });
+    forward(std::move(all), [this, unrouted](uint64_t refused) {
+      core_.buried(unrouted + refused);
+    });
   }
 
   queue_core core_{spec().rules, has_log()};
+  intake intake_{core_};
   std::map<uint64_t, lease> leases_; ///< By holder.
   int64_t leases_due_ms_ = INT64_MAX;
   int64_t used_ms_ = now_ms();
-  uint64_t arriving_ = 0;
-  uint64_t arriving_bytes_ = 0;
   uint64_t counted_memory_ = 0; ///< Its part of `queue_hub::memory`.
   std::optional<failure> read_problem_;
-  std::string why_full_;
-  int64_t full_until_ms_ = 0;
+  bool is_deserted_ = false; ///< It has lost its last consumer once.
   bool is_in_grace_ = false;
   bool is_reading_ = false;
   bool is_retired_ = false;

@@ -272,7 +272,8 @@ queue_core::expiry_of(const message_line::body& x) const {
   auto ttl_ms = std::min(rules_.ttl_ms.value_or(UINT64_MAX),
                          x.expiration_ms.value_or(UINT64_MAX));
   if (ttl_ms == UINT64_MAX
-      || (offset < awaited_end_ && !returns_.contains(offset)))
+      || (offset < awaited_end_ && offset >= restored_end_
+          && !returns_.contains(offset)))
     return {};
   return x.event.stored_at.value + ttl_ms;
 }
@@ -339,10 +340,12 @@ std::vector<dead_message> queue_core::take_dead() {
 }
 
 void queue_core::buried(uint64_t unrouted) {
+  unrouted = std::min<uint64_t>(unrouted, burying_.size());
   counts_.dead_lettered += burying_.size() - unrouted;
   counts_.dropped += unrouted;
   if (unrouted > 0) {
-    counts_.loss = "a dead letter has found no queue, or went round in a cycle";
+    counts_.loss
+      = "a dead letter has found no queue with room, or went round in a cycle";
     has_lost_ = true;
   }
   for (auto offset : std::exchange(burying_, {})) {

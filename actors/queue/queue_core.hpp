@@ -76,6 +76,9 @@ public:
 
   void purge();
 
+  /// What has come since `restore` counts as if consumers had waited for it.
+  void spare_new_messages() { awaited_end_ = line_.end(); }
+
   // -- holders ----------------------------------------------------------------
 
   /// @errors `ec::not_leader` if the holder has to attach; `ec::forbidden`

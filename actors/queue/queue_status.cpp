@@ -105,15 +105,13 @@ json::object queue_figures(const result<queue_report>& own,
                     {"delivery", queue_in_a_word(x, now_ms)}};
   if (!x.reason.empty())
     made["oldestWaiting"] = oldest_of(x);
-  const auto& lost = exchange && exchange->lost_ms > x.lost_ms ? *exchange : x;
-  if (lost.lost_ms > 0)
-    made["lastLoss"] = json::object{{"at", format_time(lost.lost_ms)},
-                                    {"message", readable(lost.loss)}};
+  if (x.lost_ms > 0)
+    made["lastLoss"] = json::object{{"at", format_time(x.lost_ms)},
+                                    {"message", readable(x.loss)}};
   if (exchange && !exchange->reason.empty()) {
-    made["delivery"] = "Exchange is stuck";
+    made["delivery"] = exchange->reason == "PublishFails" ? "Publishers wait"
+                                                          : "Exchange is stuck";
     made["oldestUnrouted"] = oldest_of(*exchange);
-  } else if (exchange && made["delivery"] == "OK") {
-    made["delivery"] = queue_in_a_word(*exchange, now_ms);
   }
   return made;
 }

@@ -139,8 +139,7 @@ void target_actor::read_cursor(const channel_status& log) {
       stored = x && x->epoch == log.info.epoch ? std::move(*x) : cursor{};
     epoch_ = log.info.epoch;
     has_begun_ = true;
-    send(caf::actor_cast<caf::actor>(log_), atom::retain_v,
-         stored ? stored->low : log_offset{});
+    release(stored ? stored->low : log_offset{});
     begin(log, std::move(stored));
     follow();
   };
@@ -169,6 +168,17 @@ event_batch target_actor::joined(const std::vector<event_batch>& events) {
   return event_batch::reopen(bytes, 0, events.size()).value();
 }
 
+queue_report target_actor::with_publishers(queue_report x) {
+  constexpr int64_t longest_pause_ms = 2'000; // Between two of their tries.
+  if (x.reason.empty() && !why_full_.empty()
+      && now_ms() - full_ms_ < longest_pause_ms) {
+    x.reason = "PublishFails";
+    x.message = target_->log_key + " takes no messages: " + why_full_;
+    x.offset = known_end();
+  }
+  return x;
+}
+
 uint64_t target_actor::token_for(log_offset x) const {
   return lineage_hash(lineage_hash(epoch_.value, {target_->uid}) + x.value, {});
 }
@@ -190,7 +200,7 @@ void target_actor::store_now(ticket number, queue_answer x) {
     cursor_commit{target_->uid, target_->channel, encode(at), number != 0})
     .then(
       [this, number, x, low = at.low] {
-        send(caf::actor_cast<caf::actor>(log_), atom::retain_v, low);
+        release(low);
         answer(number, x);
       },
       [this, number](const caf::error& why) {
@@ -208,13 +218,15 @@ void target_actor::add_to(parcels& all, const target_ptr& to,
     .first->second.events.push_back(std::move(event));
 }
 
-void target_actor::forward(parcels all, std::function<void()> then) {
+void target_actor::forward(parcels all, std::function<void(uint64_t)> then) {
   if (all.empty())
-    return after(0, std::move(then));
+    return after(0, [then] { then(0); });
   open_parcels_ = all.size();
   after_parcels_ = std::move(then);
-  for (auto& [uid, x] : all)
+  for (auto& [uid, x] : all) {
+    x.has_dead_letters = target_->queue.has_value();
     send_parcel(std::move(x), 0);
+  }
 }
 
 /// A queue that refuses a message counts that in its own status.
@@ -226,10 +238,11 @@ void target_actor::send_parcel(queue_request x, uint64_t tries) {
       return after(backoff<int64_t>(10, 500, tries),
                    [this, x, tries] { send_parcel(x, tries + 1); });
     }
+    refused_copies_ += done ? done->refused.size() : 0;
     if (--open_parcels_ > 0)
       return;
     forward_problem_.clear();
-    std::exchange(after_parcels_, nullptr)();
+    std::exchange(after_parcels_, nullptr)(std::exchange(refused_copies_, 0));
   };
   ask<queue_answer>(hub().proxy, std::move(go_on), atom::call_v, std::move(x));
 }

@@ -76,7 +76,31 @@ protected:
         });
   }
 
+  /// Calls `then` with the `result<append_result>`.
+  template <class F>
+  void append(event_batch events, bool has_dead_letters, F then) {
+    auto note = [this, f = std::move(then)](const auto& x) mutable {
+      if (!x && x.error() == ec::no_space) {
+        why_full_ = x.error().detail;
+        full_ms_ = now_ms();
+      }
+      f(x);
+    };
+    ask<append_result>(caf::actor_cast<caf::actor>(log_), std::move(note),
+                       has_dead_letters ? atom::transfer::value
+                                        : atom::append::value,
+                       std::move(events));
+  }
+
   static event_batch joined(const std::vector<event_batch>& events);
+
+  /// Gives a report without a reason that of the publishers who wait for room.
+  queue_report with_publishers(queue_report x);
+
+  /// Retention may remove what is below this offset.
+  void release(log_offset end) {
+    send(caf::actor_cast<caf::actor>(log_), atom::retain_v, end);
+  }
 
   /// Stores the position soon.
   void store_later(int64_t wait_ms);
@@ -85,7 +109,8 @@ protected:
   void store_urgently() { store_now(++tickets_); }
 
   /// Publishes until each target has taken its messages, or is gone.
-  void forward(parcels all, std::function<void()> then);
+  /// @param then gets the number of copies that full queues have refused
+  void forward(parcels all, std::function<void(uint64_t)> then);
   static void add_to(parcels& all, const target_ptr& to, event_batch event);
 
   queue_wiring wiring_;
@@ -111,7 +136,10 @@ private:
   std::optional<int64_t> store_ms_;
   int64_t rest_end_ms_ = 0;
   size_t open_parcels_ = 0;
-  std::function<void()> after_parcels_;
+  uint64_t refused_copies_ = 0;
+  std::function<void(uint64_t)> after_parcels_;
+  std::string why_full_;
+  int64_t full_ms_ = 0;
 };
 
 } // namespace eventd::actors

@@ -318,7 +318,8 @@ topology::route_dead_letter(const route_target& queue,
   auto headers = x->parsed().get(property::headers);
   auto made = route(queue.namespace_name, x->exchange, x->key, headers);
   std::erase_if(made, [&](const target_ptr& to) {
-    return to->queue && closes_cycle(headers, to->queue->name);
+    return to->queue
+           && closes_cycle(headers, to->queue->name, deaths_of(letter));
   });
   return made;
 }

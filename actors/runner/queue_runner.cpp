@@ -61,13 +61,16 @@ struct queue_survey {
 
   void sum_up(int64_t now_ms) {
     for (const auto& [uid, sources] : exchanges) {
-      const queue_report* worst = nullptr;
+      queue_report worst;
       for (const auto& source : sources)
-        if (const auto& x = reports.at(source);
-            x && (!x->reason.empty() || (!worst && x->lost_ms > 0)))
-          worst = &*x;
+        if (const auto& x = reports.at(source); !x)
+          worst
+            = {.reason = "Unavailable",
+               .message = "an exchange does not answer: " + x.error().detail};
+        else if (!x->reason.empty())
+          worst = *x;
       figures.queues[uid]
-        = json::serialize(queue_figures(reports.at(uid), worst, now_ms));
+        = json::serialize(queue_figures(reports.at(uid), &worst, now_ms));
     }
   }
 };
@@ -267,13 +270,17 @@ void queue_runner::reports(const object_query& what,
     auto queue = target_at(x->key);
     if (!queue)
       continue;
-    ask(queue);
     auto& sources = all->exchanges[queue->uid];
-    for (const auto& binding : queue->spec().bindings)
-      if (auto source
-          = hub().routes.exchange(x->namespace_name(), binding.exchange);
-          source && source->object && sources.insert(source->uid).second)
-        ask(source);
+    for (std::vector ahead{queue}; !ahead.empty();) {
+      auto next = std::move(ahead.back());
+      ahead.pop_back();
+      ask(next);
+      for (const auto& y : next->spec().bindings)
+        if (auto source
+            = hub().routes.exchange(x->namespace_name(), y.exchange);
+            source && source->object && sources.insert(source->uid).second)
+          ahead.push_back(source);
+    }
   }
   logs_.reports(what, [all, done = answers.expect()](const auto& logs) {
     all->figures = *logs;

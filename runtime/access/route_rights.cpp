@@ -28,8 +28,10 @@ struct route_right {
   }
 };
 
+/// @param is_new then the caller is the owner, if the queue is exclusive
 std::set<route_right> route_rights_in(const actors::resource_kind& kind,
-                                      const json::object& document) {
+                                      const json::object& document,
+                                      bool is_new) {
   using actors::channel_kind, actors::queue_kind, actors::object_name_for;
   std::set<route_right> made;
   std::string own{actors::string_at(document, "metadata.name")};
@@ -55,7 +57,8 @@ std::set<route_right> route_rights_in(const actors::resource_kind& kind,
     if (auto x = actors::read_queue(document)) {
       add_bindings(*x);
       if (const auto& to = x->rules.dead_letter_exchange)
-        add_exit(*to, x->rules.dead_letter_key, !x->connection.empty());
+        add_exit(*to, x->rules.dead_letter_key,
+                 is_new && !x->connection.empty());
     }
   } else if (auto x = actors::read_exchange(document); x && *x) {
     add_bindings(**x);
@@ -90,10 +93,10 @@ result<void> check_routes(caller& who, const actors::resource_kind& kind,
   auto now = actors::parse_document(document);
   if (!now)
     return now.error();
-  auto needed = route_rights_in(kind, *now);
+  auto needed = route_rights_in(kind, *now, before == nullptr);
   if (before)
     for (const auto& x : route_rights_in(
-           kind, actors::parse_document(before->document()).value()))
+           kind, actors::parse_document(before->document()).value(), false))
       needed.erase(x);
   for (const auto& x : needed)
     if (auto ok

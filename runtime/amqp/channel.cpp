@@ -125,20 +125,17 @@ task<outcome<>> channel::on_queue(method& x) {
       : done;
   }
   // The client expects to see what it has published and settled before.
+  // But a get or a purge may make the room that those messages wait for.
   if (x.id != basic_consume)
-    co_await out_.finish();
+    co_await client_.wait_until(
+      [this] { return out_.is_idle() || out_.is_blocked(); });
   co_await receiving_.flush();
   if (has_ended_)
     co_return outcome<>{};
   if (x.id == queue_declare)
     co_return co_await declare(x);
-  if (x.id == queue_purge || x.id == queue_delete) {
-    auto count = co_await objects_.empty_queue(x);
-    if (!count)
-      co_return count.error();
-    co_return reply(x, x.id == queue_purge ? queue_purge_ok : queue_delete_ok,
-                    static_cast<uint32_t>(*count));
-  }
+  if (x.id == queue_purge || x.id == queue_delete)
+    co_return co_await empty_queue(x);
   if (x.id == basic_consume && x.queue == actors::reply_queue)
     co_return co_await receiving_.consume_replies(x);
   auto queue = objects_.find_queue(x.queue, "create", "consumers");
@@ -158,6 +155,18 @@ task<outcome<>> channel::declare(const method& x) {
   co_return reply(x, queue_declare_ok, name,
                   static_cast<uint32_t>(found->count),
                   static_cast<uint32_t>(found->report.consumers));
+}
+
+/// As from RabbitMQ, delete-ok comes before the basic.cancel that it causes.
+task<outcome<>> channel::empty_queue(const method& x) {
+  receiving_.delay_cancels(true);
+  auto count = co_await objects_.empty_queue(x);
+  if (!count)
+    co_return count.error();
+  auto done = reply(x, x.id == queue_purge ? queue_purge_ok : queue_delete_ok,
+                    static_cast<uint32_t>(*count));
+  receiving_.delay_cancels(false);
+  co_return done;
 }
 
 task<outcome<>> channel::cancel(const method& x) {

@@ -56,6 +56,7 @@ private:
   task<outcome<>> on_exchange(const method& x);
   task<outcome<>> on_queue(method& x);
   task<outcome<>> declare(const method& x);
+  task<outcome<>> empty_queue(const method& x);
   task<outcome<>> cancel(const method& x);
   task<outcome<>> end_transaction(const method& x);
   task<outcome<>> close();

@@ -60,6 +60,8 @@ outcome<consumers::holder_ptr> consumers::add_holder(actors::target_ptr queue) {
                    "too many consumers: a channel may have "
                      + std::to_string(channel_holders_max) + ", and a node "
                      + std::to_string(limits::amqp_holders_max)};
+  if (auto ok = client_.check_consumer(*queue); !ok)
+    return ok.error();
   holder_owner& owner = *this;
   auto made = std::make_shared<holder>(client_, owner, std::move(queue));
   made->timeout_ms = made->target->queue.value().rules.consumer_timeout_ms;
@@ -120,6 +122,8 @@ task<outcome<>> consumers::consume_replies(const method& x) {
     co_return refusal{reply_code::precondition_failed,
                       replies_ ? "reply consumer already set"
                                : "reply consumer cannot acknowledge"};
+  if (auto ok = client_.check_own_queue(false); !ok)
+    co_return ok;
   auto& hub = client_.hub();
   replies_ = hub.routes.queue(
     client_.space, std::string{actors::reply_queue} + '.'
@@ -181,14 +185,23 @@ task<outcome<>> consumers::get(const method& x, actors::target_ptr queue) {
 
 void consumers::ended(holder& x) {
   if (x.is_consumer && !x.tag.empty() && client_.hears_cancel)
-    client_.send(channel_, method_id::basic_cancel, x.tag, true);
+    cancelled_.push_back(x.tag);
   remove(x);
+  delay_cancels(delays_cancels_);
+}
+
+void consumers::delay_cancels(bool delays) {
+  delays_cancels_ = delays;
+  if (!delays)
+    for (const auto& tag : std::exchange(cancelled_, {}))
+      client_.send(channel_, method_id::basic_cancel, tag, true);
 }
 
 std::vector<consumers::holder_ptr> consumers::end() {
   for (const auto& x : holders_)
     x->leave();
   close_replies();
+  cancelled_.clear();
   open_.clear();
   uncommitted_.clear();
   return std::exchange(holders_, {});
@@ -320,11 +333,8 @@ outcome<> consumers::pass_second() {
     if (!x->is_consumer && x->open == 0 && !x->is_getting
         && x->used_s + 1 < now_s)
       remove(*x);
-    if (x->is_consumer && client_.caller()->is_checked() && x->target->object
-        && !client_.owns(*x->target))
-      if (auto ok = client_.check(action_on(*x->target, "create", "consumers"));
-          !ok)
-        return ok;
+    else if (auto ok = client_.check_consumer(*x->target); !ok)
+      return ok;
   }
   for (const auto* all : {&open_, &uncommitted_})
     for (const auto& [tag, x] : *all) {

@@ -39,6 +39,9 @@ public:
   /// Returns the consumer, or null if there is none.
   task<holder_ptr> cancel(std::string_view tag);
 
+  /// While this is set, the client does not hear that a consumer has ended.
+  void delay_cancels(bool delays);
+
   void set_prefetch(uint16_t count, bool is_global);
 
   /// @param waits for `commit` or `rollback`
@@ -85,6 +88,8 @@ private:
   std::vector<holder_ptr> holders_;
   std::map<uint64_t, delivery> open_; ///< By tag.
   std::map<uint64_t, delivery> uncommitted_;
+  std::vector<std::string> cancelled_; ///< Tags that the client is to hear of.
+  bool delays_cancels_ = false;
   uint64_t tags_ = 0;
   uint64_t consumed_ = 0; ///< The open deliveries that count as prefetched.
   uint16_t prefetch_ = 0;

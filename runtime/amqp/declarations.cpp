@@ -23,7 +23,7 @@ namespace {
 /// Users of RabbitMQ expect consumed messages to free their room, so the
 /// Channel of a declared exchange keeps only so much.
 constexpr uint64_t durable_exchange_bytes = uint64_t{1} << 30;
-constexpr uint64_t transient_exchange_bytes = uint64_t{1} << 20;
+constexpr uint64_t transient_exchange_bytes = uint64_t{16} << 20;
 
 refusal default_exchange() {
   return {reply_code::access_refused,

@@ -83,7 +83,7 @@ private:
   refusal locked(std::string_view name) const;
   outcome<> compare(const actors::route_target& x, const method& wanted,
                     const boost::json::object& arguments) const;
-  outcome<> check_exclusive();
+  outcome<> check_exclusive(bool takes_name);
   planned plan_queue(const method& x, const std::string& name,
                      const boost::json::object& arguments);
   task<outcome<>> remove_if_lost(actors::target_ptr queue);
@@ -91,7 +91,10 @@ private:
                                                    const std::string& name);
   task<outcome<actors::queue_answer>> ask(actors::queue_request what);
 
+  task<> release_some();
+
   session& client_;
+  size_t releases_ = 0;
   std::set<std::string> exclusive_; ///< The queues that it may own.
 };
 

@@ -242,7 +242,10 @@ outcome<content_header> decode_header(std::string_view payload) {
   in.take(2);
   content_header made{in.big_endian<uint64_t>(), in.rest()};
   auto properties = actors::message_properties::parse(made.properties);
-  if (!in.ok() || class_id != basic_class || !properties)
+  if (in.ok() && class_id != basic_class)
+    return refusal{reply_code::unexpected_frame,
+                   "expected a content header of the class basic"};
+  if (!in.ok() || !properties)
     return refusal{reply_code::frame_error, "cannot decode a content header"};
   if (!actors::is_valid_table(properties->get(actors::property::headers)))
     return bad_table();

@@ -92,6 +92,7 @@ void holder::flush() {
   x.id = id_;
   x.node = client_->hub().node();
   x.is_exclusive = is_exclusive;
+  x.is_forced = client_->shared().draining;
   x.attaches = !is_attached_;
   if (x.attaches) {
     if (owner_)

@@ -94,6 +94,7 @@ bool outlets::should_repeat(outlet& x, const failure& why) {
 void outlets::set_blocked(outlet& x, const failure* why) {
   if (std::exchange(x.is_blocked, why != nullptr) == (why != nullptr))
     return;
+  client_.progress.notify();
   auto is_news = why ? blocked_++ == 0 : --blocked_ == 0;
   if (!is_news || !client_.hears_blocked || !client_.is_live())
     return;
@@ -105,12 +106,10 @@ void outlets::set_blocked(outlet& x, const failure* why) {
 
 void outlets::conclude(outlet& x, size_t count,
                        const result<actors::queue_answer>& how) {
-  const auto& queue = x.target->queue;
   // Whoever sets x-overflow wants the queue to drop what it has no room for.
-  auto is_by_rule
-    = how && queue
-      && (queue->rules.overflow != actors::queue_overflow::drop_head
-          || !x.target->object);
+  // And a caller that reads no replies must not end the connection of its
+  // server.
+  auto is_by_rule = how && (!how->lacks_memory || !x.target->object);
   size_t unnoticed = 0;
   size_t bytes = 0;
   for (size_t i = 0; i < count; ++i) {

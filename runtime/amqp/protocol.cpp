@@ -43,8 +43,8 @@ public:
       while (!is_over_ && co_await read());
     begin_closing();
     channels_.clear();
-    co_await wait_until([this] { return unsent() == 0; });
     co_await objects_.release_queues();
+    co_await wait_until([this] { return unsent() == 0; });
     // Clients take an end of the stream for an error until they have closed
     // too.
     if (!opening_.is_done() || method_.id != connection_close)
@@ -67,7 +67,7 @@ public:
     if (beat_s > 0 && unsent() == 0 && now_s - sent_s_ >= beat_s / 2)
       end_frame(output(), begin_frame(output(), frame_type::heartbeat, 0));
     silent_s_ += is_reading_ || is_clogged() ? 1 : 0;
-    if ((beat_s > 0 && silent_s_ > 3 * beat_s)
+    if ((beat_s > 0 && silent_s_ >= 3 * beat_s)
         || (out_.is_blocked() && !is_reading_
             && (has_left_ || socket_->has_ended())))
       return close();

@@ -14,8 +14,8 @@ namespace {
 
 constexpr size_t transaction_bytes_max = size_t{64} << 20;
 
-/// The keys in each of the headers CC and BCC. Each is tried with each pattern.
-constexpr size_t extra_keys_max = 1'024;
+/// The size of the headers CC and BCC. Each key is tried with each pattern.
+constexpr size_t extra_keys_bytes_max = 2'048;
 
 /// A channel keeps so much of a message without charging the node for it.
 constexpr size_t free_message_bytes = 1'024;
@@ -129,11 +129,10 @@ outcome<> publisher::check(actors::message_properties& x) const {
   for (const auto* name : {"CC", "BCC"})
     if (auto keys = actors::find_field(headers, name);
         keys
-        && (keys->type != 'A'
-            || actors::items_of(keys->value).size() > extra_keys_max))
+        && (keys->type != 'A' || keys->value.size() > extra_keys_bytes_max))
       return precondition(std::string{"invalid message: "} + name
                           + " must be an array of at most "
-                          + std::to_string(extra_keys_max) + " keys");
+                          + std::to_string(extra_keys_bytes_max) + " bytes");
   return exchange_ ? outcome<>{} : check_queues(headers);
 }
 
@@ -167,8 +166,9 @@ outcome<> publisher::finish(std::string_view body,
   routed made{
     client_.hub().routes.route(client_.space, message.exchange, key_, headers),
     {}};
-  made.is_returned
-    = is_mandatory_ && (made.targets.empty() || !made.targets.front()->queue);
+  std::erase_if(made.targets,
+                [this](const auto& x) { return client_.hub().has_ended(*x); });
+  made.is_mandatory = is_mandatory_;
   std::string changed;
   if (properties.get(property::reply_to) == actors::reply_queue) {
     if (!replies)
@@ -202,7 +202,7 @@ outcome<> publisher::finish(std::string_view body,
 }
 
 void publisher::pass_on(const routed& x) {
-  if (x.is_returned) {
+  if (x.is_mandatory && (x.targets.empty() || !x.targets.front()->queue)) {
     auto event = x.events.for_queue[0];
     auto message = actors::envelope::of(event).value_or(actors::envelope{});
     client_.send(ledger_->channel, method_id::basic_return,
@@ -227,8 +227,14 @@ outcome<> publisher::select(ledger::mode wanted) {
 }
 
 task<outcome<>> publisher::commit() {
-  for (const auto& x : uncommitted_)
+  for (auto& x : uncommitted_) {
+    // A queue may have been deleted since the publish, or made again.
+    for (auto& to : x.targets)
+      if (to->queue)
+        to = client_.hub().routes.queue(client_.space, to->spec().name);
+    std::erase(x.targets, nullptr);
     pass_on(x);
+  }
   rollback();
   co_await out_.finish();
   if (std::exchange(ledger_->has_failed, false) || !ledger_->entries.empty())

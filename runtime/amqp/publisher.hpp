@@ -42,7 +42,7 @@ private:
   struct routed {
     std::vector<actors::target_ptr> targets;
     message_events events;
-    bool is_returned = false;
+    bool is_mandatory = false;
   };
 
   outcome<> take_header(std::string_view payload);

@@ -21,6 +21,12 @@ constexpr size_t exclusive_queues_max = 4'096;
 /// A declare replaces a queue whose node is away for so many pauses: a second.
 constexpr uint64_t lost_node_pauses = 16;
 
+/// It waits a quarter of that for the end of another connection's queue.
+constexpr uint64_t lost_owner_pauses = 8;
+
+/// So many exclusive queues are deleted at a time, and share their syncs.
+constexpr size_t releases_max = 64;
+
 /// Returns the arguments to store. Like RabbitMQ, it ignores unknown ones.
 result<json::object> known_arguments(std::string_view table) {
   auto given = actors::table_to_json(table);
@@ -103,8 +109,7 @@ outcome<> declarations::compare(const actors::route_target& x,
   return {};
 }
 
-/// Any right on channels or queues of the namespace is enough.
-outcome<> declarations::check_exclusive() {
+outcome<> declarations::check_exclusive(bool takes_name) {
   if (exclusive_.size() >= exclusive_queues_max)
     std::erase_if(exclusive_, [this](const std::string& name) {
       return !routes().queue(client_.space, name);
@@ -114,14 +119,7 @@ outcome<> declarations::check_exclusive() {
                    "a connection may have "
                      + std::to_string(exclusive_queues_max)
                      + " exclusive queues"};
-  const auto& caller = *client_.caller();
-  for (const auto& rule : caller.rights().rules_of(caller.who(), client_.space))
-    for (const auto& x : rule.resources)
-      if (x.starts_with("channels") || x.starts_with("queues")
-          || x.starts_with('*'))
-        return {};
-  return client_.check(
-    {"create", queue_kind.group, queue_kind.plural, "", client_.space});
+  return client_.check_own_queue(takes_name);
 }
 
 declarations::planned declarations::plan_queue(const method& x,
@@ -129,8 +127,8 @@ declarations::planned declarations::plan_queue(const method& x,
                                                const json::object& arguments) {
   if (routes().queue(client_.space, name))
     return {};
-  if (auto ok
-      = x.exclusive ? check_exclusive() : check(queue_kind, name, "create");
+  if (auto ok = x.exclusive ? check_exclusive(!x.queue.empty())
+                            : check(queue_kind, name, "create");
       !ok)
     return ok.error();
   json::object document;
@@ -152,18 +150,28 @@ declarations::planned declarations::plan_queue(const method& x,
   return creation(queue_kind, name, std::move(document));
 }
 
-/// A client that has lost its node need not wait until the lease has ended.
+/// A client that connects again may find the queue of its old connection or of
+/// its lost node. It need not wait for the lease of that node.
 task<outcome<>> declarations::remove_if_lost(target_ptr queue) {
   auto& hub = client_.hub();
   if (!queue || queue->node() == 0)
     co_return outcome<>{};
-  for (uint64_t i = 0; i < lost_node_pauses && hub.is_away(queue->node()); ++i)
+  for (uint64_t i = 0; i < lost_node_pauses && routes().newest(*queue); ++i) {
+    auto is_there
+      = queue->node() == hub.node()
+        || co_await client_.bus().asks().ask(hub.proxy, actors::atom::call_v,
+                                             actors::queue_request{queue});
+    auto is_locked
+      = !queue->queue.value().connection.empty() && !client_.owns(*queue);
+    if (is_there && (!is_locked || i >= lost_owner_pauses))
+      break;
     co_await session::pause(i);
+  }
   if (!hub.has_ended(*queue) && !hub.is_away(queue->node()))
     co_return outcome<>{};
   auto ok = queue->queue.value().connection.empty()
               ? check(queue_kind, queue->spec().name, "create")
-              : check_exclusive();
+              : check_exclusive(true);
   co_return ok ? co_await remove_only(queue) : ok;
 }
 
@@ -233,15 +241,26 @@ task<outcome<uint64_t>> declarations::empty_queue(const method& x) {
 }
 
 task<> declarations::release_queues() {
-  for (const auto& name : std::exchange(exclusive_, {}))
-    for (uint64_t tries = 0;; ++tries) {
-      auto found = routes().queue(client_.space, name);
-      if (!found || !client_.owns(*found) || co_await remove(found))
+  while (!exclusive_.empty() && releases_ < releases_max) {
+    ++releases_;
+    spawn(client_.bus().context(), release_some(), client_.shared_from_this());
+  }
+  return client_.progress.wait_for([this] { return releases_ == 0; });
+}
+
+/// If the node stops, the rest end with it.
+task<> declarations::release_some() {
+  while (!exclusive_.empty()) {
+    auto found = routes().queue(client_.space,
+                                exclusive_.extract(exclusive_.begin()).value());
+    for (uint64_t tries = 0; found && client_.owns(*found); ++tries) {
+      if (co_await remove(found) || client_.shared().draining)
         break;
-      if (client_.shared().draining)
-        co_return; // They end with the node.
       co_await session::pause(tries);
     }
+  }
+  --releases_;
+  client_.progress.notify();
 }
 
 } // namespace eventd::runtime::amqp

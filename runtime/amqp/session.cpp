@@ -81,6 +81,37 @@ outcome<> session::check(const access::action& what) {
   return {};
 }
 
+outcome<> session::check_own_queue(bool takes_name) {
+  auto is_ours = [](const std::string& x) {
+    return x.starts_with("channels") || x.starts_with("queues")
+           || x.starts_with('*');
+  };
+  auto is_enough = [&](const std::string& verb) {
+    return !takes_name || verb == "create" || verb == "*";
+  };
+  for (const auto& x : caller_->rights().rules_of(caller_->who(), space))
+    if (std::ranges::any_of(x.resources, is_ours)
+        && std::ranges::any_of(x.verbs, is_enough))
+      return {};
+  return check({"create", actors::queue_kind.group, "queues", "", space});
+}
+
+outcome<> session::check_consumer(const actors::route_target& queue) {
+  auto now = caller_->is_checked() ? hub().routes.newest(queue) : nullptr;
+  if (!now)
+    return {};
+  if (!owns(*now))
+    return check(action_on(*now, "create", "consumers"));
+  std::string_view last;
+  for (const auto& x : now->spec().bindings)
+    if (std::exchange(last, x.exchange) != x.exchange)
+      if (auto ok = check(access::on_events(
+            "watch", space + '/' + actors::object_name_for(x.exchange)));
+          !ok)
+        return ok;
+  return {};
+}
+
 std::string session::title(std::string_view kind, std::string_view name) const {
   return std::string{kind} + " '" + std::string{name} + "' in vhost '"
          + virtual_host + "'";

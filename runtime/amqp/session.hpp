@@ -109,6 +109,15 @@ public:
 
   outcome<> check(const access::action& what);
 
+  /// A queue of the client's own needs only some right on the channels or
+  /// queues of the namespace. To take a name from others, that must be a
+  /// `create`.
+  outcome<> check_own_queue(bool takes_name);
+
+  /// Checks that the client may take the messages of a queue. For one of its
+  /// own, that is the right to watch the exchanges.
+  outcome<> check_consumer(const actors::route_target& queue);
+
   /// "queue 'jobs' in vhost '/'"
   std::string title(std::string_view kind, std::string_view name) const;
 

@@ -27,9 +27,6 @@ exchange_spec exchange_in(strict_reader& own, std::string_view object_name) {
   exchange_spec made;
   const auto* type = std::ranges::find(
     exchange_types, own.string(exchange_key("type")).value_or(""));
-  if (type == exchange_types.end())
-    own.refuse(exchange_key("type"),
-               "must be direct, fanout, topic or headers");
   made.type = static_cast<exchange_type>(type - exchange_types.begin());
   made.name = read_short_string(own, exchange_key("name"))
                 .value_or(std::string{object_name});
@@ -52,6 +49,10 @@ exchange_spec exchange_in(strict_reader& own, std::string_view object_name) {
   else
     own.refuse(all.error());
   own.done();
+  // Last, so that a key with a typing error is named first.
+  if (type == exchange_types.end())
+    own.refuse(exchange_key("type"),
+               "must be direct, fanout, topic or headers");
   return made;
 }
 
