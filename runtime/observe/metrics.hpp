@@ -18,6 +18,7 @@
 #include <openssl/types.h>
 
 #include "actors/protocol/messages.hpp"
+#include "actors/protocol/queues.hpp"
 #include "actors/protocol/sources.hpp"
 #include "actors/protocol/stats.hpp"
 
@@ -27,6 +28,7 @@ namespace eventd::runtime {
 /// "other". Released versions have named as many subscriptions and sources.
 inline constexpr size_t metric_subscriptions_max = 1'000;
 inline constexpr size_t metric_sources_max = 1'000;
+inline constexpr size_t metric_queues_max = 500;
 inline constexpr size_t metric_engines_max = 250; ///< Each object is one.
 inline constexpr size_t metric_quotas_max = 150;  ///< Each limit is one.
 
@@ -120,6 +122,10 @@ struct cluster_figures {
 /// When certificates expire, in seconds since 1970, by what they are used for.
 using certificate_ends = std::map<std::string, int64_t>;
 
+struct named_queue : actors::queue_report {
+  std::string name; ///< "shop/jobs"
+};
+
 /// All that one scrape shows.
 struct metrics_input {
   std::string_view version;
@@ -145,6 +151,7 @@ struct metrics_input {
   std::vector<actors::shard_status> replicas = {}; ///< Those of this node.
   std::optional<disk_figures> disk = {};
   certificate_ends certificates = {};
+  std::vector<named_queue> queues = {};
 };
 
 /// The figures in Prometheus' text format 0.0.4. Pure.

@@ -122,6 +122,10 @@ uint64_t failed_in(const actors::subscription_status& x) {
   return x.failed + x.failed_lacking;
 }
 
+uint64_t waited_s(int64_t since_ms, int64_t wall_ms) {
+  return since_ms > 0 && since_ms < wall_ms ? (wall_ms - since_ms) / 1'000 : 0;
+}
+
 void backlog_metrics(metric_rows<actors::subscription_status>& rows,
                      int64_t wall_ms) {
   rows.write("eventd_subscription_pending_events",
@@ -133,11 +137,7 @@ void backlog_metrics(metric_rows<actors::subscription_status>& rows,
   rows.write(
     "eventd_subscription_oldest_waiting_seconds",
     "Age of the oldest event that is not finished; 0 if there is none.",
-    [wall_ms](const auto& x) -> uint64_t {
-      auto since_ms = x.oldest.since_ms;
-      return since_ms > 0 && since_ms < wall_ms ? (wall_ms - since_ms) / 1'000
-                                                : 0;
-    });
+    [wall_ms](const auto& x) { return waited_s(x.oldest.since_ms, wall_ms); });
   rows.write_label(
     "eventd_subscription_waiting_reason", "Why that event waits.", "reason",
     [](const auto& x) { return words_of(x.oldest.reason).name; });
@@ -186,6 +186,43 @@ size_t subscription_metrics(metrics_page& out,
   rows.write("eventd_subscription_skipped_total",
              "Events that retention removed before they were delivered.",
              &status::skipped);
+  return rows.left_out();
+}
+
+size_t queue_metrics(metrics_page& out, const std::vector<named_queue>& all,
+                     int64_t wall_ms) {
+  using queue = named_queue;
+  auto age_s
+    = [wall_ms](const queue& x) { return waited_s(x.since_ms, wall_ms); };
+  auto rank = [&](const queue& x) {
+    return std::tuple{age_s(x) >= 60, std::bit_width(x.ready >> 10U),
+                      x.dropped + x.refused > 0};
+  };
+  auto labels = [](const queue& x) { return text_label("queue", x.name); };
+  metric_rows rows{out,  all,    metric_queues_max,
+                   rank, labels, text_label("queue", other_label)};
+  rows.write("eventd_queue_ready_messages",
+             "Messages that wait for a consumer.", &queue::ready);
+  rows.write("eventd_queue_unacknowledged_messages",
+             "Messages that are delivered, and not acknowledged.",
+             &queue::open);
+  rows.write("eventd_queue_consumers", "Consumers on all nodes.",
+             &queue::consumers);
+  rows.write("eventd_queue_oldest_waiting_seconds",
+             "Age of the oldest message that is not done; 0 if there is none.",
+             age_s);
+  rows.write_label("eventd_queue_waiting_reason", "Why that message waits.",
+                   "reason", [](const queue& x) { return x.reason; });
+  rows.write("eventd_queue_delivered_total", "Deliveries since it was started.",
+             &queue::delivered);
+  rows.write("eventd_queue_acknowledged_total",
+             "Messages acknowledged since it was started.", &queue::acked);
+  rows.write("eventd_queue_dead_lettered_total",
+             "Dead messages that were passed on.", &queue::dead_lettered);
+  rows.write("eventd_queue_dropped_total",
+             "Dead messages that no queue has taken.", &queue::dropped);
+  rows.write("eventd_queue_refused_total",
+             "Messages that found the queue full.", &queue::refused);
   return rows.left_out();
 }
 
@@ -284,6 +321,7 @@ void write_object_metrics(metrics_page& out, const metrics_input& x) {
   const std::pair<const char*, size_t> left_out[]{
     {"channels", channel_metrics(out, x.channels)},
     {"subscriptions", subscription_metrics(out, x.subscriptions, x.wall_ms)},
+    {"queues", queue_metrics(out, x.queues, x.wall_ms)},
     {"sources", source_metrics(out, x.sources)},
     {"engines", engine_metrics(out, objects.engines)},
     {"quotas", quota_metrics(out, objects.quotas)}};

@@ -1,6 +1,9 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <algorithm>
+
+#include "actors/queue/hub.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/observe/metrics.hpp"
 #include "runtime/rest/routes.hpp"
@@ -29,6 +32,51 @@ task<> answer_health(http_session& session, result<void> health) {
 /// How long a scrape waits for one actor.
 constexpr uint64_t scrape_patience_s = 2;
 
+/// Returns the queues among these that run on this node.
+std::vector<actors::target_ptr> local_queues(const actors::queue_hub& hub,
+                                             const actors::object_list& all) {
+  std::vector<actors::target_ptr> made;
+  for (const auto& object : all.objects)
+    if (auto x = actors::read_target(object);
+        x
+        && hub.node()
+             == (x->node() != 0 ? x->node() : hub.wiring.map->owner(x->shard)))
+      made.push_back(std::move(x));
+  return made;
+}
+
+task<bool> ask_queues(bus& on, metrics_input& out) {
+  const auto& wiring = on.shared().wiring;
+  // The store would keep a node waiting that has not loaded its objects.
+  auto kinds = out.stats.objects.get().kinds;
+  if (std::ranges::count(kinds, actors::queue_kind.name,
+                         &actors::kind_count::kind)
+      == 0)
+    co_return true;
+  actors::object_query query{&actors::queue_kind, "", "", false};
+  auto all = co_await on.asks().wait_for(scrape_patience_s, wiring.store,
+                                         actors::atom::find_v, query);
+  if (!all)
+    co_return false;
+  std::vector<actors::target_ptr> own;
+  std::function<void()> work
+    = [&] { own = local_queues(*wiring.queues, *all); };
+  constexpr size_t parse_steps = 1'000;
+  co_await on.compute(all->objects.size() * parse_steps, work);
+  for (const auto& x : own) {
+    actors::queue_request what{x};
+    auto answer = co_await on.asks().wait_for(
+      scrape_patience_s, wiring.queues->proxy, actors::atom::call_v, what);
+    if (answer)
+      out.queues.push_back(
+        {std::move(answer->report),
+         x->namespace_name + '/' + std::string{x->object->name()}});
+    else if (!can_be_found_later(answer.error()))
+      co_return false;
+  }
+  co_return true;
+}
+
 /// Asks only actors of this node, so it needs no majority. It stops at the
 /// first that does not answer, which must not hide the other figures.
 task<bool> ask_for_metrics(http_session& session, metrics_input& out) {
@@ -54,7 +102,7 @@ task<bool> ask_for_metrics(http_session& session, metrics_input& out) {
   if (!sources)
     co_return false;
   out.sources = std::move(*sources);
-  co_return true;
+  co_return co_await ask_queues(session.bus(), out);
 }
 
 } // namespace

@@ -78,6 +78,8 @@ async function createTrouble(admin) {
   await subscribe(admin, 'copies', admin.url('/npm/copy'));
   await subscribe(admin, 'fails', admin.url('/npm/missing'));
   await subscribe(admin, 'unready', admin.url('/npm/copy'), 'missing');
+  await admin.create('Queue', 'q', { spec: {} });
+  await subscribe(admin, 'fills', admin.url('/npm/queues/q'));
   await admin.create('ResourceQuota', 'q', { spec: { hard: { 'count/channels.messaging.knative.dev': 2 } } });
   await admin.create('PingSource', 'p', { spec: { schedule: '* * * * * *', sink: { ref: channelRef('c') } } });
 }

@@ -167,6 +167,22 @@ TEST_CASE("requests are counted by route, verb and status",
   CHECK(line(page, name + "\"409\"}").ends_with(" 1"));
 }
 
+TEST_CASE("of many queues, a page names those whose messages wait long",
+          "[observe][metrics]") {
+  publish_stats publishes;
+  actors::node_stats stats;
+  metrics_input input{"1", publishes, stats};
+  input.wall_ms = 100'000;
+  for (int i = 0; i < 600; ++i)
+    input.queues.push_back({{.ready = 2}, std::to_string(i)});
+  input.queues.back().since_ms = 10'000;
+  auto page = render_metrics(input);
+  CHECK(line(page, "eventd_queue_oldest_waiting_seconds{queue=\"599\"")
+          .ends_with(" 90"));
+  CHECK(line(page, "eventd_queue_ready_messages{queue=\"other\"")
+          .ends_with(" 200"));
+}
+
 TEST_CASE("a page has a bound on its series, and names those in trouble",
           "[observe][metrics]") {
   publish_stats publishes;

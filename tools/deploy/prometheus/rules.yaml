@@ -122,6 +122,26 @@ groups:
         unfinished events, the oldest for {{ humanizeDuration $value }}:
         {{- range query (printf "count by (reason) (eventd_subscription_waiting_reason%s)" $own) }}
         {{ .Labels.reason }}{{ end }}. Its status.eventd.oldestWaiting says more.
+  - alert: EventdMessagesWait
+    expr: max by (job, queue) (eventd_queue_oldest_waiting_seconds) > 300
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        {{ $own := printf "{job=%q,queue=%q}" $labels.job $labels.queue -}}
+        The oldest message of the queue {{ $labels.queue }} has waited for
+        {{ humanizeDuration $value }}:
+        {{- range query (printf "count by (reason) (eventd_queue_waiting_reason%s)" $own) }}
+        {{ .Labels.reason }}{{ end }}. Its status.eventd.oldestWaiting says more.
+  - alert: EventdQueueFull
+    expr: >-
+      sum by (job, queue)
+      (increase(eventd_queue_refused_total{queue!="other"}[15m])) > 0
+    labels: {severity: warning}
+    annotations:
+      summary: >-
+        The queue {{ $labels.queue }} has refused messages. Add consumers, or
+        raise its limit.
   - alert: EventdFilterFails
     expr: >-
       sum by (job, subscription) (increase(

@@ -187,6 +187,30 @@ tests:
           status.eventd.oldestWaiting says more.
 - interval: 1m
   input_series:
+  - {series: 'eventd_queue_oldest_waiting_seconds{job="eventd",instance="a",queue="shop/bad"}', values: 0+60x40}
+  - {series: 'eventd_queue_waiting_reason{job="eventd",instance="a",queue="shop/bad",reason="NoConsumers"}', values: 1x40}
+  - {series: 'eventd_queue_oldest_waiting_seconds{job="eventd",instance="a",queue="shop/good"}', values: 20x27 900 900 900 900 0x10}
+  - {series: 'eventd_queue_refused_total{job="eventd",instance="a",queue="shop/bad"}', values: 0x25 1x15}
+  - {series: 'eventd_queue_refused_total{job="eventd",instance="a",queue="shop/good"}', values: 0 7x40}
+  alert_rule_test:
+  - alertname: EventdMessagesWait
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, queue: shop/bad}
+      exp_annotations:
+        summary: >-
+          The oldest message of the queue shop/bad has waited for 30m 0s:
+          NoConsumers. Its status.eventd.oldestWaiting says more.
+  - alertname: EventdQueueFull
+    eval_time: 30m
+    exp_alerts:
+    - exp_labels: {severity: warning, job: eventd, queue: shop/bad}
+      exp_annotations:
+        summary: >-
+          The queue shop/bad has refused messages. Add consumers, or raise its
+          limit.
+- interval: 1m
+  input_series:
   - {series: 'eventd_subscription_filter_errors_total{job="eventd",instance="a",subscription="shop/bad"}', values: 0x25 1x15}
   - {series: 'eventd_subscription_filter_errors_total{job="eventd",instance="a",subscription="shop/good"}', values: 0 7x40}
   alert_rule_test:
