@@ -14,8 +14,10 @@
 #include <boost/uuid/uuid_io.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/kind/queues/queues.hpp"
 #include "actors/object/document.hpp"
 #include "actors/protocol/inquiry.hpp"
+#include "actors/registry/registry.hpp"
 #include "actors/subscription/cursor.hpp"
 #include "runtime/backup/salvage.hpp"
 #include "runtime/net/clock.hpp"
@@ -133,8 +135,12 @@ private:
     if (id.value == 0)
       return;
     epochs_[id].value = actors::number_at(x, "status.eventd.epoch");
-    names_.insert(space + (key.starts_with("brokers.") ? "brokers/" : "")
-                  + text("metadata.name"));
+    auto log = space + storage::log_prefix_of(key) + text("metadata.name");
+    names_.insert(log);
+    // A queue and an exchange have a cursor in their own log.
+    if (key.starts_with("queues.")
+        || !actors::annotation_of(x, actors::exchange_key("type")).empty())
+      subscribers_[log].push_back(text("metadata.uid"));
     if (auto engine = text("status.eventd.engine");
         engine == "kafka" || engine == "jetstream")
       in_engines_.insert(id);
@@ -148,12 +154,10 @@ private:
       row.namespace_name = storage::salvaged_namespace;
       row.name = "channel-" + std::to_string(row.id.value);
     }
-    auto is_broker = row.name.starts_with("brokers/");
+    const auto& kind
+      = *actors::named_by(actors::kind_role::log, label(row)).kind;
     auto name = row.name.substr(row.name.find('/') + 1);
-    std::string group
-      = is_broker ? "eventing.knative.dev" : "messaging.knative.dev";
-    object made{{"apiVersion", group + "/v1"},
-                {"kind", is_broker ? "Broker" : "Channel"}};
+    object made{{"apiVersion", kind.api_version()}, {"kind", kind.name}};
     made["metadata"] = object{
       {"name", name},
       {"namespace", row.namespace_name},
@@ -167,8 +171,7 @@ private:
                {"id", row.id.value},
                {"shard", shard},
                {"opened", true}};
-    objects_[(is_broker ? "brokers." : "channels.") + group + '/'
-             + row.namespace_name + '/' + name]
+    objects_[kind.key_prefix() + row.namespace_name + '/' + name]
       = {std::make_shared<const std::string>(boost::json::serialize(made)), {}};
     spdlog::warn("salvage: the channel {} has lost its object, and gets one "
                  "that keeps events for ten years; apply its manifest again",
@@ -183,7 +186,7 @@ private:
     first.epoch = row.epoch;
     for (const auto& uid : subscribers_[label(row)])
       if (shard.cursors.insert({uid, {uid, row.id, encode(first)}}).second)
-        spdlog::warn("salvage: the subscription with the uid {} has lost its "
+        spdlog::warn("salvage: the object with the uid {} has lost its "
                      "place in {}, and gets all events again",
                      uid, label(row));
   }

@@ -166,8 +166,7 @@ private:
       auto& row = found->second.row;
       auto path = key.substr(key.find('/') + 1);
       row.namespace_name = path.substr(0, path.find('/'));
-      row.name = (key.starts_with("brokers.") ? "brokers/" : "")
-                 + path.substr(path.find('/') + 1);
+      row.name = log_prefix_of(key) + path.substr(path.find('/') + 1);
     }
   }
 
@@ -195,6 +194,11 @@ private:
 };
 
 } // namespace
+
+std::string log_prefix_of(const std::string& key) {
+  auto plural = key.substr(0, key.find('.'));
+  return plural == "brokers" || plural == "queues" ? plural + '/' : "";
+}
 
 std::string rescued_channel::lost(log_offset first, log_offset end) const {
   std::string text;

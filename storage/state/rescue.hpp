@@ -77,4 +77,8 @@ result<std::unique_ptr<database>>
 write_rescued(remains& from, const std::vector<rescued_shard>& shards,
               const std::string& path);
 
+/// Returns what the name of a log begins with, such as "queues/", for the key
+/// of its object.
+std::string log_prefix_of(const std::string& key);
+
 } // namespace eventd::storage
