@@ -140,6 +140,10 @@ failure no_such_channel(const std::string& key) {
   auto log = named_by(kind_role::log, key);
   if (!log.kind)
     return {ec::not_found, "there is no channel " + key};
+  if (log.kind->name == "Queue")
+    return {ec::not_found,
+            "there is no log " + key
+              + ": the queue does not exist, or is transient or exclusive"};
   return {ec::not_found, "there is no " + log.kind->singular() + ' '
                            + std::string{log.namespace_name} + '/'
                            + std::string{log.name}};

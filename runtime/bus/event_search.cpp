@@ -193,4 +193,42 @@ task<caused_events> event_search::caused_by(std::string channel,
   co_return made;
 }
 
+task<caused_events> event_search::copy_of(std::string channel,
+                                          const found_event& original,
+                                          bool may_be_late,
+                                          const copy_test& fits) const {
+  if (is_over())
+    co_return caused_events{{}, "the search has taken too long"};
+  auto log = co_await on.find_log(channel, std::nullopt);
+  if (!log)
+    co_return caused_events{{}, log.error().detail};
+  auto since = original.event.stored_at.value;
+  position begin{position::kind::time, since - std::min(since, clock_slack_ms)};
+  auto from = co_await on.find_offset(log->key, log->status, begin);
+  if (!from)
+    co_return caused_events{{}, from.error().detail};
+  caused_events made;
+  auto end = std::min(log->status.end, *from + effect_events_max);
+  if (end < log->status.end)
+    made.doubt = "the search ends at offset " + std::to_string(end.value);
+  if (*from <= log->status.earliest && from->value > 0)
+    made.doubt = "retention has removed events of that time";
+  auto wanted = original.event[0];
+  auto is_past = false;
+  event_visitor look = [&](const event_batch& x, size_t i) {
+    is_past = !may_be_late && x.stored_at.value > since + clock_slack_ms;
+    if (auto event = x[i]; made.found.empty() && event.id() == wanted.id()
+                           && event.source() == wanted.source() && fits(event))
+      made = {{keep_found(*log, x, i)}, ""};
+  };
+  for (auto at = *from; at < end && made.found.empty() && !is_past;
+       at = at + first_step_events) {
+    auto ok = co_await visit_events(
+      *this, *log, at, std::min(at + first_step_events, end), look);
+    if (!ok && made.found.empty())
+      co_return caused_events{{}, ok.error().detail};
+  }
+  co_return made;
+}
+
 } // namespace eventd::runtime

@@ -48,6 +48,14 @@ struct event_search {
   /// stored.
   task<caused_events> caused_by(std::string channel, const found_event& cause,
                                 size_t limit) const;
+
+  using copy_test = std::function<bool(const event_view&)>;
+
+  /// Returns the first event with the source and id of `original` that `fits`.
+  /// It reads what was stored at about the same time, and if it `may_be_late`,
+  /// also what came after that.
+  task<caused_events> copy_of(std::string channel, const found_event& original,
+                              bool may_be_late, const copy_test& fits) const;
 };
 
 } // namespace eventd::runtime

@@ -18,6 +18,7 @@
 #include "actors/text/utf8.hpp"
 #include "runtime/bus/event_search.hpp"
 #include "runtime/bus/inquiries.hpp"
+#include "runtime/bus/queue_trace.hpp"
 #include "storage/model/calendar.hpp"
 
 namespace eventd::runtime {
@@ -149,15 +150,30 @@ private:
     for (auto& follower : *followers)
       if (!is_over())
         co_await ask(follower, x);
+    auto queues = co_await queues_of(bus_, x);
+    if (!queues)
+      co_return queues.error();
+    // Not even their names are shown: who knows that of a reply queue can
+    // publish to it.
+    auto hidden = std::erase_if(*queues, [this](const traced_queue& y) {
+      return !reader_.may_read(y.target->log_key);
+    });
+    fates_ += queues->size();
     origin from{x, depth};
     boost::json::array all;
     for (const auto& follower : *followers) {
       auto fate = co_await fate_in(follower, from);
       all.push_back(std::move(fate));
     }
+    for (const auto& queue : *queues) {
+      auto fate = co_await fate_in(queue, from);
+      all.push_back(std::move(fate));
+    }
     boost::json::object made;
     made["event"] = traced_event(x);
     made["subscriptions"] = std::move(all);
+    if (hidden > 0)
+      made["hiddenQueues"] = hidden;
     co_return made;
   }
 
@@ -212,6 +228,33 @@ private:
     co_return made;
   }
 
+  task<boost::json::object> fate_in(const traced_queue& x, const origin& from) {
+    auto fate = co_await fate_in_queue(search_, x, from.at, reader_.may_read);
+    boost::json::object made;
+    made["name"] = x.target->object->name();
+    made["kind"] = x.target->object->kind->name;
+    made["state"] = fate.state;
+    made["detail"] = fate.detail;
+    if (fate.offset)
+      made["offset"] = *fate.offset;
+    boost::json::array steps;
+    auto doubt = fate.dead_letter.doubt;
+    for (const auto& letter : fate.dead_letter.found)
+      if (auto ok = co_await add_step(letter, "dead-letter", from, steps); !ok)
+        doubt = ok.error().detail;
+    if (!doubt.empty())
+      steps.push_back(unknown_step("dead-letter", fate.dead_letter_log, doubt));
+    if (!steps.empty())
+      made["next"] = std::move(steps);
+    co_return made;
+  }
+
+  static boost::json::object unknown_step(std::string_view via,
+                                          const std::string& log,
+                                          const std::string& why) {
+    return {{"via", via}, {"target", log}, {"unknown", why}};
+  }
+
   task<boost::json::array> next_steps(const std::string& subscription,
                                       const actors::inquiry_answer& answer,
                                       origin& from) {
@@ -233,8 +276,7 @@ private:
       co_return steps;
     auto ok = co_await follow(subscription, via, log, from, steps);
     if (!ok)
-      steps.push_back(boost::json::object{
-        {"via", via}, {"target", log}, {"unknown", ok.error().detail}});
+      steps.push_back(unknown_step(via, log, ok.error().detail));
     co_return steps;
   }
 
@@ -257,22 +299,29 @@ private:
                != subscription
           || (via == "dead-letter" && !event.find("knativeerrordest")))
         continue;
-      if (events_ >= traced_events_max || from.depth >= trace_depth_max
-          || fates_ >= traced_fates_max || is_over())
-        co_return failure{
-          ec::overloaded,
-          "the trace ends here, because it is too large or too slow"};
-      auto node = co_await node_of(x, from.depth + 1);
-      if (!node)
-        co_return node.error();
-      (*node)["via"] = via;
-      steps.push_back(std::move(*node));
+      if (auto ok = co_await add_step(x, via, from, steps); !ok)
+        co_return ok;
     }
     if (steps.empty() && !caused.doubt.empty())
       co_return failure{ec::not_found, caused.doubt};
     if (steps.empty() && via != "reply")
       co_return failure{ec::not_found, "the event is not there; the "
                                        "destination may have been another one"};
+    co_return result<void>{};
+  }
+
+  task<result<void>> add_step(const found_event& x, std::string_view via,
+                              const origin& from, boost::json::array& steps) {
+    if (events_ >= traced_events_max || from.depth >= trace_depth_max
+        || fates_ >= traced_fates_max || is_over())
+      co_return failure{
+        ec::overloaded,
+        "the trace ends here, because it is too large or too slow"};
+    auto node = co_await node_of(x, from.depth + 1);
+    if (!node)
+      co_return node.error();
+    (*node)["via"] = via;
+    steps.push_back(std::move(*node));
     co_return result<void>{};
   }
 

@@ -29,11 +29,20 @@ result<url> parse_url(std::string_view text) {
              parsed->target, parsed->is_tls};
 }
 
-constexpr std::string_view brokers = "brokers/";
+namespace {
+
+/// Returns the length of the kind in front of a log's name; 0 for a channel.
+size_t kind_length(std::string_view name) {
+  return name.starts_with("brokers/") || name.starts_with("queues/")
+           ? name.find('/') + 1
+           : 0;
+}
+
+} // namespace
 
 std::string channel_name::events_path() const {
-  return "/v1/namespaces/" + ns
-         + (name.starts_with(brokers) ? "/" : "/channels/") + name + "/events";
+  return "/v1/namespaces/" + ns + (kind_length(name) > 0 ? "/" : "/channels/")
+         + name + "/events";
 }
 
 result<channel_name> parse_channel(std::string_view text) {
@@ -53,8 +62,7 @@ result<channel_name> parse_channel(std::string_view text) {
       x.name.erase(0, kind.size());
   if (!is_label(x.ns))
     return refuse("is not a channel: its namespace " + std::string{label_rule});
-  if (!is_label(
-        x.name.substr(x.name.starts_with(brokers) ? brokers.size() : 0)))
+  if (!is_label(x.name.substr(kind_length(x.name))))
     return refuse("is not a channel: its name " + std::string{label_rule});
   return x;
 }

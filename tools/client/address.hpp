@@ -49,7 +49,7 @@ struct url {
 result<url> parse_url(std::string_view text);
 
 /// A channel as the command line names it: NAMESPACE/NAME.
-/// The name of a Broker begins with "brokers/".
+/// The name of a Broker begins with "brokers/", that of a Queue with "queues/".
 struct channel_name {
   std::string ns;
   std::string name;

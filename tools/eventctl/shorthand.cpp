@@ -37,6 +37,7 @@ constexpr auto sink_prefixes = std::to_array<sink_prefix>({
   {"imc", "messaging.knative.dev/v1", "InMemoryChannel"},
   {"broker", "eventing.knative.dev/v1", "Broker"},
   {"group", "eventd.dev/v1", "Group"},
+  {"queue", "eventd.dev/v1", "Queue"},
   {"sequence", "flows.knative.dev/v1", "Sequence"},
   {"parallel", "flows.knative.dev/v1", "Parallel"},
   {"service", "v1", "Service"},
@@ -95,7 +96,7 @@ result<json::object> parse_reference(const std::string& text) {
   auto found = std::ranges::find(sink_prefixes, word, &sink_prefix::word);
   if (colon == text.npos || found == sink_prefixes.end())
     return is_not(text, "KIND:NAME, with one of the kinds channel, imc, "
-                        "broker, group, sequence, parallel and service");
+                        "broker, group, queue, sequence, parallel and service");
   auto rest = text.substr(colon + 1);
   colon = rest.find(':');
   auto name = rest.substr(0, colon);

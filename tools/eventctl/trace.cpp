@@ -36,10 +36,10 @@ std::string phrase(const std::string& before, const json::value& x,
 
 std::string state_text(const json::value& follower, bool colors) {
   auto state = phrase("", follower, "state");
-  auto color = state == "delivered"  ? "\033[32m"
-               : state == "failed"   ? "\033[31m"
-               : state == "retrying" ? "\033[33m"
-                                     : nullptr;
+  auto color = state == "delivered" || state == "done"         ? "\033[32m"
+               : state == "failed" || state == "dead-lettered" ? "\033[31m"
+               : state == "retrying"                           ? "\033[33m"
+                                                               : nullptr;
   return colors && color != nullptr ? color + state + "\033[0m" : state;
 }
 
@@ -68,7 +68,7 @@ branch follower_branch(const json::value& x, const std::string& identity,
                                  : phrase("", x, "attempts", " attempts")
                                      + phrase(", the last at ", x, "at");
   branch out{phrase("", x, "kind", " ") + phrase("", x, "name") + ": "
-               + state_text(x, colors),
+               + state_text(x, colors) + phrase(", offset ", x, "offset"),
              {phrase("", x, "detail"),
               is_filtered ? "" : phrase("subscriber: ", x, "subscriber"), tried,
               phrase("error: ", x, "error"), phrase("answer: ", x, "answer")}};
@@ -91,9 +91,13 @@ branch event_branch(const json::value& node, const std::string& before,
   const auto& x = *event;
   auto identity = identity_of(x);
   auto is_broker = text_at(x, {"resource"}) == "brokers";
+  auto is_queue = text_at(x, {"resource"}) == "queues";
   branch out{
-    (is_broker ? "Broker " : "Channel ") + phrase("", x, "namespace", "/")
-      + phrase("", x, "channel") + phrase(", partition ", x, "partition")
+    (is_broker  ? "Broker "
+     : is_queue ? "Queue "
+                : "Channel ")
+      + phrase("", x, "namespace", "/") + phrase("", x, "channel")
+      + phrase(", partition ", x, "partition")
       + phrase(", offset ", x, "offset"),
     {identity == before ? "" : identity, phrase("stored at ", x, "storedAt")}};
   // In a step, the tree already shows the cause.
@@ -103,6 +107,8 @@ branch event_branch(const json::value& node, const std::string& before,
                         + phrase("", *cause, "subscription"));
   for (const auto& follower : array_at(node, {"subscriptions"}))
     out.children.push_back(follower_branch(follower, identity, colors));
+  out.notes.push_back(
+    phrase("queues that you may not read: ", node, "hiddenQueues"));
   if (out.children.empty())
     out.notes.emplace_back(is_broker ? "no Triggers" : "no Subscriptions");
   return out;
@@ -162,8 +168,9 @@ void add_trace(tools::command app, const globals& shared) {
   command.footer("Examples:\n  eventctl trace shop/orders --id 4711\n"
                  "  eventctl trace shop/brokers/default --offset 12 -o json");
   command
-    .add_option("CHANNEL", &x->channel,
-                "NAMESPACE/NAME, or NAMESPACE/brokers/NAME")
+    .add_option(
+      "CHANNEL", &x->channel,
+      "NAMESPACE/NAME, NAMESPACE/brokers/NAME or NAMESPACE/queues/NAME")
     .required();
   command
     .add_option("--id", &x->id,
