@@ -21,6 +21,7 @@ import type { Manifest } from './model';
 import { ObjectPage } from './object';
 import { Objects } from './objects';
 import { Overview } from './overview';
+import { Queues } from './queue';
 import {
   can, homeNamespace, isAnonymous, kindById, knowsRights, loadRights, session, signIn,
 } from './session';
@@ -34,6 +35,7 @@ const pages: { id: string; label: string; icon: IconName; Body: FunctionComponen
   { id: 'flow', label: 'Flow', icon: 'flow', Body: Flow },
   { id: 'channels', label: 'Channels', icon: 'log', Body: Channels },
   { id: 'subscriptions', label: 'Subscriptions', icon: 'subscription', Body: Subscriptions },
+  { id: 'queues', label: 'Queues', icon: 'queue', Body: Queues },
   { id: 'groups', label: 'Groups', icon: 'group', Body: Groups },
   { id: 'objects', label: 'Objects', icon: 'objects', Body: Objects },
   { id: 'cluster', label: 'Cluster', icon: 'cluster', Body: Cluster },

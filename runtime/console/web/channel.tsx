@@ -2,12 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { request } from './api';
+import { inputsOf } from './bindings';
 import { Chart } from './chart';
 import { Events } from './events';
 import { bytes, count, perSecond } from './format';
 import { CreateLink, ItemList, columns, storedEvents } from './lists';
-import { historyOf, rateOf, withRole, world } from './live';
-import { type Item, keyOfItem, keyOfLog } from './model';
+import { historyOf, rateOf, world } from './live';
+import { type Item, keyOfItem } from './model';
 import type { View } from './object';
 import { canCall, canOnKind, kindById } from './session';
 import type { Action } from './state';
@@ -17,7 +18,7 @@ import { Ask, Card, Empty, Facts, Field, Forbidden, Tile, type Values } from './
 
 const readersKind = (log: Item) => log.kind.name === 'Broker' ? 'triggers' : 'subscriptions';
 const seesReaders = (log: Item) => canOnKind(log.ns, 'list', kindById(readersKind(log))!);
-const readersOf = (log: Item) => withRole('subscription').filter((x) => keyOfLog(x) === keyOfItem(log));
+const readersOf = (log: Item) => world.items.filter((x) => inputsOf(x).includes(keyOfItem(log)));
 
 /** Uses the binary mode, which stores the data exactly as it was typed. */
 async function publish(log: Item, { data, contentType, ...attributes }: Values) {
@@ -57,10 +58,10 @@ const Summary = ({ item }: { item: Item }) => (
   </div>);
 
 function Readers({ item }: { item: Item }) {
-  const { name, state, subscriber, delivered, lag, failed } = columns;
+  const { name, kind, state, subscriber, delivered, lag, failed } = columns;
   if (!seesReaders(item))
     return <Card><Forbidden right={`list ${readersKind(item)} here`} /></Card>;
-  return <ItemList rows={readersOf(item)} columns={[name, state, subscriber, delivered, lag, failed]} empty={
+  return <ItemList rows={readersOf(item)} columns={[name, kind, state, subscriber, delivered, lag, failed]} empty={
     <Empty icon="subscription" title="Nothing subscribes yet">
       <p>Events wait in the log until retention removes them.</p>
       <CreateLink kind={readersKind(item)} />

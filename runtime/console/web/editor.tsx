@@ -154,6 +154,7 @@ const subscriber = { uri: 'http://127.0.0.1:9101/' };
 const examples: Record<string, object> = {
   subscriptions: { channel, subscriber },
   triggers: { broker: 'my-broker', filters: [{ exact: { type: 'order.paid' } }], subscriber },
+  queues: { bindings: [{ exchange: 'amq.topic', routingKey: 'order.#' }] },
   pingsources: { schedule: '* * * * *', data: '{}', sink: { ref: channel } },
 };
 

@@ -6,13 +6,14 @@
 import dagre from '@dagrejs/dagre';
 import { useMemo } from 'preact/hooks';
 
+import { alternateOf, amqpRef, bindingsOf, deadLettersOf } from './bindings';
 import { variable } from './chart';
 import { compact, count, cut, perSecond, sum } from './format';
 import { scopeAndAge } from './lists';
 import { logs, rateOf, withRole, world } from './live';
 import {
   type Destination, type Item, type Kind, type Tone, keyOf, keyOfItem, keyOfLog, linkTo, logOf, referenceOf,
-  urgency,
+  shownName, urgency,
 } from './model';
 import { FirstSteps } from './overview';
 import { kindByName, session } from './session';
@@ -30,7 +31,7 @@ interface Graph { boxes: Map<string, Box>; arrows: Arrow[] }
 /** Nobody can read a larger graph, and its layout would block the page. */
 const drawnMax = 60;
 const boxHeight = 52;
-const [nameMax, noteMax] = [26, 32];
+const [nameMax, noteMax, keyMax] = [26, 32, 11];
 
 const ruler = document.createElement('canvas').getContext('2d')!;
 
@@ -45,10 +46,10 @@ const widthOf = (x: Box) => 58 + Math.max(measure(cut(x.name, nameMax), '600 13p
 function boxOf(x: Item): Box {
   const { tone, label, detail, tab } = x.health;
   const figure = x.kind.role === 'log' ? perSecond(rateOf(x, 'endOffset'))
-    : x.figures.lag ? `lag ${compact(x.figures.lag)}` : '';
+    : x.figures.lag ? `lag ${compact(x.figures.lag)}` : x.figures.messages ? compact(x.figures.messages) : '';
   return {
-    icon: x.kind.role ?? 'objects', name: x.name, tone, href: linkTo(x, { tab }),
-    longestNote: x.kind.role === 'log' || x.kind.role === 'subscription'
+    icon: x.kind.role ?? 'objects', name: shownName(x), tone, href: linkTo(x, { tab }),
+    longestNote: x.kind.role === 'log' || x.kind.role === 'subscription' || x.kind.role === 'queue'
       ? `${x.kind.name} · ${urgency(x.health) < 2 ? label.replace(/\d/g, '0') : '00000/s'}` : undefined,
     note: [x.kind.name, urgency(x.health) < 2 ? label : figure].filter(Boolean).join(' · '),
     title: `${x.kind.name} ${x.ns}/${x.name}: ${label}. ${detail ?? ''}`,
@@ -58,7 +59,7 @@ function boxOf(x: Item): Box {
 /** Whether the console has listed all that could have this name. All kinds of channel share their names. */
 function hasListed(ns: string, kind: Kind) {
   const namesakes = session.kinds.filter((x) => x.role && keyOf(ns, x.name, '') === keyOf(ns, kind.name, ''));
-  return (kind.role === 'log' || kind.role === 'group') && !world.isCut && !world.error
+  return ['log', 'queue', 'group'].includes(kind.role ?? '') && !world.isCut && !world.error
     && [ns, everywhere].includes(route().ns) && namesakes.every((x) => world.lists.has(x));
 }
 
@@ -74,7 +75,8 @@ function addTarget({ boxes }: Graph, known: Map<string, Item>, ns: string, to: D
   const key = keyOf(ref.namespace || ns, ref.kind, ref.name);
   const kind = kindByName(ref.kind, ref.apiVersion);
   const item = known.get(key) ?? world.others.find((x) => x.kind === kind && keyOfItem(x) === key);
-  const isMissing = kind && hasListed(ref.namespace || ns, kind);
+  // A built-in exchange has no Channel before its first use.
+  const isMissing = kind && !ref.name.startsWith('amq.') && hasListed(ref.namespace || ns, kind);
   boxes.set(key, item ? boxOf(item) : {
     icon: kind?.role ?? 'objects', name: ref.name, isMissing,
     note: isMissing ? `${ref.kind} · Does not exist` : ref.kind, tone: isMissing ? 'bad' : 'idle',
@@ -85,7 +87,7 @@ function addTarget({ boxes }: Graph, known: Map<string, Item>, ns: string, to: D
 
 function graphOf(items: Item[]) {
   const graph: Graph = { boxes: new Map(), arrows: [] };
-  const known = new Map([...logs(), ...withRole('group')].map((x) => [keyOfItem(x), x]));
+  const known = new Map([...logs(), ...withRole('queue'), ...withRole('group')].map((x) => [keyOfItem(x), x]));
   for (const x of items) {
     const from = known.has(keyOfItem(x)) ? keyOfItem(x) : x.object.metadata.uid;
     const { spec } = x.object;
@@ -95,6 +97,14 @@ function graphOf(items: Item[]) {
       (to?.uri || referenceOf(to)) && graph.arrows.push({ from, to: addTarget(graph, known, x.ns, to!), ...more }));
     graph.boxes.set(from, boxOf(x));
     connect(spec?.sink, { rate: rateOf(x, 'events'), tone });
+    const bindings = bindingsOf(x);
+    for (const exchange of [...new Set(bindings.map((y) => y.exchange))].slice(0, drawnMax)) {
+      const own = bindings.filter((y) => y.exchange === exchange);
+      const label = own.length > 1 ? `${own.length} bindings` : cut(own[0].routingKey ?? '', keyMax);
+      graph.arrows.push({ from: addTarget(graph, known, x.ns, { ref: amqpRef(x.ns, exchange) }), to: from, label });
+    }
+    connect(alternateOf(x), { label: 'unrouted' });
+    connect(deadLettersOf(x), { rate: rateOf(x, 'deadLettered'), label: 'dead', tone: !!rateOf(x, 'deadLettered') && 'warn' });
     if (x.kind.role !== 'subscription')
       continue;
     const [delivered, dead, failures] = [rateOf(x, 'delivered'), rateOf(x, 'deadLettered'), rateOf(x, 'attemptsFailed')];
@@ -202,7 +212,7 @@ export function Flow() {
   const { ns, query } = route();
   // An object is also found by its neighbours, so a search shows what is around a name.
   const found = !query.q ? world.items : world.items.filter(({ ns: own, name, object: { spec } }) => isWanted(
-    JSON.stringify([`${own}/${name}`, spec?.channel?.name, spec?.broker, spec?.subscriber, spec?.sink]), query.q));
+    JSON.stringify([`${own}/${name}`, spec?.channel?.name, spec?.broker, spec?.subscriber, spec?.sink, spec?.name, spec?.bindings]), query.q));
   const weight = (x: Item) => 2 * urgency(x.health) + (x.kind.role === 'log' ? 1 : 0);
   const drawn = found.length > drawnMax ? found.toSorted((a, b) => weight(a) - weight(b)).slice(0, drawnMax) : found;
   return (

@@ -5,10 +5,11 @@
 
 import type { ComponentChildren as Children } from 'preact';
 
+import { inputsOf } from './bindings';
 import { Sparkline } from './chart';
 import { bytes, count, moment, perSecond } from './format';
 import { historyOf, rateOf, withRole, world } from './live';
-import { type Item, type Kind, keyOfItem, keyOfLog, linkTo, logOf, urgency } from './model';
+import { type Item, type Kind, keyOfItem, linkTo, logOf, shownName, urgency } from './model';
 import { canOnKind, kindById } from './session';
 import { everywhere, link, route } from './state';
 import { type Column, List } from './table';
@@ -31,10 +32,10 @@ export function CreateLink({ kind: id, isPrimary }: { kind: string; isPrimary?: 
 
 const Name = ({ of }: { of: Item }) => (
   <a class="name" href={linkTo(of)}>
-    {route().ns === everywhere && <span class="muted">{of.ns} / </span>}{of.name}
+    {route().ns === everywhere && <span class="muted">{of.ns} / </span>}{shownName(of)}
   </a>);
 
-const number = (title: string, value: (x: Item) => number | undefined, format = count, look = '') => (
+export const number = (title: string, value: (x: Item) => number | undefined, format = count, look = '') => (
   { title, value, cell: (x: Item) => format(value(x)), look: `number ${look}` });
 
 const rate = (title: string, name: 'endOffset' | 'delivered'): Column<Item> => ({
@@ -54,17 +55,17 @@ export const columns = {
   reads: { title: 'Reads', cell: (x) => <ObjectLink ns={x.ns} to={logOf(x)} />, look: 'extra' },
   subscriber: { title: 'Subscriber', cell: (x) => <Target ns={x.ns} to={x.object.spec?.subscriber} />, look: 'wide extra' },
   delivered: rate('Delivered', 'delivered'),
-  lag: number('Lag', (x) => x.figures.lag),
+  lag: number('Lag', (x) => x.figures.lag ?? x.figures.messages),
   failed: number('Failed', (x) => x.figures.failed),
 } satisfies Record<string, Column<Item>>;
 
 export const ItemList = (props: { rows: Item[]; columns: Column<Item>[]; empty: Children }) => (
   world.error && props.rows.length === 0 ? null : world.isLoaded
     ? <List {...props} keyOf={(x) => x.object.metadata.uid} linkOf={linkTo}
-      textOf={(x) => `${x.ns}/${x.name} ${x.kind.name} ${x.health.label}`} />
+      textOf={(x) => `${x.ns}/${x.name} ${shownName(x)} ${x.kind.name} ${x.health.label}`} />
     : <Loading />);
 
-function RolePage({ title, role, kinds, shown, children }: {
+export function RolePage({ title, role, kinds, shown, children }: {
   title: string; role: Kind['role'] & string; kinds: string[]; shown: Column<Item>[]; children: Children;
 }) {
   const actions = kinds.map((x, i) => <CreateLink kind={x} isPrimary={i === 0} />).reverse();
@@ -79,7 +80,7 @@ function RolePage({ title, role, kinds, shown, children }: {
 
 export function Channels() {
   const readers = new Map<string, number>();
-  for (const key of withRole('subscription').map(keyOfLog))
+  for (const key of world.items.flatMap(inputsOf))
     readers.set(key, (readers.get(key) ?? 0) + 1);
   const { name, kind, state, published, events, size } = columns;
   const subscribers = number('Subscribers', (x) => readers.get(keyOfItem(x)) ?? 0, count, 'extra');

@@ -32,7 +32,7 @@ function append(history: Sample[], sample: Sample, keepS = historyS) {
 export function record({ object, figures }: Item, keepS = historyS) {
   const history = histories.get(object.metadata.uid) ?? [];
   histories.set(object.metadata.uid, history);
-  const sample: Sample = { time: Date.now() / 1000, lag: figures.lag };
+  const sample: Sample = { time: Date.now() / 1000, lag: figures.lag ?? figures.messages };
   if (sample.time - (history.at(-1)?.time ?? 0) < 1)
     return;
   const base = history.findLast((x) => x.time <= sample.time - rateWindowS) ?? history.at(0);
@@ -63,15 +63,15 @@ export const withRole = (role: Kind['role']) => world.items.filter((x) => x.kind
 export const logs = () => [...new Map(withRole('log').reverse().map((x) => [keyOfItem(x), x])).values()].reverse();
 
 function addTotals() {
-  const subscriptions = withRole('subscription');
+  const readers = [...withRole('subscription'), ...withRole('queue')];
   const total = (all: Item[], name: typeof counters[number]) => (
     world.isLoaded ? sum(all.map((x) => rateOf(x, name))) : undefined);
   append(world.totals, {
     time: Date.now() / 1000,
     published: total(logs(), 'endOffset'),
-    delivered: total(subscriptions, 'delivered'),
-    failures: total(subscriptions, 'attemptsFailed'),
-    lag: sum(subscriptions.map((x) => x.figures.lag)),
+    delivered: total(readers, 'delivered'),
+    failures: total(readers, 'attemptsFailed'),
+    lag: sum(readers.map((x) => x.figures.lag ?? x.figures.messages)),
   });
 }
 

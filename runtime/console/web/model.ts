@@ -16,13 +16,14 @@ export interface Kind {
   apiVersion: string;
   isNamespaced: boolean;
   verbs: string[];
-  role?: 'log' | 'subscription' | 'source' | 'group';
+  role?: 'log' | 'subscription' | 'queue' | 'source' | 'group';
   /** Whether its objects can need attention. */
   hasHealth: boolean;
 }
 
 export interface Reference { apiVersion?: string; kind: string; name: string; namespace?: string }
 export interface Destination extends Partial<Reference> { ref?: Reference; uri?: string; dnsName?: string }
+export interface Binding { exchange: string; routingKey?: string; arguments?: object }
 export interface Condition {
   type: string; status: string; reason?: string; message?: string; lastTransitionTime?: string;
 }
@@ -31,7 +32,8 @@ type Counters = 'earliestOffset' | 'endOffset' | 'bytes' | 'duplicates' | 'parti
   | 'shard' | 'offset' | 'lag' | 'inFlight' | 'waiting' | 'delivered' | 'attemptsFailed'
   | 'deadLettered' | 'givenUp' | 'skipped' | 'failed' | 'failedLacking' | 'failuresInRow'
   | 'filterPassed' | 'filterRejected' | 'filterErrors' | 'events' | 'corruptOffset'
-  | 'pending' | 'retrying' | 'refused';
+  | 'pending' | 'retrying' | 'refused' | 'messages' | 'unacknowledged' | 'consumers' | 'acknowledged'
+  | 'requeued' | 'dropped';
 type Texts = 'engine' | 'topic' | 'lastError' | 'lastErrorTime' | 'filterLastError' | 'pausedReason'
   | 'delivery' | 'message';
 
@@ -40,6 +42,7 @@ export interface Figures
   extends Partial<Record<Counters, number>>, Partial<Record<Texts, string>> {
   paused?: boolean;
   oldestWaiting?: { offset: number; partition?: number; since?: string; reason: string; message: string };
+  oldestUnrouted?: Figures['oldestWaiting'];
   lastLoss?: { at: string; message: string };
   byPartition?: Figures[];
 }
@@ -55,6 +58,8 @@ export interface Manifest {
     channel?: Reference; broker?: string; brokerRef?: Reference; filter?: object; filters?: object[];
     subscriber?: Destination; sink?: Destination; reply?: Destination & { channel?: Reference };
     delivery?: { deadLetterSink?: Destination; retry?: number };
+    name?: string; autoDelete?: boolean; bindings?: Binding[]; arguments?: Record<string, unknown>;
+    memory?: { node: string; connection?: string };
   };
   status?: {
     conditions?: Condition[]; eventd?: Figures; address?: { url?: string };
@@ -88,9 +93,9 @@ const pauses: Partial<Record<string, string>> = {
 };
 
 /** Says how many events wait, since when, and why. */
-export function waitingOf({ oldestWaiting: x, pending }: Figures) {
+export function waitingOf({ oldestWaiting: x, pending }: Figures, noun = 'event') {
   const since = x?.since ? `${pending === 1 ? '' : ', the oldest'} since ${moment(x.since)}` : '';
-  return x ? sentences(`${counted(pending, 'event')} ${pending === 1 ? 'waits' : 'wait'}${since}`, x.message) : '';
+  return x ? sentences(`${counted(pending, noun)} ${pending === 1 ? 'waits' : 'wait'}${since}`, x.message) : '';
 }
 
 /** For a `delivery` that is not OK. */
@@ -112,6 +117,15 @@ function healthOfDelivery(x: Figures): Health | undefined {
     return { tone: ageMs(oldest?.since) > minuteMs ? 'warn' : 'info', label: delivery, detail };
   const label = delivery !== 'OK' ? delivery : isStuck ? 'Waiting' : loss ? 'Lost events' : x.failed && `${count(x.failed)} failed`;
   return label ? { tone: toneOfDelivery(delivery), label, detail, tab } : undefined;
+}
+
+function healthOfQueue(x: Figures): Health | undefined {
+  const { delivery: label = 'OK', messages = 0, unacknowledged = 0 } = x;
+  const pending = messages + unacknowledged;
+  const detail = sentences(x.lastError, x.oldestUnrouted?.message,
+    pending ? waitingOf({ ...x, pending }, 'message') : x.oldestWaiting?.message,
+    ageMs(x.lastLoss?.at) < 2 * minuteMs && x.lastLoss!.message);
+  return label === 'OK' ? undefined : { tone: /^(No|Behind|Waiting|Dropping)/.test(label) ? 'warn' : 'bad', label, detail };
 }
 
 /** A source stays Ready while single events fail. One that its sink has refused is lost. */
@@ -142,18 +156,22 @@ function healthOf(kind: Kind, { status }: Manifest): Health {
   if (ready && ready.status !== 'True') {
     const tone = ready.status === 'False' ? 'bad' : 'warn';
     const why = ready.message || figures.message || ready.reason;
-    return { tone, label: 'Not ready', detail: figures.oldestWaiting ? sentences(why, waitingOf(figures)) : why, tab: 'status' };
+    return { tone, label: 'Not ready', detail: figures.oldestWaiting && kind.role !== 'queue' ? sentences(why, waitingOf(figures)) : why, tab: 'status' };
   }
   if (figures.corruptOffset !== undefined)
     return { tone: 'bad', label: 'Damaged', detail: `The event at offset ${figures.corruptOffset} is damaged.` };
-  return (kind.role === 'source' ? healthOfSource : healthOfDelivery)(figures) ?? healthOfQuota(status)
-    ?? (ready ? { tone: 'ok', label: 'Ready' } : { tone: 'idle', label: 'Stored' });
+  return (kind.role === 'source' ? healthOfSource : kind.role === 'queue' ? healthOfQueue : healthOfDelivery)(figures)
+    ?? healthOfQuota(status) ?? (ready ? { tone: 'ok', label: 'Ready' } : { tone: 'idle', label: 'Stored' });
 }
 
 export const itemOf = (kind: Kind, object: Manifest): Item => ({
   kind, object, ns: object.metadata.namespace ?? everywhere, name: object.metadata.name,
   figures: object.status?.eventd ?? {}, health: healthOf(kind, object),
 });
+
+/** Users know a queue or an exchange by its name in AMQP. */
+export const shownName = ({ kind, name, object }: Item) => (
+  kind.role === 'queue' ? object.spec?.name : object.metadata.annotations?.['amqp.eventd.dev/name']) ?? name;
 
 export const urgency = ({ tone }: Health) => ({ bad: 0, warn: 1, info: 2, ok: 3, idle: 3 })[tone];
 

@@ -13,6 +13,7 @@ import { count, moment } from './format';
 import { groupView } from './group';
 import { record } from './live';
 import { type Condition, type Item, type Kind, type Manifest, itemOf, linkTo, pathOf } from './model';
+import { queueView } from './queue';
 import { canCall, canOnKind, kindById } from './session';
 import { type Action, everywhere, go, link, route, useAction, usePoll } from './state';
 import { subscriptionView } from './subscription';
@@ -75,7 +76,7 @@ const status = { id: 'status', label: 'Status', Body: Status };
 const manifest = { id: 'yaml', label: 'YAML', Body: Edit };
 
 function listOf(kind: Kind, ns: string) {
-  const page = kind.role && { log: 'channels', subscription: 'subscriptions', group: 'groups', source: '' }[kind.role];
+  const page = kind.role && { log: 'channels', subscription: 'subscriptions', queue: 'queues', group: 'groups', source: '' }[kind.role];
   return link(page ? [ns, page] : [ns, 'objects', kind.id]);
 }
 
@@ -87,7 +88,8 @@ function Delete({ item: { kind, ns, name, object } }: { item: Item }) {
     return '';
   }
   const loses = kind.role === 'log' ? 'Its events are deleted with it. '
-    : kind.name === 'Namespace' ? 'All its objects and events are deleted with it. ' : '';
+    : kind.role === 'queue' ? 'Its messages are deleted with it. '
+      : kind.name === 'Namespace' ? 'All its objects and events are deleted with it. ' : '';
   return (
     <Ask label="Delete" title={`Delete ${kind.name} ${name}?`} verb="Delete" look="danger"
       may={canOnKind(ns, 'delete', kind, name)} action={useAction()} work={remove}>
@@ -97,7 +99,7 @@ function Delete({ item: { kind, ns, name, object } }: { item: Item }) {
 
 function Loaded({ item, above, error }: { item: Item; above: preact.ComponentChildren; error?: Error }) {
   const action = useAction();
-  const views: Record<string, View | undefined> = { log: channelView, subscription: subscriptionView, group: groupView };
+  const views: Record<string, View | undefined> = { log: channelView, subscription: subscriptionView, queue: queueView(item), group: groupView };
   const { Actions, Summary, tabs: own = [] } = views[item.kind.role ?? ''] ?? {};
   const tabs: View['tabs'] = [...own, ...item.object.status ? [status, manifest] : [manifest, status]];
   if (item.kind.id === 'pods' && canCall(item, 'get', 'log'))

@@ -61,6 +61,7 @@ function Attention() {
 function Tiles() {
   const now = world.totals.at(-1);
   const subscriptions = withRole('subscription');
+  const queues = withRole('queue').length;
   const failed = sum(subscriptions.map((x) => x.figures.failed));
   const [free] = metric('eventd_disk_free_bytes');
   const members = node.cluster?.nodes.filter((x) => x.member).length ?? 1;
@@ -68,10 +69,10 @@ function Tiles() {
   return (
     <div class="tiles">
       <Tile label="Published" value={<>{compact(now?.published)}<small>/s</small></>} note={`to ${counted(logs().length, 'channel')}`} />
-      <Tile label="Delivered" value={<>{compact(now?.delivered)}<small>/s</small></>} note={`by ${counted(subscriptions.length, 'subscription')}`} />
+      <Tile label="Delivered" value={<>{compact(now?.delivered)}<small>/s</small></>} note={`by ${counted(subscriptions.length, 'subscription')}${queues ? `, ${counted(queues, 'queue')}` : ''}`} />
       <Tile label="Lag" value={compact(now?.lag)} note="events behind" />
       <Tile label="Failed events" value={count(failed)} note="can be sent again" tone={failed > 0 && 'bad'} />
-      <Tile label="Stored" value={bytes(sum(logs().map((x) => x.figures.bytes)))} note={free !== undefined && `${bytes(free)} free`} />
+      <Tile label="Stored" value={bytes(sum([...logs(), ...withRole('queue')].map((x) => x.figures.bytes)))} note={free !== undefined && `${bytes(free)} free`} />
       {(node.cluster || node.isAlone) && (
         <Tile label="Nodes" value={<>{up}<small> of {members}</small></>} tone={up < members && 'bad'}
           note={node.cluster ? counted(node.cluster.shards.length, 'shard') : 'a single node'} />)}
@@ -115,6 +116,8 @@ const Traffic = () => <>
       shown={[columns.name, columns.published, columns.size]} />
     <Top title="Furthest behind" page="subscriptions" rows={withRole('subscription')} by={(x) => x.figures.lag}
       shown={[columns.name, columns.state, columns.lag]} />
+    <Top title="Longest queues" page="queues" rows={withRole('queue')} by={(x) => x.figures.messages}
+      shown={[columns.name, { ...columns.lag, title: 'Messages' }]} />
   </div>
 </>;
 

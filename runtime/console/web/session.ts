@@ -74,7 +74,7 @@ function roleOf(plural: string, categories: string[] = []): Kind['role'] {
     return 'subscription';
   if (categories.includes('sources') && plural !== 'sinkbindings')
     return 'source';
-  return plural === 'groups' ? 'group' : undefined;
+  return plural === 'groups' ? 'group' : plural === 'queues' ? 'queue' : undefined;
 }
 
 /** Returns each kind once, in its preferred version. */

@@ -24,12 +24,15 @@ interface Step {
     cause?: { namespace: string; subscription: string; offset: number };
   };
   subscriptions?: Delivery[];
+  hiddenQueues?: number;
   via?: string;
   target?: string;
   unknown?: string;
 }
 
-const tones: Record<string, Tone> = { delivered: 'ok', failed: 'bad', retrying: 'warn', waiting: 'info' };
+const tones: Record<string, Tone> = {
+  'delivered': 'ok', 'done': 'ok', 'failed': 'bad', 'dead-lettered': 'warn', 'retrying': 'warn', 'waiting': 'info', 'unacknowledged': 'info',
+};
 const ways: Record<string, string> = { 'reply': 'The reply is', 'dead-letter': 'The dead letter is' };
 
 function Branch({ of, ns }: { of: Delivery; ns: string }) {
@@ -60,10 +63,10 @@ function Branch({ of, ns }: { of: Delivery; ns: string }) {
     </li>);
 }
 
-function Stored({ step: { event: x, subscriptions = [], via = '', target, unknown } }: { step: Step }) {
+function Stored({ step: { event: x, subscriptions = [], hiddenQueues, via = '', target, unknown } }: { step: Step }) {
   if (!x)
     return <li><div class="step idle"><Icon name="idle" /><p><b>{target}</b> <span class="muted">({via}) is not followed: {unknown}</span></p></div></li>;
-  const place = link([x.namespace, x.resource, x.channel], { event: x.offset, in: x.partition });
+  const place = link([x.namespace, x.resource, x.channel], { tab: 'events', event: x.offset, in: x.partition });
   return (
     <li>
       <div class="step info stored">
@@ -74,7 +77,7 @@ function Stored({ step: { event: x, subscriptions = [], via = '', target, unknow
             {ways[via] ?? 'It is'} stored in <a href={place}>{x.namespace}/{x.channel} at offset {x.offset}
               {x.partition !== undefined && ` of partition ${x.partition}`}</a>{x.storedAt && `, since ${moment(x.storedAt)}`}.
             {!via && x.cause && ` It came from ${x.cause.namespace}/${x.cause.subscription}, for its offset ${x.cause.offset}.`}
-            {subscriptions.length === 0 && ' Nothing subscribes here.'}
+            {hiddenQueues ? ` You may not read ${counted(hiddenQueues, 'queue')}.` : subscriptions.length === 0 && ' Nothing subscribes here.'}
           </p>
         </div>
       </div>

@@ -17,6 +17,7 @@ export const icons = {
   flow: 'M3 9h6v6H3zM15 3h6v6h-6zM15 15h6v6h-6zM9 12h3M15 6h-3v12h3',
   log: 'M12 3l9 4.5-9 4.5-9-4.5zM3 12l9 4.5 9-4.5M3 16.5l9 4.5 9-4.5',
   subscription: 'M21 3L10 14M21 3l-7 18-4-7-7-4z',
+  queue: 'M2 6h20v12H2zM9 10v4M13 10v4M17 10v4',
   group: 'M9 11a4 4 0 100-8 4 4 0 000 8M2 21v-1a5 5 0 015-5h4a5 5 0 015 5v1M16 3.2a4 4 0 010 7.6M22 21v-1a5 5 0 00-3-4.6',
   objects: 'M12 2l9 5v10l-9 5-9-5V7zM3 7l9 5 9-5M12 12v10',
   cluster: 'M3 4h18v6H3zM3 14h18v6H3zM7 7h.01M7 17h.01',

@@ -22,6 +22,7 @@ async function furnish(t, admin) {
     await admin.create('Subscription', name, { spec: { channel: channelRef('c'), subscriber: { uri: `${url}/${name}` }, delivery } }, { start: 'earliest' });
   await admin.publish(events(2).map((x) => ({ ...x, data: { text: 'a', n: 1 } })));
   has(await admin.put('m', { url: `${url}/fine`, leaseMs: 3_600_000 }), { status: 200 });
+  await admin.create('Queue', 'q', { spec: { bindings: [{ exchange: 'amq.topic', routingKey: '#' }] } });
   const labels = { app: 'a' };
   has(await admin.http('POST', '/apis/apps/v1/namespaces/npm/deployments', { metadata: { name: 'a' }, spec: {
     selector: { matchLabels: labels },
@@ -40,6 +41,7 @@ const viewsOf = (pod) => [
   ['npm/subscriptions/failed?tab=failed', 'Send all', ['Send by time', 'Until'], ['Drop', 'It stays'], ['Drop all', 'They stay']],
   ['npm/subscriptions/failed?tab=status', 'Events about'], ['npm/subscriptions/fine?tab=failed', 'No failed events'],
   ['npm/subscriptions/fine?tab=yaml', 'subscriber object'], ['npm/objects/triggers?new=1', 'broker string', ['Dry run', 'would accept']],
+  ['npm/queues', 'in all'], ['npm/queues/q', 'Routing key'],
   ['npm/groups', 'in all'], ['npm/groups/g', 'Holder', ['Call', '200 from m']], ['npm/objects/subscriptions', 'in all'],
   [`npm/pods/${pod}?tab=log`, 'hello'], ['-/cluster', 'Leader'], ['empty/overview', 'No events flow'], ['npm/nothing', 'no such page'],
 ];
