@@ -32,7 +32,7 @@ const apiOf = (kind) => [
   [/Channel|Subscription/, 'messaging.knative.dev/v1'],
   [/Broker|Trigger/, 'eventing.knative.dev/v1'],
   [/Sequence|Parallel/, 'flows.knative.dev/v1'],
-  [/Group|FileSource/, 'eventd.dev/v1'],
+  [/Group|FileSource|Queue/, 'eventd.dev/v1'],
   [/GitHubSource/, 'sources.knative.dev/v1alpha1'],
   [/Source/, 'sources.knative.dev/v1'],
 ].find(([kinds]) => kinds.test(kind))?.[1] ?? 'v1';

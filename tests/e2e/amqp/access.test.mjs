@@ -1,0 +1,161 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// Logins, TLS, rights and the audit log.
+
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import amqp from 'amqplib';
+
+import { launch } from '../support/fixture.mjs';
+import { has, until } from '../support/inbox.mjs';
+import { bindingOf, launchSecured } from '../support/secured.mjs';
+
+import { asExchange, deadTo, withAmqp } from './amqp_scene.mjs';
+import { Wire, greeting } from './wire.mjs';
+
+const it = withAmqp('access', [], launchSecured);
+
+test('a node that checks nobody listens for AMQP only on loopback', (t) =>
+  assert.rejects(launch(t, ['--amqp-listen', '0.0.0.0:0']), /amqp-listen.*loopback/));
+
+it('a login needs TLS, and a token as its password', async (at) => {
+  for (const mechanism of [amqp.credentials.plain, amqp.credentials.amqplain]) {
+    await at.client({ credentials: mechanism('anybody', at.token) });
+    for (const password of ['guest', '', `${at.token}x`])
+      await assert.rejects(at.client({ credentials: mechanism('guest', password) }), /403/);
+  }
+  await at.audited({ verb: 'login', path: 'amqp', from: /127.0.0.1/ });
+  assert(!(JSON.stringify(at.node.audit()) + at.node.log).includes(at.token));
+  has(await new Wire(at.t, at.node.amqpPort).send(greeting, '\r\n\r\n').next(), { op: 'end' });
+});
+
+const overAmqp = (act) => (at, user) => at.codeOf(act, user);
+const byManifest = (kind, fields) => async (at, user) => (await user.post(kind, 'new', fields)).status;
+const [readC, writeC] = ['watch channels/events c', 'create channels/events c'];
+const consumeQ = 'create queues/consumers q';
+
+// The queues `q` and `own`, and the exchanges `c` and `d` exist.
+// The last column has rights that all callers get.
+for (const [what, rights, attempt, common = []] of [
+  ['a new queue', ['create queues'], overAmqp((ch) => ch.assertQueue('new'))],
+  ['a named exclusive queue', ['create channels/events'], overAmqp((ch) => ch.assertQueue('new', { exclusive: true }))],
+  ['a new exchange', ['create channels'], overAmqp((ch) => ch.assertExchange('new', 'topic'))],
+  ['declaring a queue again', ['get queues q'], overAmqp((ch) => ch.assertQueue('q'))],
+  ['declaring an exchange again', ['get channels c'], overAmqp((ch) => ch.assertExchange('c', 'topic'))],
+  ['adopting a Channel', ['update channels plain'], overAmqp((ch) => ch.assertExchange('plain', 'topic')),
+    ['get,create channels']],
+  ['deleting a queue', ['delete queues q'], overAmqp((ch) => ch.deleteQueue('q'))],
+  ['deleting an exchange', ['delete channels c'], overAmqp((ch) => ch.deleteExchange('c'))],
+  ['a publish to an exchange', [writeC], overAmqp((ch) => ch.post('c', 'a')), ['create channels/events d']],
+  ['a publish to a queue', ['create queues/events q'], overAmqp((ch) => ch.post('', 'q'))],
+  ['a copy to a queue', ['create queues/events q'], overAmqp((ch) => ch.post('', 'own', '', { CC: ['q'] })),
+    ['create queues/events own']],
+  ['a binding', [readC, 'update queues q'], overAmqp((ch) => ch.bindQueue('q', 'c', '#'))],
+  ['binding an exclusive queue', [readC], overAmqp((ch) => ch.bound('', 'c', '#', { exclusive: true }))],
+  ['binding an exchange', [readC, 'create channels/events d'], overAmqp((ch) => ch.bindExchange('d', 'c', '#')),
+    ['update channels d']],
+  ['a consumer', [consumeQ], overAmqp((ch) => ch.inbox('q'))],
+  ['a get', [consumeQ], overAmqp((ch) => ch.get('q'))],
+  ['a purge', [consumeQ], overAmqp((ch) => ch.purgeQueue('q'))],
+  ['a dead letter exchange', [writeC, 'watch queues/events new'],
+    overAmqp((ch) => ch.assertQueue('new', { deadLetterExchange: 'c' })), ['create queues']],
+  ['sending on the dead letters of an exclusive queue', ['create queues/events q'],
+    overAmqp((ch) => ch.assertQueue('', { exclusive: true, ...deadTo('q') }))],
+  ['an alternate exchange', [writeC, 'watch channels/events new'],
+    overAmqp((ch) => ch.assertExchange('new', 'topic', { alternateExchange: 'c' })), ['create channels']],
+  ['a binding in a manifest', [readC],
+    byManifest('Queue', { spec: { bindings: [{ exchange: 'c' }] } }), ['create queues']],
+  ['a binding in a patch', [readC], async (at, user) =>
+    (await user.patch('Queue', 'q', { spec: { bindings: [{ exchange: 'c' }] } })).status, ['patch queues']],
+  ['sending on the dead letters of another client', ['watch queues/events own'], async (at, user) =>
+    (await user.patch('Queue', 'own', { spec: { arguments: { 'x-dead-letter-exchange': 'c' } } })).status,
+  ['patch queues', writeC]],
+  ['a dead letter exchange in a manifest', [writeC, 'watch queues/events new'],
+    byManifest('Queue', { spec: { arguments: { 'x-dead-letter-exchange': 'c' } } }), ['create queues']],
+  ['binding an exchange in a manifest', [readC, 'create channels/events new'],
+    byManifest('Channel', asExchange('topic', { bindings: '[{"exchange":"c"}]' })), ['create channels']],
+]) {
+  it(`${what} needs ${rights.join(' and ')}`, async (at, ch) => {
+    await Promise.all([ch.assertQueue('q'), ch.assertExchange('c', 'topic'),
+      ch.assertExchange('d', 'topic'), ch.assertQueue('own', { exclusive: true }), at.createChannel('plain')]);
+    for (const [i, missing] of rights.entries()) {
+      const user = await at.account(`u${i}`, [...common, ...rights.filter((x) => x !== missing)]);
+      has([missing, await attempt(at, user)], [missing, 403]);
+    }
+    has(await attempt(at, await at.account('all', [...common, ...rights])), (code) => code < 300);
+  });
+}
+
+it('view only looks at queues, and edit uses them, each in its own namespace', async (at, admin) => {
+  await admin.assertQueue('q');
+  for (const [role, code] of [['view', 403], ['edit', 200]]) {
+    const user = await at.account(role);
+    await at.create('RoleBinding', role, bindingOf('ClusterRole', role, user.subject));
+    await at.settle();
+    has(await at.codeOf((ch) => ch.checkQueue('q'), user), 200);
+    for (const act of [(ch) => ch.bound('new', 'amq.topic'), (ch) => ch.post('', 'q'), (ch) => ch.get('q')])
+      has(await at.codeOf(act, user), code);
+    has(await at.codeOf((ch) => ch.assertQueue('q'), user.in('other')), 403);
+  }
+});
+
+it('a reply needs no right', async (at, ch) => {
+  await ch.assertQueue('q');
+  await (await at.client(await at.account('server', [consumeQ]))).serve('q');
+  const caller = await at.client(await at.account('caller', ['create queues/events q']));
+  for (const replyTo of [(await caller.assertQueue('', { exclusive: true })).queue, 'amq.rabbitmq.reply-to']) {
+    const replies = await caller.inbox(replyTo, { noAck: true });
+    await caller.fill('q', ['a'], { replyTo });
+    has(await replies.next(), { text: 'A' });
+  }
+});
+
+it('user_id must be the identity of the token', async (at) => {
+  const user = await at.account('u', ['create channels/events']);
+  for (const [userId, code] of [[user.name, 200], ['guest', 406]])
+    has(await at.codeOf((ch) => ch.post('amq.topic', 'a', '', { userId }), user), code);
+});
+
+for (const kind of ['RoleBinding', 'ServiceAccount']) {
+  it(`deleting a ${kind} ends its consumers and publishers`, async (at, ch) => {
+    await ch.assertQueue('q');
+    await ch.assertExchange('c', 'fanout');
+    const user = await at.account('u', [consumeQ, readC, writeC]);
+    const [worker, listener, publisher] = [await at.client(user), await at.client(user), await at.client(user)];
+    await ch.fill('q', ['a']);
+    await (await worker.inbox('q')).next();
+    await listener.inbox(await listener.bound('', 'c', '', { exclusive: true }));
+    has(await publisher.post('c', 'a'), true);
+    await at.remove(kind, 'u');
+    await until(() => publisher.post('c', 'a').catch(() => false), false);
+    for (const [who, { news }] of Object.entries({ worker, publisher, listener }))
+      await until(() => [who, news.all('closed')[0]], [who, { code: 403 }]);
+    has(await ch.one('q'), { text: 'a', redelivered: true });
+  });
+}
+
+it('update-secret takes a new token of the same user, and no other', async (at) => {
+  const user = await at.account('u');
+  for (const [token, code] of [[await at.tokenFor('u'), 200], ['wrong', 403], [at.token, 530]]) {
+    has(await at.codeOf((ch) => new Promise((resolve, reject) => {
+      ch.link.on('close', reject).updateSecret(Buffer.from(token), 'renewal').then(resolve);
+    }), user), code);
+  }
+});
+
+it('the audit log has changes and refusals, but no messages', async (at, admin) => {
+  await admin.assertExchange('c', 'topic');
+  const user = await at.account('u', ['* queues', 'create queues/events', 'watch channels/events']);
+  const ch = await at.client(user);
+  await ch.assertQueue('q');
+  await ch.bound('q', 'c');
+  await ch.fill('q', ['a']);
+  await at.codeOf((other) => other.get('q'), user);
+  await ch.deleteQueue('q');
+  const line = { user: user.name, from: /127.0.0.1/, namespace: at.namespace, resource: 'queues', name: 'q' };
+  await at.audited({ ...line, verb: 'create', subresource: 'consumers' });
+  await until(() => at.node.audit('changes').filter((x) => x.user === user.name),
+    ['create', 'update', 'delete'].map((verb) => ({ ...line, verb })));
+});
