@@ -1,6 +1,7 @@
 # Programs for Clang's libFuzzer, which tools/fuzz/run builds and runs. Other
 # builds link them all with replay_seeds.cpp instead, and run them as tests.
 set(fuzzers
+  amqp_fuzzer.cpp
   call_fuzzer.cpp
   cloudevents_fuzzer.cpp
   cron_fuzzer.cpp
