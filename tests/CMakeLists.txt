@@ -68,6 +68,7 @@ eventd_test(NAME test_simulation
     simulation/workload_backlog.cpp
     simulation/workload_filter.cpp
     simulation/workload_group.cpp
+    simulation/workload_queue.cpp
     simulation/workload_source.cpp
     simulation/workload_watch.cpp
   LINK eventd_simulation Boost::json)
@@ -83,13 +84,15 @@ eventd_test(NAME test_actors
   LINK eventd_fixtures eventd_simulation eventd::actors Boost::json eventd::rocksdb
   JOIN "actors/(channel|cluster|directory|link|protocol)/"
     "actors/(controller|delivery|group|runner|source)/[^/]*$"
-    "actors/(log_writer|mender|reader|reclaimer|replica|scrubber|subscription|supervisor)/")
+    "actors/(log_writer|mender|reader|reclaimer|replica|scrubber|subscription|supervisor)/"
+    "actors/(kind/queues|queue|registry)/")
 
 eventd_test(NAME test_runtime
   FOLDERS runtime
   LINK OpenSSL::SSL eventd::runtime simdjson::simdjson yaml-cpp OpenSSL::Crypto CLI11::CLI11
   JOIN "runtime/(access|cluster|delivery|file|host|net|program)/"
-    "runtime/(bus|http|kube|node|rancher|rest|server|websocket)/")
+    "runtime/(bus|http|kube|node|rancher|rest|server|websocket)/"
+    "runtime/(amqp|backup)/")
 set_source_files_properties(runtime/text/samples_test.cpp PROPERTIES
   COMPILE_DEFINITIONS
   EVENTD_SAMPLES_DIR="${CMAKE_CURRENT_SOURCE_DIR}/runtime/text/samples")

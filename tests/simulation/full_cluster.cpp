@@ -316,6 +316,12 @@ void full_cluster::ask_group(size_t i, group_request what,
       request_patience_ms, unpacked(std::move(then)));
 }
 
+void full_cluster::ask_queue(size_t i, queue_request what,
+                             then_with<queue_answer> then) {
+  ask(i, &full_node::queues, caf::make_message(atom::call_v, std::move(what)),
+      watch_patience_ms, unpacked(std::move(then)));
+}
+
 void full_cluster::inquire(size_t i, const std::string& subscription,
                            const inquiry_request& what,
                            then_with<inquiry_answer> then) {

@@ -61,6 +61,10 @@ public:
 
   bool is_alive(size_t i) const { return nodes_[i] != nullptr; }
   const actors::shard_map& map_of(size_t i) const { return nodes_[i]->map(); }
+  /// Returns null while the node is down.
+  actors::queue_hub* queues_of(size_t i) const {
+    return nodes_[i] ? &nodes_[i]->hub() : nullptr;
+  }
   void start(size_t i);
   void crash(size_t i);
   /// Cuts or repairs the link between two nodes.
@@ -84,6 +88,8 @@ public:
              then_with<actors::object_changes> then);
   void ask_group(size_t i, actors::group_request what,
                  then_with<actors::group_answer> then);
+  void ask_queue(size_t i, actors::queue_request what,
+                 then_with<actors::queue_answer> then);
   void inquire(size_t i, const std::string& subscription,
                const actors::inquiry_request& what,
                then_with<actors::inquiry_answer> then);

@@ -17,9 +17,9 @@ namespace {
 using workload_makers
   = std::vector<std::unique_ptr<workload> (*)(full_cluster&)>;
 
-const workload_makers all_workloads{make_watch_workload, make_filter_workload,
-                                    make_source_workload, make_group_workload,
-                                    make_backlog_workload};
+const workload_makers all_workloads{make_watch_workload,   make_filter_workload,
+                                    make_source_workload,  make_group_workload,
+                                    make_backlog_workload, make_queue_workload};
 
 /// Injects faults for some seconds, and then waits until all work is done.
 class full_run {
@@ -150,6 +150,11 @@ TEST_CASE("each event is accounted for and no bad one stops a sound one, "
           "whatever happens",
           "[simulation][full]") {
   run_full_seeds({1, 12}, {make_backlog_workload});
+}
+
+TEST_CASE("a queue loses nothing and keeps the order, whatever happens",
+          "[simulation][full]") {
+  run_full_seeds({1, 12}, {make_queue_workload});
 }
 
 TEST_CASE("a seed of whole nodes does the same again", "[simulation][full]") {

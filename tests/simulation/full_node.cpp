@@ -278,6 +278,8 @@ void full_node::spawn_controller() {
     }
     return all;
   }};
+  wiring.queues = hub_ = std::make_shared<queue_hub>(
+    world_.system, forwarding_, wiring.members, wiring.wall_ms);
   controller_ = world_.system.spawn(actors::controller, std::move(wiring));
   caf::actor_cast<caf::abstract_actor*>(controller_)
     ->attach_functor([this](const caf::error& why) {

@@ -18,6 +18,7 @@
 #include "actors/protocol/groups.hpp"
 #include "actors/protocol/stats.hpp"
 #include "actors/protocol/workload_interfaces.hpp"
+#include "actors/queue/hub.hpp"
 #include "storage/log/tail_cache.hpp"
 #include "storage/rocks/database.hpp"
 #include "tests/fixtures/actor_fixture.hpp"
@@ -82,6 +83,8 @@ public:
   caf::actor controller() const { return untyped(controller_); }
   caf::actor directory() const { return untyped(directory_); }
   caf::actor groups() const { return untyped(group_proxy_); }
+  caf::actor queues() const { return untyped(hub_->proxy); }
+  actors::queue_hub& hub() const { return *hub_; }
 
 private:
   template <class Handle>
@@ -124,6 +127,7 @@ private:
   std::vector<actors::shard_actor> shards_;
   actors::channel_sender_actor channel_sender_;
   actors::group_proxy_actor group_proxy_;
+  std::shared_ptr<actors::queue_hub> hub_;
   actors::delivery_router router_;
   actors::directory_actor directory_;
   actors::supervisor_self_actor supervisor_;

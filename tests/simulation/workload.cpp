@@ -24,6 +24,7 @@ const std::string& api_version_of(const std::string& kind) {
     {"Channel", "messaging.knative.dev/v1"},
     {"ConfigMap", "v1"},
     {"Group", "eventd.dev/v1"},
+    {"Queue", "eventd.dev/v1"},
     {"Subscription", "messaging.knative.dev/v1"},
   };
   return all.at(kind);

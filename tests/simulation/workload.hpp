@@ -72,4 +72,9 @@ std::unique_ptr<workload> make_group_workload(full_cluster& cluster);
 /// lost or shown as waiting, and in the end no sound one waits.
 std::unique_ptr<workload> make_backlog_workload(full_cluster& cluster);
 
+/// Clients publish to an exchange, and consume, requeue and reject. Nothing
+/// that was confirmed is missing, each publisher's order holds, and retention
+/// removes only what was consumed.
+std::unique_ptr<workload> make_queue_workload(full_cluster& cluster);
+
 } // namespace eventd::tests

@@ -142,3 +142,21 @@ TEST_CASE_METHOD(node_fixture,
   CHECK(ids(orders) == std::vector<std::string>{"7", "8", "9"});
   CHECK(publish(orders, {"x"}).first == log_offset{10});
 }
+
+TEST_CASE_METHOD(node_fixture, "no limit removes what a queue has not consumed",
+                 "[actors][channel][retention][queue]") {
+  start();
+  auto settings = keeping(1'000, 1, 1);
+  settings.keep_from = log_offset{0};
+  auto jobs = open("jobs", settings);
+  publish(jobs, {"a", "b"});
+  publish(jobs, {"c", "d"});
+  advance(3 * minute_ms);
+  // Only whole entries go.
+  for (auto [consumed, earliest] : {std::pair{1U, 0U}, {3, 2}, {4, 4}}) {
+    caf::anon_send(caf::actor_cast<caf::actor>(owner(jobs)), atom::retain_v,
+                   log_offset{consumed});
+    advance(3 * minute_ms);
+    CHECK(status(jobs).earliest == log_offset{earliest});
+  }
+}

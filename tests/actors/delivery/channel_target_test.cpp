@@ -30,6 +30,7 @@ TEST_CASE("a URL names a channel by its host or by its address", "[delivery]") {
     {"HTTPS://" + host + ":8443?a=b", "prod/orders /?a=b"},
     {"http://" + host + "/audit", "prod/orders /audit"},
     {"http://Orders%2DChannel.prod.SVC.cluster.local/", "prod/orders /"},
+    {"http://a-kn-queue.prod.svc.cluster.local", "prod/queues/a /"},
     {"http://a-kn-broker.prod.svc.cluster.local", "prod/brokers/a /"},
     {own[0] + "/prod/orders", "prod/orders /"},
     {own[1] + "/prod/orders/", "prod/orders /"},

@@ -66,6 +66,8 @@ T with_local_fields(T x) {
     x.hints = {true, true, true, true, 1};
   if constexpr (requires { x.needed; })
     x.needed = log_offset{1};
+  if constexpr (requires { x.keep_from; })
+    x.keep_from = log_offset{1};
   if constexpr (requires { x.start_group; })
     x.start_group = "group";
   if constexpr (std::is_same_v<T, append_result>) {

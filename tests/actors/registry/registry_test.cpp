@@ -15,6 +15,7 @@ using tests::check_refused;
 TEST_CASE("the key of a log says whose it is", "[kind]") {
   for (auto [key, kind] : {std::pair{"a/b", "Channel"},
                            {"a/brokers", "Channel"},
+                           {"a/queues/b", "Queue"},
                            {"a/brokers/b", "Broker"}}) {
     auto x = named_by(kind_role::log, key);
     REQUIRE(x.kind);

@@ -241,3 +241,16 @@ TEST_CASE("a cluster's numbers out of range are refused by their flag",
     CHECK(x.error().detail.find(flag) != std::string::npos);
   }
 }
+
+TEST_CASE("AMQP is off, and open to others only with TLS or --insecure",
+          "[runtime][config][amqp]") {
+  CHECK(parse({}).value().settings.amqp_listen.empty());
+  auto x = parse({"--amqp-listen", "127.0.0.1:5673"}).value().settings;
+  CHECK(x.amqp_host == "127.0.0.1");
+  CHECK(x.amqp_port == 5673);
+  for (const auto* flag : {"--tls", "--insecure"})
+    CHECK(parse({"--amqp-listen", "0.0.0.0:5673", flag}).has_value());
+  for (const auto* bad : {"0.0.0.0:5673", "127.0.0.1", "127.0.0.1:65536"})
+    CHECK(parse({"--amqp-listen", bad}).error().detail.find("amqp-listen")
+          != std::string::npos);
+}

@@ -1,0 +1,95 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#pragma once
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "actors/queue/queue_core.hpp"
+#include "tests/actors/queue/messages.hpp"
+#include "tests/fixtures/print.hpp"
+
+namespace eventd::actors {
+
+/// Does for a `queue_core` what its actor does.
+struct queue_world {
+  explicit queue_world(const queue_rules& given = {}, bool has_log = true)
+    : rules(given), core(given, has_log) {}
+
+  void step() {
+    due_ms = core.step(now_ms);
+    while (auto from = core.missing()) {
+      core.load({log.at(*from)});
+      due_ms = core.step(now_ms);
+    }
+  }
+
+  void publish(size_t count, std::string_view body = "body",
+               const std::string& properties = tests::amqp_properties({})) {
+    for (; count > 0; --count)
+      core.add(
+        log.emplace_back(tests::amqp_message(log.size(), body, properties)));
+    step();
+  }
+
+  /// The holder attaches in its first request to each core.
+  result<void> sync(uint64_t id, holder_sync x) {
+    x.id = id;
+    x.attaches |= !attached.contains(id);
+    auto done = core.sync(x);
+    if (done)
+      attached.insert(id);
+    step();
+    return done;
+  }
+
+  void consume(uint64_t id, uint64_t limit, holder_sync x = {}) {
+    x.wish = holder_wish::messages;
+    x.limit = limit;
+    x.is_consumer = true;
+    REQUIRE(sync(id, x));
+  }
+
+  void leave(uint64_t id) {
+    REQUIRE(sync(id, {.wish = holder_wish::leave}));
+    attached.erase(id);
+  }
+
+  void fail_over() {
+    auto stored = decode_cursor(encode(core.line().position())).value();
+    core = {rules, true};
+    core.restore(stored, 0, log.size());
+    attached.clear();
+  }
+
+  /// Returns "0r 1" for the offsets 0 and 1, if 0 is redelivered.
+  std::string take(uint64_t id) {
+    std::string made;
+    for (const auto& x : core.take(id))
+      made += (made.empty() ? "" : " ") + std::to_string(x.offset)
+              + (x.is_redelivered ? "r" : "");
+    return made;
+  }
+
+  /// Returns all dead letters, as in "0 expired;".
+  std::string bury() {
+    std::string made;
+    for (auto all = core.take_dead(); !all.empty(); all = core.take_dead()) {
+      for (const auto& x : all)
+        made += std::to_string(x.event.first_offset.value) + ' '
+                + std::string{word_of(x.why)} + ';';
+      core.buried(0);
+      step();
+    }
+    return made;
+  }
+
+  queue_rules rules;
+  queue_core core;
+  std::vector<event_batch> log;
+  std::set<uint64_t> attached;
+  int64_t now_ms = 1'000;
+  std::optional<int64_t> due_ms;
+};
+
+} // namespace eventd::actors

@@ -1,0 +1,366 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <list>
+#include <map>
+#include <set>
+
+#include "actors/queue/message.hpp"
+#include "tests/fixtures/test_events.hpp"
+#include "tests/simulation/workload.hpp"
+
+namespace eventd::tests {
+
+using namespace actors;
+
+namespace {
+
+/// A connection of a client. It ends with this run of its node.
+struct queue_client {
+  full_cluster& cluster;
+  size_t node;
+  std::string run;
+
+  queue_hub* hub() const {
+    auto* x = cluster.queues_of(node);
+    return x && x->run == run ? x : nullptr;
+  }
+};
+
+using sync_list = std::vector<uint64_t> holder_sync::*;
+
+/// Talks to a QUEUE as runtime/amqp/holder.cpp does.
+class model_holder {
+public:
+  model_holder(queue_client client, const std::string& queue)
+    : client_(std::move(client)),
+      target_(client_.hub()->routes.queue("default", queue)),
+      id_(client_.hub()->new_holder()), limit_(1 + client_.cluster.roll(30)) {}
+
+  std::function<void(const queue_delivery&)> deliver;
+  std::function<void()> ended;
+
+  void settle(uint64_t offset, sync_list how) {
+    open_.erase(open_.find(offset));
+    (next_.*how).push_back(offset);
+    flush();
+  }
+
+  void pass_seconds() {
+    if (!client_.hub())
+      return ended();
+    if (!sent_.empty() && asked_node_ != queue_node())
+      fail();
+    flush();
+    client_.cluster.after(1'000, [this] { pass_seconds(); });
+  }
+
+private:
+  static void add(std::vector<uint64_t>& to, const auto& more) {
+    to.insert(to.end(), more.begin(), more.end());
+  }
+
+  uint64_t queue_node() const {
+    return client_.hub()->wiring.map->owner(target_->shard);
+  }
+
+  void flush() {
+    auto has_news = !next_.acked.empty() || !next_.rejected.empty()
+                    || !next_.requeued.empty();
+    if (!client_.hub() || is_pausing_
+        || sent_.size() >= (is_attached_ && has_news ? 2 : 1))
+      return;
+    auto& x = sent_[++requests_] = std::exchange(next_, {});
+    x.id = id_;
+    x.node = client_.node + 1;
+    x.wish = holder_wish::messages;
+    x.limit = limit_;
+    x.is_consumer = true;
+    x.is_urgent = x.attaches = !is_attached_;
+    if (x.attaches) {
+      add(x.held, open_);
+      add(x.held, x.acked);
+      add(x.held, x.rejected);
+    }
+    asked_node_ = queue_node();
+    client_.cluster.ask_queue(
+      client_.node, {target_, queue_verb::sync, {}, x},
+      [this, number = requests_](const auto& y) { take(number, y); });
+  }
+
+  void take(uint64_t number, const result<queue_answer>& x) {
+    if (!client_.hub() || !sent_.contains(number))
+      return;
+    if (!x
+        && (!is_retryable(x.error())
+            || !client_.hub()->routes.newest(*target_)))
+      return client_.cluster.fail("a consumer is cancelled: "
+                                  + x.error().detail);
+    if (!x || number != sent_.begin()->first)
+      return fail();
+    recent_acks_ = sent_.extract(number).mapped().acked;
+    is_attached_ = true;
+    for (const auto& each : x->deliveries) {
+      open_.insert(each.offset);
+      deliver(each);
+    }
+    flush();
+  }
+
+  void fail() {
+    for (const auto& [number, x] : std::exchange(sent_, {})) {
+      add(next_.acked, x.acked);
+      add(next_.rejected, x.rejected);
+    }
+    add(next_.acked, std::exchange(recent_acks_, {}));
+    is_attached_ = false;
+    is_pausing_ = true;
+    client_.cluster.after(client_.cluster.roll_ms(1, 100), [this] {
+      is_pausing_ = false;
+      flush();
+    });
+  }
+
+  const queue_client client_;
+  const target_ptr target_;
+  const uint64_t id_;
+  const uint64_t limit_;
+  holder_sync next_;
+  std::map<uint64_t, holder_sync> sent_;
+  std::multiset<uint64_t> open_;
+  std::vector<uint64_t> recent_acks_;
+  uint64_t requests_ = 0;
+  uint64_t asked_node_ = 0;
+  bool is_attached_ = false;
+  bool is_pausing_ = false;
+};
+
+/// The exchange `post` leads to the queue `inbox`, whose consumers reject each
+/// fifth message. Those go through the exchange `bin` to the queue `rejects`.
+/// A message has its number as its id.
+class queue_workload final : public workload {
+public:
+  using workload::workload;
+
+  void begin() override {
+    has_single_consumer_ = cluster_.roll(2) == 0;
+    declare("bin", rejects_, {}, [this] {
+      declare("post", inbox_,
+              {{"x-dead-letter-exchange", "bin"},
+               {"x-single-active-consumer", has_single_consumer_}},
+              [this] {
+                for (auto* x : {&inbox_, &inbox_, &rejects_})
+                  consume(*x);
+                look(inbox_);
+                look(rejects_);
+                add_publisher();
+                add_publisher();
+                publish_events();
+              });
+    });
+  }
+
+  std::string debt() const override {
+    if (open_publishes_ > 0)
+      return "a publish is not confirmed";
+    for (auto id : confirmed_)
+      if (!inbox_.seen.contains(id))
+        return "the confirmed message " + std::to_string(id) + " is missing";
+    for (auto [id, offset] : inbox_.seen)
+      if (is_bad(id) && !rejects_.seen.contains(id))
+        return "the dead letter " + std::to_string(id) + " is missing";
+    return inbox_.debt.empty() ? rejects_.debt : inbox_.debt;
+  }
+
+private:
+  /// What the consumers of a queue have seen.
+  struct account {
+    std::string name;
+    std::map<uint64_t, uint64_t> seen = {}; ///< The lowest offset, by id.
+    std::set<uint64_t> fresh = {};   ///< Offsets that came as not redelivered.
+    std::set<uint64_t> settled = {}; ///< Offsets.
+    std::string debt = "a queue has no status";
+  };
+
+  static bool is_bad(uint64_t id) { return id % 5 == 0; }
+
+  void declare(const std::string& exchange, const account& queue,
+               const json::object& arguments,
+               const std::function<void()>& then) {
+    json::object spec{{"arguments", arguments}};
+    spec["bindings"] = bindings_to_json({{exchange, "#"}});
+    auto made = manifest("Queue", queue.name,
+                         {{"eventd.dev/retention-events", "5"}}, spec);
+    apply(manifest("Channel", exchange, {{exchange_key("type"), "topic"}}),
+          [this, made, then] { apply(made, then); });
+  }
+
+  /// Like a handshake, it waits until the node knows all queues.
+  void connect(const std::function<void(const queue_client&)>& then) {
+    auto node = cluster_.any_node();
+    if (auto* x = cluster_.queues_of(node);
+        x && x->routes.queue("default", "inbox"))
+      return then({cluster_, node, x->run});
+    cluster_.after(100, [this, then] { connect(then); });
+  }
+
+  // -- publishers
+
+  uint64_t new_message(size_t publisher) {
+    publisher_of_.push_back(publisher);
+    return publisher_of_.size() - 1;
+  }
+
+  /// As over HTTP, so that the EXCHANGE has to route them.
+  void publish_events() {
+    if (is_winding_down_)
+      return;
+    auto id = new_message(0);
+    ++open_publishes_;
+    publish("post", one_event(std::to_string(id)), [this, id] {
+      cluster_.tell("the event " + std::to_string(id) + " is stored");
+      --open_publishes_;
+      confirmed_.insert(id);
+      cluster_.after(cluster_.roll_ms(1, 400), [this] { publish_events(); });
+    });
+  }
+
+  void add_publisher() {
+    connect(
+      [this](const auto& client) { publish_batch(client, ++publishers_); });
+  }
+
+  void publish_batch(const queue_client& client, size_t publisher) {
+    if (is_winding_down_)
+      return;
+    if (!client.hub())
+      return add_publisher();
+    std::set<uint64_t> ids;
+    std::vector<event_batch> events;
+    for (auto left = 1 + cluster_.roll(4); left > 0; --left) {
+      auto id = *ids.insert(new_message(publisher)).first;
+      events.push_back(with_envelope(one_event(std::to_string(id))[0],
+                                     {"post", "key", {"\0\0", 2}}, "", 0));
+    }
+    auto targets = client.hub()->routes.route("default", "post", "key", "");
+    if (targets.size() != 2)
+      return cluster_.fail("a node has forgotten a binding");
+    auto left = std::make_shared<size_t>(targets.size());
+    auto done = [this, client, publisher, ids, left] {
+      if (--*left > 0)
+        return;
+      --open_publishes_;
+      if (client.hub())
+        confirmed_.insert(ids.begin(), ids.end());
+      cluster_.after(cluster_.roll_ms(1, 300), [this, client, publisher] {
+        publish_batch(client, publisher);
+      });
+    };
+    ++open_publishes_;
+    for (const auto& to : targets)
+      send(client, {to, queue_verb::publish, events}, done);
+  }
+
+  /// Repeats a batch as runtime/amqp/outlets.cpp does.
+  void send(const queue_client& client, const queue_request& what,
+            const std::function<void()>& then) {
+    if (!client.hub())
+      return then();
+    cluster_.ask_queue(client.node, what, [=, this](const auto& x) {
+      if (x || !client.hub() || !client.hub()->routes.newest(*what.to))
+        return then();
+      if (!is_retryable(x.error()))
+        return cluster_.fail("a publish is refused: " + x.error().detail);
+      cluster_.after(cluster_.roll_ms(1, 100),
+                     [=, this] { send(client, what, then); });
+    });
+  }
+
+  // -- consumers
+
+  void consume(account& queue) {
+    connect([this, &queue](const queue_client& client) {
+      auto& holder = holders_.emplace_back(client, queue.name);
+      holder.ended = [this, &queue] { consume(queue); };
+      holder.deliver = [this, &queue, &holder](const queue_delivery& x) {
+        take(queue, holder, x);
+      };
+      holder.pass_seconds();
+    });
+  }
+
+  void take(account& queue, model_holder& holder, const queue_delivery& x) {
+    auto id = std::stoull(std::string{x.event[0].id()});
+    auto what = queue.name + " delivers " + std::to_string(id) + " at offset "
+                + std::to_string(x.offset);
+    cluster_.tell(what);
+    if (!x.is_redelivered && !queue.fresh.insert(x.offset).second)
+      cluster_.fail(what + " again, and does not say so");
+    if (&queue == &rejects_ && !is_bad(id))
+      cluster_.fail(what + ", which nobody has rejected");
+    auto [place, is_new] = queue.seen.emplace(id, x.offset);
+    place->second = std::min(place->second, x.offset);
+    steps_ += is_new ? 1 : 0;
+    if (is_new && &queue == &inbox_ && has_single_consumer_
+        && std::exchange(last_seen_[publisher_of_.at(id)], id) > id)
+      cluster_.fail(what + " after a later message of its publisher");
+    auto how = cluster_.roll(10) == 0            ? &holder_sync::requeued
+               : &queue == &inbox_ && is_bad(id) ? &holder_sync::rejected
+                                                 : &holder_sync::acked;
+    cluster_.after(cluster_.roll_ms(1, cluster_.roll(40) == 0 ? 4'000 : 20),
+                   [&queue, &holder, how, offset = x.offset] {
+                     if (how != &holder_sync::requeued)
+                       queue.settled.insert(offset);
+                     holder.settle(offset, how);
+                   });
+  }
+
+  // -- the logs
+
+  void look(account& queue) {
+    cluster_.status(cluster_.any_node(), "queues/" + queue.name,
+                    [this, &queue](const result<channel_status>& x) {
+                      if (x)
+                        judge(queue, *x);
+                      cluster_.after(300, [this, &queue] { look(queue); });
+                    });
+  }
+
+  void judge(account& queue, const channel_status& log) {
+    uint64_t low = 0;
+    while (queue.settled.contains(low))
+      ++low;
+    auto what = "offset " + std::to_string(low) + " of " + queue.name;
+    if (log.earliest.value > low)
+      cluster_.fail("retention has passed " + what);
+    queue.debt = low < log.end.value ? what + " still waits" : "";
+    if (low > 100 && log.earliest.value == 0)
+      queue.debt = queue.name + " keeps all that was consumed";
+    if (&queue != &inbox_)
+      return;
+    // Several consumers see no common order, but the offsets show it.
+    std::map<size_t, uint64_t> last;
+    for (auto [id, offset] : queue.seen)
+      if (offset < low
+          && std::exchange(last[publisher_of_[id]], offset) > offset)
+        cluster_.fail("the message " + std::to_string(id) + " has overtaken");
+  }
+
+  account inbox_{"inbox"};
+  account rejects_{"rejects"};
+  std::list<model_holder> holders_;
+  std::vector<size_t> publisher_of_;
+  std::map<size_t, uint64_t> last_seen_; ///< By publisher.
+  std::set<uint64_t> confirmed_;
+  size_t publishers_ = 0;
+  size_t open_publishes_ = 0;
+  bool has_single_consumer_ = false;
+};
+
+} // namespace
+
+std::unique_ptr<workload> make_queue_workload(full_cluster& cluster) {
+  return std::make_unique<queue_workload>(cluster);
+}
+
+} // namespace eventd::tests
