@@ -1,7 +1,6 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "actors/queue/field_table.hpp"
 #include "actors/queue/message.hpp"
 #include "actors/queue/target_actor.hpp"
 #include "storage/model/limits.hpp"
@@ -15,20 +14,6 @@ namespace {
 constexpr int64_t skip_store_ms = 2'000;
 
 constexpr int64_t exchange_retry_ms = 500;
-
-/// A headers exchange sees the attributes of an event with and without "ce-".
-std::string headers_to_match(const event_view& event, const envelope& x) {
-  std::string made{x.parsed().get(property::headers)};
-  for (const auto& each : event.attributes())
-    if (each.type == attribute_type::integer)
-      add_number(made, each.name,
-                 std::strtoll(std::string{each.value}.c_str(), nullptr, 10));
-    else if (each.type == attribute_type::boolean)
-      add_field(made, {each.name, 't', {each.value == "true" ? "\1" : "", 1}});
-    else
-      add_field(made, {each.name, 'S', each.value});
-  return made;
-}
 
 class exchange_impl final : public target_actor {
 public:

@@ -20,6 +20,12 @@ struct queue_hub {
             member_versions cluster, std::function<int64_t()> clock);
 
   uint64_t node() const { return wiring.map->self(); }
+
+  /// Returns the node that runs its actor, or 0 if its shard has no leader.
+  uint64_t node_of(const route_target& x) const {
+    return x.node() != 0 ? x.node() : wiring.map->owner(x.shard);
+  }
+
   bool is_away(uint64_t other) const;
 
   /// Whether the queue was in the memory of this node before it restarted, or

@@ -138,6 +138,13 @@ envelope envelope::of(const event_view& event, std::string& memory) {
       add_field(headers, {x.name, 'S', x.value});
   made[property::headers] = headers;
   made[property::message_id] = event.id();
+  // So a message that is replayed over HTTP can still be read and answered.
+  for (auto [name, to] : {std::pair{"messageid", property::message_id},
+                          {"correlationid", property::correlation_id},
+                          {"replyto", property::reply_to},
+                          {"contentencoding", property::content_encoding}})
+    if (auto x = event.find(name))
+      made[to] = x->value;
   made[property::delivery_mode] = "\2";
   memory = made.encode();
   return {"", event.type(), memory};
@@ -149,6 +156,21 @@ std::vector<std::string_view> routing_keys(std::string_view key,
   for (const auto* name : {"CC", "BCC"})
     for (const auto& x : array_in(headers, name, 'S'))
       made.push_back(x.value);
+  return made;
+}
+
+std::string headers_to_match(const event_view& event, const envelope& x) {
+  std::string made{x.parsed().get(property::headers)};
+  if (envelope::of(event))
+    return made;
+  for (const auto& each : event.attributes())
+    if (each.type == attribute_type::integer)
+      add_number(made, each.name,
+                 std::strtoll(std::string{each.value}.c_str(), nullptr, 10));
+    else if (each.type == attribute_type::boolean)
+      add_field(made, {each.name, 't', {each.value == "true" ? "\1" : "", 1}});
+    else
+      add_field(made, {each.name, 'S', each.value});
   return made;
 }
 

@@ -94,6 +94,10 @@ struct envelope {
 std::vector<std::string_view> routing_keys(std::string_view key,
                                            std::string_view headers);
 
+/// Returns what a headers exchange sees. An event that has not come as a
+/// message has its attributes there with and without "ce-".
+std::string headers_to_match(const event_view& event, const envelope& x);
+
 /// Returns one event that `event_writer` has written.
 event_batch lone_event(std::string record);
 

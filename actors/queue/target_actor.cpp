@@ -80,7 +80,8 @@ void target_actor::answer(ticket number, result<queue_answer> x) {
 }
 
 void target_actor::turn() {
-  if (!has_begun_)
+  // After `quit`, a new request would keep the actor alive.
+  if (!has_begun_ || getf(is_shutting_down_flag))
     return;
   work();
   if (store_ms_ && *store_ms_ <= now_ms())

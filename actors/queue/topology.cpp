@@ -207,6 +207,15 @@ target_ptr topology::exchange(std::string_view space,
   return find_exchange({space, name});
 }
 
+std::vector<target_ptr> topology::queues() const {
+  std::shared_lock guard{mutex_};
+  std::vector<target_ptr> made;
+  made.reserve(queues_.size());
+  for (const auto& [name, x] : queues_)
+    made.push_back(x);
+  return made;
+}
+
 target_ptr topology::newest(const route_target& x) const {
   auto found = x.queue ? queue(x.namespace_name, x.spec().name)
                        : exchange(x.namespace_name, x.spec().name);

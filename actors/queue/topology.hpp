@@ -69,6 +69,8 @@ public:
   target_ptr queue(std::string_view space, std::string_view name) const;
   target_ptr exchange(std::string_view space, std::string_view name) const;
 
+  std::vector<target_ptr> queues() const;
+
   /// Returns the newest version of the same object, or null if it is gone.
   target_ptr newest(const route_target& x) const;
 

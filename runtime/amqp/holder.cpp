@@ -67,11 +67,6 @@ void holder::leave() {
   flush();
 }
 
-uint64_t holder::queue_node() const {
-  return target->node() != 0 ? target->node()
-                             : client_->hub().wiring.map->owner(target->shard);
-}
-
 void holder::flush() {
   if (has_ended_ || is_pausing_ || sent_.size() >= (is_attached_ ? 2 : 1))
     return;
@@ -101,7 +96,7 @@ void holder::flush() {
       add_offsets(x.held, *more);
   }
   sent_.push_back({++requests_, x});
-  asked_node_ = queue_node();
+  asked_node_ = client_->hub().node_of(*target);
   client_->bus().asks().ask_then(
     [self = shared_from_this(), number = requests_](const auto& answer) {
       self->take(number, answer);
@@ -180,7 +175,7 @@ task<> holder::try_again() {
 }
 
 void holder::pass_second() {
-  if (!sent_.empty() && asked_node_ != queue_node())
+  if (!sent_.empty() && asked_node_ != client_->hub().node_of(*target))
     fail({ec::not_leader, "it is moving to another node"});
 }
 

@@ -85,7 +85,6 @@ private:
     bool is_stale = false;
   };
 
-  uint64_t queue_node() const;
   void take(uint64_t number, const result<actors::queue_answer>& x);
   void remember_acks(const std::vector<uint64_t>& offsets);
   void fail(const failure& why);

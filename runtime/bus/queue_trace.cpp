@@ -69,10 +69,7 @@ std::set<std::string> routed_today(const actors::topology& routes,
                                    const event_view& event) {
   std::string memory;
   auto x = actors::envelope::of(event, memory);
-  std::string headers{x.parsed().get(actors::property::headers)};
-  if (!actors::envelope::of(event))
-    for (const auto& each : event.attributes())
-      actors::add_field(headers, {each.name, 'S', each.value});
+  auto headers = actors::headers_to_match(event, x);
   std::set<std::string> made;
   for (const auto& to : routes.route(exchange.namespace_name,
                                      exchange.spec().name, x.key, headers))

@@ -1,8 +1,6 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include <algorithm>
-
 #include "actors/queue/hub.hpp"
 #include "runtime/http/http_session.hpp"
 #include "runtime/observe/metrics.hpp"
@@ -32,41 +30,16 @@ task<> answer_health(http_session& session, result<void> health) {
 /// How long a scrape waits for one actor.
 constexpr uint64_t scrape_patience_s = 2;
 
-/// Returns the queues among these that run on this node.
-std::vector<actors::target_ptr> local_queues(const actors::queue_hub& hub,
-                                             const actors::object_list& all) {
-  std::vector<actors::target_ptr> made;
-  for (const auto& object : all.objects)
-    if (auto x = actors::read_target(object);
-        x
-        && hub.node()
-             == (x->node() != 0 ? x->node() : hub.wiring.map->owner(x->shard)))
-      made.push_back(std::move(x));
-  return made;
-}
-
 task<bool> ask_queues(bus& on, metrics_input& out) {
-  const auto& wiring = on.shared().wiring;
-  // The store would keep a node waiting that has not loaded its objects.
-  auto kinds = out.stats.objects.get().kinds;
-  if (std::ranges::count(kinds, actors::queue_kind.name,
-                         &actors::kind_count::kind)
-      == 0)
+  const auto& hub = on.shared().wiring.queues;
+  if (!hub)
     co_return true;
-  actors::object_query query{&actors::queue_kind, "", "", false};
-  auto all = co_await on.asks().wait_for(scrape_patience_s, wiring.store,
-                                         actors::atom::find_v, query);
-  if (!all)
-    co_return false;
-  std::vector<actors::target_ptr> own;
-  std::function<void()> work
-    = [&] { own = local_queues(*wiring.queues, *all); };
-  constexpr size_t parse_steps = 1'000;
-  co_await on.compute(all->objects.size() * parse_steps, work);
-  for (const auto& x : own) {
+  for (const auto& x : hub->routes.queues()) {
+    if (hub->node_of(*x) != hub->node())
+      continue;
     actors::queue_request what{x};
-    auto answer = co_await on.asks().wait_for(
-      scrape_patience_s, wiring.queues->proxy, actors::atom::call_v, what);
+    auto answer = co_await on.asks().wait_for(scrape_patience_s, hub->proxy,
+                                              actors::atom::call_v, what);
     if (answer)
       out.queues.push_back(
         {std::move(answer->report),
