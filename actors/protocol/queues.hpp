@@ -23,31 +23,33 @@ enum class queue_verb : uint8_t {
   inspect, ///< Answers the report.
   publish, ///< Answers when `events` are stored.
   declare, ///< Like `inspect`, but counts as a use of the queue.
-  sync,    ///< See `holder_sync`.
+  sync,    ///< See `receiver_sync`.
   purge,
   retire, ///< The queue takes no more requests, and deletes its object.
   trace,  ///< Answers the state of the message at `offset`.
 };
 
-/// What a holder waits for. Nodes send the numbers.
-enum class holder_wish : uint8_t {
+/// What a receiver waits for. Nodes send the numbers.
+enum class receiver_wish : uint8_t {
   nothing,  ///< It only keeps its lease.
   messages, ///< As many as its limit allows, whenever they come.
   one,      ///< One message, or word that there is none.
   leave,    ///< All that it holds goes back to the queue.
 };
 
-/// A holder is a consumer, or somebody who still has open deliveries. It always
-/// has one of these waiting at the QUEUE. The next one ends that wait at once.
-struct holder_sync {
-  uint64_t id = 0; ///< Unique in the cluster. A later holder has a higher one.
+/// A receiver is a consumer, or somebody who still has open deliveries. It
+/// always has one of these waiting at the QUEUE. The next one ends that wait at
+/// once.
+struct receiver_sync {
+  uint64_t id
+    = 0; ///< Unique in the cluster. A later receiver has a higher one.
   uint64_t node = 0;
-  holder_wish wish = holder_wish::nothing;
+  receiver_wish wish = receiver_wish::nothing;
   uint64_t limit = 0; ///< Of its open deliveries.
   bool is_consumer = false;
   bool is_exclusive = false;
   bool is_urgent = false; ///< Answer at once.
-  /// Set in the first request, and after each failure. The holder then has
+  /// Set in the first request, and after each failure. The receiver then has
   /// exactly the offsets in `held`, whatever the QUEUE believes.
   bool attaches = false;
   std::vector<uint64_t> held = {};
@@ -62,7 +64,7 @@ struct queue_request {
   std::shared_ptr<const route_target> to; ///< It stays on this node.
   queue_verb verb = queue_verb::inspect;
   std::vector<event_batch> events = {}; ///< One event each.
-  holder_sync sync = {};
+  receiver_sync sync = {};
   bool if_unused = false;
   bool if_empty = false;
   uint64_t offset = 0;
@@ -115,11 +117,11 @@ constexpr bool is_valid(queue_verb x) {
   return x <= queue_verb::trace;
 }
 
-constexpr bool is_valid(holder_wish x) {
-  return x <= holder_wish::leave;
+constexpr bool is_valid(receiver_wish x) {
+  return x <= receiver_wish::leave;
 }
 
-void each_field(auto& f, holder_sync& x) {
+void each_field(auto& f, receiver_sync& x) {
   f("id", x.id);
   f("node", x.node);
   f("wish", x.wish);

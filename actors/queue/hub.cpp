@@ -87,12 +87,12 @@ bool queue_hub::has_ended(const route_target& x) const {
            : !wiring.locals->find({.kind = call_target::queue, .name = x.uid});
 }
 
-uint64_t queue_hub::new_holder() {
+uint64_t queue_hub::new_receiver() {
   constexpr uint64_t nodes = 1'021; // A prime, so that 1 000 and 2 000 differ.
   auto now_us = static_cast<uint64_t>(wall_ms()) * 1'000;
-  if (auto last = last_holder_us_.load(); last < now_us)
-    last_holder_us_.compare_exchange_strong(last, now_us);
-  return ++last_holder_us_ * nodes + node() % nodes;
+  if (auto last = last_receiver_us_.load(); last < now_us)
+    last_receiver_us_.compare_exchange_strong(last, now_us);
+  return ++last_receiver_us_ * nodes + node() % nodes;
 }
 
 } // namespace eventd::actors

@@ -32,8 +32,8 @@ struct queue_hub {
   /// is a reply queue of this node whose consumer has gone.
   bool has_ended(const route_target& x) const;
 
-  /// Returns an id for a `holder_sync`.
-  uint64_t new_holder();
+  /// Returns an id for a `receiver_sync`.
+  uint64_t new_receiver();
 
   const forwarder_wiring wiring;
   const member_versions members;
@@ -46,7 +46,7 @@ struct queue_hub {
   std::atomic<uint64_t> memory{0}; ///< Bytes in the queues without a log.
 
 private:
-  std::atomic<uint64_t> last_holder_us_{0};
+  std::atomic<uint64_t> last_receiver_us_{0};
 };
 
 } // namespace eventd::actors

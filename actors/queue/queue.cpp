@@ -13,16 +13,16 @@ namespace eventd::actors {
 
 namespace {
 
-/// A holder gets an empty answer after its poll, and is dropped if it has not
+/// A receiver gets an empty answer after its poll, and is dropped if it has not
 /// asked again within its lease. On this node, that hardly ever happens.
-struct holder_times {
+struct receiver_times {
   int64_t poll_ms;
   int64_t lease_ms;
 };
-constexpr holder_times near_holder{20'000, 60'000};
-constexpr holder_times far_holder{2'000, 5'000};
+constexpr receiver_times near_receiver{20'000, 60'000};
+constexpr receiver_times far_receiver{2'000, 5'000};
 
-/// In a cluster, a new QUEUE gives holders this long to say what they have.
+/// In a cluster, a new QUEUE gives receivers this long to say what they have.
 constexpr int64_t attach_grace_ms = 1'000;
 
 /// A durable auto-delete queue waits so long for a consumer whose node has
@@ -149,10 +149,10 @@ private:
       append(std::move(batch), x.has_dead_letters, std::move(finish));
   }
 
-  // -- holders ----------------------------------------------------------------
+  // -- receivers --------------------------------------------------------------
 
-  const holder_times& times_of(const lease& x) const {
-    return x.node == hub().node() ? near_holder : far_holder;
+  const receiver_times& times_of(const lease& x) const {
+    return x.node == hub().node() ? near_receiver : far_receiver;
   }
 
   void set_end(lease& x, int64_t wait_ms) {
@@ -160,31 +160,31 @@ private:
     leases_due_ms_ = std::min(leases_due_ms_, x.end_ms);
   }
 
-  void sync(const holder_sync& x, ticket number) {
+  void sync(const receiver_sync& x, ticket number) {
     if (auto old = leases_.find(x.id); old != leases_.end())
       answer(std::exchange(old->second.waiting, 0),
              queue_answer{.count = ready()});
-    // The holder keeps its acks for the next QUEUE.
+    // The receiver keeps its acks for the next QUEUE.
     if (is_resting())
       return answer(number, failure{ec::not_leader, "it is moving"});
     auto had_consumers = core_.consumers() > 0;
     auto ok = core_.sync(x);
     if (!ok && ok.error() == ec::forbidden) {
       // The exclusive consumer may be coming back through another node.
-      drop_holders([this](const lease& y) { return hub().is_away(y.node); });
+      drop_receivers([this](const lease& y) { return hub().is_away(y.node); });
       ok = core_.sync(x);
     }
     if (!ok)
       return answer(number, ok.error());
     auto& own = leases_[x.id] = {x.node, number};
     set_end(own, times_of(own).poll_ms);
-    if (x.wish == holder_wish::one)
+    if (x.wish == receiver_wish::one)
       used_ms_ = now_ms();
     if (had_consumers)
       check_last_consumer(x.is_forced);
-    if (x.is_urgent || x.wish == holder_wish::leave)
+    if (x.is_urgent || x.wish == receiver_wish::leave)
       end_wait(x.id, own);
-    if (x.wish == holder_wish::leave)
+    if (x.wish == receiver_wish::leave)
       leases_.erase(x.id);
   }
 
@@ -196,7 +196,7 @@ private:
     set_end(x, times_of(x).lease_ms);
   }
 
-  void drop_holders(const std::function<bool(const lease&)>& which) {
+  void drop_receivers(const std::function<bool(const lease&)>& which) {
     std::erase_if(leases_, [&](const auto& x) {
       if (!which(x.second))
         return false;
@@ -208,7 +208,7 @@ private:
 
   void check_leases(int64_t now) {
     auto had_consumers = core_.consumers() > 0;
-    drop_holders(
+    drop_receivers(
       [now](const lease& x) { return x.waiting == 0 && x.end_ms <= now; });
     leases_due_ms_ = INT64_MAX;
     for (auto& [id, x] : leases_) {
@@ -335,7 +335,7 @@ private:
 
   queue_core core_{spec().rules, has_log()};
   intake intake_{core_};
-  std::map<uint64_t, lease> leases_; ///< By holder.
+  std::map<uint64_t, lease> leases_; ///< By receiver.
   int64_t leases_due_ms_ = INT64_MAX;
   int64_t used_ms_ = now_ms();
   uint64_t counted_memory_ = 0; ///< Its part of `queue_hub::memory`.

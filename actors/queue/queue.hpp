@@ -31,7 +31,7 @@ struct queue_wiring {
   store_actor store = {};     ///< Null for a reply queue.
 };
 
-/// QUEUE: connects a `queue_core` with its log, its holders and the clock.
+/// QUEUE: connects a `queue_core` with its log, its receivers and the clock.
 caf::actor spawn_queue(caf::actor_system& system, queue_wiring wiring,
                        target_ptr target);
 

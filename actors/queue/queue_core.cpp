@@ -93,12 +93,13 @@ void queue_core::finish(uint64_t offset) {
   has_changed_ = true;
 }
 
-// -- holders ------------------------------------------------------------------
+// -- receivers ----------------------------------------------------------------
 
-result<void> queue_core::check(const holder_sync& x) const {
-  if (!holders_.contains(x.id) && !x.attaches)
+result<void> queue_core::check(const receiver_sync& x) const {
+  if (!receivers_.contains(x.id) && !x.attaches)
     return failure{ec::not_leader, "the queue has started again"};
-  if (!holders_.contains(x.id) && holders_.size() >= limits::queue_holders_max)
+  if (!receivers_.contains(x.id)
+      && receivers_.size() >= limits::queue_receivers_max)
     return failure{ec::payload_too_large, "has too many consumers"};
   if (x.is_consumer && !consumers_.contains(x.id)
       && (exclusive_ != 0
@@ -108,12 +109,12 @@ result<void> queue_core::check(const holder_sync& x) const {
   return {};
 }
 
-result<void> queue_core::sync(const holder_sync& x) {
+result<void> queue_core::sync(const receiver_sync& x) {
   if (auto ok = check(x); !ok)
     return ok;
-  auto& own = holders_[x.id];
+  auto& own = receivers_[x.id];
   // What comes back must not be overtaken by what waits in the outbox.
-  if (x.attaches || x.wish != holder_wish::messages || x.limit < own.limit
+  if (x.attaches || x.wish != receiver_wish::messages || x.limit < own.limit
       || !x.unseen.empty() || !x.requeued.empty())
     empty_outbox(own);
   if (x.attaches)
@@ -131,12 +132,12 @@ result<void> queue_core::sync(const holder_sync& x) {
   if (!own.outbox.empty())
     due_.insert(x.id);
   set_consumer(x.id, x.is_consumer);
-  if (x.wish == holder_wish::leave)
+  if (x.wish == receiver_wish::leave)
     drop(x.id);
   return {};
 }
 
-void queue_core::attach(holder& x, std::vector<uint64_t> held) {
+void queue_core::attach(receiver& x, std::vector<uint64_t> held) {
   std::sort(held.begin(), held.end());
   for (auto i = x.held.begin(); i != x.held.end();)
     if (auto offset = i++->first; !std::ranges::binary_search(held, offset))
@@ -146,7 +147,7 @@ void queue_core::attach(holder& x, std::vector<uint64_t> held) {
       hold(x, offset);
 }
 
-void queue_core::hold(holder& x, uint64_t offset) {
+void queue_core::hold(receiver& x, uint64_t offset) {
   const auto* body = line_.find(offset);
   auto stored_ms = body ? static_cast<int64_t>(body->event.stored_at.value) : 0;
   x.held.emplace_hint(x.held.end(), offset,
@@ -154,10 +155,10 @@ void queue_core::hold(holder& x, uint64_t offset) {
   line_.forget_body(offset);
 }
 
-void queue_core::settle(holder& x, uint64_t offset, outcome how) {
+void queue_core::settle(receiver& x, uint64_t offset, outcome how) {
   auto open = x.held.extract(offset);
   if (!open)
-    return; // It was settled before a failover, or another holder has it now.
+    return; // It was settled before a failover, or another receiver has it now.
   if (how == outcome::acked) {
     ++counts_.acked;
     return finish(offset);
@@ -174,21 +175,21 @@ void queue_core::settle(holder& x, uint64_t offset, outcome how) {
   line_.put_back(offset, open.mapped().bytes);
 }
 
-void queue_core::empty_outbox(holder& x) {
+void queue_core::empty_outbox(receiver& x) {
   for (const auto& each : std::exchange(x.outbox, {}))
     settle(x, each.offset, outcome::unseen);
   x.outbox_bytes = 0;
 }
 
 void queue_core::drop(uint64_t id) {
-  auto found = holders_.find(id);
-  if (found == holders_.end())
+  auto found = receivers_.find(id);
+  if (found == receivers_.end())
     return;
   empty_outbox(found->second);
   attach(found->second, {});
-  found->second.wish = holder_wish::leave;
+  found->second.wish = receiver_wish::leave;
   set_consumer(id, false);
-  holders_.erase(found);
+  receivers_.erase(found);
 }
 
 void queue_core::set_consumer(uint64_t id, bool is_consumer) {
@@ -200,13 +201,13 @@ void queue_core::set_consumer(uint64_t id, bool is_consumer) {
 }
 
 void queue_core::check_credit(uint64_t id) {
-  const auto& x = holders_.at(id);
-  if (x.wish == holder_wish::messages && x.held.size() < x.limit
+  const auto& x = receivers_.at(id);
+  if (x.wish == receiver_wish::messages && x.held.size() < x.limit
       && (!rules_.has_single_consumer || id == active_))
     with_credit_.insert(id);
   else
     with_credit_.erase(id);
-  if (x.wish == holder_wish::one)
+  if (x.wish == receiver_wish::one)
     getters_.insert(id);
   else
     getters_.erase(id);
@@ -216,17 +217,17 @@ uint64_t queue_core::credit_up_to(uint64_t enough) const {
   uint64_t sum = 0;
   for (auto i = with_credit_.begin(); i != with_credit_.end() && sum < enough;
        ++i)
-    sum += holders_.at(*i).limit - holders_.at(*i).held.size();
+    sum += receivers_.at(*i).limit - receivers_.at(*i).held.size();
   return std::min(sum, enough);
 }
 
 std::vector<queue_delivery> queue_core::take(uint64_t id) {
-  auto found = holders_.find(id);
-  if (found == holders_.end())
+  auto found = receivers_.find(id);
+  if (found == receivers_.end())
     return {};
   auto& x = found->second;
   if (getters_.erase(id) > 0)
-    x.wish = holder_wish::nothing;
+    x.wish = receiver_wish::nothing;
   x.outbox_bytes = 0;
   return std::exchange(x.outbox, {});
 }
@@ -245,7 +246,7 @@ bool queue_core::hand_out(const message_line::body& x) {
   for (auto left = all.size(); left > 0; --left, ++next) {
     if (next == all.end())
       next = all.begin();
-    auto& to = holders_.at(*next);
+    auto& to = receivers_.at(*next);
     if (to.outbox.size() >= limits::queue_batch_max
         || to.outbox_bytes >= limits::queue_batch_bytes)
       continue;
@@ -255,8 +256,8 @@ bool queue_core::hand_out(const message_line::body& x) {
       {offset, x.event, returns, returns > 0 || offset < restored_end_});
     to.outbox_bytes += x.event.records().size();
     hold(to, offset);
-    if (to.wish == holder_wish::one)
-      to.wish = holder_wish::nothing;
+    if (to.wish == receiver_wish::one)
+      to.wish = receiver_wish::nothing;
     ++counts_.delivered;
     served_ = *next;
     due_.insert(served_);

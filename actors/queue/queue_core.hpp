@@ -21,7 +21,7 @@ inline constexpr uint64_t queue_open_max = 131'072;
 
 /// The consumers of a queue, with the channels that use basic.get. More are
 /// refused.
-inline constexpr size_t queue_holders_max = 16'384;
+inline constexpr size_t queue_receivers_max = 16'384;
 
 /// One batch to or from a queue ends when it has reached one of these.
 inline constexpr size_t queue_batch_max = 512;
@@ -79,16 +79,16 @@ public:
   /// What has come since `restore` counts as if consumers had waited for it.
   void spare_new_messages() { awaited_end_ = line_.end(); }
 
-  // -- holders ----------------------------------------------------------------
+  // -- receivers --------------------------------------------------------------
 
-  /// @errors `ec::not_leader` if the holder has to attach; `ec::forbidden`
+  /// @errors `ec::not_leader` if the receiver has to attach; `ec::forbidden`
   ///   because of an exclusive consumer; `ec::payload_too_large`
-  result<void> sync(const holder_sync& x);
+  result<void> sync(const receiver_sync& x);
 
-  /// All that the holder has goes back to the queue.
+  /// All that the receiver has goes back to the queue.
   void drop(uint64_t id);
 
-  /// Returns the holders for which `take` has news.
+  /// Returns the receivers for which `take` has news.
   std::set<uint64_t> take_due() { return std::exchange(due_, {}); }
   std::vector<queue_delivery> take(uint64_t id);
 
@@ -117,8 +117,8 @@ private:
     int64_t stored_ms = 0;
   };
 
-  struct holder {
-    holder_wish wish = holder_wish::nothing;
+  struct receiver {
+    receiver_wish wish = receiver_wish::nothing;
     uint64_t limit = 0;
     std::map<uint64_t, open_message> held; ///< With those in the outbox.
     std::vector<queue_delivery> outbox;
@@ -127,11 +127,11 @@ private:
 
   enum class outcome : uint8_t { acked, rejected, requeued, unseen };
 
-  result<void> check(const holder_sync& x) const;
-  void attach(holder& x, std::vector<uint64_t> held);
-  void hold(holder& x, uint64_t offset);
-  void settle(holder& x, uint64_t offset, outcome how);
-  void empty_outbox(holder& x);
+  result<void> check(const receiver_sync& x) const;
+  void attach(receiver& x, std::vector<uint64_t> held);
+  void hold(receiver& x, uint64_t offset);
+  void settle(receiver& x, uint64_t offset, outcome how);
+  void empty_outbox(receiver& x);
   void set_consumer(uint64_t id, bool is_consumer);
   void check_credit(uint64_t id);
   uint64_t credit_up_to(uint64_t enough) const;
@@ -143,7 +143,7 @@ private:
 
   queue_rules rules_;
   message_line line_;
-  std::map<uint64_t, holder> holders_;
+  std::map<uint64_t, receiver> receivers_;
   std::set<uint64_t> consumers_;
   std::set<uint64_t> with_credit_;
   std::set<uint64_t> getters_; ///< They wish for `one`.

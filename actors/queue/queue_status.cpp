@@ -64,7 +64,7 @@ queue_report queue_core::report() const {
   made.offset = *oldest;
   if (const auto* body = line_.find(*oldest))
     made.since_ms = static_cast<int64_t>(body->event.stored_at.value);
-  for (const auto& [id, x] : holders_)
+  for (const auto& [id, x] : receivers_)
     if (auto open = x.held.find(*oldest); open != x.held.end())
       made.since_ms = open->second.stored_ms;
   auto say = [&](const char* reason, const char* message) {

@@ -221,7 +221,7 @@ void channel::end() {
 task<> channel::wait_for_queues() {
   auto all = std::exchange(leaving_, {});
   co_await client_.wait_until(
-    [&] { return std::ranges::all_of(all, &holder::has_ended); });
+    [&] { return std::ranges::all_of(all, &receiver::has_ended); });
   // If this fails, the queue still deletes itself.
   for (const auto& x : all)
     if (x->saw_retirement)

@@ -68,7 +68,7 @@ private:
   publisher sending_;
   consumers receiving_;
   std::string last_queue_;
-  std::vector<consumers::holder_ptr> leaving_;
+  std::vector<consumers::receiver_ptr> leaving_;
   bool has_ended_ = false;
 };
 

@@ -19,7 +19,7 @@ namespace {
 /// consumers wait, and basic.get is refused.
 constexpr uint64_t channel_open_max = 65'535;
 
-constexpr size_t channel_holders_max = 4'096;
+constexpr size_t channel_receivers_max = 4'096;
 
 /// As in RabbitMQ: a delivery without an answer closes its channel then.
 constexpr uint64_t ack_timeout_ms = 1'800'000;
@@ -53,34 +53,35 @@ std::string with_delivery_count(const actors::envelope& x, uint64_t count) {
 
 // -- consumers ----------------------------------------------------------------
 
-outcome<consumers::holder_ptr> consumers::add_holder(actors::target_ptr queue) {
-  if (holders_.size() >= channel_holders_max
-      || client_.node.holders >= limits::amqp_holders_max)
+outcome<consumers::receiver_ptr>
+consumers::add_receiver(actors::target_ptr queue) {
+  if (receivers_.size() >= channel_receivers_max
+      || client_.node.receivers >= limits::amqp_receivers_max)
     return refusal{reply_code::precondition_failed,
                    "too many consumers: a channel may have "
-                     + std::to_string(channel_holders_max) + ", and a node "
-                     + std::to_string(limits::amqp_holders_max)};
+                     + std::to_string(channel_receivers_max) + ", and a node "
+                     + std::to_string(limits::amqp_receivers_max)};
   if (auto ok = client_.check_consumer(*queue); !ok)
     return ok.error();
-  holder_owner& owner = *this;
-  auto made = std::make_shared<holder>(client_, owner, std::move(queue));
+  receiver_owner& owner = *this;
+  auto made = std::make_shared<receiver>(client_, owner, std::move(queue));
   made->timeout_ms = made->target->queue.value().rules.consumer_timeout_ms;
-  return holders_.emplace_back(std::move(made));
+  return receivers_.emplace_back(std::move(made));
 }
 
-consumers::holder_ptr consumers::find(std::string_view tag) const {
-  auto found = std::ranges::find(holders_, tag, &holder::tag);
-  return found == holders_.end() || tag.empty() ? nullptr : *found;
+consumers::receiver_ptr consumers::find(std::string_view tag) const {
+  auto found = std::ranges::find(receivers_, tag, &receiver::tag);
+  return found == receivers_.end() || tag.empty() ? nullptr : *found;
 }
 
-void consumers::remove(holder& x) {
+void consumers::remove(receiver& x) {
   x.leave();
   if (x.target == replies_)
     close_replies();
-  std::erase(holders_, x.shared_from_this());
+  std::erase(receivers_, x.shared_from_this());
 }
 
-refusal consumers::give_up(holder& x) {
+refusal consumers::give_up(receiver& x) {
   auto why = x.problem.value_or(failure{ec::timeout, "does not answer"});
   remove(x);
   auto title = client_.title("queue", x.target->spec().name);
@@ -97,7 +98,7 @@ task<outcome<>> consumers::consume(const method& x, actors::target_ptr queue) {
     co_return refusal{reply_code::not_allowed,
                       "attempt to reuse consumer tag '" + tag + "'"};
   auto timeout_ms = read_consumer_arguments(x.table);
-  auto made = timeout_ms ? add_holder(std::move(queue)) : timeout_ms.error();
+  auto made = timeout_ms ? add_receiver(std::move(queue)) : timeout_ms.error();
   if (!made)
     co_return made.error();
   auto& own = **made;
@@ -143,7 +144,7 @@ void consumers::close_replies() {
   }
 }
 
-task<consumers::holder_ptr> consumers::cancel(std::string_view tag) {
+task<consumers::receiver_ptr> consumers::cancel(std::string_view tag) {
   auto x = find(tag);
   if (!x)
     co_return x;
@@ -162,10 +163,10 @@ task<outcome<>> consumers::get(const method& x, actors::target_ptr queue) {
     co_return refusal{reply_code::precondition_failed,
                       "the channel has " + std::to_string(channel_open_max)
                         + " unacknowledged messages"};
-  auto found = std::ranges::find_if(holders_, [&](const auto& y) {
+  auto found = std::ranges::find_if(receivers_, [&](const auto& y) {
     return !y->is_consumer && y->target->uid == queue->uid;
   });
-  auto made = found == holders_.end() ? add_holder(queue) : *found;
+  auto made = found == receivers_.end() ? add_receiver(queue) : *found;
   if (!made)
     co_return made.error();
   auto& own = **made;
@@ -183,7 +184,7 @@ task<outcome<>> consumers::get(const method& x, actors::target_ptr queue) {
   co_return outcome<>{};
 }
 
-void consumers::ended(holder& x) {
+void consumers::ended(receiver& x) {
   if (x.is_consumer && !x.tag.empty() && client_.hears_cancel)
     cancelled_.push_back(x.tag);
   remove(x);
@@ -197,14 +198,14 @@ void consumers::delay_cancels(bool delays) {
       client_.send(channel_, method_id::basic_cancel, tag, true);
 }
 
-std::vector<consumers::holder_ptr> consumers::end() {
-  for (const auto& x : holders_)
+std::vector<consumers::receiver_ptr> consumers::end() {
+  for (const auto& x : receivers_)
     x->leave();
   close_replies();
   cancelled_.clear();
   open_.clear();
   uncommitted_.clear();
-  return std::exchange(holders_, {});
+  return std::exchange(receivers_, {});
 }
 
 // -- deliveries ---------------------------------------------------------------
@@ -212,13 +213,13 @@ std::vector<consumers::holder_ptr> consumers::end() {
 void consumers::set_prefetch(uint16_t count, bool is_global) {
   (is_global ? global_prefetch_ : prefetch_) = count;
   if (client_.qos_changes_consumers)
-    for (const auto& x : holders_)
+    for (const auto& x : receivers_)
       x->prefetch = prefetch_;
   poke_all();
 }
 
 void consumers::poke_all() {
-  for (const auto& x : holders_)
+  for (const auto& x : receivers_)
     x->poke();
 }
 
@@ -227,8 +228,8 @@ uint64_t consumers::room() const {
   return most - std::min(most, consumed_);
 }
 
-void consumers::state_wish(const holder& x, actors::holder_sync& out) {
-  using enum actors::holder_wish;
+void consumers::state_wish(const receiver& x, actors::receiver_sync& out) {
+  using enum actors::receiver_wish;
   out.limit = x.no_ack || x.prefetch == 0 ? channel_open_max : x.prefetch;
   if (!x.no_ack && global_prefetch_ != 0)
     out.limit = std::min(out.limit, x.open + room());
@@ -237,7 +238,7 @@ void consumers::state_wish(const holder& x, actors::holder_sync& out) {
   out.wish = x.is_getting ? one : is_hungry ? messages : nothing;
 }
 
-bool consumers::deliver(holder& x, const actors::queue_delivery& what,
+bool consumers::deliver(receiver& x, const actors::queue_delivery& what,
                         uint64_t ready) {
   auto is_got = std::exchange(x.is_getting, false);
   if (!is_got
@@ -266,9 +267,9 @@ bool consumers::deliver(holder& x, const actors::queue_delivery& what,
   consumed_ += is_got ? 0 : 1;
   auto from = x.shared_from_this();
   if (room() == 0
-      && holders_.back() != from) { // The others ask first next time.
-    std::erase(holders_, from);
-    holders_.push_back(from);
+      && receivers_.back() != from) { // The others ask first next time.
+    std::erase(receivers_, from);
+    receivers_.push_back(from);
   }
   open_.emplace_hint(
     open_.end(), tags_,
@@ -276,7 +277,7 @@ bool consumers::deliver(holder& x, const actors::queue_delivery& what,
   return true;
 }
 
-std::vector<uint64_t> consumers::offsets_of(const holder& x) const {
+std::vector<uint64_t> consumers::offsets_of(const receiver& x) const {
   std::vector<uint64_t> made;
   for (const auto* all : {&open_, &uncommitted_})
     for (auto i = all->begin(); i != all->end() && made.size() < x.open; ++i)
@@ -318,16 +319,16 @@ void consumers::commit() {
 }
 
 task<> consumers::flush() {
-  for (const auto& x : holders_)
+  for (const auto& x : receivers_)
     x->flush();
   co_await client_.wait_until(
-    [this] { return std::ranges::none_of(holders_, &holder::has_news); });
+    [this] { return std::ranges::none_of(receivers_, &receiver::has_news); });
 }
 
 outcome<> consumers::pass_second() {
   auto now_s = client_.bus().now_s();
   auto shortest_ms = ack_timeout_ms;
-  for (const auto& x : std::vector{holders_}) {
+  for (const auto& x : std::vector{receivers_}) {
     x->pass_second();
     shortest_ms = std::min(shortest_ms, x->timeout_ms.value_or(shortest_ms));
     if (!x->is_consumer && x->open == 0 && !x->is_getting

@@ -7,15 +7,15 @@
 #include <memory>
 #include <vector>
 
-#include "runtime/amqp/holder.hpp"
+#include "runtime/amqp/receiver.hpp"
 
 namespace eventd::runtime::amqp {
 
 /// The receiving half of a channel: its consumers, and the deliveries that the
 /// client has not settled. Threads: the I/O thread.
-class consumers final : holder_owner {
+class consumers final : receiver_owner {
 public:
-  using holder_ptr = std::shared_ptr<holder>;
+  using receiver_ptr = std::shared_ptr<receiver>;
 
   consumers(session& client, uint16_t channel)
     : client_(client), channel_(channel) {}
@@ -37,7 +37,7 @@ public:
   const actors::target_ptr& reply_queue() const { return replies_; }
 
   /// Returns the consumer, or null if there is none.
-  task<holder_ptr> cancel(std::string_view tag);
+  task<receiver_ptr> cancel(std::string_view tag);
 
   /// While this is set, the client does not hear that a consumer has ended.
   void delay_cancels(bool delays);
@@ -57,35 +57,35 @@ public:
 
   void poke_all();
 
-  /// Gives all back to the queues. Returns the holders that are doing so.
-  std::vector<holder_ptr> end();
+  /// Gives all back to the queues. Returns the receivers that are doing so.
+  std::vector<receiver_ptr> end();
 
 private:
   struct delivery {
-    holder_ptr from;
+    receiver_ptr from;
     uint64_t offset = 0;
     uint64_t at_s = 0;
     bool is_got = false;
     verdict how = verdict::ack; ///< Once it is settled.
   };
 
-  void state_wish(const holder& x, actors::holder_sync& out) override;
-  bool deliver(holder& x, const actors::queue_delivery& what,
+  void state_wish(const receiver& x, actors::receiver_sync& out) override;
+  bool deliver(receiver& x, const actors::queue_delivery& what,
                uint64_t ready) override;
-  std::vector<uint64_t> offsets_of(const holder& x) const override;
-  void ended(holder& x) override;
+  std::vector<uint64_t> offsets_of(const receiver& x) const override;
+  void ended(receiver& x) override;
 
-  outcome<holder_ptr> add_holder(actors::target_ptr queue);
-  holder_ptr find(std::string_view tag) const;
-  void remove(holder& x);
-  refusal give_up(holder& x);
+  outcome<receiver_ptr> add_receiver(actors::target_ptr queue);
+  receiver_ptr find(std::string_view tag) const;
+  void remove(receiver& x);
+  refusal give_up(receiver& x);
   void close_replies();
   uint64_t room() const;
   void pass_on(const delivery& x);
 
   session& client_;
   const uint16_t channel_;
-  std::vector<holder_ptr> holders_;
+  std::vector<receiver_ptr> receivers_;
   std::map<uint64_t, delivery> open_; ///< By tag.
   std::map<uint64_t, delivery> uncommitted_;
   std::vector<std::string> cancelled_; ///< Tags that the client is to hear of.

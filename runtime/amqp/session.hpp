@@ -19,7 +19,7 @@ inline constexpr uint32_t amqp_frame_bytes_max = 131'072;
 
 /// The consumers of a node, with the channels that use basic.get. Each waits at
 /// its queue through the bus. More are refused.
-inline constexpr size_t amqp_holders_max = 24'576;
+inline constexpr size_t amqp_receivers_max = 24'576;
 
 /// How long a method or a publish waits for a queue that cannot be reached.
 inline constexpr int64_t amqp_patience_ms = 30'000;
@@ -30,7 +30,7 @@ namespace eventd::runtime::amqp {
 
 /// What the connections of a node share. Threads: any.
 struct node_state {
-  std::atomic<size_t> holders{0};
+  std::atomic<size_t> receivers{0};
   /// When the node last knew all bindings of the cluster, by `bus::now_ms`.
   std::atomic<int64_t> current_at_ms{0};
 };

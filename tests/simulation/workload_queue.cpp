@@ -27,15 +27,16 @@ struct queue_client {
   }
 };
 
-using sync_list = std::vector<uint64_t> holder_sync::*;
+using sync_list = std::vector<uint64_t> receiver_sync::*;
 
-/// Talks to a QUEUE as runtime/amqp/holder.cpp does.
-class model_holder {
+/// Talks to a QUEUE as runtime/amqp/receiver.cpp does.
+class model_receiver {
 public:
-  model_holder(queue_client client, const std::string& queue)
+  model_receiver(queue_client client, const std::string& queue)
     : client_(std::move(client)),
       target_(client_.hub()->routes.queue("default", queue)),
-      id_(client_.hub()->new_holder()), limit_(1 + client_.cluster.roll(30)) {}
+      id_(client_.hub()->new_receiver()), limit_(1 + client_.cluster.roll(30)) {
+  }
 
   std::function<void(const queue_delivery&)> deliver;
   std::function<void()> ended;
@@ -73,7 +74,7 @@ private:
     auto& x = sent_[++requests_] = std::exchange(next_, {});
     x.id = id_;
     x.node = client_.node + 1;
-    x.wish = holder_wish::messages;
+    x.wish = receiver_wish::messages;
     x.limit = limit_;
     x.is_consumer = true;
     x.is_urgent = x.attaches = !is_attached_;
@@ -125,8 +126,8 @@ private:
   const target_ptr target_;
   const uint64_t id_;
   const uint64_t limit_;
-  holder_sync next_;
-  std::map<uint64_t, holder_sync> sent_;
+  receiver_sync next_;
+  std::map<uint64_t, receiver_sync> sent_;
   std::multiset<uint64_t> open_;
   std::vector<uint64_t> recent_acks_;
   uint64_t requests_ = 0;
@@ -280,16 +281,16 @@ private:
 
   void consume(account& queue) {
     connect([this, &queue](const queue_client& client) {
-      auto& holder = holders_.emplace_back(client, queue.name);
-      holder.ended = [this, &queue] { consume(queue); };
-      holder.deliver = [this, &queue, &holder](const queue_delivery& x) {
-        take(queue, holder, x);
+      auto& receiver = receivers_.emplace_back(client, queue.name);
+      receiver.ended = [this, &queue] { consume(queue); };
+      receiver.deliver = [this, &queue, &receiver](const queue_delivery& x) {
+        take(queue, receiver, x);
       };
-      holder.pass_seconds();
+      receiver.pass_seconds();
     });
   }
 
-  void take(account& queue, model_holder& holder, const queue_delivery& x) {
+  void take(account& queue, model_receiver& receiver, const queue_delivery& x) {
     auto id = std::stoull(std::string{x.event[0].id()});
     auto what = queue.name + " delivers " + std::to_string(id) + " at offset "
                 + std::to_string(x.offset);
@@ -304,14 +305,14 @@ private:
     if (is_new && &queue == &inbox_ && has_single_consumer_
         && std::exchange(last_seen_[publisher_of_.at(id)], id) > id)
       cluster_.fail(what + " after a later message of its publisher");
-    auto how = cluster_.roll(10) == 0            ? &holder_sync::requeued
-               : &queue == &inbox_ && is_bad(id) ? &holder_sync::rejected
-                                                 : &holder_sync::acked;
+    auto how = cluster_.roll(10) == 0            ? &receiver_sync::requeued
+               : &queue == &inbox_ && is_bad(id) ? &receiver_sync::rejected
+                                                 : &receiver_sync::acked;
     cluster_.after(cluster_.roll_ms(1, cluster_.roll(40) == 0 ? 4'000 : 20),
-                   [&queue, &holder, how, offset = x.offset] {
-                     if (how != &holder_sync::requeued)
+                   [&queue, &receiver, how, offset = x.offset] {
+                     if (how != &receiver_sync::requeued)
                        queue.settled.insert(offset);
-                     holder.settle(offset, how);
+                     receiver.settle(offset, how);
                    });
   }
 
@@ -348,7 +349,7 @@ private:
 
   account inbox_{"inbox"};
   account rejects_{"rejects"};
-  std::list<model_holder> holders_;
+  std::list<model_receiver> receivers_;
   std::vector<size_t> publisher_of_;
   std::map<size_t, uint64_t> last_seen_; ///< By publisher.
   std::set<uint64_t> confirmed_;

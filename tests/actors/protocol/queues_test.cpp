@@ -30,8 +30,8 @@ TEST_CASE_METHOD(tests::actor_fixture,
     CHECK(every_field::same(got->template get_as<T>(sizeof...(head)), x));
   };
   auto event = tests::one_event("1", "body");
-  holder_sync sync{UINT64_MAX, 2,   holder_wish::leave, 3, true, true,
-                   true,       true};
+  receiver_sync sync{UINT64_MAX, 2,   receiver_wish::leave, 3, true, true,
+                     true,       true};
   sync.is_forced = true;
   uint64_t offset = 0;
   for (auto* x :

@@ -41,12 +41,12 @@ TEST_CASE_METHOD(queue_world, "a message that comes back keeps its place",
 
 TEST_CASE_METHOD(queue_world, "a get takes one message, or hears of none",
                  "[queue]") {
-  REQUIRE(sync(1, {.wish = holder_wish::one}));
+  REQUIRE(sync(1, {.wish = receiver_wish::one}));
   CHECK(core.take_due().contains(1));
   CHECK(take(1) == "");
   publish(2);
   CHECK(take(1) == "");
-  REQUIRE(sync(1, {.wish = holder_wish::one}));
+  REQUIRE(sync(1, {.wish = receiver_wish::one}));
   CHECK(take(1) == "0");
   CHECK(core.consumers() == 0);
 }
@@ -147,7 +147,8 @@ TEST_CASE_METHOD(queue_world, "an exclusive consumer is alone", "[queue]") {
         == ec::forbidden);
 }
 
-TEST_CASE_METHOD(queue_world, "a holder that attaches keeps only what it names",
+TEST_CASE_METHOD(queue_world,
+                 "a receiver that attaches keeps only what it names",
                  "[queue]") {
   consume(1, 5);
   publish(5);
@@ -164,7 +165,7 @@ TEST_CASE_METHOD(queue_world, "a holder that attaches keeps only what it names",
   CHECK(take(2) == "0r");
 }
 
-TEST_CASE_METHOD(queue_world, "batches and holders of a queue have limits",
+TEST_CASE_METHOD(queue_world, "batches and receivers of a queue have limits",
                  "[queue]") {
   consume(1, 1'000);
   publish(limits::queue_batch_max + 1);
@@ -172,15 +173,15 @@ TEST_CASE_METHOD(queue_world, "batches and holders of a queue have limits",
   publish(2, std::string(limits::queue_batch_bytes, 'x'));
   CHECK(core.take(1).size() == 2);
   uint64_t id = 2;
-  while (id < 2 * limits::queue_holders_max
+  while (id < 2 * limits::queue_receivers_max
          && core.sync({.id = id, .attaches = true}))
     ++id;
-  CHECK(id == limits::queue_holders_max + 1);
+  CHECK(id == limits::queue_receivers_max + 1);
 }
 
 namespace {
 
-/// A queue as plain sets, beside the real one. Holder n has the prefetch n.
+/// A queue as plain sets, beside the real one. Receiver n has the prefetch n.
 struct queue_model {
   explicit queue_model(uint64_t seed)
     : dice(seed), has_log(seed % 2 == 0),
@@ -215,7 +216,7 @@ struct queue_model {
   }
 
   void settle_some(uint64_t id) {
-    holder_sync x;
+    receiver_sync x;
     std::vector<uint64_t> kept;
     for (auto offset : held[id])
       std::array{&x.acked, &x.rejected, &x.requeued, &kept}

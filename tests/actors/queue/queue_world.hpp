@@ -32,8 +32,8 @@ struct queue_world {
     step();
   }
 
-  /// The holder attaches in its first request to each core.
-  result<void> sync(uint64_t id, holder_sync x) {
+  /// The receiver attaches in its first request to each core.
+  result<void> sync(uint64_t id, receiver_sync x) {
     x.id = id;
     x.attaches |= !attached.contains(id);
     auto done = core.sync(x);
@@ -43,15 +43,15 @@ struct queue_world {
     return done;
   }
 
-  void consume(uint64_t id, uint64_t limit, holder_sync x = {}) {
-    x.wish = holder_wish::messages;
+  void consume(uint64_t id, uint64_t limit, receiver_sync x = {}) {
+    x.wish = receiver_wish::messages;
     x.limit = limit;
     x.is_consumer = true;
     REQUIRE(sync(id, x));
   }
 
   void leave(uint64_t id) {
-    REQUIRE(sync(id, {.wish = holder_wish::leave}));
+    REQUIRE(sync(id, {.wish = receiver_wish::leave}));
     attached.erase(id);
   }
 

@@ -1,13 +1,13 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-#include "runtime/amqp/holder.hpp"
+#include "runtime/amqp/receiver.hpp"
 
 #include <boost/asio/post.hpp>
 
 namespace eventd::runtime::amqp {
 
-using actors::holder_wish;
+using actors::receiver_wish;
 
 namespace {
 
@@ -25,13 +25,14 @@ void add_offsets(std::vector<uint64_t>& to, const std::vector<uint64_t>& more) {
 
 } // namespace
 
-holder::holder(session& client, holder_owner& owner, actors::target_ptr queue)
+receiver::receiver(session& client, receiver_owner& owner,
+                   actors::target_ptr queue)
   : target(std::move(queue)), client_(client.shared_from_this()),
-    owner_(&owner), id_(client.hub().new_holder()) {
-  ++client.node.holders;
+    owner_(&owner), id_(client.hub().new_receiver()) {
+  ++client.node.receivers;
 }
 
-void holder::settle(uint64_t offset, verdict how) {
+void receiver::settle(uint64_t offset, verdict how) {
   if (has_ended_)
     return;
   (how == verdict::ack      ? next_.acked
@@ -41,13 +42,13 @@ void holder::settle(uint64_t offset, verdict how) {
   poke();
 }
 
-bool holder::has_news() const {
+bool receiver::has_news() const {
   return !has_ended_
          && !(next_.acked.empty() && next_.rejected.empty()
               && next_.requeued.empty() && next_.unseen.empty());
 }
 
-void holder::poke() {
+void receiver::poke() {
   if (!std::exchange(is_posted_, true))
     net::post(client_->bus().context(), [self = shared_from_this()] {
       self->is_posted_ = false;
@@ -55,23 +56,23 @@ void holder::poke() {
     });
 }
 
-void holder::ask_for_receipt() {
+void receiver::ask_for_receipt() {
   awaits_receipt_ = true;
   flush();
 }
 
-void holder::leave() {
+void receiver::leave() {
   owner_ = nullptr;
   is_consumer = false;
   left_ms_ = client_->bus().now_ms();
   flush();
 }
 
-void holder::flush() {
+void receiver::flush() {
   if (has_ended_ || is_pausing_ || sent_.size() >= (is_attached_ ? 2 : 1))
     return;
   auto& x = next_;
-  x.wish = holder_wish::leave;
+  x.wish = receiver_wish::leave;
   if (owner_)
     owner_->state_wish(*this, x);
   x.is_consumer = is_consumer;
@@ -79,7 +80,7 @@ void holder::flush() {
   x.is_urgent = awaits_receipt_ || !is_attached_;
   if (!sent_.empty()) {
     const auto& last = sent_.back().sync;
-    if (last.wish == holder_wish::leave
+    if (last.wish == receiver_wish::leave
         || (!has_news() && last.wish == x.wish && last.limit == x.limit
             && last.is_urgent == x.is_urgent))
       return;
@@ -106,7 +107,7 @@ void holder::flush() {
       target, actors::queue_verb::sync, {}, std::exchange(next_, {})});
 }
 
-void holder::take(uint64_t number, const result<actors::queue_answer>& x) {
+void receiver::take(uint64_t number, const result<actors::queue_answer>& x) {
   if (sent_.empty() || number < sent_.front().number)
     return; // It was given up.
   client_->progress.notify();
@@ -126,16 +127,16 @@ void holder::take(uint64_t number, const result<actors::queue_answer>& x) {
       next_.unseen.push_back(each.offset);
   for (auto& later : sent_)
     later.is_stale = !next_.unseen.empty();
-  if (asked.sync.wish == holder_wish::one && x->deliveries.empty()
+  if (asked.sync.wish == receiver_wish::one && x->deliveries.empty()
       && x->count == 0)
     is_getting = false;
   saw_retirement = x->is_retired;
-  if (x->is_retired || asked.sync.wish == holder_wish::leave)
+  if (x->is_retired || asked.sync.wish == receiver_wish::leave)
     return end();
   flush();
 }
 
-void holder::remember_acks(const std::vector<uint64_t>& offsets) {
+void receiver::remember_acks(const std::vector<uint64_t>& offsets) {
   if (target->node() != 0 || !client_->hub().wiring.link)
     return;
   if (auto now_ms = client_->bus().now_ms();
@@ -148,7 +149,7 @@ void holder::remember_acks(const std::vector<uint64_t>& offsets) {
 }
 
 /// A requeue is not repeated: the attach returns all that it does not name.
-void holder::fail(const failure& why) {
+void receiver::fail(const failure& why) {
   problem = why;
   is_attached_ = false;
   for (const auto& x : std::exchange(sent_, {})) {
@@ -168,18 +169,18 @@ void holder::fail(const failure& why) {
   spawn(client_->bus().context(), try_again(), shared_from_this());
 }
 
-task<> holder::try_again() {
+task<> receiver::try_again() {
   co_await session::pause(failures_++);
   is_pausing_ = false;
   flush();
 }
 
-void holder::pass_second() {
+void receiver::pass_second() {
   if (!sent_.empty() && asked_node_ != client_->hub().node_of(*target))
     fail({ec::not_leader, "it is moving to another node"});
 }
 
-void holder::end() {
+void receiver::end() {
   has_ended_ = true;
   sent_.clear();
   if (auto* owner = std::exchange(owner_, nullptr))

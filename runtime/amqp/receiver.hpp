@@ -11,22 +11,22 @@
 
 namespace eventd::runtime::amqp {
 
-class holder;
+class receiver;
 
-/// The channel of a holder.
-class holder_owner {
+/// The channel of a receiver.
+class receiver_owner {
 public:
-  virtual ~holder_owner() = default;
+  virtual ~receiver_owner() = default;
 
   /// Sets `wish` and `limit`.
-  virtual void state_wish(const holder& x, actors::holder_sync& out) = 0;
+  virtual void state_wish(const receiver& x, actors::receiver_sync& out) = 0;
   /// @returns false if the client cannot take it now
-  virtual bool deliver(holder& x, const actors::queue_delivery& what,
+  virtual bool deliver(receiver& x, const actors::queue_delivery& what,
                        uint64_t ready)
     = 0;
   /// Returns the offsets that the client has got from it, and not settled.
-  virtual std::vector<uint64_t> offsets_of(const holder& x) const = 0;
-  virtual void ended(holder& x) = 0;
+  virtual std::vector<uint64_t> offsets_of(const receiver& x) const = 0;
+  virtual void ended(receiver& x) = 0;
 };
 
 enum class verdict : uint8_t { ack, reject, requeue };
@@ -34,13 +34,13 @@ enum class verdict : uint8_t { ack, reject, requeue };
 /// Stands for one consumer at its QUEUE, or for the basic.gets of a channel. It
 /// follows the QUEUE to other nodes, and the client does not notice.
 /// Threads: the I/O thread.
-class holder : public std::enable_shared_from_this<holder> {
+class receiver : public std::enable_shared_from_this<receiver> {
 public:
-  holder(session& client, holder_owner& owner, actors::target_ptr queue);
-  ~holder() { --client_->node.holders; }
+  receiver(session& client, receiver_owner& owner, actors::target_ptr queue);
+  ~receiver() { --client_->node.receivers; }
 
-  holder(const holder&) = delete;
-  holder& operator=(const holder&) = delete;
+  receiver(const receiver&) = delete;
+  receiver& operator=(const receiver&) = delete;
 
   void settle(uint64_t offset, verdict how);
 
@@ -80,7 +80,7 @@ public:
 private:
   struct request {
     uint64_t number = 0;
-    actors::holder_sync sync;
+    actors::receiver_sync sync;
     /// Its messages would overtake some that have gone back to the queue.
     bool is_stale = false;
   };
@@ -92,10 +92,10 @@ private:
   void end();
 
   const std::shared_ptr<session> client_;
-  holder_owner* owner_;
+  receiver_owner* owner_;
   const uint64_t id_;
-  actors::holder_sync next_; ///< Collects the offsets.
-  std::list<request> sent_;  ///< One that waits, and one that ends that wait.
+  actors::receiver_sync next_; ///< Collects the offsets.
+  std::list<request> sent_;    ///< One that waits, and one that ends that wait.
   uint64_t requests_ = 0;
   uint64_t asked_node_ = 0;
   /// Acks that the QUEUE may not have stored yet; the older ones second.
