@@ -40,8 +40,14 @@ async function restart(node) {
 /** Changes a byte of this text, in the files of the node that have this ending. */
 function damage(node, ending, text) {
   const hit = readdirSync(node.dir).filter((x) => x.endsWith(ending)).filter((name) => {
-    const at = readFileSync(join(node.dir, name)).indexOf(text);
-    const file = openSync(join(node.dir, name), 'r+');
+    let file;
+    try {
+      file = openSync(join(node.dir, name), 'r+');
+    } catch (error) {
+      has(error, { code: 'ENOENT' }); // The node has just compacted it.
+      return false;
+    }
+    const at = readFileSync(file).indexOf(text);
     if (at >= 0)
       writeSync(file, '#', at);
     closeSync(file);
