@@ -18,7 +18,7 @@ namespace eventd::actors {
 
 namespace {
 
-const field* find_field(const schema& shape, std::string_view name) {
+const field* schema_field(const schema& shape, std::string_view name) {
   auto found = std::ranges::find(shape.fields, name, &field::name);
   return found == shape.fields.end() ? nullptr : &*found;
 }
@@ -181,9 +181,9 @@ struct unknown_finder {
                       const std::string& path) {
     std::vector<std::string> unknown;
     for (auto& [key, value] : members) {
-      const auto* known = find_field(shape, key);
+      const auto* known = schema_field(shape, key);
       if (!known && path.empty())
-        known = find_field(schemas::every_object, key);
+        known = schema_field(schemas::every_object, key);
       if (!known && !shape.is_open)
         unknown.emplace_back(key);
       else if (known && !known->read_only)

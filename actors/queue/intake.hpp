@@ -33,6 +33,7 @@ public:
                          && rules.overflow == queue_overflow::reject_to_exchange
                          && core_.has_room();
     arrival made{.answer = {.lacks_memory = lacks_memory}};
+    made.events.reserve(events.size());
     for (size_t i = 0; i < events.size(); ++i) {
       auto bytes = rules.bytes_max ? events[i][0].data().size() : 0;
       auto fits

@@ -34,13 +34,16 @@ public:
     if (begin >= end)
       return;
     size_ += end - begin;
-    if (auto before = ranges_.extract(begin))
-      begin = before.mapped();
+    auto before = ranges_.extract(begin);
     auto after = ranges_.upper_bound(end);
-    if (after != ranges_.end() && after->second == end)
-      after->second = begin;
-    else
+    if (after != ranges_.end() && after->second == end) {
+      after->second = before ? before.mapped() : begin;
+    } else if (before) {
+      before.key() = end;
+      ranges_.insert(after, std::move(before));
+    } else {
       ranges_.emplace_hint(after, end, begin);
+    }
   }
 
   /// @pre it has all of them, and that is at least one

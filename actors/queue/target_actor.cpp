@@ -163,7 +163,11 @@ void target_actor::follow() {
 event_batch target_actor::joined(const std::vector<event_batch>& events) {
   if (events.size() == 1)
     return events.front();
+  size_t size = 0;
+  for (const auto& x : events)
+    size += x.records().size();
   auto bytes = std::make_shared<std::string>();
+  bytes->reserve(size);
   for (const auto& x : events)
     bytes->append(x.records());
   return event_batch::reopen(bytes, 0, events.size()).value();

@@ -103,6 +103,7 @@ private:
     std::string_view key = {};
     const queue_binding* binding = nullptr;
 
+    // NOLINTNEXTLINE(modernize-use-nullptr): a false alarm of clang-tidy 14
     auto operator<=>(const binding_key&) const = default;
   };
 

@@ -58,6 +58,7 @@ task<> outlets::run(outlet& x) {
   co_await net::post(client_.bus().context(), use_task);
   for (uint64_t tries = 0; !x.items.empty();) {
     actors::queue_request batch{x.target, actors::queue_verb::publish};
+    batch.events.reserve(std::min(x.items.size(), limits::queue_batch_max));
     size_t count = 0;
     for (size_t bytes = 0;
          count < x.items.size() && bytes < limits::queue_batch_bytes; ++count)

@@ -132,9 +132,15 @@ private:
     auto [failed, bytes] = co_await socket_->async_read_some(
       input_.prepare(is_busy_ ? busy_read_bytes : quiet_read_bytes), frameless);
     is_reading_ = false;
-    is_busy_ = bytes >= quiet_read_bytes;
+    auto was_busy = std::exchange(is_busy_, bytes >= quiet_read_bytes);
     silent_s_ = 0;
     input_.commit(bytes);
+    // A burst that is read in two parts would need two syncs, and so would each
+    // later one that answers their confirms. With TLS, the read could wait.
+    boost::system::error_code ignored;
+    if (is_busy_ && !was_busy && !socket_->tls()
+        && socket_->raw().available(ignored) > 0)
+      co_await read();
     co_return !failed;
   }
 
