@@ -40,13 +40,7 @@ async function restart(node) {
 /** Changes a byte of this text, in the files of the node that have this ending. */
 function damage(node, ending, text) {
   const hit = readdirSync(node.dir).filter((x) => x.endsWith(ending)).filter((name) => {
-    let file;
-    try {
-      file = openSync(join(node.dir, name), 'r+');
-    } catch (error) {
-      has(error, { code: 'ENOENT' }); // The node has just compacted it.
-      return false;
-    }
+    const file = openSync(join(node.dir, name), 'r+');
     const at = readFileSync(file).indexOf(text);
     if (at >= 0)
       writeSync(file, '#', at);
@@ -61,9 +55,10 @@ test('a backup with damage says so, and does not replace a good one', async (t) 
   await at.createChannel();
   await at.publish([event(0, { data: 'precious' })]);
   await at.publish(events(2, 1));
-  await restart(at.node);
   const file = await backUp(t, at.node);
   const good = readFileSync(file);
+  // RocksDB rewrites tables after a backup, but not after a start.
+  await restart(at.node);
   damage(at.node, '.sst', 'precious');
   for (const round of ['nobody has met the damage', 'a read has corrected the checksum of its block']) {
     has(await failureOf(eventctl(at.node, 'backup', file)), { stderr: /damaged.*\d+\.sst.*backup\.damaged/s });
