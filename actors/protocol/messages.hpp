@@ -44,8 +44,8 @@ struct channel_settings {
   int64_t dedup_window_ms = 120'000;
   /// Set if an engine has the events. Never sent to another node.
   std::shared_ptr<const topic_plan> topic = nullptr;
-  /// Set for the log of a queue: retention keeps the events from here on, until
-  /// the QUEUE has consumed them. Never sent either.
+  /// Set for a queue or an exchange: retention keeps the events from here on,
+  /// until they are consumed or routed. Never sent either.
   std::optional<log_offset> keep_from = {};
 
   bool operator==(const channel_settings&) const = default;

@@ -38,6 +38,11 @@ object_request request_about(const stored_object& x, object_verb verb) {
   return made;
 }
 
+const std::string* alternate_of(const route_target& x) {
+  return x.exchange && x.exchange->alternate ? &*x.exchange->alternate
+                                             : nullptr;
+}
+
 void drop_repeats(std::vector<target_ptr>& all) {
   std::sort(all.begin(), all.end());
   all.erase(std::unique(all.begin(), all.end()), all.end());
@@ -138,6 +143,8 @@ void topology::replace(const target_ptr& before, const target_ptr& after) {
   if (before) {
     (before->queue ? queues_ : exchanges_)
       .erase({before->namespace_name, before->spec().name});
+    if (const auto* other = alternate_of(*before))
+      alternates_.erase({{before->namespace_name, *other}, before});
     if (abandoned_.erase(before) > 0 && after && after->uid == before->uid
         && after->spec().auto_deletes)
       abandoned_.insert(after);
@@ -153,6 +160,8 @@ void topology::replace(const target_ptr& before, const target_ptr& after) {
     return;
   (after->queue ? queues_ : exchanges_)
     .emplace(full_name{after->namespace_name, after->spec().name}, after);
+  if (const auto* other = alternate_of(*after))
+    alternates_.insert({{after->namespace_name, *other}, after});
   for (const auto& x : after->spec().bindings) {
     auto key = key_of(*after, x);
     bindings_.emplace(key, after);
@@ -231,6 +240,30 @@ std::vector<target_ptr> topology::bound_to(std::string_view space,
        i != bindings_.end() && i->first.exchange == name; ++i)
     made.push_back(i->second);
   drop_repeats(made);
+  return made;
+}
+
+std::set<target_ptr> topology::upstream_of(const target_ptr& x) const {
+  std::shared_lock guard{mutex_};
+  std::set<target_ptr> made;
+  std::vector ahead{x};
+  auto take = [&](const target_ptr& source) {
+    // A built-in exchange can be an alternate before it has a Channel.
+    if (source && (!source->object || made.insert(source).second))
+      ahead.push_back(source);
+  };
+  while (!ahead.empty()) {
+    auto next = std::move(ahead.back());
+    ahead.pop_back();
+    for (const auto& y : next->spec().bindings)
+      take(find_exchange({x->namespace_name, y.exchange}));
+    if (next->queue)
+      continue;
+    full_name own{x->namespace_name, next->spec().name};
+    for (auto i = alternates_.lower_bound({own, nullptr});
+         i != alternates_.end() && i->first == own; ++i)
+      take(i->second);
+  }
   return made;
 }
 

@@ -78,6 +78,9 @@ public:
   std::vector<target_ptr> bound_to(std::string_view space,
                                    std::string_view exchange) const;
 
+  /// Returns the exchanges with a Channel whose messages can reach `x`.
+  std::set<target_ptr> upstream_of(const target_ptr& x) const;
+
   /// Returns the auto-delete exchanges that have lost their last binding.
   std::vector<target_ptr> abandoned() const;
 
@@ -119,6 +122,8 @@ private:
   std::map<full_name, target_ptr> queues_;
   std::map<full_name, target_ptr> exchanges_;
   std::map<binding_key, target_ptr> bindings_;
+  /// Each exchange that has an alternate, after the name of that.
+  std::set<std::pair<full_name, target_ptr>> alternates_;
   std::set<target_ptr> abandoned_;
 };
 

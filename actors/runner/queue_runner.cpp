@@ -271,15 +271,10 @@ void queue_runner::reports(const object_query& what,
     if (!queue)
       continue;
     auto& sources = all->exchanges[queue->uid];
-    for (std::vector ahead{queue}; !ahead.empty();) {
-      auto next = std::move(ahead.back());
-      ahead.pop_back();
-      ask(next);
-      for (const auto& y : next->spec().bindings)
-        if (auto source
-            = hub().routes.exchange(x->namespace_name(), y.exchange);
-            source && source->object && sources.insert(source->uid).second)
-          ahead.push_back(source);
+    ask(queue);
+    for (const auto& source : hub().routes.upstream_of(queue)) {
+      sources.insert(source->uid);
+      ask(source);
     }
   }
   logs_.reports(what, [all, done = answers.expect()](const auto& logs) {

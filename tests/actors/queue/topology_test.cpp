@@ -123,6 +123,20 @@ TEST_CASE_METHOD(topology_world,
   CHECK(route("X", "none") == "XZ");
 }
 
+TEST_CASE_METHOD(topology_world, "a queue knows the exchanges that feed it", "[queue]") {
+  exchange({.name = "W", .bindings = {{"X"}}}, exchange_type::direct);
+  exchange({.name = "X", .bindings = {{"W"}}}, exchange_type::direct, "Y");
+  exchange({.name = "Y"}, exchange_type::direct, "amq.fanout");
+  exchange({.name = "Z", .bindings = {{"Y"}}}, exchange_type::direct, "a");
+  auto upstream = [this, own = queue("a", {{"amq.fanout"}, {"missing"}})] {
+    auto all = routes.upstream_of(own);
+    return letters({all.begin(), all.end()});
+  };
+  CHECK(upstream() == "WXY");
+  exchange({.name = "X"}, exchange_type::direct);
+  CHECK(upstream() == "Y");
+}
+
 TEST_CASE_METHOD(topology_world, "only a rejected message returns to its queue",
                  "[queue]") {
   auto own = queue("a", {{"amq.fanout"}});
