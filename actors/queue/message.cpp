@@ -3,6 +3,8 @@
 
 #include "actors/queue/message.hpp"
 
+#include <bit>
+
 #include "actors/channel/lineage.hpp"
 #include "actors/kind/queues/queues.hpp"
 #include "actors/queue/field_table.hpp"
@@ -75,14 +77,18 @@ std::optional<message_properties>
 message_properties::parse(std::string_view bytes) {
   storage::byte_reader in{bytes};
   auto flags = in.big_endian<uint16_t>();
-  message_properties made;
-  for (size_t i = 0; i < property_forms.size(); ++i)
-    if (auto form = property_forms[i]; (flags & 0x8000U >> i) != 0)
-      made.values_.at(i) = form == 's'   ? take_short(in)
-                           : form == 'F' ? take_long(in)
-                                         : in.take(form - '0');
-  if (!in.at_end() || (flags & 3U) != 0)
-    return {};
+  std::optional<message_properties> made{std::in_place};
+  // The highest bit comes first. The two lowest stand for no property.
+  while (flags > 3) {
+    auto i = std::countl_zero(flags);
+    flags ^= 0x8000U >> i;
+    auto form = property_forms[i];
+    made->values_.at(i) = form == 's'   ? take_short(in)
+                          : form == 'F' ? take_long(in)
+                                        : in.take(form - '0');
+  }
+  if (!in.at_end() || flags != 0)
+    made.reset();
   return made;
 }
 
@@ -150,9 +156,10 @@ envelope envelope::of(const event_view& event, std::string& memory) {
   return {"", event.type(), memory};
 }
 
-std::vector<std::string_view> routing_keys(std::string_view key,
-                                           std::string_view headers) {
-  std::vector<std::string_view> made{key};
+routing_key_list routing_keys(std::string_view key, std::string_view headers) {
+  routing_key_list made{key};
+  if (headers.empty())
+    return made;
   for (const auto* name : {"CC", "BCC"})
     for (const auto& x : array_in(headers, name, 'S'))
       made.push_back(x.value);

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include <boost/container/small_vector.hpp>
+
 #include "storage/model/event.hpp"
 
 /// An AMQP message is an event whose data is the body. All else that a consumer
@@ -90,9 +92,10 @@ struct envelope {
   }
 };
 
+using routing_key_list = boost::container::small_vector<std::string_view, 1>;
+
 /// Returns the routing key, and those in the headers CC and BCC.
-std::vector<std::string_view> routing_keys(std::string_view key,
-                                           std::string_view headers);
+routing_key_list routing_keys(std::string_view key, std::string_view headers);
 
 /// Returns what a headers exchange sees. An event that has not come as a
 /// message has its attributes there with and without "ce-".

@@ -56,6 +56,12 @@ void message_line::grow(uint64_t end) {
   end_ = std::max(end_, end);
 }
 
+bool message_line::keeps_new() const {
+  return !has_log_
+         || (memory_ < cached_bodies_bytes
+             && ready_.size() <= bodies_.size() + 1);
+}
+
 void message_line::load(event_batch event, bool is_new) {
   auto offset = event.first_offset.value;
   auto view = event[0];
@@ -63,9 +69,7 @@ void message_line::load(event_batch event, bool is_new) {
     ready_bytes_ += view.data().size();
     measured_ = offset + 1;
   }
-  auto is_far
-    = memory_ >= cached_bodies_bytes || ready_.size() > bodies_.size() + 1;
-  if ((has_log_ && is_new && is_far) || bodies_.contains(offset))
+  if ((is_new && !keeps_new()) || bodies_.contains(offset))
     return;
   memory_ += memory_of(event);
   body made{std::move(event), view.data().size()};

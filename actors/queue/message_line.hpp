@@ -46,8 +46,11 @@ public:
   /// The messages up to `end` are new, and ready.
   void grow(uint64_t end);
 
+  /// Whether the newest message will be needed soon, or has no other copy.
+  bool keeps_new() const;
+
   /// Takes the body of one unfinished message.
-  /// @param is_new keep it only if it will be needed soon
+  /// @param is_new unless it `keeps_new`, the body is only measured
   void load(event_batch event, bool is_new);
 
   /// Forgets all bodies that the log has too, if they are many.

@@ -56,7 +56,8 @@ void queue_core::add(event_batch event, bool is_surplus) {
   grow(offset + 1);
   if (!line_.ready().contains(offset))
     return; // A read of the log was quicker.
-  line_.load(std::move(event), !is_surplus);
+  if (is_surplus || rules_.bytes_max || line_.keeps_new())
+    line_.load(std::move(event), !is_surplus);
   if (is_surplus) {
     line_.take(offset);
     kill(offset, death_reason::maxlen);

@@ -276,7 +276,7 @@ std::vector<target_ptr> topology::abandoned() const {
 
 /// One message on its way through the exchanges.
 struct topology::routing {
-  std::vector<std::string_view> keys;
+  routing_key_list keys;
   std::string_view table;
   std::optional<json::object> headers = {}; ///< Made at the first need.
   std::vector<target_ptr> queues = {};

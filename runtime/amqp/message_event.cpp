@@ -92,9 +92,9 @@ event_batch plain_event(const actors::envelope& message,
     if (extensions < header_extensions_max && can_be_extension(each))
       extensions += add(each.name, each.value) ? 1 : 0;
   auto encoded = message.encode();
-  std::vector<attribute_view> headers{
-    {actors::envelope_header, encoded, attribute_type::header, {}}};
-  out.set_headers(headers);
+  attribute_view header{
+    actors::envelope_header, encoded, attribute_type::header, {}};
+  out.set_headers({&header, 1});
   if (!x.body.empty())
     out.set_data(data_kind::binary, x.body);
   std::string record;

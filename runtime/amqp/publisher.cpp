@@ -183,8 +183,10 @@ outcome<> publisher::finish(std::string_view body,
   }
   const auto& origin
     = exchange_ || made.targets.empty() ? exchange_ : made.targets[0];
-  made.events = events_of(message, body, client_.new_id(),
-                          '/' + (origin ? origin->log_key : ""));
+  source_ = '/';
+  if (origin)
+    source_ += origin->log_key;
+  made.events = events_of(message, body, client_.new_id(), source_);
   client_.caller()->count_more(body.size());
   if (mode() != ledger::mode::transactions) {
     pass_on(made);

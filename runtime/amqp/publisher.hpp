@@ -58,6 +58,7 @@ private:
   frame_type next_ = frame_type::method;
   actors::target_ptr exchange_;
   std::string key_;
+  std::string source_;
   bool is_mandatory_ = false;
   std::string properties_;
   std::string body_; ///< Only if it has several frames.

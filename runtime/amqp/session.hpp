@@ -125,8 +125,12 @@ public:
     return x.queue && x.queue->connection == id;
   }
 
-  /// Returns a text that no other call returns, on any connection.
-  std::string new_id() { return id + '-' + std::to_string(++ids_); }
+  /// Returns a text that no other call returns, on any connection. It is
+  /// valid until the next call.
+  const std::string& new_id() {
+    last_id_.resize(id.size() + 1);
+    return last_id_ += std::to_string(++ids_);
+  }
 
   /// Waits a little, and longer after more tries.
   static task<> pause(uint64_t tries);
@@ -163,6 +167,7 @@ private:
   std::string writing_;
   charge output_charge_;
   uint64_t ids_ = 0;
+  std::string last_id_ = id + '-';
   bool is_writing_ = false;
   bool was_full_ = false;
 };

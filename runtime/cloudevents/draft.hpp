@@ -43,7 +43,7 @@ public:
 
   /// Header fields that go on with every event until they are set again; the
   /// caller's, which must live as long.
-  void set_headers(const std::vector<attribute_view>& xs) { headers_ = xs; }
+  void set_headers(std::span<const attribute_view> xs) { headers_ = xs; }
 
   /// Checks that nothing is missing and appends the record.
   /// @errors `ec::invalid_event`: id, source or type is missing.

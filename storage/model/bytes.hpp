@@ -69,18 +69,10 @@ public:
       return x;
     }
 
+  /// Most have one byte, and that case is small enough to be inlined.
   uint64_t varint() {
-    uint64_t x = 0;
-    for (unsigned shift = 0; shift < 64; shift += 7) {
-      auto byte = fixed<uint8_t>();
-      if (!ok_)
-        return 0;
-      x |= static_cast<uint64_t>(byte & 0x7f) << shift;
-      if ((byte & 0x80) == 0)
-        return x;
-    }
-    ok_ = false;
-    return 0;
+    auto first = fixed<uint8_t>();
+    return first < 0x80 ? first : finish_varint(first & 0x7f);
   }
 
   std::string_view string() { return take(varint()); }
@@ -96,6 +88,19 @@ public:
   }
 
 private:
+  uint64_t finish_varint(uint64_t x) {
+    for (unsigned shift = 7; shift < 64; shift += 7) {
+      auto byte = fixed<uint8_t>();
+      if (!ok_)
+        return 0;
+      x |= static_cast<uint64_t>(byte & 0x7f) << shift;
+      if ((byte & 0x80) == 0)
+        return x;
+    }
+    ok_ = false;
+    return 0;
+  }
+
   std::string_view bytes_;
   bool ok_ = true;
 };
