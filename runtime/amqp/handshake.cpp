@@ -4,7 +4,6 @@
 #include "runtime/amqp/handshake.hpp"
 
 #include "actors/object/metadata.hpp"
-#include "storage/model/words.hpp"
 
 namespace eventd::runtime::amqp {
 
@@ -94,8 +93,11 @@ task<outcome<>> handshake::start(const method& x) {
   auto can = actors::object_at(properties, "capabilities");
   client_.hears_cancel = can["consumer_cancel_notify"] == true;
   client_.hears_blocked = can["connection.blocked"] == true;
-  // Celery expects this of every server that does not call itself RabbitMQ.
-  client_.qos_changes_consumers = properties["product"] == "py-amqp";
+  // These libraries expect it of every server that does not call itself
+  // RabbitMQ. Celery uses the first.
+  client_.qos_changes_consumers
+    = properties["product"] == "py-amqp"
+      || properties["product"] == "node-amqp-coffee";
   client_.send(0, connection_tune, limits::amqp_channels_max,
                limits::amqp_frame_bytes_max, proposed_heartbeat_s);
   next_ = connection_tune_ok;
@@ -124,13 +126,11 @@ task<outcome<>> handshake::open(const method& x) {
   client_.virtual_host = x.virtual_host;
   // A URL that ends with its slash names the empty virtual host.
   auto name = x.virtual_host.substr(x.virtual_host.starts_with('/') ? 1 : 0);
-  client_.space = name.empty() ? "default" : name;
-  if (!is_label(client_.space) || actors::is_reserved_namespace(client_.space))
-    co_return refusal{
-      reply_code::not_allowed,
-      "vhost " + client_.virtual_host
-        + " not found: it names a namespace, which "
-        + std::string{is_label(client_.space) ? "is reserved" : label_rule}};
+  client_.space = name.empty() ? "default" : actors::object_name_for(name);
+  if (actors::is_reserved_namespace(client_.space))
+    co_return refusal{reply_code::not_allowed,
+                      "vhost " + client_.virtual_host
+                        + " not found: that namespace is reserved"};
   if (auto done = co_await catch_up(); !done)
     co_return done;
   client_.send(0, connection_open_ok, "");

@@ -262,15 +262,18 @@ private:
   }
 
   outcome<pending> open_channel(uint16_t number) {
-    if (number > opening_.channels_max)
-      return refusal{reply_code::not_allowed,
-                     "channel " + std::to_string(number)
-                       + " is beyond channel_max, which is "
-                       + std::to_string(opening_.channels_max)};
     if (auto x = channels_.find(number);
         x != channels_.end() && !x->second.has_ended())
       return refusal{reply_code::channel_error, "second 'channel.open' seen"};
     channels_.erase(number);
+    // Like RabbitMQ, it limits how many there are, and not their numbers.
+    if (channels_.size() >= opening_.channels_max
+        && std::erase_if(channels_, [](const auto& x) {
+             return x.second.has_ended();
+           }) == 0)
+      return refusal{reply_code::not_allowed,
+                     "the number of channels has reached channel_max, which is "
+                       + std::to_string(opening_.channels_max)};
     channels_.try_emplace(number, *this, out_, objects_, number);
     send(number, channel_open_ok, long_bytes{});
     return {};

@@ -131,7 +131,18 @@ it('a virtual host is a namespace, and its objects keep the names of AMQP', asyn
       bindings: [{ exchange: 'amq.topic', routingKey: 'a.#' }] },
   }]);
   await at.lacks('Shop.Orders');
-  has(await at.client({ namespace: 'Not Valid' }).catch(String), /ConnectionClose/);
+  has(await at.client({ namespace: 'apis' }).catch(String), /ConnectionClose/);
+});
+
+it('virtual hosts may have any names, and similar ones stay apart', async (at) => {
+  const names = ['my_app', 'My App', 'my-app'];
+  for (const namespace of names) {
+    const ch = await at.client({ namespace });
+    await ch.assertQueue('q');
+    await ch.post('', 'q', namespace);
+  }
+  for (const namespace of names.reverse())
+    has(await (await at.client({ namespace })).one('q'), { text: namespace });
 });
 
 for (const durable of [true, false]) {

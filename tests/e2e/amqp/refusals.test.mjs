@@ -68,7 +68,6 @@ const ConnectionClose = [
   ['a consumer tag in use', 530, /tag/, consume({ consumerTag: 'a' }), consume({ consumerTag: 'a' })],
   ['a channel that is not open', 504, /^CHANNEL_ERROR/, method(2, 'TxSelect')],
   ['a channel that is opened twice', (x) => [503, 504].includes(x), /open/, on('ChannelOpen')],
-  ['a channel above the limit', (x) => [504, 530].includes(x), /2047/, method(2048, 'ChannelOpen')],
   ['a frame without its end', 501, /^FRAME_ERROR/, on('TxSelect').subarray(0, -1), [0]],
   ['a frame of an unknown type', 501, /^FRAME_ERROR/, frame(9, 1, 'a')],
   ['too large a frame', 501, /^FRAME_ERROR/, [3, 0, 1], long(2 * frameMax), [0]],
@@ -138,6 +137,14 @@ it('frames of two channels may alternate, and none exceeds the agreed size', asy
   await wire.ask(2047, 'ChannelOpen');
   has(await wire.send(part).ask(1, 'BasicGet', { queue: 'q' }), { text: /^a{8176}$/ });
   has(wire.largestFrame, (n) => n <= 4096);
+});
+
+it('the limit of channels counts the open ones, whatever their numbers', async (at) => {
+  const wire = await login(at, { channelMax: 2 });
+  has(await wire.ask(65_535, 'ChannelOpen'), { op: 'ChannelOpenOk' });
+  await wire.send(consume({ queue: 'no' })).next('ChannelClose');
+  has(await wire.send(on('ChannelCloseOk')).ask(2, 'ChannelOpen'), { op: 'ChannelOpenOk' });
+  has(await wire.send(method(3, 'ChannelOpen')).next(closing), { replyCode: 530, replyText: /channel_max/ });
 });
 
 it('a silent client gets heartbeats, and is then dropped', async (at) => {
