@@ -31,7 +31,10 @@ const subscribers = {
       response.writeHead(handle(Number(request.resume().headers['ce-id']))).end();
     }).listen(0, '127.0.0.1');
     await once(server, 'listening');
-    cleanups.push(() => server.close().closeAllConnections());
+    cleanups.push(() => {
+      server.close();
+      server.closeAllConnections();
+    });
     const { port } = /** @type {{port: number}} */ (server.address());
     return { uri: `http://127.0.0.1:${port}/` };
   },
