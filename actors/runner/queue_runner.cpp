@@ -8,6 +8,7 @@
 #include "actors/queue/queue.hpp"
 #include "actors/queue/queue_status.hpp"
 #include "actors/store/edit.hpp"
+#include "storage/model/limits.hpp"
 
 namespace eventd::actors {
 

@@ -123,7 +123,8 @@ TEST_CASE_METHOD(topology_world,
   CHECK(route("X", "none") == "XZ");
 }
 
-TEST_CASE_METHOD(topology_world, "a queue knows the exchanges that feed it", "[queue]") {
+TEST_CASE_METHOD(topology_world, "a queue knows the exchanges that feed it",
+                 "[queue]") {
   exchange({.name = "W", .bindings = {{"X"}}}, exchange_type::direct);
   exchange({.name = "X", .bindings = {{"W"}}}, exchange_type::direct, "Y");
   exchange({.name = "Y"}, exchange_type::direct, "amq.fanout");
