@@ -87,7 +87,8 @@ async function tokenExpires(trial, [node]) {
   while (isStarting)
     await Promise.race([started, sleep(500)]).then(() => renew(3));
   const stop = await started;
-  await until(() => at.as(token).whoami(), { status: 401 });
+  // The node cuts a request whose token expires before its body has come.
+  await until(() => at.as(token).whoami().catch((error) => ({ error })), { status: 401 });
   await renew(3600);
   await trial.flows();
   await stop();

@@ -136,6 +136,10 @@ export class Scene {
     const answer = await inTime(fetch(this.url(path), {
       method, signal, body: encoded(body),
       headers: { 'content-type': 'application/json', ...bearer(this.token), ...headers },
+    }).catch((error) => {
+      if (error.cause) // The test runner does not show it.
+        error.message += `: ${error.cause}`;
+      throw error;
     }), path);
     const bytes = Buffer.from(await answer.arrayBuffer());
     return {
