@@ -23,6 +23,14 @@ struct program_file {
   friend bool operator==(const program_file&, const program_file&) = default;
 };
 
+/// The build that the name of an image has meant at one time.
+struct image_pin {
+  std::string id;     ///< In the store of a node. If empty, nothing is pinned.
+  std::string digest; ///< "example.com/shop@sha256:…"; may be empty.
+
+  friend bool operator==(const image_pin&, const image_pin&) = default;
+};
+
 /// Starts a program or a container, without a shell. HOST answers with
 /// `program_news` as soon as it runs, and `next_piece` waits for more, or gets
 /// empty news after its timeout. It ends with its lane. If the lane had another
@@ -59,6 +67,12 @@ struct run_program {
   /// Variables that WORKLOAD sets to the name of the Pod.
   std::vector<std::string> name_variables = {};
   int64_t grace_ms = 5'000; ///< The time between SIGTERM and SIGKILL.
+  /// If set, this build runs, whatever `image` means by now.
+  image_pin pin = {};
+  /// Without a `pin` and a `pull_policy`, HOST first tries to pull the image.
+  bool refreshes_image = false;
+  /// The program is eventd's own for an EventTransform, and has no `command`.
+  bool is_transform = false;
 
   friend bool operator==(const run_program&, const run_program&) = default;
 };
@@ -84,6 +98,10 @@ struct program_news {
   bool is_out_of_memory = false; ///< With `end`: its limit has killed it.
   /// Set once, as soon as it listens on its port: "127.0.0.1:41234".
   std::string address = {};
+  /// Set when the verdict of its probes for start and readiness changes: why it
+  /// is not ready, or an empty text once it is.
+  std::optional<std::string> probe_problem = {};
+  image_pin pin = {}; ///< Of a container, in its first news.
 };
 
 /// Cuts off the front of an output that is too long, at the end of a line if
