@@ -7,4 +7,4 @@ eventd_module(NAME actors
   JOIN "(object|filter|kind|registry|store|source/.*)/"
     "(protocol|host|cluster|link|directory|mender|scrubber|reclaimer)/"
     "(subscription|supervisor|delivery)/" "(engine|source|group|workload)/"
-    "(controller|runner)/")
+    "(controller|runner|rollout)/")

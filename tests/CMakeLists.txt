@@ -69,6 +69,7 @@ eventd_test(NAME test_simulation
     simulation/workload_filter.cpp
     simulation/workload_group.cpp
     simulation/workload_queue.cpp
+    simulation/workload_rollout.cpp
     simulation/workload_source.cpp
     simulation/workload_watch.cpp
   LINK eventd_simulation Boost::json)
@@ -83,7 +84,7 @@ eventd_test(NAME test_actors
   FOLDERS actors
   LINK eventd_fixtures eventd_simulation eventd::actors Boost::json eventd::rocksdb
   JOIN "actors/(channel|cluster|directory|link|protocol)/"
-    "actors/(controller|delivery|group|runner|source)/[^/]*$"
+    "actors/(controller|delivery|group|rollout|runner|source)/[^/]*$"
     "actors/(log_writer|mender|reader|reclaimer|replica|scrubber|subscription|supervisor)/"
     "actors/(kind/queues|queue|registry)/")
 

@@ -9,7 +9,6 @@
 #include "actors/kind/queues/queues.hpp"
 #include "actors/kind/rbac/rbac.hpp"
 #include "actors/kind/service_address.hpp"
-#include "actors/kind/workloads/pod.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/runner/runner.hpp"
 
@@ -41,7 +40,7 @@ bool is_looked_up(const controller_core& core, const resource_kind& kind) {
   return kind.address == service_address
          || (!core.runner_of(kind) && !kind.read_flow
              && &kind != &namespace_kind && &kind != &event_kind
-             && &kind != &pod_kind);
+             && !kind.is_derived);
 }
 
 } // namespace

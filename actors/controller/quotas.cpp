@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "actors/kind/core/core.hpp"
-#include "actors/kind/workloads/pod.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/text/quantity.hpp"
 
@@ -29,7 +28,7 @@ const resource_kind* kind_counted_by(std::string_view key) {
   if (name.find('/') != name.npos || (!is_core && !key.starts_with(prefix)))
     return nullptr;
   const auto* kind = kind_of_key(name + (is_core ? "./" : "/"));
-  return kind && kind->is_namespaced && kind != &pod_kind ? kind : nullptr;
+  return kind && kind->is_namespaced && !kind->is_derived ? kind : nullptr;
 }
 
 std::optional<quota_limit> limit_in(const json::key_value_pair& x) {
@@ -47,7 +46,7 @@ std::optional<quota_limit> limit_in(const json::key_value_pair& x) {
 std::string advice_for_key(std::string_view key) {
   for (const auto* kind : kinds()) {
     auto right = "count/" + std::string{kind->plural};
-    if (kind->is_namespaced && kind != &pod_kind
+    if (kind->is_namespaced && !kind->is_derived
         && (key == right || key == kind->plural))
       return " (write " + right.append(".").append(kind->group) + ')';
   }
@@ -67,7 +66,7 @@ std::vector<quota_limit> limits_in(const stored_object& quota) {
 bool counts_towards(const quota_limit& x, const resource_kind* kind) {
   return x.kind == kind
          || (x.key == all_objects_key && kind != &resource_quota_kind
-             && kind != &pod_kind);
+             && !(kind && kind->is_derived));
 }
 
 uint64_t use_of(const controller_core& core, const quota_limit& x,
@@ -75,10 +74,10 @@ uint64_t use_of(const controller_core& core, const quota_limit& x,
   if (x.key == storage_key)
     return core.wiring.stats->storage.used(space);
   auto count = core.table.count(x.kind, space);
-  return x.kind ? count
-                : count - core.table.count(&event_kind, space)
-                    - core.table.count(&pod_kind, space)
-                    - core.table.count(&resource_quota_kind, space);
+  for (const auto* kind : kinds())
+    if (!x.kind && (kind == &event_kind || !counts_towards(x, kind)))
+      count -= core.table.count(kind, space);
+  return count;
 }
 
 std::vector<object_ptr> quotas_in(const object_table& table,

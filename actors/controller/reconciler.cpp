@@ -15,8 +15,10 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/flows/flow.hpp"
 #include "actors/kind/queues/queues.hpp"
+#include "actors/kind/service_address.hpp"
 #include "actors/kind/workloads/pod.hpp"
 #include "actors/kind/workloads/revision.hpp"
+#include "actors/kind/workloads/workloads.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/registry/registry.hpp"
@@ -95,12 +97,13 @@ void reconciler::change(object_request request, answer then) {
   what->request = std::move(*wanted);
   what->key = (*kind)->key(what->request.namespace_name, what->request.name);
   what->then = std::move(then);
-  if (*kind == &pod_kind && what->request.verb != object_verb::remove) {
-    if (what->request.subresource != pod_by_node)
-      return what->then(pods_are_not_written());
+  if ((*kind)->is_derived && what->request.verb != object_verb::remove) {
+    if (*kind != &pod_kind || what->request.subresource != pod_by_node)
+      return what->then(is_not_written(**kind));
     // It has no scope, because no node acts on it.
     what->plan = [this, x = what.get()](const stored_document& current) {
-      return plan_pod(core_.table, x->request, current);
+      return plan_derived(core_.table, pod_kind,
+                          parse_document(x->request.body), current);
     };
     return submit(std::move(what));
   }
@@ -188,6 +191,9 @@ void reconciler::start(const step_ptr& what) {
     return close(what, failure{ec::conflict,
                                "the namespace default cannot be deleted; "
                                "delete the objects in it"});
+  if (planned->action == edit_action::remove)
+    if (auto ok = workloads_.check_removal(*what->kind, *document); !ok)
+      return close(what, ok);
   if (planned->created)
     if (auto ok = check_quotas(core_, what->key, creating_); !ok)
       return close(what, ok);
@@ -226,11 +232,18 @@ void reconciler::carry_out(const step_ptr& what, edit planned) {
   if (planned.created)
     if (auto ok = prepare_new(*what->kind, document); !ok)
       return close(what, ok.error());
-  if (auto ok = fit_members(document); !ok)
+  if (auto ok = fit_members(*what->kind, document); !ok)
     return close(what, ok.error());
   auto before = object_at(document, "status");
+  // `kn` sees by the old observedGeneration that something has changed.
+  auto seen = number_at(before, "observedGeneration");
+  auto lags = what->kind->role == kind_role::workload && seen > 0
+              && seen < generation_of(document) && !is_deleting(document)
+              && own_url(document, core_.wiring.services).empty();
   if (what->request.subresource != "status") {
     auto status = status_now(*what->kind, document);
+    if (lags)
+      status["observedGeneration"] = seen;
     if (!status.empty())
       document["status"] = std::move(status);
   }
@@ -238,7 +251,7 @@ void reconciler::carry_out(const step_ptr& what, edit planned) {
   if (planned.created)
     creating_.insert(what->key);
   write(what->key, document,
-        [this, what, before = std::move(before),
+        [this, what, lags, before = std::move(before),
          now = std::move(now)](result<void> done) {
           creating_.erase(what->key);
           if (!done) {
@@ -248,84 +261,9 @@ void reconciler::carry_out(const step_ptr& what, edit planned) {
           }
           record_readiness(what->key, before, now);
           note_stored(*what);
+          what->keeps_answer = lags;
           conclude(what);
         });
-}
-
-/// An object may adopt a topic only while an administrator has named it, and is
-/// started only while the author of its template may run programs.
-void reconciler::note_author(const step& what, json::object& document) const {
-  if (has_revisions(*what.kind)) {
-    auto stored = document_in(core_.table.find(what.key));
-    note_template(document, stored ? &*stored : nullptr,
-                  !core_.wiring.members.all_speak(workloads_protocol)
-                    ? template_author::node_too_old
-                  : what.request.may_run_programs
-                    ? template_author::allowed
-                    : template_author::lacks_right);
-  }
-  if (!what.kind->read_log && !what.kind->read_flow)
-    return;
-  auto names_in = [](const json::object& x) {
-    return json::array{
-      annotation_of(x, "kafka.eventing.knative.dev/external.topic"),
-      object_at(x, "spec.stream"), object_at(x, "spec.channelTemplate")};
-  };
-  auto old = document_in(core_.table.find(what.key));
-  if (old && names_in(*old) == names_in(document))
-    return;
-  // The stored topic may be one that somebody else has named before.
-  auto is_pending = find_path(document, "status.eventd.topic")
-                    && !is_true_at(document, "status.eventd.opened");
-  auto has_engine = what.kind->read_flow
-                      ? has_engine_template(document)
-                      : !old || !find_path(document, "status.eventd.id")
-                          || find_path(document, "status.eventd.engine");
-  set_by_administrator(document, what.request.is_by_administrator && has_engine
-                                   && !is_pending);
-}
-
-/// Checks that a new object may be created, and lets its runner fill it in.
-result<void> reconciler::prepare_new(const resource_kind& kind,
-                                     json::object& document) {
-  if (core_.table.size() >= limits::resources_max)
-    return failure{ec::overloaded, "there are "
-                                     + std::to_string(limits::resources_max)
-                                     + " objects already; remove some first"};
-  auto space = string_at(document, "metadata.namespace");
-  if (const auto* row = core_.table.find(namespace_kind.key("", space));
-      row && row->deleting)
-    return failure{ec::conflict, "namespace '" + std::string{space}
-                                   + "' is being deleted; try again when it is "
-                                     "gone"};
-  auto* its_runner = core_.runner_of(kind);
-  return its_runner ? its_runner->prepare(kind, document) : result<void>{};
-}
-
-/// Refuses or removes the fields that an older member would lose.
-result<void> reconciler::fit_members(json::object& document) const {
-  if (!annotation_of(document, exchange_key("type")).empty())
-    return core_.wiring.members.all_speak(queue_kind.since, "exchanges");
-  if (auto form = newer_form_in(document); !form.empty())
-    return core_.wiring.members.all_speak(engines_protocol, form);
-  if (annotation_of(document, "eventd.dev/start").starts_with("group:")
-      || !annotation_of(document, "eventd.dev/partitions").empty())
-    return core_.wiring.members.all_speak(engines_protocol, "engines");
-  if (object_at(document, "metadata.annotations").contains("eventd.dev/mode"))
-    return core_.wiring.members.all_speak(groups_protocol, "groups");
-  for (auto key : {"eventd.dev/token-secret", "eventd.dev/signing-secret"})
-    if (object_at(document, "metadata.annotations").contains(key))
-      return core_.wiring.members.all_speak(groups_protocol, key);
-  if (object_at(document, "metadata.annotations").contains("eventd.dev/filter"))
-    return core_.wiring.members.all_speak(filters_protocol, "filters");
-  auto all
-    = core_.wiring.members.all_speak(objects_protocol, "finalizers and owners");
-  if (all)
-    return {};
-  if (!is_old_protocol_safe(document))
-    return all;
-  document["metadata"].get_object().erase("managedFields");
-  return {};
 }
 
 /// If the object is gone, the answer keeps its last stored form.
@@ -340,7 +278,7 @@ void reconciler::note_stored(step& what) const {
 
 /// Answers a change, and starts the next change of the same object.
 void reconciler::close(const step_ptr& what, result<void> done) {
-  if (done && !what->request.dry_run)
+  if (done && !what->request.dry_run && !what->keeps_answer)
     note_stored(*what);
   const auto& request = what->request;
   auto is_written = !request.body.empty() && request.subresource.empty()
@@ -348,7 +286,7 @@ void reconciler::close(const step_ptr& what, result<void> done) {
   if (done && is_written && what->kind->read_log)
     warn_of_engine(what->made);
   if (done && is_written && !request.dry_run && has_revisions(*what->kind))
-    warn_of_start(*what->kind, what->made);
+    workloads_.warn(*what->kind, what->made);
   if (done && what->kind == &resource_quota_kind
       && what->request.verb != object_verb::remove)
     if (auto quota = parse_document(what->made.body))

@@ -72,10 +72,11 @@ private:
     next_step on_stored; ///< May be empty.
     /// Empty for a part of another change, which waits for all its parts.
     std::optional<effect_scope> scope;
-    bool is_new = false;   ///< It creates the object, or has tried to.
-    uint64_t end_tick = 0; ///< From this tick on, a failure is answered.
-    uint64_t number = 0;   ///< Its key in `open_`.
-    result<void> outcome;  ///< The answer once it is in effect.
+    bool is_new = false;       ///< It creates the object, or has tried to.
+    bool keeps_answer = false; ///< It shows the object as it was first stored.
+    uint64_t end_tick = 0;     ///< From this tick on, a failure is answered.
+    uint64_t number = 0;       ///< Its key in `open_`.
+    result<void> outcome;      ///< The answer once it is in effect.
   };
   using step_ptr = std::shared_ptr<step>;
 
@@ -98,7 +99,8 @@ private:
   void carry_out(const step_ptr& what, edit planned);
   result<void> prepare_new(const resource_kind& kind, json::object& document);
   void note_author(const step& what, json::object& document) const;
-  result<void> fit_members(json::object& document) const;
+  result<void> fit_members(const resource_kind& kind,
+                           json::object& document) const;
   void note_stored(step& what) const;
   void close(const step_ptr& what, result<void> done);
   void finish(const std::string& key);
@@ -128,6 +130,10 @@ private:
                                   std::shared_ptr<const json::object> flow,
                                   bool of_logs);
 
+  // -- workloads
+  void derive_objects(const std::string& key, const json::object& workload,
+                      next_step then);
+
   // -- removing
   void tear_down(const std::string& key, next_step then);
   void remove_all(std::vector<std::string> keys, const done_handler& then);
@@ -154,8 +160,10 @@ private:
   std::map<std::string, work, std::less<>> work_;
   std::map<uint64_t, step_ptr> open_; ///< Not answered yet; by number.
   uint64_t steps_ = 0;
-  std::set<std::string> dirty_;    ///< To be completed soon.
-  std::set<std::string> retry_;    ///< To be completed at the next second.
+  std::set<std::string> dirty_; ///< To be completed soon.
+  std::set<std::string> retry_; ///< To be completed at the next second.
+  std::set<std::string>
+    after_upgrade_;                ///< To be completed once no node is older.
   std::set<std::string> creating_; ///< New objects that are being written.
   event_recorder events_;
   workload_follower workloads_{core_};

@@ -116,6 +116,9 @@ void reconciler::tick() {
     poll();
   for (const auto& what : std::exchange(unconfirmed_, {}))
     conclude(what);
+  if (slow && !after_upgrade_.empty()
+      && core_.wiring.members.all_speak(revisions_protocol))
+    retry_.merge(std::exchange(after_upgrade_, {}));
   if (slow)
     for (const auto& key : std::exchange(retry_, {}))
       mark(key);
@@ -157,12 +160,14 @@ void reconciler::complete(const std::string& key, next_step then) {
   auto is_live = document && !row->deleting;
   if (is_live
       && (is_stray_type(core_.table, kind, *document)
-          || is_stray_pod(core_.table, kind, *document)))
+          || is_stray(core_.table, kind, *document)))
     remove_for(key, {key}); // It begins when this step has ended.
   if (row->deleting && document && !has_finalizers(*document))
     tear_down(key, std::move(then));
   else if (is_live && kind.read_flow)
     build_flow(key, std::move(*document), std::move(then));
+  else if (is_live && kind_of_revisions(kind))
+    derive_objects(key, *document, std::move(then));
   else if (!document || !advance(*row, *document, then))
     settle(key, std::move(then));
 }
@@ -303,6 +308,39 @@ reconciler::due_parts(const resource_kind& kind,
     made.push_back(std::move(what));
   }
   return made;
+}
+
+// -- workloads ----------------------------------------------------------------
+
+/// They are written before the status names them, and removed after it has
+/// stopped to do so.
+void reconciler::derive_objects(const std::string& key,
+                                const json::object& workload, next_step then) {
+  if (!core_.wiring.members.all_speak(revisions_protocol)) {
+    after_upgrade_.insert(key);
+    return settle(key, std::move(then));
+  }
+  auto changes = workloads_.changes_for(*kind_of_key(key), workload);
+  std::vector<step_ptr> steps;
+  for (auto& x : changes.due) {
+    auto& what = *steps.emplace_back(std::make_shared<step>());
+    what.key = x.first;
+    what.kind = kind_of_key(x.first);
+    ensure_object(x.second["metadata"]).emplace("uid", core_.wiring.new_uid());
+    what.plan = [this, kind = what.kind,
+                 made = std::move(x.second)](const stored_document& now) {
+      return plan_derived(core_.table, *kind, made, now);
+    };
+  }
+  auto clear_up = [this, key, spare = std::move(changes.spare), then] {
+    remove_for(key, spare);
+    then();
+  };
+  submit_all(std::move(steps), [this, key, clear_up](const result<void>& done) {
+    if (!done)
+      fail(key, done.error());
+    settle(key, clear_up);
+  });
 }
 
 // -- Events -------------------------------------------------------------------

@@ -6,11 +6,12 @@
 #include <algorithm>
 
 #include "actors/controller/flow_state.hpp"
-#include "actors/controller/workload_status.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/service_address.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/object/metadata.hpp"
+#include "actors/rollout/derived_objects.hpp"
+#include "actors/rollout/templates.hpp"
 
 namespace eventd::actors {
 
@@ -43,13 +44,14 @@ json::object job_sink_status(const status_frame& in,
                              const controller_core& core,
                              const json::object& document,
                              const std::string& problem) {
-  auto own = template_notes(document);
+  history past{in.kind, document, core.histories()};
+  advance(past, {}, in.now_ms);
+  auto own = past.notes();
   // It has the host even if no job starts, so that no event leaves eventd.
   own["host"] = job_host(string_at(document, "metadata.namespace"),
                          string_at(document, "metadata.name"));
   condition allowed{"JobAllowed", condition_status::yes};
-  auto spec
-    = startable(in.kind, document, core.wiring.allowed, core.wiring.services);
+  auto spec = past.startable(past.present());
   if (!spec) {
     own["notStarted"] = spec.error().detail;
     allowed = {allowed.type, condition_status::no, spec.error().reason,
@@ -83,8 +85,7 @@ void workload_follower::read(const stored_object& x) {
     selectors_[x.key] = object_at(*document, "spec.selector");
     return;
   }
-  auto spec = running_spec(
-    *x.kind, {*document, {}, core_.wiring.allowed, core_.wiring.services});
+  auto spec = running_spec({*x.kind, *document, core_.histories()});
   deployments_[x.key] = {object_at(*document, "spec.template.metadata.labels"),
                          spec ? "" : spec.error().detail};
 }
@@ -111,13 +112,17 @@ void workload_follower::changed(const stored_object& x,
   if (x.kind->read_workload && x.kind->role == kind_role::source)
     for (const auto& key : core_.table.owned_by(uid_in(x)))
       core_.leader->mark(key);
+  // A user has deleted it.
+  if (x.kind->is_derived && x.kind != &pod_kind && !core_.table.find(x.key))
+    if (auto gone = parse_document(x.document()))
+      core_.leader->mark(workload_of(*gone));
   if (x.kind != &pod_kind)
     return;
   auto old = document_in(before.object ? &before : nullptr);
   auto pod = parse_document(x.document());
   if (!pod)
     return;
-  auto owner = workload_of_pod(*pod);
+  auto owner = workload_of(*pod);
   if (const auto* row = core_.table.find(owner);
       row
       && (row->object->kind->role == kind_role::workload
@@ -167,21 +172,117 @@ workload_follower::status(const status_frame& in, const json::object& document,
   if (in.kind.role != kind_role::workload)
     return {};
   auto pods = pods_of_workload(core_.table, document);
-  workload_facts facts{document, pods, core_.wiring.allowed,
-                       core_.wiring.services};
-  return &in.kind == &deployment_kind ? deployment_status(in, facts)
-                                      : knative_service_status(in, facts);
+  history past{in.kind, document, core_.histories()};
+  advance(past, pods, in.now_ms);
+  if (&in.kind == &deployment_kind)
+    return deployment_status(in, {past, pods});
+  if (&in.kind == &knative_service_kind)
+    return knative_service_status(in, {past, pods});
+  std::optional<resolution> sink;
+  if (auto to = sink_of_transform(document))
+    sink = resolve(*to, core_.finder(document));
+  return transform_status(in, {past, pods}, sink);
+}
+
+workload_follower::derived_changes
+workload_follower::changes_for(const resource_kind& kind,
+                               const json::object& document) const {
+  const auto& table = core_.table;
+  auto pods = pods_of_workload(table, document);
+  history past{kind, document, core_.histories()};
+  advance(past, pods, core_.now());
+  derived_changes made{derived_objects({past, pods}, core_.now()), {}};
+  for (const auto& key : table.owned_by(string_at(document, "metadata.uid"))) {
+    const auto* row = table.find_live(key);
+    const auto* its = row ? row->object->kind : nullptr;
+    if (!its || !its->is_derived || its == &pod_kind)
+      continue;
+    auto wanted = made.due.find(key);
+    auto now = document_in(row);
+    if (wanted == made.due.end())
+      made.spare.push_back(key);
+    else if (now && *now == wanted->second)
+      made.due.erase(wanted);
+  }
+  return made;
+}
+
+result<void>
+workload_follower::check_removal(const resource_kind& kind,
+                                 const json::object& document) const {
+  const auto& table = core_.table;
+  if ((&kind != &revision_kind && &kind != &replica_set_kind)
+      || is_stray(table, kind, document)
+      || !table.find_live(
+        namespace_kind.key("", string_at(document, "metadata.namespace"))))
+    return {};
+  const auto* row = table.find(workload_of(document));
+  auto owner = document_in(row);
+  if (!owner)
+    return {};
+  history past{*row->object->kind, *owner, core_.histories()};
+  const auto* x = past.find(revision_of(document));
+  if (!x || !past.is_in_use(*x))
+    return {};
+  return failure{ec::conflict,
+                 std::string{kind.name} + " '" + x->name
+                   + "' is in use: it is the newest one, the newest that is "
+                     "ready, or has traffic; change or delete its "
+                   + std::string{past.kind.name}};
+}
+
+result<void>
+workload_follower::check_traffic(const json::object& service) const {
+  auto is_older = [&](const traffic_target& x) {
+    return x.percent > 0 && !x.revision.empty()
+           && x.revision != revision_name_of(service);
+  };
+  if (is_deleting(service) || !own_url(service, core_.wiring.services).empty()
+      || std::ranges::none_of(targets_of(service), is_older))
+    return {};
+  return core_.wiring.members.all_speak(revisions_protocol,
+                                        "traffic for older revisions");
+}
+
+void workload_follower::warn(const resource_kind& kind,
+                             object_response& made) const {
+  auto document = parse_document(made.body);
+  if (!document)
+    return;
+  history past{kind, *document, core_.histories()};
+  if (past.runs_elsewhere())
+    return;
+  auto& out = made.warnings;
+  auto why = string_at(*document, "status.eventd.notStarted");
+  // The kind itself warns of what `read_workload` refuses.
+  if (!why.empty() && kind.read_workload(*document))
+    out.push_back("eventd does not start it: " + std::string{why});
+  const auto& present = past.present();
+  auto in_effect = present.members;
+  drop_new_probes(in_effect);
+  if (present.is_inherited && kind_of_revisions(kind)
+      && in_effect != present.members)
+    out.emplace_back("an earlier version of eventd stored this template, so "
+                     "its probes take full effect only at its next change");
+  if (&kind != &knative_service_kind)
+    return;
+  if (std::ranges::count(past.all, present.name, &revision::name) > 1)
+    out.push_back("the template replaces the Revision " + present.name
+                  + "; give it a new name to keep both");
+  if (auto routes = routes_ready({past, {}});
+      routes.status == condition_status::no)
+    out.push_back(routes.message);
 }
 
 bool concerns_workloads(const resource_kind& kind) {
-  return has_revisions(kind) || &kind == &service_kind || &kind == &pod_kind;
+  return has_revisions(kind) || &kind == &service_kind || kind.is_derived;
 }
 
-bool is_stray_pod(const object_table& table, const resource_kind& kind,
-                  const json::object& document) {
-  if (&kind != &pod_kind)
+bool is_stray(const object_table& table, const resource_kind& kind,
+              const json::object& document) {
+  if (!kind.is_derived)
     return false;
-  const auto* owner = table.find_live(workload_of_pod(document));
+  const auto* owner = table.find_live(workload_of(document));
   if (!owner
       || uid_in(*owner->object) != string_at(controller_of(document), "uid"))
     return true;
@@ -193,29 +294,48 @@ bool is_stray_pod(const object_table& table, const resource_kind& kind,
   return !bound.empty() && !node.empty() && bound != node;
 }
 
-result<edit> plan_pod(const object_table& table, const object_request& request,
-                      const stored_document& current) {
-  auto pod = parse_document(request.body);
-  if (!pod)
-    return pod.error();
-  if (is_stray_pod(table, pod_kind, *pod))
-    return failure{ec::not_found,
-                   "the workload of Pod '" + request.name + "' is gone"};
+result<edit> plan_derived(const object_table& table, const resource_kind& kind,
+                          result<json::object> made,
+                          const stored_document& current) {
+  if (!made)
+    return made.error();
+  auto title = std::string{kind.name} + " '"
+               + std::string{string_at(*made, "metadata.name")} + "'";
+  if (is_stray(table, kind, *made))
+    return failure{ec::not_found, "the workload of " + title + " is gone"};
   const auto* old = current.document;
   if (old && is_deleting(*old))
-    return failure{ec::conflict, "Pod '" + request.name + "' is being deleted"};
-  auto action = old && *old == *pod ? edit_action::none : edit_action::put;
-  return edit{action, std::move(*pod), !old};
+    return failure{ec::conflict, title + " is being deleted"};
+  if (old && workload_of(*old) != workload_of(*made))
+    return failure{ec::conflict, title + " belongs to another workload"};
+  auto action = old && *old == *made ? edit_action::none : edit_action::put;
+  return edit{action, std::move(*made), !old};
 }
 
-void warn_of_start(const resource_kind& kind, object_response& made) {
-  auto document = parse_document(made.body);
-  if (!document)
-    return;
-  auto why = string_at(*document, "status.eventd.notStarted");
-  // The kind itself warns of what `read_workload` refuses.
-  if (!why.empty() && kind.read_workload(*document))
-    made.warnings.push_back("eventd does not start it: " + std::string{why});
+std::optional<incident> pod_incident(const pod_state& before,
+                                     const json::object& pod) {
+  auto x = state_of_pod(pod);
+  const auto& container = container_status_of(pod);
+  auto is_new = x.reason != before.reason;
+  auto end = x.message.empty() ? "" : ": " + x.message;
+  if (x.restarts > before.restarts
+      || (is_new && x.reason == "CrashLoopBackOff"))
+    return incident{true, "BackOff",
+                    "Back-off restarting failed container "
+                      + std::string{string_at(container, "name")} + " in pod "
+                      + x.name + end};
+  if (!is_new || x.reason.empty() || x.reason == "ContainerCreating")
+    return {};
+  if (x.reason == "ImagePullBackOff")
+    return incident{true, "BackOff",
+                    "Back-off pulling image \""
+                      + std::string{string_at(container, "image")} + '"' + end};
+  if (x.reason == "Unschedulable")
+    return incident{true, "FailedScheduling", x.message};
+  if (x.reason == "Unhealthy" || x.reason == "ReadinessProbeFailed"
+      || x.reason == "ProgressDeadlineExceeded")
+    return incident{true, "Unhealthy", "Readiness probe failed" + end};
+  return incident{true, "Failed", "Error: " + x.reason + end};
 }
 
 } // namespace eventd::actors

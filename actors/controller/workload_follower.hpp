@@ -7,7 +7,9 @@
 #include <optional>
 #include <string>
 
+#include "actors/controller/event_recorder.hpp"
 #include "actors/kind/status.hpp"
+#include "actors/kind/workloads/pod.hpp"
 #include "actors/runner/core.hpp"
 #include "actors/store/edit.hpp"
 
@@ -28,6 +30,25 @@ public:
   std::optional<json::object> status(const status_frame& in,
                                      const json::object& document,
                                      const std::string& problem) const;
+
+  /// What a Service or Deployment needs done to its derived objects.
+  struct derived_changes {
+    std::map<std::string, json::object> due; ///< By key.
+    std::vector<std::string> spare;
+  };
+
+  derived_changes changes_for(const resource_kind& kind,
+                              const json::object& document) const;
+
+  /// Refuses to delete a Revision or a ReplicaSet that is in use.
+  result<void> check_removal(const resource_kind& kind,
+                             const json::object& document) const;
+
+  /// Refuses traffic for which an older node would end all instances.
+  result<void> check_traffic(const json::object& service) const;
+
+  /// Tells whoever has written a workload what they cannot see in its manifest.
+  void warn(const resource_kind& kind, object_response& made) const;
 
 private:
   /// What a Service has to know of a Deployment.
@@ -52,19 +73,21 @@ private:
 /// have other flags than the last one, or that one may have left a Pod behind.
 bool concerns_workloads(const resource_kind& kind);
 
-/// Whether the object is a Pod whose workload is gone, is being deleted, or is
-/// bound to another node.
-bool is_stray_pod(const object_table& table, const resource_kind& kind,
-                  const json::object& document);
+/// Whether it is a derived object whose workload is gone, is being deleted, or
+/// is bound to another node.
+bool is_stray(const object_table& table, const resource_kind& kind,
+              const json::object& document);
 
-/// Stores the Pod that a node has sent, just as it is.
-/// @errors `ec::invalid_request`; `ec::not_found` if it would be stray;
-///   `ec::conflict` if `current` is being deleted
-result<edit> plan_pod(const object_table& table, const object_request& request,
-                      const stored_document& current);
+/// Stores a derived object just as it is.
+/// @errors `ec::not_found` if it would be stray; `ec::conflict` if `current` is
+///   being deleted, or belongs to another workload
+result<edit> plan_derived(const object_table& table, const resource_kind& kind,
+                          result<json::object> made,
+                          const stored_document& current);
 
-/// Tells whoever has written a workload if eventd does not start it, for a
-/// reason that is not in its manifest.
-void warn_of_start(const resource_kind& kind, object_response& made);
+/// Returns the Event that a change of a Pod deserves. A normal start has none.
+/// @param before the Pod's last state; a new Pod has an empty one
+std::optional<incident> pod_incident(const pod_state& before,
+                                     const json::object& pod);
 
 } // namespace eventd::actors

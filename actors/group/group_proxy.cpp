@@ -43,7 +43,8 @@ public:
                && content.match_element<std::string>(1)) {
       to.kind = call_target::workload;
       to.name = content.get_as<std::string>(1);
-      to.repeatable = content.get_as<caf::atom_value>(0) != atom::hook::value;
+      to.repeatable = !content.match_element<proxied_request>(2)
+                      || content.get_as<proxied_request>(2).is_repeatable();
     } else {
       return; // A system message.
     }

@@ -73,6 +73,7 @@ struct run_program {
   bool refreshes_image = false;
   /// The program is eventd's own for an EventTransform, and has no `command`.
   bool is_transform = false;
+  bool awaits_probes() const { return false; }
 
   friend bool operator==(const run_program&, const run_program&) = default;
 };

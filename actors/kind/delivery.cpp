@@ -93,6 +93,7 @@ delivery_fields read_delivery(strict_reader fields,
   policy.backoff_delay_ms = read_duration(fields, "backoffDelay", 0);
   policy.timeout_ms = read_duration(fields, "timeout", 1)
                         .value_or(delivery_policy{}.timeout_ms);
+  policy.has_own_timeout = fields.has("timeout");
   policy.retry_after_max_ms = read_duration(fields, "retryAfterMax", 0);
   if (auto word = fields.string("format"))
     policy.format

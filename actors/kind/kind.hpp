@@ -88,6 +88,7 @@ inline constexpr uint32_t flows_protocol = 3;
 inline constexpr uint32_t engines_protocol = 4;
 inline constexpr uint32_t quotas_protocol = 4;
 inline constexpr uint32_t workloads_protocol = 4;
+inline constexpr uint32_t revisions_protocol = 5;
 
 /// The `aliases` of the kinds that are also served as v1beta1.
 inline constexpr std::string_view v1beta1_alias[]{"v1beta1"};
@@ -107,6 +108,9 @@ struct resource_kind {
   bool is_namespaced = true;
   name_form names = name_form::subdomain;
   uint32_t since = objects_protocol; ///< The first protocol with this kind.
+  /// Its objects show a workload. Only eventd writes them, and no quota counts
+  /// them.
+  bool is_derived = false;
 
   /// An object's fields beside apiVersion, kind and metadata.
   const schema* fields = &schemas::any;
@@ -151,7 +155,7 @@ struct resource_kind {
   std::vector<flow_part> (*read_flow)(const json::object& document) = nullptr;
   /// Returns what its instances run. A source and a flow can have this, too.
   /// @errors `ec::invalid_resource` if eventd does not start such an object.
-  ///   It has a `reason`, such as "TrafficSplit"
+  ///   It has a `reason`, such as "TemplateRefused"
   result<workload_spec> (*read_workload)(const json::object& document)
     = nullptr;
   /// Returns the objects that its status depends on. If the kind has no role,

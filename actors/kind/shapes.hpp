@@ -56,7 +56,8 @@ inline constexpr object_schema delivery({
   {"backoffMax", &schemas::duration,
    "Stored, but has no effect: the pauses go on growing."},
   {"timeout", &schemas::duration,
-   "How long one attempt may take. The default is PT30S."},
+   "How long one attempt may take. The default is PT30S, or the timeoutSeconds "
+   "of a Knative Service that eventd runs."},
   {"retryAfterMax", &schemas::duration,
    "The longest pause that a subscriber may ask for with Retry-After. The "
    "default is PT1H."},

@@ -29,6 +29,15 @@ struct delivery_router {
 
   const dispatcher_actor& receiver_of(const resolved_destination& to) const;
 
+  /// Returns the workloads that an event for `to` passes: each EventTransform,
+  /// and the sink of the last if that is a workload, too.
+  std::vector<served_host> way_through(resolved_destination to) const;
+
+  /// Returns the policy's own timeout, or else that of the Service at the end
+  /// of the way, or else the default.
+  int64_t timeout_ms_for(const delivery_policy& policy,
+                         const resolved_destination& to) const;
+
   /// Sets `x.to`, and returns the actor to which `x` must be sent.
   const dispatcher_actor& route(delivery_request& x) const {
     x.to = resolve(x.namespace_name, x.target);

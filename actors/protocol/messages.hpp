@@ -244,6 +244,7 @@ struct delivery_policy {
   int64_t timeout_ms = 30'000;               ///< Of each attempt; > 0.
   std::optional<int64_t> retry_after_max_ms; ///< 0: never honoured.
   delivery_format format = delivery_format::unchanged;
+  bool has_own_timeout = false; ///< Never sent to another node.
 };
 
 /// Who signs the certificates of the https servers that a subscription sends

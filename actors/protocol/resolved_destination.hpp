@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -28,10 +29,23 @@ struct served_host {
   std::string name;       ///< Of the Service or JobSink that has the host.
   std::string_view group; ///< The API group of that object.
   bool is_job = false;    ///< Only its own Subscription may send to it.
+  bool is_transform = false;
+  int64_t timeout_ms = 0; ///< How long an event may take there; 0: unknown.
+  std::string sink = {};  ///< The URL to which a transform sends, if any.
+
+  /// Returns the resource whose `proxy` a sender must be allowed.
+  std::string_view resource() const {
+    return is_transform ? "eventtransforms" : "services";
+  }
 };
 
 /// What the target of a delivery means on this node.
 using resolved_destination = std::variant<url_destination, channel_destination,
                                           group_destination, served_host>;
+
+inline bool is_transform(const resolved_destination& to) {
+  const auto* served = std::get_if<served_host>(&to);
+  return served && served->is_transform;
+}
 
 } // namespace eventd::actors

@@ -21,15 +21,6 @@ auto find_served_name(const auto& all, std::string_view host) {
            : found;
 }
 
-/// It is empty if the URL cannot be that of a Service.
-std::string_view served_host_in(std::string_view url) {
-  constexpr std::string_view scheme = "http://";
-  if (!url.starts_with(scheme) || url.find(".svc") == url.npos)
-    return {};
-  url.remove_prefix(scheme.size());
-  return url.substr(0, url.find_first_of("/?"));
-}
-
 } // namespace
 
 size_t proxied_request::bytes() const {
@@ -77,8 +68,23 @@ std::optional<served_host> served_hosts::find(std::string_view host) const {
   return found->second.rbegin()->second;
 }
 
-std::optional<served_host> served_hosts::find_url(std::string_view url) const {
-  auto host = served_host_in(url);
+/// It is empty if the URL cannot be that of a Service.
+std::string served_hosts::host_in(std::string_view url,
+                                  std::string_view sender) const {
+  constexpr std::string_view scheme = "http://";
+  if (!url.starts_with(scheme)
+      || (url.find(".svc") == url.npos && url.find(domain_) == url.npos))
+    return {};
+  url.remove_prefix(scheme.size());
+  std::string host{url.substr(0, url.find_first_of("/?"))};
+  if (host.ends_with('.' + std::string{sender} + domain_))
+    host.replace(host.size() - domain_.size(), domain_.size(), ".svc");
+  return host;
+}
+
+std::optional<served_host>
+served_hosts::find_url(std::string_view url, std::string_view sender) const {
+  auto host = host_in(url, sender);
   return host.empty() ? std::nullopt : find(host);
 }
 
@@ -95,8 +101,8 @@ void served_hosts::sweep(int64_t now_ms) {
 }
 
 std::optional<served_host>
-served_hosts::find_target(std::string_view url) const {
-  auto host = served_host_in(url);
+served_hosts::find_target(std::string_view url, std::string_view sender) const {
+  auto host = host_in(url, sender);
   if (host.empty())
     return {};
   if (auto found = find(host))

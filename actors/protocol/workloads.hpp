@@ -20,6 +20,12 @@ namespace eventd::actors {
 /// can start.
 inline constexpr const char* workload_is_broken = "workload";
 
+/// The beginning of the error of an event for which an expression has failed.
+inline constexpr std::string_view transform_error = "EventTransform ";
+
+/// The most EventTransforms that send to each other. Then the event fails.
+inline constexpr size_t transforms_in_row_max = 16;
+
 /// The longest that an instance may take for a request that is not an event.
 inline constexpr int64_t proxied_ms_max = 3'600'000;
 
@@ -44,6 +50,8 @@ struct proxied_request {
 
   /// Returns what it counts for in the limits on waiting requests.
   size_t bytes() const;
+
+  bool is_repeatable() const { return method == "GET" || method == "HEAD"; }
 };
 
 struct proxied_answer {
@@ -80,6 +88,10 @@ struct end_answer {};
 /// keeps them. Threads: any. Blocking: a lock that is held for a look-up.
 class served_hosts {
 public:
+  /// @param domain `--domain`
+  explicit served_hosts(const std::string& domain = "example.com")
+    : domain_('.' + domain) {}
+
   /// @param host in lower case: "hello.default.svc.cluster.local"
   /// @param owner the key of the object that has the host. If a Knative Service
   ///   and a `v1` Service have the same host, the first counts
@@ -89,8 +101,11 @@ public:
   /// Also takes "hello.default.svc", capitals, a dot at the end, and a port.
   std::optional<served_host> find(std::string_view host) const;
 
-  /// The same for an http URL. It is cheap enough to call for each event.
-  std::optional<served_host> find_url(std::string_view url) const;
+  /// The same for an http URL. It is cheap enough to call for each event. A
+  /// host below the domain counts only for senders of its own namespace,
+  /// because others may mean a real server of that name.
+  std::optional<served_host> find_url(std::string_view url,
+                                      std::string_view sender = {}) const;
 
   /// Senders hear only a moment later that a host is gone. Until `sweep` passes
   /// `until_ms`, their events must not go to a server of the same name.
@@ -98,13 +113,17 @@ public:
   void sweep(int64_t now_ms);
 
   /// As `find_url`, but it also returns a host that lingers.
-  std::optional<served_host> find_target(std::string_view url) const;
+  std::optional<served_host> find_target(std::string_view url,
+                                         std::string_view sender = {}) const;
 
   /// Notes the node to which a workload is bound; 0 if it is bound to none.
   void bind(const std::string& key, uint64_t node);
   uint64_t node_of(const std::string& key) const;
 
 private:
+  std::string host_in(std::string_view url, std::string_view sender) const;
+
+  const std::string domain_;
   std::map<std::string, uint64_t> nodes_;
   mutable std::shared_mutex mutex_;
   std::map<std::string, std::map<std::string, served_host>, std::less<>> hosts_;

@@ -29,6 +29,7 @@
 #include "actors/protocol/node_interfaces.hpp"
 #include "actors/protocol/stats.hpp"
 #include "actors/protocol/workload_interfaces.hpp"
+#include "actors/rollout/history.hpp"
 #include "actors/runner/answer_counter.hpp"
 #include "actors/runner/binding_index.hpp"
 #include "actors/source/plan.hpp"
@@ -151,6 +152,10 @@ struct controller_core {
   /// Returns null if nothing runs the objects of this kind. If two runners do,
   /// the later one builds on the other, and speaks for both.
   runner* runner_of(const resource_kind& kind) const;
+
+  history_context histories() const {
+    return {table, wiring.allowed, wiring.services};
+  }
 
   int64_t now() const { return wiring.wall_ms(); }
   void note(const std::string& line, bool is_bad = false) const {

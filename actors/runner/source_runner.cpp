@@ -13,9 +13,11 @@
 #include "actors/delivery/channel_target.hpp"
 #include "actors/kind/sink.hpp"
 #include "actors/kind/workloads/revision.hpp"
+#include "actors/kind/workloads/workloads.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/registry/registry.hpp"
+#include "actors/rollout/workload_status.hpp"
 #include "actors/source/plan.hpp"
 #include "actors/store/edit.hpp"
 #include "actors/workload/launch.hpp"
@@ -92,14 +94,13 @@ bool source_runner::runs_subject(const json::object& binding) const {
   const auto* kind
     = kind_of_manifest(string_at(binding, "spec.subject.apiVersion"),
                        string_at(binding, "spec.subject.kind"));
-  if (!kind || !kind->read_workload)
+  if (!kind || !kind->read_workload || kind == &event_transform_kind)
     return false;
-  const auto& w = core.wiring;
   return std::ranges::any_of(
     core.table.list({kind, space, name}), [&](auto& x) {
       auto document = document_in(core.table.find_live(x->key));
       return document && binds(binding, *kind, *document)
-             && startable(*kind, *document, w.allowed, w.services);
+             && running_spec({*kind, *document, core.histories()});
     });
 }
 

@@ -44,8 +44,11 @@ constexpr std::chrono::milliseconds instances_end_patience{2'500};
 void workload_runner::changed(const stored_object& x, const table_row& before) {
   if (x.kind == &pod_kind)
     return pod_changed(x);
-  if (x.kind == &service_kind || x.kind == &knative_service_kind
-      || x.kind == &job_sink_kind)
+  // After a snapshot, an old template may arrive later than its workload.
+  if (x.kind->is_derived && core.table.is_reloading())
+    if (auto derived = parse_document(x.document()))
+      refresh(workload_of(*derived));
+  if (x.kind == &service_kind || (x.kind->read_workload && x.kind->address))
     note_host(x, before);
   if (x.kind->read_workload)
     refresh(x.key);
@@ -147,7 +150,7 @@ void workload_runner::start(child& x) {
   const auto& w = core.wiring;
   workload_wiring made;
   made.uid = x.uid;
-  made.dispatcher = w.outlets.router.http;
+  made.router = w.outlets.router;
   made.host = w.outlets.host;
   made.watcher = workload_watcher_actor{core.self};
   if (x.kind->role == kind_role::source)
@@ -255,7 +258,7 @@ void workload_runner::take(workload_report report) {
 
 void workload_runner::pod_changed(const stored_object& pod) {
   auto document = parse_document(pod.document());
-  auto uid = uids_.find(document ? workload_of_pod(*document) : "");
+  auto uid = uids_.find(document ? workload_of(*document) : "");
   if (uid == uids_.end())
     return;
   auto& x = workloads_.at(uid->second);

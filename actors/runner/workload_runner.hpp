@@ -75,16 +75,25 @@ private:
                     const result<void>& done);
   source_report first_report(const child& x) const;
 
-  // workload_runner_order.cpp
+  // workload_runner_hosts.cpp
+  static std::string start_of_host(std::string_view url);
   void note_host(const stored_object& x, const table_row& before);
+
+  // workload_runner_order.cpp
   void note_binding(const stored_object& x, const table_row& before);
   void refresh_users(const std::string& key);
   void depend_on(child& x, std::string key);
   void forget_asked(child& x);
   std::optional<json::object> look_up(child& x, const reference& to);
   result<workload_order> make_order(child& x, const json::object& document);
-  blueprint_ptr make_blueprint(child& x, const json::object& document,
-                               const workload_spec& spec);
+  result<pool_order> source_pool(child& x, const json::object& document);
+  result<pool_order> revision_pool(child& x, const history& past,
+                                   const revision& of);
+  result<pool_order> rolling_pool(child& x, const history& past);
+  void add_revisions(child& x, const history& past, workload_order& order);
+  transform_order relay_order(child& x, const history& past);
+  blueprint make_blueprint(child& x, const json::object& document,
+                           const workload_spec& spec);
   bool choose_port(const child& x, const workload_spec& spec,
                    run_program& launch) const;
   result<bound_sink> find_sink(child& x, const json::object& owner,

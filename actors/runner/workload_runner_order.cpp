@@ -1,7 +1,7 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Finds out what a WORKLOAD has to run, and which hosts lead to it.
+// Finds out what a WORKLOAD has to run.
 
 #include "actors/delivery/channel_target.hpp"
 #include "actors/kind/core/core.hpp"
@@ -9,75 +9,51 @@
 #include "actors/kind/workloads/revision.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/protocol/group_target.hpp"
+#include "actors/rollout/workload_status.hpp"
 #include "actors/runner/workload_runner.hpp"
 #include "actors/store/edit.hpp"
-#include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
 
 namespace {
 
-/// Returns what stands for a host in `users_`, however a URL spells it.
-std::string start_of_host(std::string_view url) {
-  auto text = ascii::lower(url);
-  return text.substr(0, text.find(".svc"));
-}
-
-/// How long deliveries to a host that is gone are given back to their senders.
-constexpr int64_t host_lingers_ms = 5'000;
-
 /// The port of a Deployment that names none, as long as no Service selects it.
 /// Most samples use it, so that their Service then replaces no instance.
 constexpr uint16_t usual_port = 8080;
 
-struct host_entry {
-  std::string host; ///< Empty if the object has none.
-  served_host to;
-};
+pool_order pool_for(const workload_spec& spec, blueprint wanted) {
+  pool_order made;
+  made.shape = spec.shape;
+  made.scale = spec.scale;
+  made.timeout_ms = spec.timeout_ms;
+  made.has_own_timeout = spec.has_own_timeout;
+  made.progress_deadline_ms = spec.progress_deadline_ms;
+  made.wanted = std::make_shared<const blueprint>(std::move(wanted));
+  return made;
+}
 
-host_entry host_entry_of(const stored_object* x) {
-  auto document = parse_document(x ? x->document() : "");
-  if (!x || !document)
-    return {};
-  auto space = x->namespace_name();
-  served_host to{x->key, std::string{space}, std::string{x->name()},
-                 x->kind->group, x->kind == &job_sink_kind};
-  if (x->kind == &service_kind)
-    to.key = deployment_kind.key(space, deployment_of(*document));
-  auto host = to.is_job ? job_host(space, x->name())
-                        : std::string{served_host_of(*document)};
-  return host.empty() || is_broker_ingress(host)
-           ? host_entry{}
-           : host_entry{host, std::move(to)};
+/// Without an `imagePullPolicy`, Knative looks up each tag, and Kubernetes only
+/// `latest`.
+bool is_looked_up_anew(const resource_kind& kind, std::string_view image) {
+  auto name = image.substr(image.rfind('/') + 1);
+  return !name.empty() && name.find('@') == name.npos
+         && (&kind == &knative_service_kind || name.ends_with(":latest")
+             || name.find(':') == name.npos);
+}
+
+/// The program gets nothing but its expressions.
+run_program transform_launch(const transform_spec& x, uint64_t memory_bytes) {
+  run_program made{{}, {"TRANSFORM_DIR=/transform"}, {}, memory_bytes};
+  made.is_transform = true;
+  made.port = usual_port;
+  made.path_variables = {"TRANSFORM_DIR"};
+  made.files.push_back({"/transform/expression", x.expression});
+  if (!x.reply.empty())
+    made.files.push_back({"/transform/reply", x.reply});
+  return made;
 }
 
 } // namespace
-
-/// Keeps the hosts, and the Services of each Deployment.
-void workload_runner::note_host(const stored_object& x,
-                                const table_row& before) {
-  auto old = host_entry_of(before.deleting ? nullptr : before.object.get());
-  auto now = host_entry_of(core.table.find_live(x.key) ? &x : nullptr);
-  if (!now.host.empty())
-    core.wiring.hosts->set(now.host, x.key, now.to);
-  if (old.host != now.host) {
-    auto nowhere = old.to;
-    nowhere.key = x.key; // A `v1` Service no longer leads to its Deployment.
-    if (!old.host.empty())
-      core.wiring.hosts->linger(old.host, nowhere,
-                                steady_ms() + host_lingers_ms);
-    core.wiring.hosts->erase(old.host, x.key);
-    for (const auto& host : {old.host, now.host})
-      refresh_users(start_of_host("http://" + host));
-  }
-  if (x.kind != &service_kind)
-    return;
-  services_.erase({old.to.key, x.key});
-  if (!now.host.empty())
-    services_.emplace(now.to.key, x.key);
-  for (const auto& key : std::set{old.to.key, now.to.key})
-    refresh(key);
-}
 
 /// Refreshes the workloads that a SinkBinding has bound, or may bind now.
 void workload_runner::note_binding(const stored_object& x,
@@ -117,39 +93,117 @@ std::optional<json::object> workload_runner::look_up(child& x,
 
 result<workload_order>
 workload_runner::make_order(child& x, const json::object& document) {
-  const auto& w = core.wiring;
-  auto spec = startable(*x.kind, document, w.allowed, w.services);
   workload_order made;
-  made.is_exclusive = x.kind->role == kind_role::source;
-  if (spec)
-    made.wanted = make_blueprint(x, document, *spec);
-  if (auto older = with_ready_template(document))
-    if (auto old_spec = startable(*x.kind, *older, w.allowed, w.services)) {
-      made.fallback = make_blueprint(x, *older, *old_spec);
-      if (!spec)
-        spec = std::move(old_spec);
-    }
-  if (!spec)
-    return spec.error();
-  if (!made.wanted)
-    made.wanted = made.fallback;
-  // A ContainerSource says in its own conditions what it lacks.
-  if (made.is_exclusive && !made.wanted->launch)
-    return made.wanted->launch.error();
   made.title
     = std::string{x.kind->name} + ' ' + x.namespace_name + '/' + x.name;
   made.generation = generation_of(document);
-  made.shape = spec->shape;
-  made.scale = spec->scale;
-  made.timeout_ms = spec->timeout_ms;
-  made.progress_deadline_ms = spec->progress_deadline_ms;
-  made.is_proven = made.wanted->revision == ready_revision_of(document);
+  history past{*x.kind, document, core.histories()};
+  if (x.kind == &knative_service_kind) {
+    add_revisions(x, past, made);
+    // Its WORKLOAD tells senders at once if nothing can run.
+    if (made.pools.empty() && served_host_of(document).empty())
+      return failure{ec::invalid_resource, "no revision may start"};
+  } else {
+    auto pool = has_revisions(*x.kind) ? rolling_pool(x, past)
+                                       : source_pool(x, document);
+    if (!pool)
+      return pool.error();
+    made.pools[0] = std::move(*pool);
+  }
+  for (auto& [number, pool] : made.pools) {
+    pool.title = made.title;
+    made.shape = pool.shape;
+  }
+  if (x.kind == &event_transform_kind)
+    made.transform = relay_order(x, past);
   return made;
 }
 
-blueprint_ptr workload_runner::make_blueprint(child& x,
-                                              const json::object& document,
-                                              const workload_spec& spec) {
+result<pool_order> workload_runner::source_pool(child& x,
+                                                const json::object& document) {
+  auto spec = allowed_workload(*x.kind, document, core.wiring.allowed);
+  if (!spec)
+    return spec.error();
+  auto made = pool_for(*spec, make_blueprint(x, document, *spec));
+  made.is_exclusive = true;
+  // A ContainerSource says in its own conditions what it lacks.
+  if (!made.wanted->launch)
+    return made.wanted->launch.error();
+  return made;
+}
+
+result<pool_order> workload_runner::revision_pool(child& x, const history& past,
+                                                  const revision& of) {
+  auto spec = past.startable(of);
+  if (!spec)
+    return spec.error();
+  auto wanted = make_blueprint(x, past.document_of(of), *spec);
+  if (auto& launch = wanted.launch; launch && kind_of_revisions(*x.kind)) {
+    wanted.pin = of.pin;
+    launch->refreshes_image
+      = !of.is_inherited && is_looked_up_anew(*x.kind, launch->image);
+  }
+  auto made = pool_for(*spec, std::move(wanted));
+  made.is_proven = of.is_ready();
+  made.trial_ms = trial_ms_of(past, of, *spec);
+  made.has_standby = past.latest_ready(&of) != nullptr;
+  return made;
+}
+
+/// Returns one pool in which the present template replaces the last good one.
+result<pool_order> workload_runner::rolling_pool(child& x,
+                                                 const history& past) {
+  auto made = revision_pool(x, past, past.present());
+  const auto* ready = past.latest_ready();
+  if (!ready || ready == &past.present())
+    return made;
+  auto old = revision_pool(x, past, *ready);
+  if (made && old)
+    made->fallback = old->wanted;
+  return made ? made : old;
+}
+
+/// Adds a pool for each revision that has traffic, is about to get some, or has
+/// to prove itself.
+void workload_runner::add_revisions(child& x, const history& past,
+                                    workload_order& order) {
+  order.service = x.name;
+  order.moves = moves_of(past);
+  std::set<uint64_t> needed;
+  std::set<uint64_t> awaited;
+  for (const auto& move : order.moves) {
+    awaited.insert(move.awaits.begin(), move.awaits.end());
+    for (const auto& share : move.to)
+      needed.insert(share.revision);
+  }
+  if (!past.present().is_ready())
+    needed.insert(past.present().number);
+  for (auto number : needed)
+    if (auto pool = revision_pool(x, past, *past.find(number))) {
+      pool->is_proven = pool->is_proven && !awaited.contains(number);
+      order.pools[number] = std::move(*pool);
+    }
+}
+
+transform_order workload_runner::relay_order(child& x, const history& past) {
+  transform_order made{x.uid, x.namespace_name, x.name};
+  if (auto to = sink_of_transform(past.document)) {
+    if (to->ref)
+      look_up(x, *to->ref);
+    made.sink = resolve(*to, core.finder(past.document));
+    made.ca = std::make_shared<const std::string>(to->ca_certs);
+  }
+  made.discards_reply = is_true_at(past.document, "spec.reply.discard");
+  // An instance without such an expression returns the reply as it is.
+  made.changes_reply = std::ranges::any_of(past.all, [](const revision& y) {
+    return find_path(y.members, "reply.jsonata") != nullptr;
+  });
+  return made;
+}
+
+blueprint workload_runner::make_blueprint(child& x,
+                                          const json::object& document,
+                                          const workload_spec& spec) {
   auto is_source = x.kind->role == kind_role::source;
   launch_context context;
   context.find = [&](const reference& to) { return look_up(x, to); };
@@ -161,14 +215,17 @@ blueprint_ptr workload_runner::make_blueprint(child& x,
     if (sink)
       context.sink = *sink;
   }
-  auto launch = is_source && !sink ? sink.error() : make_launch(spec, context);
+  auto launch = spec.transform       ? transform_launch(*spec.transform,
+                                                        spec.program.memory_bytes_max)
+                : is_source && !sink ? sink.error()
+                                     : make_launch(spec, context);
   auto needs_port = spec.shape == workload_shape::on_demand;
   if (launch && x.kind == &deployment_kind)
     needs_port = choose_port(x, spec, *launch);
   else if (launch && !needs_port)
     launch->port = 0;
   const auto& program = spec.program;
-  return std::make_shared<const blueprint>(blueprint{
+  return {
     is_source ? generation_of(document) : revision_of(document),
     spec.pod_stem,
     {x.kind, x.namespace_name, x.name, x.uid, program.name,
@@ -176,7 +233,7 @@ blueprint_ptr workload_runner::make_blueprint(child& x,
                                                  : program.command.front(),
      spec.labels, spec.annotations, spec.pod_spec, core.wiring.map->self()},
     std::move(launch),
-    needs_port});
+    needs_port};
 }
 
 /// Sets the port of a Deployment.
@@ -234,7 +291,7 @@ workload_runner::find_sink(child& x, const json::object& owner, bool as_image) {
   } else if (node.sink_url
              && (as_image || x.kind->role != kind_role::source || log
                  || group_target_of(sink.uri)
-                 || core.wiring.hosts->find_url(sink.uri))) {
+                 || core.wiring.hosts->find_url(sink.uri, x.namespace_name))) {
     made.url = made.plain_url
       = node.sink_url(x.namespace_name, sink.uri, as_image);
   }

@@ -66,7 +66,6 @@ void source_state::attempt(payload& x, size_t i) {
       delivered(x, i, outcome_of_append(y));
     });
   request.namespace_name = order_.namespace_name;
-  request.timeout_ms = order_.delivery.policy.timeout_ms;
   request.format = order_.delivery.policy.format;
   if (const auto& to = order_.delivery.dead_letter; to && request.error) {
     request.target = order_.dead_letter_uri;
@@ -81,6 +80,8 @@ void source_state::attempt(payload& x, size_t i) {
       request.headers.emplace_back(header.name, header.value);
   }
   const auto& receiver = wiring_.router.route(request);
+  request.timeout_ms
+    = wiring_.router.timeout_ms_for(order_.delivery.policy, request.to);
   self_->request(receiver, caf::infinite, atom::deliver_v, request)
     .then([this, &x, i](const delivery_outcome& y) { delivered(x, i, y); },
           [this, &x, i](const caf::error& why) {

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/kind/workloads/workloads.hpp"
 #include "actors/object/metadata.hpp"
 #include "storage/model/calendar.hpp"
 
@@ -104,6 +105,11 @@ result<json::object> object_after(const resource_kind& kind,
   auto& meta = wanted.meta;
   if (old && is_manifest(request))
     keep_unnamed(*old, meta);
+  if (auto own = old && &kind == &deployment_kind
+                   ? annotation_of(*old, revision_annotation)
+                   : "";
+      !own.empty())
+    meta.annotations[revision_annotation] = own; // Only eventd changes it.
   auto made = merged(kind, wanted.document, std::move(meta),
                      server_metadata(old, uid, now_ms));
   if (auto* status = old ? old->if_contains("status") : nullptr)

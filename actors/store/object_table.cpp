@@ -138,6 +138,10 @@ table_row object_table::put(const std::string& key,
   row.not_ready = !ready.empty() && string_at(ready, "status") != "True"
                   && string_at(ready, "reason") != "PodCompleted"
                   && string_at(ready, "reason") != "PodFailed";
+  // A Service speaks for its Revisions, its Route and its Configuration.
+  if (const auto* its = kind_of_key(key);
+      its && its->is_derived && its->name != "Pod")
+    row.not_ready = false;
   row.log = log_of(*x, *parsed);
   row.object = x;
   auto targets = targets_of(x->kind, *parsed);

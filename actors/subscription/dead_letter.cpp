@@ -7,6 +7,7 @@
 
 #include "actors/channel/lineage.hpp"
 #include "actors/protocol/partition.hpp"
+#include "actors/protocol/workloads.hpp"
 #include "actors/subscription/inheritance.hpp"
 #include "actors/text/utf8.hpp"
 #include "storage/model/base64.hpp"
@@ -133,7 +134,9 @@ std::string describe(std::string_view url, const delivery_outcome& outcome) {
     text = "status " + std::to_string(outcome.status);
   text += " from ";
   text += url;
-  if (ends_loop(outcome))
+  if (outcome.error.starts_with(transform_error))
+    text = outcome.error;
+  else if (ends_loop(outcome))
     text += ": " + outcome.error;
   if (text.size() > limits::given_up_reason_bytes_max)
     text.resize(limits::given_up_reason_bytes_max);

@@ -93,11 +93,13 @@ void event_sender::fetch(const delivery_step& step) {
 }
 
 /// The lineage and the cause are only stored with an event in a channel. No
-/// subscriber sees them. A member of a group may be a channel.
+/// subscriber sees them. A member of a group may be a channel, and so may the
+/// sink of a transform.
 bool event_sender::needs_lineage(const delivery_request& x) const {
   return x.leg != delivery_leg::subscriber || !spec_.reply_uri.empty()
          || std::holds_alternative<channel_destination>(x.to)
-         || std::holds_alternative<group_destination>(x.to);
+         || std::holds_alternative<group_destination>(x.to)
+         || is_transform(x.to);
 }
 
 delivery_request event_sender::request_for(const delivery_step& step,
@@ -108,11 +110,12 @@ delivery_request event_sender::request_for(const delivery_step& step,
   request.leg = step.leg;
   request.format = spec_.delivery.format;
   request.event = std::move(event);
-  request.timeout_ms = spec_.delivery.timeout_ms;
   request.target = step.leg == delivery_leg::subscriber ? spec_.subscriber_uri
                    : step.leg == delivery_leg::reply    ? spec_.reply_uri
                                                         : spec_.dead_letter_uri;
   request.to = wiring_.router.resolve(spec_.namespace_name, request.target);
+  request.timeout_ms
+    = wiring_.router.timeout_ms_for(spec_.delivery, request.to);
   if (step.leg == delivery_leg::reply) {
     request.headers = tracked.reply_headers;
   } else if (needs_lineage(request)) {

@@ -3,6 +3,7 @@
 
 #include "actors/workload/instance.hpp"
 
+#include <sysexits.h>
 #include <utility>
 
 #include "storage/model/backoff.hpp"
@@ -45,15 +46,21 @@ bool instance::is_broken() const {
   if (pod.is_ready)
     return false;
   if (process != process_stage::none)
-    return pod.reason == "ProgressDeadlineExceeded";
+    return pod.reason == "ProgressDeadlineExceeded"
+           || (pod.reason == "ReadinessProbeFailed" && busy == 0);
   // After a single crash, the next process starts in a second.
   return failures > (pod.reason == "CrashLoopBackOff" ? 1U : 0U);
 }
 
 void instance::set_ready(bool is_ready, moment now) {
-  if (std::exchange(pod.is_ready, is_ready) != is_ready)
+  if (std::exchange(pod.is_ready, is_ready) != is_ready) {
     pod.changed_ms = now.wall_ms;
+    if (!is_ready)
+      last_life_ms = now.ms - changed_ms;
+    changed_ms = now.ms;
+  }
   if (is_ready) {
+    has_been_ready = true;
     pod.reason.clear();
     pod.message.clear();
   }
@@ -62,8 +69,13 @@ void instance::set_ready(bool is_ready, moment now) {
 void instance::take(const program_news& news, moment now) {
   if (!news.address.empty())
     address = news.address;
+  if (news.probe_problem || process == process_stage::starting)
+    probe_problem = news.probe_problem;
+  if (!news.pin.id.empty())
+    pod.pin = news.pin;
   if (process != process_stage::starting)
     return;
+  has_been_ready = false;
   process = process_stage::running;
   closed_ms.reset();
   begun_ms = now.ms;
@@ -90,12 +102,23 @@ void instance::crash(const program_news& news, const std::string& last_line,
                      moment now) {
   note_exit(news, now);
   failures = now.ms > begun_ms + healthy_process_ms ? 1 : failures + 1;
+  // One crash of a server that has worked may be the fault of one request.
+  if (failures > 1
+      || (from->needs_port && !has_answered
+          && now.ms <= begun_ms + healthy_process_ms))
+    pod.trial = trial_state::failed;
+  else
+    pod.trial = trial_state::pending;
   due_ms = now.ms + pause_after(failures);
   pod.phase = pod_phase::waiting;
   pod.started_ms = 0;
   pod.reason = "CrashLoopBackOff";
   pod.message = "the program has ended: " + news.end.value_or("")
                 + (last_line.empty() ? "" : "; " + last_line);
+  if (from->launch->is_transform && news.exit_code == EX_DATAERR) {
+    pod.reason = "InvalidExpression";
+    pod.message = last_line;
+  }
 }
 
 void instance::fail(const failure& why, moment now) {
@@ -112,6 +135,8 @@ void instance::fail(const failure& why, moment now) {
   if (pod.reason == "ErrImagePull" && failures > 1)
     pod.reason = "ImagePullBackOff";
   pod.message = why.detail;
+  if (failures > 2)
+    pod.trial = trial_state::failed;
 }
 
 std::optional<int64_t> instance::check(int64_t progress_deadline_ms,
@@ -120,24 +145,42 @@ std::optional<int64_t> instance::check(int64_t progress_deadline_ms,
     return {};
   auto age = now.ms - begun_ms;
   auto settle = failures > 1 ? settle_again_ms : settle_ms;
-  set_ready(!address.empty() || (!from->needs_port && age >= settle), now);
+  const auto& what = *from->launch;
+  auto is_up = !address.empty() || (!from->needs_port && age >= settle);
+  set_ready(
+    is_up && (probe_problem ? probe_problem->empty() : !what.awaits_probes()),
+    now);
   if (pod.is_ready)
     return {};
-  if (!from->needs_port)
+  if (!is_up && !from->needs_port)
     return begun_ms + settle;
   auto slow_ms = std::min(slow_port_ms, progress_deadline_ms);
-  if (age < slow_ms)
+  if (age < slow_ms && !has_been_ready)
     return begun_ms + slow_ms;
-  const auto& what = *from->launch;
   auto port = what.image.empty() ? std::string{"the port in $PORT"}
                                  : "0.0.0.0:" + std::to_string(what.port);
-  pod.message = what.probe_path.empty()
-                  ? "nothing listens on " + port
-                  : "GET " + what.probe_path + " does not succeed on " + port;
-  auto is_late = age >= progress_deadline_ms;
-  pod.reason = is_late ? "ProgressDeadlineExceeded" : "Unhealthy";
-  return is_late ? std::nullopt
-                 : std::optional{begun_ms + progress_deadline_ms};
+  pod.message = is_up ? probe_problem.value_or("its probe has not ended yet")
+                      : "nothing listens on " + port;
+  pod.reason = has_been_ready ? "ReadinessProbeFailed" : "Unhealthy";
+  if (auto end_ms = std::max(begun_ms, changed_ms) + progress_deadline_ms;
+      now.ms < end_ms)
+    return end_ms;
+  pod.reason = "ProgressDeadlineExceeded";
+  pod.trial = trial_state::failed;
+  return {};
+}
+
+/// After a failure it must stay twice as long as it did then. So one that
+/// always ends after the same time never passes again.
+std::optional<int64_t> instance::check_trial(int64_t trial_ms, moment now) {
+  if (!pod.is_ready || pod.trial == trial_state::passed)
+    return {};
+  if (pod.trial == trial_state::failed && last_life_ms <= healthy_process_ms)
+    trial_ms = std::max(trial_ms, 2 * last_life_ms);
+  if (now.ms < changed_ms + trial_ms)
+    return changed_ms + trial_ms;
+  pod.trial = trial_state::passed;
+  return {};
 }
 
 std::string last_line_of(std::string output) {

@@ -24,6 +24,9 @@ struct blueprint {
   /// Its instances are ready only once they listen. Otherwise it is enough that
   /// they keep running.
   bool needs_port = false;
+  /// If set, all its instances run one build of the image. It is empty until
+  /// that is known.
+  std::optional<image_pin> pin = {};
 
   /// Whether both start the same instances.
   bool is_like(const blueprint& other) const;
@@ -55,6 +58,12 @@ struct instance {
   uint32_t failures = 0; ///< In a row.
   uint32_t busy = 0;     ///< The requests that it has.
   uint64_t last_request = 0;
+  int64_t changed_ms = 0;      ///< When `pod.is_ready` has last changed.
+  int64_t last_life_ms = 0;    ///< How long its last process was ready.
+  bool has_answered = false;   ///< Any of its processes has.
+  bool has_been_ready = false; ///< The present process has.
+  /// What its probes say; empty if they succeed. None before their verdict.
+  std::optional<std::string> probe_problem;
   /// Since when all requests have found its port closed.
   std::optional<int64_t> closed_ms;
   /// Set once it gets no more requests: when it ends even if it has some.
@@ -94,6 +103,9 @@ struct instance {
   /// Brings `is_ready` and the reason up to date.
   /// @returns when to call it again at the latest, if ever
   std::optional<int64_t> check(int64_t progress_deadline_ms, moment now);
+
+  /// The same for `pod.trial`.
+  std::optional<int64_t> check_trial(int64_t trial_ms, moment now);
 
   void set_ready(bool is_ready, moment now);
 };

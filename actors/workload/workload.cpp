@@ -35,8 +35,11 @@ constexpr size_t tail_bytes_max = 1'024;
 workload_impl::workload_impl(caf::actor_config& config, workload_wiring wiring,
                              workload_order order)
   : workload_actor::base(config), wiring_(std::move(wiring)),
-    core_([this] { return generated_name("", wiring_.new_uid()); },
-          [this] { return *wiring_.processes > crowded_processes; }) {
+    core_({[this] { return generated_name("", wiring_.new_uid()); },
+           [this] { return *wiring_.processes > crowded_processes; }}),
+    relay_({wiring_.router, std::bind_front(&workload_impl::add_event, this),
+            std::bind_front(&workload_impl::send_to_sink, this),
+            [this] { return now().ms; }}) {
   core_.configure(std::move(order));
 }
 
@@ -60,7 +63,9 @@ workload_actor::behavior_type workload_impl::make_behavior() {
       pump();
     },
     [this](atom::configure, workload_order& order) {
-      if (!order.wanted->is_like(*core_.order().wanted))
+      if (wiring_.source
+          && !order.pools.at(0).wanted->is_like(
+            *core_.order().pools.at(0).wanted))
         source_ = {};
       core_.configure(std::move(order));
       has_news_ = true;
@@ -138,8 +143,8 @@ void workload_impl::end_now() {
   // An event may be sent again, but not a request that an instance has seen.
   auto cut = to_caf(failure{ec::unreachable, "its instance was stopped"});
   for (auto& [id, x] : std::exchange(requests_, {}))
-    x.promise.deliver(std::holds_alternative<proxied_request>(x.what) ? cut
-                                                                      : why);
+    x.then(caf::make_message(
+      std::holds_alternative<proxied_request>(x.what) ? cut : why));
   for (auto& x : std::exchange(readers_, {}))
     x.promise.deliver(why);
   for (auto& x : std::exchange(stoppers_, {}))
@@ -196,9 +201,9 @@ void workload_impl::hear(const std::string& pod,
   else if (lane.asks == 0)
     ask_host(pod, next_piece{quiet_process_ms});
   auto is_stop = !news && news.error() == ec::shutting_down;
-  for (const auto& x : core_.instances()) {
-    if (!is_over || is_stop || x.pod.name != pod || !x.is_active())
-      continue;
+  if (const auto* found = core_.find(pod);
+      found && is_over && !is_stop && found->is_active()) {
+    const auto& x = *found;
     source_.note_failure(x, news ? std::nullopt : std::optional{news.error()},
                          at.wall_ms);
     has_news_ = true;
@@ -222,17 +227,14 @@ void workload_impl::close(pod_lane& lane) {
 /// A log goes with its Pod.
 void workload_impl::forget_lanes() {
   std::erase_if(lanes_, [this](const auto& lane) {
-    return lane.second.name.empty()
-           && std::ranges::none_of(core_.instances(), [&](const instance& x) {
-                return x.pod.name == lane.first;
-              });
+    return lane.second.name.empty() && !core_.find(lane.first);
   });
 }
 
 // -- reports ------------------------------------------------------------------
 
 void workload_impl::report(moment at) {
-  const auto& all = core_.instances();
+  auto all = core_.instances();
   if (has_output_ && at.ms < report_due_ms_)
     wake_at(report_due_ms_);
   else if (has_output_)
@@ -243,16 +245,16 @@ void workload_impl::report(moment at) {
   report_due_ms_ = at.ms + output_report_ms;
   reported_.clear();
   workload_report made{wiring_.uid, {}, {}};
-  for (const auto& x : all) {
-    reported_.push_back(x.pod);
-    if (!x.is_deleted)
-      made.pods.emplace(x.pod.name,
-                        json::serialize(pod_document(x.from->frame, x.pod)));
+  for (const auto* x : all) {
+    reported_.push_back(x->pod);
+    if (!x->is_deleted)
+      made.pods.emplace(x->pod.name,
+                        json::serialize(pod_document(x->from->frame, x->pod)));
   }
   if (auto base = wiring_.source) {
     base->status["observedGeneration"] = core_.order().generation;
     made.source = readable(
-      source_.report(std::move(*base), all.empty() ? nullptr : &all.back()));
+      source_.report(std::move(*base), all.empty() ? nullptr : all.back()));
   }
   send(wiring_.watcher, atom::report_v, std::move(made));
 }

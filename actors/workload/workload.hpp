@@ -26,7 +26,7 @@ inline constexpr size_t crowded_processes = 32;
 
 struct workload_wiring {
   std::string uid;
-  dispatcher_actor dispatcher; ///< The gateway, which reaches the instances.
+  delivery_router router; ///< Its `http` also reaches the instances.
   host_actor host;
   /// Gets a JSON object at each change: all `pods`, and the encoded report of a
   /// ContainerSource in `source`.

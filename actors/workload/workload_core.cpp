@@ -1,248 +1,174 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
-// Starts and ends the processes of instances. workload_scale.cpp decides how
-// many there are, and workload_jobs.cpp does that for jobs.
-
 #include "actors/workload/workload_core.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "actors/protocol/workloads.hpp"
-#include "actors/workload/launch.hpp"
+#include "storage/model/ascii.hpp"
 
 namespace eventd::actors {
 
-namespace {
-
-/// The longest time between SIGTERM and SIGKILL when a whole workload ends.
-constexpr int64_t last_grace_ms = 5'000;
-
-/// A process whose port has been closed for so long is started again.
-constexpr int64_t closed_port_ms = 2'000;
-
-} // namespace
-
 void workload_core::configure(workload_order order) {
-  auto renew = [&](blueprint_ptr& x) {
-    for (const auto& fresh : {order.wanted, order.fallback})
-      if (x && fresh && x->is_like(*fresh))
-        x = fresh;
-  };
-  renew(serving_);
-  for (auto& x : instances_)
-    renew(x.from);
+  if (is_ending_)
+    return;
   order_ = std::move(order);
+  for (const auto& [number, x] : order_.pools)
+    pools_.try_emplace(number, blank_).first->second.configure(x);
+  for (auto& [number, x] : pools_)
+    if (!order_.pools.contains(number)) {
+      x.retire();
+      credits_.erase(number);
+    }
 }
 
 void workload_core::end(int64_t drain_ms, moment now) {
   is_ending_ = true;
-  for (auto& x : instances_)
-    drain(x, order_.shape == workload_shape::job ? 0 : drain_ms, now);
+  for (auto& [number, x] : pools_)
+    x.end(drain_ms, now);
 }
 
 void workload_core::remove(const std::string& pod, moment now) {
-  if (auto* x = find(pod)) {
-    x->is_deleted = true;
-    drain(*x, order_.shape == workload_shape::job ? 0 : order_.timeout_ms, now);
-  }
+  for (auto& [number, x] : pools_)
+    x.remove(pod, now);
 }
 
-result<void> workload_core::add(request x, moment now) {
-  if (waiting_.size() >= waiting_requests_max)
-    return failure{ec::overloaded,
-                   "too many requests wait for " + order_.title};
-  x.end_ms = now.ms + instance_wait_ms;
-  waiting_.push_back(std::move(x));
-  return {};
+const traffic_table& workload_core::table() const {
+  static const traffic_table none;
+  auto has_passed = [this](uint64_t number) {
+    auto found = pools_.find(number);
+    return found != pools_.end() && found->second.has_passed();
+  };
+  for (const auto& x : order_.moves)
+    if (std::ranges::all_of(x.awaits, has_passed))
+      return x.to;
+  return none;
+}
+
+/// Returns the percents by pool. A broken one gets none while another works.
+std::map<uint64_t, int64_t> workload_core::shares() const {
+  std::map<uint64_t, int64_t> sound;
+  std::map<uint64_t, int64_t> broken;
+  for (const auto& x : table())
+    if (x.percent > 0 && order_.pools.contains(x.revision))
+      (pools_.at(x.revision).broken() ? broken : sound)[x.revision]
+        += x.percent;
+  return sound.empty() ? std::move(broken) : std::move(sound);
+}
+
+/// A weighted round robin: each pool earns its share, and the richest pays for
+/// the request. So a tenth means each tenth request.
+instance_pool* workload_core::choose() {
+  std::optional<uint64_t> best;
+  int64_t sum = 0;
+  for (auto [number, percent] : shares()) {
+    sum += percent;
+    credits_[number] += percent;
+    if (!best || credits_[number] > credits_[*best])
+      best = number;
+  }
+  if (!best)
+    return nullptr;
+  credits_[*best] -= sum;
+  return &pools_.at(*best);
+}
+
+result<void> workload_core::add(instance_pool::request x, std::string_view host,
+                                moment now) {
+  auto label = host.substr(0, host.find('.'));
+  x.is_tagged = !order_.service.empty() && label.size() > order_.service.size();
+  auto* pool = x.is_tagged ? nullptr : choose();
+  for (const auto& share : table())
+    if (x.is_tagged && order_.pools.contains(share.revision)
+        && ascii::iequals(label, share.tag + '-' + order_.service))
+      pool = &pools_.at(share.revision);
+  if (!pool)
+    return failure{ec::unreachable,
+                   order_.title + " runs no revision for "
+                     + (x.is_tagged ? "this tag" : "its traffic")
+                     + "; see its status",
+                   because{workload_is_broken}};
+  return pool->add(std::move(x), now);
+}
+
+instance_pool* workload_core::pool_of(uint64_t request) {
+  for (auto& [number, x] : pools_)
+    if (x.runs(request))
+      return &x;
+  return nullptr;
 }
 
 bool workload_core::finish(uint64_t id) {
-  auto pod = running_.extract(id);
-  auto* x = pod ? find(pod.mapped()) : nullptr;
-  if (!x)
-    return true;
-  --x->busy;
-  x->closed_ms.reset();
-  return x->process == process_stage::ending;
+  auto* pool = pool_of(id);
+  return !pool || pool->finish(id);
 }
 
-/// Mostly the process has died, and HOST is about to say so. A simple script
-/// may also close its port after each request, and open it again.
 void workload_core::finish_unsent(uint64_t id, moment now) {
-  auto* x = find(running_.at(id));
-  auto since_ms = x && x->closed_ms ? *x->closed_ms : now.ms;
-  finish(id);
-  if (!x || !x->pod.is_ready)
-    return;
-  x->closed_ms = since_ms;
-  if (now.ms < since_ms + closed_port_ms)
-    return;
-  x->process = process_stage::failing;
-  x->set_ready(false, now);
-  x->pod.reason = "Unhealthy";
-  x->pod.message = "it has closed its port";
-  steps_.stops.push_back({x->pod.name, {x->from->launch->grace_ms}});
+  if (auto* pool = pool_of(id))
+    pool->finish_unsent(id, now);
+}
+
+void workload_core::note_answer(uint64_t id) {
+  if (auto* pool = pool_of(id))
+    pool->note_answer(id);
 }
 
 void workload_core::take(const std::string& pod,
                          const result<program_news>& news,
                          const std::string& last_line, moment now) {
-  auto* x = find(pod);
-  if (!x)
-    return;
-  if (x->process == process_stage::ending && (!news || news->end)) {
-    x->process = process_stage::none;
-    if (news && x->is_finished() && x->pod.last_exit)
-      x->pod.last_exit->code = news->exit_code;
-    return;
+  for (auto& [number, x] : pools_)
+    x.take(pod, news, last_line, now);
+}
+
+/// Takes the waiting requests from the pools that have lost their share.
+/// @returns whether there were any
+bool workload_core::move_requests(workload_steps& steps, moment now) {
+  if (pools_.size() < 2)
+    return false;
+  auto kept = shares();
+  auto has_moved = false;
+  for (auto& [number, pool] : pools_) {
+    if (kept.empty() || kept.contains(number))
+      continue;
+    for (const auto& x : pool.give_back()) {
+      has_moved = true;
+      if (auto ok = choose()->add(x, now); !ok)
+        steps.answers.push_back({x.id, ok.error()});
+    }
   }
-  if (!news) {
-    answer_job(*x, news.error());
-    return x->fail(news.error(), now);
-  }
-  x->take(*news, now);
-  if (!news->end)
-    return;
-  if (order_.shape != workload_shape::job)
-    return x->crash(*news, last_line, now);
-  x->note_exit(*news, now);
-  finish_job(*x,
-             news->exit_code == 0
-               ? ""
-               : "the job has ended: " + *news->end
-                   + (last_line.empty() ? "" : "; " + last_line),
-             now);
+  return has_moved;
 }
 
 workload_steps workload_core::next(moment now) {
-  for (auto& x : instances_)
-    wake_at(x.check(order_.progress_deadline_ms, now));
-  if (is_ending_) {
-    // `expire` gives the waiting requests back.
-  } else if (order_.shape == workload_shape::job) {
-    assign_jobs(now);
-    tidy_jobs(now);
-  } else {
-    choose_blueprint(now);
-    scale(now);
-    assign();
-  }
-  for (auto& x : instances_)
-    drive(x, now);
-  auto is_gone = [](const instance& x) {
-    return x.drain_end_ms && x.process == process_stage::none;
+  workload_steps steps;
+  auto drive = [&] {
+    for (auto& [number, x] : pools_)
+      steps = x.next(now, std::move(steps));
   };
-  // An instance may wait for the end of another.
-  if (std::erase_if(instances_, is_gone) > 0 && !is_ending_)
-    return next(now);
-  expire(now);
-  return std::exchange(steps_, {});
+  move_requests(steps, now);
+  drive();
+  if (move_requests(steps, now)) // An instance has just passed its trial.
+    drive();
+  std::erase_if(pools_, [this](const auto& x) {
+    return !order_.pools.contains(x.first) && x.second.is_empty();
+  });
+  return steps;
 }
 
-instance* workload_core::find(const std::string& pod) {
-  auto found = std::ranges::find_if(
-    instances_, [&](const instance& x) { return x.pod.name == pod; });
-  return found == instances_.end() ? nullptr : &*found;
+std::vector<const instance*> workload_core::instances() const {
+  std::vector<const instance*> all;
+  for (const auto& [number, pool] : pools_)
+    for (const auto& x : pool.instances())
+      all.push_back(&x);
+  return all;
 }
 
-instance& workload_core::create(const blueprint_ptr& from, moment now) {
-  auto& x = instances_.emplace_back();
-  x.from = from;
-  x.pod.name = from->pod_stem + '-' + new_name_();
-  x.pod.revision = from->revision;
-  x.pod.created_ms = x.pod.changed_ms = now.wall_ms;
-  x.pod.reason = "ContainerCreating";
-  x.due_ms = now.ms;
-  return x;
-}
-
-void workload_core::drain(instance& x, int64_t drain_ms, moment now) {
-  x.drain_end_ms
-    = std::min(x.drain_end_ms.value_or(INT64_MAX), now.ms + drain_ms);
-  x.set_ready(false, now);
-  if (x.pod.phase == pod_phase::running)
-    x.pod.phase = pod_phase::stopping;
-}
-
-/// Starts or ends the process of an instance if that is due.
-void workload_core::drive(instance& x, moment now) {
-  if (x.drain_end_ms) {
-    if (x.process == process_stage::none || x.process == process_stage::ending)
-      return;
-    if (x.busy > 0 && now.ms < *x.drain_end_ms)
-      return wake_at(x.drain_end_ms);
-    answer_job(x, failure{ec::not_leader, "the job was stopped"});
-    x.process = process_stage::ending;
-    auto grace_ms = x.from->launch->grace_ms;
-    steps_.stops.push_back(
-      {x.pod.name,
-       {is_ending_ ? std::min(grace_ms, last_grace_ms) : grace_ms}});
-    return;
-  }
-  if (x.process != process_stage::none || x.is_finished())
-    return;
-  if (!x.from->launch) {
-    // Only another blueprint can help, so there is no time to try again.
-    if (x.failures == 0)
-      x.fail({ec::invalid_resource, x.from->launch.error().detail,
-              because{"CreateContainerConfigError"}},
-             now);
-    return;
-  }
-  if (now.ms < x.due_ms)
-    return wake_at(x.due_ms);
-  x.process = process_stage::starting;
-  steps_.starts.push_back(
-    {x.pod.name, for_instance(*x.from->launch, x.pod.name, x.event)});
-}
-
-/// Returns an instance that says why, if none can take requests soon.
-const instance* workload_core::broken() const {
-  const instance* found = nullptr;
-  for (const auto& x : instances_) {
-    if (!x.is_active())
-      continue;
-    if (!x.is_broken())
-      return nullptr;
-    found = &x;
-  }
-  return found;
-}
-
-/// Gives back the requests that no instance has taken in time.
-void workload_core::expire(moment now) {
-  if (waiting_.empty())
-    return;
-  failure why{ec::no_responders,
-              order_.title + " has no instance with room yet"};
-  const auto* culprit = broken();
-  if (is_ending_)
-    why = {ec::not_leader, order_.title + " is stopping on this node"};
-  else if (culprit) // Not all who may send to it may read its output.
-    why
-      = {ec::unreachable, order_.title + " does not run: " + culprit->pod.reason
-                            + "; see its Pod " + culprit->pod.name};
-  else if (order_.shape == workload_shape::constant && order_.scale.min == 0)
-    why = {ec::unreachable, order_.title + " has 0 replicas"};
-  auto is_hopeless = why == ec::unreachable;
-  if (is_hopeless)
-    why.reason = workload_is_broken;
-  if (is_ending_ || is_hopeless || waiting_.front().end_ms <= now.ms)
-    std::erase_if(waiting_, [&](const request& x) {
-      if (!is_ending_ && now.ms < x.end_ms && (x.is_patient || !is_hopeless))
-        return false;
-      steps_.answers.push_back({x.id, why});
-      return true;
-    });
-  if (!waiting_.empty())
-    wake_at(waiting_.front().end_ms);
-}
-
-void workload_core::wake_at(std::optional<int64_t> ms) {
-  if (ms && (!steps_.wake_ms || *ms < *steps_.wake_ms))
-    steps_.wake_ms = ms;
+const instance* workload_core::find(const std::string& pod) const {
+  for (const auto* x : instances())
+    if (x->pod.name == pod)
+      return x;
+  return nullptr;
 }
 
 } // namespace eventd::actors

@@ -37,7 +37,7 @@ public:
 
 private:
   struct open_request {
-    caf::response_promise promise;
+    std::function<void(caf::message)> then; ///< It takes the answer.
     std::variant<delivery_request, proxied_request> what;
     size_t bytes = 0;
   };
@@ -73,12 +73,15 @@ private:
   void report(moment at);
 
   // workload_requests.cpp
-  void add(open_request x, workload_core::request asked);
+  void add(open_request x, instance_pool::request asked,
+           const std::string& host);
+  void add_event(delivery_request x, transform_relay::handler then);
+  void send_to_sink(delivery_request x, transform_relay::handler then);
   caf::result<delivery_outcome> deliver(delivery_request& x);
   caf::result<proxied_answer> proxy(proxied_request& x);
   void send_on(const workload_steps::send& x);
-  void send_event(uint64_t id, delivery_request x, const std::string& address);
-  void send_request(uint64_t id, proxied_request x, const std::string& address);
+  void send_event(const workload_steps::send& to, delivery_request x);
+  void send_request(const workload_steps::send& to, proxied_request x);
   void finish_event(uint64_t id, delivery_outcome outcome);
   void fail_request(uint64_t id, failure why);
   void answer(uint64_t id, caf::message x);
@@ -89,6 +92,7 @@ private:
 
   const workload_wiring wiring_;
   workload_core core_;
+  transform_relay relay_;
   std::map<uint64_t, open_request> requests_;
   std::map<std::string, pod_lane> lanes_; ///< By the name of the Pod.
   std::vector<log_reader> readers_;

@@ -34,6 +34,16 @@ std::string url_at(const std::string& address, std::string_view url) {
          + std::string{rest == url.npos ? "/" : url.substr(rest)};
 }
 
+std::function<void(caf::message)>
+taking_outcome(transform_relay::handler then) {
+  return [then = std::move(then)](caf::message x) {
+    if (x.match_elements<caf::error>())
+      then(from_caf(x.get_as<caf::error>(0)));
+    else
+      then(std::move(x.get_mutable_as<delivery_outcome>(0)));
+  };
+}
+
 proxied_answer proxied_answer_of(http_reply x) {
   proxied_answer made{static_cast<uint32_t>(x.status), {}, std::move(x.body)};
   for (auto& [name, value] : x.headers)
@@ -43,60 +53,101 @@ proxied_answer proxied_answer_of(http_reply x) {
 
 } // namespace
 
-void workload_impl::add(open_request x, workload_core::request asked) {
+void workload_impl::add(open_request x, instance_pool::request asked,
+                        const std::string& host) {
   asked.id = ++serial_;
   auto ok
     = bytes_ > 0 && bytes_ + x.bytes > workload_bytes_max
         ? failure{ec::overloaded, "the requests in progress at "
                                     + core_.order().title + " are too large"}
-        : core_.add(std::move(asked), now());
-  if (!ok) {
-    x.promise.deliver(to_caf(ok.error()));
-    return;
-  }
+        : core_.add(std::move(asked), host, now());
+  if (!ok)
+    return x.then(caf::make_message(to_caf(ok.error())));
   bytes_ += x.bytes;
   requests_.emplace(serial_, std::move(x));
-  pump();
 }
 
 caf::result<delivery_outcome> workload_impl::deliver(delivery_request& x) {
   if (x.event.size() != 1)
     return unreadable_request();
+  auto then =
+    [promise = make_response_promise()](result<delivery_outcome> done) mutable {
+      if (done)
+        promise.deliver(std::move(*done));
+      else
+        promise.deliver(to_caf(done.error()));
+    };
+  if (const auto& transform = core_.order().transform)
+    relay_.deliver(*transform, std::move(x), std::move(then));
+  else
+    add_event(std::move(x), std::move(then));
+  pump();
+  return caf::delegated<delivery_outcome>{};
+}
+
+void workload_impl::send_to_sink(delivery_request x,
+                                 transform_relay::handler then) {
+  auto id = ++serial_;
+  auto bytes = x.event.records().size();
+  bytes_ += bytes;
+  requests_[id] = {taking_outcome(std::move(then)), {}, bytes};
+  auto finish = [this, id](auto& done) {
+    answer(id, caf::make_message(std::move(done)));
+    pump();
+  };
+  const auto& receiver = wiring_.router.receiver_of(x.to);
+  request(receiver, caf::infinite, atom::deliver_v, std::move(x))
+    .then([finish](delivery_outcome& done) { finish(done); },
+          [finish](caf::error& why) { finish(why); });
+}
+
+void workload_impl::add_event(delivery_request x,
+                              transform_relay::handler then) {
   auto event = x.event[0];
-  workload_core::request asked;
+  instance_pool::request asked;
   if (core_.order().shape == workload_shape::job) {
     asked.identity = std::string{event.source()} + ' ' + std::string{event.id()}
                      + ' ' + std::to_string(lineage_of(event).digest);
     asked.event = wiring_.event_json(event);
   }
   auto bytes = event.record().size();
-  add({make_response_promise(), std::move(x), bytes}, std::move(asked));
-  return caf::delegated<delivery_outcome>{};
+  auto host = x.target.substr(x.target.find("//") + 2);
+  add({taking_outcome(std::move(then)), std::move(x), bytes}, std::move(asked),
+      host);
 }
 
 caf::result<proxied_answer> workload_impl::proxy(proxied_request& x) {
-  if (!x.target.starts_with('/') || core_.order().shape == workload_shape::job)
+  if (!x.target.starts_with('/') || core_.order().shape == workload_shape::job
+      || core_.order().transform)
     return unreadable_request();
   auto bytes = x.bytes();
-  add({make_response_promise(), std::move(x), bytes}, {0, false});
+  auto header = std::ranges::find(x.headers, "Host", &http_header::name);
+  auto host = header == x.headers.end() ? "" : header->value;
+  auto then = [promise = make_response_promise()](caf::message done) mutable {
+    promise.deliver(std::move(done));
+  };
+  add({std::move(then), std::move(x), bytes}, {0, false}, host);
+  pump();
   return caf::delegated<proxied_answer>{};
 }
 
 void workload_impl::send_on(const workload_steps::send& x) {
   auto& what = requests_.at(x.request).what;
   if (auto* event = std::get_if<delivery_request>(&what))
-    send_event(x.request, std::move(*event), x.address);
+    send_event(x, std::move(*event));
   else
-    send_request(x.request, std::get<proxied_request>(std::move(what)),
-                 x.address);
+    send_request(x, std::get<proxied_request>(std::move(what)));
 }
 
-void workload_impl::send_event(uint64_t id, delivery_request x,
-                               const std::string& address) {
-  x.target = url_at(address, x.target);
+void workload_impl::send_event(const workload_steps::send& to,
+                               delivery_request x) {
+  auto id = to.request;
+  x.target = url_at(to.address, x.target);
+  if (to.has_own_timeout)
+    x.timeout_ms = std::min(x.timeout_ms, to.timeout_ms);
   x.ca = nullptr;
   x.is_to_instance = true;
-  request(wiring_.dispatcher, caf::infinite, atom::deliver_v, std::move(x))
+  request(wiring_.router.http, caf::infinite, atom::deliver_v, std::move(x))
     .then(
       [this, id](delivery_outcome& outcome) {
         if (outcome.status != 0)
@@ -108,6 +159,8 @@ void workload_impl::send_event(uint64_t id, delivery_request x,
 }
 
 void workload_impl::finish_event(uint64_t id, delivery_outcome outcome) {
+  if (outcome.status != 0)
+    core_.note_answer(id);
   // The event is not to blame if eventd has ended the instance.
   if (core_.finish(id) && outcome.status == 0)
     answer({id, failure{ec::no_responders, "its instance was stopped"}});
@@ -127,25 +180,27 @@ void workload_impl::fail_request(uint64_t id, failure why) {
   pump();
 }
 
-void workload_impl::send_request(uint64_t id, proxied_request x,
-                                 const std::string& address) {
+void workload_impl::send_request(const workload_steps::send& to,
+                                 proxied_request x) {
+  auto id = to.request;
   http_call call;
+  // If a kept connection breaks, HOST sends the request again.
+  call.is_once = !x.is_repeatable();
   call.method = std::move(x.method);
-  call.url = "http://" + address + x.target;
+  call.url = "http://" + to.address + x.target;
   for (auto& [name, value] : x.headers)
     call.headers.emplace_back(std::move(name), std::move(value));
   call.body = std::move(x.body);
   call.trust.is_configured = true;
-  call.timeout_ms = std::min(core_.order().timeout_ms, proxied_ms_max);
+  call.timeout_ms = std::min(to.timeout_ms, proxied_ms_max);
   call.is_proxied = true;
-  // If a kept connection breaks, HOST sends the request again.
-  call.is_once = call.method != "GET" && call.method != "HEAD";
   request(wiring_.host, caf::infinite, atom::call_v,
           wiring_.uid + '/' + std::to_string(this->id()) + '/'
             + std::to_string(id),
           host_request{std::move(call)})
     .then(
       [this, id](host_answer& reply) {
+        core_.note_answer(id);
         core_.finish(id);
         answer(id, caf::make_message(proxied_answer_of(
                      std::get<http_reply>(std::move(reply)))));
@@ -163,7 +218,7 @@ void workload_impl::send_request(uint64_t id, proxied_request x,
 void workload_impl::answer(uint64_t id, caf::message x) {
   if (auto found = requests_.extract(id)) {
     bytes_ -= found.mapped().bytes;
-    found.mapped().promise.deliver(std::move(x));
+    found.mapped().then(std::move(x));
   }
 }
 
@@ -190,10 +245,8 @@ caf::result<log_answer> workload_impl::read(log_request& what) {
 }
 
 result<log_answer> workload_impl::read_now(const log_request& what) const {
-  const auto& all = core_.instances();
-  auto x = std::ranges::find_if(
-    all, [&](const instance& y) { return y.pod.name == what.pod; });
-  if (x == all.end())
+  const auto* x = core_.find(what.pod);
+  if (!x)
     return failure{ec::not_found, "pods \"" + what.pod + "\" not found"};
   auto who = "container \"" + x->from->frame.container + "\" in pod \""
              + what.pod + '"';

@@ -52,7 +52,7 @@ rule rule_for(const actors::resource_kind& kind,
     parts.push_back("/log");
   else if (kind.plural == "deployments")
     parts.push_back("/scale");
-  else if (kind.plural == "services")
+  else if (kind.plural == "services" || kind.plural == "eventtransforms")
     parts.push_back("/proxy");
   rule made{verbs, {std::string{kind.group}}};
   for (const auto* part : parts)

@@ -70,8 +70,7 @@ void add_kind(api_version& to, const actors::resource_kind& kind) {
     .categories = kind.categories,
     .fields = kind.fields,
   };
-  auto is_pod = &kind == &actors::pod_kind;
-  if (is_pod)
+  if (kind.is_derived)
     made.verbs = verbs::of_pods;
   to.resources.push_back(made);
   if (!has_status(kind))
@@ -80,8 +79,9 @@ void add_kind(api_version& to, const actors::resource_kind& kind) {
   made.singular = "";
   made.verbs = verbs::of_status;
   made.short_names = made.categories = {};
-  if (is_pod) {
+  if (kind.is_derived)
     made.verbs = verbs::get;
+  if (&kind == &actors::pod_kind) {
     to.resources.push_back(made);
     to.resources.back().below = "log";
   }

@@ -283,10 +283,13 @@ bus::ask_service(std::string key, actors::proxied_request request,
 task<result<actors::delivery_outcome>>
 bus::send_event(actors::delivery_request request, int64_t patience_ms,
                 std::function<bool()> has_left) {
+  const auto& router = shared_.wiring.router;
+  router.route(request);
+  request.timeout_ms = router.timeout_ms_for({}, request.to);
   auto timeout_s
     = static_cast<uint64_t>(request.timeout_ms) / 1'000 + limits::ask_timeout_s;
   auto attempt = [&] {
-    const auto& receiver = shared_.wiring.router.route(request);
+    const auto& receiver = router.route(request);
     return bridge_.ask_within(timeout_s, receiver, actors::atom::deliver_v,
                               request);
   };

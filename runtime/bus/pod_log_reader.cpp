@@ -133,7 +133,7 @@ task<result<std::string>> pod_log_reader::begin(std::string namespace_name,
     co_return pod.error();
   if (auto ok = check_process(*pod, query_); !ok)
     co_return ok.error();
-  workload_ = actors::workload_of_pod(*pod);
+  workload_ = actors::workload_of(*pod);
   query_.what.pod = name;
   auto answer = co_await ask();
   if (!answer && answer.error() == ec::not_found)

@@ -222,7 +222,14 @@ private:
     made["subscriber"] = shown(answer->subscriber_uri);
     if (!answer->events.empty())
       add_attempts(made, answer->events[0], shown);
-    auto next = co_await next_steps(x.key, *answer, from);
+    boost::json::array transforms;
+    auto way = way_of(x.spec.namespace_name, *answer, transforms);
+    if (!transforms.empty())
+      made["transforms"] = std::move(transforms);
+    boost::json::array next;
+    if (!way.log.empty())
+      if (auto ok = co_await follow(x.key, way.via, way.log, from, next); !ok)
+        next.push_back(unknown_step(way.via, way.log, ok.error().detail));
     if (!next.empty())
       made["next"] = std::move(next);
     co_return made;
@@ -255,29 +262,36 @@ private:
     return {{"via", via}, {"target", log}, {"unknown", why}};
   }
 
-  task<boost::json::array> next_steps(const std::string& subscription,
-                                      const actors::inquiry_answer& answer,
-                                      origin& from) {
-    std::string_view via = "subscriber";
-    std::string log;
-    if (answer.state == event_state::delivered) {
-      log = log_at(answer.subscriber_uri);
-      if (log.empty()) { // A channel never replies.
-        via = "reply";
-        log = log_at(answer.reply_uri);
+  struct next_log {
+    std::string_view via;
+    std::string log; ///< Empty if the event has gone to none.
+  };
+
+  /// Also adds the names of the transforms on the way.
+  next_log way_of(const std::string& space,
+                  const actors::inquiry_answer& answer,
+                  boost::json::array& transforms) {
+    auto log_behind = [&](std::string url) {
+      const auto& router = bus_.shared().wiring.router;
+      for (const auto& x : router.way_through(router.resolve(space, url))) {
+        if (x.is_transform)
+          transforms.emplace_back(x.namespace_name + '/' + x.name);
+        if (x.namespace_name != space) // Its sink is not the reader's business.
+          break;
+        url = x.sink;
       }
-    } else if (!answer.events.empty()
-               && answer.events[0].cause.is_dead_letter) {
-      via = "dead-letter";
-      log = log_at(answer.dead_letter_uri);
-    }
-    boost::json::array steps;
-    if (log.empty())
-      co_return steps;
-    auto ok = co_await follow(subscription, via, log, from, steps);
-    if (!ok)
-      steps.push_back(unknown_step(via, log, ok.error().detail));
-    co_return steps;
+      return log_at(url);
+    };
+    auto log = log_behind(answer.subscriber_uri);
+    if (answer.state == event_state::delivered) // A channel never replies.
+      return log.empty()
+               ? next_log{"reply", log_behind(answer.reply_uri)}
+               : next_log{transforms.empty() ? "subscriber" : "transform", log};
+    if (answer.events.empty() || !answer.events[0].cause.is_dead_letter)
+      return {};
+    auto before = transforms.size();
+    log = log_behind(answer.dead_letter_uri);
+    return {transforms.size() == before ? "dead-letter" : "transform", log};
   }
 
   /// Adds the events that the subscription has put into the log.

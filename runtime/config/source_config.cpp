@@ -56,14 +56,17 @@ bool is_executable_file(const std::string& path) {
          && ::access(path.c_str(), X_OK) == 0;
 }
 
-result<void> find_container_runtime(std::string& name) {
-  constexpr const char* flag = "container-runtime";
+/// @param known the two names for which it looks in `$PATH`
+result<void> find_runtime(const char* flag, std::string& name,
+                          const std::array<std::string, 2>& known) {
   if (name.empty() || (name.starts_with('/') && is_executable_file(name)))
     return {};
   if (name.starts_with('/'))
     return bad_path(flag, name, "is not an executable file");
-  if (name != "podman" && name != "docker")
-    return bad_path(flag, name, "must be podman, docker or an absolute path");
+  if (name != known[0] && name != known[1])
+    return bad_path(flag, name,
+                    "must be " + known[0] + ", " + known[1]
+                      + " or an absolute path");
   const auto* path = std::getenv("PATH");
   std::istringstream dirs{path ? path : "/usr/local/bin:/usr/bin"};
   for (std::string dir; std::getline(dirs, dir, ':');)
@@ -120,6 +123,7 @@ actors::workload_policy policy_of(const source_config& x) {
   made.runs_images = !x.container_runtime.empty();
   made.images = x.allowed_images;
   made.domain = x.domain;
+  made.runs_transforms = !x.transform_runtime.empty();
   return made;
 }
 
@@ -138,6 +142,8 @@ void add_source_options(CLI::App& app, source_config& x) {
   add_list_setting(app, "--allow-image", x.allowed_images,
                    "Workloads may run images whose names begin with this; may "
                    "be repeated, or be a list with commas");
+  add_setting(app, "--transform-runtime", x.transform_runtime,
+              "Runs the expressions of EventTransforms: the path of node");
   add_setting(app, "--domain", x.domain,
               "A Service answers to the host NAME.NAMESPACE.DOMAIN");
   add_setting(app, "--sink-listen", x.sink_listen,
@@ -148,7 +154,13 @@ result<void> check_source_config(source_config& x) {
   x.given_program_dirs = x.program_dirs;
   for (auto& dir : x.given_program_dirs)
     dir.erase(0, dir.find_first_not_of(' '));
-  if (auto done = find_container_runtime(x.container_runtime); !done)
+  if (auto done = find_runtime("container-runtime", x.container_runtime,
+                               {"podman", "docker"});
+      !done)
+    return done;
+  if (auto done = find_runtime("transform-runtime", x.transform_runtime,
+                               {"node", "nodejs"});
+      !done)
     return done;
   if (auto done = check_image_prefixes(x); !done)
     return done;

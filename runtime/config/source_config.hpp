@@ -43,6 +43,8 @@ struct source_config {
   std::string container_runtime;
   std::vector<std::string> allowed_images; ///< How their names may begin.
   std::string domain = "example.com";      ///< The end of each Service's host.
+  /// The absolute path of Node. If empty, no EventTransform runs.
+  std::string transform_runtime;
   /// Where containers reach their sinks, and its two parts.
   std::string sink_listen = "0.0.0.0:0";
   std::string sink_host = "0.0.0.0";

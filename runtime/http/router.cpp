@@ -297,7 +297,7 @@ routed router::route_to(const actors::served_host& service,
   auto& x = out.request;
   x.verb = request_verb::create;
   x.group = service.group;
-  x.resource = "services";
+  x.resource = service.resource();
   x.subresource = "proxy";
   x.path = take_word(target, '?');
   x.query = target;

@@ -8,6 +8,7 @@
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/messaging/channel.hpp"
 #include "actors/kind/rbac/rbac.hpp"
+#include "actors/protocol/workloads.hpp"
 #include "actors/source/kinds.hpp"
 #include "actors/store/edit_wanted.hpp"
 #include "runtime/access/route_rights.hpp"
@@ -21,6 +22,11 @@ namespace {
 /// How often a change is checked if others keep changing the object.
 constexpr int guarded_tries_max = 8;
 
+bool is_served_here(http_session& session, std::string_view url) {
+  const auto& hosts = session.shared().wiring.router.hosts;
+  return hosts && hosts->find_url(url, session.request().namespace_name);
+}
+
 /// This only gives an early error. Each connection is checked again when it is
 /// made. The parser has bounded the depth of the document.
 result<void> check_urls(http_session& session, const boost::json::value& x) {
@@ -31,6 +37,8 @@ result<void> check_urls(http_session& session, const boost::json::value& x) {
   if (!x.is_object())
     return {};
   for (const auto& [key, value] : x.get_object()) {
+    if (value.is_string() && is_served_here(session, value.get_string()))
+      continue;
     result<void> ok;
     if (value.is_string()
         && (key == "uri" || key == "dnsName" || key == "githubAPIURL"

@@ -276,8 +276,9 @@ task<> handle_object(http_session& session) {
                || verb == request_verb::watch;
   auto removes
     = verb == request_verb::remove || verb == request_verb::remove_all;
-  if (session.request().kind == &actors::pod_kind && !reads && !removes)
-    return session.fail(actors::pods_are_not_written(), 0,
+  if (const auto* kind = session.request().kind;
+      kind && kind->is_derived && !reads && !removes)
+    return session.fail(actors::is_not_written(*kind), 0,
                         session.request().subresource.empty()
                           ? "Allow: GET, DELETE\r\n"
                           : "Allow: GET\r\n");

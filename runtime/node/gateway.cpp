@@ -36,7 +36,7 @@ access::action delivering_to(std::string_view key) {
 }
 
 access::action delivering_to(const actors::served_host& x) {
-  return {"create", x.group, "services", "proxy", x.namespace_name, x.name};
+  return {"create", x.group, x.resource(), "proxy", x.namespace_name, x.name};
 }
 
 /// Libraries read these files when they first need them, which would be on an

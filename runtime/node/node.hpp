@@ -119,7 +119,7 @@ private:
   std::shared_ptr<actors::shard_map> map_;
   std::shared_ptr<actors::local_actors> locals_;
   std::shared_ptr<actors::served_hosts> hosts_
-    = std::make_shared<actors::served_hosts>();
+    = std::make_shared<actors::served_hosts>(settings_.sources.domain);
   system_config caf_config_;
   std::unique_ptr<caf::actor_system> system_;
   std::unique_ptr<gateway> gateway_;

@@ -14,6 +14,9 @@ namespace eventd::runtime {
 /// Takes all requests for the host of a Service, and passes them to it.
 task<> handle_service(http_session& session);
 
+/// The same for an EventTransform, which takes only events and plain JSON.
+task<> handle_transform(http_session& session);
+
 task<> handle_sink(http_session& session);
 
 inline constexpr auto serving_routes = std::to_array<http_route>({

@@ -124,6 +124,8 @@ task<> answer_for_service(http_session& session, actors::proxied_answer& x) {
 
 task<> handle_service(http_session& session) {
   const auto& asked = session.request();
+  if (asked.resource == "eventtransforms")
+    co_return co_await handle_transform(session);
   auto name = "the Service " + std::string{asked.namespace_name} + '/'
               + std::string{asked.name};
   if (session.wants_websocket() || session.method() == "CONNECT") {

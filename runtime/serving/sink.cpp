@@ -1,7 +1,8 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 //
-// Takes the events that an instance posts to its K_SINK.
+// Takes the events that an instance posts to its K_SINK, and those that a
+// client posts to an EventTransform.
 
 #include "runtime/http/http_session.hpp"
 #include "runtime/serving/routes.hpp"
@@ -68,7 +69,10 @@ task<> refuse_for_sink(http_session& session,
                        std::string where) {
   failure why
     = outcome ? failure{ec::handler_error, outcome->error} : outcome.error();
-  why.detail = "the sink has not taken " + where + ": " + why.detail;
+  auto is_own = session.request().resource == "eventtransforms";
+  why.detail = (is_own ? where + " has failed: "
+                       : "the sink has not taken " + where + ": ")
+               + why.detail;
   if (!outcome)
     co_return co_await session.fail_as_node(why);
   // A redirect is not followed, and means nothing without its Location.
@@ -90,28 +94,18 @@ task<> answer_for_sink(http_session& session,
   co_await session.finish(reply.body);
 }
 
-} // namespace
-
-task<> handle_sink(http_session& session) {
-  auto& node = session.shared();
-  auto grant = grant_of_sink(session);
-  if (!grant)
-    co_return co_await session.fail(grant.error());
-  auto body = co_await session.read_body(node.options.bounds.body_bytes_max);
-  if (!body)
-    co_return co_await session.fail_as_node(body.error());
-  auto events = events_for_sink(session, *grant, *body);
-  if (!events)
-    co_return co_await session.fail(events.error());
+task<> pass_to_sink(http_session& session, const access::sink_grant& grant,
+                    const event_batch& events) {
   const auto& running = session.protocol().services.running;
-  auto patience_ms = running && running->find_url(grant->target)
-                       ? limits::cold_start_ms_max
-                       : limits::owner_patience_ms;
+  auto patience_ms
+    = running && running->find_url(grant.target, grant.namespace_name)
+        ? limits::cold_start_ms_max
+        : limits::owner_patience_ms;
   std::function<bool()> has_left = [&] { return session.has_client_left(); };
-  auto count = events->size();
+  auto count = events.size();
   // One at a time, so that a batch keeps its order.
   for (size_t i = 0; i < count; ++i) {
-    auto request = delivery_to_sink(*grant, events->slice(i, i + 1));
+    auto request = delivery_to_sink(grant, events.slice(i, i + 1));
     auto outcome = co_await session.bus().send_event(std::move(request),
                                                      patience_ms, has_left);
     if (!outcome || outcome->status / 100 != 2) {
@@ -125,6 +119,55 @@ task<> handle_sink(http_session& session) {
   }
   session.begin(202);
   co_await session.finish({});
+}
+
+/// As in Knative, a transform also takes JSON that is no event. Its program
+/// knows that by this type, and gives the expression only the data.
+constexpr cloudevents::field plain_json_fields[]{
+  {"ce-specversion", "1.0"},
+  {"ce-id", "0"},
+  {"ce-source", "eventd"},
+  {"ce-type", "dev.eventd.transform.plain"},
+  {"content-type", "application/json"}};
+
+} // namespace
+
+task<> handle_sink(http_session& session) {
+  auto& node = session.shared();
+  auto grant = grant_of_sink(session);
+  if (!grant)
+    co_return co_await session.fail(grant.error());
+  auto body = co_await session.read_body(node.options.bounds.body_bytes_max);
+  if (!body)
+    co_return co_await session.fail_as_node(body.error());
+  auto events = events_for_sink(session, *grant, *body);
+  if (!events)
+    co_return co_await session.fail(events.error());
+  co_await pass_to_sink(session, *grant, *events);
+}
+
+task<> handle_transform(http_session& session) {
+  if (session.method() != "POST") {
+    failure why{ec::method_not_allowed, "an EventTransform takes only POST"};
+    co_return co_await session.fail(why, 0, "Allow: POST\r\n");
+  }
+  auto body = co_await session.read_body(session.bounds().body_bytes_max);
+  if (!body)
+    co_return co_await session.fail_as_node(body.error());
+  std::span<const cloudevents::field> fields = session.fields();
+  if (!cloudevents::says_event(fields) && !cloudevents::has_attributes(fields))
+    fields = plain_json_fields;
+  auto events
+    = cloudevents::parse_request(fields, *body, session.shared().event_bounds);
+  if (!events)
+    co_return co_await session.fail(events.error());
+  access::sink_grant grant;
+  grant.namespace_name = session.request().namespace_name;
+  grant.target
+    = "http://"
+      + std::string{session.protocol().services.name_in(session.host())}
+      + ".svc";
+  co_await pass_to_sink(session, grant, *events);
 }
 
 } // namespace eventd::runtime

@@ -157,6 +157,14 @@ TEST_CASE("a queue loses nothing and keeps the order, whatever happens",
   run_full_seeds({1, 12}, {make_queue_workload});
 }
 
+TEST_CASE("a good revision serves, whatever happens", "[simulation][full]") {
+  run_full_seeds({1, 6}, {make_rollout_workload});
+}
+
+TEST_CASE("300 seeds of rollouts end well", "[simulation][.soak]") {
+  run_full_seeds(fresh_seeds(300), {make_rollout_workload});
+}
+
 TEST_CASE("a seed of whole nodes does the same again", "[simulation][full]") {
   CHECK(full_run{1, all_workloads}.cluster.digest()
         == full_run{1, all_workloads}.cluster.digest());

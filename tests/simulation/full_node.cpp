@@ -227,7 +227,7 @@ void full_node::spawn_services() {
   group_proxy_ = make_group_proxy(system, forwarding_);
   router_
     = {caf::actor_cast<dispatcher_actor>(port_), channel_sender_, group_proxy_,
-       nullptr, [](std::string_view url) { return may_be_channel(url, {}); }};
+       hosts_, [](std::string_view url) { return may_be_channel(url, {}); }};
   supervisor_wiring wiring;
   wiring.shards = shards_;
   wiring.readers = {reader_};
@@ -262,6 +262,8 @@ void full_node::spawn_controller() {
   wiring.outlets.host = caf::actor_cast<host_actor>(port_);
   wiring.outlets.router = router_;
   wiring.groups = group_proxy_;
+  wiring.hosts = hosts_;
+  wiring.allowed.program_dirs = {"/opt"};
   wiring.outlets.own_url = "http://eventd.invalid";
   wiring.outlets.cluster.url = "http://kubernetes.invalid";
   wiring.wall_ms = [this] { return wall_ms(); };

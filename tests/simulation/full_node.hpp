@@ -128,6 +128,8 @@ private:
   actors::channel_sender_actor channel_sender_;
   actors::group_proxy_actor group_proxy_;
   std::shared_ptr<actors::queue_hub> hub_;
+  std::shared_ptr<actors::served_hosts> hosts_
+    = std::make_shared<actors::served_hosts>();
   actors::delivery_router router_;
   actors::directory_actor directory_;
   actors::supervisor_self_actor supervisor_;

@@ -25,6 +25,7 @@ const std::string& api_version_of(const std::string& kind) {
     {"ConfigMap", "v1"},
     {"Group", "eventd.dev/v1"},
     {"Queue", "eventd.dev/v1"},
+    {"Service", "serving.knative.dev/v1"},
     {"Subscription", "messaging.knative.dev/v1"},
   };
   return all.at(kind);
@@ -60,6 +61,7 @@ void workload::apply(const json::object& manifest, std::function<void()> then) {
   what.namespace_name = "default";
   what.name = string_at(manifest, "metadata.name");
   what.body = json::serialize(manifest);
+  what.may_run_programs = may_run_programs_;
   auto node = cluster_.any_node();
   auto title = "node " + std::to_string(node + 1) + " answers to " + what.body;
   cluster_.change(

@@ -49,6 +49,7 @@ protected:
 
   full_cluster& cluster_;
   bool is_winding_down_ = false;
+  bool may_run_programs_ = true; ///< For `apply`.
   size_t steps_ = 0;
 };
 
@@ -76,5 +77,10 @@ std::unique_ptr<workload> make_backlog_workload(full_cluster& cluster);
 /// that was confirmed is missing, each publisher's order holds, and retention
 /// removes only what was consumed.
 std::unique_ptr<workload> make_queue_workload(full_cluster& cluster);
+
+/// A Service gets good, broken and unapproved templates, and its traffic moves.
+/// None without approval starts, none that dies at once gets an event, no event
+/// is lost, and in the end a good one serves.
+std::unique_ptr<workload> make_rollout_workload(full_cluster& cluster);
 
 } // namespace eventd::tests

@@ -37,7 +37,9 @@ constexpr open_schema spec({
    "runs and whose template has them all.",
    2},
   {"clusterIP", &schemas::text,
-   "The IP address of the Service in a Kubernetes cluster.", 3},
+   "The IP address of the Service in a Kubernetes cluster. With a selector, "
+   "the default is None.",
+   3},
   {"type", &type, "How Kubernetes would expose the Service.", 4},
   {"externalIPs", &schemas::texts,
    "More IP addresses at which Kubernetes would expose it.", 5},
@@ -133,6 +135,14 @@ result<void> admit_core_service(const json::object& given,
   return admit_service(given, current);
 }
 
+/// Helm 3 waits until a Service has a cluster IP, or says that it has none.
+void complete_core_service(json::object& given) {
+  if (!object_at(given, "spec.selector").empty()
+      && string_at(given, "spec.clusterIP").empty()
+      && string_at(given, "spec.type") != "ExternalName")
+    given["spec"].get_object()["clusterIP"] = "None";
+}
+
 standing judge_core_service(const json::object&, const service_map&) {
   return {{}, {{"loadBalancer", json::object{}}}};
 }
@@ -152,6 +162,7 @@ const resource_kind service_kind{
   .fields = &service_parts::whole,
   .columns = service_parts::columns,
   .admit = admit_core_service,
+  .complete = complete_core_service,
   .judge = judge_core_service,
   .address = service_address,
 };

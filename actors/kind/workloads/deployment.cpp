@@ -12,6 +12,7 @@
 #include "actors/kind/shapes.hpp"
 #include "actors/kind/workloads/pod_shapes.hpp"
 #include "actors/kind/workloads/pod_template.hpp"
+#include "actors/kind/workloads/revision.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/object/metadata.hpp"
 
@@ -22,6 +23,9 @@ namespace {
 namespace deployment_parts {
 
 using pod_shapes::no_effect;
+
+constexpr uint64_t history_default = 10; ///< As in Kubernetes.
+constexpr uint64_t history_max = 20; ///< Each change of a Pod reads them all.
 
 constexpr object_schema strategy({
   {"type", &schemas::text,
@@ -44,8 +48,14 @@ constexpr object_schema spec({
    "default is 120.",
    9},
   {"strategy", &strategy, "How Kubernetes would replace the Pods.", 4},
-  {"minReadySeconds", &schemas::integer, no_effect, 5},
-  {"revisionHistoryLimit", &schemas::integer, no_effect, 6},
+  {"minReadySeconds", &schemas::integer,
+   "How long the first Pod of a changed template must stay ready before it "
+   "replaces others. At least 2.",
+   5},
+  {"revisionHistoryLimit", &pod_shapes::count,
+   "How many old ReplicaSets are kept. The default is 10, and more than 20 "
+   "counts as 20.",
+   6},
   {"paused", &schemas::boolean, no_effect, 7},
 });
 
@@ -112,7 +122,7 @@ constexpr auto categories = std::to_array<std::string_view>({"all"});
 
 } // namespace deployment_parts
 
-/// kubectl relies on these defaults.
+/// kubectl and Helm rely on these defaults.
 void complete_deployment(json::object& given) {
   auto* spec = given.emplace("spec", json::object{}).first->value().if_object();
   if (!spec)
@@ -121,8 +131,15 @@ void complete_deployment(json::object& given) {
     replicas = 1;
   if (auto& strategy = (*spec)["strategy"]; strategy.is_null())
     strategy.emplace_object();
-  if (auto* strategy = (*spec)["strategy"].if_object())
-    strategy->emplace("type", "RollingUpdate");
+  auto* strategy = (*spec)["strategy"].if_object();
+  if (!strategy
+      || strategy->emplace("type", "RollingUpdate").first->value()
+           != "RollingUpdate")
+    return;
+  if (auto* steps = strategy->emplace("rollingUpdate", json::object{})
+                      .first->value()
+                      .if_object())
+    steps->insert({{"maxSurge", "25%"}, {"maxUnavailable", "25%"}});
 }
 
 result<void> admit_deployment(const json::object& given,
@@ -158,6 +175,10 @@ result<workload_spec> read_deployment(const json::object& document) {
     std::min<uint64_t>(deployment_parts::replicas_of(document), instances_max));
   scale.max = std::max<uint32_t>(scale.min, 1);
   scale.proves = scale.min > 0;
+  made->labels[template_hash_label] = template_hash_of(document);
+  made->trial_ms = std::max(
+    made->trial_ms,
+    static_cast<int64_t>(number_at(document, "spec.minReadySeconds")) * 1'000);
   if (auto s = number_at(document, "spec.progressDeadlineSeconds"); s > 0)
     made->progress_deadline_ms = static_cast<int64_t>(s) * 1'000;
   return made;
@@ -166,20 +187,42 @@ result<workload_spec> read_deployment(const json::object& document) {
 std::vector<std::string> warn_of_deployment(const json::object& document) {
   idle_fields idle{document};
   idle.add_all_but("spec", {"replicas", "selector", "template", "strategy",
-                            "progressDeadlineSeconds"});
+                            "progressDeadlineSeconds", "minReadySeconds",
+                            "revisionHistoryLimit"});
   if (auto type = string_at(document, "spec.strategy.type");
       !type.empty() && type != "RollingUpdate")
     idle.add("spec.strategy.type");
-  idle.add_all_but("spec.strategy", {"type"});
+  for (const auto& x : object_at(document, "spec.strategy.rollingUpdate"))
+    if (x.value() != "25%" && x.value() != (x.key() == "maxSurge" ? 1 : 0))
+      idle.add(path_to("spec.strategy.rollingUpdate", x.key()));
   idle.add_pod("spec.template.spec", program_use::server);
   auto made = idle.warnings(deployment_kind);
   if (deployment_parts::replicas_of(document) > instances_max)
     made.push_back("spec.replicas counts as " + std::to_string(instances_max)
                    + ", the most Pods of one workload");
+  if (auto most = history_limit_of(document);
+      number_at(document, "spec.revisionHistoryLimit") > most)
+    made.push_back("spec.revisionHistoryLimit counts as "
+                   + std::to_string(most));
   return made;
 }
 
 } // namespace
+
+std::string template_hash_of(const json::object& deployment) {
+  auto number = std::to_string(revision_of(deployment));
+  std::string uid{string_at(deployment, "metadata.uid")};
+  return generated_name(generated_name("", number + uid), uid + number);
+}
+
+size_t history_limit_of(const json::object& workload) {
+  constexpr auto path = "spec.revisionHistoryLimit";
+  const auto* given = find_path(workload, path);
+  return given && given->is_number()
+             && string_at(workload, "kind") == deployment_kind.name
+           ? std::min(number_at(workload, path), deployment_parts::history_max)
+           : deployment_parts::history_default;
+}
 
 const resource_kind deployment_kind{
   .group = "apps",

@@ -5,6 +5,7 @@
 
 #include "actors/kind/service_address.hpp"
 #include "actors/kind/shapes.hpp"
+#include "actors/kind/workloads/traffic.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 
 namespace eventd::actors {
@@ -20,8 +21,8 @@ constexpr open_schema spec({
    "timeoutSeconds in its spec. Annotations in its metadata say how it "
    "scales."},
   {"traffic", &targets,
-   "Which revisions get the requests. eventd starts the Service only if the "
-   "latest one gets all."},
+   "Which revisions get the requests and events. Each element has a "
+   "revisionName or latestRevision: true, a percent, and maybe a tag."},
   {"runLatest", &schemas::open_object,
    "The format of 2019, with the template in configuration.revisionTemplate. "
    "eventd also reads it from release and pinned."},
@@ -34,8 +35,8 @@ constexpr object_schema status({
   {"latestCreatedRevisionName", &schemas::text,
    "The revision of the present template."},
   {"latestReadyRevisionName", &schemas::text,
-   "The newest revision that has been ready."},
-  {"traffic", &targets, "The revision that gets the requests."},
+   "The newest revision that has proved itself."},
+  {"traffic", &targets, "The shares and tags that are in effect."},
   {"eventd", &schemas::open_object, "What eventd notes about the template."},
   {"conditions", &shapes::conditions,
    "Whether the Service is ready, and if not, why."},
@@ -60,14 +61,43 @@ constexpr auto columns = std::to_array<column>({
   {"LatestCreated", "status.latestCreatedRevisionName",
    "The revision of the present template."},
   {"LatestReady", "status.latestReadyRevisionName",
-   "The newest revision that has been ready."},
+   "The newest revision that has proved itself."},
   ready_column,
   reason_column,
 });
 
+/// A wrong list that is stored already does not prevent other changes.
+result<void> admit(const json::object& given, const json::object* current) {
+  if (auto read = read_traffic(given);
+      !read && (!current || read_traffic(*current))
+      && annotation_of(given, "eventd.dev/url").empty())
+    return read.error();
+  return admit_service(given, current);
+}
+
 } // namespace knative_service_parts
 
 } // namespace
+
+std::vector<std::string> host_labels_of(const json::object& workload) {
+  std::string name{string_at(workload, "metadata.name")};
+  if (string_at(workload, "kind") == event_transform_kind.name)
+    return {name + "-jsonata"};
+  std::vector<std::string> made;
+  for (const auto& x : targets_of(workload))
+    if (!x.tag.empty())
+      made.push_back(x.tag + '-' + name);
+  return made;
+}
+
+std::vector<reference> rivals_for_hosts(const json::object& workload) {
+  std::string space{string_at(workload, "metadata.namespace")};
+  std::vector<reference> made;
+  for (const auto& name : host_labels_of(workload))
+    for (const auto* version : {"v1", "serving.knative.dev/v1"})
+      made.push_back({version, "Service", space, name});
+  return made;
+}
 
 const resource_kind knative_service_kind{
   .group = "serving.knative.dev",
@@ -83,9 +113,11 @@ const resource_kind knative_service_kind{
   .fields = &knative_service_parts::whole,
   .columns = knative_service_parts::columns,
   .role = kind_role::workload,
-  .admit = admit_service,
+  .admit = knative_service_parts::admit,
+  .complete = complete_traffic,
   .warn = warn_of_service,
   .read_workload = read_service,
+  .refers_to = rivals_for_hosts,
   .address = service_address,
 };
 

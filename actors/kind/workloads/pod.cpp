@@ -154,7 +154,7 @@ json::object container_status(const pod_frame& frame, const pod_state& x) {
   auto has_started = state.contains("running");
   return {{"name", frame.container},
           {"image", frame.image},
-          {"imageID", ""},
+          {"imageID", x.pin.digest},
           {"ready", x.is_ready},
           {"started", has_started},
           {"restartCount", x.restarts},
@@ -211,14 +211,16 @@ const resource_kind pod_kind{
   .short_names = pod_parts::short_names,
   .categories = pod_parts::categories,
   .since = workloads_protocol,
+  .is_derived = true,
   .fields = &pod_parts::whole,
   .columns = pod_parts::columns,
 };
 
-failure pods_are_not_written() {
-  return {ec::method_not_allowed,
-          "only eventd creates and changes Pods; to run a program, create a "
-          "Deployment or a Knative Service"};
+failure is_not_written(const resource_kind& kind) {
+  return {ec::method_not_allowed, "only eventd creates and changes "
+                                    + std::string{kind.name}
+                                    + "s; to run a program, create a "
+                                      "Deployment or a Knative Service"};
 }
 
 json::object pod_document(const pod_frame& frame, const pod_state& x) {
@@ -233,6 +235,10 @@ json::object pod_document(const pod_frame& frame, const pod_state& x) {
   own["revision"] = x.revision;
   if (x.phase == pod_phase::stopping)
     own["stopping"] = true;
+  if (x.trial != trial_state::passed)
+    own["trial"] = x.trial == trial_state::failed ? "Failed" : "Pending";
+  if (!x.pin.id.empty())
+    own["imageId"] = x.pin.id;
   if (!x.reason.empty())
     own["reason"] = x.reason;
   if (!x.message.empty())
@@ -270,6 +276,10 @@ pod_state state_of_pod(const json::object& pod) {
     = time_at(ready_in(object_at(pod, "status")), "lastTransitionTime");
   x.reason = string_at(pod, "status.eventd.reason");
   x.message = string_at(pod, "status.eventd.message");
+  if (auto word = string_at(pod, "status.eventd.trial"); !word.empty())
+    x.trial = word == "Failed" ? trial_state::failed : trial_state::pending;
+  x.pin = {std::string{string_at(pod, "status.eventd.imageId")},
+           std::string{string_at(container, "imageID")}};
   const auto& end
     = object_at(container, pod_parts::has_ended(x) ? "state.terminated"
                                                    : "lastState.terminated");
@@ -280,7 +290,7 @@ pod_state state_of_pod(const json::object& pod) {
   return x;
 }
 
-std::string workload_of_pod(const json::object& pod) {
+std::string workload_of(const json::object& pod) {
   const auto& owner = controller_of(pod);
   const auto* kind = kind_of_manifest(string_at(owner, "apiVersion"),
                                       string_at(owner, "kind"));

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/host/program_requests.hpp"
 #include "actors/kind/kind.hpp"
 
 /// A Pod shows one instance of a workload. The node that runs the instance
@@ -25,6 +26,13 @@ enum class pod_phase : uint8_t {
   stopping,  ///< It gets no more requests, and ends soon.
   succeeded, ///< Only for jobs.
   failed,    ///< Only for jobs.
+};
+
+/// What an instance says about its template.
+enum class trial_state : uint8_t {
+  passed, ///< It has stayed ready long enough. Older nodes know only this.
+  pending,
+  failed, ///< It has failed in a way that is hardly an accident.
 };
 
 /// How a process has ended. Times are in ms since 1970.
@@ -52,10 +60,15 @@ struct pod_state {
   /// CreateContainerConfigError, CreateContainerError, RunContainerError or
   /// Unschedulable. While it runs: none, or Unhealthy if its port has not
   /// opened for some seconds, and later ProgressDeadlineExceeded. After a crash
-  /// it keeps CrashLoopBackOff until it is ready again.
+  /// it keeps CrashLoopBackOff until it is ready again. If it has been ready,
+  /// it may have ReadinessProbeFailed.
   std::string reason;
   std::string message; ///< One sentence. It may quote the last output.
   std::optional<pod_exit> last_exit;
+  trial_state trial = trial_state::passed;
+  image_pin pin = {}; ///< What it runs, if that is an image.
+
+  bool has_passed() const { return is_ready && trial == trial_state::passed; }
 
   friend bool operator==(const pod_state&, const pod_state&) = default;
 };
@@ -83,10 +96,11 @@ pod_state state_of_pod(const json::object& pod);
 /// Returns the one element of `status.containerStatuses`.
 const json::object& container_status_of(const json::object& pod);
 
-/// Returns the answer to a user who tries to create or change a Pod.
-failure pods_are_not_written();
+/// Returns the answer to a user who tries to write a derived object.
+failure is_not_written(const resource_kind& kind);
 
-/// Returns the key of the workload that a Pod belongs to, or an empty text.
-std::string workload_of_pod(const json::object& pod);
+/// Returns the key of the workload that a Pod or another derived object belongs
+/// to, or an empty text.
+std::string workload_of(const json::object& pod);
 
 } // namespace eventd::actors

@@ -6,6 +6,7 @@
 
 #include "actors/kind/workloads/pod_template.hpp"
 #include "actors/kind/workloads/revision.hpp"
+#include "actors/kind/workloads/traffic.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/object/duration.hpp"
 #include "storage/model/words.hpp"
@@ -123,32 +124,10 @@ void read_requests(strict_reader pod, workload_spec& made) {
     = static_cast<uint32_t>(read("containerConcurrency", concurrency_max));
   if (pod.string("concurrencyModel") == "Single")
     made.scale.concurrency = 1;
-  if (auto s = read("timeoutSeconds", hour_ms / 1'000); s > 0)
+  if (auto s = read("timeoutSeconds", hour_ms / 1'000); s > 0) {
     made.timeout_ms = s * 1'000;
-}
-
-/// Returns the field that sends requests to a revision other than the present
-/// one, or an empty text.
-std::string other_revision(const json::object& service) {
-  auto present = revision_name_of(service);
-  auto is_other = [&](std::string_view name) {
-    return !name.empty() && name != "@latest" && name != present;
-  };
-  const auto& targets = array_at(service, "spec.traffic");
-  for (const auto* x : objects_at(service, "spec.traffic")) {
-    auto has_share = number_at(*x, "percent") > 0
-                     || (targets.size() == 1 && !x->contains("percent"));
-    if (has_share && is_other(string_at(*x, "revisionName")))
-      return "spec.traffic";
+    made.has_own_timeout = true;
   }
-  if (is_other(string_at(service, "spec.pinned.revisionName")))
-    return "spec.pinned.revisionName";
-  auto names = strings_in(find_path(service, "spec.release.revisions"));
-  auto rollout = number_at(service, "spec.release.rolloutPercent");
-  for (size_t i = 0; i < names.size(); ++i)
-    if (is_other(names[i]) && (i == 0 ? rollout < 100 : rollout > 0))
-      return "spec.release.revisions";
-  return {};
 }
 
 void name_pods(const json::object& service, workload_spec& made) {
@@ -222,12 +201,6 @@ result<workload_spec> read_service(const json::object& service) {
     return failure{ec::invalid_resource,
                    "spec.template is not set, so there is nothing to run",
                    because{"TemplateMissing"}};
-  if (auto field = other_revision(service); !field.empty())
-    return failure{ec::invalid_resource,
-                   field
-                     + ": names another revision, but eventd runs only the "
-                       "latest one; send 100 percent to that",
-                   because{"TrafficSplit"}};
   auto made = read_template(service, path, program_use::server);
   if (!made)
     return made;
@@ -259,12 +232,8 @@ std::vector<std::string> warn_of_service(const json::object& service) {
   if (path != "spec.template")
     idle.add_all_but(path.substr(0, path.rfind('.')),
                      {"revisionTemplate", "template", "generation"});
-  size_t i = 0;
-  for (const auto* x : objects_at(service, "spec.traffic")) {
-    if (!string_at(*x, "tag").empty())
-      idle.add("spec.traffic[" + std::to_string(i) + "].tag");
-    ++i;
-  }
+  if (!read_traffic(service))
+    idle.add("spec.traffic");
   service_reading::find_idle_annotations(service, "metadata.annotations", idle);
   service_reading::find_idle_annotations(service,
                                          path + ".metadata.annotations", idle);

@@ -178,4 +178,19 @@ result<void> check_allowed(const workload_policy& allowed,
   return {};
 }
 
+result<workload_spec> allowed_workload(const resource_kind& kind,
+                                       const json::object& document,
+                                       const workload_policy& allowed) {
+  auto made = kind.read_workload(document);
+  if (made && made->transform && !allowed.runs_transforms)
+    return failure{ec::invalid_resource,
+                   "this eventd runs no transforms: install Node, and start it "
+                   "with --transform-runtime /usr/bin/node",
+                   because{"TransformsNotAllowed"}};
+  if (made && !made->transform)
+    if (auto ok = check_allowed(allowed, made->program); !ok)
+      return ok.error();
+  return made;
+}
+
 } // namespace eventd::actors

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/kind/kind.hpp"
 #include "actors/kind/workloads/program_spec.hpp"
 
 /// What a workload asks for: a Knative Service, a Deployment, the job of a
@@ -35,11 +36,23 @@ struct scale_rules {
   friend bool operator==(const scale_rules&, const scale_rules&) = default;
 };
 
+/// How long a new instance must stay ready before it replaces one that works.
+inline constexpr int64_t usual_trial_ms = 2'000;
+
+/// The expressions of an EventTransform.
+struct transform_spec {
+  std::string expression;
+  std::string reply; ///< May be empty.
+};
+
 struct workload_spec {
   workload_shape shape = workload_shape::constant;
   program_spec program;
   scale_rules scale;
-  int64_t timeout_ms = 300'000; ///< For a request that is not an event.
+  int64_t timeout_ms = 300'000; ///< For one request or event.
+  bool has_own_timeout = false; ///< Then no sender can ask for a longer one.
+  int64_t trial_ms = usual_trial_ms;
+  std::optional<transform_spec> transform; ///< It runs instead of `program`.
   /// An instance that does not listen after so long counts as failed.
   int64_t progress_deadline_ms = 120'000;
 
@@ -57,6 +70,7 @@ struct workload_policy {
   bool runs_images = false;        ///< `--container-runtime` is set.
   std::vector<std::string> images; ///< `--allow-image`
   std::string domain = "example.com";
+  bool runs_transforms = false; ///< `--transform-runtime` is set.
 };
 
 /// Returns the name with its registry, as Kubernetes reads it: "bash:5" means
@@ -78,5 +92,11 @@ bool runs_as_image(const workload_policy& allowed, const program_spec& x);
 ///   and its detail names the flag that would allow it
 result<void> check_allowed(const workload_policy& allowed,
                            const program_spec& x);
+
+/// Returns the spec of a workload's template if the operator allows it.
+/// @errors those of `read_workload` and `check_allowed`
+result<workload_spec> allowed_workload(const resource_kind& kind,
+                                       const json::object& document,
+                                       const workload_policy& allowed);
 
 } // namespace eventd::actors

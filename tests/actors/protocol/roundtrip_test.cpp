@@ -64,6 +64,10 @@ T with_local_fields(T x) {
   }
   if constexpr (std::is_same_v<T, delivery_outcome>)
     x.hints = {true, true, true, true, 1};
+  if constexpr (std::is_same_v<T, delivery_policy>)
+    x.has_own_timeout = true;
+  if constexpr (std::is_same_v<T, subscription_spec>)
+    x.delivery.has_own_timeout = true;
   if constexpr (requires { x.needed; })
     x.needed = log_offset{1};
   if constexpr (requires { x.keep_from; })

@@ -3,270 +3,114 @@
 
 #include "actors/workload/workload_core.hpp"
 
+#include <array>
 #include <catch2/catch_test_macros.hpp>
 
-#include "actors/workload/source_view.hpp"
-
-using namespace eventd;
-using namespace eventd::actors;
+namespace eventd::actors {
 
 namespace {
 
-using pod_names = std::vector<std::string>;
-
-blueprint_ptr blueprint_of(uint64_t revision, bool needs_port = true) {
-  return std::make_shared<const blueprint>(
-    blueprint{revision,
-              "r" + std::to_string(revision),
-              {},
-              run_program{{"/bin/a"}, {}, {}, 0},
-              needs_port});
-}
-
-/// A core whose Pods are named "r1-1", "r1-2", "r2-3": revision and number.
-struct workload_bench {
-  workload_bench() {
-    order.title = "Service a/b";
-    order.shape = workload_shape::on_demand;
-    order.scale = {0, 3, true, 2, 100, 60'000};
-    order.wanted = blueprint_of(1);
-    order.is_proven = true;
-  }
-
-  void configure() {
+/// The Service "s" with two revisions, whose Pods are "1-x" and "2-x".
+struct traffic_bench {
+  traffic_bench() {
+    order.service = "s";
+    for (uint64_t number : {1, 2}) {
+      auto& pool = order.pools[number];
+      pool.shape = workload_shape::on_demand;
+      pool.trial_ms = number == 2 ? usual_trial_ms : 0;
+      pool.wanted = std::make_shared<const blueprint>(
+        blueprint{number, std::to_string(number), {}, run_program{}, true});
+    }
+    order.moves = {{{{1, 90}, {2, 10, "new"}}, {2}}, {{{1}}, {}}};
     core.configure(order);
-    step();
+    step(0);
+    listen("1-x");
+    listen("2-x");
   }
 
-  void step(int64_t ms = 0) {
+  workload_steps step(int64_t ms) {
     now.ms += ms;
-    last = core.next(now);
-  }
-
-  void ask(int n, const std::string& identity = {}, bool is_patient = true) {
-    for (int i = 0; i < n; ++i)
-      REQUIRE(core.add({++ids, is_patient, identity}, now).has_value());
-    step();
-  }
-
-  void tell(const std::string& pod, const result<program_news>& news) {
-    core.take(pod, news, "last words", now);
-    step();
+    return core.next(now);
   }
 
   void listen(const std::string& pod) {
-    tell(pod, program_news{{}, {}, 0, false, pod});
+    core.take(pod, program_news{{}, {}, 0, false, pod}, "", now);
+    step(0);
   }
 
-  void exit(const std::string& pod, int32_t code) {
-    tell(pod, program_news{{}, "exit code " + std::to_string(code), code});
+  void crash() {
+    core.take("2-x", program_news{{}, "exit code 1", 1}, "", now);
   }
 
-  template <class List>
-  static pod_names pods_in(const List& all) {
-    pod_names made;
-    for (const auto& x : all)
-      made.push_back(x.pod);
+  /// Returns how many of 100 requests each revision gets at once.
+  std::array<int, 2> spread(std::string_view host = "s.a.svc") {
+    std::array<int, 2> made{};
+    for (int i = 0; i < 100; ++i)
+      if (core.add({++ids}, host, now))
+        for (const auto& x : step(0).sends) {
+          ++made.at(x.address == "2-x" ? 1 : 0);
+          core.finish(x.request);
+        }
     return made;
   }
 
-  pod_names started() const { return pods_in(last.starts); }
-  pod_names stopped() const { return pods_in(last.stops); }
-  const pod_state& first() const { return core.instances().front().pod; }
-
-  int names = 0;
-  bool is_crowded = false;
-  workload_core core{[this] { return std::to_string(++names); },
-                     [this] { return is_crowded; }};
+  workload_core core{{[] { return "x"; }, [] { return false; }}};
   workload_order order;
-  workload_steps last;
   moment now{1'000, 0};
   uint64_t ids = 0;
 };
 
 } // namespace
 
-TEST_CASE_METHOD(workload_bench,
-                 "a workload at zero has no instance and no timer",
+TEST_CASE_METHOD(traffic_bench,
+                 "a revision gets its share and its tag after its trial",
                  "[workload]") {
-  configure();
-  CHECK(core.instances().empty());
-  CHECK(!last.wake_ms);
-  ask(1);
-  CHECK(started() == pod_names{"r1-1"});
-  listen("r1-1");
-  CHECK(last.sends.size() == 1);
-  step(100'000);
-  CHECK(!core.finish(1));
-  step();
-  step(59'999);
-  CHECK(stopped().empty());
+  step(usual_trial_ms - 1);
+  CHECK(spread() == std::array{100, 0});
   step(1);
-  CHECK(stopped() == pod_names{"r1-1"});
-  exit("r1-1", 143);
-  CHECK(core.instances().empty());
-  CHECK(!last.wake_ms);
+  CHECK(spread() == std::array{90, 10});
+  CHECK(spread("NEW-s.a.example.com:80") == std::array{0, 100});
+  CHECK(spread("gone-s.a.svc") == std::array{0, 0});
 }
 
-TEST_CASE_METHOD(workload_bench, "a backlog gets instances up to the bound",
-                 "[workload]") {
-  configure();
-  ask(20);
-  CHECK(started() == pod_names{"r1-1", "r1-2", "r1-3"});
-  listen("r1-2");
-  CHECK(last.sends.size() == 2);
-  step(instance_wait_ms);
-  REQUIRE(last.answers.size() == 18);
-  CHECK(last.answers[0].outcome.error() == ec::no_responders);
-}
-
-TEST_CASE_METHOD(workload_bench,
-                 "a new template runs until it is stored as ready",
-                 "[workload]") {
-  order.is_proven = false;
-  is_crowded = true;
-  configure();
-  listen("r1-1");
-  step(100'000);
-  CHECK(first().is_ready);
-  order.is_proven = true;
-  configure();
-  CHECK(stopped() == pod_names{"r1-1"});
-}
-
-TEST_CASE_METHOD(workload_bench,
-                 "old instances go one by one, after their requests",
-                 "[workload]") {
-  order.scale.min = 2;
-  configure();
-  listen("r1-1");
-  listen("r1-2");
-  ask(2);
-  order.wanted = blueprint_of(2);
-  order.is_proven = false;
-  configure();
-  CHECK(started() == pod_names{"r2-3"});
-  exit("r2-3", 1);
-  CHECK(stopped().empty());
+TEST_CASE_METHOD(
+  traffic_bench,
+  "an instance that always dies after a while passes only one trial",
+  "[workload]") {
+  step(5'000);
+  crash();
   step(1'000);
-  CHECK(started() == pod_names{"r2-3"});
-  listen("r2-3");
-  CHECK(started() == pod_names{"r2-4"});
-  CHECK(stopped().empty());
-  CHECK(!core.finish(2));
-  step();
-  CHECK(stopped() == pod_names{"r1-2"});
-  CHECK(first().is_ready);
-
-  // An old instance gets only what the new ones have no room for.
-  CHECK(!core.finish(1));
-  ask(3);
-  REQUIRE(last.sends.size() == 3);
-  CHECK(last.sends[1].address == "r2-3");
-  CHECK(last.sends[2].address == "r1-1");
-}
-
-TEST_CASE_METHOD(workload_bench,
-                 "events wait for a broken workload, and clients do not",
-                 "[workload]") {
-  configure();
-  ask(1);
-  exit("r1-1", 3);
-  ask(1, {}, false);
-  CHECK(last.answers.empty()); // One crash can happen.
-  step(1'000);
-  exit("r1-1", 3);
-  REQUIRE(last.answers.size() == 1);
-  CHECK(last.answers[0].outcome.error().detail
-        == "Service a/b does not run: CrashLoopBackOff; see its Pod r1-1");
-  CHECK(first().message == "the program has ended: exit code 3; last words");
-  CHECK(first().restarts == 1);
-  step(1'999);
-  CHECK(started().empty());
+  listen("2-x");
+  step(9'999);
+  CHECK(spread() == std::array{100, 0});
   step(1);
-  CHECK(started() == pod_names{"r1-1"});
+  CHECK(spread() == std::array{90, 10});
 }
 
-TEST_CASE_METHOD(workload_bench,
-                 "an instance that has closed its port starts again",
+TEST_CASE_METHOD(traffic_bench,
+                 "the others take the share of a broken revision",
                  "[workload]") {
-  configure();
-  ask(1);
-  listen("r1-1");
-  core.finish_unsent(1, now);
-  step(2'000);
-  ask(1);
-  CHECK(last.sends.size() == 1);
-  core.finish_unsent(2, now);
-  ask(1);
-  CHECK(last.sends.empty());
-  CHECK(stopped() == pod_names{"r1-1"});
-  exit("r1-1", 143);
+  order.moves[0].awaits.clear();
+  core.configure(order);
+  crash();
+  CHECK(spread() == std::array{90, 0});
   step(1'000);
-  listen("r1-1");
-  CHECK(last.sends.size() == 1);
-  CHECK(first().restarts == 1);
+  crash();
+  CHECK(step(0).sends.size() == 10);
+  CHECK(spread() == std::array{100, 0});
 }
 
-TEST_CASE_METHOD(workload_bench, "the program of a source never runs twice",
+TEST_CASE_METHOD(traffic_bench,
+                 "a revision without traffic ends after its last request",
                  "[workload]") {
-  order.shape = workload_shape::constant;
-  order.scale = {};
-  order.is_exclusive = true;
-  order.wanted = blueprint_of(1, false);
-  configure();
-  tell("r1-1", program_news{});
-  source_view view;
-  auto standing
-    = [&] { return view.report({}, &core.instances().back()).standing; };
-  CHECK(standing() == source_standing::starting);
-  step(1'000);
-  CHECK(standing() == source_standing::running);
-  order.wanted = blueprint_of(2, false);
-  configure();
-  CHECK(stopped() == pod_names{"r1-1"});
-  CHECK(started().empty());
-  exit("r1-1", 143);
-  CHECK(started() == pod_names{"r2-2"});
-  exit("r2-2", 1);
-  view.note_failure(core.instances().back(), {}, 0);
-  CHECK(view.report({}, &core.instances().back()).reason == "ProgramEnded");
+  REQUIRE(core.add({1}, "s.a.svc", now).has_value());
+  step(0);
+  order.pools.erase(1);
+  order.moves = {{{{2}}, {}}};
+  core.configure(order);
+  CHECK(step(0).stops.empty());
+  CHECK(!core.finish(1));
+  CHECK(step(0).stops.size() == 1);
 }
 
-TEST_CASE_METHOD(workload_bench,
-                 "a job runs once, however often its event is delivered",
-                 "[workload]") {
-  order.shape = workload_shape::job;
-  order.scale.max = 1;
-  order.wanted = blueprint_of(1, false);
-  configure();
-  ask(1, "a");
-  CHECK(started() == pod_names{"r1-1"});
-  step(instance_wait_ms); // Its image is still being fetched.
-  CHECK(last.answers.size() == 1);
-  exit("r1-1", 0);
-  ask(1, "a");
-  CHECK(started().empty());
-  REQUIRE(last.answers.size() == 1);
-  CHECK(*last.answers[0].outcome == "");
-
-  ask(1, "b");
-  tell("r1-2", program_news{});
-  ask(1, "b");
-  ask(1, "c");
-  CHECK(started().empty());
-  exit("r1-2", 2);
-  REQUIRE(last.answers.size() == 2);
-  CHECK(*last.answers[1].outcome
-        == "the job has ended: exit code 2; last words");
-  CHECK(started() == pod_names{"r1-3"});
-
-  tell("r1-3", program_news{});
-  step(order.timeout_ms);
-  CHECK(stopped() == pod_names{"r1-3"});
-  CHECK(last.answers.size() == 1);
-  exit("r1-3", 137);
-  auto end = core.instances().back().pod.last_exit.value_or(pod_exit{});
-  CHECK(end.reason == "DeadlineExceeded");
-  CHECK(end.code == 137);
-}
+} // namespace eventd::actors

@@ -31,6 +31,8 @@ const apiOf = (kind) => [
   [/Role/, 'rbac.authorization.k8s.io/v1'],
   [/Channel|Subscription/, 'messaging.knative.dev/v1'],
   [/Broker|Trigger/, 'eventing.knative.dev/v1'],
+  [/EventTransform/, 'eventing.knative.dev/v1alpha1'],
+  [/Revision|Route|Configuration/, 'serving.knative.dev/v1'],
   [/Sequence|Parallel/, 'flows.knative.dev/v1'],
   [/Group|FileSource|Queue/, 'eventd.dev/v1'],
   [/GitHubSource/, 'sources.knative.dev/v1alpha1'],

@@ -26,11 +26,13 @@ const fs = require('fs');
 const env = process.env;
 const when = (file, then) => !file || fs.existsSync(file) ? then() : setTimeout(when, 10, file, then);
 if (env.CRASH) { console.log(env.CRASH); process.exit(3); }
+if (env.LIVES_MS) setTimeout(() => process.exit(4), Number(env.LIVES_MS));
 let busy = 0;
 const server = require('http').createServer((request, response) => {
   const { url, headers } = request;
   const note = JSON.stringify({ pid: process.pid, busy: ++busy, url, headers, env });
   fs.appendFileSync(env.NOTES, note + '\\n');
+  if (env.FRAIL) process.exit(5);
   if (url === '/close') {
     response.setHeader('connection', 'close');
     server.close();
@@ -96,9 +98,12 @@ export class ServiceScene extends Scene {
     has(await this.http('POST', this.path, service), { status: 201 });
   }
 
-  async changeService(settings) {
-    has(await this.http('PATCH', `${this.path}/s`, { spec: this.template(settings) },
-      { 'content-type': 'application/merge-patch+json' }), { status: 200 });
+  patchService(spec) {
+    return this.http('PATCH', `${this.path}/s`, { spec }, { 'content-type': 'application/merge-patch+json' });
+  }
+
+  async changeService(settings, traffic) {
+    return has(await this.patchService({ ...this.template(settings), traffic }), { status: 200 }).body;
   }
 
   /** Waits until the condition Ready fits, and returns the status. */
@@ -128,9 +133,9 @@ export class ServiceScene extends Scene {
   }
 
   /** Sends a request to its host name, which `fetch` cannot do. */
-  async ask(path = '/') {
+  async ask(path = '/', name = 's', data) {
     const sent = request(this.node.url + path,
-      { headers: { host: `s.${this.namespace}.example.com` } }).end();
+      { method: data ? 'POST' : 'GET', headers: { host: `${name}.${this.namespace}.example.com` } }).end(data);
     const [answer] = await inTime(once(sent, 'response'), 'the answer of the Service');
     const body = await text(answer);
     return { status: answer.statusCode, body: body.startsWith('{') ? JSON.parse(body) : body };

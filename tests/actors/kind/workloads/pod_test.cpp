@@ -63,7 +63,7 @@ TEST_CASE("a Pod shows its state as Kubernetes does, and gives it back",
     CHECK(cell_of_pod(pod, 1) == (x.is_ready ? "1/1" : "0/1"));
     CHECK(cell_of_pod(pod, 2) == x.shown_status);
     CHECK((state_of_pod(pod) == state));
-    CHECK(workload_of_pod(pod) == knative_service_kind.key("prod", "shop"));
+    CHECK(workload_of(pod) == knative_service_kind.key("prod", "shop"));
   }
 }
 
@@ -79,7 +79,7 @@ TEST_CASE("the uid of a Pod depends on its name and its owner", "[kind][pod]") {
   CHECK(uid("a", "x") == uid("a", "x"));
   CHECK(uid("a", "x") != uid("a", "y"));
   CHECK(uid("a", "x") != uid("b", "x"));
-  CHECK(workload_of_pod({}).empty());
+  CHECK(workload_of({}).empty());
 }
 
 } // namespace eventd::actors

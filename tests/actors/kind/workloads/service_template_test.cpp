@@ -33,31 +33,6 @@ TEST_CASE("a Service of any year names its Pods as Knative does",
         == "TemplateMissing");
 }
 
-TEST_CASE("a Service starts only if its latest revision gets all traffic",
-          "[kind][workloads]") {
-  struct {
-    const char* traffic;
-    const char* reason;
-  } constexpr table[]{
-    {R"({"percent": 100})", ""},
-    {R"({"percent": 100, "revisionName": "shop-00001"})", ""},
-    {R"({"percent": 100, "latestRevision": true},
-        {"percent": 0, "revisionName": "old"})",
-     ""},
-    {R"({"percent": 90, "latestRevision": true},
-        {"percent": 10, "revisionName": "old"})",
-     "TrafficSplit"},
-    {R"({"revisionName": "old"})", "TrafficSplit"},
-  };
-  for (const auto& [traffic, reason] : table) {
-    INFO(traffic);
-    auto given = tests::knative_service_with(
-      tests::template_with(R"("image": "a")"),
-      R"(, "traffic": [)" + std::string{traffic} + ']');
-    CHECK(tests::refusal_of(read_service(given)) == reason);
-  }
-}
-
 TEST_CASE("the annotations of a Service say how it scales",
           "[kind][workloads]") {
   struct {

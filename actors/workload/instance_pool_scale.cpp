@@ -6,20 +6,22 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/workload/workload_core.hpp"
+#include "actors/workload/instance_pool.hpp"
 
 namespace eventd::actors {
 
-/// A new template takes over once one of its instances is ready. Until then the
-/// old one serves, if it has ever worked.
-void workload_core::choose_blueprint(moment now) {
-  auto has = [this](const blueprint_ptr& from, bool only_ready) {
+/// A new template takes over once one of its instances has passed its trial.
+/// Until then the old one serves, if it has ever worked.
+void instance_pool::choose_blueprint(moment now) {
+  auto has = [this](const blueprint_ptr& from, bool only_passed) {
     return std::ranges::any_of(instances_, [&](const instance& x) {
-      return x.from == from && x.is_active() && (x.pod.is_ready || !only_ready);
+      return x.from == from && x.is_active()
+             && (x.pod.has_passed() || !only_passed);
     });
   };
   const auto& wanted = order_.wanted;
-  auto keeps = has_been_ready_ && !order_.is_exclusive && has(serving_, false);
+  auto keeps = has_been_ready_ && !order_.is_exclusive
+               && has(serving_, order_.fallback != nullptr);
   auto chosen = has(wanted, true) ? wanted
                 : keeps           ? serving_
                 : order_.fallback ? order_.fallback
@@ -34,7 +36,7 @@ void workload_core::choose_blueprint(moment now) {
 }
 
 /// More instances come at once, and a spare one goes after `idle_ms`.
-uint32_t workload_core::instances_needed(moment now) {
+uint32_t instance_pool::instances_needed(moment now) {
   const auto& rules = order_.scale;
   if (order_.shape == workload_shape::constant)
     return rules.min;
@@ -62,11 +64,10 @@ uint32_t workload_core::instances_needed(moment now) {
 
 /// Replaces old instances one by one. There is at most one more than needed,
 /// and no ready one ends before another has taken its place.
-void workload_core::scale(moment now) {
+void instance_pool::scale(moment now) {
   auto needed = instances_needed(now);
   const auto& wanted = order_.wanted;
-  auto proves = order_.shape == workload_shape::on_demand && order_.scale.proves
-                && !order_.is_proven;
+  auto proves = order_.shape == workload_shape::on_demand && !order_.is_proven;
   if (proves && serving_ == wanted)
     needed = std::max(needed, 1U);
   auto has_candidate = serving_ != wanted && (proves || needed > 0);
@@ -79,9 +80,9 @@ void workload_core::scale(moment now) {
       continue;
     if (x.from == serving_)
       current.push_back(&x);
-    else if (x.from == wanted && has_candidate)
+    else if (x.from == wanted && has_candidate && candidates == 0)
       ++candidates;
-    else if (x.pod.is_ready && !order_.is_exclusive)
+    else if (x.pod.has_passed() && !order_.is_exclusive)
       old.push_back(&x);
     else
       drain(x, drain_ms, now);
@@ -110,7 +111,7 @@ void workload_core::scale(moment now) {
 
 /// The instance with the fewest requests gets the next one. Once a new template
 /// is ready, users expect it to answer, so the old instances come last.
-void workload_core::assign() {
+void instance_pool::assign() {
   auto room = order_.scale.concurrency;
   auto rank = [this](const instance& x) {
     return std::tuple{x.from != serving_, x.busy, x.last_request};
@@ -118,7 +119,8 @@ void workload_core::assign() {
   for (; !waiting_.empty(); waiting_.pop_front()) {
     instance* best = nullptr;
     for (auto& x : instances_)
-      if (x.pod.is_ready && !x.address.empty() && (room == 0 || x.busy < room)
+      if ((x.from == serving_ ? x.pod.is_ready : x.pod.has_passed())
+          && !x.address.empty() && (room == 0 || x.busy < room)
           && (!best || rank(x) < rank(*best)))
         best = &x;
     if (!best)
@@ -127,7 +129,8 @@ void workload_core::assign() {
     ++best->busy;
     best->last_request = id;
     running_[id] = best->pod.name;
-    steps_.sends.push_back({id, best->address});
+    steps_.sends.push_back(
+      {id, best->address, order_.timeout_ms, order_.has_own_timeout});
   }
 }
 

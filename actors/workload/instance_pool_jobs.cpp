@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <csignal>
 
-#include "actors/workload/workload_core.hpp"
+#include "actors/workload/instance_pool.hpp"
 
 namespace eventd::actors {
 
@@ -19,7 +19,7 @@ constexpr int64_t unwanted_job_ms = 10'000;
 
 /// A job belongs to its event, and not to one delivery of it. A delivery waits
 /// only briefly for the start, and another node may repeat it after a failover.
-void workload_core::assign_jobs(moment now) {
+void instance_pool::assign_jobs(moment now) {
   auto active = static_cast<size_t>(
     std::ranges::count_if(instances_, [](const instance& x) {
       return x.is_active() || x.process != process_stage::none;
@@ -47,7 +47,7 @@ void workload_core::assign_jobs(moment now) {
   });
 }
 
-void workload_core::finish_job(instance& x, const std::string& problem,
+void instance_pool::finish_job(instance& x, const std::string& problem,
                                moment now) {
   x.pod.phase = problem.empty() ? pod_phase::succeeded : pod_phase::failed;
   x.pod.message = problem;
@@ -57,7 +57,7 @@ void workload_core::finish_job(instance& x, const std::string& problem,
   answer_job(x, problem);
 }
 
-void workload_core::answer_job(instance& x,
+void instance_pool::answer_job(instance& x,
                                const result<std::string>& outcome) {
   if (order_.shape != workload_shape::job)
     return;
@@ -70,7 +70,7 @@ void workload_core::answer_job(instance& x,
   });
 }
 
-void workload_core::tidy_jobs(moment now) {
+void instance_pool::tidy_jobs(moment now) {
   size_t finished = 0;
   for (auto i = instances_.rbegin(); i != instances_.rend(); ++i) {
     auto& x = *i;

@@ -1,0 +1,335 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/rollout/history.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/kind/service_address.hpp"
+#include "actors/kind/warnings.hpp"
+#include "actors/kind/workloads/pod.hpp"
+#include "actors/kind/workloads/pod_template.hpp"
+#include "actors/kind/workloads/workloads.hpp"
+#include "actors/object/metadata.hpp"
+#include "actors/rollout/templates.hpp"
+
+namespace eventd::actors {
+
+namespace {
+
+/// The notes keep no larger template, because it would take the room of the
+/// next one.
+constexpr size_t ready_template_bytes_max = size_t{256} << 10;
+
+/// Each change reads all templates of a workload. Older ones that are not in
+/// use are forgotten.
+constexpr size_t history_bytes_max = size_t{1} << 20;
+
+constexpr auto author_words = std::to_array<std::string_view>(
+  {"", "Allowed", "LacksRight", "NodeTooOld"});
+
+revision revision_in(const json::object& x) {
+  auto text = [&](const char* key) { return std::string{string_at(x, key)}; };
+  auto number = std::max<uint64_t>(number_at(x, "revision"), 1);
+  auto author = static_cast<size_t>(
+    std::ranges::find(author_words, text("author")) - author_words.begin());
+  return {number,
+          std::max(number, number_at(x, "serial")),
+          static_cast<template_author>(author % author_words.size()),
+          is_true_at(x, "inherited"),
+          static_cast<int64_t>(number_at(x, "readyAt")),
+          is_true_at(x, "withdrawn"),
+          text("reason"),
+          text("message"),
+          {text("imageId"), text("imageDigest")}};
+}
+
+json::object without_blanks(const json::object& all) {
+  json::object made;
+  for (const auto& [key, x] : all)
+    if (!says_nothing(x) && x != false && x != 0)
+      made[key] = x;
+  return made;
+}
+
+json::object notes_of_revision(const revision& x) {
+  return without_blanks(
+    {{"revision", x.number},
+     {"serial", x.serial == x.number ? 0 : x.serial},
+     {"author", author_words.at(static_cast<size_t>(x.author))},
+     {"inherited", x.is_inherited},
+     {"readyAt", x.ready_ms},
+     {"withdrawn", x.was_withdrawn},
+     {"reason", x.reason},
+     {"message", x.message},
+     {"imageId", x.pin.id},
+     {"imageDigest", x.pin.digest}});
+}
+
+failure lack_of_approval(const resource_kind& kind, const revision& x) {
+  std::string advice = "somebody who may create ContainerSources must ";
+  if (is_marked_unapproved(x.members))
+    return {ec::invalid_resource,
+            "its template is that of a revision that was not approved; "
+              + advice + "remove its annotation " + std::string{unapproved_key},
+            because{"AuthorNotAllowed"}};
+  auto is_transform = &kind == &event_transform_kind;
+  std::string what = is_transform ? "expression" : "template";
+  advice += "change the " + what + ", if only by "
+            + (is_transform ? "a space" : "an annotation inside it")
+            + ", or create the object again";
+  if (x.author == template_author::lacks_right)
+    return {ec::invalid_resource,
+            "whoever wrote its " + what
+              + " may not create ContainerSources in this namespace; " + advice,
+            because{"AuthorNotAllowed"}};
+  if (x.author == template_author::unknown)
+    return {ec::invalid_resource,
+            "an earlier version of eventd stored it, so the author of its "
+            "template is not known; "
+              + advice,
+            because{"AuthorUnknown"}};
+  return {ec::invalid_resource,
+          "its template was written while a node ran an earlier version of "
+          "eventd; upgrade all nodes, and then "
+            + advice,
+          because{"NodeTooOld"}};
+}
+
+} // namespace
+
+const resource_kind* kind_of_revisions(const resource_kind& kind) {
+  return &kind == &knative_service_kind ? &revision_kind
+         : &kind == &deployment_kind    ? &replica_set_kind
+                                        : nullptr;
+}
+
+history::history(const resource_kind& of_kind, const json::object& workload,
+                 history_context context)
+  : kind(of_kind), document(workload), in(context) {
+  const auto& own = object_at(document, "status.eventd");
+  for (const auto* x : objects_at(own, "revisions"))
+    all.push_back(revision_in(*x));
+  // Released versions note only the present revision, and the last ready one.
+  if (auto ready = number_at(own, "readyRevision"); all.empty()) {
+    if (ready != 0 && ready != revision_of(document))
+      all.push_back({ready, ready, template_author::allowed});
+    all.emplace_back(revision_in(own)).is_inherited = true;
+    all.front().ready_ms = ready != 0 ? 1 : 0;
+  }
+  read_templates();
+  if (&kind == &knative_service_kind)
+    read_table();
+}
+
+void history::read_templates() {
+  auto take = [this](uint64_t number, std::string_view text) -> revision* {
+    auto x = std::ranges::find(all, number, &revision::number);
+    auto members = parse_document(text);
+    if (x == all.end() || !members)
+      return nullptr;
+    x->members = std::move(*members);
+    return &*x;
+  };
+  take(number_at(document, "status.eventd.readyRevision"),
+       string_at(document, "status.eventd.readyTemplate"));
+  const auto* shown = kind_of_revisions(kind);
+  for (const auto& key : in.table.owned_by(string_at(document, "metadata.uid")))
+    if (const auto* row = in.table.find_live(key);
+        row && shown && row->object->kind == shown)
+      if (auto stored = parse_document(row->object->document()))
+        if (auto* x = take(revision_of(*stored),
+                           string_at(*stored, "status.eventd.template"))) {
+          x->name = row->object->name();
+          x->is_stored = true;
+        }
+  all.back().members = template_members(document);
+  std::erase_if(all, [last = present().number](const revision& x) {
+    return x.members.empty() && x.number != last;
+  });
+  for (auto& x : all)
+    if (shown && !x.is_stored)
+      x.name = name_for(x);
+}
+
+void history::read_table() {
+  for (const auto* x : objects_at(document, "status.eventd.traffic"))
+    if (auto number = number_at(*x, "revision"); find(number))
+      traffic.push_back(
+        {number, static_cast<uint32_t>(number_at(*x, "percent")),
+         std::string{string_at(*x, "tag")}, is_true_at(*x, "latest")});
+  if (std::ranges::none_of(traffic, &traffic_share::percent))
+    traffic.clear();
+  if (const auto* ready = latest_ready();
+      ready && !find_path(document, "status.eventd.traffic"))
+    traffic.push_back({ready->number});
+}
+
+std::string history::name_for(const revision& x) const {
+  if (&kind == &deployment_kind)
+    return short_name_of(document, 240) + '-'
+           + template_hash_of(document_of(x));
+  auto name = revision_name_of(document_of(x));
+  auto space = string_at(document, "metadata.namespace");
+  auto own = string_at(document, "metadata.name");
+  const auto* row = in.table.find_live(revision_kind.key(space, name));
+  auto other = parse_document(row ? row->object->document() : "");
+  // Two Services may give their templates the same name.
+  return other && workload_of(*other) != kind.key(space, own)
+           ? generated_name(name + '-', own)
+           : name;
+}
+
+const revision* history::find(uint64_t number) const {
+  auto found = std::ranges::find(all, number, &revision::number);
+  return found == all.end() ? nullptr : &*found;
+}
+
+const revision* history::find(std::string_view name) const {
+  const revision* found = nullptr;
+  for (const auto& x : all)
+    if (x.name == name
+        || (!name.empty()
+            && string_at(x.members, "template.metadata.name") == name))
+      found = &x;
+  return found;
+}
+
+const revision* history::latest_ready(const revision* before) const {
+  const revision* found = nullptr;
+  for (const auto& x : all)
+    if (x.is_ready() && (!before || x.serial < before->serial))
+      found = &x;
+  return found;
+}
+
+bool history::is_in_use(const revision& x) const {
+  return &x == &present() || &x == latest_ready()
+         || std::ranges::count(traffic, x.number, &traffic_share::revision) > 0
+         || std::ranges::any_of(targets_of(document), [&](const auto& y) {
+              return !y.revision.empty() && find(y.revision) == &x;
+            });
+}
+
+json::object history::document_of(const revision& x) const {
+  auto made = with_members(document, x.members);
+  made["status"].emplace_object()["eventd"].emplace_object()["revision"]
+    = x.number;
+  return made;
+}
+
+bool history::runs_elsewhere() const {
+  return kind.address == service_address
+         && !own_url(document, in.services).empty();
+}
+
+result<workload_spec> history::startable(const revision& x) const {
+  if (runs_elsewhere())
+    return failure{ec::invalid_resource, "it has an address of its own",
+                   because{"RunsElsewhere"}};
+  auto then = document_of(x);
+  if (x.is_inherited)
+    drop_new_probes(ensure_object(then["spec"]));
+  auto made = allowed_workload(kind, then, in.allowed);
+  if (made && x.author != template_author::allowed)
+    return lack_of_approval(kind, x);
+  return made;
+}
+
+void history::add(json::object members, template_author author) {
+  if (members == present().members)
+    return;
+  auto next = present().serial + 1;
+  // As in Kubernetes, a Deployment returns to a template that it has had. That
+  // keeps its image and its author.
+  auto known = std::ranges::find_if(all, [&](const revision& x) {
+    return &kind == &deployment_kind && is_same_template(x.members, members);
+  });
+  if (known == all.end()) {
+    all.push_back({next, next, author, false});
+  } else if (&*known != &present()) {
+    if (&*known != latest_ready())
+      known->ready_ms = 0;
+    known->serial = next;
+    known->reason.clear();
+    known->message.clear();
+    std::rotate(known, known + 1, all.end());
+  } else if (known->author != template_author::allowed
+             && is_marked_unapproved(known->members)) {
+    known->author = author;
+  }
+  all.back().members = std::move(members);
+}
+
+void history::prune() {
+  auto room = history_limit_of(document);
+  // The one to fall back on must outlast any number of failed ones.
+  const auto* spare = room > 0 ? latest_ready(latest_ready()) : nullptr;
+  room -= spare && !is_in_use(*spare) ? 1 : 0;
+  size_t count = 0;
+  size_t bytes = 0;
+  std::vector<uint64_t> dropped;
+  for (auto i = all.size(); i-- > 0;) {
+    const auto& x = all[i];
+    if (&x == spare || is_in_use(x))
+      continue;
+    bytes += json::serialize(x.members).size();
+    if (++count > room || bytes > history_bytes_max)
+      dropped.push_back(x.number);
+  }
+  std::erase_if(all, [&](const revision& x) {
+    return std::ranges::count(dropped, x.number) > 0;
+  });
+}
+
+json::object history::notes() const {
+  const auto* ready = latest_ready();
+  // Older nodes read these.
+  auto made = without_blanks(
+    {{"revision", present().number},
+     {"author", author_words.at(static_cast<size_t>(present().author))},
+     {"readyRevision", ready ? ready->number : 0}});
+  // As a text, it cannot make the object too deep to be read.
+  if (ready && ready != &present() && !ready->is_stored)
+    if (auto text = json::serialize(ready->members);
+        text.size() <= ready_template_bytes_max)
+      made["readyTemplate"] = text;
+  auto& list = made["revisions"].emplace_array();
+  for (const auto& x : all)
+    if (x.is_stored || &x == ready || &x == &present())
+      list.push_back(notes_of_revision(x));
+  if (&kind != &knative_service_kind)
+    return made;
+  auto& table = made["traffic"].emplace_array();
+  for (const auto& x : traffic)
+    table.push_back(without_blanks({{"revision", x.revision},
+                                    {"percent", x.percent},
+                                    {"tag", x.tag},
+                                    {"latest", x.is_latest}}));
+  return made;
+}
+
+void note_template(const resource_kind& kind, json::object& workload,
+                   const json::object* old, template_author author,
+                   history_context in) {
+  auto members = template_members(workload);
+  if (old && members == template_members(*old))
+    return;
+  if (is_marked_unapproved(members))
+    author = template_author::lacks_right;
+  history past{kind, old ? *old : workload, in};
+  if (old)
+    past.add(std::move(members), author);
+  else
+    past.all = {{1, 1, author, false}};
+  ensure_object(workload["status"])["eventd"] = past.notes();
+  if (&kind == &deployment_kind)
+    ensure_object(
+      ensure_object(workload["metadata"])["annotations"])[revision_annotation]
+      = std::to_string(past.present().serial);
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,99 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/rollout/history.hpp"
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "tests/actors/rollout/rollout_bench.hpp"
+
+namespace eventd::actors {
+
+TEST_CASE_METHOD(rollout_bench,
+                 "a template starts only if its last author may run programs",
+                 "[rollout]") {
+  using by = template_author;
+  write("/opt/a");
+  write("/opt/a", by::lacks_right);
+  CHECK(revision_of(stored) == 1);
+  CHECK(start() == "/opt/a");
+  write("/bin/a");
+  CHECK(start() == "ProgramNotAllowed");
+  write("/opt/b", by::lacks_right);
+  write("/opt/b");
+  CHECK(start() == "AuthorNotAllowed");
+  write("/opt/c", by::node_too_old);
+  CHECK(start() == "NodeTooOld");
+  stored.erase("status"); // As an early release has stored it.
+  write("/opt/c");
+  CHECK(start() == "AuthorUnknown");
+  write("/opt/d");
+  CHECK(start() == "/opt/d");
+  services["prod/shop"] = "http://a";
+  CHECK(start() == "RunsElsewhere");
+}
+
+TEST_CASE_METHOD(rollout_bench,
+                 "the notes of the last release become a history",
+                 "[rollout]") {
+  write("/opt/a");
+  auto good = json::serialize(past().present().members);
+  write("/opt/b");
+  table = {};
+  stored["status"].emplace_object()["eventd"] = {{"revision", 7},
+                                                 {"author", "Allowed"},
+                                                 {"readyRevision", 4},
+                                                 {"readyTemplate", good}};
+  CHECK(shares() == "4:100 ");
+  settle();
+  CHECK(string_at(object_of(4), "status.eventd.template") == good);
+  CHECK(past().present().is_inherited);
+  write("/opt/c");
+  CHECK(!past().present().is_inherited);
+  CHECK(past().present().name == "shop-00008");
+}
+
+TEST_CASE_METHOD(rollout_bench,
+                 "the history has a bound, but keeps what is needed",
+                 "[rollout]") {
+  for (const auto* x : {"/opt/a", "/opt/b", "/opt/c"})
+    write_and_prove(x);
+  route(R"([{"percent": 100}, {"revisionName": "shop-00001", "tag": "old"}])");
+  for (int i = 0; i < 30; ++i)
+    write("/opt/broken" + std::to_string(i));
+  write_and_prove("/opt/d");
+  auto now = past();
+  CHECK(now.all.size() == 12);
+  CHECK(now.find(1));
+  CHECK(!now.find(2));
+  CHECK(now.find(3));
+}
+
+TEST_CASE_METHOD(rollout_bench,
+                 "an undo keeps the approval of a revision, and gives none",
+                 "[rollout]") {
+  kind = &deployment_kind;
+  auto template_of = [&](uint64_t number) {
+    auto made = object_at(object_of(number), "spec.template");
+    auto& meta = made["metadata"].get_object();
+    meta["labels"].get_object().erase(template_hash_label);
+    meta["creationTimestamp"] = nullptr;
+    return made;
+  };
+  write_and_prove("/opt/a");
+  write("/opt/b", template_author::lacks_right);
+  write_template(template_of(1), template_author::lacks_right);
+  CHECK(start() == "/opt/a");
+  CHECK(revision_of(stored) == 1);
+  CHECK(annotation_of(stored, revision_annotation) == "3");
+  auto respelled = template_of(2);
+  respelled["spec"].get_object()["dnsPolicy"] = "ClusterFirst";
+  for (const auto& x : {respelled, template_of(2)}) {
+    write_template(x);
+    CHECK(start() == "AuthorNotAllowed");
+  }
+  write("/opt/b"); // It takes the mark away.
+  CHECK(start() == "/opt/b");
+}
+
+} // namespace eventd::actors

@@ -1,0 +1,75 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/rollout/rollout.hpp"
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "tests/actors/rollout/rollout_bench.hpp"
+
+namespace eventd::actors {
+
+TEST_CASE_METHOD(
+  rollout_bench,
+  "a revision gets traffic after its trial, and loses it if it fails soon",
+  "[rollout]") {
+  auto crashing = pod_of_revision(2, "CrashLoopBackOff", trial_state::failed);
+  write_and_prove("/opt/a");
+  write("/opt/b");
+  CHECK(settle({pod_of_revision(2, "", trial_state::pending)})
+        == "Unknown Deploying");
+  CHECK(shares() == "1:100 ");
+  CHECK(settle({pod_of_revision(2)}) == "True ");
+  CHECK(shares() == "2:100 ");
+  CHECK(settle({crashing}) == "False CrashLoopBackOff");
+  CHECK(shares() == "2:100 "); // The old one may not start either.
+  CHECK(settle({pod_of_revision(1)}) == "False CrashLoopBackOff");
+  CHECK(shares() == "1:100 ");
+  CHECK(trial_ms_of(past(), past().present(), {}) == 60'000);
+  settle({pod_of_revision(2)});
+  now_ms += probation_ms;
+  CHECK(settle({crashing, pod_of_revision(1)}) == "False CrashLoopBackOff");
+  CHECK(shares() == "2:100 ");
+}
+
+TEST_CASE_METHOD(rollout_bench, "traffic moves only to revisions that run",
+                 "[rollout]") {
+  write_and_prove("/opt/a");
+  write_and_prove("/opt/b");
+  write("/opt/c", template_author::lacks_right);
+  auto split
+    = [&](const std::string& name, const std::vector<pod_state>& pods) {
+        route(R"([{"percent": 90}, {"percent": 10, "revisionName": ")" + name
+              + "\"}]");
+        auto verdict = settle(pods, "RoutesReady");
+        return shares() + verdict;
+      };
+  CHECK(split("shop-00009", {}) == "2:100 False RevisionMissing");
+  CHECK(split("shop-00003", {}) == "2:100 False AuthorNotAllowed");
+  CHECK(split("shop-00001", {}) == "2:100 Unknown TrafficNotMigrated");
+  CHECK(split("shop-00001", {pod_of_revision(1, "ErrImagePull")})
+        == "2:100 False ErrImagePull");
+  CHECK(split("shop-00001", {pod_of_revision(1)}) == "2:90 1:10 True ");
+  CHECK(split("shop-00001", {}) == "2:90 1:10 True ");
+  // The tag of a bad revision does not hold up the way back.
+  route(R"([{"revisionName": "shop-00001", "percent": 100},
+            {"revisionName": "shop-00003", "tag": "new"}])");
+  settle({pod_of_revision(1)});
+  CHECK(shares() == "1:100 3:0 ");
+}
+
+TEST_CASE_METHOD(rollout_bench,
+                 "a revision keeps the first build that it has run",
+                 "[rollout]") {
+  write("/opt/a");
+  auto pod = pod_of_revision(1);
+  for (const auto* id : {"first", "second"}) {
+    pod.pin = {id, "a@sha256:1"};
+    settle({pod});
+  }
+  write("/opt/b");
+  CHECK(past().find(1)->pin == image_pin{"first", "a@sha256:1"});
+  CHECK(past().present().pin.id.empty());
+}
+
+} // namespace eventd::actors

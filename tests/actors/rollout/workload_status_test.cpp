@@ -1,0 +1,68 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include "actors/rollout/workload_status.hpp"
+
+#include <catch2/catch_test_macros.hpp>
+
+#include "actors/kind/service_address.hpp"
+#include "tests/actors/rollout/rollout_bench.hpp"
+
+namespace eventd::actors {
+
+TEST_CASE_METHOD(rollout_bench,
+                 "a Service is ready once its template has proved itself",
+                 "[rollout]") {
+  write("/opt/a");
+  CHECK(service_address(stored, {}).uri
+        == "http://shop.prod.svc.cluster.local");
+  CHECK(string_at(stored, "status.url") == "http://shop.prod.example.com");
+  CHECK(settle({pod_of_revision(1, "Unhealthy")}) == "Unknown Deploying");
+  CHECK(settle({pod_of_revision(1, "ErrImagePull")}) == "False ErrImagePull");
+  CHECK(settle({pod_of_revision(1)}) == "True ");
+  CHECK(settle({pod_of_revision(1, "ReadinessProbeFailed")})
+        == "False ReadinessProbeFailed");
+  CHECK(settle({pod_of_revision(1, "ContainerCreating")}) == "True ");
+  write("/opt/b");
+  CHECK(settle({pod_of_revision(1), pod_of_revision(2, "CrashLoopBackOff")})
+        == "False CrashLoopBackOff");
+  CHECK(string_at(stored, "status.latestCreatedRevisionName") == "shop-00002");
+  CHECK(string_at(stored, "status.latestReadyRevisionName") == "shop-00001");
+}
+
+TEST_CASE_METHOD(
+  rollout_bench,
+  "a Service that is not started has an address only if it had one",
+  "[rollout]") {
+  write("/opt/a", template_author::lacks_right);
+  CHECK(settle() == "False AuthorNotAllowed");
+  auto why = service_address(stored, {});
+  CHECK(why.reason == "AddressUnknown");
+  CHECK(why.message.find("eventd.dev/url") != std::string::npos);
+  CHECK(why.message.find("ContainerSources") != std::string::npos);
+  write_and_prove("/opt/b");
+  write("/opt/c", template_author::lacks_right);
+  CHECK(settle() == "False AuthorNotAllowed");
+  CHECK(service_address(stored, {}).ok());
+}
+
+TEST_CASE_METHOD(rollout_bench,
+                 "a Deployment counts its Pods as kubectl rollout needs it",
+                 "[rollout]") {
+  kind = &deployment_kind;
+  write("/opt/a");
+  CHECK(settle({}, "Available") == "False MinimumReplicasUnavailable");
+  CHECK(settle({pod_of_revision(1)}, "Progressing")
+        == "True NewReplicaSetAvailable");
+  write("/opt/b");
+  std::vector both{pod_of_revision(1), pod_of_revision(2, "CrashLoopBackOff")};
+  CHECK(settle(both, "Available") == "True MinimumReplicasAvailable");
+  CHECK(settle(both, "Progressing") == "False CrashLoopBackOff");
+  CHECK(number_at(stored, "status.replicas") == 2);
+  CHECK(number_at(stored, "status.updatedReplicas") == 1);
+  CHECK(number_at(stored, "status.availableReplicas") == 1);
+  now_ms += 120'000;
+  CHECK(settle(both, "Progressing") == "False ProgressDeadlineExceeded");
+}
+
+} // namespace eventd::actors

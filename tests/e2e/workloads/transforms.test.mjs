@@ -1,0 +1,138 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+// EventTransforms between real channels and subscribers.
+
+import test from 'node:test';
+
+import { ledWithout, startCluster } from '../support/cluster.mjs';
+import { launch } from '../support/fixture.mjs';
+import { has, until } from '../support/inbox.mjs';
+import { channelRef, event, events, onOneNode } from '../support/scene.mjs';
+import { bindingOf, startSecured } from '../support/secured.mjs';
+import { ServiceScene } from '../support/service_scene.mjs';
+
+const flags = ['--transform-runtime', process.execPath, '--log-level', 'error'];
+const it = onOneNode('an EventTransform', flags, launch, ServiceScene);
+
+const to = (name) => ({ ref: { apiVersion: 'eventing.knative.dev/v1alpha1', kind: 'EventTransform', name } });
+const out = { ref: channelRef('out') };
+const setting = (members) => ({ expression: `$merge([$, {${members}}])` });
+const appending = (word) => setting(`"type": type & ".${word}"`);
+
+const becomes = (at, ready, name = 't') => until(
+  async () => (await at.get(at.pathOf('EventTransform', name))).status.conditions.at(-1), ready);
+
+/** Subscribes the transform `t` to the channel `c`. */
+async function connect(at, spec, link, settings) {
+  await Promise.all([at.createChannel(), at.createChannel('out')]);
+  await at.create('EventTransform', 't', { spec });
+  await at.create('Subscription', 'sub', { spec: { channel: channelRef('c'), subscriber: to('t'), ...link } },
+    { start: 'earliest', ...settings });
+}
+
+it('replies with the new event if it has no sink', async (at) => {
+  await connect(at, { jsonata: setting('"userid": data.user.id, "data": data.user') }, { reply: out });
+  await at.publish([event(1, { data: { user: { id: 'ü' } } })]);
+  await at.holds('out', [{ id: '1', userid: 'ü', data: { id: 'ü' } }]);
+});
+
+it('sends to its sink, and the trace follows', async (at) => {
+  await at.create('EventTransform', 'u', { spec: { jsonata: appending('u'), sink: out } });
+  await connect(at, { jsonata: appending('t'), sink: to('u') });
+  await at.publish(events(1));
+  await until(() => at.get('channels/c/trace?id=0'), { subscriptions: [{
+    transforms: [`${at.namespace}/t`, `${at.namespace}/u`],
+    next: [{ via: 'transform', event: { channel: 'out', type: 'a.t.u' } }],
+  }] });
+});
+
+it('may send an event with the same id back to its channel', async (at) => {
+  await connect(at, { jsonata: appending('t'), sink: { ref: channelRef('c') } }, {}, { filter: "type = 'a'" });
+  await at.publish(events(1));
+  await at.holds('c', [{ id: '0', type: 'a' }, { id: '0', type: 'a.t' }]);
+});
+
+for (const [reply, expected] of [
+  [undefined, [{ type: 'b' }]], [{ jsonata: appending('r') }, [{ type: 'b.r' }]], [{ discard: true }, []]]) {
+  it(`retries its sink, tells it no Secret, and obeys the reply ${Object.keys(reply ?? {})}`, async (at) => {
+    const sink = await at.endpoint('m');
+    await at.create('Secret', 'proof', { stringData: { token: 'sesame' } });
+    await connect(at, { jsonata: appending('t'), sink: { uri: sink.url }, reply }, { reply: out }, { 'token-secret': 'proof' });
+    await at.publish(events(1));
+    has(await sink.next({}), { headers: { 'ce-type': 'a.t', authorization: undefined } }).reply(503);
+    (await sink.next({})).reply(200, event(9, { type: 'b' }), { 'content-type': 'application/cloudevents+json' });
+    await until(() => at.get(at.pathOf('Subscription', 'sub')), { status: { eventd: { delivered: 1 } } });
+    await at.holds('out', expected);
+  });
+}
+
+it('fails an event with its error, and goes on in order', async (at) => {
+  await connect(at, { jsonata: setting('"data": data + 1, "time": subject'), sink: out }, {}, { ordering: 'ordered' });
+  await at.publish([event(0, { data: 'x' }), event(1, { data: 1, subject: 'noon' }), event(2, { data: 2 })]);
+  await at.holds('out', [{ id: '2', data: 3 }]);
+  await until(async () => (await at.get('subscriptions/sub/failed')).items.map((x) => JSON.stringify(x)),
+    [/must evaluate to a number/, /not a valid event.*time/]);
+});
+
+it('ends a loop of transforms', async (at) => {
+  await connect(at, { jsonata: appending('t'), sink: to('t') });
+  await at.publish(events(1));
+  await until(async () => JSON.stringify(await at.get('subscriptions/sub/failed')), /form a loop/);
+});
+
+it('keeps its last good expression, and lets events wait for its sink', async (at) => {
+  await connect(at, { jsonata: appending('t'), sink: out }, { delivery: { retry: 0 } });
+  await becomes(at, { status: 'True' });
+  await at.remove('Channel', 'out');
+  await becomes(at, { status: 'False', reason: 'RefNotFound' });
+  await at.publish(events(1));
+  await at.patch('EventTransform', 't', { spec: { jsonata: { expression: '{\n"a": }' } } });
+  await becomes(at, { status: 'False', reason: 'InvalidExpression', message: /spec.jsonata.expression: line 2/ });
+  await at.createChannel('out');
+  await at.holds('out', [{ type: 'a.t' }]);
+});
+
+it('takes plain JSON at its host', async (at) => {
+  const expression = '{"specversion": "1.0", "id": order.id, "source": "/s", "type": "o", "data": order}';
+  await at.create('EventTransform', 't', { spec: { jsonata: { expression } } });
+  has(await at.ask('/', 't-jsonata', '{"order": {"id": "7"}}'), { status: 200, body: { id: '7' } });
+  has(await at.ask('/', 't-jsonata', '{}'), { status: 422, body: { detail: /id/ } });
+  has(await at.ask('/', 't-jsonata'), { status: 405 });
+});
+
+it('is refused if its fields contradict each other', async (at) => {
+  const jsonata = appending('t');
+  for (const [spec, detail] of [[{}, /spec.jsonata/], [{ jsonata, reply: { jsonata } }, /needs a spec.sink/],
+    [{ jsonata, sink: out, reply: { jsonata, discard: true } }, /not both/]])
+    has(await at.post('EventTransform', 't', { spec }), { status: 422, body: { detail } });
+});
+
+test('an expression needs the flag, and an author who may run programs', async (t) => {
+  const spec = { jsonata: appending('t') };
+  const plain = new ServiceScene(t, await launch(t));
+  has(await plain.post('EventTransform', 't', { spec }), { headers: { warning: /--transform-runtime/ } });
+  const admin = await startSecured(t, flags);
+  const editor = await admin.account('editor');
+  await admin.create('RoleBinding', 'editor', bindingOf('ClusterRole', 'edit', editor.subject));
+  await editor.create('EventTransform', 't', { spec });
+  await becomes(admin, { status: 'False', reason: 'AuthorNotAllowed' });
+  has(await admin.get(admin.pathOf('Pod')), { items: [] });
+  await admin.patch('EventTransform', 't', { spec: { jsonata: appending('u') } });
+  await becomes(admin, { status: 'True' });
+});
+
+test('a sink has each event once, although the node of its transform is killed', async (t) => {
+  const { nodes } = await startCluster(t, flags);
+  const at = new ServiceScene(t, nodes[0]);
+  await connect(at, { jsonata: appending('t'), sink: out });
+  await becomes(at, { status: 'True' });
+  const id = Number((await at.pods())[0].spec.nodeName);
+  at.node = nodes[id % 3];
+  await at.publish(events(900));
+  await at.holds('out', (x) => x.length > 0);
+  nodes[id - 1].child.kill('SIGKILL');
+  await ledWithout(at.node, id);
+  await until(() => at.get(at.pathOf('Subscription', 'sub')), { status: { eventd: { offset: 900 } } });
+  await until(() => at.get(at.pathOf('Channel', 'out')), { status: { eventd: { endOffset: 900 } } });
+});
