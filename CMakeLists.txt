@@ -72,6 +72,8 @@ foreach(client go js python)
 endforeach()
 install(FILES ${CMAKE_BINARY_DIR}/runtime/web/out/licences.txt
   RENAME console-licences.txt DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES ${CMAKE_BINARY_DIR}/runtime/transform/out/licences.txt
+  RENAME transform-licences.txt DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR}
   USE_SOURCE_PERMISSIONS)
 install(DIRECTORY tools/deploy/ DESTINATION ${CMAKE_INSTALL_DATADIR}/eventd

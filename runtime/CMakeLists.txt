@@ -2,23 +2,27 @@
 set_source_files_properties(cluster/hello.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-# The console is bundled in a copy of its folder, so that the packages from npm
-# stay out of the source tree.
-set(web ${CMAKE_CURRENT_BINARY_DIR}/web)
-file(GLOB web_sources CONFIGURE_DEPENDS LIST_DIRECTORIES false console/web/*)
-file(MAKE_DIRECTORY ${web})
-add_custom_command(OUTPUT ${web}/files.cpp DEPENDS ${web_sources}
-  COMMAND ${CMAKE_COMMAND} -E copy ${web_sources} .
-  COMMAND ${CMAKE_SOURCE_DIR}/tools/npm-install
-  COMMAND node bundle.mjs
-  WORKING_DIRECTORY ${web} COMMENT "Bundling the console")
-add_library(eventd_console_files STATIC ${web}/files.cpp)
-target_link_libraries(eventd_console_files PRIVATE eventd_rules)
+# Makes the library eventd_NAME_files of what the bundle.mjs of a folder writes.
+# That runs in a copy, so that the packages from npm stay out of the source tree.
+function(eventd_bundle name folder copy)
+  set(copy ${CMAKE_CURRENT_BINARY_DIR}/${copy})
+  file(GLOB sources CONFIGURE_DEPENDS LIST_DIRECTORIES false ${folder}/*)
+  file(MAKE_DIRECTORY ${copy})
+  add_custom_command(OUTPUT ${copy}/files.cpp DEPENDS ${sources}
+    COMMAND ${CMAKE_COMMAND} -E copy ${sources} .
+    COMMAND ${CMAKE_SOURCE_DIR}/tools/npm-install
+    COMMAND node bundle.mjs
+    WORKING_DIRECTORY ${copy} COMMENT "Bundling the ${name}")
+  add_library(eventd_${name}_files STATIC ${copy}/files.cpp)
+  target_link_libraries(eventd_${name}_files PRIVATE eventd_rules)
+endfunction()
+eventd_bundle(console console/web web)
+eventd_bundle(transform transform/node transform)
 
 eventd_module(NAME runtime
   PUBLIC eventd::actors OpenSSL::SSL Boost::headers Boost::json Boost::url spdlog::spdlog Threads::Threads
   PRIVATE CAres::cares PkgConfig::cjose simdjson::simdjson yaml-cpp CLI11::CLI11 OpenSSL::Crypto eventd::rocksdb
-    PkgConfig::rdkafka PkgConfig::engines eventd_console_files
+    PkgConfig::rdkafka PkgConfig::engines eventd_console_files eventd_transform_files
   PRECOMPILED
   HOT "(text|cloudevents)/|bus/(append_joiner|bridge|bus)\\.cpp"
     "(http|server)/|net/(server_socket|request_head|response|framing|io_actor)"
