@@ -72,12 +72,17 @@ branch follower_branch(const json::value& x, const std::string& identity,
              {phrase("", x, "detail"),
               is_filtered ? "" : phrase("subscriber: ", x, "subscriber"), tried,
               phrase("error: ", x, "error"), phrase("answer: ", x, "answer")}};
+  for (const auto& name : array_at(x, {"transforms"}))
+    out.notes.push_back("through EventTransform "
+                        + tools::printable(text_at(name, {})));
   for (const auto& step : array_at(x, {"next"})) {
     out.children.push_back(event_branch(step, identity, colors));
     auto via = phrase("", step, "via");
     out.children.back().title.insert(0, via == "dead-letter" ? "dead letter in "
                                         : via == "reply"     ? "reply in "
-                                                             : "stored in ");
+                                        : via == "transform"
+                                          ? "transformed, in "
+                                          : "stored in ");
   }
   return out;
 }

@@ -12,8 +12,8 @@ import { compact, count, cut, perSecond, sum } from './format';
 import { scopeAndAge } from './lists';
 import { logs, rateOf, withRole, world } from './live';
 import {
-  type Destination, type Item, type Kind, type Tone, keyOf, keyOfItem, keyOfLog, linkTo, logOf, referenceOf,
-  shownName, urgency,
+  type Destination, type Item, type Kind, type Reference, type Tone, keyOf, keyOfItem, keyOfLog, linkTo, logOf,
+  referenceOf, shownName, urgency,
 } from './model';
 import { FirstSteps } from './overview';
 import { kindByName, session } from './session';
@@ -59,13 +59,19 @@ function boxOf(x: Item): Box {
 /** Whether the console has listed all that could have this name. All kinds of channel share their names. */
 function hasListed(ns: string, kind: Kind) {
   const namesakes = session.kinds.filter((x) => x.role && keyOf(ns, x.name, '') === keyOf(ns, kind.name, ''));
-  return ['log', 'queue', 'group'].includes(kind.role ?? '') && !world.isCut && !world.error
+  return ['log', 'queue', 'group', 'transform'].includes(kind.role ?? '') && !world.isCut && !world.error
     && [ns, everywhere].includes(route().ns) && namesakes.every((x) => world.lists.has(x));
+}
+
+/** Returns the EventTransform that has this address, if any. */
+function transformAt(uri = ''): Reference | undefined {
+  const x = withRole('transform').find((y) => y.object.status?.address?.url === uri.replace(/\/$/, ''));
+  return x && { kind: x.kind.name, namespace: x.ns, name: x.name };
 }
 
 /** Adds the box of a destination, and returns its key. */
 function addTarget({ boxes }: Graph, known: Map<string, Item>, ns: string, to: Destination) {
-  const ref = referenceOf(to);
+  const ref = referenceOf(to) ?? transformAt(to.uri);
   if (!ref) {
     const [, host, path] = (to.uri ?? '').match(/^(?:\w+:\/\/)?(?:[^/]*@)?([^/?]*)([^?]*)/)!;
     const [name, note] = path.length > 1 ? [path, host] : [host, 'URL'];
@@ -87,7 +93,7 @@ function addTarget({ boxes }: Graph, known: Map<string, Item>, ns: string, to: D
 
 function graphOf(items: Item[]) {
   const graph: Graph = { boxes: new Map(), arrows: [] };
-  const known = new Map([...logs(), ...withRole('queue'), ...withRole('group')].map((x) => [keyOfItem(x), x]));
+  const known = new Map([...logs(), ...withRole('queue'), ...withRole('group'), ...withRole('transform')].map((x) => [keyOfItem(x), x]));
   for (const x of items) {
     const from = known.has(keyOfItem(x)) ? keyOfItem(x) : x.object.metadata.uid;
     const { spec } = x.object;

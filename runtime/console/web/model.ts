@@ -16,7 +16,7 @@ export interface Kind {
   apiVersion: string;
   isNamespaced: boolean;
   verbs: string[];
-  role?: 'log' | 'subscription' | 'queue' | 'source' | 'group';
+  role?: 'log' | 'subscription' | 'queue' | 'source' | 'transform' | 'group';
   /** Whether its objects can need attention. */
   hasHealth: boolean;
 }

@@ -76,7 +76,7 @@ const status = { id: 'status', label: 'Status', Body: Status };
 const manifest = { id: 'yaml', label: 'YAML', Body: Edit };
 
 function listOf(kind: Kind, ns: string) {
-  const page = kind.role && { log: 'channels', subscription: 'subscriptions', queue: 'queues', group: 'groups', source: '' }[kind.role];
+  const page = kind.role && { log: 'channels', subscription: 'subscriptions', queue: 'queues', group: 'groups', source: '', transform: '' }[kind.role];
   return link(page ? [ns, page] : [ns, 'objects', kind.id]);
 }
 

@@ -74,8 +74,13 @@ function roleOf(plural: string, categories: string[] = []): Kind['role'] {
     return 'subscription';
   if (categories.includes('sources') && plural !== 'sinkbindings')
     return 'source';
+  if (plural === 'eventtransforms')
+    return 'transform';
   return plural === 'groups' ? 'group' : plural === 'queues' ? 'queue' : undefined;
 }
+
+/** The Service or Deployment that owns one of these reports its trouble. */
+const owned = ['revisions', 'routes', 'configurations', 'replicasets'];
 
 /** Returns each kind once, in its preferred version. */
 async function discover() {
@@ -95,7 +100,8 @@ async function discover() {
           apiVersion: group ? `${group}/${version}` : version,
           isNamespaced: scope === 'Namespaced', verbs, role: roleOf(plural, categories),
           // Of the core group, a Pod's owner tells of its trouble, and a Service has no conditions.
-          hasHealth: group ? !!categories?.includes('all') : plural === 'resourcequotas',
+          hasHealth: ['resourcequotas', 'eventtransforms'].includes(plural)
+            || (!!group && !!categories?.includes('all') && !owned.includes(plural)),
         });
       }
     }

@@ -13,7 +13,7 @@ import { Await, Badge, Button, Card, Empty, Field, Forbidden, Form, Icon } from 
 
 interface Delivery {
   name: string; kind: string; state: string; detail?: string; subscriber?: string; attempts?: number;
-  error?: string; answer?: string; at?: string; next?: Step[];
+  error?: string; answer?: string; at?: string; transforms?: string[]; next?: Step[];
   history?: { attempts: number; error: string }[];
 }
 
@@ -33,7 +33,9 @@ interface Step {
 const tones: Record<string, Tone> = {
   'delivered': 'ok', 'done': 'ok', 'failed': 'bad', 'dead-lettered': 'warn', 'retrying': 'warn', 'waiting': 'info', 'unacknowledged': 'info',
 };
-const ways: Record<string, string> = { 'reply': 'The reply is', 'dead-letter': 'The dead letter is' };
+const ways: Record<string, string> = {
+  'reply': 'The reply is', 'dead-letter': 'The dead letter is', 'transform': 'The transformed event is',
+};
 
 function Branch({ of, ns }: { of: Delivery; ns: string }) {
   const tone = tones[of.state] ?? 'idle';
@@ -50,6 +52,8 @@ function Branch({ of, ns }: { of: Delivery; ns: string }) {
             <Badge tone={tone} label={of.state.replace('-', ' ')} />
             {of.subscriber && <code class="muted">{of.subscriber}</code>}
           </div>
+          {of.transforms?.map((x) => x.split('/')).map(([own, name]) => (
+            <p class="muted">Through EventTransform <a href={link([own, 'eventtransforms', name])}>{own}/{name}</a></p>))}
           {of.detail && <p class="muted sentence">{of.detail}</p>}
           {(of.error || of.answer) && <div class="reason">
             <b>{of.error}</b>

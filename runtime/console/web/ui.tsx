@@ -22,6 +22,7 @@ export const icons = {
   objects: 'M12 2l9 5v10l-9 5-9-5V7zM3 7l9 5 9-5M12 12v10',
   cluster: 'M3 4h18v6H3zM3 14h18v6H3zM7 7h.01M7 17h.01',
   source: 'M13 2L4 14h7l-1 8 10-12h-8z',
+  transform: 'M3 7h4l8 10h6M3 17h4l8-10h6M18 4l3 3-3 3M18 14l3 3-3 3',
   url: 'M12 3a9 9 0 100 18 9 9 0 000-18M3 12h18M12 3c5 5 5 13 0 18M12 3c-5 5-5 13 0 18',
   theme: 'M21 13A9 9 0 1111 3a7 7 0 0010 10',
   ok: 'M12 3a9 9 0 100 18 9 9 0 000-18M8 12l3 3 5-6',

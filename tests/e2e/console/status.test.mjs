@@ -178,8 +178,25 @@ async function workloads(browser, scene) {
   await tab.close();
 }
 
+async function transformed(browser, scene) {
+  const ref = { apiVersion: 'eventing.knative.dev/v1alpha1', kind: 'EventTransform', name: 'shape' };
+  await scene.createChannel();
+  await scene.create('Channel', 'out');
+  const path = `/apis/${ref.apiVersion}/namespaces/shaped/eventtransforms`;
+  has(await scene.http('POST', path, { metadata: { name: 'shape' }, spec: {
+    jsonata: { expression: '$merge([$, {"type": "new"}])' }, sink: { ref: channelRef('out') } } }), { status: 201 });
+  await scene.create('Subscription', 's', { spec: { channel: channelRef('c'), subscriber: { ref } } }, { start: 'earliest' });
+  const tab = await Tab.open(browser, scene.node.url, 'console#/shaped/flow');
+  await tab.shows('EventTransform shaped/shape: Ready');
+  await until(() => Promise.all(['.box', '.box.is-transform', '.edge'].map((x) => tab.page.locator(x).count())), [4, 1, 3]);
+  await scene.publish(events(1));
+  await tab.go('shaped/channels/c?tab=trace&offset=0');
+  await tab.shows('Through EventTransform shaped/shape', 'The transformed event is stored in shaped/out');
+  await tab.close();
+}
+
 test('in Chromium', { concurrency: 2 }, async (t) => {
-  const [browser, node] = await Promise.all([startBrowser(), launch(t, ['--program-dir', programs])]);
+  const [browser, node] = await Promise.all([startBrowser(), launch(t, ['--program-dir', programs, '--transform-runtime', process.execPath])]);
   t.after(() => browser.close());
   await Promise.all([
     ['workloads and sources show their trouble, and a Pod its log', workloads, 'npm'],
@@ -187,6 +204,7 @@ test('in Chromium', { concurrency: 2 }, async (t) => {
     ['an event that is being retried is tried now or given up, and no other', retried, 'retried'],
     ['failed events are sent again by selection and by time', chosen, 'chosen'],
     ['only OK is healthy, and old trouble ends', everyState, 'states'],
+    ['the flow and the trace show an EventTransform', transformed, 'shaped'],
     ['a dry run and a write show their warnings', warnings, 'warned'],
   ].map(([claim, body, namespace]) => t.test(claim, (own) => body(browser, new Scene(own, node, namespace)))));
 });
