@@ -8,10 +8,14 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 /// The requests with which a WORKLOAD asks HOST to run programs and containers.
 namespace eventd::actors {
+
+/// How much memory an instance may use, unless its manifest sets a limit.
+inline constexpr uint64_t memory_bytes_default = uint64_t{512} << 20;
 
 /// A file that an instance finds when it starts.
 struct program_file {
@@ -19,8 +23,53 @@ struct program_file {
   /// its own instead.
   std::string path;
   std::string content;
+  uint16_t mode = 0644; ///< The user of the instance can read it in any case.
 
   friend bool operator==(const program_file&, const program_file&) = default;
+};
+
+/// An empty directory in the memory of a container.
+struct empty_dir {
+  std::string path;
+  uint64_t bytes_max = 0; ///< If 0, the container's limit of memory.
+  bool is_read_only = false;
+
+  friend bool operator==(const empty_dir&, const empty_dir&) = default;
+};
+
+/// A test that HOST repeats while an instance runs. It runs the `command`, or
+/// else gets the `path`, or else only connects. The defaults are Kubernetes'.
+struct program_probe {
+  std::vector<std::string> command = {};
+  std::string path = {};
+  std::vector<std::pair<std::string, std::string>> headers = {};
+  uint16_t port = 0; ///< 0 means the `port` of the instance.
+  int64_t delay_ms = 0;
+  int64_t period_ms = 10'000;
+  int64_t timeout_ms = 1'000;
+  int64_t successes = 1; ///< So many in a row make an instance ready.
+  int64_t failures = 3;  ///< So many in a row fail the probe.
+  int64_t grace_ms = 0;  ///< If it ends the instance. 0: that of the instance.
+
+  friend bool operator==(const program_probe&, const program_probe&) = default;
+};
+
+struct program_probes {
+  std::optional<program_probe> startup;
+  std::optional<program_probe> readiness;
+  std::optional<program_probe> liveness;
+
+  /// Returns those that are set.
+  std::vector<const program_probe*> all() const {
+    std::vector<const program_probe*> made;
+    for (const auto* x : {&startup, &readiness, &liveness})
+      if (*x)
+        made.push_back(&**x);
+    return made;
+  }
+
+  friend bool operator==(const program_probes&, const program_probes&)
+    = default;
 };
 
 /// The build that the name of an image has meant at one time.
@@ -58,8 +107,10 @@ struct run_program {
   /// The port on which a container may listen; 0: none. HOST gives a program a
   /// free one instead, and replaces $(PORT) in its command.
   uint16_t port = 0;
-  /// If set, it listens only once a GET of this path succeeds.
-  std::string probe_path = {};
+  /// A probe of a program that names `port` goes to the free one, too.
+  program_probes probes = {};
+  std::string host_name = {}; ///< Of a container; may be empty.
+  std::vector<empty_dir> empty_dirs = {};
   std::vector<program_file> files = {};
   /// Variables whose value is the path of one of the `files`, or of a directory
   /// of them. For a program, HOST changes them to where the files are.
@@ -73,7 +124,9 @@ struct run_program {
   bool refreshes_image = false;
   /// The program is eventd's own for an EventTransform, and has no `command`.
   bool is_transform = false;
-  bool awaits_probes() const { return false; }
+
+  /// Whether it is ready only once `program_news::probe_problem` says so.
+  bool awaits_probes() const { return probes.startup || probes.readiness; }
 
   friend bool operator==(const run_program&, const run_program&) = default;
 };

@@ -208,6 +208,7 @@ blueprint workload_runner::make_blueprint(child& x,
   launch_context context;
   context.find = [&](const reference& to) { return look_up(x, to); };
   context.as_image = runs_as_image(core.wiring.allowed, spec.program);
+  context.node_name = std::to_string(core.wiring.map->self());
   result<bound_sink> sink;
   // A SinkBinding whose sink has no address says so itself, and binds nothing.
   if (auto owner = is_source ? document : binding_of(x, document)) {
@@ -246,10 +247,11 @@ bool workload_runner::choose_port(const child& x, const workload_spec& spec,
                                : nullptr);
   if (service)
     launch.port = target_port_of(*service, spec);
-  // A program gets a port of HOST's choice, whatever the number.
-  if (launch.port == 0 || launch.image.empty())
+  // A program gets a port of HOST's choice, whatever the number. Only its
+  // probes can refer to that.
+  if (launch.port == 0 || (launch.image.empty() && launch.probes.all().empty()))
     launch.port = usual_port;
-  return service || !launch.probe_path.empty();
+  return static_cast<bool>(service);
 }
 
 /// Returns the first SinkBinding whose subject the workload is.

@@ -9,6 +9,7 @@
 #include "actors/kind/label_selector.hpp"
 #include "actors/kind/workloads/program_spec.hpp"
 #include "storage/model/base64.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
@@ -44,7 +45,8 @@ public:
     made_.folder = x_.folder;
     made_.memory_bytes_max = x_.memory_bytes_max;
     made_.grace_ms = x_.grace_ms;
-    made_.probe_path = x_.probe_path;
+    made_.probes = x_.probes;
+    made_.empty_dirs = x_.empty_dirs;
     made_.port = !x_.ports.empty() ? x_.ports[0].number
                  : listens()       ? port_default
                                    : uint16_t{0};
@@ -117,6 +119,20 @@ private:
     return {};
   }
 
+  /// Returns the value of a `program_variable::field`.
+  std::string field_of_pod(std::string_view path) const {
+    if (path == "spec.nodeName")
+      return in_.node_name;
+    if (path.starts_with("status.podIP"))
+      return in_.as_image ? "0.0.0.0" : "127.0.0.1";
+    if (path.starts_with("status.hostIP"))
+      return in_.as_image ? "host.containers.internal" : "127.0.0.1";
+    auto is_label = take_word(path, '\'') == "metadata.labels[";
+    const auto& all = is_label ? spec_.labels : spec_.annotations;
+    auto found = strings_in(all.if_contains(take_word(path, '\'')));
+    return found.empty() ? "" : found[0];
+  }
+
   /// Returns the variables that a manifest cannot replace.
   variable_map own_variables() {
     variable_map own;
@@ -150,6 +166,8 @@ private:
       if (x.is_pod_name && has_pod_name) {
         variables_.erase(x.name);
         pod_names_.insert(x.name);
+      } else if (!x.field.empty()) {
+        set(x.name, field_of_pod(x.field));
       } else if (!x.from) {
         set(x.name, with_variables(x.value, variables_));
       } else if (auto found = look_up(x, *x.from); !found) {
@@ -180,6 +198,10 @@ private:
     auto& last = in_.as_image ? made_.arguments : made_.command;
     add(x_.command, made_.command);
     add(x_.arguments, last);
+    auto& [startup, readiness, liveness] = made_.probes;
+    for (auto* probe : {&startup, &readiness, &liveness})
+      if (*probe)
+        add(std::exchange((*probe)->command, {}), (*probe)->command);
     if (x_.is_old && in_.sink
         && std::ranges::none_of(x_.arguments, [](const auto& word) {
              return word.starts_with("--sink=");
@@ -210,9 +232,9 @@ private:
     auto items = x.items;
     if (items.empty())
       for (const auto& entry : *entries)
-        items.emplace_back(entry.first, entry.first);
+        items.push_back({entry.first, entry.first, x.mode});
     auto before = made_.files.size();
-    for (const auto& [key, path] : items) {
+    for (const auto& [key, path, mode] : items) {
       auto found = entries->find(key);
       if (found == entries->end() && !x.is_optional)
         return missing_key(x.from, key);
@@ -228,7 +250,7 @@ private:
                        "and 4 MiB",
                        because{"FilesTooLarge"}};
       made_.files.push_back(
-        {x.path + inner.substr(outer.size()), found->second});
+        {x.path + inner.substr(outer.size()), found->second, mode});
     }
     if (!x.sub_path.empty() && !x.is_optional && made_.files.size() == before)
       return missing_key(x.from, x.sub_path);
@@ -269,6 +291,11 @@ run_program for_instance(run_program x, const std::string& pod_name,
           word.replace(at, mark.size(), pod_name);
     x.environment.push_back(name + '=' + pod_name);
   }
+  x.host_name = pod_name;
+  if (std::ranges::none_of(x.environment, [](const auto& each) {
+        return each.starts_with("HOSTNAME=");
+      }))
+    x.environment.push_back("HOSTNAME=" + pod_name);
   return x;
 }
 

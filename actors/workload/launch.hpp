@@ -27,6 +27,7 @@ struct launch_context {
   std::function<std::optional<json::object>(const reference&)> find;
   bool as_image = false; ///< See `runs_as_image`.
   std::optional<bound_sink> sink;
+  std::string node_name; ///< The `spec.nodeName` of its Pods.
 };
 
 /// Returns the request with which HOST starts an instance, without what differs
@@ -36,8 +37,9 @@ struct launch_context {
 result<run_program> make_launch(const workload_spec& x,
                                 const launch_context& in);
 
-/// Returns the request for one instance, with the name of its Pod in the
-/// `name_variables` and in the references to them. A job also gets its event.
+/// Returns the request for one instance, with the name of its Pod in
+/// HOSTNAME, in the `name_variables` and in the references to these.
+/// A job also gets its event.
 run_program for_instance(run_program x, const std::string& pod_name,
                          const std::string& event);
 

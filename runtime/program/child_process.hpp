@@ -30,6 +30,8 @@ public:
   child_process(const child_process&) = delete;
   child_process& operator=(const child_process&) = delete;
 
+  pid_t id() const { return process_; }
+
   /// What `waitpid` has returned. Once it is set, all output has been read.
   const std::optional<int>& status() const { return status_; }
 

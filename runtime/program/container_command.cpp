@@ -67,22 +67,45 @@ result<void> add_container_variables(container_command& made,
   return {};
 }
 
+result<void> check_mount_path(const std::string& path) {
+  if (auto fits = check_file_path(path); !fits)
+    return fits;
+  auto top = path.substr(0, path.find('/', 1));
+  if (path.find_first_of(":,") != path.npos || top == "/proc" || top == "/sys"
+      || top == "/dev")
+    return unfit_for_container(
+      "the file", path,
+      "must not be in /proc, /sys or /dev, or have ':' or ',' in its path");
+  return {};
+}
+
 result<void> add_container_files(container_command& made,
                                  const actors::run_program& x,
                                  const container_setting& in) {
   for (const auto& file : x.files) {
-    if (auto fits = check_file_path(file.path); !fits)
+    if (auto fits = check_mount_path(file.path); !fits)
       return fits;
-    auto top = file.path.substr(0, file.path.find('/', 1));
-    if (file.path.find_first_of(":,") != file.path.npos || top == "/proc"
-        || top == "/sys" || top == "/dev")
-      return unfit_for_container(
-        "the file", file.path,
-        "must not be in /proc, /sys or /dev, or have ':' or ',' in its path");
-    made.files.push_back({manifest_files + file.path, file.content});
+    // The container's user must have the owner's rights. With U, podman gives
+    // it the file. docker cannot, so there all users get these rights.
+    auto mode = file.mode | 0400;
+    auto for_all = mode | (mode >> 6 & 05) * 011;
+    auto is_given = in.is_podman && mode != for_all;
+    made.files.push_back({manifest_files + file.path, file.content,
+                          static_cast<uint16_t>(is_given ? mode : for_all)});
     // With Z, SELinux lets this container read it.
     made.create.push_back("--volume=" + in.directory + made.files.back().path
-                          + ':' + file.path + ":ro,Z");
+                          + ':' + file.path + (is_given ? ":ro,Z,U" : ":ro,Z"));
+  }
+  for (const auto& dir : x.empty_dirs) {
+    if (auto fits = check_mount_path(dir.path); !fits && dir.path != "/dev/shm")
+      return fits;
+    // runc 1.1.5 takes the mode of a directory that the image has, so U is
+    // needed here, too.
+    made.create.push_back(
+      "--tmpfs=" + dir.path + (dir.is_read_only ? ":ro" : ":rw")
+      + ",exec,nosuid,nodev,mode=1777,size="
+      + std::to_string(dir.bytes_max > 0 ? dir.bytes_max : in.memory_bytes)
+      + (in.is_podman ? ",notmpcopyup,U" : ""));
   }
   return {};
 }
@@ -121,6 +144,9 @@ result<void> add_container_process(std::vector<std::string>& words,
   if (!x.folder.empty() && !x.folder.starts_with('/'))
     return unfit_for_container("the working directory", x.folder,
                                "must be an absolute path");
+  constexpr size_t host_name_bytes_max = 63;
+  if (is_option_safe(x.host_name, ".-"))
+    words.push_back("--hostname=" + x.host_name.substr(0, host_name_bytes_max));
   if (!x.user.empty())
     words.push_back("--user=" + x.user);
   if (!x.folder.empty())
@@ -148,7 +174,7 @@ result<container_command> make_container_command(const actors::run_program& x,
   auto image = actors::full_image_name(x.image);
   if (image.empty())
     return unfit_for_container("the image", x.image, "has no valid name");
-  container_command made{image, confining_options(in), {}};
+  container_command made{confining_options(in), {}};
   auto done = add_container_variables(made, x, in);
   if (done)
     done = add_container_files(made, x, in);
@@ -157,10 +183,13 @@ result<container_command> make_container_command(const actors::run_program& x,
   if (!done)
     return done.error();
   auto& words = made.create;
+  auto ports = in.probe_ports;
   if (x.port != 0)
-    words.push_back("--publish=127.0.0.1:" + std::to_string(in.host_port) + ':'
-                    + std::to_string(x.port));
-  words.insert(words.end(), {"--", made.image});
+    ports[x.port] = in.host_port;
+  for (auto [inner, outer] : ports)
+    words.push_back("--publish=127.0.0.1:" + std::to_string(outer) + ':'
+                    + std::to_string(inner));
+  words.insert(words.end(), {"--", in.image_id.empty() ? image : in.image_id});
   if (!x.command.empty())
     words.insert(words.end(), x.command.begin() + 1, x.command.end());
   words.insert(words.end(), x.arguments.begin(), x.arguments.end());

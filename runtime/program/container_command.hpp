@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -32,11 +33,12 @@ struct container_setting {
   std::string directory; ///< Its private one.
   uint16_t host_port = 0;
   uint64_t memory_bytes = 0;
-  std::vector<std::string> options = {}; ///< What this machine needs.
+  std::vector<std::string> options = {};         ///< What this machine needs.
+  std::map<uint16_t, uint16_t> probe_ports = {}; ///< See `instance`.
+  std::string image_id = {}; ///< If set, it runs instead of the name.
 };
 
 struct container_command {
-  std::string image;               ///< With its registry.
   std::vector<std::string> create; ///< The arguments for the runtime.
   /// What must be in the private directory.
   std::vector<actors::program_file> files;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <set>
 #include <utility>
 
 #include <sys/resource.h>
@@ -12,10 +13,9 @@
 
 #include <spdlog/spdlog.h>
 
-#include "actors/kind/workloads/workload_spec.hpp"
 #include "actors/text/parsing.hpp"
 #include "runtime/program/instance_files.hpp"
-#include "runtime/program/instance_probes.hpp"
+#include "runtime/program/process_facts.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::runtime {
@@ -61,18 +61,9 @@ std::string ulimit_option(const std::string& name, decltype(RLIMIT_NPROC) what,
   return "--ulimit=" + name + '=' + n + ':' + n;
 }
 
-/// podman 4 finds an image by its digest alone, whatever name comes before it.
-/// So an allowed name could run any image of the machine.
-/// @param known the `RepoDigests` of the image that the runtime has found
-bool is_image_named(const std::string& image, std::string_view known) {
-  auto at = image.find('@');
-  if (at == image.npos)
-    return true;
-  auto end = std::min(at, image.find(':', image.find('/')));
-  auto wanted = image.substr(0, end) + image.substr(at);
-  return std::ranges::any_of(actors::split_at(known, "[] \n"), [&](auto x) {
-    return actors::full_image_name(x) == wanted;
-  });
+/// Among the containers with this label, `is_orphan` can be trusted.
+std::string machine_label() {
+  return "dev.eventd.machine=" + machine_word();
 }
 
 bool is_on_disk(const std::string& path) {
@@ -139,15 +130,12 @@ task<result<void>> container_runtime::prepare() {
   result<void> done;
   if (!is_prepared_) {
     done = co_await detect();
-    auto filter = std::string{"--filter=label="} + node_label + '=' + node_;
+    name_filter is_own = [this](auto x) { return x.starts_with(node_ + '-'); };
     if (done)
-      done = co_await remove_listed(
-        runtime_words("ps", "--all", filter, "--format={{.Names}}"),
-        runtime_words("rm", "--force", "--volumes"));
-    if (done && is_podman_)
-      done = co_await remove_listed(
-        runtime_words("secret", "ls", "--format={{.Name}}"),
-        runtime_words("secret", "rm"));
+      done
+        = co_await remove_labelled(node_label + ('=' + node_), is_own, is_own);
+    if (done)
+      co_await remove_orphans();
     is_prepared_ = done.has_value();
   }
   preparations_.leave(turn);
@@ -160,7 +148,7 @@ task<result<void>> container_runtime::detect() {
     co_return version.error();
   // Under the name docker, podman says "docker version".
   is_podman_ = version->find("Docker version") == version->npos;
-  options_.clear();
+  options_.assign(1, "--label=" + machine_label());
   if (!is_podman_)
     co_return result<void>{};
   constexpr rlim_t files_max = 65'536;
@@ -177,7 +165,39 @@ task<result<void>> container_runtime::detect() {
   co_return result<void>{};
 }
 
-task<result<void>> container_runtime::remove_listed(words list, words remove) {
+task<result<void>> container_runtime::remove_labelled(std::string label,
+                                                      name_filter containers,
+                                                      name_filter secrets) {
+  auto filter = "--filter=label=" + label;
+  auto done = co_await remove_listed(
+    runtime_words("ps", "--all", filter, "--format={{.Names}}"),
+    runtime_words("rm", "--force", "--volumes"), containers);
+  if (done && is_podman_)
+    done = co_await remove_listed(
+      runtime_words("secret", "ls", "--format={{.Name}}"),
+      runtime_words("secret", "rm"), secrets);
+  co_return done;
+}
+
+task<> container_runtime::remove_orphans() {
+  // After a restore, no node will start in their data directory again.
+  std::set<std::string, std::less<>> found;
+  name_filter is_left = [&](std::string_view name) {
+    if (is_orphan(name) && found.emplace(name).second)
+      spdlog::info("removes the container {}, whose eventd has ended", name);
+    return found.contains(name);
+  };
+  name_filter is_theirs = [&](std::string_view secret) {
+    return found.contains(secret.substr(0, secret.rfind('-')));
+  };
+  auto done = co_await remove_labelled(machine_label(), is_left, is_theirs);
+  if (!done)
+    spdlog::warn("cannot remove the containers of an eventd that has ended: {}",
+                 done.error().detail);
+}
+
+task<result<void>> container_runtime::remove_listed(words list, words remove,
+                                                    name_filter chosen) {
   // podman removes none if one has vanished since the list.
   constexpr int tries_max = 3;
   result<void> done;
@@ -187,7 +207,7 @@ task<result<void>> container_runtime::remove_listed(words list, words remove) {
       co_return names.error();
     auto command = remove;
     for (auto name : actors::split_at(*names, " \t\n"))
-      if (name.starts_with(node_ + '-'))
+      if (chosen(name))
         command.emplace_back(name);
     if (command.size() == remove.size())
       co_return result<void>{};
@@ -202,15 +222,16 @@ task<result<void>> container_runtime::start(instance& x) {
   auto done = co_await prepare();
   if (!done)
     co_return with_pod_reason(done.error(), not_created);
-  container_setting setting{is_podman_,  node_,       x.name,
-                            x.directory, x.host_port, x.what.memory_bytes_max,
-                            options_};
+  auto pin = co_await provide_image(x);
+  if (!pin)
+    co_return with_pod_reason(pin.error(), "ErrImagePull");
+  x.news.pin = *pin;
+  container_setting setting{is_podman_,  node_,         x.name,
+                            x.directory, x.host_port,   x.what.memory_bytes_max,
+                            options_,    x.probe_ports, pin->id};
   auto command = make_container_command(x.what, setting);
   if (!command)
     co_return with_pod_reason(command.error(), not_created);
-  done = co_await provide_image(x, command->image);
-  if (!done)
-    co_return with_pod_reason(done.error(), "ErrImagePull");
   auto gives_up = [&] { return x.is_ending(); };
   co_await starts_.enter(*x.changed, gives_up);
   done = start_given_up();
@@ -224,30 +245,6 @@ task<result<void>> container_runtime::start(instance& x) {
     co_return with_pod_reason(done.error(),
                               is_created ? "RunContainerError" : not_created);
   co_return done;
-}
-
-task<result<void>> container_runtime::provide_image(instance& x,
-                                                    std::string image) {
-  // That is podman's name for the images that were made on this machine.
-  auto is_local = image.starts_with("localhost/");
-  auto may_pull = !is_local && x.what.pull_policy != "Never";
-  if (!may_pull || x.what.pull_policy != "Always") {
-    auto found = co_await call(runtime_words(
-      "image", "inspect", "--format={{.RepoDigests}}", "--", image));
-    if (found && !is_image_named(image, *found))
-      found = failure{ec::not_found, "its digest is that of another image"};
-    if (found)
-      co_return result<void>{};
-    if (!may_pull)
-      co_return failure{ec::not_found,
-                        "the image " + image + " is not on this node, and "
-                          + (is_local ? "no registry has such a name"
-                                      : "its imagePullPolicy is Never")
-                          + ": " + found.error().detail};
-  }
-  auto pulled
-    = co_await call(runtime_words("pull", "--quiet", "--", image), &x);
-  co_return pulled ? result<void>{} : pulled.error();
 }
 
 task<result<void>> container_runtime::create(instance& x,

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <deque>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -59,8 +60,8 @@ public:
   container_runtime(net::io_context& context, std::string program,
                     std::string node);
 
-  /// Finds out what the runtime needs, and removes all containers of this node.
-  /// Once it has succeeded, it does nothing.
+  /// Finds out what the runtime needs, and removes all containers of this node,
+  /// and those whose eventd has ended. Once it has succeeded, it does nothing.
   task<result<void>> prepare();
 
   /// Starts the container, and sets the instance's `child`. It gives up if the
@@ -86,8 +87,20 @@ private:
   task<result<std::string>> call(words arguments, instance* puller = nullptr);
   task<result<std::string>> inspect(const instance& x, std::string fields);
   task<result<void>> detect();
-  task<result<void>> remove_listed(words list, words remove);
-  task<result<void>> provide_image(instance& x, std::string image);
+  using name_filter = std::function<bool(std::string_view)>;
+  task<result<void>> remove_listed(words list, words remove,
+                                   name_filter chosen);
+  task<result<void>> remove_labelled(std::string label, name_filter containers,
+                                     name_filter secrets);
+  task<> remove_orphans();
+
+  // In container_images.cpp. `image` is a `full_image_name`, and `name` is that
+  // or the id or digest of one of its builds.
+  task<result<actors::image_pin>> provide_image(instance& x);
+  task<result<actors::image_pin>> find_image(std::string name,
+                                             std::string image);
+  task<result<actors::image_pin>> pull_image(instance& x, std::string name);
+
   task<result<void>> create(instance& x, const container_command& command);
   task<result<void>> attach(instance& x);
 

@@ -3,10 +3,13 @@
 
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "actors/host/program_requests.hpp"
 #include "runtime/net/wakeup.hpp"
@@ -20,6 +23,19 @@ struct instance {
   bool is_ending() const { return kill_at.has_value(); }
   bool has_exited() const { return child && child->status(); }
 
+  bool has_port(uint16_t x) const {
+    return x == host_port || std::ranges::any_of(probe_ports, [x](auto y) {
+             return y.second == x;
+           });
+  }
+
+  /// All processes of a program that runs are these, or descend from them.
+  std::vector<pid_t> processes() const {
+    auto made = marked;
+    made.push_back(child->id());
+    return made;
+  }
+
   std::string lane;
   std::string name; ///< Unique on this machine.
   std::string mark; ///< The value of `actors::mark_variable`.
@@ -29,6 +45,9 @@ struct instance {
 
   std::string directory;  ///< Its private one, if it has any.
   uint16_t host_port = 0; ///< Where it will listen on 127.0.0.1.
+  /// The same for each other port of a container that a probe names.
+  std::map<uint16_t, uint16_t> probe_ports;
+  std::vector<pid_t> marked; ///< The processes that had its mark lately.
   /// The program, or the runtime's command that is attached to the container.
   std::shared_ptr<child_process> child;
   pid_t container_process = 0; ///< Process 1, by its id on this machine.
@@ -37,12 +56,14 @@ struct instance {
 
   bool is_counted = false; ///< It counts against `programs_max`.
   bool is_started = false;
+  wakeup::clock::time_point started_at;
+  bool has_listened = false;
   bool is_done = false; ///< Nothing is left of it.
   /// Set once it has to end: when it gets SIGKILL.
   std::optional<wakeup::clock::time_point> kill_at;
   std::string kill_reason;        ///< Why eventd has killed it.
   std::optional<failure> refusal; ///< Why it has not started.
-  actors::program_news news;      ///< Not reported yet, but for the output.
+  actors::program_news news;      ///< Not reported yet; `child` has more.
   uint64_t requests = 0;          ///< Only the lane's latest one gets news.
 };
 

@@ -51,7 +51,7 @@ result<void> write_files_below(const std::string& directory,
         && !(std::ofstream{path, std::ios::binary} << x.content << std::flush))
       problem.assign(errno, std::generic_category());
     if (!problem)
-      fs::permissions(path, fs::perms{0644}, problem);
+      fs::permissions(path, fs::perms{x.mode} & fs::perms::all, problem);
     if (problem)
       return failed(path);
   }

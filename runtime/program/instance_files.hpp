@@ -21,7 +21,7 @@ inline constexpr const char* manifest_files = "/files";
 result<void> check_file_path(const std::string& path);
 
 /// Makes a directory that only eventd's user can enter, and writes the files
-/// below it. Each is readable for all, because a container may have any user.
+/// below it.
 /// @pre `check_file_path` accepts all paths
 /// @errors `ec::io_error`
 task<result<void>> write_private_files(slow_work& work, std::string directory,

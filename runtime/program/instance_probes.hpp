@@ -6,10 +6,11 @@
 #include <cstdint>
 #include <memory>
 
+#include "runtime/config/source_config.hpp"
 #include "runtime/file/slow_work.hpp"
 #include "runtime/program/instance.hpp"
 
-/// Finds out when an instance listens, and how it takes a signal.
+/// Finds out when an instance listens, and runs its probes.
 /// Threads: the context's. Blocking: never.
 namespace eventd::runtime {
 
@@ -20,10 +21,10 @@ uint16_t unused_port(io_executor executor);
 /// `address` of its news. The pauses grow with the time that it has taken.
 task<> await_listening(std::shared_ptr<instance> x, slow_work& work);
 
-/// Whether SIGTERM would kill the process, were it not process 1. Linux drops
-/// the signals for which process 1 has no handler. False if in doubt.
-/// Threads: any. Blocking: reads /proc, for milliseconds.
-/// @param process the id on this machine of a container's process 1
-bool would_die_of_sigterm(pid_t process);
+/// Runs the probes until the instance ends, and sets the `probe_problem` of its
+/// news. If that for start or liveness fails, it sets `kill_at`.
+/// @param allowed must live as long as the context runs
+task<> run_probes(std::shared_ptr<instance> x, slow_work& work,
+                  const source_config& allowed);
 
 } // namespace eventd::runtime

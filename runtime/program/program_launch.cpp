@@ -32,6 +32,12 @@ result<std::string> find_program(const actors::run_program& x,
   return path;
 }
 
+void fill_in_port(std::vector<std::string>& words, const instance& x) {
+  if (x.what.port != 0)
+    for (auto& word : words)
+      boost::replace_all(word, "$(PORT)", std::to_string(x.host_port));
+}
+
 void point_to_private_files(instance& x) {
   for (const auto& name : x.what.path_variables)
     for (auto& variable : x.what.environment)
@@ -67,14 +73,32 @@ result<started_program> launch_program(instance& x,
     return folder.error();
   auto& words = what.command;
   words.insert(words.end(), what.arguments.begin(), what.arguments.end());
-  if (what.port != 0)
-    for (auto& word : words)
-      boost::replace_all(word, "$(PORT)", std::to_string(x.host_port));
+  fill_in_port(words, x);
+  what.folder = *folder;
+  for (const auto& each : what.empty_dirs)
+    x.news.output
+      += "eventd: a program gets no emptyDir at " + each.path + '\n';
   if (!x.directory.empty())
     point_to_private_files(x);
   set_own_variable(what, "HOME", *folder);
   set_own_variable(what, actors::mark_variable, x.mark);
-  return start_program(*path, *folder, what, what.memory_bytes_max);
+  return start_program(*path, *folder, what);
+}
+
+result<started_program> launch_beside(const instance& x,
+                                      std::vector<std::string> command,
+                                      const source_config& allowed) {
+  if (x.is_container()) {
+    command.insert(command.begin(), {"exec", "--", x.name});
+    return start_tool(allowed.container_runtime, command, x.directory);
+  }
+  fill_in_port(command, x);
+  actors::run_program what{std::move(command), x.what.environment,
+                           x.what.folder};
+  auto path = find_program(what, allowed.program_dirs);
+  if (!path)
+    return path.error();
+  return start_program(*path, what.folder, what);
 }
 
 void describe_exit(instance& x) {
@@ -90,8 +114,12 @@ void describe_exit(instance& x) {
             + (name ? " (" + std::string{name} + ')' : "");
   }
   auto is_asked = signal == SIGTERM || signal == SIGKILL || x.is_ending();
-  if (status != 0 && !is_asked && !x.is_container())
-    words += sandbox::of_this_process().advice_for_program();
+  if (status != 0 && !is_asked && !x.is_container()) {
+    // /usr/bin/env starts, and then does not find "python3\r".
+    auto flaw = flaw_of_script(x.what.command.front());
+    words += flaw.empty() ? sandbox::of_this_process().advice_for_program()
+                          : "; " + flaw;
+  }
   if (news.is_out_of_memory)
     words = "killed, because it needed more than its "
             + std::to_string(x.what.memory_bytes_max >> 20) + " MiB of memory";

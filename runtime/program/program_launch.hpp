@@ -5,7 +5,9 @@
 
 #include <span>
 #include <string>
+#include <vector>
 
+#include "runtime/config/source_config.hpp"
 #include "runtime/program/instance.hpp"
 
 /// Starts an instance as a program, and describes how one has ended.
@@ -22,6 +24,12 @@ void set_own_variable(actors::run_program& x, std::string_view name,
 /// @errors `ec::invalid_request`, `ec::not_found`, `ec::io_error`
 result<started_program> launch_program(instance& x,
                                        std::span<const std::string> folders);
+
+/// Starts another command in a running container, or with the variables and the
+/// directory of a running program. It fails and blocks as `launch_program`.
+result<started_program> launch_beside(const instance& x,
+                                      std::vector<std::string> command,
+                                      const source_config& allowed);
 
 /// Sets `end` and `exit_code` in the news of an instance that has exited.
 void describe_exit(instance& x);

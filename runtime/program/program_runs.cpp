@@ -8,8 +8,6 @@
 #include <filesystem>
 #include <utility>
 
-#include <unistd.h>
-
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <spdlog/spdlog.h>
@@ -18,7 +16,9 @@
 #include "runtime/access/token_file.hpp"
 #include "runtime/program/instance_files.hpp"
 #include "runtime/program/instance_probes.hpp"
+#include "runtime/program/process_facts.hpp"
 #include "runtime/program/program_launch.hpp"
+#include "runtime/program/program_watch.hpp"
 
 namespace eventd::runtime {
 
@@ -48,12 +48,6 @@ std::string node_name_of(const std::string& directory) {
   return "eventd-" + access::digest_of(directory).substr(0, digits);
 }
 
-/// An eventd in a container may have a data directory of the same name.
-std::string process_namespace() {
-  std::error_code ignored;
-  return std::filesystem::read_symlink("/proc/self/ns/pid", ignored).string();
-}
-
 wakeup::clock::time_point moment_after(int64_t ms) {
   constexpr int64_t day_ms = 86'400'000;
   return wakeup::clock::now()
@@ -66,7 +60,7 @@ program_runs::program_runs(net::io_context& context, source_config allowed,
                            const std::string& data_dir, program_limits limits)
   : context_(context), allowed_(std::move(allowed)), limits_(limits),
     directory_(instances_directory(data_dir)), node_(node_name_of(directory_)),
-    run_(node_ + '-' + std::to_string(::getpid()) + '-'),
+    run_(node_ + '-' + process_word() + '-'),
     mark_end_('@' + process_namespace()), work_(context),
     containers_(context, allowed_.container_runtime, node_) {
   // We may have inherited SIG_IGN from our parent. With that, `waitpid` cannot
@@ -85,7 +79,7 @@ program_runs::~program_runs() {
     if (x->child && !x->is_container())
       x->child->kill_now();
   }
-  kill_marked(run_, mark_end_);
+  kill_marked(run_, [this](const auto& x) { return x.ends_with(mark_end_); });
   if (has_containers && !allowed_.container_runtime.empty()) {
     net::io_context last{1};
     container_runtime fresh{last, allowed_.container_runtime, node_};
@@ -107,7 +101,9 @@ program_runs::~program_runs() {
 task<> program_runs::remove_leftovers() {
   // When eventd is killed, its programs die with it, but their children do not.
   auto remove = [begin = node_ + '-', end = mark_end_, files = directory_] {
-    kill_marked(begin, end);
+    kill_marked("eventd-", [&](const std::string& x) {
+      return x.ends_with(end) && (x.starts_with(begin) || is_orphan(x));
+    });
     if (!files.empty())
       remove_private_files(files);
     return true;
@@ -154,6 +150,7 @@ task<result<program_news>> program_runs::more(std::string lane,
   x->changed->notify();
   auto is_over = [&] {
     return x->requests != request || x->is_done || !x->news.address.empty()
+           || x->news.probe_problem
            || (x->is_started && x->child->has_output());
   };
   co_await x->changed->wait_for(is_over, moment_after(timeout_ms));
@@ -177,11 +174,15 @@ result<program_news> program_runs::tell(const instance_ptr& x) {
       return *x->refusal;
     made = x->news;
     made.address.clear();
-  } else {
+    made.probe_problem.reset();
+  } else if (x->is_started) {
     made.address = std::exchange(x->news.address, {});
+    made.probe_problem = std::exchange(x->news.probe_problem, {});
+    made.pin = std::exchange(x->news.pin, {});
+    made.output = std::exchange(x->news.output, {});
   }
   if (x->is_started)
-    made.output = x->child->take_output();
+    made.output += x->child->take_output();
   return made;
 }
 
@@ -229,11 +230,13 @@ task<> program_runs::live(instance_ptr x) {
     started = co_await start(*x);
   if (started) {
     x->is_started = true;
+    x->started_at = wakeup::clock::now();
     x->changed->notify();
     if (!is_current(x))
       x->child->keep_only_last_output();
     if (x->what.port != 0)
       net::co_spawn(context_, await_listening(x, work_), net::detached);
+    net::co_spawn(context_, run_probes(x, work_, allowed_), net::detached);
     co_await supervise(*x);
   } else if (x->is_ending()) {
     x->news = {"", "stopped before it had started", 128 + SIGTERM};
@@ -280,18 +283,34 @@ result<void> program_runs::admit(instance& x) {
   }
   if (what.memory_bytes_max == 0)
     what.memory_bytes_max = limits_.memory_bytes;
-  if (what.port == 0)
-    return {};
-  // Another instance may have got a port, but not listen on it yet.
-  for (size_t i = 0; i < programs_max && x.host_port == 0; ++i)
-    if (auto port = unused_port(context_.get_executor());
-        std::ranges::count(alive_, port, &instance::host_port) == 0)
-      x.host_port = port;
-  if (x.host_port == 0)
+  return assign_ports(x);
+}
+
+result<void> program_runs::assign_ports(instance& x) {
+  auto is_short = false;
+  auto choose = [&]() -> uint16_t {
+    // Another instance may have got a port, but not listen on it yet.
+    for (size_t i = 0; i < programs_max; ++i)
+      if (auto port = unused_port(context_.get_executor());
+          port != 0 && std::ranges::none_of(alive_, [&](const auto& y) {
+            return y->has_port(port);
+          }))
+        return port;
+    is_short = true;
+    return 0;
+  };
+  auto& what = x.what;
+  if (what.port != 0) {
+    x.host_port = choose();
+    set_own_variable(
+      what, "PORT", std::to_string(x.is_container() ? what.port : x.host_port));
+  }
+  for (const auto* probe : what.probes.all())
+    if (x.is_container() && probe->port != 0 && probe->port != what.port)
+      x.probe_ports[probe->port] = choose();
+  if (is_short)
     return failure{ec::overloaded, "this node has no free port",
                    because{"Unschedulable"}};
-  set_own_variable(what, "PORT",
-                   std::to_string(x.is_container() ? what.port : x.host_port));
   return {};
 }
 
@@ -314,7 +333,7 @@ task<result<void>> program_runs::start_process(instance& x) {
                       because{"RunContainerError"}};
   x.child = *child;
   if (!std::exchange(is_counting_, true))
-    net::co_spawn(context_, count_processes(), net::detached);
+    net::co_spawn(context_, watch_limits(), net::detached);
   co_return result<void>{};
 }
 
@@ -349,7 +368,7 @@ task<> program_runs::clean_up(instance& x) {
   auto has_run = x.child && !x.is_container();
   auto remove = [has_run, mark = x.mark, directory = x.directory] {
     if (has_run)
-      kill_marked(mark, "");
+      kill_marked(mark, [](const auto&) { return true; });
     if (!directory.empty())
       remove_private_files(directory);
     return true;
@@ -360,25 +379,17 @@ task<> program_runs::clean_up(instance& x) {
     spdlog::warn("cannot clean up after {}: {}", x.lane, done.error().detail);
 }
 
-task<> program_runs::count_processes() {
-  auto is_program = [](const auto& x) { return !x->is_container(); };
-  auto is_over = [&] { return std::ranges::none_of(alive_, is_program); };
-  auto find = [begin = run_] { return find_marked(begin); };
+task<> program_runs::watch_limits() {
+  auto is_over
+    = [&] { return std::ranges::all_of(alive_, &instance::is_container); };
+  auto count_at = wakeup::clock::now() + limits_.count_interval;
   while (!is_over()) {
-    co_await changed_.wait_for(is_over,
-                               wakeup::clock::now() + limits_.count_interval);
-    if (is_over())
-      break;
-    auto found = co_await work_.run("/proc", find);
-    for (const auto& x : alive_)
-      if (found && x->child && !x->has_exited()
-          && std::cmp_greater(
-            std::ranges::count(*found, x->mark, &marked_process::mark),
-            limits_.processes_max)) {
-        x->kill_reason = "killed, because it had more than "
-                         + std::to_string(limits_.processes_max) + " processes";
-        x->child->send(SIGKILL);
-      }
+    if (wakeup::clock::now() >= count_at) {
+      co_await limit_processes(alive_, run_, limits_.processes_max, work_);
+      count_at = wakeup::clock::now() + limits_.count_interval;
+    }
+    auto next = co_await limit_memory(alive_, work_);
+    co_await changed_.wait_for(is_over, std::min(next, count_at));
   }
   is_counting_ = false;
 }

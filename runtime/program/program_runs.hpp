@@ -26,9 +26,8 @@ inline constexpr size_t programs_max = 256;
 
 /// What programs may use of this machine.
 struct program_limits {
-  /// How much a container, or each process of a program, may allocate, unless
-  /// its manifest sets a limit.
-  uint64_t memory_bytes = uint64_t{512} << 20;
+  /// How much an instance may use, unless its manifest sets a limit.
+  uint64_t memory_bytes = actors::memory_bytes_default;
   /// How many processes a program may have at a time, including itself. Beyond
   /// it, eventd kills all of them.
   size_t processes_max = 64;
@@ -45,7 +44,8 @@ struct program_limits {
 class program_runs {
 public:
   /// Begins by removing what an earlier eventd with this data directory has
-  /// left: containers, processes and files.
+  /// left: containers, processes and files. It also removes the containers and
+  /// processes of each other eventd of this machine that has ended.
   /// @param data_dir if empty, nothing that needs files can start
   program_runs(net::io_context& context, source_config allowed,
                const std::string& data_dir, program_limits limits = {});
@@ -92,10 +92,11 @@ private:
   task<> live(instance_ptr x);
   task<result<void>> start(instance& x);
   result<void> admit(instance& x);
+  result<void> assign_ports(instance& x);
   task<result<void>> start_process(instance& x);
   task<> supervise(instance& x);
   task<> clean_up(instance& x);
-  task<> count_processes();
+  task<> watch_limits();
 
   net::io_context& context_;
   const source_config allowed_;

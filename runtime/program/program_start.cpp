@@ -51,7 +51,6 @@ struct launch {
   char* const* environment = nullptr;
   int input = -1;
   int output = -1;
-  rlimit memory{};
   rlimit files{};
   pid_t parent = 0;
   bool is_tool = false;
@@ -111,10 +110,6 @@ int become_program(void* argument) {
   sigset_t no_signals{};
   ::sigemptyset(&no_signals);
   ::sigprocmask(SIG_SETMASK, &no_signals, nullptr);
-  // This comes last. The memory is still eventd's, and over the limit. A
-  // sanitizer that maps more of it for one of the calls above would fail.
-  if (!x.is_tool && ::setrlimit(RLIMIT_DATA, &x.memory) != 0)
-    return x.fail("limit its memory");
   ::execve(x.program, x.arguments, x.environment);
   return x.fail("run it");
 }
@@ -150,7 +145,7 @@ std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
   return made;
 }
 
-rlimit limit_of(decltype(RLIMIT_DATA) what) {
+rlimit limit_of(decltype(RLIMIT_NOFILE) what) {
   rlimit made{};
   ::getrlimit(what, &made);
   return made;
@@ -158,6 +153,9 @@ rlimit limit_of(decltype(RLIMIT_DATA) what) {
 
 /// Explains to the program's author why it did not start.
 std::string reason_of_launch(const launch& x) {
+  if (x.why == ENOENT || x.why == ENOEXEC)
+    if (auto flaw = flaw_of_script(x.program); !flaw.empty())
+      return flaw;
   if (std::string_view{x.failed} == "run it" && x.why == ENOENT)
     return "the interpreter in its first line does not exist";
   if (x.why == ENOEXEC)
@@ -239,7 +237,7 @@ std::string_view mark_in(std::string_view variables) {
 result<started_program> start_child(const std::string& program,
                                     const std::string& folder,
                                     const actors::run_program& what,
-                                    uint64_t memory_bytes_max, bool is_tool) {
+                                    bool is_tool) {
   std::array<int, 2> ends{-1, -1};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0)
     return not_started(program,
@@ -253,12 +251,9 @@ result<started_program> start_child(const std::string& program,
 
   auto arguments = pointers_to(what.command);
   auto environment = pointers_to(what.environment);
-  auto memory
-    = std::min<rlim_t>(memory_bytes_max, limit_of(RLIMIT_DATA).rlim_max);
-  launch x{
-    program.c_str(), folder.c_str(), arguments.data(), environment.data(),
-    nothing.fd(),    written.fd(),   {memory, memory}, limit_of(RLIMIT_NOFILE),
-    ::getpid(),      is_tool};
+  launch x{program.c_str(),         folder.c_str(), arguments.data(),
+           environment.data(),      nothing.fd(),   written.fd(),
+           limit_of(RLIMIT_NOFILE), ::getpid(),     is_tool};
   int handle = -1;
   made.process = make_process(x, handle);
   if (made.process < 0)
@@ -302,11 +297,28 @@ result<std::string> find_below(const std::string& path,
                                         + allowed + ")"};
 }
 
+std::string flaw_of_script(const std::string& path) {
+  std::array<char, 256> bytes{}; // Linux reads no more of the first line.
+  open_file file{::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
+  if (file.fd() < 0 || ::read(file.fd(), bytes.data(), bytes.size()) <= 0)
+    return {};
+  std::string_view text{bytes.data(), bytes.size()};
+  if (text.starts_with("\xef\xbb\xbf"))
+    return "the script begins with a byte-order mark: save it as UTF-8 without "
+           "BOM, and with LF line ends";
+  if (text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff")
+      || text.find({"#\0!", 3}) <= 1)
+    return "the script is in UTF-16: save it as UTF-8 without BOM, and with LF "
+           "line ends";
+  if (text.starts_with("#!") && text.find('\r') < text.find('\n'))
+    return "the script has the line ends of Windows (CR LF): save it with LF";
+  return {};
+}
+
 result<started_program> start_program(const std::string& program,
                                       const std::string& folder,
-                                      const actors::run_program& what,
-                                      uint64_t memory_bytes_max) {
-  return start_child(program, folder, what, memory_bytes_max, false);
+                                      const actors::run_program& what) {
+  return start_child(program, folder, what, false);
 }
 
 result<started_program> start_tool(const std::string& program,
@@ -322,7 +334,7 @@ result<started_program> start_tool(const std::string& program,
                                    && !x.starts_with("LISTEN_")
                                    && !x.starts_with("EVENTD_"))
       what.environment.emplace_back(x);
-  return start_child(program, folder, what, 0, true);
+  return start_child(program, folder, what, true);
 }
 
 std::vector<marked_process> find_marked(const std::string& begin) {
@@ -342,12 +354,13 @@ std::vector<marked_process> find_marked(const std::string& begin) {
   return found;
 }
 
-void kill_marked(const std::string& begin, const std::string& end) {
+void kill_marked(const std::string& begin,
+                 const std::function<bool(const std::string&)>& chosen) {
   // They may start others before we have found them.
   constexpr int rounds_max = 5;
   for (int i = 0; i < rounds_max; ++i) {
     auto left = find_marked(begin);
-    std::erase_if(left, [&](const auto& x) { return !x.mark.ends_with(end); });
+    std::erase_if(left, [&](const auto& x) { return !chosen(x.mark); });
     if (left.empty())
       return;
     for (const auto& x : left)

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 #include <vector>
@@ -25,6 +26,10 @@ namespace eventd::runtime {
 result<std::string> find_below(const std::string& path,
                                std::span<const std::string> folders);
 
+/// Returns what an editor on Windows has done to the first line of a script, or
+/// an empty text. Some such scripts run, so this only explains a failure.
+std::string flaw_of_script(const std::string& path);
+
 struct started_program {
   pid_t process = 0; ///< Also its session id. The caller must reap it.
   open_file handle;  ///< Readable once the process has ended.
@@ -39,15 +44,13 @@ struct started_program {
 /// long as the program should.
 /// @param program its real path
 /// @param folder its working directory
-/// @param memory_bytes_max how much each of its processes may allocate
 /// @errors `ec::io_error`, with the reason in words
 result<started_program> start_program(const std::string& program,
                                       const std::string& folder,
-                                      const actors::run_program& what,
-                                      uint64_t memory_bytes_max);
+                                      const actors::run_program& what);
 
 /// Starts a program of the operator, such as podman, in the same way. It gets
-/// eventd's variables except its settings, has no limit of memory, and may use
+/// eventd's variables except its settings, and may use
 /// setuid programs. It does not die with the thread.
 result<started_program> start_tool(const std::string& program,
                                    const std::vector<std::string>& arguments,
@@ -63,7 +66,8 @@ struct marked_process {
 /// processes of other users, or those that have cleared their variables.
 std::vector<marked_process> find_marked(const std::string& begin);
 
-/// Kills the processes whose mark begins and ends in this way.
-void kill_marked(const std::string& begin, const std::string& end);
+/// Kills the processes whose mark begins in this way, and is `chosen`.
+void kill_marked(const std::string& begin,
+                 const std::function<bool(const std::string&)>& chosen);
 
 } // namespace eventd::runtime

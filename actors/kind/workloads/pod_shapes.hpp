@@ -33,7 +33,7 @@ inline constexpr object_schema key_reference({
 });
 
 inline constexpr object_schema path_reference({
-  {"fieldPath", &schemas::text, "metadata.name or metadata.namespace.", 0,
+  {"fieldPath", &schemas::text, "Such as metadata.name or spec.nodeName.", 0,
    true},
   {"apiVersion", &schemas::text, no_effect},
 });
@@ -44,7 +44,7 @@ inline constexpr object_schema origin({
   {"fieldRef", &path_reference,
    "A field of the Pod. The program of a ContainerSource gets that of the "
    "source."},
-  {"resourceFieldRef", &open, "Not supported."},
+  {"resourceFieldRef", &open, "The cpu or memory of its limits or requests."},
 });
 
 inline constexpr object_schema variable({
@@ -72,8 +72,8 @@ inline constexpr schema quantity{value_type::text, {}, nullptr, "quantity"};
 inline constexpr schema quantities{value_type::map, {}, &quantity};
 inline constexpr object_schema resources({
   {"limits", &quantities,
-   "The key memory limits the container, or each process of a program, such as "
-   "256Mi. By default, 512Mi. Other keys have no effect.",
+   "The key memory limits the container, or all processes of a program, such "
+   "as 256Mi. By default, 512Mi. Other keys have no effect.",
    1},
   {"requests", &quantities, no_effect, 2},
   {"claims", &schemas::any, no_effect},
@@ -131,19 +131,22 @@ inline constexpr auto container_fields = std::to_array<field>({
   {"ports", &ports,
    "The ports of the container. They have no effect in a source or a job.", 6},
   {"readinessProbe", &open,
-   "A container with a port is ready when a GET of httpGet.path succeeds. "
-   "Other settings have no effect.",
+   "A Pod gets requests only while this httpGet, tcpSocket or exec succeeds. "
+   "Probes have no effect in a source or a job.",
    11},
   {"volumeMounts", &mounts,
-   "Where an image sees Secrets and ConfigMaps. A program sees the files of "
+   "Where an image sees its volumes. A program sees the files of "
    "its node instead.",
    9},
   {"lifecycle", &open, "Not supported: its hooks would not be run.", 12},
   {"volumeDevices", &devices, "Not supported.", 21},
-  {"livenessProbe", &schemas::any, no_effect},
+  {"livenessProbe", &open, "If this fails, the container starts again.", 10},
   {"resizePolicy", &schemas::any, no_effect},
   {"restartPolicy", &schemas::text, no_effect},
-  {"startupProbe", &schemas::any, no_effect},
+  {"startupProbe", &open,
+   "The other probes wait for this one. If it does not succeed in time, the "
+   "container starts again.",
+   22},
   {"stdin", &schemas::boolean, no_effect},
   {"stdinOnce", &schemas::boolean, no_effect},
   {"terminationMessagePath", &schemas::text, no_effect},
@@ -162,8 +165,8 @@ inline constexpr open_schema pod({
    "The container. eventd starts it only if the list has exactly one element.",
    2, true},
   {"volumes", &by_name,
-   "Secrets and ConfigMaps that the container sees as files. Other volumes are "
-   "not supported.",
+   "Secrets and ConfigMaps that the container sees as files, and emptyDirs. "
+   "Other volumes are not supported.",
    1},
   {"securityContext", &open, "Defaults for that of the container.", 14},
   {"terminationGracePeriodSeconds", &count,

@@ -4,12 +4,14 @@
 #include "actors/kind/workloads/pod_template.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "actors/kind/check.hpp"
 #include "actors/kind/warnings.hpp"
 #include "actors/kind/workloads/pod_shapes.hpp"
 #include "actors/object/metadata.hpp"
 #include "actors/text/quantity.hpp"
+#include "storage/model/words.hpp"
 
 namespace eventd::actors {
 
@@ -20,9 +22,13 @@ namespace template_parts {
 /// Kubernetes and Knative fill these in, so exported manifests have them.
 bool is_default(std::string_view key, const json::value& x) {
   static const json::object defaults{
+    {"apiVersion", "v1"},
     {"completions", 1},
     {"dnsPolicy", "ClusterFirst"},
+    {"medium", "Memory"},
+    {"mountPropagation", "None"},
     {"parallelism", 1},
+    {"protocol", "TCP"},
     {"revisionHistoryLimit", 10},
     {"schedulerName", "default-scheduler"},
     {"successThreshold", 1},
@@ -120,6 +126,77 @@ void idle_fields::add_all_but(const std::string& path,
   add_members(object_at(document_, path), path, used);
 }
 
+void idle_fields::add_below(const json::object& from, const std::string& path,
+                            std::string_view inner,
+                            std::initializer_list<std::string_view> used) {
+  if (inner.empty())
+    return add_members(from, path, used);
+  auto key = take_word(inner, '.');
+  auto next = path_to(path, key);
+  add_below(object_at(from, key), next, inner, used);
+  size_t i = 0;
+  for (const auto* x : objects_at(from, key))
+    add_below(*x, next + '[' + std::to_string(i++) + ']', inner, used);
+}
+
+void idle_fields::add_probes(const json::object& container,
+                             const std::string& path) {
+  for (std::string key : {"startupProbe", "readinessProbe", "livenessProbe"}) {
+    add_below(container, path, key,
+              {"httpGet", "tcpSocket", "exec", "grpc", "initialDelaySeconds",
+               "periodSeconds", "timeoutSeconds", "failureThreshold",
+               key == "readinessProbe" ? "successThreshold"
+                                       : "terminationGracePeriodSeconds"});
+    add_below(container, path, key + ".httpGet",
+              {"path", "port", "scheme", "httpHeaders"});
+    add_below(container, path, key + ".tcpSocket", {"port"});
+    add_below(container, path, key + ".grpc", {"port"});
+    add_below(container, path, key + ".exec", {"command"});
+  }
+}
+
+void idle_fields::add_ports(const json::object& container,
+                            const std::string& path) {
+  add_below(container, path, "ports", {"containerPort", "name", "hostPort"});
+  for (const auto* x : objects_at(container, "ports"))
+    if (string_at(*x, "name") == "h2c")
+      found_.push_back(
+        path
+        + ".ports: the name h2c has no effect, and requests come as HTTP/1.1");
+}
+
+void idle_fields::add_mounts(const json::object& pod,
+                             const json::object& container,
+                             const std::string& path) {
+  add_below(container, path, "volumeMounts",
+            {"name", "mountPath", "subPath", "readOnly"});
+  std::set<std::string_view> empty;
+  for (const auto* x : objects_at(pod, "volumes"))
+    if (x->contains("emptyDir"))
+      empty.insert(string_at(*x, "name"));
+  std::vector<std::string> mounted;
+  size_t i = 0;
+  for (const auto* x : objects_at(container, "volumeMounts")) {
+    auto at = path + ".volumeMounts[" + std::to_string(i++) + ']';
+    std::string name{string_at(*x, "name")};
+    if (!empty.contains(name) || mounted.size() == mounts_max)
+      continue;
+    auto part
+      = without_end_slashes(name + '/' + std::string{string_at(*x, "subPath")})
+        + '/';
+    auto overlaps = [&](const std::string& y) {
+      return y.starts_with(part) || part.starts_with(y);
+    };
+    if (string_at(container, "image").empty())
+      found_.push_back(
+        at + " has no effect: a program sees the files of its node");
+    else if (std::ranges::any_of(mounted, overlaps))
+      found_.push_back(
+        at + " shares no files with the other mounts of its emptyDir");
+    mounted.push_back(std::move(part));
+  }
+}
+
 void idle_fields::add_pod(const std::string& path, program_use use,
                           std::initializer_list<std::string_view> used) {
   const auto& pod = object_at(document_, path);
@@ -128,37 +205,53 @@ void idle_fields::add_pod(const std::string& path, program_use use,
                "terminationGracePeriodSeconds"},
               used);
   add_all_but(path + ".securityContext", {"runAsUser", "runAsGroup"});
+  if (auto x = string_at(pod, "restartPolicy");
+      !x.empty() && (x == "Always") == (use == program_use::job))
+    add(path + ".restartPolicy");
+  if (const auto* x = pod.if_contains("hostUsers"); x && *x == false)
+    add(path + ".hostUsers");
+  add_below(pod, path, "volumes", {"name", "secret", "configMap", "emptyDir"});
+  add_below(pod, path, "volumes.emptyDir", {"sizeLimit"});
+  for (std::string key : {"volumes.secret", "volumes.configMap"}) {
+    add_below(pod, path, key,
+              {key == "volumes.secret" ? "secretName" : "name", "items",
+               "optional", "defaultMode"});
+    add_below(pod, path, key + ".items", {"key", "path", "mode"});
+  }
   auto inner = path;
   const auto& container = container_in(pod, inner);
   auto add_in
     = [&](const char* key, std::initializer_list<std::string_view> known) {
-        add_members(object_at(container, key), inner + '.' + key, known);
+        add_below(container, inner, key, known);
       };
   auto listens = use == program_use::server;
+  auto if_listens = [&](const char* key) { return listens ? key : ""; };
   add_members(container, inner,
               {"name", "image", "command", "args", "env", "envFrom",
-               "workingDir", "resources", "securityContext", "imagePullPolicy",
-               "volumeMounts"},
-              {listens ? "ports" : "", listens ? "readinessProbe" : ""});
+               "workingDir", "resources", "securityContext", "volumeMounts",
+               string_at(container, "image").empty() ? "" : "imagePullPolicy"},
+              {if_listens("ports"), if_listens("startupProbe"),
+               if_listens("readinessProbe"), if_listens("livenessProbe")});
   add_in("securityContext", {"runAsUser", "runAsGroup"});
   add_in("resources", {"limits"});
   add_in("resources.limits", {"memory"});
+  add_in("env.valueFrom.fieldRef", {"fieldPath"});
+  add_in("env.valueFrom.resourceFieldRef", {"resource", "divisor"});
+  add_mounts(pod, container, inner);
   if (!listens)
     return;
-  // Opening the port is the test that always applies.
-  add_in("readinessProbe", {"httpGet", "tcpSocket"});
-  add_in("readinessProbe.httpGet", {"path", "port", "scheme"});
+  add_ports(container, inner);
+  add_probes(container, inner);
 }
 
 std::vector<std::string>
 idle_fields::warnings(const resource_kind& kind) const {
-  if (auto read = kind.read_workload(document_); !read)
+  auto read = kind.read_workload(document_);
+  if (!read)
     return {"eventd does not start this " + std::string{kind.name} + ": "
             + read.error().detail};
-  std::vector<std::string> made;
-  made.reserve(found_.size());
-  for (const auto& path : found_)
-    made.push_back(path + " has no effect");
+  auto made = std::move(read->program.warnings);
+  made.insert(made.end(), found_.begin(), found_.end());
   return made;
 }
 

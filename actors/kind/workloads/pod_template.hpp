@@ -37,7 +37,9 @@ public:
   void add_pod(const std::string& path, program_use use,
                std::initializer_list<std::string_view> used = {});
 
-  void add(std::string path) { found_.push_back(std::move(path)); }
+  void add(std::string path) {
+    found_.push_back(std::move(path) + " has no effect");
+  }
 
   /// Returns why the workload is not started, or else one warning for each of
   /// the fields.
@@ -47,6 +49,16 @@ private:
   void add_members(const json::object& members, const std::string& path,
                    std::initializer_list<std::string_view> used,
                    std::initializer_list<std::string_view> also_used = {});
+
+  /// Adds the members that are not `used` of each object at `inner`, which is a
+  /// path below `from` that may lead through lists.
+  void add_below(const json::object& from, const std::string& path,
+                 std::string_view inner,
+                 std::initializer_list<std::string_view> used);
+  void add_probes(const json::object& container, const std::string& path);
+  void add_ports(const json::object& container, const std::string& path);
+  void add_mounts(const json::object& pod, const json::object& container,
+                  const std::string& path);
 
   const json::object& document_;
   std::vector<std::string> found_;

@@ -10,9 +10,9 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/kind/warnings.hpp"
+#include "actors/kind/workloads/pod_parts.hpp"
 #include "actors/kind/workloads/pod_shapes.hpp"
 #include "actors/text/parsing.hpp"
-#include "actors/text/quantity.hpp"
 #include "storage/model/words.hpp"
 
 namespace eventd::actors {
@@ -78,7 +78,7 @@ public:
       container.refuse("securityContext", "needs a runAsUser for runAsGroup");
     made_.user += group_;
     read_process(container);
-    read_variables(container);
+    read_variables(pod, container);
     read_ports(container);
     if (const auto* x = pod.any("terminationGracePeriodSeconds");
         x && x->is_int64())
@@ -152,15 +152,7 @@ private:
       not_for_image(from, "imagePullPolicy",
                     "must be Always, IfNotPresent or Never");
     auto limits = from.object("resources").object("limits");
-    const auto* given = limits.any("memory");
-    if (!given)
-      return;
-    auto text = given->is_string() ? std::string{given->get_string()}
-                                   : json::serialize(*given);
-    made_.memory_bytes_max
-      = parse_size(text).value_or(parse_quantity(text).value_or(0));
-    if (made_.memory_bytes_max == 0)
-      limits.refuse("memory", "'" + text + "' must be a size such as 256Mi");
+    made_.memory_bytes_max = read_byte_size(limits, "memory");
   }
 
   void read_ports(strict_reader& from) {
@@ -182,13 +174,7 @@ private:
         made_.ports.push_back(
           {x.string("name").value_or(""), static_cast<uint16_t>(number)});
     });
-    auto probe = from.object("readinessProbe").object("httpGet");
-    if (!probe.present())
-      return;
-    auto path = probe.string("path").value_or("");
-    made_.probe_path = (path.starts_with('/') ? "" : "/") + path;
-    if (!is_printable_word(made_.probe_path, 1'024))
-      probe.refuse("path", "must be a path without spaces, such as /healthz");
+    read_probes(from, made_);
   }
 
   /// Reads a `secretKeyRef`, a `configMapRef` or the like.
@@ -205,7 +191,8 @@ private:
     made.is_optional = asks(to.any("optional"));
   }
 
-  program_variable read_variable(strict_reader from) {
+  program_variable read_variable(strict_reader from, strict_reader& pod,
+                                 strict_reader& container) {
     program_variable made;
     made.name = from.string("name").value_or("");
     made.value = from.string("value").value_or("");
@@ -218,20 +205,18 @@ private:
       read_origin(origin, key, made);
     if (made.from && made.key.empty())
       origin.refuse("needs a key");
-    if (auto field = origin.object("fieldRef"); field.present()) {
-      auto path = field.string("fieldPath").value_or("");
-      made.is_pod_name = path == "metadata.name";
-      if (!made.is_pod_name && path != "metadata.namespace")
-        field.refuse("fieldPath",
-                     "must be metadata.name or metadata.namespace");
-      made.value = string_at(document_, path);
-    } else if (origin.present() && !made.from) {
+    if (origin.has("fieldRef"))
+      read_field_ref(origin.object("fieldRef"), document_, pod, made,
+                     made_.warnings);
+    else if (origin.has("resourceFieldRef") && !made.from)
+      made.value
+        = read_resource_ref(origin.object("resourceFieldRef"), container);
+    else if (origin.present() && !made.from)
       origin.refuse("must have a secretKeyRef, configMapKeyRef or fieldRef");
-    }
     return made;
   }
 
-  void read_variables(strict_reader& from) {
+  void read_variables(strict_reader& pod, strict_reader& from) {
     for_each_object(from, "envFrom", [&](strict_reader x) {
       program_variable all;
       all.name = x.string("prefix").value_or("");
@@ -242,27 +227,40 @@ private:
       made_.variables.push_back(std::move(all));
     });
     for_each_object(from, "env", [&](strict_reader x) {
-      made_.variables.push_back(read_variable(std::move(x)));
+      made_.variables.push_back(read_variable(std::move(x), pod, from));
     });
   }
 
-  program_mount read_volume(strict_reader& volume) const {
+  uint16_t read_mode(strict_reader& from, const char* key, uint16_t usual) {
+    const auto* x = from.any(key);
+    auto mode = x && x->is_int64() ? x->get_int64() : -1;
+    if (x && (mode < 0 || mode > 0777))
+      made_.warnings.push_back(
+        from.path_of(key)
+        + " has no effect beyond the bits 0777, or 511 in JSON");
+    return mode < 0 ? usual : static_cast<uint16_t>(mode & 0777);
+  }
+
+  program_mount read_volume(strict_reader& volume) {
     program_mount made;
     refuse_if_set(volume, "hostPath", off_host);
     auto is_secret = volume.has("secret");
     auto from = volume.object(is_secret ? "secret" : "configMap");
     if (!from.present())
-      volume.refuse("is not supported: a volume must be a secret or configMap");
+      volume.refuse(
+        "is not supported: a volume must be a secret, configMap or emptyDir");
     const auto* name_key = is_secret ? "secretName" : "name";
     made.from = beside(is_secret ? "Secret" : "ConfigMap",
                        from.string(name_key).value_or(""));
     if (made.from.name.empty())
       from.refuse(name_key, "is required");
     made.is_optional = asks(from.any("optional"));
+    made.mode = read_mode(from, "defaultMode", made.mode);
     for_each_object(from, "items", [&](strict_reader x) {
       auto path = x.string("path").value_or("");
-      made.items.emplace_back(x.string("key").value_or(""), std::move(path));
-      if (!is_plain_path(made.items.back().second))
+      made.items.push_back(
+        {x.string("key").value_or(""), path, read_mode(x, "mode", made.mode)});
+      if (!is_plain_path(path))
         x.refuse("path", "must be a relative path without '..'");
     });
     return made;
@@ -273,16 +271,22 @@ private:
       return made_.use == program_use::job && name == event_volume;
     };
     std::map<std::string, program_mount> volumes;
+    std::map<std::string, uint64_t> empty; // With their sizes.
     for_each_object(pod, "volumes", [&](strict_reader x) {
       auto name = x.string("name").value_or("");
       if (is_event(name))
         return refuse_if_set(x, "hostPath", off_host);
+      if (x.has("emptyDir") && !x.has("secret") && !x.has("configMap")) {
+        auto dir = x.object("emptyDir");
+        empty[name] = read_byte_size(dir, "sizeLimit");
+        return refuse_if_set(x, "hostPath", off_host);
+      }
       not_for_program(pod, "volumes", no_volumes);
       volumes[name] = read_volume(x);
     });
     for_each_object(container, "volumeMounts", [&](strict_reader x) {
       auto name = x.string("name").value_or("");
-      if (!is_event(name))
+      if (!is_event(name) && !empty.contains(name))
         not_for_program(container, "volumeMounts", no_volumes);
       auto path = without_end_slashes(x.string("mountPath").value_or(""));
       if (!path.starts_with('/') || !is_plain_path(path.substr(1)))
@@ -292,11 +296,14 @@ private:
         made_.event_folder = path;
         return refuse_if_set(x, "subPath", "is not supported for the event");
       }
-      if (!volumes.contains(name))
+      if (!volumes.contains(name) && !empty.contains(name))
         return x.refuse("name", "'" + name + "' is not one of the volumes");
-      if (made_.mounts.size() == mounts_max)
+      if (made_.mounts.size() + made_.empty_dirs.size() == mounts_max)
         return x.refuse("is too many: a container can have "
                         + std::to_string(mounts_max) + " mounts");
+      if (empty.contains(name))
+        return made_.empty_dirs.push_back(
+          {path, empty[name], asks(x.any("readOnly"))});
       refuse_if_set(x, "subPathExpr", "is not supported");
       auto& mount = made_.mounts.emplace_back(volumes[name]);
       mount.path = path;

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/host/program_requests.hpp"
 #include "actors/kind/destination.hpp"
 #include "actors/object/document.hpp"
 
@@ -31,6 +32,14 @@ struct program_variable {
   std::string key;               ///< The key in `from`. If empty, all keys.
   bool is_optional = false;      ///< Left out if there is no such key.
   bool is_pod_name = false;      ///< Then `value` is the name of the workload.
+  std::string field; ///< A `fieldPath` whose value `make_launch` looks up.
+};
+
+/// One file of a volume.
+struct mount_item {
+  std::string key;
+  std::string path; ///< Relative.
+  uint16_t mode = 0;
 };
 
 /// A Secret or ConfigMap that a container sees as files.
@@ -39,8 +48,8 @@ struct program_mount {
   bool is_optional = false;
   std::string path;     ///< Absolute, without a slash at the end.
   std::string sub_path; ///< If set, `path` is this one file of the volume.
-  /// Keys, and the relative paths of their files. If empty, all keys.
-  std::vector<std::pair<std::string, std::string>> items;
+  std::vector<mount_item> items; ///< If empty, all keys.
+  uint16_t mode = 0644;          ///< `defaultMode`
 };
 
 struct program_port {
@@ -61,11 +70,12 @@ struct program_spec {
   std::string folder;              ///< `workingDir`; may be empty.
   uint64_t memory_bytes_max = 0;   ///< `resources.limits.memory`, or 0.
   std::vector<program_port> ports; ///< Only a server has any.
-  std::string probe_path;          ///< May be empty.
+  program_probes probes;           ///< Only a server has any.
   int64_t grace_ms = 5'000;
   std::string user;        ///< "1000" or "1000:1000"; may be empty.
   std::string pull_policy; ///< May be empty.
   std::vector<program_mount> mounts;
+  std::vector<empty_dir> empty_dirs;
   /// The directory in which a job finds the file `event`.
   std::string event_folder = "/etc/jobsink-event";
   std::string overrides; ///< A source's `ceOverrides` as JSON.
@@ -77,6 +87,8 @@ struct program_spec {
   /// out. They are like the errors of `read_program`.
   std::optional<failure> not_as_program;
   std::optional<failure> not_as_image;
+  /// One for each value that works otherwise than in Kubernetes.
+  std::vector<std::string> warnings;
 };
 
 /// Returns the only container of a pod, or an empty object. The forms of 2019

@@ -87,11 +87,12 @@ bool fits(std::string_view prefix, const std::string& image) {
 
 } // namespace image_names
 
-bool is_in_program_dir(const workload_policy& allowed, const program_spec& x) {
-  if (x.command.empty() || x.command[0].find("/../") != std::string::npos)
+bool is_in_program_dir(const workload_policy& allowed,
+                       const std::vector<std::string>& command) {
+  if (command.empty() || command[0].find("/../") != std::string::npos)
     return false;
   return std::ranges::any_of(allowed.program_dirs, [&](const std::string& dir) {
-    return x.command[0].starts_with(without_end_slashes(dir) + '/');
+    return command[0].starts_with(without_end_slashes(dir) + '/');
   });
 }
 
@@ -144,7 +145,7 @@ bool is_allowed_image(const std::vector<std::string>& prefixes,
 }
 
 bool runs_as_image(const workload_policy& allowed, const program_spec& x) {
-  if (x.image.empty() || is_in_program_dir(allowed, x))
+  if (x.image.empty() || is_in_program_dir(allowed, x.command))
     return false;
   // A source's command may be a symbolic link into a --program-dir.
   return allowed.runs_images || x.command.empty()
@@ -169,12 +170,19 @@ result<void> check_allowed(const workload_policy& allowed,
       because{"CommandNotAbsolute"}};
   if (x.not_as_program)
     return with_reason(*x.not_as_program);
-  if (x.use != program_use::source && !is_in_program_dir(allowed, x))
+  if (x.use != program_use::source && !is_in_program_dir(allowed, x.command))
     return failure{ec::invalid_resource,
                    "eventd may not run '" + program
                      + "': start it with a --program-dir that holds this "
                        "program",
                    because{"ProgramNotAllowed"}};
+  for (const auto* probe : x.probes.all())
+    if (!probe->command.empty() && !is_in_program_dir(allowed, probe->command))
+      return failure{
+        ec::invalid_resource,
+        "eventd may not run '" + probe->command[0]
+          + "' as a probe: it must be an absolute path below --program-dir",
+        because{"ProgramNotAllowed"}};
   return {};
 }
 

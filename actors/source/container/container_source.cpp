@@ -19,7 +19,7 @@ namespace container_parts {
 constexpr auto container_fields = [] {
   auto made = pod_shapes::container_fields;
   for (auto& x : made)
-    if (x.name == "ports" || x.name == "readinessProbe")
+    if (x.name == "ports" || x.name.ends_with("Probe"))
       x.type = &schemas::any;
   return made;
 }();

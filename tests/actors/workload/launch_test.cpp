@@ -150,7 +150,7 @@ TEST_CASE("an image gets its port, user and files", "[workload][launch]") {
   CHECK(made->image == "docker.io/library/bash");
   CHECK(made->arguments == texts{"8080", "shop"});
   CHECK(made->port == 8080);
-  CHECK(made->probe_path == "/up");
+  CHECK(made->probes.readiness == program_probe{.path = "/up"});
   CHECK(made->user == "7:2");
   CHECK(made->grace_ms == grace_s_max * 1'000);
   CHECK(variable(*made, "PATH") == "/a");

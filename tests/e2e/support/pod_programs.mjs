@@ -13,6 +13,7 @@ process.on('exit', () => rmSync(programs, { recursive: true, force: true }));
 const stay = 'trap "echo stopped; exit" TERM; sleep 600 & wait';
 const scripts = {
   say: `trap "echo stopped; exit" TERM; printf '%s\\n' "$@"; sleep 600 & wait`,
+  parent: 'echo "$HOSTNAME" "$@"; sleep 600 & echo "child $!"; wait',
   crash: 'echo "last words of $$" >&2; exit 3',
   flood: `seq 100000; ${stay}`,
   serve: `exec ${process.execPath} -e 'http.createServer((_, x) => x.end()).listen(process.env.PORT)'`,

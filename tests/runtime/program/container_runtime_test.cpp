@@ -131,6 +131,18 @@ TEST_CASE("a container reaches the host's listeners, but not those on loopback",
   CHECK(world.finish().output == "open\n");
 }
 
+TEST_CASE("a pinned build runs after it has lost its tag",
+          "[source][container]") {
+  container_world world;
+  auto what = world.container("cat /origin");
+  what.pin = world.start(what).value().pin;
+  world.finish();
+  REQUIRE(world.shell("podman untag $I") == 0);
+  CHECK(world.start(what).value().pin == what.pin);
+  CHECK(world.finish().output == world.image + '\n');
+  world.shell("podman tag " + what.pin.id + " $I");
+}
+
 TEST_CASE("a container that fails says why", "[source][container]") {
   container_world world;
   auto what = world.container("x=a; while :; do x=$x$x; done");

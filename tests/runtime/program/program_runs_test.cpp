@@ -77,16 +77,11 @@ TEST_CASE("a program has an address once it listens on the port that it got",
                    "exec busybox httpd -f -p 127.0.0.1:$PORT -h $DIR");
   what.arguments = {"at:$(PORT)"};
   what.port = 8080;
-  SECTION("at once") {}
-  SECTION("or when its probe succeeds") {
-    what.probe_path = "/is ready";
-    world.files.add("go", "");
-  }
   REQUIRE(world.start(what));
   auto line = world.await_output("\n");
   CHECK(world.more(200)->address.empty());
   CHECK(world.told.address.empty());
-  world.files.add(what.probe_path.empty() ? "go" : "is ready", "");
+  world.files.add("go", "");
   CHECK(world.await_address() + '\n' == "127.0.0.1:" + line.substr(3));
   CHECK(world.more(1)->address.empty());
 }
@@ -140,18 +135,31 @@ TEST_CASE("what a program has started ends with it", "[source][program]") {
   }
 }
 
-TEST_CASE("a program that wants too much memory does not get it",
+TEST_CASE("the limit of memory counts what a program's processes have touched",
           "[source][program]") {
-  constexpr const char* eat
-    = "awk 'BEGIN { x = \"a\"; while (length(x) < 15000000) x = x x; print "
-      "length(x) }'";
+  for (auto [lines, is_killed] :
+       {std::pair{"x = mmap.mmap(-1, 1 << 30, mmap.MAP_PRIVATE)", false},
+        {"x = b'a' * (40 << 20); os.fork()", false},
+        {"os.fork(); x = b'a' * (40 << 20)", true},
+        {"x = b'a' * (80 << 20)", true}}) {
+    INFO(lines);
+    program_world world;
+    REQUIRE(world.run("python3 -c \"import mmap, os, time; "
+                        + std::string{lines} + "; time.sleep("
+                        + (is_killed ? "600" : "0.7") + ")\"",
+                      uint64_t{64} << 20));
+    auto news = world.finish();
+    CHECK(news.is_out_of_memory == is_killed);
+    CHECK(news.exit_code == (is_killed ? 137 : 0));
+  }
+}
+
+TEST_CASE("the end of a script from Windows names its line ends",
+          "[source][program]") {
   program_world world;
-  REQUIRE(world.run(eat));
-  CHECK(world.finish().output == "16777216\n");
-  REQUIRE(world.run(eat, uint64_t{16} << 20));
-  auto refused = world.finish();
-  CHECK(refused.end != "exit code 0");
-  CHECK(refused.output.find("16777216") == std::string::npos);
+  REQUIRE(
+    world.start({{world.files.add("a", "#!/usr/bin/env sh\r\n")}, {}, {}}));
+  CHECK(world.finish().end.value_or("").find("CR LF") != std::string::npos);
 }
 
 TEST_CASE("a program with too many processes is killed", "[source][program]") {
@@ -200,7 +208,7 @@ TEST_CASE("a node removes what it has left, but not what another one has",
   mark.pop_back();
   auto what = world.script("exec sleep 1000");
   what.environment.push_back("K_SOURCE_RUN=" + mark);
-  auto left = start_program(what.command[0], "/", what, uint64_t{64} << 20);
+  auto left = start_program(what.command[0], "/", what);
   REQUIRE(left);
   std::filesystem::create_directories(world.data / "instances/old");
   program_world other;

@@ -36,8 +36,6 @@ finished_program finish(const started_program& x) {
   return made;
 }
 
-constexpr uint64_t some_memory = uint64_t{64} << 20;
-
 } // namespace
 
 TEST_CASE("a program is found only if its real path is in an allowed folder",
@@ -87,12 +85,12 @@ set -- /proc/self/fd/*
 echo $# files: three, the script, and the folder that lists them
 grep -e NoNewPrivs -e SigBlk -e SigIgn /proc/self/status
 test "$(cut -d' ' -f6 /proc/$$/stat)" = $$ && echo "own session"
-ulimit -d; ulimit -c; ulimit -n
+ulimit -c; ulimit -n
 )sh");
   auto leaked = ::dup(0); // Without FD_CLOEXEC.
   std::signal(SIGPIPE, SIG_IGN);
-  auto started = start_program(path, "/", {{path, "a $HOME b"}, {"X=1"}, {}, 0},
-                               some_memory);
+  auto started
+    = start_program(path, "/", {{path, "a $HOME b"}, {"X=1"}, {}, 0});
   ::close(leaked);
   REQUIRE(started);
   auto done = finish(*started);
@@ -101,7 +99,7 @@ ulimit -d; ulimit -c; ulimit -n
         == "args 1 a $HOME b\nX=1\n/\ninput ends\n"
            "5 files: three, the script, and the folder that lists them\n"
            "SigBlk:\t0000000000000000\nSigIgn:\t0000000000000000\n"
-           "NoNewPrivs:\t1\nown session\n65536\n0\n1024\n");
+           "NoNewPrivs:\t1\nown session\n0\n1024\n");
 }
 
 TEST_CASE("a program that cannot begin says why", "[source][program]") {
@@ -118,11 +116,13 @@ TEST_CASE("a program that cannot begin says why", "[source][program]") {
     {plain, "/", "begins with '#!'"},
     {lost, "/", "interpreter"},
     {closed, "/", "chmod +x"},
+    {all.add("crlf", "#!/bin/sh\r\n"), "/", "CR LF"},
+    {all.add("marked", "\xef\xbb\xbf#!/bin/sh\n"), "/", "byte-order mark"},
+    {all.add("wide", {"\xff\xfe#\0!\0", 6}), "/", "UTF-16"},
     {all.shell("good", ""), "/nowhere", "enter its folder"},
   };
   for (const auto& [path, folder, why] : table) {
-    auto started
-      = start_program(path, folder, {{path}, {}, {}, 0}, some_memory);
+    auto started = start_program(path, folder, {{path}, {}, {}, 0});
     REQUIRE(!started);
     CHECK(started.error() == ec::io_error);
     INFO(started.error().detail);
@@ -136,8 +136,7 @@ TEST_CASE("a program dies with the thread that has started it",
   auto path = all.shell("wait", "exec sleep 1000");
   started_program x;
   std::thread{[&] {
-    x = start_program(path, "/", {{path}, {"PATH=/usr/bin:/bin"}, {}, 0},
-                      some_memory)
+    x = start_program(path, "/", {{path}, {"PATH=/usr/bin:/bin"}, {}, 0})
           .value();
   }}.join();
   auto done = finish(x);
@@ -158,8 +157,7 @@ TEST_CASE("what a program has started is found by its mark",
      {"PATH=/usr/bin:/bin", "A=" + much, "B=" + much,
       "C=K_SOURCE_RUN=" + mark + '2', "K_SOURCE_RUN=" + mark + '1'},
      {},
-     0},
-    some_memory);
+     0});
   REQUIRE(x);
   pollfd line{x->output.fd(), POLLIN, 0};
   REQUIRE(::poll(&line, 1, 30'000) == 1);

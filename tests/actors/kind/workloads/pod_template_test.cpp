@@ -23,7 +23,7 @@ TEST_CASE("a workload that would reach its node is stored, but not started",
     {"", R"(, "hostPID": true)", rights},
     {"", R"(, "hostIPC": true)", rights},
     {"", R"(, "volumes": [{"name": "a", "hostPath": {"path": "/"}}])", rights},
-    {"", R"(, "volumes": [{"name": "a", "emptyDir": {}}])", other},
+    {"", R"(, "volumes": [{"name": "a", "nfs": {}}])", other},
     {"", R"(, "initContainers": [{"name": "a"}])", other},
     {R"(}, {"name": "b", "image": "b")", "", other},
     {R"(, "imagePullPolicy": "--help")", "", other},
@@ -55,7 +55,7 @@ TEST_CASE("each field without effect gets a warning, but no default does",
           "[kind][workloads]") {
   auto given = tests::deployment_with(
     tests::template_with(
-      R"("image": "a", "livenessProbe": {"tcpSocket": {}}, "resources":
+      R"("image": "a", "tty": true, "resources":
          {"limits": {"cpu": 1, "memory": "1Gi"}, "requests": {}},
          "terminationMessagePolicy": "File")",
       R"(, "serviceAccountName": "a", "dnsPolicy": "ClusterFirst")"),
@@ -64,7 +64,7 @@ TEST_CASE("each field without effect gets a warning, but no default does",
         == std::vector<std::string>{
           "spec.strategy.type has no effect",
           "spec.template.spec.serviceAccountName has no effect",
-          "spec.template.spec.containers[0].livenessProbe has no effect",
+          "spec.template.spec.containers[0].tty has no effect",
           "spec.template.spec.containers[0].resources.limits.cpu has no "
           "effect"});
 }

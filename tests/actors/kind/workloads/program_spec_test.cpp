@@ -39,7 +39,7 @@ TEST_CASE("what would surprise in a container is refused with its path",
     {R"("env": [{"name": "A", "valueFrom": {}}])", "",
      "containers[0].env[0].valueFrom"},
     {R"("env": [{"name": "A", "valueFrom": {"fieldRef":
-        {"fieldPath": "status.podIP"}}}])",
+        {"fieldPath": "status.phase"}}}])",
      "", "containers[0].env[0].valueFrom.fieldRef.fieldPath"},
     {R"("envFrom": [{"prefix": "a"}])", "", "containers[0].envFrom[0]"},
     {"\"args\": [\"a\\u0000b\"]", "", "containers[0].args"},

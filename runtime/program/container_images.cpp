@@ -1,0 +1,114 @@
+// Copyright 2026 The eventd authors.
+// SPDX-License-Identifier: Apache-2.0
+
+#include <utility>
+
+#include "actors/kind/workloads/workload_spec.hpp"
+#include "actors/text/parsing.hpp"
+#include "runtime/program/container_runtime.hpp"
+
+namespace eventd::runtime {
+
+using actors::image_pin;
+
+namespace {
+
+/// Returns a full name without its tag and digest.
+std::string repository_of_image(const std::string& image) {
+  return image.substr(0, image.find_first_of(":@", image.find('/')));
+}
+
+/// That is podman's name for the images that were made on this machine.
+bool is_local_image(const std::string& image) {
+  return image.starts_with("localhost/");
+}
+
+bool is_image_id(std::string_view x) {
+  constexpr size_t digits = 64;
+  x.remove_prefix(x.starts_with("sha256:") ? sizeof "sha256" : 0);
+  return x.size() == digits
+         && x.find_first_not_of("0123456789abcdef") == x.npos;
+}
+
+} // namespace
+
+task<result<image_pin>> container_runtime::find_image(std::string name,
+                                                      std::string image) {
+  words command{"image", "inspect", "--format={{.Id}} {{.RepoDigests}}", "--",
+                name};
+  auto output = co_await call(std::move(command));
+  if (!output)
+    co_return output.error();
+  auto at = name.find('@');
+  auto wanted
+    = repository_of_image(image) + (at == name.npos ? "@" : name.substr(at));
+  image_pin made;
+  for (auto word : actors::split_at(*output, "[] \n")) {
+    if (is_image_id(word))
+      made.id = word;
+    else if (auto x = actors::full_image_name(word);
+             made.digest.empty() && x.starts_with(wanted))
+      made.digest = x;
+  }
+  // podman 4 finds an image by its digest alone, whatever name comes before it.
+  // So an allowed name could run any image of the machine.
+  if (at != name.npos && made.digest != wanted)
+    co_return failure{ec::not_found, "its digest is that of another image"};
+  if (is_local_image(image))
+    made.digest.clear();
+  co_return made;
+}
+
+task<result<image_pin>> container_runtime::pull_image(instance& x,
+                                                      std::string name) {
+  words command{"pull", "--quiet", "--", name};
+  auto pulled = co_await call(std::move(command), &x);
+  if (!pulled)
+    co_return pulled.error();
+  co_return co_await find_image(name, name);
+}
+
+task<result<image_pin>> container_runtime::provide_image(instance& x) {
+  const auto& what = x.what;
+  auto image = actors::full_image_name(what.image);
+  auto may_pull = !is_local_image(image) && what.pull_policy != "Never";
+  auto is_pinned = is_image_id(what.pin.id);
+  if (is_pinned) {
+    if (co_await find_image(what.pin.id, image))
+      co_return what.pin;
+    // --allow-image says nothing about a digest in another repository.
+    auto digest = actors::full_image_name(what.pin.digest);
+    if (may_pull && digest.starts_with(repository_of_image(image) + '@')) {
+      // A node with another kind of processor has it under another id.
+      if (auto found = co_await find_image(digest, image))
+        co_return found;
+      co_return co_await pull_image(x, digest);
+    }
+    x.news.output += "eventd: this node lacks the build " + what.pin.id
+                     + ", and no registry has it, so it runs its own " + image
+                     + '\n';
+  }
+  if (may_pull && what.pull_policy == "Always")
+    co_return co_await pull_image(x, image);
+  auto found = co_await find_image(image, image);
+  if (!found && !may_pull)
+    co_return failure{ec::not_found, "the image " + image
+                                       + " is not on this node, and "
+                                       + (is_local_image(image)
+                                            ? "no registry has such a name"
+                                            : "its imagePullPolicy is Never")
+                                       + ": " + found.error().detail};
+  auto refreshes = may_pull && what.refreshes_image && !is_pinned
+                   && what.pull_policy.empty() && image.find('@') == image.npos;
+  if (found && !refreshes)
+    co_return found;
+  auto pulled = co_await pull_image(x, image);
+  if (pulled || !found)
+    co_return pulled;
+  x.news.output += "eventd: cannot pull " + image
+                   + ", so this node runs the one that it has: "
+                   + pulled.error().detail + '\n';
+  co_return found;
+}
+
+} // namespace eventd::runtime
