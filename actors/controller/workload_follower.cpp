@@ -259,11 +259,11 @@ void workload_follower::warn(const resource_kind& kind,
     out.push_back("eventd does not start it: " + std::string{why});
   const auto& present = past.present();
   auto in_effect = present.members;
-  drop_new_probes(in_effect);
-  if (present.is_inherited && kind_of_revisions(kind)
-      && in_effect != present.members)
-    out.emplace_back("an earlier version of eventd stored this template, so "
-                     "its probes take full effect only at its next change");
+  drop_new_fields(in_effect);
+  if (present.is_inherited && in_effect != present.members)
+    out.emplace_back(
+      "an earlier version of eventd stored this template, so its probes and "
+      "modes take full effect only at its next change");
   if (&kind != &knative_service_kind)
     return;
   if (std::ranges::count(past.all, present.name, &revision::name) > 1)

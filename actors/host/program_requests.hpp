@@ -124,6 +124,8 @@ struct run_program {
   bool refreshes_image = false;
   /// The program is eventd's own for an EventTransform, and has no `command`.
   bool is_transform = false;
+  /// As in released versions, each process of a program has the whole limit.
+  bool limits_each_process = false;
 
   /// Whether it is ready only once `program_news::probe_problem` says so.
   bool awaits_probes() const { return probes.startup || probes.readiness; }

@@ -232,7 +232,7 @@ result<workload_spec> history::startable(const revision& x) const {
                    because{"RunsElsewhere"}};
   auto then = document_of(x);
   if (x.is_inherited)
-    drop_new_probes(ensure_object(then["spec"]));
+    drop_new_fields(ensure_object(then["spec"]));
   auto made = allowed_workload(kind, then, in.allowed);
   if (made && x.author != template_author::allowed)
     return lack_of_approval(kind, x);

@@ -8,6 +8,7 @@
 #include <cstdlib>
 
 #include <boost/json/serialize.hpp>
+#include <span>
 
 #include "actors/kind/warnings.hpp"
 #include "actors/text/quantity.hpp"
@@ -99,22 +100,25 @@ bool is_same_template(json::object x, json::object y) {
   return plain_form(std::move(x)) == plain_form(std::move(y));
 }
 
-void drop_new_probes(json::object& members) {
-  members.erase("livenessProbe");
-  members.erase("startupProbe");
+void drop_new_fields(json::object& members) {
   const auto* get = find_path(members, "readinessProbe.httpGet");
   auto has_get = get && get->is_object();
   std::string path{string_at(members, "readinessProbe.httpGet.path")};
-  members.erase("readinessProbe");
+  for (const auto* key : {"livenessProbe", "startupProbe", "readinessProbe",
+                          "defaultMode", "mode"})
+    members.erase(key);
   for (auto& x : members) {
     auto* list = x.value().if_array();
-    auto& inner = list && !list->empty() ? list->front() : x.value();
-    if (inner.is_object() && x.key() != "metadata")
-      drop_new_probes(inner.get_object());
+    for (auto& inner : list ? std::span{list->data(), list->size()}
+                            : std::span{&x.value(), 1})
+      if (inner.is_object() && x.key() != "metadata")
+        drop_new_fields(inner.get_object());
   }
-  if (has_get)
-    members["readinessProbe"].emplace_object()["httpGet"]
-      = json::object{{"path", path}, {"port", 0}};
+  if (!has_get)
+    return;
+  auto& probe = members["readinessProbe"].emplace_object();
+  probe["httpGet"].emplace_object()["path"] = path;
+  probe["timeoutSeconds"] = 5;
 }
 
 } // namespace eventd::actors

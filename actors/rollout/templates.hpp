@@ -23,7 +23,7 @@ bool is_marked_unapproved(const json::object& members);
 /// what kubectl spells in its own way.
 bool is_same_template(json::object x, json::object y);
 
-/// Leaves of the probes only what released versions have read.
-void drop_new_probes(json::object& members);
+/// Leaves of probes and volumes only what released versions have read.
+void drop_new_fields(json::object& members);
 
 } // namespace eventd::actors

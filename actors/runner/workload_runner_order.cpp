@@ -42,11 +42,11 @@ bool is_looked_up_anew(const resource_kind& kind, std::string_view image) {
 }
 
 /// The program gets nothing but its expressions.
-run_program transform_launch(const transform_spec& x, uint64_t memory_bytes) {
-  run_program made{{}, {"TRANSFORM_DIR=/transform"}, {}, memory_bytes};
+run_program transform_launch(const transform_spec& x,
+                             const program_spec& limits) {
+  run_program made{{}, {}, {}, limits.memory_bytes_max};
   made.is_transform = true;
   made.port = usual_port;
-  made.path_variables = {"TRANSFORM_DIR"};
   made.files.push_back({"/transform/expression", x.expression});
   if (!x.reply.empty())
     made.files.push_back({"/transform/reply", x.reply});
@@ -143,6 +143,8 @@ result<pool_order> workload_runner::revision_pool(child& x, const history& past,
     launch->refreshes_image
       = !of.is_inherited && is_looked_up_anew(*x.kind, launch->image);
   }
+  if (wanted.launch)
+    wanted.launch->limits_each_process = of.is_inherited;
   auto made = pool_for(*spec, std::move(wanted));
   made.is_proven = of.is_ready();
   made.trial_ms = trial_ms_of(past, of, *spec);
@@ -216,10 +218,12 @@ blueprint workload_runner::make_blueprint(child& x,
     if (sink)
       context.sink = *sink;
   }
-  auto launch = spec.transform       ? transform_launch(*spec.transform,
-                                                        spec.program.memory_bytes_max)
-                : is_source && !sink ? sink.error()
-                                     : make_launch(spec, context);
+  auto launch = spec.transform ? transform_launch(*spec.transform, spec.program)
+                               : make_launch(spec, context);
+  if (is_source && !sink)
+    launch = sink.error();
+  if (launch)
+    launch->limits_each_process = is_source;
   auto needs_port = spec.shape == workload_shape::on_demand;
   if (launch && x.kind == &deployment_kind)
     needs_port = choose_port(x, spec, *launch);

@@ -134,14 +134,11 @@ table_row object_table::put(const std::string& key,
   table_row row;
   row.deleting = is_deleting(*parsed);
   const auto& ready = ready_in(object_at(*parsed, "status"));
-  // The Pod of a job that has ended is never ready again, and needs no help.
+  // A job that has ended needs no help, and a Service speaks for its Revisions.
   row.not_ready = !ready.empty() && string_at(ready, "status") != "True"
                   && string_at(ready, "reason") != "PodCompleted"
-                  && string_at(ready, "reason") != "PodFailed";
-  // A Service speaks for its Revisions, its Route and its Configuration.
-  if (const auto* its = kind_of_key(key);
-      its && its->is_derived && its->name != "Pod")
-    row.not_ready = false;
+                  && string_at(ready, "reason") != "PodFailed"
+                  && !(x->kind && x->kind->is_derived && x->kind->group != "");
   row.log = log_of(*x, *parsed);
   row.object = x;
   auto targets = targets_of(x->kind, *parsed);

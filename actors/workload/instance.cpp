@@ -3,7 +3,6 @@
 
 #include "actors/workload/instance.hpp"
 
-#include <sysexits.h>
 #include <utility>
 
 #include "storage/model/backoff.hpp"
@@ -25,6 +24,9 @@ constexpr int64_t settle_again_ms = 10'000;
 
 /// After so long, the Pod says that its port is not open.
 constexpr int64_t slow_port_ms = 5'000;
+
+/// The exit code of an EventTransform whose expression does not parse.
+constexpr int32_t bad_expression_code = 65;
 
 constexpr size_t last_line_bytes_max = 200;
 
@@ -115,7 +117,7 @@ void instance::crash(const program_news& news, const std::string& last_line,
   pod.reason = "CrashLoopBackOff";
   pod.message = "the program has ended: " + news.end.value_or("")
                 + (last_line.empty() ? "" : "; " + last_line);
-  if (from->launch->is_transform && news.exit_code == EX_DATAERR) {
+  if (from->launch->is_transform && news.exit_code == bad_expression_code) {
     pod.reason = "InvalidExpression";
     pod.message = last_line;
   }

@@ -281,12 +281,15 @@ void instance_pool::expire(moment now) {
   else if (order_.shape == workload_shape::constant && order_.scale.min == 0)
     why = {ec::unreachable, order_.title + " has 0 replicas"};
   auto is_hopeless = why == ec::unreachable;
+  auto may_recover
+    = culprit
+      && (order_.has_standby || culprit->pod.reason == "ReadinessProbeFailed");
   if (is_hopeless)
     why.reason = workload_is_broken;
   if (is_ending_ || is_hopeless || waiting_.front().end_ms <= now.ms)
     std::erase_if(waiting_, [&](const request& x) {
       if (!is_ending_ && now.ms < x.end_ms
-          && (x.is_patient || !is_hopeless || (culprit && order_.has_standby)))
+          && (x.is_patient || !is_hopeless || may_recover))
         return false;
       steps_.answers.push_back({x.id, why});
       return true;

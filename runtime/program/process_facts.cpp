@@ -125,8 +125,12 @@ std::string start_of_process(pid_t process) {
 
 } // namespace
 
-bool uses_more_memory(const std::vector<pid_t>& roots, uint64_t bytes_max) {
+bool uses_more_memory(const std::vector<pid_t>& roots, uint64_t bytes_max,
+                      bool each_alone) {
   auto all = with_descendants(roots);
+  if (each_alone)
+    return std::ranges::any_of(
+      all, [&](pid_t x) { return touched_bytes(x) > bytes_max; });
   uint64_t sum = 0;
   for (auto x : all)
     sum += touched_bytes(x);

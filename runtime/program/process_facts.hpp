@@ -16,7 +16,9 @@ namespace eventd::runtime {
 
 /// Whether these processes and their descendants together use more memory. It
 /// counts the pages that they have touched, but not those of files.
-bool uses_more_memory(const std::vector<pid_t>& roots, uint64_t bytes_max);
+/// @param each_alone whether one of them does instead
+bool uses_more_memory(const std::vector<pid_t>& roots, uint64_t bytes_max,
+                      bool each_alone = false);
 
 /// Whether a connection to this port of 127.0.0.1 would reach one of these
 /// processes or their descendants, and could reach no other.

@@ -13,6 +13,7 @@
 
 #include "runtime/config/systemd.hpp"
 #include "runtime/program/instance_files.hpp"
+#include "runtime/transform/script.hpp"
 
 namespace eventd::runtime {
 
@@ -22,6 +23,8 @@ result<std::string> find_program(const actors::run_program& x,
                                  std::span<const std::string> folders) {
   if (x.command.empty())
     return failure{ec::invalid_request, "there is no command"};
+  if (x.is_transform)
+    return x.command.front();
   auto path = find_below(x.command.front(), folders);
   if (!path && path.error() == ec::invalid_request && !folders.empty())
     return failure{ec::invalid_request,
@@ -57,6 +60,17 @@ void set_own_variable(actors::run_program& x, std::string_view name,
   std::erase_if(x.environment,
                 [&](const auto& each) { return each.starts_with(begin); });
   x.environment.insert(x.environment.begin(), begin + value);
+}
+
+void add_transform_program(actors::run_program& x,
+                           const source_config& allowed) {
+  x.files.push_back({"/transform/main.cjs", std::string{transform_script()}});
+  set_own_variable(x, "TRANSFORM_DIR", "/transform");
+  x.path_variables = {"TRANSFORM_DIR"};
+  x.command = {allowed.transform_runtime};
+  if (sandbox::of_this_process().forbids_jit)
+    x.command.emplace_back("--jitless");
+  x.arguments = {"$(TRANSFORM_DIR)/main.cjs"};
 }
 
 result<started_program> launch_program(instance& x,

@@ -18,6 +18,10 @@ namespace eventd::runtime {
 void set_own_variable(actors::run_program& x, std::string_view name,
                       const std::string& value);
 
+/// Adds the script of an EventTransform to the files, and makes Node run it.
+void add_transform_program(actors::run_program& x,
+                           const source_config& allowed);
+
 /// Checks that the program may run, fills in its port and the place of its
 /// files, and starts it. Blocking: for milliseconds.
 /// @param folders the `--program-dir`s

@@ -315,6 +315,8 @@ result<void> program_runs::assign_ports(instance& x) {
 }
 
 task<result<void>> program_runs::start_process(instance& x) {
+  if (x.what.is_transform)
+    add_transform_program(x.what, allowed_);
   for (auto& file : x.what.files) {
     if (auto fits = check_file_path(file.path); !fits)
       co_return fits;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <csignal>
 #include <ctime>
+#include <tuple>
 #include <utility>
 
 #include "runtime/program/process_facts.hpp"
@@ -51,15 +52,16 @@ task<> limit_processes(std::vector<std::shared_ptr<instance>> all,
 task<wakeup::clock::time_point>
 limit_memory(std::vector<std::shared_ptr<instance>> all, slow_work& work) {
   std::erase_if(all, [](const auto& x) { return !is_running_program(x); });
-  std::vector<std::pair<std::vector<pid_t>, uint64_t>> limits;
+  std::vector<std::tuple<std::vector<pid_t>, uint64_t, bool>> limits;
   limits.reserve(all.size());
   for (const auto& x : all)
-    limits.emplace_back(x->processes(), x->what.memory_bytes_max);
+    limits.emplace_back(x->processes(), x->what.memory_bytes_max,
+                        x->what.limits_each_process);
   auto look = [limits = std::move(limits)] {
     auto begin = time_of_this_thread();
     std::vector<size_t> over;
     for (size_t i = 0; i < limits.size(); ++i)
-      if (uses_more_memory(limits[i].first, limits[i].second))
+      if (std::apply(uses_more_memory, limits[i]))
         over.push_back(i);
     return std::pair{over, time_of_this_thread() - begin};
   };

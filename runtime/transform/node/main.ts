@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // The program of one EventTransform. The folder $TRANSFORM_DIR has the file `expression`, and
-// maybe `reply`. If one does not parse, the program says why in one line, and exits with 1.
+// maybe `reply`. If one does not parse, the program says why in one line, and exits with 65.
 //
 // It listens on 127.0.0.1:$PORT. `POST /` and `POST /reply` take a structured CloudEvent.
 // They answer 200 with the new event, 422 with a sentence, or 503 if no worker can be started.
@@ -41,7 +41,7 @@ async function serve() {
   const problem = await startFirstWorker();
   if (problem) {
     console.error(problem);
-    process.exit(1);
+    process.exit(problem.startsWith('spec.') ? 65 : 1);
   }
   Object.assign(createServer(handle), { keepAliveTimeout: 0, headersTimeout: 0, requestTimeout: 0 })
     .listen({ host: '127.0.0.1', port: Number(process.env.PORT), backlog: 4096 });

@@ -34,10 +34,11 @@ TEST_CASE("an inherited template keeps only the path of its readiness probe",
           "[rollout]") {
   auto x = tests::document(tests::template_with(R"("livenessProbe": {},
     "readinessProbe": {"httpGet": {"path": "/a", "port": 9}})"));
-  drop_new_probes(x);
+  drop_new_fields(x);
   CHECK(x
         == tests::document(tests::template_with(
-          R"("readinessProbe": {"httpGet": {"path": "/a", "port": 0}})")));
+          R"("readinessProbe": {"httpGet": {"path": "/a"},
+       "timeoutSeconds": 5})")));
 }
 
 } // namespace eventd::actors

@@ -50,7 +50,7 @@ test('an expression that does not parse ends the program with one short line', a
     [{ expression: '$', reply: `1 "${'ä\n'.repeat(500)}"` }, /^spec.reply.jsonata.expression: line .*…\n$/],
   ]) {
     const child = run(t, files, await freePort());
-    const [said] = has(await inTime(Promise.all([text(child.stderr), once(child, 'exit')]), 'the end'), [line, [1, null]]);
+    const [said] = has(await inTime(Promise.all([text(child.stderr), once(child, 'exit')]), 'the end'), [line, [65, null]]);
     assert.ok(Buffer.byteLength(said) < 190);
   }
 });
