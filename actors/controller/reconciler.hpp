@@ -165,6 +165,9 @@ private:
   std::set<std::string>
     after_upgrade_;                ///< To be completed once no node is older.
   std::set<std::string> creating_; ///< New objects that are being written.
+  /// `kn` waits for a change of its Service, even if the verdict was there at
+  /// once. So a changed Service is written once more, at this tick.
+  std::map<std::string, uint64_t> echoes_;
   event_recorder events_;
   workload_follower workloads_{core_};
   size_t completing_ = 0;        ///< At most `limits::reconciles_inflight_max`.

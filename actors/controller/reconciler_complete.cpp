@@ -12,6 +12,7 @@
 #include "actors/controller/type_discovery.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/eventing/eventing.hpp"
+#include "actors/kind/service_address.hpp"
 #include "actors/kind/status.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/registry/registry.hpp"
@@ -55,6 +56,7 @@ void reconciler::changed(const stored_object& x, const table_row& before) {
   workloads_.changed(x, before);
   if (!core_.table.find(x.key)) {
     starting.erase(x.key);
+    echoes_.erase(x.key);
     retry_.erase(x.key);
     if (!is_busy(x.key))
       work_.erase(x.key);
@@ -110,6 +112,9 @@ void reconciler::tick() {
   for (auto& [key, left] : starting)
     if (left > 0 && --left == 0)
       mark(key); // From now on, its status says that it is starting.
+  for (const auto& [key, due] : echoes_)
+    if (due == ticks)
+      mark(key);
   auto hurries
     = std::ranges::any_of(starting, [](const auto& x) { return x.second > 0; });
   if (slow || hurries)
@@ -236,7 +241,13 @@ void reconciler::settle(const std::string& key, next_step then) {
   }
   const auto& kind = *row->object->kind;
   auto status = status_now(kind, *document);
-  if (status.empty() || object_at(*document, "status") == status) {
+  auto echo = echoes_.find(key);
+  auto is_due = echo != echoes_.end() && echo->second <= ticks;
+  if (is_due)
+    echoes_.erase(echo);
+  auto repeats = is_due && own_url(*document, core_.wiring.services).empty();
+  if (status.empty()
+      || (object_at(*document, "status") == status && !repeats)) {
     then();
     return;
   }

@@ -17,11 +17,15 @@ namespace eventd::actors {
 
 namespace {
 
-bool selects_labels(const json::object& selector, const json::object& labels) {
-  return !selector.empty() && std::ranges::all_of(selector, [&](const auto& x) {
-    const auto* value = labels.if_contains(x.key());
-    return value && *value == x.value();
-  });
+bool selects_labels(const json::object& selector,
+                    std::span<const json::object> templates) {
+  auto fits = [&](const json::object& labels) {
+    return std::ranges::all_of(selector, [&](const auto& x) {
+      const auto* value = labels.if_contains(x.key());
+      return value && *value == x.value();
+    });
+  };
+  return !selector.empty() && std::ranges::any_of(templates, fits);
 }
 
 std::vector<pod_state> pods_of_workload(const object_table& table,
@@ -85,9 +89,15 @@ void workload_follower::read(const stored_object& x) {
     selectors_[x.key] = object_at(*document, "spec.selector");
     return;
   }
-  auto spec = running_spec({*x.kind, *document, core_.histories()});
-  deployments_[x.key] = {object_at(*document, "spec.template.metadata.labels"),
-                         spec ? "" : spec.error().detail};
+  history past{*x.kind, *document, core_.histories()};
+  auto spec = running_spec(past);
+  auto labels_of = [](const revision* y) {
+    return y ? object_at(y->members, "template.metadata.labels")
+             : json::object{};
+  };
+  deployments_[x.key]
+    = {{labels_of(&past.present()), labels_of(past.latest_ready())},
+       spec ? "" : spec.error().detail};
 }
 
 void workload_follower::changed(const stored_object& x,

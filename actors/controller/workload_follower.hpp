@@ -3,6 +3,7 @@
 
 #pragma once
 
+#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -53,7 +54,8 @@ public:
 private:
   /// What a Service has to know of a Deployment.
   struct target {
-    json::object labels;
+    /// Of the present template, and of the last ready one.
+    std::array<json::object, 2> labels;
     std::string problem; ///< Why eventd does not start it, or empty.
 
     friend bool operator==(const target&, const target&) = default;

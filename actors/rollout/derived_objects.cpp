@@ -62,13 +62,17 @@ public:
     labels["serving.knative.dev/configuration"] = name_;
     labels["serving.knative.dev/configurationGeneration"]
       = std::to_string(x.number);
-    labels["serving.knative.dev/routingState"] = is_routed(x.number) ? "active"
-                                                 : past_.is_in_use(x)
-                                                   ? "pending"
-                                                   : "reserve";
+    const auto* unrouted
+      = !x.is_ready() && past_.is_in_use(x) ? "pending" : "reserve";
+    labels["serving.knative.dev/routingState"]
+      = is_routed(x.number) ? "active" : unrouted;
+    // `kn revision list` crashes if one with traffic has no annotation.
+    auto notes = texts_in(object_at(given, "metadata.annotations"));
+    if (past_.is_in_use(x))
+      notes["serving.knative.dev/routes"] = name_;
     auto old = stored(revision_kind, x.name);
-    auto& out = begin(revision_kind, x.name, old, std::move(labels),
-                      texts_in(object_at(given, "metadata.annotations")));
+    auto& out
+      = begin(revision_kind, x.name, old, std::move(labels), std::move(notes));
     out["spec"] = object_at(given, "spec");
     out["status"] = revision_status(x, old);
   }
@@ -86,6 +90,9 @@ public:
       auto old = stored(kind, name_);
       auto& out = begin(kind, name_, old, labels, {});
       out["status"] = status_of(frame(kind, old), std::move(shown), {});
+      auto generation = number_at(owner_, "metadata.generation");
+      out["metadata"].get_object()["generation"] = generation;
+      out["status"].get_object()["observedGeneration"] = generation;
       return out["spec"].emplace_object();
     };
     add(configuration_kind,
@@ -126,8 +133,9 @@ private:
       spec.erase("container");
       spec["containers"].emplace_array().push_back(std::move(container));
     }
-    ensure_object(spec["containers"].get_array()[0])
-      .emplace("name", "user-container");
+    auto& first = ensure_object(spec["containers"].get_array()[0]);
+    if (string_at(first, "name").empty())
+      first["name"] = "user-container";
     spec.emplace("containerConcurrency", 0);
     spec.emplace("timeoutSeconds", workload_spec{}.timeout_ms / 1'000);
     return given;
@@ -222,7 +230,7 @@ std::map<std::string, json::object> derived_objects(const workload_facts& facts,
   for (const auto& x : facts.past.all)
     if (is_service)
       deriver.add_revision(x);
-    else
+    else if (facts.past.is_shown(x))
       deriver.add_replica_set(x);
   if (is_service && !facts.past.runs_elsewhere() && !deriver.made.empty())
     deriver.add_route_and_configuration();

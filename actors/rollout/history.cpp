@@ -20,9 +20,9 @@ namespace eventd::actors {
 
 namespace {
 
-/// The notes keep no larger template, because it would take the room of the
-/// next one.
-constexpr size_t ready_template_bytes_max = size_t{256} << 10;
+/// The notes keep no more bytes of templates, because these would take the room
+/// of the next one.
+constexpr size_t noted_bytes_max = size_t{256} << 10;
 
 /// Each change reads all templates of a workload. Older ones that are not in
 /// use are forgotten.
@@ -41,7 +41,7 @@ revision revision_in(const json::object& x) {
           static_cast<template_author>(author % author_words.size()),
           is_true_at(x, "inherited"),
           static_cast<int64_t>(number_at(x, "readyAt")),
-          is_true_at(x, "withdrawn"),
+          number_at(x, "withdrawals"),
           text("reason"),
           text("message"),
           {text("imageId"), text("imageDigest")}};
@@ -62,7 +62,7 @@ json::object notes_of_revision(const revision& x) {
      {"author", author_words.at(static_cast<size_t>(x.author))},
      {"inherited", x.is_inherited},
      {"readyAt", x.ready_ms},
-     {"withdrawn", x.was_withdrawn},
+     {"withdrawals", x.withdrawals},
      {"reason", x.reason},
      {"message", x.message},
      {"imageId", x.pin.id},
@@ -136,6 +136,8 @@ void history::read_templates() {
   };
   take(number_at(document, "status.eventd.readyRevision"),
        string_at(document, "status.eventd.readyTemplate"));
+  for (const auto* x : objects_at(document, "status.eventd.revisions"))
+    take(number_at(*x, "revision"), string_at(*x, "template"));
   const auto* shown = kind_of_revisions(kind);
   for (const auto& key : in.table.owned_by(string_at(document, "metadata.uid")))
     if (const auto* row = in.table.find_live(key);
@@ -194,7 +196,7 @@ const revision* history::find(std::string_view name) const {
     if (x.name == name
         || (!name.empty()
             && string_at(x.members, "template.metadata.name") == name))
-      found = &x;
+      found = found && x.is_withdrawn() ? found : &x;
   return found;
 }
 
@@ -204,6 +206,14 @@ const revision* history::latest_ready(const revision* before) const {
     if (x.is_ready() && (!before || x.serial < before->serial))
       found = &x;
   return found;
+}
+
+const revision* history::standby() const {
+  return kind_of_revisions(kind) ? latest_ready(latest_ready()) : nullptr;
+}
+
+bool history::is_shown(const revision& x) const {
+  return history_limit_of(document) > 0 || is_in_use(x);
 }
 
 bool history::is_in_use(const revision& x) const {
@@ -246,7 +256,9 @@ void history::add(json::object members, template_author author) {
   // As in Kubernetes, a Deployment returns to a template that it has had. That
   // keeps its image and its author.
   auto known = std::ranges::find_if(all, [&](const revision& x) {
-    return &kind == &deployment_kind && is_same_template(x.members, members);
+    return (&kind == &deployment_kind
+            || (&kind == &knative_service_kind && &x == &present()))
+           && is_same_template(x.members, members);
   });
   if (known == all.end()) {
     all.push_back({next, next, author, false});
@@ -254,6 +266,7 @@ void history::add(json::object members, template_author author) {
     if (&*known != latest_ready())
       known->ready_ms = 0;
     known->serial = next;
+    known->withdrawals = 0;
     known->reason.clear();
     known->message.clear();
     std::rotate(known, known + 1, all.end());
@@ -267,8 +280,8 @@ void history::add(json::object members, template_author author) {
 void history::prune() {
   auto room = history_limit_of(document);
   // The one to fall back on must outlast any number of failed ones.
-  const auto* spare = room > 0 ? latest_ready(latest_ready()) : nullptr;
-  room -= spare && !is_in_use(*spare) ? 1 : 0;
+  const auto* spare = standby();
+  room -= room > 0 && spare && !is_in_use(*spare) ? 1 : 0;
   size_t count = 0;
   size_t bytes = 0;
   std::vector<uint64_t> dropped;
@@ -292,15 +305,26 @@ json::object history::notes() const {
     {{"revision", present().number},
      {"author", author_words.at(static_cast<size_t>(present().author))},
      {"readyRevision", ready ? ready->number : 0}});
-  // As a text, it cannot make the object too deep to be read.
-  if (ready && ready != &present() && !ready->is_stored)
-    if (auto text = json::serialize(ready->members);
-        text.size() <= ready_template_bytes_max)
-      made["readyTemplate"] = text;
-  auto& list = made["revisions"].emplace_array();
-  for (const auto& x : all)
-    if (x.is_stored || &x == ready || &x == &present())
-      list.push_back(notes_of_revision(x));
+  json::array list;
+  auto room = noted_bytes_max;
+  for (auto i = all.size(); i-- > 0;) {
+    const auto& x = all[i];
+    auto entry = notes_of_revision(x);
+    auto is_kept = x.is_stored || &x == &present();
+    // Its object may be missing, or be about to show another revision.
+    if (&x != &present() && (&x == standby() || is_in_use(x))
+        && (!x.is_stored || !is_shown(x)
+            || std::ranges::count(all, x.name, &revision::name) > 1))
+      // As a text, it cannot make the object too deep to be read.
+      if (auto text = json::serialize(x.members); text.size() <= room) {
+        room -= text.size();
+        (&x == ready ? made["readyTemplate"] : entry["template"]) = text;
+        is_kept = true;
+      }
+    if (is_kept)
+      list.insert(list.begin(), std::move(entry));
+  }
+  made["revisions"] = std::move(list);
   if (&kind != &knative_service_kind)
     return made;
   auto& table = made["traffic"].emplace_array();

@@ -30,9 +30,9 @@ struct revision {
   template_author author = template_author::unknown;
   /// An earlier release has stored it, so it runs as it did then.
   bool is_inherited = true;
-  int64_t ready_ms = 0;       ///< When it has proved itself, if it has.
-  bool was_withdrawn = false; ///< It has proved itself, and then failed.
-  std::string reason = {};    ///< Why it has failed to prove itself.
+  int64_t ready_ms = 0;     ///< When it has proved itself, if it has.
+  uint64_t withdrawals = 0; ///< How often it has failed after that.
+  std::string reason = {};  ///< Why it has failed to prove itself.
   std::string message = {};
   image_pin pin = {};
 
@@ -42,6 +42,7 @@ struct revision {
   bool is_stored = false;    ///< That object exists.
 
   bool is_ready() const { return ready_ms != 0; }
+  bool is_withdrawn() const { return withdrawals > 0 && !is_ready(); }
 };
 
 /// What a history is read from, beside its workload.
@@ -67,6 +68,12 @@ public:
   const revision* find(uint64_t number) const;
   const revision* find(std::string_view name) const;
   const revision* latest_ready(const revision* before = nullptr) const;
+
+  /// Returns the one that comes back if the latest ready one fails.
+  const revision* standby() const;
+
+  /// Whether it gets a ReplicaSet. The standby is kept even if it gets none.
+  bool is_shown(const revision& x) const;
 
   /// Whether it is the present or the latest ready one, or traffic names it.
   bool is_in_use(const revision& x) const;

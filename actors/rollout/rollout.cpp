@@ -4,6 +4,7 @@
 #include "actors/rollout/rollout.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "actors/kind/workloads/workloads.hpp"
 
@@ -11,8 +12,10 @@ namespace eventd::actors {
 
 namespace {
 
-/// The trial of a revision that has passed one before, and then failed.
-constexpr int64_t second_trial_ms = 60'000;
+/// By its withdrawals. One that dies only of requests passes any trial, so
+/// these grow fast.
+constexpr std::array<int64_t, 4> later_trials_ms{0, 60'000, 3'600'000,
+                                                 86'400'000};
 
 /// Whether the present revision is ready without an instance. That of a Service
 /// must prove itself in any case if it would replace another.
@@ -22,23 +25,41 @@ bool needs_no_proof(const history& past) {
          && (spec->shape != workload_shape::on_demand || !past.latest_ready());
 }
 
+/// It goes back only one step: if two revisions fail, the cause is elsewhere.
+bool may_go_back(const history& past, const revision& from) {
+  const auto* to = past.standby();
+  return to && past.startable(*to)
+         && std::ranges::none_of(past.all, [&](const revision& x) {
+              return x.serial > from.serial && x.is_withdrawn();
+            });
+}
+
 void judge_revision(const history& past, revision& x, const pod_summary& pods,
                     int64_t now_ms) {
+  // An older node runs only the ready revision, whatever the traffic names.
+  auto is_held
+    = !x.is_stored
+      && std::ranges::any_of(targets_of(past.document), [&](const auto& y) {
+           const auto* named = y.percent > 0 && !y.revision.empty()
+                                 ? past.find(y.revision)
+                                 : nullptr;
+           return named && named != &x && !named->is_stored;
+         });
   if (!x.is_ready()) {
-    if (pods.has_passed || (&x == &past.present() && needs_no_proof(past)))
+    if (is_held)
+      return;
+    if (pods.passed > 0 || (&x == &past.present() && needs_no_proof(past)))
       x.ready_ms = std::max<int64_t>(now_ms, 1);
-  } else if (pods.has_failed && !pods.has_passed
+  } else if (pods.has_failed && pods.passed == 0
              && now_ms < x.ready_ms + probation_ms) {
-    const auto* before = past.latest_ready(&x);
-    if (&x == past.latest_ready() && before && past.startable(*before)) {
+    if (&x == past.latest_ready() && may_go_back(past, x)) {
       x.ready_ms = 0;
-      x.was_withdrawn = true;
+      ++x.withdrawals;
       x.reason = "CrashLoopBackOff";
       x.message = "it has failed soon after it was ready";
     }
   }
   if (x.is_ready()) {
-    x.was_withdrawn = false;
     x.reason.clear();
     x.message.clear();
   } else if (pods.failing) {
@@ -57,7 +78,7 @@ pod_summary summary_of(const revision& x, std::span<const pod_state> pods) {
       continue;
     ++made.all;
     made.ready += (x.is_ready() ? pod.is_ready : pod.has_passed()) ? 1 : 0;
-    made.has_passed = made.has_passed || pod.has_passed();
+    made.passed += pod.has_passed() ? 1 : 0;
     made.has_failed = made.has_failed || pod.trial == trial_state::failed;
     if (pod.reason == "Unhealthy")
       made.late = &pod;
@@ -71,7 +92,8 @@ int64_t trial_ms_of(const history& past, const revision& x,
                     const workload_spec& spec) {
   if (x.is_ready() || !past.latest_ready())
     return 0;
-  return std::max(spec.trial_ms, x.was_withdrawn ? second_trial_ms : 0);
+  return std::max(spec.trial_ms, later_trials_ms.at(std::min<size_t>(
+                                   x.withdrawals, later_trials_ms.size() - 1)));
 }
 
 std::optional<traffic_move> move_with(const history& past,
@@ -117,7 +139,9 @@ void advance(history& past, std::span<const pod_state> pods, int64_t now_ms) {
     judge_revision(past, x, summary_of(x, pods), now_ms);
   }
   auto has_passed = [&](uint64_t number) {
-    return summary_of(*past.find(number), pods).has_passed;
+    const auto& x = *past.find(number);
+    auto spec = past.startable(x);
+    return spec && summary_of(x, pods).passed >= std::max(spec->scale.min, 1U);
   };
   if (&past.kind == &knative_service_kind)
     if (auto move = move_with(past, past.latest_ready());

@@ -19,8 +19,8 @@ inline constexpr int64_t probation_ms = 600'000;
 /// What the Pods of one revision add up to. Those that stop do not count.
 struct pod_summary {
   uint32_t all = 0;
-  uint32_t ready = 0; ///< Without those on trial, until the revision is ready.
-  bool has_passed = false; ///< One is ready, and has passed its trial.
+  uint32_t ready = 0;  ///< Without those on trial, until the revision is ready.
+  uint32_t passed = 0; ///< They are ready, and have passed their trial.
   bool has_failed = false; ///< One has failed its trial.
   const pod_state* failing = nullptr;
   const pod_state* late = nullptr; ///< Its port is not open yet.

@@ -40,7 +40,7 @@ json::value plain_amount(const json::value& x) {
 bool is_filler(std::string_view key, const json::value& x) {
   constexpr auto zero_by_default = std::to_array<std::string_view>(
     {"readOnly", "stdin", "stdinOnce", "tty", "hostNetwork", "hostPID",
-     "hostIPC", "hostPort", "initialDelaySeconds", "port"});
+     "hostIPC", "hostPort", "initialDelaySeconds", "periodSeconds", "port"});
   return says_nothing(x)
          || ((x == false || x == 0)
              && std::ranges::count(zero_by_default, key) > 0);

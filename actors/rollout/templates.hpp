@@ -19,8 +19,8 @@ inline constexpr std::string_view unapproved_key = "eventd.dev/not-approved";
 
 bool is_marked_unapproved(const json::object& members);
 
-/// Whether two templates of a Deployment differ only in that annotation, and in
-/// what kubectl spells in its own way.
+/// Whether two templates differ only in that annotation, and in what kubectl
+/// and kn spell in their own way.
 bool is_same_template(json::object x, json::object y);
 
 /// Leaves of probes and volumes only what released versions have read.

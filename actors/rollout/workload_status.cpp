@@ -118,10 +118,18 @@ condition condition_of(const workload_facts& facts, const revision& x,
   if (pods.failing && pods.ready == 0)
     return {type, condition_status::no, pods.failing->reason,
             words_of_pod(*pods.failing)};
+  if (x.is_ready() && pods.has_failed && pods.passed == 0)
+    return {type, condition_status::unknown, "Recovering",
+            "its Pod has failed, and has not stayed ready for long since"};
   if (x.is_ready())
     return {type, condition_status::yes};
   if (!x.reason.empty())
-    return {type, condition_status::no, x.reason, x.message};
+    return {type, condition_status::no, x.reason,
+            x.message
+              + (x.is_withdrawn()
+                   ? "; eventd has gone back to the revision before"
+                   : "")
+              + (pods.all > 0 ? "; a new process is on trial" : "")};
   if (!facts.past.is_in_use(x))
     return {type, condition_status::unknown, "Superseded",
             "the template was changed before it was ready"};
@@ -155,7 +163,7 @@ condition routes_ready(const workload_facts& facts) {
       !move || move->to != past.traffic)
     return {type, condition_status::unknown, "TrafficNotMigrated",
             "the traffic moves once each revision that gets more of it has a "
-            "ready Pod"};
+            "ready Pod, or as many as its min-scale"};
   return {type, condition_status::yes};
 }
 

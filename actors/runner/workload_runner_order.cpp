@@ -111,7 +111,9 @@ workload_runner::make_order(child& x, const json::object& document) {
     made.pools[0] = std::move(*pool);
   }
   for (auto& [number, pool] : made.pools) {
-    pool.title = made.title;
+    pool.title = made.pools.size() == 1 ? made.title
+                                        : "Revision " + x.namespace_name + '/'
+                                            + past.find(number)->name;
     made.shape = pool.shape;
   }
   if (x.kind == &event_transform_kind)
@@ -195,7 +197,9 @@ transform_order workload_runner::relay_order(child& x, const history& past) {
     made.sink = resolve(*to, core.finder(past.document));
     made.ca = std::make_shared<const std::string>(to->ca_certs);
   }
-  made.discards_reply = is_true_at(past.document, "spec.reply.discard");
+  const auto* ready = past.latest_ready();
+  made.discards_reply
+    = is_true_at((ready ? *ready : past.present()).members, "reply.discard");
   // An instance without such an expression returns the reply as it is.
   made.changes_reply = std::ranges::any_of(past.all, [](const revision& y) {
     return find_path(y.members, "reply.jsonata") != nullptr;

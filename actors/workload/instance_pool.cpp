@@ -162,8 +162,9 @@ int64_t instance_pool::trial_ms_of(const instance& x) const {
 }
 
 bool instance_pool::has_passed() const {
-  return std::ranges::any_of(instances_, &pod_state::has_passed,
-                             &instance::pod);
+  return std::ranges::count_if(instances_, &pod_state::has_passed,
+                               &instance::pod)
+         >= std::max(order_.scale.min, 1U);
 }
 
 void instance_pool::decide(moment now) {

@@ -138,7 +138,8 @@ public:
 
   bool is_empty() const { return instances_.empty() && waiting_.empty(); }
 
-  /// Whether an instance is ready, and has passed its trial.
+  /// Whether its least number of instances, and at least one, have passed their
+  /// trial.
   bool has_passed() const;
 
   /// Returns an instance that says why, if none can take requests soon.

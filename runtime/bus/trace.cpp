@@ -224,7 +224,7 @@ private:
       add_attempts(made, answer->events[0], shown);
     boost::json::array transforms;
     auto way = way_of(x.spec.namespace_name, *answer, transforms);
-    if (!transforms.empty())
+    if (!transforms.empty() && answer->state != event_state::filtered)
       made["transforms"] = std::move(transforms);
     boost::json::array next;
     if (!way.log.empty())

@@ -8,7 +8,7 @@ import jsonata from 'jsonata';
 import { parseExactly } from './integers';
 import type { Answer } from './messages';
 
-declare const window: object;
+declare const window: { atob(x: string): string };
 
 /** eventd wraps plain JSON in an event of this type. */
 const plainType = 'dev.eventd.transform.plain';
@@ -98,12 +98,27 @@ function eventOf(result: unknown, restore: (json: string) => string) {
   return restore(JSON.stringify(event, onlyJson));
 }
 
+/** Data without a content type, as from Kafka, is often JSON. */
+function parseEvent(text: string) {
+  const parsed = parseExactly(text);
+  const { data_base64: encoded, datacontenttype } = parsed.value;
+  if (!encoded || datacontenttype)
+    return parsed;
+  try {
+    const { value, restore } = parseExactly(decodeURIComponent(escape(window.atob(encoded))));
+    delete parsed.value.data_base64;
+    return { value: { ...parsed.value, data: value }, restore };
+  } catch {
+    return parsed;
+  }
+}
+
 async function transform(isReply: boolean, text: string): Promise<Answer> {
   const own = compiled.get(isReply);
   if (!own)
     return { status: 200, text };
   try {
-    const { value: event, restore } = parseExactly(text);
+    const { value: event, restore } = parseEvent(text);
     return { status: 200, text: eventOf(await own.expression.evaluate(event.type === plainType ? event.data : event), restore) };
   } catch (why) {
     return { status: 422, text: explain(isReply, own.source, why) };

@@ -64,8 +64,6 @@ struct rollout_bench {
     auto before = past();
     advance(before, pods, now_ms);
     objects = derived_objects({before, pods}, now_ms);
-    for (const auto& key : table.owned_by("u"))
-      table.remove(key, ++version);
     for (const auto& [key, x] : objects)
       table.put(key, std::make_shared<std::string>(json::serialize(x)),
                 ++version);
@@ -76,6 +74,9 @@ struct rollout_bench {
                     ? deployment_status(in, {after, pods})
                     : knative_service_status(in, {after, pods});
     stored["status"] = status;
+    for (const auto& key : table.owned_by("u"))
+      if (!objects.contains(key))
+        table.remove(key, ++version);
     const auto& found = stored_condition(status, type);
     return std::string{string_at(found, "status")} + ' '
            + std::string{string_at(found, "reason")};

@@ -72,4 +72,36 @@ TEST_CASE_METHOD(rollout_bench,
   CHECK(past().present().pin.id.empty());
 }
 
+TEST_CASE_METHOD(rollout_bench, "traffic waits for the min-scale of a revision",
+                 "[rollout]") {
+  write_and_prove("/opt/a");
+  write_template(tests::document(
+    tests::template_with(R"("command": ["/opt/b"])", "",
+                         R"("autoscaling.knative.dev/min-scale": "2")")));
+  CHECK(settle({pod_of_revision(2)}) == "Unknown TrafficNotMigrated");
+  CHECK(settle({pod_of_revision(2), pod_of_revision(2)}) == "True ");
+}
+
+TEST_CASE("it goes back one step, also without an object for that",
+          "[rollout]") {
+  for (const auto* kind : {&knative_service_kind, &deployment_kind}) {
+    rollout_bench bench;
+    bench.kind = kind;
+    for (uint64_t number : {1, 2, 3}) {
+      auto pod = tests::document(tests::template_with(
+        R"("command": ["/opt/)" + std::to_string(number) + "\"]"));
+      pod["metadata"].get_object()["name"] = "shop-always";
+      bench.write_template(pod);
+      if (kind == &deployment_kind)
+        bench.stored["spec"].get_object()["revisionHistoryLimit"] = 0;
+      bench.settle({pod_of_revision(number)});
+    }
+    CHECK(bench.objects.size() == (kind == &deployment_kind ? 1 : 3));
+    for (uint64_t number : {3, 2})
+      bench.settle(
+        {pod_of_revision(number, "CrashLoopBackOff", trial_state::failed)});
+    CHECK(number_at(bench.stored, "status.eventd.readyRevision") == 2);
+  }
+}
+
 } // namespace eventd::actors

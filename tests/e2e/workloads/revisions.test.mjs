@@ -50,7 +50,10 @@ it('shows what kn reads, and lets users delete only what is not in use', async (
   await until(() => at.get(at.pathOf('Route', 's')), { status: { traffic, url } });
   has(await at.get(at.pathOf('Configuration', 's')), { status: { latestReadyRevisionName: 's-00002' } });
   has(await at.get(at.pathOf('Revision', 's-00002')), {
-    metadata: { labels: { 'serving.knative.dev/service': 's', 'serving.knative.dev/configurationGeneration': '2' } },
+    metadata: {
+      labels: { 'serving.knative.dev/service': 's', 'serving.knative.dev/configurationGeneration': '2' },
+      annotations: { 'serving.knative.dev/routes': 's' },
+    },
     spec: { containers: [{ name: 'user-container' }] }, status: { actualReplicas: 1 },
   });
   has(await at.patch('Revision', 's-00001', { spec: {} }), { status: 405 });
@@ -64,6 +67,21 @@ it('shows what kn reads, and lets users delete only what is not in use', async (
   has(await answerer(at), '2');
   await at.http('DELETE', `${at.path}/s`);
   has(await Promise.all(['Revision', 'Route', 'Configuration'].map((x) => names(at, x))), [[], [], []]);
+});
+
+it('takes the spelling of kn for the same template, and ends its wait after a refusal', async (at) => {
+  await at.createService({ hostNetwork: true });
+  const { template } = at.template({ hostNetwork: true });
+  Object.assign(template.spec.containers[0], { name: '', resources: {} });
+  const { metadata } = has(await at.patchService({ template }), { status: 200 }).body;
+  const watch = await fetch(`${at.node.url}${at.path}?watch=true&timeoutSeconds=60&resourceVersion=${metadata.resourceVersion}`);
+  let seen = '';
+  for await (const piece of watch.body) {
+    seen += Buffer.from(piece);
+    if (/MODIFIED.*MODIFIED/s.test(seen))
+      break;
+  }
+  has([seen, await names(at, 'Revision')], [/MODIFIED.*MODIFIED/s, ['s-00001']]);
 });
 
 it('brings the old version back if the new one dies of its first request', async (at) => {

@@ -33,8 +33,9 @@ async function connect(at, spec, link, settings) {
 
 it('replies with the new event if it has no sink', async (at) => {
   await connect(at, { jsonata: setting('"userid": data.user.id, "data": data.user') }, { reply: out });
-  await at.publish([event(1, { data: { user: { id: 'ü' } } })]);
-  await at.holds('out', [{ id: '1', userid: 'ü', data: { id: 'ü' } }]);
+  const data = { user: { id: 'ü' } };
+  await at.publish([event(1, { data }), event(2, { data_base64: Buffer.from(JSON.stringify(data)).toString('base64') })]);
+  await at.holds('out', Array(2).fill({ userid: 'ü', data: { id: 'ü' } }));
 });
 
 it('sends to its sink, and the trace follows', async (at) => {

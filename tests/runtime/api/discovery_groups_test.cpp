@@ -37,8 +37,8 @@ TEST_CASE("every kind is a resource in each of its versions",
       REQUIRE(found);
       CHECK(found->name == kind->name);
       CHECK(found->is_namespaced == kind->is_namespaced);
-      // Users cannot create, update or patch a Pod.
-      CHECK(found->verbs.size() == (kind->name == "Pod" ? 5U : 8U));
+      // Users cannot create, update or patch a Pod or the like.
+      CHECK(found->verbs.size() == (kind->is_derived ? 5U : 8U));
       CHECK(std::ranges::is_sorted(found->verbs));
     };
     check(kind->version);

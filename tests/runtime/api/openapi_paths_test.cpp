@@ -45,7 +45,7 @@ TEST_CASE("kubectl sees that the server checks and tries every kind's patches",
                   + (kind->is_namespaced ? "/namespaces/{namespace}/" : "/")
                   + std::string{kind->plural} + "/{name}";
       INFO(path);
-      if (kind->name == "Pod") {
+      if (kind->is_derived) {
         CHECK(!paths.at(path).as_object().contains("patch"));
         continue;
       }

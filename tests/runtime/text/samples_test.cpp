@@ -72,7 +72,11 @@ TEST_CASE("samples of every year are accepted, and keep their spec",
       auto answer = admit(kind, stored, nullptr);
       INFO((answer ? std::string{} : answer.error().detail));
       CHECK(answer.has_value());
-      CHECK(object_at(stored, "spec") == object_at(document, "spec"));
+      auto spec = object_at(stored, "spec");
+      for (const auto* usual : {"clusterIP", "traffic"})
+        if (!object_at(document, "spec").contains(usual))
+          spec.erase(usual);
+      CHECK(spec == object_at(document, "spec"));
       CHECK(admit(kind, stored, &stored).has_value());
     }
 }
