@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "actors/host/host_actor.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/protocol/error.hpp"
 #include "actors/protocol/workloads.hpp"

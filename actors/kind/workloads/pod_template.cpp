@@ -10,6 +10,7 @@
 #include "actors/kind/warnings.hpp"
 #include "actors/kind/workloads/pod_shapes.hpp"
 #include "actors/object/metadata.hpp"
+#include "actors/text/parsing.hpp"
 #include "actors/text/quantity.hpp"
 #include "storage/model/words.hpp"
 
