@@ -16,6 +16,7 @@
 #include "actors/object/document.hpp"
 #include "actors/object/object_meta.hpp"
 #include "runtime/api/openapi_schema.hpp"
+#include "runtime/api/protobuf_probe.hpp"
 #include "runtime/api/reviews.hpp"
 #include "runtime/text/unicode.hpp"
 #include "storage/model/base64.hpp"
@@ -171,6 +172,17 @@ result<json::value> read_number_or_text(std::string_view bytes) {
   return is_text ? text : number;
 }
 
+/// JSON has the members of a probe's handler in the probe itself.
+result<json::object> read_probe(std::string_view bytes, size_t depth) {
+  auto made = read_object(bytes, probe_messages::probe, depth);
+  if (!made)
+    return made;
+  auto handler = actors::object_at(*made, "handler");
+  made->erase("handler");
+  made->insert(handler.begin(), handler.end());
+  return made;
+}
+
 /// @pre the type is not a list or map
 result<json::value> read_value(const wire_field& x, const schema& type,
                                size_t depth) {
@@ -193,7 +205,9 @@ result<json::value> read_value(const wire_field& x, const schema& type,
   case value_type::object: {
     if (!x.bytes.empty() && actors::pod_shapes::needs_json(type))
       return failure{ec::unsupported_media};
-    auto made = read_object(x.bytes, type, depth + 1);
+    auto made = &type == &actors::pod_shapes::probe
+                  ? read_probe(x.bytes, depth + 1)
+                  : read_object(x.bytes, type, depth + 1);
     if (!made)
       return made.error();
     return json::value(std::move(*made));

@@ -20,6 +20,9 @@ inline constexpr schema count{value_type::integer, {}, nullptr, "int32"};
 /// An object with any fields.
 inline constexpr schema open{.type = value_type::object, .is_open = true};
 
+/// The same for a probe. A wrong one gets a warning, and is not refused.
+inline constexpr schema probe = open;
+
 /// Returns a list whose elements patches match by this key.
 constexpr schema list_by(std::string_view key, const schema& items = open) {
   return {value_type::list, {}, &items, {}, {}, key};
@@ -130,7 +133,7 @@ inline constexpr auto container_fields = std::to_array<field>({
    "When to pull the image: Always, IfNotPresent or Never.", 14},
   {"ports", &ports,
    "The ports of the container. They have no effect in a source or a job.", 6},
-  {"readinessProbe", &open,
+  {"readinessProbe", &probe,
    "A Pod gets requests only while this httpGet, tcpSocket or exec succeeds. "
    "Probes have no effect in a source or a job.",
    11},
@@ -140,10 +143,10 @@ inline constexpr auto container_fields = std::to_array<field>({
    9},
   {"lifecycle", &open, "Not supported: its hooks would not be run.", 12},
   {"volumeDevices", &devices, "Not supported.", 21},
-  {"livenessProbe", &open, "If this fails, the container starts again.", 10},
+  {"livenessProbe", &probe, "If this fails, the container starts again.", 10},
   {"resizePolicy", &schemas::any, no_effect},
   {"restartPolicy", &schemas::text, no_effect},
-  {"startupProbe", &open,
+  {"startupProbe", &probe,
    "The other probes wait for this one. If it does not succeed in time, the "
    "container starts again.",
    22},

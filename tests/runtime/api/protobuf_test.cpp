@@ -13,6 +13,7 @@
 #include <catch2/catch_test_macros.hpp>
 
 #include "actors/kind/kind.hpp"
+#include "actors/kind/workloads/pod_shapes.hpp"
 #include "actors/registry/registry.hpp"
 
 using namespace eventd;
@@ -252,4 +253,26 @@ TEST_CASE("DeleteOptions have Kubernetes' field numbers", "[api][protobuf]") {
   CHECK(*made == json::parse(R"({"apiVersion":"v1","kind":"DeleteOptions",
     "gracePeriodSeconds":9,"preconditions":{"uid":"u","resourceVersion":"7"},
     "orphanDependents":true,"propagationPolicy":"Orphan","dryRun":["All"]})"));
+}
+
+TEST_CASE("a probe in protobuf becomes the same as in JSON",
+          "[api][protobuf]") {
+  auto port = with_number(1, 0) + with_number(2, 80) + with_bytes(3, "");
+  auto header = with_bytes(5, with_bytes(1, "a") + with_bytes(2, "b"));
+  for (const auto& [handler, members] :
+       {std::pair{with_bytes(1, with_bytes(1, "/ok") + with_bytes(1, "-q")),
+                  R"({"exec": {"command": ["/ok", "-q"]}})"},
+        {with_bytes(2, with_bytes(1, "/up") + with_bytes(2, port) + header),
+         R"({"httpGet": {"path": "/up", "port": 80,
+                         "httpHeaders": [{"name": "a", "value": "b"}]}})"},
+        {with_bytes(3, with_bytes(1, port)), R"({"tcpSocket": {"port": 80}})"},
+        {with_bytes(4, with_number(1, 80)), R"({"grpc": {"port": 80}})"}}) {
+    auto probe = with_bytes(1, handler) + with_number(3, 0) + with_number(4, 7);
+    auto read
+      = decode_message(with_bytes(10, probe), actors::pod_shapes::container);
+    REQUIRE(read.has_value());
+    auto wanted = json::parse(members).as_object();
+    wanted["periodSeconds"] = 7;
+    CHECK(read->at("livenessProbe") == wanted);
+  }
 }

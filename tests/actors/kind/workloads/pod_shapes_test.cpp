@@ -141,7 +141,7 @@ TEST_CASE("each field of a pod has an effect, a warning or a refusal",
 TEST_CASE("protobuf cannot drop a probe", "[kind][workloads]") {
   for (const auto& x : pod_shapes::container_fields)
     if (x.name.ends_with("Probe"))
-      CHECK((x.number != 0 && pod_shapes::needs_json(*x.type)));
+      CHECK((x.number != 0 && x.type == &pod_shapes::probe));
 }
 
 } // namespace eventd::actors
