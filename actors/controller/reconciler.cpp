@@ -294,7 +294,7 @@ void reconciler::close(const step_ptr& what, result<void> done) {
         what->made.warnings.push_back(std::move(x));
   if (done && what->kind == &knative_service_kind && !request.dry_run
       && (what->keeps_answer || what->made.created))
-    echoes_[what->key] = ticks + ticks_a_second;
+    rewrites_[what->key] = ticks + ticks_a_second;
   if (open_.erase(what->number) != 0)
     what->then(done ? result<object_response>{std::move(what->made)}
                     : done.error());

@@ -160,14 +160,14 @@ private:
   std::map<std::string, work, std::less<>> work_;
   std::map<uint64_t, step_ptr> open_; ///< Not answered yet; by number.
   uint64_t steps_ = 0;
-  std::set<std::string> dirty_; ///< To be completed soon.
-  std::set<std::string> retry_; ///< To be completed at the next second.
-  std::set<std::string>
-    after_upgrade_;                ///< To be completed once no node is older.
+  std::set<std::string> dirty_;    ///< To be completed soon.
+  std::set<std::string> retry_;    ///< To be completed at the next second.
   std::set<std::string> creating_; ///< New objects that are being written.
-  /// `kn` waits for a change of its Service, even if the verdict was there at
-  /// once. So a changed Service is written once more, at this tick.
-  std::map<std::string, uint64_t> echoes_;
+  /// To be completed once no node is older.
+  std::set<std::string> after_upgrade_;
+  /// Knative Services, and the tick at which each is written once more. `kn`
+  /// starts to watch after its change, and waits until it sees another write.
+  std::map<std::string, uint64_t> rewrites_;
   event_recorder events_;
   workload_follower workloads_{core_};
   size_t completing_ = 0;        ///< At most `limits::reconciles_inflight_max`.

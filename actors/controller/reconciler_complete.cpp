@@ -56,7 +56,7 @@ void reconciler::changed(const stored_object& x, const table_row& before) {
   workloads_.changed(x, before);
   if (!core_.table.find(x.key)) {
     starting.erase(x.key);
-    echoes_.erase(x.key);
+    rewrites_.erase(x.key);
     retry_.erase(x.key);
     if (!is_busy(x.key))
       work_.erase(x.key);
@@ -112,7 +112,7 @@ void reconciler::tick() {
   for (auto& [key, left] : starting)
     if (left > 0 && --left == 0)
       mark(key); // From now on, its status says that it is starting.
-  for (const auto& [key, due] : echoes_)
+  for (const auto& [key, due] : rewrites_)
     if (due == ticks)
       mark(key);
   auto hurries
@@ -241,10 +241,10 @@ void reconciler::settle(const std::string& key, next_step then) {
   }
   const auto& kind = *row->object->kind;
   auto status = status_now(kind, *document);
-  auto echo = echoes_.find(key);
-  auto is_due = echo != echoes_.end() && echo->second <= ticks;
+  auto rewrite = rewrites_.find(key);
+  auto is_due = rewrite != rewrites_.end() && rewrite->second <= ticks;
   if (is_due)
-    echoes_.erase(echo);
+    rewrites_.erase(rewrite);
   auto repeats = is_due && own_url(*document, core_.wiring.services).empty();
   if (status.empty()
       || (object_at(*document, "status") == status && !repeats)) {
@@ -348,7 +348,9 @@ void reconciler::derive_objects(const std::string& key,
     then();
   };
   submit_all(std::move(steps), [this, key, clear_up](const result<void>& done) {
-    if (!done)
+    if (!done && done.error() == ec::timeout)
+      retry_.insert(key); // It is no reason to change the status.
+    else if (!done)
       fail(key, done.error());
     settle(key, clear_up);
   });

@@ -5,20 +5,12 @@
 
 #include "actors/controller/reconciler.hpp"
 
-#include <utility>
-
-#include <boost/json/serialize.hpp>
-
-#include "actors/controller/quotas.hpp"
 #include "actors/kind/core/core.hpp"
 #include "actors/kind/flows/flow.hpp"
 #include "actors/kind/queues/queues.hpp"
-#include "actors/kind/service_address.hpp"
-#include "actors/kind/workloads/pod.hpp"
 #include "actors/kind/workloads/revision.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/object/metadata.hpp"
-#include "actors/protocol/error.hpp"
 #include "actors/registry/registry.hpp"
 #include "actors/store/edit_defaults.hpp"
 #include "storage/model/limits.hpp"

@@ -185,9 +185,9 @@ workload_follower::status(const status_frame& in, const json::object& document,
   history past{in.kind, document, core_.histories()};
   advance(past, pods, in.now_ms);
   if (&in.kind == &deployment_kind)
-    return deployment_status(in, {past, pods});
+    return deployment_status(in, {past, pods, problem});
   if (&in.kind == &knative_service_kind)
-    return knative_service_status(in, {past, pods});
+    return knative_service_status(in, {past, pods, problem});
   std::optional<resolution> sink;
   if (auto to = sink_of_transform(document))
     sink = resolve(*to, core_.finder(document));

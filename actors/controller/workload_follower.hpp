@@ -27,7 +27,7 @@ public:
   void changed(const stored_object& x, const table_row& before);
 
   /// Returns the status to store, or nothing if the kind is not one of its own.
-  /// @param problem why a part of a JobSink could not be written, or empty
+  /// @param problem why an object that it owns could not be written, or empty
   std::optional<json::object> status(const status_frame& in,
                                      const json::object& document,
                                      const std::string& problem) const;

@@ -20,8 +20,8 @@ namespace eventd::actors {
 
 namespace {
 
-/// The notes keep no more bytes of templates, because these would take the room
-/// of the next one.
+/// The most bytes of old templates in the notes. The size of an object is
+/// limited, and the next template must still fit.
 constexpr size_t noted_bytes_max = size_t{256} << 10;
 
 /// Each change reads all templates of a workload. Older ones that are not in
@@ -279,18 +279,24 @@ void history::add(json::object members, template_author author) {
 
 void history::prune() {
   auto room = history_limit_of(document);
-  // The one to fall back on must outlast any number of failed ones.
-  const auto* spare = standby();
-  room -= room > 0 && spare && !is_in_use(*spare) ? 1 : 0;
+  // Those to fall back on must outlast any number of failed ones. They get half
+  // of the room, because each of them may still fail.
+  std::vector<const revision*> spares;
+  for (const auto* x = standby(); x && (spares.empty() || spares.size() < room);
+       x = latest_ready(x)) {
+    spares.push_back(x);
+    room -= room > 0 && !is_in_use(*x) ? 1 : 0;
+  }
   size_t count = 0;
   size_t bytes = 0;
   std::vector<uint64_t> dropped;
   for (auto i = all.size(); i-- > 0;) {
     const auto& x = all[i];
-    if (&x == spare || is_in_use(x))
+    if (&x == standby() || is_in_use(x))
       continue;
     bytes += json::serialize(x.members).size();
-    if (++count > room || bytes > history_bytes_max)
+    if ((std::ranges::count(spares, &x) == 0 && ++count > room)
+        || bytes > history_bytes_max)
       dropped.push_back(x.number);
   }
   std::erase_if(all, [&](const revision& x) {

@@ -12,8 +12,9 @@ namespace eventd::actors {
 
 namespace {
 
-/// By its withdrawals. One that dies only of requests passes any trial, so
-/// these grow fast.
+/// The trial of a revision that was withdrawn never, once, twice, or more
+/// often. If requests kill it, it passes each trial, so it must not come back
+/// often.
 constexpr std::array<int64_t, 4> later_trials_ms{0, 60'000, 3'600'000,
                                                  86'400'000};
 
@@ -25,34 +26,27 @@ bool needs_no_proof(const history& past) {
          && (spec->shape != workload_shape::on_demand || !past.latest_ready());
 }
 
-/// It goes back only one step: if two revisions fail, the cause is elsewhere.
-bool may_go_back(const history& past, const revision& from) {
-  const auto* to = past.standby();
-  return to && past.startable(*to)
-         && std::ranges::none_of(past.all, [&](const revision& x) {
-              return x.serial > from.serial && x.is_withdrawn();
-            });
+/// Returns the share of the targets in `spec.traffic` that name the revision.
+uint32_t percent_by_name(const history& past, const revision& x) {
+  uint32_t sum = 0;
+  for (const auto& target : targets_of(past.document))
+    if (const auto* named = past.find(target.revision);
+        named && !target.revision.empty() && named->number == x.number)
+      sum += target.percent;
+  return sum;
 }
 
 void judge_revision(const history& past, revision& x, const pod_summary& pods,
                     int64_t now_ms) {
-  // An older node runs only the ready revision, whatever the traffic names.
-  auto is_held
-    = !x.is_stored
-      && std::ranges::any_of(targets_of(past.document), [&](const auto& y) {
-           const auto* named = y.percent > 0 && !y.revision.empty()
-                                 ? past.find(y.revision)
-                                 : nullptr;
-           return named && named != &x && !named->is_stored;
-         });
   if (!x.is_ready()) {
-    if (is_held)
+    if (awaits_upgrade(past, x))
       return;
     if (pods.passed > 0 || (&x == &past.present() && needs_no_proof(past)))
       x.ready_ms = std::max<int64_t>(now_ms, 1);
   } else if (pods.has_failed && pods.passed == 0
              && now_ms < x.ready_ms + probation_ms) {
-    if (&x == past.latest_ready() && may_go_back(past, x)) {
+    if (const auto* older = past.standby();
+        &x == past.latest_ready() && older && past.startable(*older)) {
       x.ready_ms = 0;
       ++x.withdrawals;
       x.reason = "CrashLoopBackOff";
@@ -88,10 +82,20 @@ pod_summary summary_of(const revision& x, std::span<const pod_state> pods) {
   return made;
 }
 
+bool awaits_upgrade(const history& past, const revision& x) {
+  // Revisions are stored once no node is older.
+  return !x.is_stored && std::ranges::any_of(past.all, [&](const revision& y) {
+    return &y != &x && !y.is_stored && percent_by_name(past, y) > 0;
+  });
+}
+
 int64_t trial_ms_of(const history& past, const revision& x,
                     const workload_spec& spec) {
   if (x.is_ready() || !past.latest_ready())
     return 0;
+  // A user who asks for it by name does not want to wait for an hour.
+  if (percent_by_name(past, x) > percent_of(past.traffic, x.number))
+    return spec.trial_ms;
   return std::max(spec.trial_ms, later_trials_ms.at(std::min<size_t>(
                                    x.withdrawals, later_trials_ms.size() - 1)));
 }

@@ -28,6 +28,10 @@ struct pod_summary {
 
 pod_summary summary_of(const revision& x, std::span<const pod_state> pods);
 
+/// Whether it must not become ready yet. An older node would give it all the
+/// traffic, although that names another revision.
+bool awaits_upgrade(const history& past, const revision& x);
+
 /// Returns how long an instance must stay ready to prove its revision.
 int64_t trial_ms_of(const history& past, const revision& x,
                     const workload_spec& spec);

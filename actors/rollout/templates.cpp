@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <span>
 
 #include <boost/json/serialize.hpp>
-#include <span>
 
 #include "actors/kind/warnings.hpp"
 #include "actors/text/quantity.hpp"

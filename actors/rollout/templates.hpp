@@ -23,7 +23,7 @@ bool is_marked_unapproved(const json::object& members);
 /// and kn spell in their own way.
 bool is_same_template(json::object x, json::object y);
 
-/// Leaves of probes and volumes only what released versions have read.
+/// Removes the settings of probes and volumes that released versions ignore.
 void drop_new_fields(json::object& members);
 
 } // namespace eventd::actors

@@ -56,6 +56,18 @@ int64_t longest_timeout_ms(const history& past) {
   return most;
 }
 
+/// Says why a revision has failed, and what eventd does about it.
+std::string words_of_failure(const history& past, const revision& x,
+                             const workload_spec& spec, bool is_on_trial) {
+  auto made = x.message;
+  if (x.is_withdrawn() && percent_of(past.traffic, x.number) == 0)
+    made += "; eventd has gone back to the revision before";
+  if (auto ms = trial_ms_of(past, x, spec); is_on_trial && ms > 0)
+    made += "; its new process must stay ready for at least "
+            + std::to_string(ms / 1'000) + " s";
+  return made;
+}
+
 condition progressing(const workload_facts& facts, uint32_t wanted,
                       uint32_t all, int64_t now_ms) {
   constexpr auto type = "Progressing";
@@ -74,6 +86,8 @@ condition progressing(const workload_facts& facts, uint32_t wanted,
   if (pods.failing)
     return {type, condition_status::no, pods.failing->reason,
             words_of_pod(*pods.failing)};
+  if (!facts.problem.empty())
+    return {type, condition_status::no, "ReplicaSetCreateError", facts.problem};
   if (all == wanted && pods.ready == all)
     return {type, condition_status::yes, "NewReplicaSetAvailable",
             "all its Pods are up to date and ready"};
@@ -111,7 +125,8 @@ json::object notes_with_refusal(const history& past) {
 
 condition condition_of(const workload_facts& facts, const revision& x,
                        const char* type) {
-  if (auto spec = facts.past.startable(x); !spec)
+  auto spec = facts.past.startable(x);
+  if (!spec)
     return {type, condition_status::no, spec.error().reason,
             "eventd does not start it: " + spec.error().detail};
   auto pods = summary_of(x, facts.pods);
@@ -120,19 +135,24 @@ condition condition_of(const workload_facts& facts, const revision& x,
             words_of_pod(*pods.failing)};
   if (x.is_ready() && pods.has_failed && pods.passed == 0)
     return {type, condition_status::unknown, "Recovering",
-            "its Pod has failed, and has not stayed ready for long since"};
+            "its Pod has failed, and the new process has not run for long yet"};
+  // The others serve, for example with the old value of a Secret.
+  if (x.is_ready() && pods.failing)
+    return {type, condition_status::yes, pods.failing->reason,
+            words_of_pod(*pods.failing)};
   if (x.is_ready())
     return {type, condition_status::yes};
   if (!x.reason.empty())
-    return {type, condition_status::no, x.reason,
-            x.message
-              + (x.is_withdrawn()
-                   ? "; eventd has gone back to the revision before"
-                   : "")
-              + (pods.all > 0 ? "; a new process is on trial" : "")};
+    return {
+      type, condition_status::no, x.reason,
+      words_of_failure(facts.past, x, *spec, pods.all > 0 && !pods.failing)};
   if (!facts.past.is_in_use(x))
     return {type, condition_status::unknown, "Superseded",
             "the template was changed before it was ready"};
+  if (pods.passed > 0 && awaits_upgrade(facts.past, x))
+    return {type, condition_status::unknown, "NodeTooOld",
+            "the traffic names another revision, so all nodes must be upgraded "
+            "first"};
   return {type, condition_status::unknown, "Deploying",
           pods.late ? words_of_pod(*pods.late)
                     : "its first Pod is not ready yet"};
@@ -180,6 +200,10 @@ json::object knative_service_status(const status_frame& in,
   }
   auto own = notes_with_refusal(past);
   auto configured = condition_of(facts, past.present(), "ConfigurationsReady");
+  if (!facts.problem.empty() && configured.status != condition_status::no)
+    configured = {configured.type, condition_status::unknown, "NotStored",
+                  "its Revisions, Route or Configuration cannot be stored: "
+                    + facts.problem};
   const auto* ready = past.latest_ready();
   standing made;
   if (auto refusal = string_at(own, "notStarted"); !refusal.empty() && !ready) {

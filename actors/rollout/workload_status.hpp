@@ -14,6 +14,7 @@ namespace eventd::actors {
 struct workload_facts {
   const history& past; ///< After `advance`.
   std::span<const pod_state> pods;
+  std::string problem = {}; ///< Why a derived object could not be written.
 };
 
 /// Returns whether a revision works, and if not, why.

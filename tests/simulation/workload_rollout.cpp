@@ -5,6 +5,9 @@
 #include <map>
 #include <set>
 
+#include <boost/algorithm/string/join.hpp>
+#include <boost/json/serialize.hpp>
+
 #include "actors/host/host_actor.hpp"
 #include "actors/kind/workloads/workloads.hpp"
 #include "actors/protocol/error.hpp"
@@ -72,7 +75,8 @@ public:
     if (number == 0 || programs_.at(number - 1) != "/opt/good"
         || table.size() != 1 || number_at(*table[0], "revision") != number
         || (programs_.back() == "/opt/good" && number != programs_.size()))
-      return "the traffic does not end at the latest good revision";
+      return "the traffic does not end at the latest good revision of "
+             + boost::join(programs_, " ") + ": " + json::serialize(seen_);
     return {};
   }
 

@@ -101,7 +101,11 @@ void read_scale(setting_reader own, workload_spec& made) {
     scale.max = instances_max;
   if (scale.max < scale.min)
     own.refuse(max_scale, "cannot be less than min-scale");
-  scale.proves = own.number(initial_scale).value_or(1) > 0 || scale.min > 0;
+  auto initial = own.number(initial_scale).value_or(1);
+  scale.proves = initial > 0 || scale.min > 0;
+  if (initial > std::max(scale.min, 1U))
+    made.program.warnings.push_back(std::string{initial_scale.name}
+                                    + " above 1 has no effect; use min-scale");
   uint64_t most = scale.concurrency > 0 ? scale.concurrency : UINT32_MAX;
   auto wanted
     = counts_requests(made.annotations) ? own.number(target) : std::nullopt;

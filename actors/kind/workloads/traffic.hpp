@@ -35,8 +35,8 @@ struct traffic_share {
 
 using traffic_table = std::vector<traffic_share>;
 
-/// A table that takes effect once each of these revisions has its least number
-/// of instances, and they have passed their trial.
+/// A table that takes effect once the revisions in `awaits` have enough
+/// instances that have passed their trial: one each, or their min-scale.
 struct traffic_move {
   traffic_table to;
   std::vector<uint64_t> awaits;

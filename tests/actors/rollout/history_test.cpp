@@ -65,8 +65,9 @@ TEST_CASE_METHOD(rollout_bench,
   auto now = past();
   CHECK(now.all.size() == 12);
   CHECK(now.find(1));
-  CHECK(!now.find(2));
+  CHECK(now.find(2));
   CHECK(now.find(3));
+  CHECK(!now.find(4));
 }
 
 TEST_CASE_METHOD(rollout_bench,

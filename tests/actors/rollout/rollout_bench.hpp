@@ -63,7 +63,8 @@ struct rollout_bench {
                      const char* type = "Ready") {
     auto before = past();
     advance(before, pods, now_ms);
-    objects = derived_objects({before, pods}, now_ms);
+    if (stores_objects)
+      objects = derived_objects({before, pods}, now_ms);
     for (const auto& [key, x] : objects)
       table.put(key, std::make_shared<std::string>(json::serialize(x)),
                 ++version);
@@ -71,8 +72,8 @@ struct rollout_bench {
     advance(after, pods, now_ms);
     status_frame in{*kind, object_at(stored, "status"), 1, now_ms};
     auto status = kind == &deployment_kind
-                    ? deployment_status(in, {after, pods})
-                    : knative_service_status(in, {after, pods});
+                    ? deployment_status(in, {after, pods, problem})
+                    : knative_service_status(in, {after, pods, problem});
     stored["status"] = status;
     for (const auto& key : table.owned_by("u"))
       if (!objects.contains(key))
@@ -109,6 +110,8 @@ struct rollout_bench {
   object_table table;
   json::object stored;
   std::map<std::string, json::object> objects;
+  bool stores_objects = true;
+  std::string problem;
   uint64_t version = 0;
   int64_t now_ms = 1'000;
 };

@@ -26,6 +26,9 @@ TEST_CASE_METHOD(
   CHECK(settle({pod_of_revision(1)}) == "False CrashLoopBackOff");
   CHECK(shares() == "1:100 ");
   CHECK(trial_ms_of(past(), past().present(), {}) == 60'000);
+  route(R"([{"revisionName": "shop-00002"}])");
+  CHECK(trial_ms_of(past(), past().present(), {}) == usual_trial_ms);
+  route("[]");
   settle({pod_of_revision(2)});
   now_ms += probation_ms;
   CHECK(settle({crashing, pod_of_revision(1)}) == "False CrashLoopBackOff");
@@ -80,6 +83,22 @@ TEST_CASE_METHOD(rollout_bench, "traffic waits for the min-scale of a revision",
                          R"("autoscaling.knative.dev/min-scale": "2")")));
   CHECK(settle({pod_of_revision(2)}) == "Unknown TrafficNotMigrated");
   CHECK(settle({pod_of_revision(2), pod_of_revision(2)}) == "True ");
+}
+
+TEST_CASE_METHOD(
+  rollout_bench,
+  "it goes back past all new revisions that fail, but no further",
+  "[rollout]") {
+  write_and_prove("/opt/a");
+  write_and_prove("/opt/b");
+  now_ms += probation_ms;
+  write_and_prove("/opt/c");
+  for (int i = 0; i < 12; ++i)
+    write("/refused/" + std::to_string(i));
+  write_and_prove("/opt/d");
+  for (uint64_t number : {16, 3, 2})
+    settle({pod_of_revision(number, "CrashLoopBackOff", trial_state::failed)});
+  CHECK(number_at(stored, "status.eventd.readyRevision") == 2);
 }
 
 TEST_CASE("it goes back one step, also without an object for that",

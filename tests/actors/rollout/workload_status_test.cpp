@@ -23,6 +23,9 @@ TEST_CASE_METHOD(rollout_bench,
   CHECK(settle({pod_of_revision(1, "ReadinessProbeFailed")})
         == "False ReadinessProbeFailed");
   CHECK(settle({pod_of_revision(1, "ContainerCreating")}) == "True ");
+  CHECK(settle({pod_of_revision(1), pod_of_revision(1, "CrashLoopBackOff")},
+               "ConfigurationsReady")
+        == "True CrashLoopBackOff");
   write("/opt/b");
   CHECK(settle({pod_of_revision(1), pod_of_revision(2, "CrashLoopBackOff")})
         == "False CrashLoopBackOff");
@@ -63,6 +66,31 @@ TEST_CASE_METHOD(rollout_bench,
   CHECK(number_at(stored, "status.availableReplicas") == 1);
   now_ms += 120'000;
   CHECK(settle(both, "Progressing") == "False ProgressDeadlineExceeded");
+}
+
+TEST_CASE_METHOD(rollout_bench, "a revision says that it waits for older nodes",
+                 "[rollout]") {
+  stores_objects = false;
+  write_and_prove("/opt/a");
+  route(R"([{"revisionName": "shop-00001"}])");
+  write("/opt/b");
+  CHECK(settle({pod_of_revision(2)}) == "Unknown NodeTooOld");
+  CHECK(number_at(stored, "status.eventd.readyRevision") == 1);
+  stores_objects = true;
+  CHECK(settle({pod_of_revision(2)}) == "True ");
+  CHECK(shares() == "1:100 ");
+}
+
+TEST_CASE("a workload says that its revision cannot be stored", "[rollout]") {
+  rollout_bench service;
+  rollout_bench deployment;
+  deployment.kind = &deployment_kind;
+  for (auto* x : {&service, &deployment}) {
+    x->write_and_prove("/opt/a");
+    x->problem = "there are too many objects";
+  }
+  CHECK(service.settle() == "Unknown NotStored");
+  CHECK(deployment.settle({}, "Progressing") == "False ReplicaSetCreateError");
 }
 
 } // namespace eventd::actors

@@ -94,6 +94,16 @@ it('keeps its last good expression, and lets events wait for its sink', async (a
   await at.holds('out', [{ type: 'a.t' }]);
 });
 
+it('does not discard replies for a change that has failed', async (at) => {
+  await at.create('EventTransform', 'u', { spec: { jsonata: appending('u') } });
+  await connect(at, { jsonata: appending('t'), sink: to('u') }, { reply: out });
+  await becomes(at, { status: 'True' });
+  await at.patch('EventTransform', 't', { spec: { jsonata: { expression: '{' }, reply: { discard: true } } });
+  await becomes(at, { status: 'False', reason: 'InvalidExpression' });
+  await at.publish(events(1));
+  await at.holds('out', [{ type: 'a.t.u' }]);
+});
+
 it('takes plain JSON at its host', async (at) => {
   const expression = '{"specversion": "1.0", "id": order.id, "source": "/s", "type": "o", "data": order}';
   await at.create('EventTransform', 't', { spec: { jsonata: { expression } } });

@@ -76,4 +76,13 @@ TEST_CASE("the annotations of a Service say how it scales",
   }
 }
 
+TEST_CASE("an initial-scale above 1 gets a warning", "[kind][workloads]") {
+  for (std::string count : {"1", "2"}) {
+    auto given = tests::knative_service_with(tests::template_with(
+      R"("image": "a")", "",
+      R"("autoscaling.knative.dev/initial-scale": ")" + count + '"'));
+    CHECK(warn_of_service(given).empty() == (count == "1"));
+  }
+}
+
 } // namespace eventd::actors
