@@ -126,6 +126,8 @@ struct run_program {
   bool is_transform = false;
   /// As in released versions, each process of a program has the whole limit.
   bool limits_each_process = false;
+  /// HOST only finds the program or pulls the image, and then reports an `end`.
+  bool is_dry_run = false;
 
   /// Whether it is ready only once `program_news::probe_problem` says so.
   bool awaits_probes() const { return probes.startup || probes.readiness; }

@@ -43,6 +43,8 @@ struct workload_report {
   std::string uid;
   std::map<std::string, std::string> pods; ///< Their documents, by name.
   std::optional<source_report> source;     ///< Set if it runs a source.
+  /// The revision that has got a process since the last report, or 0.
+  uint64_t started = 0;
 };
 
 /// Returns the name of the error as the reason of a condition: "NotFound".

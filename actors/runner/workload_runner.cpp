@@ -118,13 +118,7 @@ void workload_runner::follow(child& x, const json::object& document) {
   if (x.kind->role == kind_role::source && (!order || !x.actor)) {
     auto report = first_report(x);
     report.status["observedGeneration"] = generation_of(document);
-    if (!order) {
-      report.standing = source_standing::broken;
-      report.reason
-        = order.error().reason.empty() ? "Invalid" : order.error().reason;
-      report.message = order.error().detail;
-    }
-    core.source_reports.put(x.key + ' ', readable(std::move(report)));
+    report_source(x, std::move(report));
   }
   if (!x.order)
     halt(x, moved_drain_ms);
@@ -140,6 +134,15 @@ source_report workload_runner::first_report(const child& x) const {
   made.name = x.namespace_name + '/' + x.name;
   made.kind = x.kind->name;
   return made;
+}
+
+void workload_runner::report_source(const child& x, source_report made) {
+  if (x.refusal) {
+    made.standing = source_standing::broken;
+    made.reason = x.refusal->reason.empty() ? "Invalid" : x.refusal->reason;
+    made.message = x.refusal->detail;
+  }
+  core.source_reports.put(x.key + ' ', readable(std::move(made)));
 }
 
 void workload_runner::start(child& x) {
@@ -251,7 +254,10 @@ void workload_runner::take(workload_report report) {
     return;
   auto& x = found->second;
   if (report.source && !x.is_ending)
-    core.source_reports.put(x.key + ' ', std::move(*report.source));
+    report_source(x, std::move(*report.source));
+  if (report.source && x.order && report.started == x.order->generation)
+    if (auto document = document_in(core.table.find_live(x.key)))
+      x.started = std::move(*document);
   x.pods.want(std::move(report.pods));
   write_pods(x);
 }

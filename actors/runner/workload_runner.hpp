@@ -51,6 +51,8 @@ private:
     shard_id home;
     std::set<std::string> asked;         ///< What it depends on: see `users_`.
     std::optional<workload_order> order; ///< Empty if it cannot run.
+    json::object started; ///< The ContainerSource whose program has run last.
+    std::optional<failure> refusal; ///< Why its newest template is not started.
     workload_actor actor;
     bool is_ending = false; ///< The actor was told to end.
     bool is_gone = false;   ///< It no longer runs on this node.
@@ -74,6 +76,7 @@ private:
   void finish_write(const std::string& uid, const pod_writer::change& what,
                     const result<void>& done);
   source_report first_report(const child& x) const;
+  void report_source(const child& x, source_report made);
 
   // workload_runner_hosts.cpp
   static std::string start_of_host(std::string_view url);
@@ -86,6 +89,8 @@ private:
   void forget_asked(child& x);
   std::optional<json::object> look_up(child& x, const reference& to);
   result<workload_order> make_order(child& x, const json::object& document);
+  result<pool_order> changing_source_pool(child& x,
+                                          const json::object& document);
   result<pool_order> source_pool(child& x, const json::object& document);
   result<pool_order> revision_pool(child& x, const history& past,
                                    const revision& of);

@@ -12,6 +12,7 @@
 #include "actors/rollout/workload_status.hpp"
 #include "actors/runner/workload_runner.hpp"
 #include "actors/store/edit.hpp"
+#include "actors/workload/source_view.hpp"
 
 namespace eventd::actors {
 
@@ -105,7 +106,7 @@ workload_runner::make_order(child& x, const json::object& document) {
       return failure{ec::invalid_resource, "no revision may start"};
   } else {
     auto pool = has_revisions(*x.kind) ? rolling_pool(x, past)
-                                       : source_pool(x, document);
+                                       : changing_source_pool(x, document);
     if (!pool)
       return pool.error();
     made.pools[0] = std::move(*pool);
@@ -132,6 +133,23 @@ result<pool_order> workload_runner::source_pool(child& x,
   if (!made.wanted->launch)
     return made.wanted->launch.error();
   return made;
+}
+
+/// The last template that has run stays until the new one can be started. But
+/// it must not send to a sink that the user has replaced.
+result<pool_order>
+workload_runner::changing_source_pool(child& x, const json::object& document) {
+  auto made = source_pool(x, document);
+  x.refusal = made ? std::nullopt : std::optional{made.error()};
+  if (x.started.empty() || generation_of(x.started) == generation_of(document)
+      || object_at(x.started, "spec.sink") != object_at(document, "spec.sink"))
+    return made;
+  auto old = source_pool(x, x.started);
+  if (old && x.refusal)
+    x.refusal->detail += old_template_stays;
+  else if (old)
+    made->fallback = old->wanted;
+  return made ? made : old;
 }
 
 result<pool_order> workload_runner::revision_pool(child& x, const history& past,

@@ -69,6 +69,7 @@ struct instance {
   /// Set once it gets no more requests: when it ends even if it has some.
   std::optional<int64_t> drain_end_ms;
   bool is_deleted = false; ///< A user has deleted its Pod.
+  bool is_dry_run = false; ///< See `run_program`.
 
   // Only for jobs:
   std::string identity = {}; ///< Of its event.

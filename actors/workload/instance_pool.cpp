@@ -128,6 +128,13 @@ void instance_pool::take(const std::string& pod,
     answer_job(*x, news.error());
     return x->fail(news.error(), now);
   }
+  if (x->is_dry_run) {
+    if (!news->end)
+      return;
+    serving_ = x->from;
+    x->process = process_stage::none;
+    return drain(*x, 0, now);
+  }
   x->take(*news, now);
   if (pin_.id.empty() && x->from->revision == order_.wanted->revision)
     pin_ = news->pin;
@@ -249,6 +256,7 @@ void instance_pool::drive(instance& x, moment now) {
   x.process = process_stage::starting;
   steps_.starts.push_back(
     {x.pod.name, for_instance(*x.from->launch, x.pod.name, x.event)});
+  steps_.starts.back().what.is_dry_run = x.is_dry_run;
   if (const auto& pin = x.from->pin)
     steps_.starts.back().what.pin
       = pin->id.empty() && x.from == order_.wanted ? pin_ : *pin;

@@ -37,13 +37,14 @@ struct pool_order {
   bool has_own_timeout = false; ///< See `workload_spec`.
   int64_t progress_deadline_ms = 120'000;
   blueprint_ptr wanted;   ///< Never null.
-  blueprint_ptr fallback; ///< The last one that has been ready; may be null.
+  blueprint_ptr fallback; ///< The last one that has worked; may be null.
   /// If not, `wanted` has an instance even without requests.
   bool is_proven = false;
   int64_t trial_ms = 0; ///< How long an instance of `wanted` is on trial.
   /// If it breaks, an older revision may take over, so requests wait a little.
   bool has_standby = false;
-  /// The old instance ends before a new one starts, even if that then fails.
+  /// The old instance ends before a new one starts. So the new one has only a
+  /// dry run as its trial.
   bool is_exclusive = false;
 };
 
@@ -138,8 +139,7 @@ public:
 
   bool is_empty() const { return instances_.empty() && waiting_.empty(); }
 
-  /// Whether its least number of instances, and at least one, have passed their
-  /// trial.
+  /// Whether enough instances have passed their trial: one, or `scale.min`.
   bool has_passed() const;
 
   /// Returns an instance that says why, if none can take requests soon.

@@ -20,8 +20,13 @@ void instance_pool::choose_blueprint(moment now) {
     });
   };
   const auto& wanted = order_.wanted;
-  auto keeps = has_been_ready_ && !order_.is_exclusive
-               && has(serving_, order_.fallback != nullptr);
+  if (order_.is_exclusive) {
+    // `take` sets `serving_` when a dry run has succeeded.
+    auto is_checked = serving_ && serving_->revision == wanted->revision;
+    serving_ = is_checked || !order_.fallback ? wanted : order_.fallback;
+    return;
+  }
+  auto keeps = has_been_ready_ && has(serving_, order_.fallback != nullptr);
   auto chosen = has(wanted, true) ? wanted
                 : keeps           ? serving_
                 : order_.fallback ? order_.fallback
@@ -78,7 +83,7 @@ void instance_pool::scale(moment now) {
   for (auto& x : instances_) {
     if (!x.is_active())
       continue;
-    if (x.from == serving_)
+    if (x.from == serving_ && !x.is_dry_run)
       current.push_back(&x);
     else if (x.from == wanted && has_candidate && candidates == 0)
       ++candidates;
@@ -96,10 +101,11 @@ void instance_pool::scale(moment now) {
     current, [](const instance* x) { return x->pod.is_ready; }));
   for (; !old.empty() && ready + old.size() > needed; old.pop_back())
     drain(*old.back(), drain_ms, now);
-  if (order_.is_exclusive && !instances_.empty())
-    return;
   if (has_candidate && candidates == 0)
-    create(wanted, now);
+    create(wanted, now).is_dry_run = order_.is_exclusive;
+  if (order_.is_exclusive
+      && !std::ranges::all_of(instances_, &instance::is_dry_run))
+    return;
   // More of a template that does not start would only fail in the same way.
   auto is_doubtful = order_.shape == workload_shape::on_demand
                      && !current.empty() && ready == 0

@@ -41,6 +41,8 @@ source_report source_view::report(source_report base, const instance* x) const {
     base.standing = source_standing::failing;
     base.reason = reason_;
     base.message = message_;
+    if (x->is_dry_run)
+      base.message += old_template_stays;
   }
   return base;
 }

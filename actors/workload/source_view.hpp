@@ -12,6 +12,10 @@
 
 namespace eventd::actors {
 
+/// Ends the message about a template that is not started.
+inline constexpr const char* old_template_stays
+  = "; the previous template stays in effect";
+
 /// Shows the instance of a ContainerSource as other sources show themselves.
 /// Pure. Threads: one.
 class source_view {

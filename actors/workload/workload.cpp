@@ -159,7 +159,6 @@ void workload_impl::start(workload_steps::start& x) {
   lane.name = wiring_.uid + '/' + x.pod + '/' + std::to_string(++serial_);
   lane.tail.clear();
   lane.has_spoken = false;
-  source_.note_start();
   ++*wiring_.processes;
   ask_host(x.pod, std::move(x.what));
 }
@@ -184,8 +183,13 @@ void workload_impl::hear(const std::string& pod,
   auto& lane = lanes_.at(pod);
   --lane.asks;
   if (news) {
-    if (!std::exchange(lane.has_spoken, true))
+    if (!std::exchange(lane.has_spoken, true)) {
       lane.previous = std::exchange(lane.log, pod_log{});
+      if (const auto* x = core_.find(pod); x && !x->is_dry_run) {
+        started_ = x->from->revision;
+        source_.note_start();
+      }
+    }
     lane.log->add(news->output, at.wall_ms);
     lane.tail += news->output;
     keep_last_lines(lane.tail, tail_bytes_max);
@@ -204,8 +208,9 @@ void workload_impl::hear(const std::string& pod,
   if (const auto* found = core_.find(pod);
       found && is_over && !is_stop && found->is_active()) {
     const auto& x = *found;
-    source_.note_failure(x, news ? std::nullopt : std::optional{news.error()},
-                         at.wall_ms);
+    if (wiring_.source && found == source_instance())
+      source_.note_failure(x, news ? std::nullopt : std::optional{news.error()},
+                           at.wall_ms);
     has_news_ = true;
     if (std::exchange(lane.noted, x.pod.message) != x.pod.message
         && wiring_.note)
@@ -233,6 +238,15 @@ void workload_impl::forget_lanes() {
 
 // -- reports ------------------------------------------------------------------
 
+/// The status of a ContainerSource is that of its newest template.
+const instance* workload_impl::source_instance() const {
+  const instance* found = nullptr;
+  for (const auto* x : core_.instances())
+    if (x->from == core_.order().pools.at(0).wanted)
+      found = x;
+  return found;
+}
+
 void workload_impl::report(moment at) {
   auto all = core_.instances();
   if (has_output_ && at.ms < report_due_ms_)
@@ -244,7 +258,7 @@ void workload_impl::report(moment at) {
   has_news_ = has_output_ = false;
   report_due_ms_ = at.ms + output_report_ms;
   reported_.clear();
-  workload_report made{wiring_.uid, {}, {}};
+  workload_report made{wiring_.uid, {}, {}, std::exchange(started_, 0)};
   for (const auto* x : all) {
     reported_.push_back(x->pod);
     if (!x->is_deleted)
@@ -253,8 +267,7 @@ void workload_impl::report(moment at) {
   }
   if (auto base = wiring_.source) {
     base->status["observedGeneration"] = core_.order().generation;
-    made.source = readable(
-      source_.report(std::move(*base), all.empty() ? nullptr : all.back()));
+    made.source = source_.report(std::move(*base), source_instance());
   }
   send(wiring_.watcher, atom::report_v, std::move(made));
 }

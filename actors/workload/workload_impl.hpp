@@ -70,6 +70,7 @@ private:
   void hear(const std::string& pod, const result<program_news>& news);
   void close(pod_lane& lane);
   void forget_lanes();
+  const instance* source_instance() const;
   void report(moment at);
 
   // workload_requests.cpp
@@ -104,6 +105,7 @@ private:
   bool has_output_ = false;   ///< The same, but it can wait.
   int64_t report_due_ms_ = 0; ///< For `has_output_`.
   std::set<int64_t> timers_;  ///< When `pump` is going to be called.
+  uint64_t started_ = 0;      ///< See `workload_report`.
   size_t bytes_ = 0;
   uint64_t serial_ = 0;
 };

@@ -225,6 +225,8 @@ task<result<void>> container_runtime::start(instance& x) {
   auto pin = co_await provide_image(x);
   if (!pin)
     co_return with_pod_reason(pin.error(), "ErrImagePull");
+  if (x.what.is_dry_run)
+    co_return done;
   x.news.pin = *pin;
   container_setting setting{is_podman_,  node_,         x.name,
                             x.directory, x.host_port,   x.what.memory_bytes_max,

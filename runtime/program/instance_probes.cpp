@@ -279,15 +279,6 @@ private:
 
 } // namespace
 
-uint16_t unused_port(io_executor executor) {
-  tcp_socket socket{executor};
-  boost::system::error_code problem;
-  socket.open(tcp::v4(), problem);
-  if (!problem)
-    socket.bind({tcp::v4(), 0}, problem);
-  return problem ? 0 : socket.local_endpoint(problem).port();
-}
-
 task<> await_listening(std::shared_ptr<instance> x, slow_work& work) {
   const actors::program_probe connect;
   auto is_over = [&] { return probing::is_over(*x); };

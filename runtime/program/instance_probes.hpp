@@ -14,9 +14,6 @@
 /// Threads: the context's. Blocking: never.
 namespace eventd::runtime {
 
-/// Returns a port on which nobody listens at the moment, or 0 if there is none.
-uint16_t unused_port(io_executor executor);
-
 /// Tries the port of the instance until it listens or ends, and then sets the
 /// `address` of its news. The pauses grow with the time that it has taken.
 task<> await_listening(std::shared_ptr<instance> x, slow_work& work);

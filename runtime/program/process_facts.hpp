@@ -16,7 +16,7 @@ namespace eventd::runtime {
 
 /// Whether these processes and their descendants together use more memory. It
 /// counts the pages that they have touched, but not those of files.
-/// @param each_alone whether one of them does instead
+/// @param each_alone compares each process with the limit, and not their sum
 bool uses_more_memory(const std::vector<pid_t>& roots, uint64_t bytes_max,
                       bool each_alone = false);
 

@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <boost/algorithm/string/replace.hpp>
 
@@ -71,6 +72,19 @@ void add_transform_program(actors::run_program& x,
   if (sandbox::of_this_process().forbids_jit)
     x.command.emplace_back("--jitless");
   x.arguments = {"$(TRANSFORM_DIR)/main.cjs"};
+}
+
+result<void> check_program(const actors::run_program& x,
+                           std::span<const std::string> folders) {
+  auto found = find_program(x, folders);
+  if (found && ::access(found->c_str(), X_OK) != 0)
+    return failure{ec::invalid_request,
+                   "eventd may not execute '" + *found + "'; use chmod +x"};
+  if (auto flaw = found ? flaw_of_script(*found) : ""; !flaw.empty())
+    return failure{ec::invalid_request, flaw};
+  if (found && !x.folder.empty())
+    found = find_below(x.folder, folders);
+  return found ? result<void>{} : found.error();
 }
 
 result<started_program> launch_program(instance& x,

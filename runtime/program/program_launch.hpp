@@ -38,4 +38,8 @@ result<started_program> launch_beside(const instance& x,
 /// Sets `end` and `exit_code` in the news of an instance that has exited.
 void describe_exit(instance& x);
 
+/// Checks that the program and its working directory exist, and may be used.
+result<void> check_program(const actors::run_program& x,
+                           std::span<const std::string> folders);
+
 } // namespace eventd::runtime

@@ -15,6 +15,7 @@
 #include "actors/kind/workloads/workload_spec.hpp"
 #include "runtime/access/token_file.hpp"
 #include "runtime/program/instance_files.hpp"
+#include "runtime/program/instance_ports.hpp"
 #include "runtime/program/instance_probes.hpp"
 #include "runtime/program/process_facts.hpp"
 #include "runtime/program/program_launch.hpp"
@@ -228,7 +229,9 @@ task<> program_runs::live(instance_ptr x) {
   result<void> started = no_program();
   if (!x->is_ending())
     started = co_await start(*x);
-  if (started) {
+  if (started && x->what.is_dry_run) {
+    x->news = {"", "it can be started"};
+  } else if (started) {
     x->is_started = true;
     x->started_at = wakeup::clock::now();
     x->changed->notify();
@@ -257,6 +260,8 @@ task<result<void>> program_runs::start(instance& x) {
     co_return admitted;
   if (x.is_container())
     co_return co_await containers_.start(x);
+  if (x.what.is_dry_run)
+    co_return check_program(x.what, allowed_.program_dirs);
   co_return co_await start_process(x);
 }
 
@@ -269,6 +274,8 @@ result<void> program_runs::admit(instance& x) {
       && !actors::is_allowed_image(allowed_.allowed_images, what.image))
     return failure{ec::invalid_request,
                    "no --allow-image of this node fits " + what.image};
+  if (what.is_dry_run)
+    return {};
   auto others = std::ranges::count(alive_, true, &instance::is_counted);
   if (static_cast<size_t>(others) >= limits_.instances_max)
     return failure{ec::overloaded,
@@ -283,35 +290,7 @@ result<void> program_runs::admit(instance& x) {
   }
   if (what.memory_bytes_max == 0)
     what.memory_bytes_max = limits_.memory_bytes;
-  return assign_ports(x);
-}
-
-result<void> program_runs::assign_ports(instance& x) {
-  auto is_short = false;
-  auto choose = [&]() -> uint16_t {
-    // Another instance may have got a port, but not listen on it yet.
-    for (size_t i = 0; i < programs_max; ++i)
-      if (auto port = unused_port(context_.get_executor());
-          port != 0 && std::ranges::none_of(alive_, [&](const auto& y) {
-            return y->has_port(port);
-          }))
-        return port;
-    is_short = true;
-    return 0;
-  };
-  auto& what = x.what;
-  if (what.port != 0) {
-    x.host_port = choose();
-    set_own_variable(
-      what, "PORT", std::to_string(x.is_container() ? what.port : x.host_port));
-  }
-  for (const auto* probe : what.probes.all())
-    if (x.is_container() && probe->port != 0 && probe->port != what.port)
-      x.probe_ports[probe->port] = choose();
-  if (is_short)
-    return failure{ec::overloaded, "this node has no free port",
-                   because{"Unschedulable"}};
-  return {};
+  return assign_ports(x, alive_, context_.get_executor());
 }
 
 task<result<void>> program_runs::start_process(instance& x) {

@@ -92,7 +92,6 @@ private:
   task<> live(instance_ptr x);
   task<result<void>> start(instance& x);
   result<void> admit(instance& x);
-  result<void> assign_ports(instance& x);
   task<result<void>> start_process(instance& x);
   task<> supervise(instance& x);
   task<> clean_up(instance& x);

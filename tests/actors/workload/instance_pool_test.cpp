@@ -222,13 +222,20 @@ TEST_CASE_METHOD(workload_bench, "the program of a source never runs twice",
   CHECK(standing() == source_standing::starting);
   step(1'000);
   CHECK(standing() == source_standing::running);
-  order.wanted = blueprint_of(2, false);
+  order.fallback = std::exchange(order.wanted, blueprint_of(2, false));
   configure();
+  CHECK(last.starts.at(0).what.is_dry_run);
+  tell("r2-2", failure{ec::not_found, "no such file"});
+  CHECK(stopped().empty());
+  step(1'000);
+  CHECK(last.starts.at(0).what.is_dry_run);
+  exit("r2-2", 0);
   CHECK(stopped() == pod_names{"r1-1"});
   CHECK(started().empty());
   exit("r1-1", 143);
-  CHECK(started() == pod_names{"r2-2"});
-  exit("r2-2", 1);
+  CHECK(started() == pod_names{"r2-3"});
+  CHECK(!last.starts.at(0).what.is_dry_run);
+  exit("r2-3", 1);
   view.note_failure(core.instances().back(), {}, 0);
   CHECK(view.report({}, &core.instances().back()).reason == "ProgramEnded");
 }

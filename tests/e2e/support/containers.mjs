@@ -18,11 +18,13 @@ const busybox = '/bin/busybox';
 const images = new Set();
 let verdict;
 
-function podman(...words) {
+/** Returns what the command has printed. */
+export function podman(...words) {
   const ran = spawnSync('podman', words, { encoding: 'utf8', timeout: 60_000 });
   if (ran.status !== 0) {
     throw new Error(`podman ${words[0]}: ${ran.error?.message ?? ran.stderr.trim().split('\n').at(-1)}`);
   }
+  return ran.stdout;
 }
 
 /**

@@ -3,12 +3,11 @@
 
 // What ordinary templates ask for, and what a killed node leaves.
 
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 
-import { canRunContainers, imagePrefix, makeImage, removeImages } from '../support/containers.mjs';
+import { canRunContainers, imagePrefix, makeImage, podman, removeImages } from '../support/containers.mjs';
 import { launch } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { programs } from '../support/pod_programs.mjs';
@@ -17,7 +16,6 @@ import { PodScene } from '../support/pod_scene.mjs';
 const withImages = { skip: canRunContainers() !== true && canRunContainers() };
 const imageFlags = ['--container-runtime', 'podman', '--allow-image', imagePrefix];
 const start = async (t, flags = ['--program-dir', programs]) => new PodScene(t, await launch(t, flags));
-const podman = (...words) => execFileSync('podman', words, { encoding: 'utf8' });
 const field = (name, fieldPath) => ({ name, valueFrom: { fieldRef: { fieldPath } } });
 after(removeImages);
 

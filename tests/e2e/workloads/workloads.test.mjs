@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { canRunContainers, imagePrefix, makeImage, removeImages } from '../support/containers.mjs';
+import { canRunContainers, imagePrefix, makeImage, podman, removeImages } from '../support/containers.mjs';
 import { launch, patientServer } from '../support/fixture.mjs';
 import { Inbox, has, pluck, until } from '../support/inbox.mjs';
 import { Scene, channelRef, event, events, onOneNode } from '../support/scene.mjs';
@@ -107,6 +107,42 @@ class Workloads extends Scene {
 
 const it = onOneNode('workloads with programs', ['--program-dir', programs], launch, Workloads);
 
+it('a ContainerSource keeps its program after a refused change, but not with another sink', async (s) => {
+  await s.createChannel();
+  await s.create('ContainerSource', 'a', { spec: { sink: { ref: channelRef('c') }, template: pod({ command: [display] }) } });
+  await s.becomes('ContainerSource', 'a', { status: 'True' });
+  const [{ metadata: { name } }] = await until(() => s.pods(), [{ status: { containerStatuses: [{ ready: true }] } }]);
+  for (const [container, message] of [[{ command: ['/bin/sh'] }, /--program-dir.*stays in effect/],
+    [{ command: [join(programs, 'typo')] }, /typo.*stays in effect/],
+    [{ image: 'a' }, /--container-runtime.*stays in effect/],
+    [{ command: [display], envFrom: [{ secretRef: { name: 'late' } }] }, /late.*stays in effect/]]) {
+    await s.patch('ContainerSource', 'a', { spec: { template: pod(container) } });
+    await s.becomes('ContainerSource', 'a', { status: 'False', message });
+    has(await s.get(s.pathOf('Pod', name)), { status: { containerStatuses: [{ ready: true, restartCount: 0 }] } });
+  }
+  await s.create('Secret', 'late', { stringData: { POD: 'second' } });
+  await s.logs(/second/);
+  await s.becomes('ContainerSource', 'a', { status: 'True' });
+  await s.patch('ContainerSource', 'a', { spec: { template: pod({ command: ['/bin/sh'] }) } });
+  await s.patch('Secret', 'late', { stringData: { POD: 'third' } });
+  await s.logs(/third/);
+  await s.becomes('ContainerSource', 'a', { status: 'False', message: /stays in effect/ });
+  await s.patch('ContainerSource', 'a', { spec: { sink: { ref: channelRef('missing') } } });
+  await until(() => s.pods(), []);
+});
+
+it('a Service keeps its Deployment if a template with other labels fails', async (s) => {
+  const labelled = (version, container) => ({ ...pod(container), metadata: { labels: { app: 'a', version } } });
+  await s.create('Deployment', 'a', deployment(labelled('1', { command: [display] })));
+  await s.deliverToDeployment();
+  has(await s.patch('Service', 'a', { spec: { selector: { version: '1' } } }), { status: 200 });
+  await s.becomes('Deployment', 'a', { type: 'Progressing', reason: 'NewReplicaSetAvailable' });
+  await s.patch('Deployment', 'a', { spec: { template: labelled('2', { command: [join(programs, 'missing')] }) } });
+  await s.becomes('Deployment', 'a', { type: 'Progressing', status: 'False' });
+  await s.publish(events(1));
+  await s.logs(/got 0/);
+});
+
 it('a Deployment gets the events of its Service, and has its replicas', async (s) => {
   await s.create('Deployment', 'a', deployment(pod({ command: [display] })));
   await s.deliverToDeployment(8080);
@@ -201,6 +237,22 @@ test('workloads with images', { skip: canRunContainers() !== true && canRunConta
       await s.logs(/got one/);
       await s.remove('Deployment', 'a');
     },
+    async 'a new revision gets the build that its tag has now, and an old one keeps its own'(s) {
+      const build = (word) => makeImage(word, { script: `echo ${word}; exec sleep 600` });
+      const [first, second] = [build('first'), build('second')];
+      const tag = `${first}-moving`;
+      s.t.after(() => podman('rmi', '--force', tag));
+      const template = (...args) => pod({ image: tag, args }, { terminationGracePeriodSeconds: 0 });
+      podman('tag', first, tag);
+      await s.create('Deployment', 'a', deployment(template('1')));
+      await s.becomes('Deployment', 'a', { type: 'Available', status: 'True' });
+      podman('tag', second, tag);
+      for (const [version, log] of [['2', 'second\n'], ['1', 'first\n']]) {
+        await s.patch('Deployment', 'a', { spec: { template: template(version) } });
+        await s.logs(log);
+      }
+      await s.remove('Deployment', 'a');
+    },
     async 'a ContainerSource runs an image, but only one that is allowed'(s) {
       await s.createChannel();
       const script = 'wget -q -O- --header "Content-Type: application/cloudevents+json"'
@@ -211,6 +263,11 @@ test('workloads with images', { skip: canRunContainers() !== true && canRunConta
       await s.becomes('ContainerSource', 'no', { status: 'False', reason: 'ImageNotAllowed' });
       await s.create('ContainerSource', 'yes', source(image));
       await s.holds('c', [{ id: 'sent' }]);
+      await s.becomes('ContainerSource', 'yes', { status: 'True' });
+      await s.patch('ContainerSource', 'yes', source(`${imagePrefix}typo`));
+      await s.becomes('ContainerSource', 'yes', { status: 'False', message: /typo.*stays in effect/s });
+      await s.patch('ContainerSource', 'yes', source(image));
+      await s.becomes('ContainerSource', 'yes', { status: 'True' });
       await s.remove('ContainerSource', 'yes');
     },
   };

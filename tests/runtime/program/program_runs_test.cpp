@@ -154,6 +154,21 @@ TEST_CASE("the limit of memory counts what a program's processes have touched",
   }
 }
 
+TEST_CASE("each process of a stored template keeps the whole limit of memory",
+          "[source][program]") {
+  for (auto [lines, is_killed] :
+       {std::pair{"os.fork(); x = b'a' * (40 << 20); time.sleep(0.7)", false},
+        {"x = b'a' * (80 << 20); time.sleep(600)", true}}) {
+    program_world world;
+    auto what = world.script("python3 -c \"import os, time; "
+                             + std::string{lines} + '"');
+    what.memory_bytes_max = uint64_t{64} << 20;
+    what.limits_each_process = true;
+    REQUIRE(world.start(what));
+    CHECK(world.finish().is_out_of_memory == is_killed);
+  }
+}
+
 TEST_CASE("the end of a script from Windows names its line ends",
           "[source][program]") {
   program_world world;
