@@ -211,68 +211,69 @@ it('a job that fails or takes too long runs again, and its event is then a faile
   await until(() => s.pods(), (all) => all.every((x) => x.status.phase === 'Failed'));
 });
 
+const withImages = {
+  async 'a job finds its event, a ConfigMap and its user'(s, image) {
+    await s.create('ConfigMap', 'm', { data: { city: 'Rome' } });
+    const send = await s.jobSink({ template: pod({
+      image, command: ['sh', '-c', 'echo `cat /conf/city` `id -u` $PATH `cat $(K_EVENT_PATH)/event`'],
+      env: [{ name: 'PATH', value: '/bin:/own' }], securityContext: { runAsUser: 1234 },
+      volumeMounts: [{ name: 'jobsink-event', mountPath: '/in' }, { name: 'conf', mountPath: '/conf' }],
+    }, { volumes: [{ name: 'conf', configMap: { name: 'm' } }] }) });
+    await send([event('in-a-file')]);
+    await s.logs(/Rome 1234 \/bin:\/own .*"id":"in-a-file"/);
+  },
+  async 'a Deployment gets events at the targetPort of its Service'(s, image) {
+    const serve = 'mkdir -p /tmp/cgi-bin; cd /tmp; printf "#!/bin/sh\\necho got \\$HTTP_CE_ID >&2; echo Content-Type: text/plain; echo" >cgi-bin/index.cgi;'
+      + 'chmod +x cgi-bin/*; exec httpd -f -p 3000';
+    await s.create('Deployment', 'a', deployment(pod(
+      { image, command: ['sh', '-c', serve], ports: [{ name: 'web', containerPort: 3000 }] },
+      { terminationGracePeriodSeconds: 0 })));
+    await s.deliverToDeployment('web');
+    await s.publish([event('one')]);
+    await s.logs(/got one/);
+    await s.remove('Deployment', 'a');
+  },
+  async 'a new revision gets the build that its tag has now, and an old one keeps its own'(s) {
+    const build = (word) => makeImage(word, { script: `echo ${word}; exec sleep 600` });
+    const [first, second] = [build('first'), build('second')];
+    const tag = `${first}-moving`;
+    s.t.after(() => podman('rmi', '--force', tag));
+    const template = (...args) => pod({ image: tag, args }, { terminationGracePeriodSeconds: 0 });
+    podman('tag', first, tag);
+    await s.create('Deployment', 'a', deployment(template('1')));
+    await s.becomes('Deployment', 'a', { type: 'Available', status: 'True' });
+    podman('tag', second, tag);
+    for (const [version, log] of [['2', 'second\n'], ['1', 'first\n']]) {
+      await s.patch('Deployment', 'a', { spec: { template: template(version) } });
+      await s.logs(log);
+    }
+    await s.remove('Deployment', 'a');
+  },
+  async 'a ContainerSource runs an image, but only one that is allowed'(s, image) {
+    await s.createChannel();
+    const script = 'wget -q -O- --header "Content-Type: application/cloudevents+json"'
+      + ` --post-data '${JSON.stringify(event('sent'))}' "$K_SINK"; sleep 600`;
+    const source = (name) => ({ spec: { sink: { ref: channelRef('c') },
+      template: pod({ image: name, command: ['sh', '-c', script] }, { terminationGracePeriodSeconds: 0 }) } });
+    await s.create('ContainerSource', 'no', source('localhost/eventd-test-other/a'));
+    await s.becomes('ContainerSource', 'no', { status: 'False', reason: 'ImageNotAllowed' });
+    await s.create('ContainerSource', 'yes', source(image));
+    await s.holds('c', [{ id: 'sent' }]);
+    await s.becomes('ContainerSource', 'yes', { status: 'True' });
+    await s.patch('ContainerSource', 'yes', source(`${imagePrefix}typo`));
+    await s.becomes('ContainerSource', 'yes', { status: 'False', message: /typo.*stays in effect/s });
+    await s.patch('ContainerSource', 'yes', source(image));
+    await s.becomes('ContainerSource', 'yes', { status: 'True' });
+    await s.remove('ContainerSource', 'yes');
+  },
+};
+
 test('workloads with images', { skip: canRunContainers() !== true && canRunContainers() }, async (t) => {
   const node = await launch(t, ['--container-runtime', 'podman', '--allow-image', imagePrefix]);
   t.after(removeImages);
   const image = makeImage('workloads');
-  const cases = {
-    async 'a job finds its event, a ConfigMap and its user'(s) {
-      await s.create('ConfigMap', 'm', { data: { city: 'Rome' } });
-      const send = await s.jobSink({ template: pod({
-        image, command: ['sh', '-c', 'echo `cat /conf/city` `id -u` $PATH `cat $(K_EVENT_PATH)/event`'],
-        env: [{ name: 'PATH', value: '/bin:/own' }], securityContext: { runAsUser: 1234 },
-        volumeMounts: [{ name: 'jobsink-event', mountPath: '/in' }, { name: 'conf', mountPath: '/conf' }],
-      }, { volumes: [{ name: 'conf', configMap: { name: 'm' } }] }) });
-      await send([event('in-a-file')]);
-      await s.logs(/Rome 1234 \/bin:\/own .*"id":"in-a-file"/);
-    },
-    async 'a Deployment gets events at the targetPort of its Service'(s) {
-      const serve = 'mkdir -p /tmp/cgi-bin; cd /tmp; printf "#!/bin/sh\\necho got \\$HTTP_CE_ID >&2; echo Content-Type: text/plain; echo" >cgi-bin/index.cgi;'
-        + 'chmod +x cgi-bin/*; exec httpd -f -p 3000';
-      await s.create('Deployment', 'a', deployment(pod(
-        { image, command: ['sh', '-c', serve], ports: [{ name: 'web', containerPort: 3000 }] },
-        { terminationGracePeriodSeconds: 0 })));
-      await s.deliverToDeployment('web');
-      await s.publish([event('one')]);
-      await s.logs(/got one/);
-      await s.remove('Deployment', 'a');
-    },
-    async 'a new revision gets the build that its tag has now, and an old one keeps its own'(s) {
-      const build = (word) => makeImage(word, { script: `echo ${word}; exec sleep 600` });
-      const [first, second] = [build('first'), build('second')];
-      const tag = `${first}-moving`;
-      s.t.after(() => podman('rmi', '--force', tag));
-      const template = (...args) => pod({ image: tag, args }, { terminationGracePeriodSeconds: 0 });
-      podman('tag', first, tag);
-      await s.create('Deployment', 'a', deployment(template('1')));
-      await s.becomes('Deployment', 'a', { type: 'Available', status: 'True' });
-      podman('tag', second, tag);
-      for (const [version, log] of [['2', 'second\n'], ['1', 'first\n']]) {
-        await s.patch('Deployment', 'a', { spec: { template: template(version) } });
-        await s.logs(log);
-      }
-      await s.remove('Deployment', 'a');
-    },
-    async 'a ContainerSource runs an image, but only one that is allowed'(s) {
-      await s.createChannel();
-      const script = 'wget -q -O- --header "Content-Type: application/cloudevents+json"'
-        + ` --post-data '${JSON.stringify(event('sent'))}' "$K_SINK"; sleep 600`;
-      const source = (name) => ({ spec: { sink: { ref: channelRef('c') },
-        template: pod({ image: name, command: ['sh', '-c', script] }, { terminationGracePeriodSeconds: 0 }) } });
-      await s.create('ContainerSource', 'no', source('localhost/eventd-test-other/a'));
-      await s.becomes('ContainerSource', 'no', { status: 'False', reason: 'ImageNotAllowed' });
-      await s.create('ContainerSource', 'yes', source(image));
-      await s.holds('c', [{ id: 'sent' }]);
-      await s.becomes('ContainerSource', 'yes', { status: 'True' });
-      await s.patch('ContainerSource', 'yes', source(`${imagePrefix}typo`));
-      await s.becomes('ContainerSource', 'yes', { status: 'False', message: /typo.*stays in effect/s });
-      await s.patch('ContainerSource', 'yes', source(image));
-      await s.becomes('ContainerSource', 'yes', { status: 'True' });
-      await s.remove('ContainerSource', 'yes');
-    },
-  };
-  for (const [i, [claim, body]] of Object.entries(cases).entries())
-    await t.test(claim, (own) => body(new Workloads(own, node, `case${i}`)));
+  for (const [i, [claim, body]] of Object.entries(withImages).entries())
+    await t.test(claim, (own) => body(new Workloads(own, node, `case${i}`), image));
   node.child.kill('SIGTERM');
   await node.ended;
 });
