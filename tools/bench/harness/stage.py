@@ -146,13 +146,11 @@ def read_bytes(pid: int) -> int:
 
 
 def cpu_s(pid: int) -> float:
-    """Time on a processor, of all threads. Finer than the ticks of `stat`."""
-    total = 0
-    for thread in os.listdir(f"/proc/{pid}/task"):
-        path = f"/proc/{pid}/task/{thread}/schedstat"
-        with open(path, encoding="ascii") as file:
-            total += int(file.read().split()[0])
-    return total / 1e9
+    """Time on a processor, of all threads, also those that have ended."""
+    clock = ctypes.c_int()
+    if LIBC.clock_getcpuclockid(pid, ctypes.byref(clock)) != 0:
+        raise Failed(f"the process {pid} has ended")
+    return time.clock_gettime(clock.value)
 
 
 def rss_bytes(pid):
