@@ -15,6 +15,8 @@ import { join } from 'node:path';
 export const imagePrefix = 'localhost/eventd-test/';
 
 const busybox = '/bin/busybox';
+const runFlags = ['--runtime=runc', '--network=slirp4netns', '--ulimit=nofile=1024:1024',
+  '--ulimit=nproc=1024:1024', '--memory=64m'];
 const images = new Set();
 let verdict;
 
@@ -77,14 +79,23 @@ export function canRunContainers() {
     const image = makeImage('probe');
     images.delete(image);
     try {
-      podman('run', '--rm', '--runtime=runc', '--network=slirp4netns', '--ulimit=nofile=1024:1024',
-        '--ulimit=nproc=1024:1024', '--memory=64m', image, 'true');
+      podman('run', '--rm', ...runFlags, image, 'true');
     } finally {
       podman('rmi', '--force', image);
     }
     verdict = true;
   } catch (error) {
-    verdict = `containers cannot run here: ${error.message}`;
+    verdict = `NOT RUN: containers cannot run here: ${error.message}`;
   }
   return verdict;
+}
+
+/** Whether `podman exec` sees the files of its container. In a chroot, it sees those of the machine. */
+export function canEnterContainer(image) {
+  const id = podman('run', '--detach', ...runFlags, image, 'sleep', '600').trim();
+  try {
+    return podman('exec', id, 'ls', '/etc').split('\n').includes('origin');
+  } finally {
+    podman('rm', '--force', '--time=0', id);
+  }
 }

@@ -7,7 +7,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 
-import { canRunContainers, imagePrefix, makeImage, podman, removeImages } from '../support/containers.mjs';
+import {
+  canEnterContainer, canRunContainers, imagePrefix, makeImage, podman, removeImages,
+} from '../support/containers.mjs';
 import { launch } from '../support/fixture.mjs';
 import { has, until } from '../support/inbox.mjs';
 import { programs } from '../support/pod_programs.mjs';
@@ -31,6 +33,11 @@ test('a program knows its Pod, and runs without its emptyDir', async (t) => {
 });
 
 test('a container that is not root has its volumes, name and probes', withImages, async (t) => {
+  const image = makeImage('volumes');
+  if (!canEnterContainer(image)) {
+    t.skip('NOT RUN: podman exec does not enter its container, as in a chroot');
+    return;
+  }
   const at = await start(t, imageFlags);
   await at.create('ConfigMap', 'm', { data: { key: 'hidden\n', run: `#!/bin/sh
     echo $HOSTNAME $(hostname) $(cat /etc/m/key) $(stat -c %a /etc/m/*) $(ls /etc/origin 2>&-)
@@ -38,7 +45,7 @@ test('a container that is not root has its volumes, name and probes', withImages
     touch /dev/shm/up; exec httpd -f -p 9000 -h /dev/shm` } });
   const items = [{ key: 'key', path: 'key' }, { key: 'run', path: 'run', mode: 0o4755 }];
   await at.deploy({
-    image: makeImage('volumes'), command: ['/etc/m/run'], securityContext: { runAsUser: 1000 },
+    image, command: ['/etc/m/run'], securityContext: { runAsUser: 1000 },
     volumeMounts: [{ name: 'm', mountPath: '/etc/m' }, { name: 'a', mountPath: '/etc' },
       { name: 'b', mountPath: '/dev/shm' }],
     startupProbe: { exec: { command: ['test', '-e', '/dev/shm/up'] } },
