@@ -94,6 +94,7 @@ export function canRunContainers() {
 export function canEnterContainer(image) {
   const id = podman('run', '--detach', ...runFlags, image, 'sleep', '600').trim();
   try {
+    // Only the images of `makeImage` have /etc/origin.
     return podman('exec', id, 'ls', '/etc').split('\n').includes('origin');
   } finally {
     podman('rm', '--force', '--time=0', id);
