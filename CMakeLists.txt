@@ -37,6 +37,7 @@ pkg_check_modules(cjose REQUIRED IMPORTED_TARGET cjose>=0.6.2)
 # Linked dynamically, so that users can put newer versions in their place.
 pkg_check_modules(rdkafka REQUIRED IMPORTED_TARGET rdkafka>=2.0.2)
 pkg_check_modules(engines REQUIRED IMPORTED_TARGET libnats librabbitmq)
+pkg_check_modules(tcmalloc REQUIRED IMPORTED_TARGET libtcmalloc_minimal)
 find_package(Raft REQUIRED)
 find_package(RocksDB 7.8 REQUIRED)
 find_package(simdjson 3.0 REQUIRED)

@@ -37,6 +37,15 @@ add_library(eventd_main OBJECT main.cpp)
 target_link_libraries(eventd_main PUBLIC eventd::runtime)
 eventd_precompiled(plain eventd_main)
 eventd_hot_first(eventd_main storage actors runtime)
+# A sanitizer brings its own allocator.
+if(NOT EVENTD_SANITIZE)
+  target_link_libraries(eventd_main PUBLIC PkgConfig::tcmalloc)
+  target_compile_definitions(eventd_main PRIVATE EVENTD_TCMALLOC)
+endif()
 
 add_executable(eventd)
 target_link_libraries(eventd PRIVATE eventd_main)
+# The way of an event is mostly short calls, so more inlining than usual pays.
+target_link_options(eventd PRIVATE $<${eventd_has_lto}:LINKER:--lto-O3>
+  $<${eventd_has_lto}:LINKER:-mllvm=-inline-threshold=800>
+  $<${eventd_has_lto}:LINKER:-mllvm=-import-instr-limit=300>)

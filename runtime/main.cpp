@@ -1,6 +1,8 @@
 // Copyright 2026 The eventd authors.
 // SPDX-License-Identifier: Apache-2.0
 
+#include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
@@ -10,7 +12,7 @@
 #include <string>
 #include <utility>
 
-#include <malloc.h>
+#include <gperftools/malloc_extension.h>
 #include <spdlog/spdlog.h>
 
 #include "runtime/backup/restore.hpp"
@@ -89,14 +91,42 @@ void warn_of_open_restore(const config& settings) {
       settings.listen);
 }
 
-/// glibc gives each thread a heap of its own. Threads take turns to fill the
-/// memtables, so each heap would keep room for one. With few cores they can
-/// share a heap, because they rarely want its lock at the same time.
-/// @pre there is no other thread yet
-void share_heap_on_few_cores() {
-  constexpr size_t few = 2;
-  if (usable_cores() <= few && std::getenv("MALLOC_ARENA_MAX") == nullptr)
-    mallopt(M_ARENA_MAX, 1);
+#ifdef EVENTD_TCMALLOC
+
+/// tcmalloc's default for all threads together is 32 MiB. Few cores need less,
+/// because they rarely want the lock of the heap at the same time.
+void limit_heap_caches() {
+  constexpr size_t bytes_per_core = size_t{2} << 20;
+  if (std::getenv("TCMALLOC_MAX_TOTAL_THREAD_CACHE_BYTES") == nullptr)
+    MallocExtension::instance()->SetNumericProperty(
+      "tcmalloc.max_total_thread_cache_bytes", bytes_per_core * usable_cores());
+}
+
+/// On its own, tcmalloc gives memory back only while more is being freed, so an
+/// idle node would keep that of its busiest moment. A busy node soon needs its
+/// pages again, so this returns only as many as were free at the last call too.
+void return_free_memory() {
+  static size_t kept_bytes = 0;
+  auto& heap = *MallocExtension::instance();
+  size_t free_bytes = 0;
+  heap.GetNumericProperty("tcmalloc.pageheap_free_bytes", &free_bytes);
+  auto unused_bytes = std::min(free_bytes, kept_bytes);
+  heap.ReleaseToSystem(unused_bytes);
+  kept_bytes = free_bytes - unused_bytes;
+}
+
+#else
+
+void limit_heap_caches() {}
+void return_free_memory() {}
+
+#endif
+
+void serve_until(const sigset_t& signals) {
+  constexpr timespec second{1, 0};
+  while (sigtimedwait(&signals, nullptr, &second) < 0)
+    if (errno == EAGAIN)
+      return_free_memory();
 }
 
 /// Waits for one of the signals, for a moment.
@@ -162,7 +192,7 @@ int main(int argc, char** argv) {
     return refuse(asked.error());
   if (asked->print)
     return print_help_or_version(*asked);
-  share_heap_on_few_cores();
+  limit_heap_caches();
   const auto& settings = asked->settings;
   auto format
     = settings.log_format == "json" ? log_format::json : log_format::logfmt;
@@ -207,8 +237,7 @@ int main(int argc, char** argv) {
                    settings.amqp_listen);
     std::printf("ready %s\n", (*node)->url().c_str());
     std::fflush(stdout);
-    int signal = 0;
-    sigwait(&signals, &signal);
+    serve_until(signals);
   }
   notify("STOPPING=1\nSTATUS=stopping");
   spdlog::info("draining");

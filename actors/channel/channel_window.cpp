@@ -8,8 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include <malloc.h>
-
 #include "actors/channel/channel.hpp"
 #include "storage/model/limits.hpp"
 
@@ -32,19 +30,6 @@ constexpr uint64_t idle_window_read_bytes_max = uint64_t{32} << 20;
 /// Near the limit, windows that are idle for so long make room for the others.
 constexpr int64_t crowded_window_idle_ms = 5'000;
 
-/// glibc keeps freed memory in the middle of its heap. Returning that takes
-/// milliseconds, so it waits until the windows have shrunk by a quarter.
-void return_window_memory(node_stats& stats) {
-  constexpr uint64_t worth_bytes = uint64_t{4} << 20;
-  auto now = stats.dedup_bytes.load();
-  auto peak = stats.dedup_peak_bytes.load();
-  if (now > peak)
-    stats.dedup_peak_bytes.compare_exchange_strong(peak, now);
-  else if (peak - now >= std::max(worth_bytes, peak / 4)
-           && stats.dedup_peak_bytes.compare_exchange_strong(peak, now))
-    malloc_trim(0);
-}
-
 } // namespace
 
 channel_state::~channel_state() {
@@ -61,10 +46,8 @@ void channel_state::reset_window(std::optional<log_offset> unloaded) {
 
 void channel_state::count_window() {
   auto before = std::exchange(counted_window_bytes_, window_.bytes());
-  if (before == counted_window_bytes_)
-    return;
-  wiring_.stats->dedup_bytes += counted_window_bytes_ - before;
-  return_window_memory(*wiring_.stats);
+  if (before != counted_window_bytes_)
+    wiring_.stats->dedup_bytes += counted_window_bytes_ - before;
 }
 
 // -- loading ------------------------------------------------------------------

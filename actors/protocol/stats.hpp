@@ -118,7 +118,6 @@ struct node_stats {
   counter undelivered{0};       ///< Events given up without a sink.
   counter events_trimmed{0};    ///< Events hidden by retention.
   counter dedup_bytes{0};       ///< Memory of the CHANNELs' dedup windows.
-  counter dedup_peak_bytes{0};  ///< Since memory last went back to the system.
   counter dedup_loads{0};       ///< Windows that were read from the log.
   counter flawed_messages{0};   ///< That channels have read from engines.
   disk_health disk;

@@ -23,7 +23,9 @@ target_compile_options(eventd_rules INTERFACE
   # ccache can store a precompiled header only if that has no date.
   "$<$<COMPILE_LANG_AND_ID:CXX,Clang>:SHELL:-Xclang -fno-pch-timestamp>")
 target_compile_definitions(eventd_rules INTERFACE
-  _GLIBCXX_ASSERTIONS BOOST_ASIO_NO_DEPRECATED)
+  _GLIBCXX_ASSERTIONS BOOST_ASIO_NO_DEPRECATED
+  # Asio keeps only two frames, and needs longer for that than tcmalloc does.
+  BOOST_ASIO_DISABLE_AWAITABLE_FRAME_RECYCLING)
 if(EVENTD_SANITIZE)
   target_compile_options(eventd_rules INTERFACE
     -fsanitize=${EVENTD_SANITIZE} -fno-sanitize-recover=all)

@@ -29,10 +29,14 @@ function(eventd_unity target)
     UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
 endfunction()
 
+set(eventd_has_lto $<AND:$<CONFIG:Release>,$<CXX_COMPILER_ID:Clang>>)
+
 # eventd_hot(TARGET): the build type Dev optimises it too, which takes the
-# compiler twice as long.
+# compiler twice as long. In Release, the linker optimises such targets together.
 function(eventd_hot target)
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Dev>:-O1>)
+  target_compile_options(${target} PRIVATE
+    $<$<CONFIG:Dev>:-O1>
+    $<${eventd_has_lto}:-flto=thin>)
 endfunction()
 
 # eventd_hot_first(TARGET MODULE…): for the programs that link TARGET.

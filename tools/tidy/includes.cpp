@@ -73,7 +73,7 @@ bool is_standard(std::string_view path, bool in_c) {
 bool is_posix(std::string_view path) {
   constexpr std::string_view names
     = " dirent.h dlfcn.h fcntl.h fnmatch.h iconv.h ifaddrs.h netdb.h poll.h"
-      " malloc.h pthread.h sched.h"
+      " pthread.h sched.h"
       " signal.h spawn.h termios.h threads.h unistd.h ";
   return path.starts_with("sys/") || path.starts_with("net/")
          || path.starts_with("netinet/") || path.starts_with("arpa/")
