@@ -15,6 +15,7 @@
 #include "storage/codec/key.hpp"
 #include "storage/rocks/database_impl.hpp"
 #include "storage/rocks/failure_of.hpp"
+#include "storage/rocks/memtable.hpp"
 #include "storage/rocks/on_disk.hpp"
 #include "storage/rocks/options.hpp"
 #include "storage/rocks/set_aside.hpp"
@@ -65,10 +66,10 @@ database::impl::open(const rocksdb::DBOptions& options,
                      const database::options& x, uint32_t n_shards) {
   auto self = std::make_unique<impl>(n_shards);
   auto plain = family_options();
+  auto idx = plain;
+  idx.memtable_insert_with_hint_prefix_extractor = idx_insert_hints();
   std::vector<rocksdb::ColumnFamilyDescriptor> families{
-    {rocksdb::kDefaultColumnFamilyName, plain},
-    {"state", plain},
-    {"idx", plain}};
+    {rocksdb::kDefaultColumnFamilyName, plain}, {"state", plain}, {"idx", idx}};
   for (uint32_t i = 0; i < n_shards; ++i) {
     auto log = log_options(plain);
     log.compaction_filter_factory = reclaiming_filter(self->rules, shard_id{i});
@@ -278,6 +279,8 @@ void write_batch::remove_range(family where, std::string_view first,
   // flush, the database would then seem to end before the mark in `SYNCED`.
   if (first == end)
     return;
+  EVENTD_ASSERT(where.which != family::kind::idx
+                || !idx_insert_hints()->InDomain(slice(first)));
   impl_->rows.DeleteRange(impl_->owner.impl_->handle_of(where), slice(first),
                           slice(end));
 }

@@ -7,6 +7,7 @@
 #include <rocksdb/table.h>
 
 #include "storage/rocks/log_contents.hpp"
+#include "storage/rocks/memtable.hpp"
 #include "storage/rocks/reclaim_plan.hpp"
 
 namespace eventd::storage {
@@ -43,6 +44,7 @@ constexpr uint64_t row_compaction_bytes = uint64_t{48} << 20;
 rocksdb::ColumnFamilyOptions family_options() {
   rocksdb::ColumnFamilyOptions x;
   x.write_buffer_size = memtable_bytes;
+  x.memtable_factory = bytewise_memtables();
   x.max_write_buffer_number = 4;
   x.compression = rocksdb::kNoCompression;
   x.paranoid_file_checks = false;

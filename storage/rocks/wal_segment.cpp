@@ -18,11 +18,6 @@ namespace eventd::storage {
 
 namespace {
 
-/// Many disks refuse smaller writes, or have to read the block first. So a
-/// write repeats the earlier frames of its first block, as the page cache
-/// would. Their bytes are the same, so it does not matter which copy survives.
-constexpr size_t segment_block_bytes = 4'096;
-
 class segment_file_system : public rocksdb::FileSystemWrapper {
 public:
   using FileSystemWrapper::FileSystemWrapper;
@@ -67,6 +62,14 @@ rocksdb::IOStatus wal_segment::open(const std::string& path) {
 rocksdb::IOStatus wal_segment::Append(const rocksdb::Slice& frames,
                                       const rocksdb::IOOptions&,
                                       rocksdb::IODebugContext*) {
+  if (block_.empty() && frames.size() % segment_block_bytes == 0
+      && reinterpret_cast<uintptr_t>(frames.data()) % segment_block_bytes
+           == 0) {
+    auto s = write_blocks({frames.data(), frames.size()});
+    if (s.ok())
+      block_begin_ += frames.size();
+    return s;
+  }
   auto used = block_.size() + frames.size();
   auto full = used - used % segment_block_bytes;
   auto out = aligned(used == full ? full : full + segment_block_bytes);

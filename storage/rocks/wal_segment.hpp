@@ -13,6 +13,11 @@
 
 namespace eventd::storage {
 
+/// Many disks refuse smaller writes, or have to read the block first. So a
+/// write repeats the earlier frames of its first block, as the page cache
+/// would. Their bytes are the same, so it does not matter which copy survives.
+inline constexpr size_t segment_block_bytes = 4'096;
+
 /// Writes frames over those that a file has already, from its beginning, and
 /// lets it grow after that. It bypasses the page cache where the file system
 /// allows it. Threads: one for `Append`, any for `Sync`. Blocking: all calls.
@@ -26,6 +31,7 @@ public:
   /// Creates the file if it is missing.
   rocksdb::IOStatus open(const std::string& path);
 
+  /// Whole blocks that are aligned in memory need no copy.
   /// @pre `frames` are whole frames
   rocksdb::IOStatus Append(const rocksdb::Slice& frames,
                            const rocksdb::IOOptions&,

@@ -8,9 +8,11 @@
 #include <utility>
 #include <vector>
 
+#include <array>
 #include <rocksdb/file_system.h>
 
 #include "storage/rocks/wal_frame.hpp"
+#include "storage/rocks/wal_segment.hpp"
 
 namespace eventd::storage {
 
@@ -180,7 +182,7 @@ rocksdb::IOStatus wal_spares::fill(const std::string& path,
                                    uint64_t size) const {
   std::unique_ptr<rocksdb::FSWritableFile> file;
   auto s = files_->ReuseWritableFile(path, path, {}, &file, nullptr);
-  std::string piece(spare_piece_bytes, '\0');
+  alignas(segment_block_bytes) std::array<char, spare_piece_bytes> piece{};
   wal_place place;
   // After the stop, `add` removes the unfinished file.
   for (uint64_t done = 0; s.ok() && done < size && is_running();
@@ -189,7 +191,7 @@ rocksdb::IOStatus wal_spares::fill(const std::string& path,
       put_wal_frame(&piece[at], place, "");
       ++place.position;
     }
-    s = file->Append(piece, {}, nullptr);
+    s = file->Append({piece.data(), piece.size()}, {}, nullptr);
     std::this_thread::sleep_for(spare_piece_pause);
   }
   return s.ok() ? file->Sync({}, nullptr) : s;

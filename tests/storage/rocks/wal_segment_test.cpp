@@ -6,7 +6,9 @@
 #include <fstream>
 #include <string>
 
+#include <array>
 #include <catch2/catch_test_macros.hpp>
+#include <catch2/generators/catch_generators.hpp>
 
 #include "storage/rocks/wal_frame.hpp"
 #include "tests/fixtures/damage.hpp"
@@ -24,8 +26,11 @@ TEST_CASE("a segment never changes what it has written, and grows when full",
   wal_segment file;
   REQUIRE(file.open(path).ok());
   std::string written;
-  for (size_t n : {1, 1, 6, 8, 3, 17, 1, 9, 2}) {
-    std::string frames(n * wal_frame_bytes, static_cast<char>('a' + n));
+  alignas(segment_block_bytes) std::array<char, size> memory{};
+  auto misalignment = GENERATE(0, 16);
+  for (size_t n : {1, 1, 6, 8, 3, 8, 17, 1, 9, 2}) {
+    memory.fill(static_cast<char>('a' + n));
+    std::string_view frames{&memory[misalignment], n * wal_frame_bytes};
     REQUIRE(file.Append(frames, {}, nullptr).ok());
     REQUIRE(file.Sync({}, nullptr).ok());
     written += frames;
