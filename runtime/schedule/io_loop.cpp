@@ -40,22 +40,12 @@ public:
   /// Actors run outside the context's own loop. Inside it, Asio would keep what
   /// they post to itself until the handler ends, where no stand-in finds it.
   void run() {
-    while (handlers_ += context_.run(), promised_) {
+    for (;;) {
+      handlers_ += context_.run();
       auto queue = promised_;
-      for (auto may_write = false; help(*queue, may_write);) {
-        // Handlers that are ready go before a write. They may send what the
-        // actors have just made, such as the same entry to a follower.
-        while (!promised_ && is_quiet(*queue) && context_.poll_one() > 0)
-          ++handlers_;
-        may_write = !promised_ && is_quiet(*queue);
-        if (promised_)
-          continue;
-        handlers_ = 0;
-        if (!may_write) {
-          queue->hand_over();
-          break;
-        }
-      }
+      if (!queue)
+        return;
+      run_actors(*queue);
     }
   }
 
@@ -74,6 +64,23 @@ public:
 private:
   /// What the stand-in is to do.
   enum class duty : uint8_t { none, serving, leaving, ended };
+
+  /// Returns when no write is due, or a worker has taken it over.
+  void run_actors(run_queue& queue) {
+    auto may_write = false;
+    while (help(queue, may_write)) {
+      // Handlers that are ready go before a write. They may send what the
+      // actors have just made, such as the same entry to a follower.
+      while (!promised_ && is_quiet(queue) && context_.poll_one() > 0)
+        ++handlers_;
+      may_write = !promised_ && is_quiet(queue);
+      if (promised_)
+        continue;
+      handlers_ = 0;
+      if (!may_write)
+        return queue.hand_over();
+    }
+  }
 
   bool is_quiet(const run_queue& queue) const {
     return handlers_ <= handlers_to_wait_max

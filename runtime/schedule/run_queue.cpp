@@ -28,10 +28,6 @@ constexpr size_t messages_per_turn = 64;
 /// because they would need another thread afterwards. But only so many.
 constexpr size_t overtakers_max = 16;
 
-/// With more turns between two writes, many channels are busy. Their work is
-/// worth a second thread, even on two cores.
-constexpr size_t few_turns_max = 32;
-
 /// Workers beyond the width: one for the blocker, and one to replace a thread
 /// that is late.
 constexpr size_t spare_workers = 2;
@@ -100,10 +96,6 @@ bool run_queue::help(volunteer& who, bool may_write) {
   return false;
 }
 
-bool run_queue::is_worker_of_little_use() const {
-  return width_ == 1 && turns_.load(std::memory_order_relaxed) <= few_turns_max;
-}
-
 void run_queue::hand_over() {
   lock held{mutex_};
   wake_if_needed();
@@ -114,7 +106,10 @@ void run_queue::serve() {
   sleeper me;
   lock held{mutex_};
   ++running_;
-  while (work(held, {this}), !stops_) {
+  for (;;) {
+    work(held, {this});
+    if (stops_)
+      return;
     me.is_woken = false;
     sleepers_.push_back(&me);
     me.changed.wait(held, [&] { return me.is_woken || stops_; });
@@ -156,7 +151,6 @@ caf::resumable* run_queue::take(runner& me) {
 
 void run_queue::run(lock& held, runner& me, caf::resumable* job) {
   auto blocks = job == blocker_;
-  turns_.store(blocks ? 0 : turns_ + 1, std::memory_order_relaxed);
   me.was_seen = me.has_woken = false;
   set_counted(me, !blocks);
   wake_if_needed();

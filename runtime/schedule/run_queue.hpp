@@ -68,9 +68,8 @@ public:
   bool help(volunteer& who, bool may_write);
 
   /// Returns whether a worker would gain little over a volunteer that writes.
-  /// That holds if few actors have work, and cores are so scarce that the
-  /// worker would have to wait for one at each step of the write.
-  bool is_worker_of_little_use() const;
+  /// With so few cores, it would wait for one at each step of the write.
+  bool is_worker_of_little_use() const { return width_ == 1; }
 
   /// Leaves the blocker to a worker.
   void hand_over();
@@ -111,7 +110,6 @@ private:
 
   const size_t width_;
   std::atomic<const caf::resumable*> blocker_{nullptr};
-  std::atomic<size_t> turns_{0}; ///< Of other actors, since the blocker's last.
   std::vector<std::thread> threads_;
 
   std::mutex mutex_; ///< Guards all that follows.

@@ -191,23 +191,9 @@ TEST_CASE_METHOD(loop_fixture,
   CHECK(where != io.get_id());
 }
 
-TEST_CASE("a worker is of use with more cores, or if many actors have work",
-          "[schedule]") {
+TEST_CASE("a worker is of use with more cores", "[schedule]") {
+  CHECK(run_queue(nullptr, 1).is_worker_of_little_use());
   CHECK_FALSE(run_queue(nullptr, 2).is_worker_of_little_use());
-  auto queue = std::make_shared<run_queue>(nullptr, 1);
-  idle_volunteer me;
-  one_job write;
-  queue->let_block(&write);
-  std::deque<one_job> turns(33);
-  for (auto& x : turns) {
-    CHECK(queue->is_worker_of_little_use());
-    queue->exec_later(&x);
-    queue->help(me, true);
-  }
-  CHECK_FALSE(queue->is_worker_of_little_use());
-  queue->exec_later(&write);
-  queue->help(me, true);
-  CHECK(queue->is_worker_of_little_use());
 }
 
 TEST_CASE("a turn without a sync does not make a slow disk count as quick",
