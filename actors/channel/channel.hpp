@@ -168,9 +168,9 @@ private:
   // -- appending
   result<void> admit(const request& x);
   template <class Answer>
-  caf::result<Answer> accept(request x);
+  caf::result<Answer> accept(request&& x);
   bool can_take(const request& x) const;
-  void take(request x);
+  void take(request&& x);
   append_result place_part(request& x, std::span<const fingerprint> prints,
                            size_t begin, size_t end, log_time now);
   bool place_events(request& x);

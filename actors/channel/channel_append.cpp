@@ -83,11 +83,10 @@ bool channel_state::can_take(const request& x) const {
 }
 
 template <class Answer>
-caf::result<Answer> channel_state::accept(request x) {
+caf::result<Answer> channel_state::accept(request&& x) {
   if (auto ok = admit(x); !ok)
     return to_caf(ok.error());
-  auto promise = self_->make_response_promise<Answer>();
-  x.promise = promise;
+  x.promise = self_->make_response_promise<Answer>();
   if (parked_requests_ == 0 && can_take(x)) {
     take(std::move(x));
   } else {
@@ -96,12 +95,12 @@ caf::result<Answer> channel_state::accept(request x) {
     parked_.push_back(std::move(x));
     take_parked();
   }
-  return promise;
+  return caf::delegated<Answer>{};
 }
 
-template caf::result<append_result> channel_state::accept(request);
+template caf::result<append_result> channel_state::accept(request&&);
 
-void channel_state::take(request x) {
+void channel_state::take(request&& x) {
   auto some_new = place_events(x);
   duplicates_ += x.duplicates;
   if (memory_)
@@ -222,12 +221,11 @@ void channel_state::pump() {
     for (size_t i = 0; i < n_requests; ++i) {
       queue_bytes_ -= queue_.front().records().size();
       last_entry_requests_ += queue_.front().count();
-      auto x = std::move(queue_.front());
+      auto& x = in_flight_.emplace_back(std::move(queue_.front()));
       queue_.pop_front();
       // The entry has the bytes now.
       x.batch = {};
       x.own_records = {};
-      in_flight_.push_back(std::move(x));
     }
     ++entries_in_flight_;
     queue_requests_ -= last_entry_requests_;

@@ -59,14 +59,17 @@ log_writer(log_writer_actor::stateful_pointer<log_writer_state> self,
     self->quit(to_caf(done.error()));
   };
   return {
-    [self](atom::write, storage::write_job& job) -> caf::result<uint64_t> {
+    [self, flush](atom::write,
+                  storage::write_job& job) -> caf::result<uint64_t> {
       auto& state = self->state;
       storage::stage(job, *state.batch);
       state.needs_sync = state.needs_sync || job.sync;
       auto promise = self->make_response_promise<uint64_t>();
       state.promises.push_back({job.epoch, promise});
-      // Behind everything that is in the mailbox now.
-      if (state.needs_sync && !state.flush_scheduled) {
+      if (state.needs_sync && self->mailbox().empty()) {
+        flush();
+      } else if (state.needs_sync && !state.flush_scheduled) {
+        // Behind everything that is in the mailbox now.
         state.flush_scheduled = true;
         self->send(self, atom::flush_v);
       } else if (!state.needs_sync && !state.linger_scheduled) {

@@ -31,11 +31,13 @@ public:
   /// @returns whether the state has changed, and the actor goes on
   bool apply_committed(entry_window& log) {
     std::vector<storage::row_change> rows;
+    if (log.below() < driver_.visible())
+      rows.reserve(driver_.visible() - log.below() + 1);
     auto before = state_.applied();
     while (log.below() < driver_.visible()) {
       auto x = log.pop();
       if (state_.applied() < log.below())
-        apply(log, std::move(x), rows);
+        apply(log, x, rows);
       if (host_.has_failed())
         return false;
     }
@@ -130,7 +132,7 @@ private:
     start_.restart(live_bytes);
   }
 
-  void apply(entry_window& log, entry_window::entry x,
+  void apply(entry_window& log, entry_window::entry& x,
              std::vector<storage::row_change>& rows) {
     auto index = log.below();
     const auto& payload = *x.record.payload;

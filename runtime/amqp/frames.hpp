@@ -203,6 +203,8 @@ void put_method(std::string& out, uint16_t channel, method_id id,
   auto put = [&out]<class T>(const T& x) {
     if constexpr (std::is_enum_v<T>)
       storage::put_big_endian(out, static_cast<std::underlying_type_t<T>>(x));
+    else if constexpr (std::is_same_v<T, bool>)
+      storage::put_fixed(out, x);
     else if constexpr (std::is_unsigned_v<T>)
       storage::put_big_endian(out, x);
     else if constexpr (std::is_same_v<T, long_bytes>)

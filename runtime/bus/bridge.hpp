@@ -34,7 +34,7 @@ using delivery_promise = io_promise<actors::delivery_outcome>;
 class bridge_roles {
 public:
   virtual ~bridge_roles() = default;
-  virtual void on_deliver(actors::delivery_request request,
+  virtual void on_deliver(actors::delivery_request&& request,
                           delivery_promise promise)
     = 0;
   virtual void on_route(const std::string& key,

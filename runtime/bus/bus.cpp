@@ -80,7 +80,7 @@ void bus::close() {
   groups().close();
 }
 
-void bus::on_deliver(actors::delivery_request request,
+void bus::on_deliver(actors::delivery_request&& request,
                      delivery_promise promise) {
   if (deliver_)
     deliver_(std::move(request), std::move(promise));

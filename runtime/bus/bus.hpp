@@ -64,7 +64,7 @@ struct found_log {
 class bus final : bridge_roles {
 public:
   using delivery_handler
-    = std::function<void(actors::delivery_request, delivery_promise)>;
+    = std::function<void(actors::delivery_request&&, delivery_promise)>;
 
   /// @param deliver gets what actors send to `asks().dispatcher()`
   bus(caf::actor_system& system, net::io_context& context, bus_shared& shared,
@@ -246,7 +246,7 @@ private:
     }
   };
 
-  void on_deliver(actors::delivery_request request,
+  void on_deliver(actors::delivery_request&& request,
                   delivery_promise promise) override;
   void on_route(const std::string& key,
                 const actors::channel_actor& channel) override;

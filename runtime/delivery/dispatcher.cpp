@@ -50,7 +50,7 @@ dispatcher::dispatcher(net::io_context& context, dispatcher_options options)
     client_(context, options_.answers, options_.idle_connections_max, {},
             options_.proxy, options_.guard) {}
 
-void dispatcher::deliver(actors::delivery_request request,
+void dispatcher::deliver(actors::delivery_request&& request,
                          delivery_promise promise) {
   if (options_.draining)
     return promise.answer(node_stops());

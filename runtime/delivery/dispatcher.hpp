@@ -55,7 +55,7 @@ public:
   /// that drains with `ec::shutting_down`: the attempt was not made. One whose
   /// answer found no room is answered with `ec::overloaded` too, though it was
   /// made: it is made again, and the subscriber gets the event twice.
-  void deliver(actors::delivery_request request, delivery_promise promise);
+  void deliver(actors::delivery_request&& request, delivery_promise promise);
 
   /// Call once a second.
   void sweep() {

@@ -19,7 +19,7 @@ namespace {
 void append_number(std::string& out, uint64_t x, int base = 10) {
   std::array<char, 24> text{};
   auto end = std::to_chars(text.data(), text.data() + text.size(), x, base).ptr;
-  out.append(text.data(), end);
+  out += std::string_view{text.data(), end};
 }
 
 } // namespace
@@ -27,16 +27,17 @@ void append_number(std::string& out, uint64_t x, int base = 10) {
 bool is_safe_value(std::string_view text) {
   auto is_control
     = [](unsigned char c) { return (c < 0x20 && c != '\t') || c == 0x7f; };
-  // The compiler checks a block of fixed size in one step. Tokens are long.
+  // The compiler checks a block of fixed size in one step. The last block
+  // overlaps the one before it.
   constexpr size_t block = 16;
-  for (; text.size() >= block; text.remove_prefix(block)) {
-    unsigned char found = 0;
-    for (char c : std::string_view{text.data(), block})
+  if (text.size() < block)
+    return std::none_of(text.begin(), text.end(), is_control);
+  unsigned char found = 0;
+  for (size_t at = 0; at < text.size() && found == 0; at += block)
+    for (char c :
+         std::string_view{&text[std::min(at, text.size() - block)], block})
       found |= static_cast<unsigned char>(is_control(c));
-    if (found != 0)
-      return false;
-  }
-  return std::none_of(text.begin(), text.end(), is_control);
+  return found == 0;
 }
 
 bool is_token(std::string_view text) {

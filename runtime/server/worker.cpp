@@ -106,7 +106,7 @@ void io_worker::stop() {
   work_.reset();
 }
 
-void io_worker::on_deliver(actors::delivery_request request,
+void io_worker::on_deliver(actors::delivery_request&& request,
                            delivery_promise promise) {
   auto index = peers_.size() < 2
                  ? 0

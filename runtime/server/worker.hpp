@@ -53,7 +53,7 @@ public:
   void stop();
 
 private:
-  void on_deliver(actors::delivery_request request, delivery_promise promise);
+  void on_deliver(actors::delivery_request&& request, delivery_promise promise);
   task<> count_seconds();
 
   server_shared& shared_;

@@ -40,8 +40,9 @@ inline std::string upper(std::string_view text) {
 
 /// Whether the texts are equal if case is ignored.
 constexpr bool iequals(std::string_view x, std::string_view y) {
-  return std::equal(x.begin(), x.end(), y.begin(), y.end(),
-                    [](char a, char b) { return lower(a) == lower(b); });
+  auto is_same = [](char a, char b) { return a == b || lower(a) == lower(b); };
+  return x.size() == y.size()
+         && (x == y || std::equal(x.begin(), x.end(), y.begin(), is_same));
 }
 
 /// Whether `text` ends with `end` if case is ignored.

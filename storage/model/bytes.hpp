@@ -4,6 +4,7 @@
 #pragma once
 
 #include <bit>
+#include <boost/endian/conversion.hpp>
 #include <cstdint>
 #include <cstring>
 #include <string>
@@ -24,8 +25,7 @@ void put_fixed(std::string& out, T x) {
 template <class T>
   requires std::is_unsigned_v<T>
 void put_big_endian(std::string& out, T x) {
-  for (int shift = 8 * (sizeof(T) - 1); shift >= 0; shift -= 8)
-    out.push_back(static_cast<char>(x >> shift));
+  put_fixed(out, boost::endian::native_to_big(x));
 }
 
 /// Appends `x` in 1 to 10 bytes, seven bits a byte, lowest first.

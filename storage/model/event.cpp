@@ -33,39 +33,31 @@ read_attribute(byte_reader& in) {
   return x;
 }
 
-/// Finds the parts that every record has.
-/// @returns what is damaged, or null
-const char* read_record(std::string_view record, std::string_view& id,
-                        std::string_view& source, std::string_view& type,
-                        std::string_view& data) {
-  byte_reader in{record};
-  auto version = in.fixed<uint8_t>();
-  auto kind = in.fixed<uint8_t>();
-  auto n_attributes = in.varint();
-  if (!in.ok() || version > static_cast<uint8_t>(spec_version::v1_0)
-      || kind > static_cast<uint8_t>(data_kind::binary))
-    return "bad head";
-  if (n_attributes < 3 || n_attributes > record.size())
-    return "bad number of attributes";
-  for (uint64_t i = 0; i < n_attributes; ++i) {
-    auto attribute = read_attribute(in);
-    if (!in.ok() || attribute.type > attribute_type::header)
-      return "bad attribute";
-    if (i == 0 && attribute.name == "id")
-      id = attribute.value;
-    else if (i == 1 && attribute.name == "source")
-      source = attribute.value;
-    else if (i == 2 && attribute.name == "type")
-      type = attribute.value;
-    else if (i < 3)
-      return "required attributes are not in order";
-  }
-  data = in.string();
-  return in.at_end() ? nullptr : "bad length of data";
-}
-
 bool is_header(const attribute_view& x) {
   return x.type == attribute_type::header;
+}
+
+template <class Wanted>
+std::vector<attribute_view> collect_attributes(std::string_view encoded,
+                                               Wanted wanted) {
+  constexpr size_t usual_count = 12;
+  std::vector<attribute_view> xs;
+  for (byte_reader in{encoded}; !in.at_end();) {
+    if (auto x = read_attribute(in); wanted(x)) {
+      xs.reserve(usual_count);
+      xs.push_back(x);
+    }
+  }
+  return xs;
+}
+
+template <class Wanted>
+std::optional<attribute_view> find_attribute(std::string_view encoded,
+                                             Wanted wanted) {
+  for (byte_reader in{encoded}; !in.at_end();)
+    if (auto x = read_attribute(in); wanted(x))
+      return x;
+  return {};
 }
 
 uint32_t length_at(std::string_view bytes, size_t position) {
@@ -82,19 +74,53 @@ std::string_view to_string(spec_version x) {
   return names[static_cast<size_t>(x)];
 }
 
-[[gnu::flatten]] result<event_view> event_view::parse(std::string_view record) {
+/// Finds the parts that every record has.
+/// @returns what is damaged, or null
+[[gnu::flatten]] const char* event_view::read(std::string_view record) {
+  record_ = record;
+  byte_reader in{record};
+  auto version = in.fixed<uint8_t>();
+  auto kind = in.fixed<uint8_t>();
+  auto n_attributes = in.varint();
+  if (!in.ok() || version > static_cast<uint8_t>(spec_version::v1_0)
+      || kind > static_cast<uint8_t>(data_kind::binary))
+    return "bad head";
+  if (n_attributes < 3 || n_attributes > record.size())
+    return "bad number of attributes";
+  auto is_valid = [&in](const attribute_view& x) {
+    return in.ok() && x.type <= attribute_type::header;
+  };
+  attributes_ = in.rest();
+  auto id = read_attribute(in);
+  auto source = read_attribute(in);
+  auto type = read_attribute(in);
+  if (!is_valid(id) || !is_valid(source) || !is_valid(type))
+    return "bad attribute";
+  if (id.name != "id" || source.name != "source" || type.name != "type")
+    return "required attributes are not in order";
+  id_ = id.value;
+  source_ = source.value;
+  type_ = type.value;
+  others_ = in.rest();
+  for (uint64_t i = 3; i < n_attributes; ++i)
+    if (!is_valid(read_attribute(in)))
+      return "bad attribute";
+  attributes_.remove_suffix(in.rest().size());
+  others_.remove_suffix(in.rest().size());
+  data_ = in.string();
+  return in.at_end() ? nullptr : "bad length of data";
+}
+
+result<event_view> event_view::parse(std::string_view record) {
   event_view x;
-  x.record_ = record;
-  if (const auto* problem
-      = read_record(record, x.id_, x.source_, x.type_, x.data_))
+  if (const auto* problem = x.read(record))
     return failure{ec::corrupt_record, std::string{"event record: "} + problem};
   return x;
 }
 
-[[gnu::flatten]] event_view event_view::trusted(std::string_view record) {
+event_view event_view::trusted(std::string_view record) {
   event_view x;
-  x.record_ = record;
-  const auto* problem = read_record(record, x.id_, x.source_, x.type_, x.data_);
+  const auto* problem = x.read(record);
   EVENTD_ASSERT(problem == nullptr);
   return x;
 }
@@ -107,48 +133,26 @@ data_kind event_view::kind() const {
   return static_cast<data_kind>(record_[1]);
 }
 
-template <class Wanted>
-std::vector<attribute_view> event_view::collect(Wanted wanted) const {
-  byte_reader in{record_.substr(2)};
-  auto n = in.varint();
-  std::vector<attribute_view> xs;
-  for (; n > 0; --n) {
-    auto x = read_attribute(in);
-    if (!wanted(x))
-      continue;
-    if (xs.empty())
-      xs.reserve(n + 2); // Who shows them adds offset and time.
-    xs.push_back(x);
-  }
-  return xs;
-}
-
-template <class Wanted>
-std::optional<attribute_view> event_view::find_first(Wanted wanted) const {
-  byte_reader in{record_.substr(2)};
-  for (auto n = in.varint(); n > 0; --n)
-    if (auto x = read_attribute(in); wanted(x))
-      return x;
-  return {};
-}
-
 std::vector<attribute_view> event_view::attributes() const {
-  return collect([](const auto& x) { return !is_header(x); });
+  return collect_attributes(attributes_,
+                            [](const auto& x) { return !is_header(x); });
 }
 
 std::vector<attribute_view> event_view::headers() const {
-  return collect([](const auto& x) { return is_header(x); });
+  return collect_attributes(others_, is_header);
 }
 
 std::optional<attribute_view> event_view::find(std::string_view name) const {
-  return find_first(
+  auto is_required = name == "id" || name == "source" || name == "type";
+  return find_attribute(
+    is_required ? attributes_ : others_,
     [=](const auto& x) { return x.name == name && !is_header(x); });
 }
 
 std::optional<attribute_view>
 event_view::find_header(std::string_view name) const {
-  return find_first(
-    [=](const auto& x) { return x.name == name && is_header(x); });
+  return find_attribute(
+    others_, [=](const auto& x) { return x.name == name && is_header(x); });
 }
 
 event_writer::event_writer(std::string& out, spec_version version,

@@ -86,12 +86,11 @@ public:
   std::string_view record() const { return record_; }
 
 private:
-  template <class Wanted>
-  std::vector<attribute_view> collect(Wanted wanted) const;
-  template <class Wanted>
-  std::optional<attribute_view> find_first(Wanted wanted) const;
+  const char* read(std::string_view record);
 
   std::string_view record_;
+  std::string_view attributes_; ///< All of them and the headers, encoded.
+  std::string_view others_;     ///< The same without id, source and type.
   std::string_view id_;
   std::string_view source_;
   std::string_view type_;

@@ -22,7 +22,7 @@ namespace {
 
 /// Remembers what came; answers deliveries with a status of its own.
 struct recorded_roles final : bridge_roles {
-  void on_deliver(actors::delivery_request request,
+  void on_deliver(actors::delivery_request&& request,
                   delivery_promise promise) override {
     if (request.target == "forget")
       return; // The promise goes without an answer.
