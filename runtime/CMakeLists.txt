@@ -45,7 +45,10 @@ endif()
 
 add_executable(eventd)
 target_link_libraries(eventd PRIVATE eventd_main)
-# The way of an event is mostly short calls, so more inlining than usual pays.
-target_link_options(eventd PRIVATE $<${eventd_has_lto}:LINKER:--lto-O3>
-  $<${eventd_has_lto}:LINKER:-mllvm=-inline-threshold=800>
-  $<${eventd_has_lto}:LINKER:-mllvm=-import-instr-limit=300>)
+foreach(option
+    # The way of an event is mostly short calls, so more inlining pays.
+    --lto-O3 -mllvm=-inline-threshold=800 -mllvm=-import-instr-limit=300
+    # With these, fewer pages of the program are in memory.
+    --icf=safe -zpack-relative-relocs -zkeep-text-section-prefix)
+  target_link_options(eventd PRIVATE $<${eventd_has_lto}:LINKER:${option}>)
+endforeach()
