@@ -15,9 +15,10 @@ namespace eventd::runtime {
 namespace {
 
 /// The buffer begins small, for clients that send little. When it is full it
-/// grows by one step, which is enough for most requests.
-constexpr size_t input_bytes_min = 2'048;
-constexpr size_t input_step_bytes = 4'096;
+/// grows by one step, which is enough for most requests. With the zero at the
+/// end of a string, it just fits one of tcmalloc's sizes.
+constexpr size_t input_bytes_min = 2'047;
+constexpr size_t input_step_bytes = 4'095;
 
 /// The output buffer keeps this much memory between two requests.
 constexpr size_t output_bytes_kept = 1'024;
