@@ -78,7 +78,7 @@ bool is_source_ready(const eventd_node& node, size_t number) {
 TEST_CASE("1 000 sources share the threads and files of a node, and little "
           "memory",
           "[system][source]") {
-  // Runs of one build differ by a tenth, from 22 000 to 24 000.
+  // Runs of one build differ by a tenth, from 22 000 to 25 000.
   constexpr uint64_t bytes_a_source_max = 26'500;
   eventd_node node;
   node.create_channel("test/crowd");
