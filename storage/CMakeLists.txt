@@ -6,9 +6,7 @@ eventd_module(NAME storage
 # Debian builds RocksDB for any x86-64, and its CRC32C then never uses the
 # processor's instruction. Where RocksDB is linked in, it calls ours instead.
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
-  foreach(function _ZN7rocksdb6crc32c6ExtendEjPKcm
-      _ZN7rocksdb6crc32c13Crc32cCombineEjjm)
-    target_link_options(eventd_storage INTERFACE
-      LINKER:--wrap=${function},--undefined=__wrap_${function})
-  endforeach()
+  set(extend _ZN7rocksdb6crc32c6ExtendEjPKcm)
+  target_link_options(eventd_storage INTERFACE
+    LINKER:--wrap=${extend},--undefined=__wrap_${extend})
 endif()
