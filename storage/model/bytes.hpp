@@ -4,12 +4,13 @@
 #pragma once
 
 #include <bit>
-#include <boost/endian/conversion.hpp>
 #include <cstdint>
 #include <cstring>
 #include <string>
 #include <string_view>
 #include <type_traits>
+
+#include <boost/endian/conversion.hpp>
 
 namespace eventd::storage {
 

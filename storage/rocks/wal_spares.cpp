@@ -3,12 +3,12 @@
 
 #include "storage/rocks/wal_spares.hpp"
 
+#include <array>
 #include <chrono>
 #include <thread>
 #include <utility>
 #include <vector>
 
-#include <array>
 #include <rocksdb/file_system.h>
 
 #include "storage/rocks/wal_frame.hpp"
