@@ -66,10 +66,12 @@ database::impl::open(const rocksdb::DBOptions& options,
                      const database::options& x, uint32_t n_shards) {
   auto self = std::make_unique<impl>(n_shards);
   auto plain = family_options();
+  auto state = plain;
+  state.memtable_insert_with_hint_prefix_extractor = insert_hints(state_family);
   auto idx = plain;
-  idx.memtable_insert_with_hint_prefix_extractor = idx_insert_hints();
+  idx.memtable_insert_with_hint_prefix_extractor = insert_hints(idx_family);
   std::vector<rocksdb::ColumnFamilyDescriptor> families{
-    {rocksdb::kDefaultColumnFamilyName, plain}, {"state", plain}, {"idx", idx}};
+    {rocksdb::kDefaultColumnFamilyName, plain}, {"state", state}, {"idx", idx}};
   for (uint32_t i = 0; i < n_shards; ++i) {
     auto log = log_options(plain);
     log.compaction_filter_factory = reclaiming_filter(self->rules, shard_id{i});
@@ -279,8 +281,7 @@ void write_batch::remove_range(family where, std::string_view first,
   // flush, the database would then seem to end before the mark in `SYNCED`.
   if (first == end)
     return;
-  EVENTD_ASSERT(where.which != family::kind::idx
-                || !idx_insert_hints()->InDomain(slice(first)));
+  EVENTD_ASSERT(!has_insert_hint(where, first));
   impl_->rows.DeleteRange(impl_->owner.impl_->handle_of(where), slice(first),
                           slice(end));
 }

@@ -54,7 +54,7 @@ public:
            std::string_view tail);
   void remove(family where, std::string_view key);
   /// Removes keys from `first` up to, not including, `end`.
-  /// @pre a range of `idx` begins at offset 0 of a channel: see memtable.hpp
+  /// @pre `!has_insert_hint(where, first)`: see memtable.hpp
   void remove_range(family where, std::string_view first, std::string_view end);
 
   size_t bytes() const;

@@ -66,18 +66,25 @@ private:
   memtable_order order_; ///< A family keeps its factory while it has memtables.
 };
 
-struct channel_of_idx_key final : rocksdb::SliceTransform {
-  const char* Name() const override { return "eventd.channel_of_idx_key"; }
+/// Rows with the same prefix share a hint.
+class hint_prefix final : public rocksdb::SliceTransform {
+public:
+  explicit hint_prefix(family where) : where_(where) {}
+
+  const char* Name() const override { return "eventd.hint_prefix"; }
 
   bool InDomain(const rocksdb::Slice& key) const override {
     // RocksDB passes the key of a row here, without its sequence number.
-    auto at = position_of_idx_key(key.ToStringView());
-    return at && at->first != log_offset{0};
+    return has_insert_hint(where_, key.ToStringView());
   }
 
   rocksdb::Slice Transform(const rocksdb::Slice& key) const override {
-    return {key.data(), channel_id_bytes};
+    auto is_idx = where_.which == family::kind::idx;
+    return {key.data(), is_idx ? channel_id_bytes : state_key_prefix_bytes};
   }
+
+private:
+  family where_;
 };
 
 } // namespace
@@ -86,8 +93,18 @@ std::shared_ptr<rocksdb::MemTableRepFactory> bytewise_memtables() {
   return std::make_shared<bytewise_skip_lists>();
 }
 
-std::shared_ptr<const rocksdb::SliceTransform> idx_insert_hints() {
-  return std::make_shared<channel_of_idx_key>();
+bool has_insert_hint(family where, std::string_view key) {
+  if (where.which == family::kind::idx) {
+    auto at = position_of_idx_key(key);
+    return at && at->first != log_offset{0};
+  }
+  return where.which == family::kind::state
+         && key.size() == state_key_prefix_bytes
+         && key.front() == static_cast<char>(state_row::log_end);
+}
+
+std::shared_ptr<const rocksdb::SliceTransform> insert_hints(family where) {
+  return std::make_shared<hint_prefix>(where);
 }
 
 } // namespace eventd::storage

@@ -114,3 +114,27 @@ TEST_CASE("idx loses no row when channels are trimmed between their events",
       rows.restart();
   }
 }
+
+TEST_CASE("the end of a log stays right while the rows around it change",
+          "[storage][memtable]") {
+  std::minstd_rand dice{1};
+  mirrored_family rows{state_family};
+  for (int i = 1; i <= 4'000; ++i) {
+    shard_id shard{static_cast<uint32_t>(dice() % 4)};
+    auto end = state_key(state_row::log_end, shard);
+    auto other = state_key(
+      dice() % 2 == 0 ? state_row::applied : state_row::cursor, shard);
+    if (dice() % 100 == 0)
+      rows.remove_range("", "\xff");
+    else if (dice() % 10 == 0)
+      rows.remove_range(other, other + "\xff");
+    else if (dice() % 20 == 0)
+      rows.remove(end);
+    else
+      rows.put(dice() % 3 == 0 ? other : end, std::to_string(i));
+    if (i % 20 == 0)
+      rows.compare();
+    if (i % 1'500 == 0)
+      rows.restart();
+  }
+}
