@@ -93,6 +93,8 @@ void append_chunk(std::string& out, std::string_view bytes) {
     return;
   append_number(out, bytes.size(), 16);
   out += "\r\n";
+  // Otherwise the last two bytes would double the buffer, and copy the chunk.
+  out.reserve(out.size() + bytes.size() + 2);
   out += bytes;
   out += "\r\n";
 }

@@ -210,6 +210,10 @@ task<result<void>> read_job::fill_page() {
         || (is_costly_ && session_.has_client_left()))
       break;
     any = true;
+    // Growing in steps would leave as much again in buffers that are too small.
+    constexpr auto quarter = limits::read_bytes_max / 4;
+    if (text_.size() >= quarter && !is_full() && next_ < end_)
+      text_.reserve(limits::read_bytes_max + quarter);
   }
   co_return result<void>{};
 }
