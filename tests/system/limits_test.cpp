@@ -284,6 +284,28 @@ TEST_CASE("S-11: a connection takes 32 KiB at most before its header is "
   CHECK(held[7].read_status() == "200 OK");
 }
 
+TEST_CASE("an idle node returns the memory of a burst to the system",
+          "[system][limits]") {
+  constexpr size_t n = 900;
+  constexpr size_t body_bytes = 50'000;
+  constexpr auto burst_bytes = static_cast<int64_t>(n * body_bytes);
+  need_files(n + 500);
+  eventd_node node;
+  node.create_channel(limits_channel);
+  node.publish(limits_channel, "before");
+  auto before = node.running().resident_bytes();
+  std::vector<wire> held;
+  for (size_t i = 0; i < n; ++i)
+    held.emplace_back(node.port())
+      .send(event_head(body_bytes + 1) + std::string(body_bytes, 'x'));
+  REQUIRE(eventually(
+    [&] { return grown_since(before, node) > burst_bytes * 3 / 4; }));
+  held.clear();
+  CHECK(eventually([&] {
+    return is_sanitized || grown_since(before, node) < burst_bytes / 2;
+  }));
+}
+
 TEST_CASE("S-11: an address beyond loopback has as many connections as it may "
           "and not one more",
           "[system][limits]") {
