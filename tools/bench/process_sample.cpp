@@ -3,7 +3,9 @@
 
 #include "tools/bench/process_sample.hpp"
 
+#include <atomic>
 #include <fstream>
+#include <iostream>
 #include <sstream>
 #include <string>
 
@@ -38,6 +40,10 @@ parse_stat(std::string_view text, int64_t ticks_per_s, int64_t page_bytes) {
 
 std::optional<process_sample> sample_process(int pid) {
   std::ifstream file{"/proc/" + std::to_string(pid) + "/stat"};
+  static std::atomic_flag has_warned;
+  if (!file && pid != 0 && !has_warned.test_and_set())
+    std::cerr << "warning: there is no process " << pid
+              << ", so the result lacks its processor time and memory\n";
   std::stringstream text;
   text << file.rdbuf();
   return parse_stat(text.str(), sysconf(_SC_CLK_TCK), sysconf(_SC_PAGESIZE));

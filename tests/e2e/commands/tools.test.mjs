@@ -95,6 +95,7 @@ it('eventd-bench measures sessions, and says what it cannot measure', async (at)
   for (const what of ['pipeline --in-flight 8', 'call --in-flight 8', 'crowd --clients 120'])
     has(await measure(what), { stdout: /"events":[1-9]/, stderr: '' });
   has(await bench(`publish --batch 5 ${briefly}`), { stderr: /^warning: .* without --mode batch/ });
+  has(await bench(`publish --pid 99999999 ${briefly}`), { stderr: /^warning: there is no process 99999999.*\n$/ });
   has(await bench('verify --acked /dev/null --channel default/bench'), { stderr: /^warning: .* no events/ });
 });
 
