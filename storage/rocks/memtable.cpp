@@ -37,11 +37,16 @@ int compare_memtable_keys(rocksdb::Slice x, rocksdb::Slice y) {
 }
 
 struct memtable_order final : rocksdb::MemTableRep::KeyComparator {
-  /// A key begins with its length as a varint, which is mostly one byte.
+  /// A key begins with its length as a varint. A call to RocksDB for the long
+  /// ones would make every comparison save its registers.
   rocksdb::Slice decode_key(const char* key) const override {
-    auto size = static_cast<unsigned char>(*key);
-    return size < 0x80 ? rocksdb::Slice{key + 1, size}
-                       : KeyComparator::decode_key(key);
+    size_t size = 0;
+    for (unsigned shift = 0;; shift += 7) {
+      auto byte = static_cast<unsigned char>(*key++);
+      size |= size_t{byte & 0x7fU} << shift;
+      if (byte < 0x80) [[likely]]
+        return {key, size};
+    }
   }
 
   int operator()(const char* x, const char* y) const override {

@@ -77,7 +77,7 @@ struct mirrored_family {
 TEST_CASE("a memtable sorts keys by their bytes, and the newest change wins",
           "[storage][memtable]") {
   // From 120 bytes on, the length of a key takes a second byte.
-  std::string prefix(GENERATE(0, 5, 13, 117), 'k');
+  std::string prefix(GENERATE(0, 5, 13, 117, 300), 'k');
   std::minstd_rand dice{1};
   mirrored_family rows{state_family};
   for (int i = 0; i < 3'000; ++i) {
