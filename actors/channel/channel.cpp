@@ -325,11 +325,12 @@ channel_whole_actor::behavior_type channel(channel_state::pointer self,
                                            channel_wiring wiring) {
   self->state.init(self, std::move(info), settings, std::move(wiring));
   return {
-    [self](atom::append, event_batch& batch) {
-      return self->state.append(std::move(batch));
-    },
+    // CAF tries the handlers in order, and most messages are of this kind.
     [self](atom::append, joined_append& what) {
       return self->state.append(std::move(what));
+    },
+    [self](atom::append, event_batch& batch) {
+      return self->state.append(std::move(batch));
     },
     [self](atom::read, const read_request& x) { return self->state.read(x); },
     [self](atom::locate, log_time when) { return self->state.locate(when); },

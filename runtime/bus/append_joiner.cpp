@@ -3,7 +3,7 @@
 
 #include "runtime/bus/append_joiner.hpp"
 
-#include <algorithm>
+#include <functional>
 #include <utility>
 
 #include <boost/asio/post.hpp>
@@ -45,6 +45,7 @@ struct append_joiner::group {
   }
 
   std::string key;
+  size_t key_hash = 0;
   /// Grows until the group is sent. Null for a large request, which goes alone.
   std::shared_ptr<std::string> records;
   uint32_t events = 0;
@@ -124,10 +125,10 @@ void append_joiner::append(std::string_view key, event_batch events,
 }
 
 append_joiner::group& append_joiner::group_of(std::string_view key) {
-  auto found = std::find_if(groups_.begin(), groups_.end(),
-                            [key](const auto& x) { return x->key == key; });
-  if (found != groups_.end())
-    return **found;
+  auto hash = std::hash<std::string_view>{}(key);
+  for (const auto& x : groups_)
+    if (x->key_hash == hash && x->key == key)
+      return *x;
   if (groups_.size() >= joined_channels_max)
     send_all();
   if (!std::exchange(is_posted_, true))
@@ -136,6 +137,7 @@ append_joiner::group& append_joiner::group_of(std::string_view key) {
       send_all();
     });
   auto& made = *groups_.emplace_back(std::make_unique<group>(key));
+  made.key_hash = hash;
   made.records = std::make_shared<std::string>();
   return made;
 }

@@ -57,7 +57,7 @@ void begin_response(std::string& out, unsigned status, std::string_view date) {
   out += phrase;
   out += "\r\n";
   if (!date.empty())
-    add_header(out, "Date", date);
+    out.append("Date: ").append(date).append("\r\n");
 }
 
 bool add_header(std::string& out, std::string_view name,
