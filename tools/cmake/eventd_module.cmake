@@ -8,7 +8,10 @@ set(CMAKE_C_FLAGS_RELEASE "-O2 -g1" CACHE STRING "" FORCE)
 add_library(eventd_rules INTERFACE)
 target_include_directories(eventd_rules INTERFACE ${CMAKE_SOURCE_DIR})
 target_compile_options(eventd_rules INTERFACE
-  -Wall -Wextra -Wpedantic -fno-omit-frame-pointer -fstack-protector-strong
+  -Wall -Wextra -Wpedantic
+  # A release makes each call cheaper. Debuggers unwind without frame pointers.
+  $<IF:$<CONFIG:Release>,-fno-plt,-fno-omit-frame-pointer>
+  -fstack-protector-strong
   $<$<BOOL:${EVENTD_WARNINGS_AS_ERRORS}>:-Werror>
   # GCC 12 warns wrongly of its own std::string and std::variant at -O1 and
   # -O2, and of the operator delete of Asio's coroutine frames.
