@@ -20,14 +20,14 @@ dedup_window::dedup_window(int64_t window_ms, size_t events_max)
 // -- the queue ----------------------------------------------------------------
 
 dedup_window::stamp dedup_window::stamp_of(uint32_t number) const {
-  const auto& x = *blocks_[block_of(number)];
+  const auto& x = blocks_[block_of(number)];
   auto i = number % block_entries;
   return x.exact ? (*x.exact)[i]
-                 : stamp{x.base.at + i, x.base.seen + x.entries[i].later_ms};
+                 : stamp{x.base.at + i, x.base.seen + (*x.entries)[i].later_ms};
 }
 
 void dedup_window::set_exact(uint32_t number, stamp x) {
-  auto& exact = blocks_[block_of(number)]->exact;
+  auto& exact = blocks_[block_of(number)].exact;
   if (!exact) {
     auto all = std::make_unique<stamps>();
     for (uint32_t i = 0; i < block_entries; ++i)
@@ -52,14 +52,14 @@ void dedup_window::push(const fingerprint& print, stamp x) {
   auto number = next_number();
   auto i = number % block_entries;
   auto& last = blocks_[block_of(number)];
-  if (!last) {
-    last = std::make_unique<block>();
-    last->base = {log_offset{x.at.value - i}, x.seen};
-    bytes_ += sizeof(block);
+  if (!last.entries) {
+    last.entries = std::make_unique<entry_array>();
+    last.base = {log_offset{x.at.value - i}, x.seen};
+    bytes_ += sizeof(entry_array);
   }
-  auto later_ms = x.seen.value - last->base.seen.value;
-  last->entries[i] = {print, 0, static_cast<uint16_t>(later_ms)};
-  if (last->exact || later_ms > UINT16_MAX || x.at != last->base.at + i)
+  auto later_ms = x.seen.value - last.base.seen.value;
+  (*last.entries)[i] = {print, 0, static_cast<uint16_t>(later_ms)};
+  if (last.exact || later_ms > UINT16_MAX || x.at != last.base.at + i)
     set_exact(number, x);
   link(number);
   ++size_;
@@ -69,10 +69,10 @@ void dedup_window::resize(size_t buckets) {
   // The entries may begin in the middle of a block, and so need one more.
   auto old
     = std::exchange(blocks_, decltype(blocks_)(2 * buckets / block_entries));
-  bytes_ -= old.size() * sizeof(void*) + heads_.size() * sizeof(uint32_t);
-  bytes_ += blocks_.size() * sizeof(void*) + buckets * sizeof(uint32_t);
+  bytes_ -= old.size() * sizeof(block) + heads_.size() * sizeof(uint32_t);
+  bytes_ += blocks_.size() * sizeof(block) + buckets * sizeof(uint32_t);
   for (size_t i = 0, at = first_ / block_entries; i < old.size(); ++i, ++at)
-    if (auto& x = old[at % old.size()])
+    if (auto& x = old[at % old.size()]; x.entries)
       blocks_[at & (blocks_.size() - 1)] = std::move(x);
   heads_ = std::vector<uint32_t>(buckets, first_ - 1);
   for (auto number = first_; has(number); ++number)
@@ -80,8 +80,8 @@ void dedup_window::resize(size_t buckets) {
 }
 
 void dedup_window::free_block(uint32_t number) {
-  auto x = std::move(blocks_[block_of(number)]);
-  bytes_ -= sizeof(block) + (x->exact ? sizeof(stamps) : 0);
+  auto x = std::exchange(blocks_[block_of(number)], {});
+  bytes_ -= sizeof(entry_array) + (x.exact ? sizeof(stamps) : 0);
 }
 
 void dedup_window::drop_oldest() {

@@ -88,12 +88,15 @@ private:
     uint16_t later_ms = 0; ///< Than the `base` of its block.
   };
 
+  /// Exactly 1 KiB. The allocator would round a few bytes more up by a tenth.
+  using entry_array = std::array<entry, block_entries>;
+
   /// In a busy channel, offsets follow each other and times are close, so one
   /// stamp serves a block. Other blocks have an `exact` stamp for each entry.
   struct block {
     stamp base;
     std::unique_ptr<stamps> exact;
-    std::array<entry, block_entries> entries;
+    std::unique_ptr<entry_array> entries; ///< Null if the block is not in use.
   };
 
   bool has(uint32_t number) const { return number - first_ < size_; }
@@ -104,7 +107,7 @@ private:
     return print.low & (heads_.size() - 1);
   }
   entry& entry_of(uint32_t number) const {
-    return blocks_[block_of(number)]->entries[number % block_entries];
+    return (*blocks_[block_of(number)].entries)[number % block_entries];
   }
   bool is_over(log_time seen, log_time now) const {
     return seen.value + static_cast<uint64_t>(window_ms_) <= now.value;
@@ -124,7 +127,7 @@ private:
   uint32_t first_ = 0; ///< Number of the oldest entry; wraps around.
   uint32_t size_ = 0;
   size_t bytes_ = 0;
-  std::vector<std::unique_ptr<block>> blocks_; ///< A ring; a power of two.
+  std::vector<block> blocks_; ///< A ring; a power of two.
   /// The newest number of each bucket. A power of two, at least `size_`.
   std::vector<uint32_t> heads_;
 };
