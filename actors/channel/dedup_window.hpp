@@ -88,8 +88,8 @@ private:
     uint16_t later_ms = 0; ///< Than the `base` of its block.
   };
 
-  /// Exactly 1 KiB. The allocator would round a few bytes more up by a tenth.
   using entry_array = std::array<entry, block_entries>;
+  static_assert(sizeof(entry_array) == 1'024, "tcmalloc would round it up");
 
   /// In a busy channel, offsets follow each other and times are close, so one
   /// stamp serves a block. Other blocks have an `exact` stamp for each entry.

@@ -45,7 +45,7 @@ struct append_joiner::group {
   }
 
   std::string key;
-  size_t key_hash = 0;
+  size_t key_hash = std::hash<std::string_view>{}(key); ///< Compared first.
   /// Grows until the group is sent. Null for a large request, which goes alone.
   std::shared_ptr<std::string> records;
   uint32_t events = 0;
@@ -137,7 +137,6 @@ append_joiner::group& append_joiner::group_of(std::string_view key) {
       send_all();
     });
   auto& made = *groups_.emplace_back(std::make_unique<group>(key));
-  made.key_hash = hash;
   made.records = std::make_shared<std::string>();
   return made;
 }

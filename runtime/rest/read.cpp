@@ -210,7 +210,7 @@ task<result<void>> read_job::fill_page() {
         || (is_costly_ && session_.has_client_left()))
       break;
     any = true;
-    // A large page grows once, because the heap would keep each smaller buffer.
+    // If a large page grew in steps, the heap would keep each smaller buffer.
     constexpr auto quarter = limits::read_bytes_max / 4;
     if (text_.size() >= quarter && !is_full() && next_ < end_)
       text_.reserve(limits::read_bytes_max + quarter);

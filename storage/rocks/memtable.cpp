@@ -37,8 +37,8 @@ int compare_memtable_keys(rocksdb::Slice x, rocksdb::Slice y) {
 }
 
 struct memtable_order final : rocksdb::MemTableRep::KeyComparator {
-  /// A key begins with its length as a varint. A call to RocksDB for the long
-  /// ones would make every comparison save its registers.
+  /// A key begins with its length as a varint. We decode it here, because a
+  /// call to RocksDB, even a rare one, makes every comparison save registers.
   rocksdb::Slice decode_key(const char* key) const override {
     size_t size = 0;
     for (unsigned shift = 0;; shift += 7) {
