@@ -18,6 +18,9 @@ endif()
 
 # What was added to the project lately is free of complaints.
 add_test(NAME lint COMMAND ${CMAKE_SOURCE_DIR}/tools/lint)
-set_tests_properties(lint PROPERTIES ${properties} SKIP_RETURN_CODE 77)
+add_test(NAME soak/lint COMMAND ${CMAKE_SOURCE_DIR}/tools/lint --all)
+set_tests_properties(lint soak/lint
+  PROPERTIES ${properties} SKIP_RETURN_CODE 77)
+set_property(TEST soak/lint PROPERTY LABELS soak)
 add_test(NAME lint-js COMMAND ${CMAKE_SOURCE_DIR}/tools/lint-js)
 set_tests_properties(lint-js PROPERTIES ${properties} SKIP_RETURN_CODE 77)
