@@ -15,6 +15,7 @@ from pathlib import Path
 import eventd
 from eventd import Client, Event
 from eventd._outbox import Outbox
+from eventd._runtime import finish
 
 logging.disable(logging.WARNING)
 OK = 200, "fine"
@@ -114,7 +115,7 @@ class Repeats(unittest.TestCase):
         outbox = Outbox(client._cluster, "/m", "1", 60)
         outbox.put({"op": "ack"})
         outbox.put({"op": "drain"})
-        outbox._send(outbox._next_batch())
+        finish(outbox._send(finish(outbox._next_batch())))
         self.assertEqual([json.loads(body) for body, *_ in seen[1:]],
                          [[{"op": "drain"}]])
 

@@ -1,21 +1,22 @@
 # Copyright 2026 The eventd authors.
 # SPDX-License-Identifier: Apache-2.0
 
-"""The Python client of eventd. Begin with `Client`."""
+"""The Python client of eventd. Begin with `Client`, or `eventd.aio`."""
 
 from ._calls import Result, Results
-from ._client import Client, Published
+from ._client import Client
 from ._errors import (Error, Failure, Gap, HandlerError, MemberGone,
                       NoResponders, OutcomeUnknown, ReplyTimeout, Unreachable)
 from ._event import Event
 from ._follow import Follower
 from ._handlers import Context
 from ._member import Member
+from ._publish import Published, Scheduled
 from ._roster import Change, MemberInfo, Roster, Watcher
 
 __all__ = [
     "Change", "Client", "Context", "Error", "Event", "Failure", "Follower",
     "Gap", "HandlerError", "Member", "MemberGone", "MemberInfo",
     "NoResponders", "OutcomeUnknown", "Published", "ReplyTimeout", "Result",
-    "Results", "Roster", "Unreachable", "Watcher",
+    "Results", "Roster", "Scheduled", "Unreachable", "Watcher",
 ]

@@ -8,14 +8,14 @@ import json
 import os
 import re
 import ssl
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from pathlib import Path
 from typing import Any
 
 from ._errors import Error, log
 
 File = str | os.PathLike[str]
-Token = str | Callable[[], str]
+Token = str | Callable[[], str | Awaitable[str]]
 
 _FILE_BYTES_MAX = 1 << 20
 

@@ -54,13 +54,13 @@ def _typed(data: Any, kind: Any, member: str) -> Any:
 
 def data_of(answer: Answer, kind: Any) -> Any:
     data: Any = answer.body or None
-    if data and answer.headers.get_content_type().endswith("json"):
+    if data and answer.media_type().endswith("json"):
         data = answer.json()
     elif data and kind in (Any, bytes):
         return data
     elif data:
         data = data.decode(errors="replace")
-    return _typed(data, kind, answer.headers["Eventd-Member"])
+    return _typed(data, kind, answer.headers.get("eventd-member", ""))
 
 
 def body_in(fields: dict[str, Any], name: str, kind: Any) -> Any:

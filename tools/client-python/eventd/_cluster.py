@@ -5,14 +5,14 @@
 
 import random
 import ssl
-import threading
 import time
 from collections.abc import Sequence
 from dataclasses import replace
 
 from ._access import Token, checked_token
 from ._errors import Error, OutcomeUnknown, Unreachable, is_temporary, log
-from ._node import Answer, Node, Request, read_answer
+from ._node import Answer, Node, Request, read_body
+from ._runtime import Flag, Runtime
 
 # For so long at first, a node may be silent before the next is asked.
 PATIENCE_SECONDS = 2.0
@@ -25,11 +25,13 @@ _NOT_BEGUN = ("not_leader", "shutting_down", "overloaded")
 class Cluster:
     """The nodes of a client. It stays with one until that fails."""
 
-    def __init__(self, urls: Sequence[str], tls: ssl.SSLContext | None,
-                 token: Token | None, timeout: float) -> None:
+    def __init__(self, runtime: Runtime, urls: Sequence[str],
+                 tls: ssl.SSLContext | None, token: Token | None,
+                 timeout: float) -> None:
         if not urls:
             raise ValueError("there must be at least one server")
-        self.nodes = [Node(url.strip(), tls) for url in urls]
+        self.runtime = runtime
+        self.nodes = [Node(runtime, url.strip(), tls) for url in urls]
         self.current = self.nodes[0]
         self.timeout = timeout
         self._token = token
@@ -38,11 +40,12 @@ class Cluster:
                 raise ValueError("a token goes over plain HTTP only to "
                                  f"loopback, not to {node.url}")
 
-    def token(self) -> str | None:
+    async def token(self) -> str | None:
         if not callable(self._token):
             return self._token
         try:
-            return checked_token(self._token())
+            token = await self.runtime.offload(self._token)
+            return checked_token(await self.runtime.awaited(token))
         except Exception as error:
             raise Error("unauthorized", 401,
                         f"the token function failed: {error!r}") from error
@@ -57,15 +60,15 @@ class Cluster:
             self.current = min(self.nodes, key=lambda x: (
                 now - x.lost_at < _AVOID_SECONDS, x.failed_at))
 
-    def exchange(self, request: Request, patience: float, wait: float = 0,
-                 node: Node | None = None) -> Answer:
+    async def exchange(self, request: Request, patience: float, wait: float = 0,
+                       node: Node | None = None) -> Answer:
         """Makes one attempt. `wait` is how long eventd may rightly take."""
-        node, token = node or self.current, self.token()
+        node, token = node or self.current, await self.token()
         try:
-            link = node.connect(patience)
+            link = await node.connect(patience)
             with node.using(link):
-                answer = read_answer(
-                    node.send(link, request, token, wait + patience))
+                answer = await node.send(link, request, token, wait + patience)
+                answer.body = await read_body(link)
         except Error:
             self.avoid(node, is_lost=True)
             raise
@@ -78,16 +81,26 @@ class Cluster:
                 self.avoid(node, is_lost=False)
             raise
 
-    def ask(self, request: Request, timeout: float | None = None) -> Answer:
+    async def ask(self, request: Request,
+                  timeout: float | None = None) -> Answer:
         """Repeats a request until it has an answer, or the time is over."""
         attempts = Attempts(self, timeout or self.timeout)
-        may_be_done = False
+        async with self.runtime.turn(attempts.left()):
+            return await self._repeat(request, attempts)
+
+    async def _repeat(self, request: Request, attempts: "Attempts") -> Answer:
+        may_be_done = is_repeat = False
         while True:
             try:
-                return self.exchange(request, attempts.patience())
+                answer = await self.exchange(request, attempts.patience())
+                answer.is_repeat = is_repeat
+                return answer
             except Error as error:
                 may_be_done |= is_temporary(error) and not _is_not_begun(error)
-                if attempts.go_on_after(error):
+                # A leader that steps down may have stored the request.
+                is_repeat |= (error.status >= 500
+                              and not isinstance(error, Unreachable))
+                if await attempts.go_on_after(error):
                     continue
                 if may_be_done and request.method != "GET":
                     raise _unknown(error) from error
@@ -96,32 +109,32 @@ class Cluster:
                                       error.detail) from error
                 raise
 
-    def call(self, request: Request, timeout: float) -> Answer:
+    async def call(self, request: Request, timeout: float) -> Answer:
         """Repeats a call only while it is certain that no member got it."""
         attempts = Attempts(self, timeout)
         while True:
             node = self.current
             try:
-                self._probe(node, attempts.patience(1))
+                await self._probe(node, attempts.patience(1))
                 left = attempts.left()
                 query = dict(request.query, timeoutMs=round(left * 1000))
                 # eventd reports the end of the deadline. That takes a moment.
-                return self.exchange(
+                return await self.exchange(
                     replace(request, query=query), 1, left, node)
             except Error as error:
                 if error.status < 500 or _is_not_begun(error):
-                    if attempts.go_on_after(error):
+                    if await attempts.go_on_after(error):
                         continue
                 elif type(error) is Error or error.__cause__:
                     raise _unknown(error) from error
                 raise
 
-    def _probe(self, node: Node, patience: float) -> None:
+    async def _probe(self, node: Node, patience: float) -> None:
         """Keeps a call from a frozen node, where its outcome is unknown."""
         if len(self.nodes) > 1 and time.monotonic() - node.heard_at > 1:
             try:
                 request = Request("GET", "/livez", accepts=lambda _: True)
-                self.exchange(request, patience, node=node)
+                await self.exchange(request, patience, node=node)
             except OutcomeUnknown as error:
                 raise Unreachable("unreachable", 503, error.detail) from error
 
@@ -143,7 +156,7 @@ class Attempts:
     """
 
     def __init__(self, cluster: Cluster, timeout: float | None = None,
-                 stop: threading.Event | None = None) -> None:
+                 stop: Flag | None = None) -> None:
         self.failures = 0
         self._cluster = cluster
         self._is_endless = timeout is None
@@ -159,7 +172,7 @@ class Attempts:
         """Grows after each round, because all nodes may just be slow."""
         return min(first * (1 + min(self._rounds(), 4)), self.left())
 
-    def go_on_after(self, error: Error, pause_max: float = 1) -> bool:
+    async def go_on_after(self, error: Error, pause_max: float = 1) -> bool:
         """Pauses and returns True if another attempt makes sense."""
         self.failures += 1
         if not self._may_pass(error):
@@ -173,7 +186,7 @@ class Attempts:
         if time.monotonic() - self._logged_at > 10:
             self._logged_at = time.monotonic()
             log.warning("trying again: %s", error)
-        return not (self._stop or threading.Event()).wait(pause)
+        return not await (self._stop or Flag(self._cluster.runtime)).wait(pause)
 
     def _rounds(self) -> int:
         return self.failures // len(self._cluster.nodes)

@@ -4,22 +4,26 @@
 """Converts typed values to JSON, and back."""
 
 import base64
+import contextlib
 import dataclasses
 import enum
 import functools
 import json
 import types
 import typing
-from datetime import datetime
-from typing import Any, Literal, Union
+from collections.abc import Callable
+from datetime import date, datetime, time
+from decimal import Decimal, InvalidOperation
+from typing import Annotated, Any, Literal, NotRequired, Required, Union
+from uuid import UUID
 
 _NULL = type(None)
 
 
-def format_time(time: datetime) -> str:
-    if time.utcoffset() is None:
-        raise ValueError(f"the time {time} has no zone")
-    return time.isoformat()
+def format_time(moment: datetime) -> str:
+    if moment.utcoffset() is None:
+        raise ValueError(f"the time {moment} has no zone")
+    return moment.isoformat()
 
 
 def _plain(value: Any) -> Any:
@@ -30,9 +34,39 @@ def _plain(value: Any) -> Any:
         return value.value
     if isinstance(value, datetime):
         return format_time(value)
+    if isinstance(value, time) and value.tzinfo and value.utcoffset() is None:
+        raise ValueError(f"the zone of the time {value} needs a date")
+    if isinstance(value, (date, time)):
+        return value.isoformat()
+    if isinstance(value, Decimal) and not value.is_finite():
+        raise ValueError(f"the Decimal {value} cannot be sent as JSON")
+    if isinstance(value, (UUID, Decimal)):
+        return str(value)  # As a number, most readers would round a Decimal.
     if isinstance(value, bytes):
         return base64.b64encode(value).decode()
     raise TypeError(f"a {type(value).__name__} cannot be sent as JSON")
+
+
+def _all_plain(value: Any, path: str) -> Any:
+    """Is slower than the encoder, but converts keys and knows the place."""
+    if value is None or isinstance(value, (str, int, float)):
+        return value
+    if isinstance(value, (list, tuple)):
+        return [_all_plain(x, f"{path}[{i}]") for i, x in enumerate(value)]
+    if isinstance(value, dict):
+        return {_plain_key(key, path): _all_plain(x, f"{path}.{key}")
+                for key, x in value.items()}
+    try:
+        value = _plain(value)
+    except TypeError as error:
+        raise TypeError(f"{path.lstrip('.') or 'data'}: {error}") from None
+    return _all_plain(value, path)
+
+
+def _plain_key(key: Any, path: str) -> Any:
+    if isinstance(plain := _all_plain(key, path), (list, dict)):
+        raise TypeError(f"a {type(key).__name__} cannot be a key in JSON")
+    return plain
 
 
 _encoder = json.JSONEncoder(ensure_ascii=False, allow_nan=False,
@@ -40,7 +74,42 @@ _encoder = json.JSONEncoder(ensure_ascii=False, allow_nan=False,
 
 
 def encode(value: object) -> bytes:
-    return _encoder.encode(value).encode()
+    with contextlib.suppress(TypeError):
+        return _encoder.encode(value).encode()
+    return _encoder.encode(_all_plain(value, "")).encode()
+
+
+def _decimal(text: str) -> Decimal:
+    with contextlib.suppress(InvalidOperation):
+        if (number := Decimal(text)).is_finite():
+            return number
+    raise ValueError(f"{text[:80]!r} is not a decimal number")
+
+
+# The types that JSON has as text.
+_PARSERS: dict[Any, Callable[[str], Any]] = {
+    datetime: datetime.fromisoformat, date: date.fromisoformat,
+    time: time.fromisoformat, UUID: UUID, Decimal: _decimal,
+    bytes: functools.partial(base64.b64decode, validate=True),
+}
+
+
+def alternatives(kind: Any) -> tuple[Any, ...]:
+    """Returns the types of a union, or else the type, without wrappers."""
+    origin, parts = typing.get_origin(kind), typing.get_args(kind)
+    if origin in (Union, types.UnionType):
+        return tuple(x for part in parts for x in alternatives(part))
+    if origin in (Annotated, Required, NotRequired):
+        return alternatives(parts[0])
+    if hasattr(kind, "__supertype__"):  # A NewType.
+        return alternatives(kind.__supertype__)
+    return (_NULL if kind is None else kind,)
+
+
+def check_kind(kind: Any) -> None:
+    """Raises TypeError if no JSON could be read as `kind`, on its top level."""
+    with contextlib.suppress(ValueError):
+        decode(object(), kind)
 
 
 def decode(value: Any, kind: Any, path: str = "data") -> Any:
@@ -48,32 +117,36 @@ def decode(value: Any, kind: Any, path: str = "data") -> Any:
 
     Raises ValueError if it does not fit, and TypeError if no JSON could.
     """
-    if kind is Any or kind is object:
+    if kind is Any or kind is object or kind is type(value) is bytes:
         return value
+    if kind is float and type(value) is int:
+        return _convert(float, value, path)
+    if kind in (str, int, float, bool, _NULL):
+        return _expect(value, kind, path)
+    if (kinds := alternatives(kind)) != (kind,):
+        return _decode_union(value, kinds, path)
     origin, parts = typing.get_origin(kind) or kind, typing.get_args(kind)
-    if origin in (Union, types.UnionType):
-        return _decode_union(value, parts, path)
     if origin is Literal:
         if (type(value), value) not in [(type(x), x) for x in parts]:
             raise ValueError(f"{path} must be one of {parts}")
         return value
     if dataclasses.is_dataclass(kind):
         return _decode_fields(_expect(value, dict, path), kind, path)
+    if hasattr(kind, "__required_keys__"):  # Also that of typing_extensions.
+        return _decode_keys(_expect(value, dict, path), kind, path)
     if origin is list:
         return [decode(x, parts[0] if parts else Any, f"{path}[{i}]")
                 for i, x in enumerate(_expect(value, list, path))]
-    if origin is dict and (not parts or parts[0] is str):
-        return {key: decode(x, parts[1] if parts else Any, f"{path}.{key}")
+    if isinstance(origin, type) and issubclass(origin, tuple):
+        return _decode_tuple(_expect(value, list, path), kind, path)
+    if origin is dict:
+        keys, values = parts or (Any, Any)
+        return {_decode_key(key, keys, path): decode(x, values, f"{path}.{key}")
                 for key, x in _expect(value, dict, path).items()}
-    if kind is float and type(value) is int:
-        return _convert(float, value, path)
-    if kind in (str, int, float, bool, _NULL):
-        return _expect(value, kind, path)
-    if kind is datetime:
-        return _convert(datetime.fromisoformat, _expect(value, str, path), path)
-    if kind is bytes:
-        return _convert(functools.partial(base64.b64decode, validate=True),
-                        _expect(value, str, path), path)
+    if kind is Decimal and type(value) in (int, float):
+        value = str(value)
+    if kind in _PARSERS:
+        return _convert(_PARSERS[kind], _expect(value, str, path), path)
     if isinstance(kind, enum.EnumMeta):
         return _convert(kind, value, path)
     raise TypeError(f"{path}: JSON cannot be read as {kind}")
@@ -99,12 +172,49 @@ def _decode_union(value: Any, kinds: tuple[Any, ...], path: str) -> Any:
         try:
             return decode(value, kind, path)
         except ValueError as error:
-            if kind is not _NULL:
+            if kind is not _NULL or len(kinds) == 1:
                 reasons.append(str(error))
     raise ValueError("; or ".join(reasons))
 
 
-_hints_of = functools.lru_cache(maxsize=256)(typing.get_type_hints)
+def _decode_key(key: str, kind: Any, path: str) -> Any:
+    path = f"the key {key[:80]!r} of {path}"
+    if kind is int or isinstance(kind, type) and issubclass(kind, enum.IntEnum):
+        return decode(_convert(int, key, path), kind, path)
+    return decode(key, kind, path)
+
+
+@functools.lru_cache(maxsize=256)
+def _hints_of(kind: Any) -> dict[str, Any]:
+    return typing.get_type_hints(kind, include_extras=True)
+
+
+def _decode_tuple(value: list[Any], kind: Any, path: str) -> Any:
+    parts, names = typing.get_args(kind), getattr(kind, "_fields", None)
+    if names is not None:  # A NamedTuple.
+        parts = tuple(_hints_of(kind).get(x, Any) for x in names)
+    elif kind in (tuple, typing.Tuple) or parts[1:] == (...,):
+        parts = (parts[0] if parts else Any,) * len(value)
+    optional = len(getattr(kind, "_field_defaults", ()))
+    if not len(parts) - optional <= len(value) <= len(parts):
+        raise ValueError(
+            f"{path} must have {len(parts)} items, not {len(value)}")
+    items = [decode(x, parts[i], f"{path}[{i}]") for i, x in enumerate(value)]
+    return tuple(items) if names is None else kind(*items)
+
+
+def _decode_keys(value: dict[str, Any], kind: Any, path: str) -> Any:
+    """Reads a TypedDict, and leaves out the keys that it does not have."""
+    given = {}
+    for name, hint in _hints_of(kind).items():
+        # `__required_keys__` misses these marks if an annotation is text.
+        mark = typing.get_origin(hint)
+        if name in value:
+            given[name] = decode(value[name], hint, f"{path}.{name}")
+        elif mark is Required or (mark is not NotRequired
+                                  and name in kind.__required_keys__):
+            raise ValueError(f"{path}.{name} is missing")
+    return given
 
 
 def _decode_fields(value: dict[str, Any], kind: Any, path: str) -> Any:

@@ -16,6 +16,7 @@ from ._errors import Failure
 
 T = TypeVar("T")
 
+SOURCE = "/eventd-python"
 # eventd adds these to what it hands out, and refuses them in a publish.
 _OF_SERVER = ("eventdoffset", "eventdtime", "eventdpartition", "eventddead")
 
@@ -30,7 +31,7 @@ class Event:
     type: str
     data: Any = None
     _: KW_ONLY
-    source: str = "/eventd-python"
+    source: str = SOURCE
     id: str = field(default_factory=lambda: str(uuid.uuid4()))
     subject: str | None = None
     time: datetime | None = None

@@ -11,14 +11,12 @@ from ._cluster import Cluster
 from ._errors import Gap
 from ._event import Event
 from ._node import Request
-from ._stream import Message, Stream
+from ._stream import Message, Reader, Stream
 
 _POSITION = re.compile(r"[0-9]+:(-1|[0-9]+)(,[0-9]+:(-1|[0-9]+))*")
 
 
-class Follower(Stream[Event]):
-    """The events of a channel. `Client.follow` makes it."""
-
+class Events(Stream[Event]):
     def __init__(self, cluster: Cluster, request: Request, silence: float,
                  position: str | None,
                  on_gap: Callable[[Gap], object] | None) -> None:
@@ -26,52 +24,60 @@ class Follower(Stream[Event]):
             raise ValueError(f"{position!r} is not the position of a follower")
         super().__init__(cluster, request, silence, position)
         self._on_gap = on_gap
+
+    async def open(self) -> None:
         # The first message is no event. It says where "latest" is.
-        self._take(next(self._messages))
+        if not self._endless and (message := await self._read()):
+            await self._take(message)
 
-    @property
-    def position(self) -> str:
-        """Where the last event was. Pass it as `recover` to go on after it."""
-        return self._position or ""
-
-    def _take(self, message: Message) -> Event | None:
+    async def _take(self, message: Message) -> Event | None:
         if b"id" not in message:
             return None
-        old, self._position = self._position, message[b"id"].decode()
+        old, self.position = self.position, message[b"id"].decode()
         if data := message.get(b"data"):
             return Event.from_dict(json.loads(data))
         # eventd begins again by itself if a channel in memory was lost.
-        if old and old.split(":")[0] != self._position.split(":")[0]:
-            self._report(Gap("epoch_mismatch", 410,
-                             "the channel has lost its events"))
+        if old and old.split(":")[0] != self.position.split(":")[0]:
+            await self._report(Gap("epoch_mismatch", 410,
+                                   "the channel has lost its events"))
         return None
 
-    def _report(self, gap: Gap) -> None:
+    async def _report(self, gap: Gap) -> None:
         if not self._on_gap:
             self._closed.set()
+            self._disconnect()
             raise gap
-        self._on_gap(gap)
+        await self._cluster.runtime.awaited(self._on_gap(gap))
 
-    def _skip(self, gap: Gap) -> None:
-        if not self._position:
+    async def _skip(self, gap: Gap) -> None:
+        if not self.position:
             self._request.query = {**self._request.query, "from": "earliest"}
             return
         first = int(str(self._request.query["partition"] or 0))
-        mended = ",".join(self._mended(place, first + i)
-                          for i, place in enumerate(self._position.split(",")))
-        if mended == self._position:
+        mended = ",".join([await self._mended(place, first + i) for i, place
+                           in enumerate(self.position.split(","))])
+        if mended == self.position:
             raise gap
-        self._position = mended
+        self.position = mended
 
-    def _mended(self, place: str, partition: int) -> str:
+    async def _mended(self, place: str, partition: int) -> str:
         """Returns `place`, or the partition's start if `place` is gone."""
         epoch, offset = place.split(":")
         query = {"partition": partition, "epoch": epoch,
                  "from": int(offset) + 1, "limit": 1}
-        answer = self._cluster.ask(Request(
+        answer = await self._cluster.ask(Request(
             "GET", self._request.path, query,
             accepts=lambda x: x.status == 410))
         if answer.status != 410:
             return place
-        earliest = int(answer.headers["Eventd-Earliest-Offset"])
-        return f"{answer.headers['Eventd-Epoch']}:{earliest - 1}"
+        earliest = int(answer.headers["eventd-earliest-offset"])
+        return f"{answer.headers['eventd-epoch']}:{earliest - 1}"
+
+
+class Follower(Reader[Event]):
+    """The events of a channel. `Client.follow` makes it."""
+
+    @property
+    def position(self) -> str:
+        """Where the last event was. Pass it as `recover` to go on after it."""
+        return self._stream.position or ""

@@ -6,32 +6,34 @@
 import inspect
 import threading
 import time
-from collections.abc import AsyncGenerator, Awaitable, Callable, Generator
-from concurrent.futures import Future
+from collections.abc import Callable
 from math import inf
 from typing import Any
 
 from ._calls import body_in
-from ._codec import decode, encode
+from ._codec import alternatives, check_kind, decode, encode
 from ._errors import Failure, HandlerError, log
 from ._event import Event
 from ._outbox import Message, Outbox, failure_for
+from ._runtime import THREADS, Runtime, finish
 
-# eventd cancels a call at its deadline, but not if the group has moved to
-# another node meanwhile. So the member does it itself, this much later.
-_LATE_SECONDS = 2
 # After a progress report, the caller waits at most so long again.
 _CALL_SECONDS_MAX = 300
 # Progress reports give an event at most so many timeouts in all.
 _EVENT_TIMEOUTS_MAX = 10
 
 
-class Context:
-    """Tells a handler about its event or call."""
+class BaseContext:
+    """What the `Context` of each client has."""
+
+    # eventd cancels a call at its deadline, but not if the group has moved to
+    # another node meanwhile. So the member does it itself, this much later.
+    _late_seconds = 2
 
     def __init__(self, item: Message, outbox: Outbox,
-                 changed: threading.Condition) -> None:
-        self._changed = changed
+                 changed: threading.Condition,
+                 runtime: Runtime = THREADS) -> None:
+        self._changed, self._runtime = changed, runtime
         self._was_told = False  # The handler has seen that it is cancelled.
         self._has_result = False
         self._assign(item, outbox)
@@ -46,6 +48,13 @@ class Context:
         self._given_at = time.monotonic()
         self._deadline = self._given_at + self._timeout
         self._lease_end = inf
+
+    @property
+    def event(self) -> Event:
+        """The whole event, for a handler that takes only its data."""
+        if "event" not in self._item:
+            raise AttributeError("a call has no event")
+        return Event.from_dict(self._item["event"])
 
     @property
     def attempt(self) -> int:
@@ -69,17 +78,15 @@ class Context:
             self._was_told |= self._has_ended()
             return self._was_told
 
-    def wait_cancelled(self, timeout: float | None = None) -> bool:
-        """Sleeps, but ends early and returns True if it is `cancelled`."""
+    async def _wait_cancelled(self, timeout: float | None = None) -> bool:
         end = inf if timeout is None else time.monotonic() + timeout
         with self._changed:
             while not self.cancelled and (now := time.monotonic()) < end:
-                left = min(end, self._end()) - now
-                self._changed.wait(None if left == inf else left)
+                await self._runtime.wait(self._changed,
+                                         min(end, self._end()) - now)
             return self.cancelled
 
-    def progress(self, data: object = None) -> None:
-        """Asks eventd for the whole timeout again, up to ten in all."""
+    def _extend(self, data: object = None) -> None:
         if not self._has_ended():
             now = time.monotonic()
             self._deadline = (
@@ -108,14 +115,36 @@ class Context:
                 else f"method {self._item.get('method', '')!r}")
 
     def _end(self) -> float:
-        late = _LATE_SECONDS if "call" in self._item else 0
+        late = self._late_seconds if "call" in self._item else 0
         return min(self._deadline + late, self._lease_end)
+
+
+class Context(BaseContext):
+    """Tells a handler about its event or call."""
+
+    def wait_cancelled(self, timeout: float | None = None) -> bool:
+        """Sleeps, but ends early and returns True if it is `cancelled`."""
+        return finish(self._wait_cancelled(timeout))
+
+    def progress(self, data: object = None) -> None:
+        """Asks eventd for the whole timeout again, up to ten in all."""
+        finish(self._outbox.wait_for_room())
+        self._extend(data)
+
+
+def _is(kind: object, base: type) -> bool:
+    return isinstance(kind, type) and issubclass(kind, base)
+
+
+def is_async(function: Callable[..., Any]) -> bool:
+    layers = function, inspect.unwrap(function), type(function).__call__
+    return any(map(inspect.iscoroutinefunction, layers))
 
 
 class Handler:
     """A function that takes the data, a `Context`, both, or nothing."""
 
-    def __init__(self, function: Callable[..., Any], is_typed: bool) -> None:
+    def __init__(self, function: Callable[..., Any], for_events: bool) -> None:
         if (inspect.isasyncgenfunction(function)
                 or inspect.isgeneratorfunction(function)):
             raise TypeError("a handler cannot be a generator")
@@ -123,53 +152,46 @@ class Handler:
         kinds = [Any if x.annotation is x.empty else x.annotation
                  for x in signature.parameters.values()
                  if x.kind != x.KEYWORD_ONLY or x.default is x.empty]
+        kinds = [Context if _is(x, BaseContext) else x for x in kinds]
         if kinds[1:] not in ([], [Any], [Context]):
             raise TypeError("a handler takes one argument, and perhaps a "
                             f"Context, not {signature}; use a dataclass")
         self._function = function
         self._takes_context = len(kinds) == 2 or kinds == [Context]
         self._takes_data = len(kinds) > self._takes_context
-        self.kind = kinds[0] if self._takes_data and is_typed else Any
+        self.kind = kinds[0] if self._takes_data else Any
+        if for_events and _wants_event(self.kind):
+            self.kind = Event
+        elif for_events:
+            check_kind(self.kind)
 
-    def __call__(self, data: object, context: Context) -> Any:
+    def checked_async(self) -> "Handler":
+        """Refuses a function that would block an event loop."""
+        if not is_async(self._function):
+            raise TypeError("a handler of eventd.aio must be `async def`; it "
+                            "can run code that blocks with asyncio.to_thread")
+        return self
+
+    def __call__(self, data: object, context: BaseContext) -> object:
         arguments = [data] if self._takes_data else []
         if self._takes_context:
             arguments.append(context)
-        return completed(self._function(*arguments))
+        return self._function(*arguments)
 
 
-def completed(result: Any) -> Any:
-    """Finishes the work that a function has returned instead of doing it.
-
-    Only the result shows this, because a decorator hides what is below it.
-    """
-    while result is not None:
-        if inspect.isawaitable(result):
-            import asyncio  # It takes longer to load than this package.
-            result = asyncio.run(_awaited(result))
-        elif isinstance(result, Future):
-            result = result.result()
-        elif isinstance(result, (Generator, AsyncGenerator)):
-            raise TypeError("a handler cannot return a generator")
-        else:
-            break
-    return result
+def _wants_event(kind: Any) -> bool:
+    return (kind is Any or kind is object
+            or any(_is(x, Event) for x in alternatives(kind)))
 
 
-async def _awaited(work: Awaitable[Any]) -> Any:
-    return await work
+def handle_event(handler: Handler, context: BaseContext) -> object:
+    event = context.event
+    return handler(
+        event if handler.kind is Event else event.data_as(handler.kind),
+        context)
 
 
-def handle_event(handler: Handler, context: Context) -> Message:
-    message: Message = {"op": "ack", "delivery": context._id}
-    reply = handler(Event.from_dict(context._item["event"]), context)
-    if isinstance(reply, Event):
-        message["reply"] = reply.to_dict()
-        encode(message)  # Fails now, and not when it is sent again.
-    return message
-
-
-def handle_call(methods: dict[str, Handler], context: Context) -> Message:
+def handle_call(methods: dict[str, Handler], context: BaseContext) -> object:
     name = context._item.get("method", "")
     if name not in methods:
         raise Failure("unknown_method", f"there is no method {name!r}", 404)
@@ -179,13 +201,25 @@ def handle_call(methods: dict[str, Handler], context: Context) -> Message:
                       handler.kind)
     except ValueError as error:
         raise Failure("invalid_argument", str(error), 400) from None
-    message: Message = {"op": "answer", "call": context._id}
-    result = handler(data, context)
-    return message if result is None else message | {"data": result}
+    return handler(data, context)
 
 
-def failed(context: Context, error: BaseException) -> Message:
+def succeeded(context: BaseContext, result: object) -> Message:
+    if "call" in context._item:
+        message: Message = {"op": "answer", "call": context._id}
+        return message if result is None else message | {"data": result}
+    message = {"op": "ack", "delivery": context._id}
+    if isinstance(result, Event):
+        message["reply"] = result.to_dict()
+        encode(message)  # Fails now, and not when it is sent again.
+    return message
+
+
+def failed(context: BaseContext, error: BaseException) -> Message:
     item, what = context._item, context._name()
+    if context._was_told and not isinstance(error, Exception):
+        # This is the CancelledError that the client has caused.
+        return failure_for(item, "cancelled", "it was cancelled", 500)
     if not isinstance(error, Failure):
         log.error("the handler of %s has failed", what, exc_info=error)
         code = (error.code if isinstance(error, HandlerError)

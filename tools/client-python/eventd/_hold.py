@@ -3,17 +3,19 @@
 
 """Knows for how long a member is certainly the holder."""
 
-import threading
 import time
 from collections.abc import Callable
+from functools import partial
+from math import inf
 
 from ._errors import log
-from ._handlers import completed
+from ._runtime import Runtime
 
 
 class Hold:
-    def __init__(self) -> None:
-        self._changed = threading.Condition()
+    def __init__(self, runtime: Runtime) -> None:
+        self._runtime = runtime
+        self._changed = runtime.condition()
         self._fence = 0
         self._until = 0.0
         self._has_ended = False
@@ -43,7 +45,7 @@ class Hold:
             self._has_ended = True
             self._changed.notify_all()
 
-    def report(self, on_hold: Callable[[int], object]) -> None:
+    async def report(self, on_hold: Callable[[int], object]) -> None:
         """Calls `on_hold` with each new fence, until the member ends."""
         told = 0
         while told or not self._has_ended:
@@ -51,17 +53,22 @@ class Hold:
                 fence = 0 if self._has_ended else self.fence()
                 if fence == told:
                     if not self._has_ended:
-                        self._changed.wait(
-                            self._until - time.monotonic() if told else None)
+                        await self._runtime.wait(self._changed, (
+                            self._until - time.monotonic() if told else inf))
                     continue
                 self._is_acting = True
             # Another member may have been the holder between two fences.
             told = 0 if told else fence
-            try:
-                completed(on_hold(told))
-            except BaseException:  # sys.exit() must not end the thread.
-                log.exception("on_hold has failed")
+            await self._runtime.supervise(partial(self._tell, on_hold, told))
             with self._changed:
                 self._is_acting = bool(told)
                 if self._after_resigning and not told:
                     self._after_resigning()
+
+    async def _tell(self, on_hold: Callable[[int], object], fence: int) -> None:
+        try:
+            await self._runtime.completed(on_hold(fence))
+        except self._runtime.exits:
+            raise
+        except BaseException:  # sys.exit() must not end the thread.
+            log.exception("on_hold has failed")

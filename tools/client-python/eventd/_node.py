@@ -7,26 +7,22 @@ import contextlib
 import ipaddress
 import json
 import os
-import selectors
-import socket
 import ssl
 import time
 from collections import deque
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
-from http.client import (HTTPConnection, HTTPException, HTTPMessage,
-                         HTTPResponse, HTTPSConnection, IncompleteRead)
 from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
 from ._errors import Error, OutcomeUnknown, Unreachable, error_of
+from ._http import Link
+from ._runtime import Runtime
 
 ANSWER_BYTES_MAX = 256 << 20
 _IDLE_CONNECTIONS_MAX = 32
 # eventd closes an idle connection after 75 s, and many proxies after 60 s.
 _IDLE_SECONDS_MAX = 30
-# Unlike select, poll takes descriptors beyond 1023. Windows does not have it.
-_Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
 
 
 def segment(name: str) -> str:
@@ -50,8 +46,14 @@ class Request:
 @dataclass
 class Answer:
     status: int
-    headers: HTTPMessage
-    body: bytes
+    headers: dict[str, str]  # The names are in lower case.
+    body: bytes = b""
+    # An earlier attempt may have been carried out, though it seemed to fail.
+    is_repeat: bool = False
+
+    def media_type(self) -> str:
+        text = self.headers.get("content-type", "")
+        return text.partition(";")[0].strip().lower()
 
     def checked(self) -> "Answer":
         if not 200 <= self.status < 300:
@@ -65,20 +67,21 @@ class Answer:
             raise error_of(self.status, self.body) from None
 
 
-def read_answer(response: HTTPResponse) -> Answer:
-    body = response.read(ANSWER_BYTES_MAX)
-    if len(body) == ANSWER_BYTES_MAX:
-        raise Error("payload_too_large", 413, "the answer has 256 MiB or more")
-    if response.length:
-        raise IncompleteRead(body, response.length)
-    response.close()
-    return Answer(response.status, response.headers, body)
+async def read_body(link: Link) -> bytes:
+    body = bytearray()
+    while piece := await link.read_piece():
+        body += piece
+        if len(body) >= ANSWER_BYTES_MAX:
+            raise Error("payload_too_large", 413,
+                        "the answer has 256 MiB or more")
+    return bytes(body)
 
 
 class Node:
     """One address. Any thread may use it."""
 
-    def __init__(self, url: str, tls: ssl.SSLContext | None) -> None:
+    def __init__(self, runtime: Runtime, url: str,
+                 tls: ssl.SSLContext | None) -> None:
         url = url if "://" in url else f"http://{url}"
         parts = urlsplit(url)
         if "@" in parts.netloc or parts.query or parts.fragment:
@@ -89,11 +92,12 @@ class Node:
         self.url = url
         self.heard_at = self.failed_at = self.lost_at = -float("inf")
         self._host, self._prefix = parts.hostname, parts.path.rstrip("/")
+        self._runtime, self._authority = runtime, parts.netloc
         self._tls = None
         if parts.scheme == "https":
             self._tls = tls or ssl.create_default_context()
         self._port = parts.port or (443 if self._tls else 80)
-        self._idle: deque[tuple[HTTPConnection, float, int]] = deque()
+        self._idle: deque[tuple[Link, float, int]] = deque()
 
     def is_private(self) -> bool:
         """Returns whether nobody on the network can read a request."""
@@ -102,59 +106,66 @@ class Node:
                 return True
         return self._tls is not None or self._host == "localhost"
 
-    def connect(self, timeout: float) -> HTTPConnection:
+    async def connect(self, timeout: float) -> Link:
         """Returns a kept connection, or a new one. Raises `Unreachable`."""
         with contextlib.suppress(IndexError):
             while True:
                 link, since, process = self._idle.pop()
                 if (time.monotonic() - since < _IDLE_SECONDS_MAX
-                        and process == os.getpid() and _is_quiet(link.sock)):
+                        and process == os.getpid() and link.is_reusable()):
                     return link
                 link.close()
-        link = (HTTPSConnection(self._host, self._port, timeout=timeout,
-                                context=self._tls) if self._tls
-                else HTTPConnection(self._host, self._port, timeout))
+        link = Link(self._runtime)
+        link.timeout = timeout
         try:
-            link.connect()
-        except OSError as error:
+            await link.open(self._host, self._port, self._tls)
+        except BaseException as error:
             link.close()
+            if not isinstance(error, OSError):
+                raise
             raise Unreachable("unreachable", 503,
                               f"cannot reach {self.url}: {error}") from error
         return link
 
-    def send(self, link: HTTPConnection, request: Request, token: str | None,
-             timeout: float) -> HTTPResponse:
+    async def send(self, link: Link, request: Request, token: str | None,
+                   timeout: float) -> Answer:
         """Returns the head of the answer. It never follows a redirect."""
-        headers = {"Content-Type": "application/json"} if request.body else {}
+        body = request.body or b""
+        headers = {"Host": self._authority, "Accept-Encoding": "identity"}
+        if request.method in ("POST", "PUT"):
+            headers["Content-Length"] = str(len(body))
+        if body:
+            headers["Content-Type"] = "application/json"
         if token:
             headers["Authorization"] = f"Bearer {token}"
         query = urlencode(
             {name: x for name, x in request.query.items() if x is not None},
             quote_via=quote)
         target = self._prefix + request.path + (query and f"?{query}")
-        link.sock.settimeout(timeout)
+        lines = [f"{request.method} {target} HTTP/1.1", *(
+            f"{k}: {x}" for k, x in {**headers, **request.headers}.items())]
+        link.timeout = timeout
         # eventd may have refused a large body, and said why.
-        with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
-            link.request(request.method, target, request.body,
-                         {**headers, **request.headers})
-        return link.getresponse()
+        with contextlib.suppress(ConnectionError):
+            await link.send("\r\n".join([*lines, "", ""]).encode() + body)
+        return Answer(*await link.read_head())
 
     @contextlib.contextmanager
-    def using(self, link: HTTPConnection) -> Iterator[None]:
+    def using(self, link: Link) -> Iterator[None]:
         """Closes `link` after an error, and raises `OutcomeUnknown`."""
         try:
             yield
         except BaseException as error:
             link.close()
-            if not isinstance(error, (OSError, HTTPException)):
+            if not isinstance(error, OSError):
                 raise
             raise OutcomeUnknown(
                 "outcome-unknown", 504,
                 f"no answer from {self.url}: {error}") from error
 
-    def keep(self, link: HTTPConnection) -> None:
+    def keep(self, link: Link) -> None:
         self.heard_at = time.monotonic()
-        if link.sock and len(self._idle) < _IDLE_CONNECTIONS_MAX:
+        if link.stays_open and len(self._idle) < _IDLE_CONNECTIONS_MAX:
             self._idle.append((link, self.heard_at, os.getpid()))
         else:
             link.close()
@@ -163,10 +174,3 @@ class Node:
         with contextlib.suppress(IndexError):
             while True:
                 self._idle.pop()[0].close()
-
-
-def _is_quiet(link: socket.socket) -> bool:
-    """Returns False if the other side has closed an idle connection."""
-    with _Selector() as selector:
-        selector.register(link, selectors.EVENT_READ)
-        return not selector.select(0)

@@ -3,7 +3,6 @@
 
 """Sends the acknowledgements and answers of a member, many at a time."""
 
-import threading
 from collections import deque
 from collections.abc import Callable
 from typing import Any
@@ -12,6 +11,7 @@ from ._cluster import Attempts, Cluster
 from ._codec import encode
 from ._errors import Error, MemberGone, log
 from ._node import Request
+from ._runtime import Flag
 
 # Handlers wait while so many messages do.
 _WAITING_MAX = 2048
@@ -44,15 +44,20 @@ class Outbox:
         self._query = {"lease": lease}
         self._patience = patience
         self._waiting: deque[Entry] = deque()
-        self._changed = threading.Condition()
-        self._closed = threading.Event()
+        self._changed = cluster.runtime.condition()
+        self._closed = Flag(cluster.runtime)
 
-    def put(self, message: Message, may_wait: bool = True) -> bool:
-        """Returns False if the lease has ended."""
+    def has_room(self) -> bool:
+        return len(self._waiting) < _WAITING_MAX
+
+    async def wait_for_room(self) -> None:
+        with self._changed:
+            await self._cluster.runtime.until(self._changed, self.has_room)
+
+    def put(self, message: Message) -> bool:
+        """Never waits. Returns False if the lease has ended."""
         entry = message, encode(message)
         with self._changed:
-            while may_wait and len(self._waiting) >= _WAITING_MAX:
-                self._changed.wait()
             if not self._closed.is_set():
                 self._waiting.append(entry)
                 if len(self._waiting) == 1:
@@ -65,16 +70,16 @@ class Outbox:
             self._waiting.clear()
             self._changed.notify_all()
 
-    def run(self) -> None:
-        while batch := self._next_batch():
-            self._send(batch)
+    async def run(self) -> None:
+        while batch := await self._next_batch():
+            await self._send(batch)
 
-    def _next_batch(self) -> list[Entry]:
+    async def _next_batch(self) -> list[Entry]:
         batch: list[Entry] = []
         size = 0
         with self._changed:
-            self._changed.wait_for(
-                lambda: self._waiting or self._closed.is_set())
+            await self._cluster.runtime.until(
+                self._changed, lambda: self._waiting or self._closed.is_set())
             while self._waiting and len(batch) < _WAITING_MAX:
                 size += len(self._waiting[0][1]) + 1
                 if batch and size > _BATCH_BYTES_MAX:
@@ -83,14 +88,15 @@ class Outbox:
             self._changed.notify_all()
         return batch
 
-    def _send(self, batch: list[Entry]) -> None:
+    async def _send(self, batch: list[Entry]) -> None:
         try:
-            results = self._post(b"[%b]" % b",".join(x for _, x in batch))
+            results = await self._post(
+                b"[%b]" % b",".join(x for _, x in batch))
         except Error as error:
             if error.status in (400, 413) and len(batch) > 1:
                 # One bad message must not fail the others.
-                self._send(batch[:len(batch) // 2])
-                self._send(batch[len(batch) // 2:])
+                await self._send(batch[:len(batch) // 2])
+                await self._send(batch[len(batch) // 2:])
             elif error.status in (400, 413):
                 self._replace(batch[0][0], error.type, error.detail)
             elif not (self._closed.is_set() or isinstance(error, MemberGone)):
@@ -114,21 +120,22 @@ class Outbox:
             log.warning("eventd has refused %d of %d results: %s",
                         len(late), len(batch), late[0])
         if rest:
-            self._send(rest)
+            await self._send(rest)
 
     def _replace(self, message: Message, code: str, detail: str) -> None:
         """Fails a job whose result is not valid, so that nobody waits."""
         log.error("eventd has refused the %s: %s", message["op"], detail)
         if message["op"] in ("ack", "answer") and "status" not in message:
-            self.put(failure_for(message, code, detail, 500), may_wait=False)
+            self.put(failure_for(message, code, detail, 500))
 
-    def _post(self, body: bytes) -> Any:
+    async def _post(self, body: bytes) -> Any:
         request = Request("POST", self._path, self._query, body)
         attempts = Attempts(self._cluster, stop=self._closed)
         while True:
             try:
                 patience = attempts.patience(self._patience)
-                return self._cluster.exchange(request, patience).json()["items"]
+                answer = await self._cluster.exchange(request, patience)
+                return answer.json()["items"]
             except Error as error:
-                if not attempts.go_on_after(error):
+                if not await attempts.go_on_after(error):
                     raise

@@ -3,11 +3,8 @@
 
 """Keeps a member in its group, and takes its work."""
 
-import queue
 import secrets
-import threading
 import time
-from collections.abc import Callable
 from typing import Any
 
 from ._cluster import PATIENCE_SECONDS, Attempts, Cluster
@@ -17,23 +14,19 @@ from ._hold import Hold
 from ._node import Answer, Request
 from ._outbox import Outbox
 from ._pool import Pool
+from ._runtime import Flag, Tasks
 
 # After so long, the member tries again whether eventd knows `events`.
 _OLD_SERVER_SECONDS = 60
 
 
-def spawn(target: Callable[[], object]) -> threading.Thread:
-    thread = threading.Thread(target=target, name="eventd", daemon=True)
-    thread.start()
-    return thread
-
-
 class Poller:
-    """One thread joins and then runs it. Others may drain it or leave."""
+    """One task joins and then runs it. Others may drain it or leave."""
 
     def __init__(self, cluster: Cluster, path: str, id: str,
                  settings: dict[str, Any], events: Pool, calls: Pool,
-                 hold: Hold) -> None:
+                 hold: Hold, tasks: Tasks) -> None:
+        self._tasks = tasks
         self._cluster, self._path, self._id = cluster, path, id
         self._settings = settings
         self._events, self._calls, self._hold = events, calls, hold
@@ -46,9 +39,9 @@ class Poller:
         self._outbox = Outbox(cluster, path, "", 0)
         self._is_old_until = 0.0
         self._is_draining = False
-        self._stop = threading.Event()
+        self._stop = Flag(cluster.runtime)
 
-    def join(self, timeout: float | None = None) -> None:
+    async def join(self, timeout: float | None = None) -> None:
         body = encode(self._settings | {"instance": secrets.token_hex(16)})
         request = Request("PUT", self._path, body=body)
         attempts = Attempts(self._cluster, timeout, self._stop)
@@ -57,27 +50,28 @@ class Poller:
             try:
                 patience = attempts.patience(min(self._lease_seconds / 2,
                                                  PATIENCE_SECONDS))
-                answer = self._cluster.exchange(request, patience).json()
+                reply = await self._cluster.exchange(request, patience)
+                answer = reply.json()
                 break
             except Error as error:
-                if self._is_draining or not attempts.go_on_after(error):
+                if self._is_draining or not await attempts.go_on_after(error):
                     raise
         self._lease, self._cursor = answer["lease"], "0"
         self._is_old_until = 0
         self._outbox = Outbox(self._cluster, self._path, self._lease,
                               self._patience, self._events.forget)
-        spawn(self._outbox.run)
+        self._tasks.spawn(self._outbox.run)
         self._confirm(answer, sent_at)
         if self._stop.is_set():
-            self.leave()
+            await self.leave()
         elif self._is_draining:
             self.drain()
 
-    def run(self) -> None:
+    async def run(self) -> None:
         """Returns when the member has left. Raises if it ends otherwise."""
         try:
-            while self._poll():
-                self.join()
+            while await self._poll():
+                await self.join()
         except Error:
             if not self._stop.is_set():
                 raise
@@ -87,15 +81,14 @@ class Poller:
     def drain(self) -> None:
         self._is_draining = True
         # The next holder must not begin before this one has finished.
-        self._hold.resign(
-            lambda: self._outbox.put({"op": "drain"}, may_wait=False))
+        self._hold.resign(lambda: self._outbox.put({"op": "drain"}))
 
-    def leave(self) -> None:
+    async def leave(self) -> None:
         self._stop.set()
         self._forget()
         try:
             if self._lease:
-                self._cluster.ask(
+                await self._cluster.ask(
                     Request("DELETE", self._path, {"lease": self._lease}),
                     min(self._lease_seconds, 2 * PATIENCE_SECONDS))
         except MemberGone:
@@ -103,14 +96,14 @@ class Poller:
         except Error as error:
             log.warning("%s stays until its lease ends: %s", self._id, error)
 
-    def _poll(self) -> bool:
+    async def _poll(self) -> bool:
         """Takes work during one lease. Returns whether to join again."""
         attempts = Attempts(self._cluster, stop=self._stop)
         heard_at = time.monotonic()
         while not self._stop.is_set():
             try:
-                self._take(0 if attempts.failures else self._wait,
-                           attempts.patience(self._patience))
+                await self._take(0 if attempts.failures else self._wait,
+                                 attempts.patience(self._patience))
                 attempts.failures, heard_at = 0, time.monotonic()
             except MemberGone as gone:
                 self._forget()
@@ -126,19 +119,19 @@ class Poller:
                 is_hopeless = self._is_draining and (
                     time.monotonic() - heard_at
                     > self._lease_seconds + self._cluster.timeout)
-                if is_hopeless or not attempts.go_on_after(
+                if is_hopeless or not await attempts.go_on_after(
                         error, pause_max=min(self._patience, 1)):
                     raise
         return False
 
-    def _take(self, wait: float, patience: float) -> None:
-        self._events.settle()
-        self._calls.settle()
+    async def _take(self, wait: float, patience: float) -> None:
+        await self._events.settle()
+        await self._calls.settle()
         end = time.monotonic() + wait
         answer = None
         while answer is None:
             sent_at = time.monotonic()
-            answer = self._ask(max(end - sent_at, 0), patience)
+            answer = await self._ask(max(end - sent_at, 0), patience)
         # If this process was paused, the work may belong to another by now.
         # What does not comes again, because the cursor stays.
         is_stale = (time.monotonic() - sent_at
@@ -156,16 +149,23 @@ class Poller:
                       and x.get("call") not in cancelled],
                      self._outbox, lease_end)
 
-    def _ask(self, wait: float, patience: float) -> Any:
+    async def _ask(self, wait: float, patience: float) -> Any:
         """Sends one take. Returns None if another must replace it.
 
         The next take has the same cursor. So it ends this one, and gets any
         items that this one's answer has.
         """
         end = time.monotonic() + wait
-        news: queue.SimpleQueue[Answer | Exception | None] = queue.SimpleQueue()
-        events, calls = (x.room(lambda: news.put(None))
-                         for x in (self._events, self._calls))
+        runtime = self._cluster.runtime
+        changed = runtime.condition()
+        news: list[Answer | Exception | None] = []
+
+        def tell(outcome: Answer | Exception | None = None) -> None:
+            with changed:
+                news.append(outcome)
+                changed.notify()
+
+        events, calls = self._events.room(tell), self._calls.room(tell)
         query = {"max": min(max(events + calls, 1), 1024), "lease": self._lease,
                  "wait": f"{wait:.3f}", "after": self._cursor}
         is_old = time.monotonic() < self._is_old_until
@@ -174,19 +174,23 @@ class Poller:
                       "busy": ",".join(self._events.busy()) or None}
         request = Request("POST", f"{self._path}/take", query)
 
-        def send() -> None:
+        async def send() -> None:
             try:
-                news.put(self._cluster.exchange(request, patience, wait))
+                tell(await self._cluster.exchange(request, patience, wait))
             except Exception as error:
-                news.put(error)
+                tell(error)
 
         if (self._events.handlers and not events
                 or self._calls.handlers and not calls):
-            spawn(send)
+            self._tasks.spawn(send)
         else:
-            send()  # Nothing will replace it.
-        while (answer := news.get()) is None:
-            if not is_old and time.monotonic() < end:
+            await send()  # Nothing will replace it.
+        answer = None
+        while answer is None:
+            with changed:
+                await runtime.until(changed, lambda: news)
+                answer = news.pop(0)
+            if answer is None and not is_old and time.monotonic() < end:
                 return None  # A handler has become free.
         if isinstance(answer, Answer):
             return answer.json()

@@ -1,18 +1,20 @@
 # Copyright 2026 The eventd authors.
 # SPDX-License-Identifier: Apache-2.0
 
-"""Runs the handlers of a member in threads, and knows how many are free."""
+"""Runs the handlers of a member, and knows how many are free."""
 
 import os
 import threading
 import time
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 from math import exp
 
 from ._errors import log
-from ._handlers import Context, failed
+from ._handlers import BaseContext, failed, succeeded
 from ._outbox import Message, Outbox
+from ._runtime import Runtime
 
 # A take waits so long for quick handlers, so that it can ask for more.
 _SETTLE_SECONDS = 0.005
@@ -29,30 +31,32 @@ _RESULT_SECONDS = 60
 class Pool:
     """The events or the calls of a member, from the take to the result."""
 
-    def __init__(self, handle: Callable[[Context], Message], handlers: int,
+    def __init__(self, runtime: Runtime, kind: type[BaseContext],
+                 handle: Callable[[BaseContext], object], handlers: int,
                  credit: int) -> None:
         self.handlers = handlers
+        self._runtime, self._kind = runtime, kind
         self._handle = handle
         self._credit = credit
         self._process = os.getpid()
-        self._waiting: deque[Context] = deque()
-        self._running: set[Context] = set()
+        self._waiting: deque[BaseContext] = deque()
+        self._running: set[BaseContext] = set()
         # By delivery, and oldest first: the job, its result, and its end.
         self._results: dict[str, tuple[str, Message, float]] = {}
         self._lock = threading.RLock()
-        self._has_work = threading.Condition(self._lock)
-        self._has_room = threading.Condition(self._lock)
-        self._changed = threading.Condition(self._lock)
+        self._has_work = runtime.condition(self._lock)
+        self._has_room = runtime.condition(self._lock)
+        self._changed = runtime.condition(self._lock)
         self._on_room: Callable[[], None] | None = None
         self._added_at = self._finished_at = 0.0
         self._finished = 0.0  # A count that fades.
         self._is_closed = False
 
-    def settle(self) -> None:
+    async def settle(self) -> None:
         """Waits a moment if new jobs have just filled the pool."""
         with self._lock:
-            self._has_room.wait_for(
-                self._is_settled,
+            await self._runtime.until(
+                self._has_room, self._is_settled,
                 self._added_at + _SETTLE_SECONDS - time.monotonic())
 
     def room(self, on_room: Callable[[], None]) -> int:
@@ -107,13 +111,21 @@ class Pool:
             self.cancel()
             self._has_work.notify_all()
 
-    def work(self) -> None:
-        while context := self._next():
-            try:
-                self._run(context)
-            finally:
-                if os.getpid() == self._process:
-                    self._release(context)
+    async def work(self) -> None:
+        """Runs one job after the other, until the pool is closed."""
+        while await self.work_once():
+            pass
+
+    async def work_once(self) -> bool:
+        if not (context := await self._next()):
+            return False
+        await self._runtime.supervise(partial(self._run, context),
+                                      context._wait_cancelled)
+        if os.getpid() != self._process:
+            return False  # A handler has forked, and this is the child.
+        await context._outbox.wait_for_room()
+        self._release(context)
+        return True
 
     def _is_settled(self) -> bool:
         return len(self._running) + len(self._waiting) <= self.handlers // 2
@@ -127,7 +139,7 @@ class Pool:
         age = time.monotonic() - self._finished_at
         return self._finished * exp(-age / _AHEAD_SECONDS)
 
-    def _open(self) -> dict[str, Context]:
+    def _open(self) -> dict[str, BaseContext]:
         return {x._item["job"]: x for x in (*self._running, *self._waiting)
                 if "job" in x._item and x._counts() and not x._has_result}
 
@@ -139,12 +151,13 @@ class Pool:
             job = item.get("job", "")
             if job in ended:
                 result = self._results.pop(ended.pop(job))[1]
-                outbox.put(self._keep(item, result), may_wait=False)
+                outbox.put(self._keep(item, result))
             elif job in begun:
                 begun[job]._assign(item, outbox)
                 self._changed.notify_all()
             else:
-                self._waiting.append(Context(item, outbox, self._changed))
+                self._waiting.append(
+                    self._kind(item, outbox, self._changed, self._runtime))
 
     def _keep(self, item: Message, result: Message) -> Message:
         """Remembers the result of a job, and addresses it to this delivery."""
@@ -156,33 +169,34 @@ class Pool:
                 del self._results[next(iter(self._results))]
         return result
 
-    def _next(self) -> Context | None:
-        if os.getpid() != self._process:
-            return None  # A handler has forked, and this is the child.
+    async def _next(self) -> BaseContext | None:
         with self._lock:
-            while not (self._waiting or self._is_closed):
-                self._has_work.wait()
+            await self._runtime.until(
+                self._has_work, lambda: self._waiting or self._is_closed)
             if self._is_closed:
                 return None
             context = self._waiting.popleft()
             self._running.add(context)
             return context
 
-    def _run(self, context: Context) -> None:
+    async def _run(self, context: BaseContext) -> None:
         now = time.monotonic()
         if context.cancelled or now > context._deadline:
             return _log_unstarted(context)
         if ("event" in context._item
                 and now - context._given_at > context._timeout / 10):
-            context.progress()  # It has waited here, and needs its whole time.
+            context._extend()  # It has waited here, and needs its whole time.
         try:
-            self._report(context, self._handle(context))
+            result = await self._runtime.completed(self._handle(context))
+            self._report(context, succeeded(context, result))
+        except self._runtime.exits:
+            raise
         except BaseException as error:  # sys.exit() must not end the thread.
             if os.getpid() != self._process:
                 raise
             self._report(context, failed(context, error))
 
-    def _report(self, context: Context, result: Message) -> None:
+    def _report(self, context: BaseContext, result: Message) -> None:
         if os.getpid() != self._process:
             return
         with self._lock:
@@ -194,7 +208,7 @@ class Pool:
             log.warning("the handler of %s has ended too late, after its "
                         "timeout or a cancellation", context._name())
 
-    def _release(self, context: Context) -> None:
+    def _release(self, context: BaseContext) -> None:
         with self._lock:
             self._running.remove(context)
             self._finished = self._finished_lately() + 1
@@ -206,6 +220,6 @@ class Pool:
                 self._on_room = None
 
 
-def _log_unstarted(context: Context) -> None:
+def _log_unstarted(context: BaseContext) -> None:
     log.warning("dropping %s, which has waited too long for a handler",
                 context._name())

@@ -10,7 +10,7 @@ from typing import Any, Literal
 
 from ._cluster import Cluster
 from ._node import Request
-from ._stream import Message, Stream
+from ._stream import Message, Reader, Stream
 
 
 @dataclass(frozen=True)
@@ -57,18 +57,20 @@ def roster_of(fields: Any,
                   fields["revision"])
 
 
-class Watcher(Stream[Change]):
+class Watcher(Reader[Change]):
     """The changes of a group. `Client.watch` makes it."""
 
+
+class Changes(Stream[Change]):
     def __init__(self, cluster: Cluster, request: Request,
                  silence: float) -> None:
         super().__init__(cluster, request, silence)
         self._members: dict[str, MemberInfo] = {}
 
-    def _take(self, message: Message) -> Change | None:
+    async def _take(self, message: Message) -> Change | None:
         if b"data" not in message:
             return None
-        self._position = message[b"id"].decode()
+        self.position = message[b"id"].decode()
         kind: Any = message[b"event"].decode()
         fields = json.loads(message[b"data"])
         if kind == "snapshot":

@@ -16,32 +16,43 @@ from typing import Any
 
 _NUMBERS = signal.SIGTERM, signal.SIGINT
 
-# For each signal that is caught now: our handler, and the one before it.
-_caught: dict[int, tuple[Any, Any]] = {}
+# For each signal that is caught now, the handler before ours.
+_caught: dict[int, Any] = {}
+# In an event loop, several members can run in the main thread.
+_handlers: list[Callable[[], object]] = []
 _forking = threading.local()
 
 
 @contextlib.contextmanager
-def catching(handler: Callable[..., None]) -> Iterator[None]:
+def catching(handler: Callable[[], object]) -> Iterator[None]:
     """Does nothing outside the main thread."""
     if threading.current_thread() is not threading.main_thread():
         yield
         return
+    _handlers.append(handler)
     try:
         for number in _NUMBERS:
-            old = signal.getsignal(number) or signal.SIG_DFL
-            _caught[number] = handler, old
-            signal.signal(number, handler)
+            if number not in _caught:
+                _caught[number] = signal.getsignal(number) or signal.SIG_DFL
+                signal.signal(number, _dispatch)
         yield
     finally:
-        _restore()
+        _handlers[:] = [x for x in _handlers if x is not handler]
+        if not _handlers:
+            _restore()
+
+
+def _dispatch(*_: object) -> None:
+    for handler in _handlers.copy():
+        handler()
 
 
 def _restore() -> None:
-    for number, (own, old) in _caught.items():
-        if signal.getsignal(number) is own:
+    for number, old in _caught.items():
+        if signal.getsignal(number) is _dispatch:
             signal.signal(number, old)
     _caught.clear()
+    _handlers.clear()
 
 
 def _block() -> None:

@@ -3,17 +3,16 @@
 
 """Server-sent events that go on after a break."""
 
-import contextlib
-import socket
 import threading
-from collections.abc import Generator, Iterator
+from collections import deque
 from dataclasses import replace
-from http.client import HTTPResponse
 from typing import Generic, Self, TypeVar
 
 from ._cluster import Attempts, Cluster
 from ._errors import Error, Gap, Unreachable, error_of, is_temporary
-from ._node import ANSWER_BYTES_MAX, Request, read_answer
+from ._http import Link
+from ._node import ANSWER_BYTES_MAX, Node, Request, read_body
+from ._runtime import Flag, finish
 
 T = TypeVar("T")
 Message = dict[bytes, bytes]
@@ -22,46 +21,163 @@ Message = dict[bytes, bytes]
 SILENCE_SECONDS = 35.0
 
 
-def _messages_of(response: HTTPResponse) -> Iterator[Message]:
-    rest = b""
-    while piece := response.read1(1 << 16):
-        *blocks, rest = (rest + piece).split(b"\n\n")
-        if len(rest) > ANSWER_BYTES_MAX:
-            raise Error("payload_too_large", 413, "a message has over 256 MiB")
-        for block in blocks:
-            # eventd writes each field on one line.
-            fields = (line.partition(b": ") for line in block.split(b"\n"))
-            yield {name: value for name, _, value in fields}
-
-
 class Stream(Generic[T]):
-    """An iterator for one thread. Any thread may close it."""
+    """One thread or task at a time reads it. Any other may close it.
+
+    A read that is cancelled closes the connection, and loses nothing: the next
+    one goes on at `position`.
+    """
 
     def __init__(self, cluster: Cluster, request: Request, silence: float,
                  position: str | None = None) -> None:
         if not silence > 0:
             raise ValueError("silence must be more than 0 seconds")
+        self.position = position
+        self.reading = threading.Lock()  # The reader holds it.
         self._cluster = cluster
         self._request = request
         self._silence = silence
-        self._position = position
-        self._closed = threading.Event()
-        self._reading = threading.Lock()
-        self._socket: socket.socket | None = None
-        self._messages = self._read()
+        self._closed = Flag(cluster.runtime)
+        self._endless: Attempts | None = None  # Once it was connected.
+        self._connection: tuple[Node, Link] | None = None
+        self._blocks: deque[bytes] = deque()  # Messages of the last piece.
+        self._rest = b""
+
+    async def open(self) -> None:
+        """Connects, if it matters when the stream begins."""
+
+    async def next(self) -> T | None:
+        """Returns None when the stream is closed."""
+        while (message := await self._read()) is not None:
+            if (item := await self._take(message)) is not None:
+                return item
+        return None
+
+    def close(self) -> None:
+        self._closed.set()
+        if connection := self._connection:
+            connection[1].interrupt()
+        if self.reading.acquire(blocking=False):
+            self._disconnect()
+            self.reading.release()
+
+    async def _take(self, message: Message) -> T | None:
+        raise NotImplementedError
+
+    async def _skip(self, gap: Gap) -> None:
+        """Moves the position past a gap."""
+        raise gap
+
+    async def _report(self, gap: Gap) -> None:
+        raise gap
+
+    async def _read(self) -> Message | None:
+        """Gives up on the first connection in time, and never on later ones."""
+        attempts = self._endless or Attempts(
+            self._cluster, self._cluster.timeout, self._closed)
+        while not self._closed.is_set():
+            try:
+                try:
+                    message = await self._read_once(attempts.patience())
+                except Gap as error:
+                    await self._skip(gap := error)
+                else:
+                    if message or not self._endless:
+                        self._succeed()
+                    if self._closed.is_set():
+                        break
+                    return message
+            except Error as error:
+                if not (await attempts.go_on_after(error)
+                        or self._closed.is_set()):
+                    self._closed.set()
+                    raise
+            else:
+                await self._report(gap)
+        self._disconnect()
+        return None
+
+    def _succeed(self) -> None:
+        self._endless = self._endless or Attempts(self._cluster,
+                                                  stop=self._closed)
+        self._endless.failures = 0
+
+    async def _read_once(self, patience: float) -> Message:
+        """Returns the next message. After an error, there is no connection."""
+        node = (self._connection[0] if self._connection
+                else self._cluster.current)
+        try:
+            if not self._connection:
+                await self._connect(node, patience)
+                if self.position or self._closed.is_set():
+                    return {}  # A stream that resumes may have nothing to say.
+            if self._blocks or await self._fill():
+                # eventd writes each field on one line.
+                lines = self._blocks.popleft().split(b"\n")
+                message = {name: value for name, _, value
+                           in (line.partition(b": ") for line in lines)}
+                # After an error, the next answer tells whether it lasts.
+                if not (message.get(b"event") == b"error"
+                        or b"retry" in message):
+                    return message
+            raise Unreachable("unreachable", 503,
+                              f"{node.url} has ended the stream")
+        except BaseException as error:
+            self._disconnect()
+            if (isinstance(error, Error) and is_temporary(error)
+                    and not self._closed.is_set()):
+                self._cluster.avoid(node, is_lost=bool(error.__cause__))
+            raise
+
+    async def _connect(self, node: Node, patience: float) -> None:
+        headers = {"Accept": "text/event-stream"}
+        if self.position:
+            headers["Last-Event-ID"] = self.position
+        request = replace(self._request, headers=headers)
+        token = await self._cluster.token()
+        link = await node.connect(patience)
+        self._connection = node, link
+        with node.using(link):
+            answer = await node.send(link, request, token, patience)
+            if answer.media_type() != "text/event-stream":
+                raise error_of(answer.status, await read_body(link))
+        link.timeout = self._silence
+
+    async def _fill(self) -> bool:
+        """Reads until there is a message. Returns False at the end."""
+        assert self._connection
+        node, link = self._connection
+        with node.using(link):
+            while not self._blocks and (piece := await link.read_piece()):
+                *blocks, self._rest = (self._rest + piece).split(b"\n\n")
+                self._blocks.extend(blocks)
+                if len(self._rest) > ANSWER_BYTES_MAX:
+                    raise Error("payload_too_large", 413,
+                                "a message has over 256 MiB")
+        return bool(self._blocks)
+
+    def _disconnect(self) -> None:
+        if self._connection:
+            self._connection[1].close()
+        self._connection, self._rest = None, b""
+        self._blocks.clear()
+
+
+class Reader(Generic[T]):
+    """An iterator for one thread. Any thread may close it."""
+
+    def __init__(self, stream: Stream[T]) -> None:
+        self._stream = stream
+        finish(stream.open())
 
     def __iter__(self) -> Self:
         return self
 
     def __next__(self) -> T:
-        with self._reading:
-            for message in self._messages:
-                if self._closed.is_set():
-                    break
-                if (item := self._take(message)) is not None:
-                    return item
-            self._messages.close()
-        raise StopIteration
+        with self._stream.reading:
+            if (item := finish(self._stream.next())) is None:
+                raise StopIteration
+            return item
 
     def __enter__(self) -> Self:
         return self
@@ -71,69 +187,4 @@ class Stream(Generic[T]):
 
     def close(self) -> None:
         """Ends the iteration, also if another thread waits in it."""
-        self._closed.set()
-        with contextlib.suppress(OSError):
-            if link := self._socket:
-                socket.socket.shutdown(link, socket.SHUT_RDWR)
-        if self._reading.acquire(blocking=False):
-            self._messages.close()
-            self._reading.release()
-
-    def _take(self, message: Message) -> T | None:
-        raise NotImplementedError
-
-    def _skip(self, gap: Gap) -> None:
-        """Moves the position past a gap."""
-        raise gap
-
-    def _report(self, gap: Gap) -> None:
-        raise gap
-
-    def _read(self) -> Generator[Message, None, None]:
-        """Gives up on the first connection in time, and never on later ones."""
-        attempts = Attempts(self._cluster, self._cluster.timeout, self._closed)
-        endless = Attempts(self._cluster, stop=self._closed)
-        while not self._closed.is_set():
-            try:
-                try:
-                    for message in self._read_once(attempts.patience()):
-                        attempts = endless
-                        if message:
-                            attempts.failures = 0
-                        yield message
-                except Gap as error:
-                    self._skip(gap := error)
-            except Error as error:
-                if not (attempts.go_on_after(error) or self._closed.is_set()):
-                    raise
-            else:
-                self._report(gap)
-
-    def _read_once(self, patience: float) -> Iterator[Message]:
-        """Yields the messages of one connection, and always ends by raising."""
-        headers = {"Accept": "text/event-stream"}
-        if self._position:
-            headers["Last-Event-ID"] = self._position
-        request = replace(self._request, headers=headers)
-        node, token = self._cluster.current, self._cluster.token()
-        try:
-            link = node.connect(patience)
-            self._socket = sock = link.sock
-            with (node.using(link), contextlib.closing(link),
-                  node.send(link, request, token, patience) as response):
-                if response.headers.get_content_type() != "text/event-stream":
-                    raise error_of(response.status, read_answer(response).body)
-                sock.settimeout(self._silence)
-                if self._position:
-                    yield {}  # A stream that resumes may have nothing to say.
-                for message in _messages_of(response):
-                    # After an error, the next answer tells whether it lasts.
-                    if message.get(b"event") == b"error" or b"retry" in message:
-                        break
-                    yield message
-            raise Unreachable("unreachable", 503,
-                              f"{node.url} has ended the stream")
-        except Error as error:
-            if is_temporary(error) and not self._closed.is_set():
-                self._cluster.avoid(node, is_lost=bool(error.__cause__))
-            raise
+        self._stream.close()

@@ -1,0 +1,198 @@
+# Copyright 2026 The eventd authors.
+# SPDX-License-Identifier: Apache-2.0
+
+"""What the blocking client and that for asyncio share."""
+
+import os
+import secrets
+import ssl
+import weakref
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from datetime import datetime, timedelta
+from typing import Any, Generic, Literal, Self, TypeVar
+
+from ._access import (File, Token, TokenFile, checked_token, read_kubeconfig,
+                      read_text, trusting)
+from ._calls import Results, data_of, has_rows, results_of
+from ._cluster import Cluster
+from ._codec import encode, format_time
+from ._errors import Gap, NoResponders
+from ._event import Event
+from ._follow import Events
+from ._node import Request, segment
+from ._publish import Pages, Published, cancel, publish
+from ._roster import Changes, Roster, roster_of
+from ._runtime import Runtime
+from ._stream import SILENCE_SECONDS
+
+T = TypeVar("T")
+F = TypeVar("F")
+M = TypeVar("M")
+W = TypeVar("W")
+Require = Literal["all", "quorum", "any"]
+
+
+def _check(name: str, value: float, low: float, high: float) -> None:
+    if not low <= value <= high:
+        raise ValueError(f"{name} must be {low} to {high}, not {value}")
+
+
+class BaseClient(Generic[F, M, W]):
+    """A subclass names its runtime, follower, member and watcher."""
+
+    _new_runtime: Callable[..., Runtime]
+    _new_follower: Callable[..., F]
+    _new_member: Callable[..., M]
+    _new_watcher: Callable[..., W]
+
+    def __init__(self, servers: str | Sequence[str] | None = None, *,
+                 namespace: str = "default", token: Token | None = None,
+                 token_file: File | None = None,
+                 ca: File | ssl.SSLContext | None = None,
+                 timeout: float = 20) -> None:
+        _check("timeout", timeout, 0.001, 86_400)
+        if token is not None and token_file is not None:
+            raise ValueError("give a token or a token_file, not both")
+        if servers is None:
+            servers = os.getenv("EVENTD_SERVER") or "http://127.0.0.1:8080"
+            ca = ca or os.getenv("EVENTD_CA") or None
+            if token is None and token_file is None:
+                token_file = os.getenv("EVENTD_TOKEN_FILE") or None
+        if token_file is not None:
+            token = TokenFile(token_file)
+        elif token is not None and not callable(token):
+            token = checked_token(token)
+        if ca is not None and not isinstance(ca, ssl.SSLContext):
+            ca = trusting(read_text(ca), ca)
+        urls = servers.split(",") if isinstance(servers, str) else servers
+        self.namespace = namespace
+        self._cluster = Cluster(self._new_runtime(), urls, ca, token, timeout)
+        self._open: weakref.WeakSet[Any] = weakref.WeakSet()
+
+    @classmethod
+    def from_kubeconfig(cls, file: File, **overrides: Any) -> Self:
+        """Reads the file that `eventctl kubeconfig -o json` writes."""
+        found = read_kubeconfig(file)
+        if overrides.keys() & {"token", "token_file"}:
+            found |= {"token": None, "token_file": None}
+        return cls(**found | overrides)
+
+    def follow(self, channel: str, *, start: str | int | datetime = "latest",
+               recover: str | None = None, filter: str | None = None,
+               partition: int | None = None,
+               on_gap: Callable[[Gap], object] | None = None,
+               silence: float = SILENCE_SECONDS) -> F:
+        """Returns an iterator over the channel's events.
+
+        `recover` is the `position` of an earlier follower, and wins over
+        `start`. If events are gone, it raises `Gap`, or calls `on_gap` and
+        goes on.
+        """
+        if isinstance(start, datetime):
+            start = format_time(start)
+        request = Request(
+            "GET", f"{self._channel(channel)}/events",
+            {"from": None if recover else start, "filter": filter,
+             "partition": partition})
+        return self._own(self._new_follower(
+            Events(self._cluster, request, silence, recover, on_gap)))
+
+    def member(self, group: str, id: str | None = None, *, parallel: int = 1,
+               credit: int | None = None, calls: int = 8, lease: float = 6,
+               meta: Mapping[str, object] | None = None,
+               will: tuple[str, Event] | None = None,
+               drain_timeout: float = 30) -> M:
+        """Returns a member that has not joined yet.
+
+        It handles `parallel` events and `calls` calls at a time. A `credit`
+        above `parallel` fetches events ahead. `will` is a channel and an event.
+        """
+        credit = parallel if credit is None else credit
+        _check("parallel", parallel, 1, 1024)
+        _check("credit", credit, parallel, 1024)
+        _check("calls", calls, 1, 1024)
+        _check("lease", lease, 1, 3600)
+        _check("drain_timeout", drain_timeout, 0.001, 86_400)
+        settings = {"poll": True, "leaseMs": round(lease * 1000),
+                    "credit": credit, "calls": calls, "meta": dict(meta or {})}
+        if will:
+            # Without an id, eventd gives the will of each join a new one.
+            event = {k: x for k, x in will[1].to_dict().items() if k != "id"}
+            settings["will"] = {"channel": will[0], "event": event}
+        id = secrets.token_hex(8) if id is None else id
+        path = f"{self._group(group)}/members/{segment(id)}"
+        return self._own(self._new_member(self._cluster, path, id, parallel,
+                                          settings, drain_timeout))
+
+    def watch(self, group: str, *, silence: float = SILENCE_SECONDS) -> W:
+        """Returns an iterator over a snapshot, and then each change."""
+        request = Request("GET", f"{self._group(group)}/members", {"watch": 1})
+        return self._own(
+            self._new_watcher(Changes(self._cluster, request, silence)))
+
+    async def _publish(self, channel: str, events: Event | Iterable[Event],
+                       at: datetime | None, delay: float | timedelta | None,
+                       timeout: float | None) -> Published:
+        if timeout is not None:
+            _check("timeout", timeout, 0.001, 86_400)
+        path = "/{}/{}".format(*self._split(channel, may_have_kind=True))
+        return await publish(self._cluster, path, events, at, delay, timeout)
+
+    def _pages(self, channel: str) -> Pages:
+        return Pages(self._cluster, f"{self._channel(channel)}/scheduled")
+
+    async def _cancel(self, channel: str, id: str, source: str) -> bool:
+        path = f"{self._channel(channel)}/scheduled"
+        return await cancel(self._cluster, path, id, source)
+
+    async def _members(self, group: str) -> Roster:
+        request = Request("GET", f"{self._group(group)}/members")
+        return roster_of((await self._cluster.ask(request)).json())
+
+    async def _call(self, group: str, method: str, data: object,
+                    returns: object, member: str | None, holder: bool,
+                    timeout: float) -> Any:
+        _check("timeout", timeout, 0.001, 300)
+        if holder and member is not None:
+            raise ValueError("call a member or the holder, not both")
+        path = self._group(group) + ("/holder" if holder else "")
+        if member is not None:
+            path += f"/members/{segment(member)}"
+        request = Request("POST", f"{path}/call", {"method": method or None},
+                          b"" if data is None else encode(data))
+        return data_of(await self._cluster.call(request, timeout), returns)
+
+    async def _call_all(self, group: str, method: str, data: object,
+                        returns: object, require: Require, keep: bool,
+                        timeout: float) -> Results[Any]:
+        _check("timeout", timeout, 0.001, 300)
+        query = {"method": method or None, "require": require,
+                 "keep": 1 if keep else None}
+        request = Request("POST", f"{self._group(group)}/call-all", query,
+                          b"" if data is None else encode(data),
+                          accepts=has_rows)
+        try:
+            answer = await self._cluster.call(request, timeout)
+        except NoResponders:
+            if keep:  # It is stored for those that join.
+                return Results(False, [], 0)
+            raise
+        return results_of(answer, returns)
+
+    def _own(self, thing: T) -> T:
+        self._open.add(thing)
+        return thing
+
+    def _split(self, name: str, may_have_kind: bool = False) -> tuple[str, str]:
+        parts = name.split("/") if "/" in name else [self.namespace, name]
+        if len(parts) > 2 + may_have_kind or not all(parts):
+            raise ValueError(f"{name!r} must be NAME or NAMESPACE/NAME")
+        return segment(parts[0]), "/".join(map(segment, parts[1:]))
+
+    def _group(self, name: str) -> str:
+        return "/v1/namespaces/{}/groups/{}".format(*self._split(name))
+
+    def _channel(self, name: str) -> str:
+        namespace, name = self._split(name, may_have_kind=True)
+        name = name if "/" in name else f"channels/{name}"
+        return f"/v1/namespaces/{namespace}/{name}"

@@ -1,0 +1,117 @@
+# Copyright 2026 The eventd authors.
+# SPDX-License-Identifier: Apache-2.0
+
+"""Publishes events, and lists and cancels those that wait for their time."""
+
+import contextlib
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
+from datetime import datetime, timedelta, timezone
+
+from ._cluster import Cluster
+from ._codec import encode, format_time
+from ._errors import Error, error_of
+from ._event import Event
+from ._node import Answer, Request
+
+
+@dataclass(frozen=True)
+class Published:
+    offset: int | None  # Of the first event. None while it waits, for example.
+    count: int  # Events that were stored now.
+    duplicates: int  # Events that the channel had already.
+    deliver_at: datetime | None = None  # When events for later are due.
+
+
+@dataclass(frozen=True)
+class Scheduled:
+    """An event that waits for its time."""
+
+    id: str
+    source: str
+    type: str
+    deliver_at: datetime
+
+
+def _when(at: datetime | None,
+          delay: float | timedelta | None) -> tuple[dict[str, str], bool]:
+    """Returns the headers for a time or delay, and whether it is ahead."""
+    if at is not None and delay is not None:
+        raise ValueError("give a time in `at` or a `delay`, not both")
+    if at is not None:
+        if not isinstance(at, datetime):
+            raise TypeError(f"at must be a datetime with a zone, not {at!r}")
+        format_time(at)  # Refuses a time without a zone.
+        # The offsets of some zones have seconds, which RFC 3339 has not.
+        with contextlib.suppress(OverflowError):
+            at = at.astimezone(timezone.utc)
+        return ({"Eventd-Deliver-At": format_time(at)},
+                at > datetime.now(timezone.utc))
+    if delay is None:
+        return {}, False
+    seconds = delay.total_seconds() if isinstance(delay, timedelta) else delay
+    if isinstance(seconds, bool) or not isinstance(seconds, (int, float)):
+        raise TypeError(f"delay must be seconds or a timedelta, not {delay!r}")
+    if not 0 <= seconds < 1e12:
+        raise ValueError(f"delay must be 0 seconds to 10 years, not {delay}")
+    ms = -(-round(seconds * 1e6) // 1000)  # Rounds up, so it is never early.
+    return {"Eventd-Delay": f"PT{ms // 1000}.{ms % 1000:03}S"}, ms > 0
+
+
+async def publish(cluster: Cluster, path: str, events: Event | Iterable[Event],
+                  at: datetime | None, delay: float | timedelta | None,
+                  timeout: float | None) -> Published:
+    batch = list(events) if isinstance(events, Iterable) else [events]
+    if not all(isinstance(x, Event) for x in batch):
+        raise TypeError("publish takes an eventd.Event, or several")
+    when, is_ahead = _when(at, delay)
+    answer = await cluster.ask(Request(
+        "POST", path, body=encode([x.to_dict() for x in batch]),
+        headers={"Content-Type": "application/cloudevents-batch+json", **when},
+    ), timeout)
+    header = answer.headers.get
+    offset, due = header("eventd-offset"), header("eventd-deliver-at")
+    if is_ahead and not due:
+        raise Error("not_scheduled", 501,
+                    "the events were stored and are delivered now, because "
+                    "the node is too old to keep them for later")
+    return Published(int(offset) if offset else None,
+                     int(header("eventd-count", len(batch))),
+                     int(header("eventd-duplicates", 0)),
+                     datetime.fromisoformat(due) if due else None)
+
+
+class Pages:
+    """The list of the events that wait."""
+
+    def __init__(self, cluster: Cluster, path: str) -> None:
+        self._cluster, self._path = cluster, path
+        self._query: Mapping[str, object] | None = {}
+
+    async def next(self) -> list[Scheduled] | None:
+        """Returns None after the last page."""
+        if self._query is None:
+            return None
+        answer = await self._cluster.ask(
+            Request("GET", self._path, self._query))
+        page = answer.json()
+        if page.get("next") == self._query:  # The list would never end.
+            raise error_of(answer.status, answer.body)
+        self._query = page.get("next")
+        return [Scheduled(x["id"], x["source"], x["type"],
+                          datetime.fromisoformat(x["deliverAt"]))
+                for x in page["items"]]
+
+
+def _is_about_event(answer: Answer) -> bool:
+    return (answer.status in (404, 409) and
+            error_of(answer.status, answer.body).problem.get("field") == "id")
+
+
+async def cancel(cluster: Cluster, path: str, id: str, source: str) -> bool:
+    if not (isinstance(id, str) and isinstance(source, str)):
+        raise TypeError("cancel takes the id and the source of an event")
+    answer = await cluster.ask(Request(
+        "DELETE", path, {"id": id, "source": source}, accepts=_is_about_event))
+    # If the event is nowhere, the attempt without an answer has removed it.
+    return answer.status < 300 or answer.status == 404 and answer.is_repeat
