@@ -39,6 +39,9 @@ var (
 	ErrNoMembers = &Error{Name: "no-members"}
 	// ErrHandler means that a member has failed. It wraps a *Failure.
 	ErrHandler = &Error{Name: "handler-error"}
+	// ErrNotScheduled means that a node is too old for events for later. It has
+	// stored them, and delivers them now.
+	ErrNotScheduled = &Error{Name: "not_scheduled"}
 	// ErrFenced means that another process has joined with the member's ID.
 	ErrFenced = &Error{Name: "fenced"}
 	// ErrNotFound means that there is no such channel, group or member.

@@ -22,7 +22,7 @@ type Delivery struct {
 
 // Handler answers a call with something that becomes JSON. Its context ends at
 // the caller's deadline, when the caller leaves, with the membership, or when no
-// node has served the member for a lease.
+// node has served the member for a lease. Progress moves the deadline.
 type Handler func(ctx context.Context, args json.RawMessage) (any, error)
 
 // Methods are the handlers of a member, by name.
@@ -53,12 +53,40 @@ type CallInfo struct {
 	KeptNumber uint64 // Only for a kept call. A newer one has a higher number.
 }
 
-type callKey struct{}
+type jobKey struct{}
 
 // CallOf returns the call that a handler's context belongs to.
 func CallOf(ctx context.Context) CallInfo {
-	info, _ := ctx.Value(callKey{}).(CallInfo)
-	return info
+	if j, ok := ctx.Value(jobKey{}).(*job); ok && j.Op == "call" {
+		return j.CallInfo
+	}
+	return CallInfo{}
+}
+
+// progressBytesMax is the limit of eventd.
+const progressBytesMax = 4 << 10
+
+// Progress tells eventd that the handler with this context is still working.
+// The event or call gets its whole timeout again, up to ten in all, and the
+// context's deadline moves. A caller can see data, which may be nil.
+//
+// It fails if the context has ended, or if data does not become JSON of at most
+// 4 KiB. It blocks only while thousands of results are not sent yet. With a
+// context that is not a handler's, it sends nothing.
+func Progress(ctx context.Context, data any) (err error) {
+	report := message{Op: "progress"}
+	if data != nil {
+		if report.Data, err = json.Marshal(data); err != nil {
+			return invalid("the data of Progress: %v", err)
+		}
+	}
+	if len(report.Data) > progressBytesMax {
+		return invalid("the data of Progress has more than 4 KiB")
+	}
+	if j, ok := ctx.Value(jobKey{}).(*job); ok && ctx.Err() == nil {
+		return j.progress(report)
+	}
+	return ctx.Err()
 }
 
 // guard turns a panic of the user's code into an error, and reports its stack.

@@ -41,17 +41,64 @@ func (x *item) name() string {
 	return fmt.Sprintf("attempt %d of event %s", x.Attempt, event.ID)
 }
 
+// Progress gives an event at most so many timeouts in all.
+const timeoutsMax = 10
+
 // job is an event or a call that this member has taken.
 type job struct {
 	*item
-	ms       *membership
-	ctx      context.Context
-	cancel   context.CancelFunc
-	givenAt  time.Time
-	delivery string // The latest one. The pool's mutex guards it.
+	ms      *membership
+	pool    *pool
+	ctx     context.Context
+	cancel  context.CancelFunc
+	givenAt time.Time
+
+	// The latest delivery, and when it came. The pool's mutex guards them.
+	latest   *item
+	latestAt time.Time
 }
 
-// extend moves the deadline of an event, unless its context has ended.
+func (ms *membership) newJob(x *item, givenAt time.Time) *job {
+	j := &job{item: x, ms: ms, pool: ms.events, givenAt: givenAt}
+	j.latest, j.latestAt = x, givenAt
+	if x.Op == "call" {
+		j.pool = ms.calls
+	}
+	ctx := context.WithValue(ms.contact, jobKey{}, j)
+	if x.TimeoutMs > 0 || x.Op == "call" {
+		h := newHold(ctx, 0, givenAt.Add(x.timeout()))
+		j.ctx, j.cancel = &timeLimit{hold: h}, h.end
+	} else { // An older eventd does not tell.
+		j.ctx, j.cancel = context.WithCancel(ctx)
+	}
+	return j
+}
+
+// progress starts the timeout anew, here and in eventd.
+func (j *job) progress(report message) error {
+	j.pool.mutex.Lock()
+	x := j.latest
+	// The caller's whole timeout is not known here. eventd cancels the call.
+	left := callTimeMax
+	if j.Op == "event" {
+		left = least(x.timeout(),
+			timeoutsMax*x.timeout()-time.Since(j.latestAt))
+	}
+	j.extend(time.Now().Add(left))
+	j.pool.mutex.Unlock()
+	if err := j.ctx.Err(); err != nil {
+		return err
+	}
+	report.Call = x.Delivery + x.Call
+	select {
+	case j.ms.outbox <- report:
+		return nil
+	case <-j.ctx.Done():
+		return j.ctx.Err()
+	}
+}
+
+// extend moves the deadline, unless the context has ended.
 func (j *job) extend(deadline time.Time) bool {
 	limit, ok := j.ctx.(*timeLimit)
 	if ok = ok && limit.Err() == nil; ok {
@@ -99,65 +146,54 @@ func isOverdue(ctx context.Context) bool {
 }
 
 func (ms *membership) dispatch(x *item, givenAt time.Time) {
-	j := &job{item: x, ms: ms, givenAt: givenAt, delivery: x.Delivery}
-	deadline := givenAt.Add(x.timeout())
 	switch x.Op {
 	case "event":
-		if result, isKnown := ms.events.adopt(x, deadline); isKnown {
-			if result != nil {
-				go ms.send(*result)
-			}
-			return
+		if result, isKnown := ms.events.adopt(x, givenAt); !isKnown {
+			ms.start(ms.newJob(x, givenAt))
+		} else if result != nil {
+			go ms.send(*result)
 		}
-		if x.TimeoutMs > 0 {
-			h := newHold(ms.contact, 0, deadline)
-			j.ctx, j.cancel = &timeLimit{hold: h}, h.end
-		} else { // An older eventd does not tell.
-			j.ctx, j.cancel = context.WithCancel(ms.contact)
-		}
-		ms.start(ms.events, j)
 	case "call":
-		j.ctx, j.cancel = context.WithDeadline(
-			context.WithValue(ms.contact, callKey{}, x.CallInfo), deadline)
-		ms.start(ms.calls, j)
+		ms.start(ms.newJob(x, givenAt))
 	case "cancel":
 		ms.calls.cancel(x.Call)
 	}
 }
 
-func (m *member) start(p *pool, j *job) {
+func (m *member) start(j *job) {
+	p := j.pool
 	starts, dropped := p.add(j)
 	for _, old := range dropped {
-		old.drop(p)
+		old.drop()
 	}
 	if starts {
 		m.spawn(func() {
 			for ; j != nil; j = p.next() {
-				j.run(p)
+				j.run()
 			}
 		})
 	}
 }
 
-func (j *job) drop(p *pool) {
-	p.finish(j, nil)
+func (j *job) drop() {
+	j.pool.finish(j, nil)
 	if j.ms.ctx.Err() == nil {
 		j.ms.client.report(fmt.Errorf("eventd: member %s dropped %s, which "+
 			"has waited too long for a handler", j.ms.ID, j.name()))
 	}
 }
 
-func (j *job) run(p *pool) {
+func (j *job) run() {
 	ms, handle := j.ms, j.ms.handleCall
 	if j.ctx.Err() != nil || isOverdue(j.ctx) {
-		j.drop(p)
+		j.drop()
 		return
 	}
 	if j.Op == "event" {
 		handle = ms.handleEvent
 		// If it has waited here, it still needs its whole time.
 		if j.TimeoutMs > 0 && time.Since(j.givenAt) > j.timeout()/10 {
-			ms.send(message{Op: "progress", Call: p.progress(j)})
+			_ = j.progress(message{Op: "progress"}) // j.ctx has the error.
 		}
 	}
 	result, failure := handle(j.ctx, j.item)
@@ -170,13 +206,13 @@ func (j *job) run(p *pool) {
 	case isOver:
 		ms.client.report(fmt.Errorf("eventd: %s has failed too late, after "+
 			"its timeout or a cancellation: %w", j.name(), failure))
-		p.finish(j, nil) // eventd has ended it already.
+		j.pool.finish(j, nil) // eventd has ended it already.
 		return
 	case failure != nil && j.Op == "event" && failure.Code != "panic":
 		// Nobody else sees this failure before the event is given up.
 		ms.client.report(fmt.Errorf("eventd: %s: %w", j.name(), failure))
 	}
 	result = result.failedWith(failure)
-	p.finish(j, &result)
+	j.pool.finish(j, &result)
 	ms.send(result)
 }

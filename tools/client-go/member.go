@@ -21,8 +21,9 @@ type Member struct {
 
 	// OnEvent handles an event. If it returns nil, the event is acknowledged.
 	// Its context ends at the Subscription's timeout, with the membership, or
-	// when no node has served the member for a lease. The deadline moves if
-	// eventd hands the running job out again after a restart or failover.
+	// when no node has served the member for a lease. The deadline moves with
+	// Progress, and if eventd hands the running job out again after a restart
+	// or failover.
 	OnEvent func(context.Context, *Delivery) error
 	// Methods answer the calls. The name "" is for calls without a method.
 	Methods Methods

@@ -96,7 +96,8 @@ func (ms *membership) sendBatch(again *retrier, batch []message) {
 		// One bad message must not take the others with it.
 		ms.sendBatch(again, batch[:len(batch)/2])
 		ms.sendBatch(again, batch[len(batch)/2:])
-	case isRefused && first.Status == 0 && first.Op != "drain":
+	case isRefused && first.Status == 0 &&
+		(first.Op == "ack" || first.Op == "answer"):
 		ms.client.report(fmt.Errorf("eventd: a handler's result: %w", err))
 		ms.sendBatch(again, []message{first.failedWith(failureOf(err))})
 	default:

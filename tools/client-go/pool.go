@@ -101,7 +101,7 @@ func (p *pool) busy() (jobs []string) {
 
 // adopt reports whether the pool knows a job that eventd has handed out again.
 // If that has ended, it returns the result for the new delivery.
-func (p *pool) adopt(x *item, deadline time.Time) (_ *message, isKnown bool) {
+func (p *pool) adopt(x *item, givenAt time.Time) (_ *message, isKnown bool) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if result, ok := p.results[x.Job]; ok {
@@ -110,10 +110,10 @@ func (p *pool) adopt(x *item, deadline time.Time) (_ *message, isKnown bool) {
 		return &result.message, true
 	}
 	j := p.open[x.Job]
-	if j == nil || !j.extend(deadline) {
+	if j == nil || !j.extend(givenAt.Add(x.timeout())) {
 		return nil, false
 	}
-	j.delivery = x.Delivery
+	j.latest, j.latestAt = x, givenAt
 	return nil, true
 }
 
@@ -157,14 +157,6 @@ func (p *pool) next() *job {
 	return nil
 }
 
-// progress starts the timeout of an event anew, and returns its delivery.
-func (p *pool) progress(j *job) string {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	j.extend(time.Now().Add(j.timeout()))
-	return j.delivery
-}
-
 // finish ends a job, and addresses its result, if any, to its latest delivery.
 func (p *pool) finish(j *job, result *message) {
 	p.mutex.Lock()
@@ -176,7 +168,7 @@ func (p *pool) finish(j *job, result *message) {
 	if result == nil {
 		return
 	}
-	result.Delivery, result.job = j.delivery, j.Job
+	result.Delivery, result.job = j.latest.Delivery, j.Job
 	// A handler that was cancelled may have left its work half done.
 	if j.Job != "" && j.ctx.Err() == nil && len(p.results) < resultsMax {
 		p.results[j.Job] = keptResult{*result, time.Now()}

@@ -13,11 +13,15 @@ import (
 // publishTimeMax is half of a channel's usual window for duplicates.
 const publishTimeMax = time.Minute
 
+const sourceDefault = "/eventd-go"
+
 // Receipt says what a channel has stored.
 type Receipt struct {
 	Count      int   // The events that the last attempt has stored.
 	Duplicates int   // The events that were there already.
-	Offset     int64 // Of the first event, or -1 if the channel does not tell.
+	Offset     int64 // Of the first event, or -1 if it waits or is not known.
+	// DeliverAt is when events for later are due.
+	DeliverAt time.Time
 }
 
 // Publish stores events in a channel, in one request, and returns when they are
@@ -30,6 +34,12 @@ type Receipt struct {
 // the same, if you have set the IDs yourself.
 func (c *Client) Publish(
 	ctx context.Context, channel string, events ...Event,
+) (Receipt, error) {
+	return c.publish(ctx, channel, http.Header{}, events)
+}
+
+func (c *Client) publish(
+	ctx context.Context, channel string, header http.Header, events []Event,
 ) (Receipt, error) {
 	space, plural, name, err := c.locate(channel, "channels")
 	if err != nil {
@@ -49,11 +59,10 @@ func (c *Client) Publish(
 		}
 		body = append(body, text...)
 	}
+	header.Set("Content-Type", "application/cloudevents-batch+json")
 	a, err := c.do(ctx, publishTimeMax, request{
 		method: "POST", path: "/" + space + "/" + name, body: append(body, ']'),
-		header: http.Header{
-			"Content-Type": {"application/cloudevents-batch+json"},
-		},
+		header: header,
 	})
 	if err != nil {
 		return Receipt{}, err
@@ -68,6 +77,7 @@ func (c *Client) Publish(
 	if err != nil {
 		made.Offset = -1
 	}
+	made.DeliverAt, _ = time.Parse(time.RFC3339, a.header.Get(deliverAtHeader))
 	return made, nil
 }
 
@@ -78,7 +88,7 @@ func (e Event) outgoing() ([]byte, error) {
 	if e.ID == "" {
 		e.ID = newID()
 	}
-	setDefault(&e.Source, "/eventd-go")
+	setDefault(&e.Source, sourceDefault)
 	own := make(map[string]any, len(e.Extensions))
 	for name, value := range e.Extensions {
 		switch name {

@@ -176,3 +176,17 @@ func TestAHandlerThatDoesNotReturnHasFailed(t *testing.T) {
 		p.take("1", "")
 	}
 }
+
+func TestProgressMovesTheDeadlineAndNamesTheLatestDelivery(t *testing.T) {
+	p, begun, _ := held(t, Member{Parallel: 2})
+	p.take("2", "").reply <- jobItem("first", "j", 60000)
+	ctx := next(t, begun)
+	p.take("1", "j").reply <- jobItem("new", "j", 600000)
+	p.take("1", "j")
+	before, _ := ctx.Deadline()
+	same(t, Progress(ctx, 1), nil)
+	after, _ := ctx.Deadline()
+	same(t, after.After(before), true)
+	same(t, next(t, p.acks),
+		message{Op: "progress", Call: "new", Data: []byte("1")})
+}

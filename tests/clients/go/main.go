@@ -25,6 +25,8 @@ type command struct {
 	Op, Group, Member, Channel, Key, Method string
 	Data                                    json.RawMessage
 	LeaseMs, TimeoutMs                      time.Duration
+	DelayMs                                 *time.Duration
+	DeliverAt                               *time.Time
 	Holder                                  bool
 }
 
@@ -118,19 +120,46 @@ func call(client *eventd.Client, c command) (json.RawMessage, error) {
 	return eventd.Call[json.RawMessage](ctx, to, c.Method, c.Data)
 }
 
+func publish(
+	ctx context.Context, client *eventd.Client, c command,
+) (due any, err error) {
+	e := eventd.Event{ID: c.Key, Source: "/driver", Type: "work", Data: c.Data}
+	var got eventd.Receipt
+	switch {
+	case c.DelayMs != nil:
+		got, err = client.PublishAfter(
+			ctx, c.Channel, *c.DelayMs*time.Millisecond, e)
+	case c.DeliverAt != nil:
+		got, err = client.PublishAt(ctx, c.Channel, *c.DeliverAt, e)
+	default:
+		got, err = client.Publish(ctx, c.Channel, e)
+	}
+	if !got.DeliverAt.IsZero() {
+		due = got.DeliverAt.UnixMilli()
+	}
+	return due, err
+}
+
 func obey(client *eventd.Client, c command) {
 	answer := line{"id": c.ID}
+	// As long as the table waits on a busy machine.
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
 	var err error
 	switch c.Op {
 	case "join":
 		join(client, c)
 	case "publish":
-		// As long as the table waits on a busy machine.
-		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		defer cancel()
-		_, err = client.Publish(ctx, c.Channel, eventd.Event{
-			ID: c.Key, Source: "/driver", Type: "work", Data: c.Data,
+		answer["data"], err = publish(ctx, client, c)
+	case "scheduled":
+		all := [][]any{}
+		err = client.Scheduled(ctx, c.Channel, func(x eventd.Scheduled) error {
+			all = append(all, []any{x.ID, x.DeliverAt.UnixMilli()})
+			return nil
 		})
+		answer["data"] = all
+	case "cancel":
+		answer["data"], err = client.Cancel(ctx, c.Channel, c.Key, "/driver")
 	case "call":
 		answer["data"], err = call(client, c)
 	case "release":

@@ -33,7 +33,7 @@ test('the client works with real nodes', async (t) => {
     await at.createChannel(name);
   await at.createChannel('short', { 'retention-events': 2 });
   await at.share({}, { reply: { uri: `${node.url}/go/replies` } });
-  for (const [namespace, timeout] of [['brief', 'PT1S'], ['cut', 'PT10M']]) {
+  for (const [namespace, timeout] of [['brief', 'PT1S'], ['slow', 'PT2S'], ['cut', 'PT10M']]) {
     const own = new Scene(t, node, namespace);
     await own.createChannel('c');
     await own.share({}, { delivery: { timeout, retry: 3 } });

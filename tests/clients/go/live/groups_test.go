@@ -6,6 +6,7 @@ package live
 import (
 	"context"
 	"errors"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -74,6 +75,35 @@ func stall(t *testing.T, url, space string) <-chan error {
 
 func TestAHandlerEndsAtTheTimeout(t *testing.T) {
 	is(t, next(t, stall(t, nodeURL, "brief")), context.DeadlineExceeded)
+}
+
+func TestProgressKeepsAJobAndACallBeyondTheirTimeout(t *testing.T) {
+	ctx, client := connect(t, nodeURL)
+	slow := func(ctx context.Context, _ any) (_ any, err error) {
+		first, _ := ctx.Deadline()
+		for err == nil && time.Since(first) < 500*time.Millisecond {
+			time.Sleep(50 * time.Millisecond) // The work.
+			err = eventd.Progress(ctx, "still here")
+		}
+		return "done", err
+	}
+	ends := make(chan error, 99)
+	join(ctx, t, client.Group("slow/g"), eventd.Member{
+		Methods: eventd.Methods{"": eventd.Method(slow)},
+		OnEvent: func(ctx context.Context, d *eventd.Delivery) error {
+			_, err := slow(ctx, nil)
+			ends <- err
+			return err
+		}})
+	_, err := client.Publish(ctx, "slow/c", eventd.Event{Type: "a"})
+	check(t, err)
+	// A caller in Go would give up at its own deadline.
+	answer, err := http.Post(
+		nodeURL+"/v1/namespaces/slow/groups/g/call?timeoutMs=2000", "", nil)
+	check(t, err)
+	answer.Body.Close()
+	same(t, answer.StatusCode, 200)
+	check(t, next(t, ends))
 }
 
 func TestAHandlerEndsWhenItsMemberIsCutOff(t *testing.T) {
