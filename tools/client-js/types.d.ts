@@ -28,7 +28,13 @@ export interface Options {
 export interface Client {
   /** Resolves when the events are on disk. */
   publish(channel: string, event: NewEvent | NewEvent[],
-    options?: RequestOptions): Promise<Published>;
+    options?: PublishOptions): Promise<Published>;
+  /** Yields the events that wait for their time, the earliest first. */
+  scheduled(channel: string,
+    options?: RequestOptions): AsyncIterable<Scheduled>;
+  /** Removes an event that waits. Resolves with false if it did not wait. */
+  cancel(channel: string, event: { id: string; source?: string },
+    options?: RequestOptions): Promise<boolean>;
   /** Calls `onEvent` for one event at a time, in the order of each partition. */
   subscribe(channel: string,
     onEvent: (event: CloudEvent, position: string) => unknown,
@@ -85,10 +91,27 @@ export interface CloudEvent extends NewEvent {
 }
 
 export interface Published {
-  /** Of the first event. Missing for an empty list, and from a sink. */
+  /** Of the first event. Missing while it waits, and from a sink. */
   offset?: number;
   count: number;
   duplicates: number;
+  /** When events for later are due, in milliseconds since 1970. */
+  deliverAt?: number;
+}
+
+export interface PublishOptions extends RequestOptions {
+  /** The events wait until then: a text needs a zone, a number is in ms. */
+  deliverAt?: Date | string | number;
+  /** Or they wait for so long, by the clock of eventd. */
+  delayMs?: number;
+}
+
+export interface Scheduled {
+  id: string;
+  source: string;
+  type: string;
+  /** In milliseconds since 1970. */
+  deliverAt: number;
 }
 
 export interface Stream {

@@ -60,10 +60,19 @@ const commands = {
     }, die));
     await member.ready;
   },
-  async publish({ channel, key, data }) {
-    await client.publish(`${namespace}/${channel}`,
-      { id: key, source: '/driver', type: 'work', data }, { timeoutMs: 3000 });
+  async publish({ channel, key, data, deliverAt, delayMs }) {
+    return (await client.publish(`${namespace}/${channel}`,
+      { id: key, source: '/driver', type: 'work', data },
+      { timeoutMs: 3000, deliverAt, delayMs })).deliverAt;
   },
+  async scheduled({ channel }) {
+    const all = [];
+    for await (const x of client.scheduled(`${namespace}/${channel}`))
+      all.push([x.id, x.deliverAt]);
+    return all;
+  },
+  cancel: ({ channel, key }) =>
+    client.cancel(`${namespace}/${channel}`, { id: key, source: '/driver' }),
   call: async ({ group, data, ...options }) =>
     (await client.call(`${namespace}/${group}`, data, options)).data,
   release: async () => release(),

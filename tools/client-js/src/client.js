@@ -4,6 +4,7 @@
 // The entry point. ../types.d.ts describes it.
 
 import { subscribe, watch } from './follow.js';
+import { cancel, checkDelayed, scheduled, whenOf } from './later.js';
 import { join } from './member.js';
 import { complete } from './messages.js';
 import { Request } from './request.js';
@@ -24,9 +25,14 @@ export function connect(urls, options = {}) {
     async publish(channel, given, options) {
       const event = Array.isArray(given)
         ? given.map(complete) : complete(given);
-      const message = { op: 'publish', channel, event };
-      return new Request(session.admit(), message, options).answer;
+      const when = whenOf(options);
+      const isAhead = when.delayMs > 0 || when.deliverAt > Date.now();
+      const message = { op: 'publish', channel, event, ...when };
+      const answer = new Request(session.admit(), message, options).answer;
+      return isAhead ? checkDelayed(await answer) : answer;
     },
+    scheduled: (...values) => scheduled(session, ...values),
+    cancel: (...values) => cancel(session, ...values),
     subscribe: (...values) => subscribe(session.admit(), ...values),
     watch: (...values) => watch(session.admit(), ...values),
     join: (...values) => join(session.admit(), ...values),

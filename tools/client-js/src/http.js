@@ -38,14 +38,25 @@ async function resultOf({ headers, body, json }) {
 
 /** @type {(outcome: Outcome) => Message} */
 function publishedOf({ headers }) {
-  const [offset, count, duplicates] = ['offset', 'count', 'duplicates']
-    .map((x) => headers?.get(`eventd-${x}`));
+  const [offset, count, duplicates, due]
+    = ['offset', 'count', 'duplicates', 'deliver-at']
+      .map((x) => headers?.get(`eventd-${x}`));
   return { op: 'published', ...offset && { offset: Number(offset) },
+    ...due && { deliverAt: Date.parse(due) },
     count: Number(count), duplicates: Number(duplicates) };
 }
 
+/** @type {(message: Message) => Record<string, string>} */
+const headersOf = ({ deliverAt, delayMs }) => ({
+  'content-type': 'application/cloudevents-batch+json',
+  ...deliverAt !== undefined
+    && { 'eventd-deliver-at': new Date(deliverAt).toISOString() },
+  ...delayMs !== undefined
+    && { 'eventd-delay': `PT${(delayMs / 1000).toFixed(3)}S` },
+});
+
 export class HttpLink {
-  #nodes;
+  nodes;
   #onMessage;
   /** @type {Map<number, AbortController>} By `id`. */
   #requests = new Map();
@@ -60,7 +71,7 @@ export class HttpLink {
    * @param {(connected: boolean, url: string, why?: string) => void} onStatus
    */
   constructor(urls, options, onMessage, onStatus) {
-    this.#nodes = new Nodes(urls, options, onStatus);
+    this.nodes = new Nodes(urls, options, onStatus);
     this.#onMessage = onMessage;
     this.pauseMs = pauseMs.bind(null, options);
   }
@@ -77,13 +88,13 @@ export class HttpLink {
       return;
     if (op === 'publish') {
       this.#request(message, pathOf(...partsOf(message.channel)),
-        [message.event].flat(), 'application/cloudevents-batch+json');
+        [message.event].flat(), headersOf(message));
     } else if (op === 'call') {
       this.#request(message, callPath(message), message.data);
     } else if (op === 'cancel') {
       this.#requests.get(id)?.abort();
     } else if (op === 'join') {
-      const poller = new Poller(this.#nodes, this.pauseMs, message,
+      const poller = new Poller(this.nodes, this.pauseMs, message,
         (x) => this.#onMessage({ ...x, sid }));
       this.#pollers.set(sid, poller);
       poller.run().then(() => this.#pollers.delete(sid));
@@ -100,13 +111,13 @@ export class HttpLink {
     await Promise.all([...this.#pollers.values()].map((x) => x.leave()));
   }
 
-  /** @type {(x: Message, path: string, data: any, type?: string) => void} */
-  #request({ op, id }, path, data, type) {
+  /** @type {(x: Message, path: string, data: any, more?: object) => void} */
+  #request({ op, id }, path, data, more) {
     const body = JSON.stringify(data);
     const stop = new AbortController();
     this.#requests.set(id, stop);
     const { signal } = stop;
-    this.#nodes.ask(path, { body, type, signal }).then(async (outcome) => {
+    this.nodes.ask(path, { body, more, signal }).then(async (outcome) => {
       this.#requests.delete(id);
       const { error, isUnsent } = outcome;
       // eventd gives these two errors only before a member has got the call.

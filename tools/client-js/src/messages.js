@@ -79,10 +79,12 @@ export function plain(given) {
     .map(([name, x]) => [name, isBytes(x) ? base64Of(x) : x]));
 }
 
+export const ownSource = '/eventd-client';
+
 /** @param {import('../types.js').NewEvent} event */
 export const complete = (event) => ({
   specversion: '1.0',
   id: newId(),
-  source: '/eventd-client',
+  source: ownSource,
   ...plain(event),
 });

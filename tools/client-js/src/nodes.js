@@ -96,12 +96,13 @@ export class Nodes {
   /**
    * Never rejects. It gives up if nothing arrives for `silenceMs`.
    * A success must be JSON with the field that `needs` names, if any.
+   * `more` has further headers.
    * @param {string} path
-   * @param {{ method?: string, body?: string, type?: string, needs?: string,
+   * @param {{ method?: string, body?: string, more?: object, needs?: string,
    *   signal: AbortSignal, silenceMs?: number }} request
    * @returns {Promise<Outcome>}
    */
-  async ask(path, { method = 'POST', body, type, needs, signal, silenceMs }) {
+  async ask(path, { method = 'POST', body, more, needs, signal, silenceMs }) {
     const node = this.#current;
     const began = now();
     const stop = new AbortController();
@@ -118,7 +119,7 @@ export class Nodes {
       signal.throwIfAborted();
       wait(tokenMsMax);
       headers = { ...await this.#authorization(stop.signal),
-        'content-type': type ?? 'application/json' };
+        'content-type': 'application/json', ...more };
       wait();
       outcome = await read(await fetch(this.#urls[node] + path,
         { method, body, headers, signal: stop.signal, redirect: 'manual' }),

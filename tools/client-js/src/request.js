@@ -10,6 +10,19 @@ import { EventdError, problem } from './messages.js';
 // eventd's own timeout error has more details, so give it time to arrive.
 const graceMs = 2000;
 
+/**
+ * Checks the options of a request, and returns its timeout.
+ * @param {import('../types.js').RequestOptions} options
+ * @param {number} usualMs
+ */
+export function timeoutOf({ timeoutMs, signal }, usualMs) {
+  const ms = timeoutMs ?? usualMs;
+  if (!Number.isFinite(ms) || ms < 1 || ms > 300_000)
+    throw new TypeError('timeoutMs must be from 1 to 300000');
+  signal?.throwIfAborted();
+  return ms;
+}
+
 export class Request {
   #session;
   #message;
@@ -39,10 +52,7 @@ export class Request {
     this.#message = message;
     this.#options = options;
     this.#isCall = message.op === 'call';
-    const ms = options.timeoutMs ?? (this.#isCall ? 5000 : 30_000);
-    if (!Number.isFinite(ms) || ms < 1 || ms > 300_000)
-      throw new TypeError('timeoutMs must be from 1 to 300000');
-    options.signal?.throwIfAborted();
+    const ms = timeoutOf(options, this.#isCall ? 5000 : 30_000);
     options.signal?.addEventListener('abort', this.#abort);
     this.#id = session.add(this);
     this.#timeoutMs = ms;

@@ -8,6 +8,7 @@
 import { Connection } from './connection.js';
 import { HttpLink } from './http.js';
 import { EventdError, problem } from './messages.js';
+import { Nodes } from './nodes.js';
 
 /**
  * @typedef {object} Task A request or a stream.
@@ -50,6 +51,9 @@ export class Session {
         this.#tasks.get(id)?.[connected ? 'start' : 'lose']();
       this.tell(options.onStatus, connected, url, why);
     });
+    // Some requests have no message on a WebSocket.
+    this.nodes = this.link instanceof HttpLink ? this.link.nodes
+      : new Nodes(urls, options, () => {});
   }
 
   /** Throws unless the user may begin another request or stream. */
